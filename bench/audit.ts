@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as LabModule from '../src/lab/lab-cluster.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
-import type { Holder } from '../src/lab/cluster-files.js';
+import type { CertificateHolder } from '../src/lab/cluster-files.js';
 import type { CborMap, CborValue } from '../src/base/cbor.js';
 import { trustOfGenesis, verifyCertificateBundle } from '../src/verify/certificate/bundle.js';
 import { nodeVerifier } from '../src/base/crypto.js';
@@ -34,7 +34,7 @@ interface Options {
   readonly rounds: number;
   readonly processes: number;
   readonly runMs: number;
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   /** Another checkout, built; empty: none. */
   readonly beside: string;
   /** Not 0: a second cluster is measured, in which so many notices wait. */
@@ -59,7 +59,7 @@ const own = (path: string): string => fileURLToPath(new URL(path, import.meta.ur
 interface Side {
   readonly name: 'this' | 'beside' | 'undelivered';
   readonly cluster: LabCluster;
-  readonly holders: readonly Holder[];
+  readonly holders: readonly CertificateHolder[];
   readonly sdk: string;
   readonly stores: string;
 }
@@ -80,7 +80,7 @@ export async function audit(args: readonly string[]): Promise<void> {
       await leaveUndelivered(side.cluster, options.undelivered);
     }
     const receipts = new Map(sides.map((side) => [side, [] as string[]]));
-    const quiet = new QuietMoments(options.patienceMs);
+    const quiet = new QuietMoments(options.timeoutMs);
     for (let round = 0; round < options.rounds; round++)
       for (const clients of options.clients)
         for (const side of sides) {
@@ -200,7 +200,7 @@ class Tsas {
   readonly #processes: readonly ChildProcess[];
   readonly #permitted: Promise<unknown>;
 
-  constructor(side: Side, holders: readonly Holder[], { processes: most, everyMs }: Options) {
+  constructor(side: Side, holders: readonly CertificateHolder[], { processes: most, everyMs }: Options) {
     const count = Math.min(most, holders.length);
     this.#processes = Array.from({ length: count }, () =>
       fork(own('./audited-tsas.js'), { env: { ...process.env, ...ROOM }, serialization: 'advanced' }),
@@ -300,7 +300,7 @@ function readOptions(args: readonly string[]): Options {
     runMs: 1000 * positive('seconds', values.seconds, 0.1, USAGE),
     rounds: positive('rounds', values.rounds, 1, USAGE),
     processes: Math.floor(positive('processes', values.processes, 1, USAGE)),
-    patienceMs: 1000 * positive('wait', values.wait, 0, USAGE),
+    timeoutMs: 1000 * positive('wait', values.wait, 0, USAGE),
     beside: values.beside,
     undelivered: Math.floor(positive('undelivered', values.undelivered, 0, USAGE)),
     profile: values.profile === '' ? '' : resolve(values.profile),

@@ -7,10 +7,10 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { profiles } from '../src/clock/core/profile.js';
 import { makeSample } from '../src/clock/core/sample.js';
 import type { Sample } from '../src/clock/core/sample.js';
-import { judge } from '../src/clock/core/verdict.js';
-import { ask } from '../src/clock/exchange.js';
+import { validateResponse } from '../src/clock/core/verdict.js';
+import { sendNtpRequest } from '../src/clock/exchange.js';
 import { unprotected } from '../src/clock/protection.js';
-import { preferThisThread } from '../src/clock/thread-priority.js';
+import { raiseThreadPriority } from '../src/clock/thread-priority.js';
 import { builtinLeapTable } from '../src/time/leap-table.js';
 
 export interface ExchangesWanted {
@@ -24,9 +24,13 @@ const PAUSE_MS = 20;
 function exchange(port: number): Promise<Sample | null> {
   const question = { address: '127.0.0.1', family: 4, port, protect: unprotected, windowMs: 1000 } as const;
   return new Promise((resolve) => {
-    ask(question, {
+    sendNtpRequest(question, {
       onAnswer: (answer) => {
-        const judgement = judge(answer, { profile: profiles.lab, refid: null, nearLeap: () => false });
+        const judgement = validateResponse(answer, {
+          profile: profiles.lab,
+          refid: null,
+          nearLeap: () => false,
+        });
         resolve(
           judgement.kind === 'accepted'
             ? makeSample(answer, judgement.decoded, judgement.times, builtinLeapTable)
@@ -38,7 +42,7 @@ function exchange(port: number): Promise<Sample | null> {
   });
 }
 
-preferThisThread();
+raiseThreadPriority();
 const { port, rounds } = workerData as ExchangesWanted;
 const best: bigint[] = [];
 while (best.length < rounds) {

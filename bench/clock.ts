@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { queryChronyd } from '../src/clock/chronyd/query.js';
-import { startClock, wallMinusMonoSharply } from '../src/clock/index.js';
+import { startClock, measureWallOffsetRange } from '../src/clock/index.js';
 import { startReferenceServer } from '../src/lab/reference-server.js';
 import type { ClockService } from '../src/clock/index.js';
 import { halfWidthOf } from '../src/clock/core/reading.js';
@@ -79,9 +79,9 @@ function figures({ errorUs, halfWidthUs, outside }: Series): Record<string, numb
  * because the host's clock must not be set meanwhile.
  */
 function truth(): bigint {
-  let best = wallMinusMonoSharply();
+  let best = measureWallOffsetRange();
   for (let i = 0; i < 20; i++) {
-    const next = wallMinusMonoSharply();
+    const next = measureWallOffsetRange();
     if (next.hi - next.lo < best.hi - best.lo) best = next;
   }
   return (best.lo + best.hi) / 2n;

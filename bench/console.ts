@@ -5,8 +5,8 @@
 
 import type { ExecutionContext } from 'ava';
 import type { Page } from 'playwright-core';
-import { eachAuditIn } from '../src/history/past-audits.js';
-import { trendIn } from '../src/history/trend.js';
+import { forEachAudit } from '../src/history/past-audits.js';
+import { queryTrend } from '../src/history/trend.js';
 import { taiNs } from '../src/time/types.js';
 import { encodePastAudits } from '../src/wire/past-audits.js';
 import { startBrowser } from '../test/support/browser.js';
@@ -56,9 +56,9 @@ async function crowdedConsole(scope: ExecutionContext) {
     })),
   );
   admin.clients = (id) => views.filter((view) => id === null || view.device.id === id);
-  history.trend = (question) => Promise.resolve(trendIn(year, { ...question, start: 0, end: Infinity }));
+  history.trend = (question) => Promise.resolve(queryTrend(year, { ...question, start: 0, end: Infinity }));
   history.audits = (question) =>
-    Promise.resolve(encodePastAudits(1, (found) => eachAuditIn(year, question, found)));
+    Promise.resolve(encodePastAudits(1, (found) => forEachAudit(year, question, found)));
   const { running } = await consoleOf(scope, world, servers, 'admin');
   return { address: running.address, device };
 }

@@ -16,7 +16,7 @@ import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findPackageRoot } from '../src/files/package-root.js';
-import type { Holder } from '../src/lab/cluster-files.js';
+import type { CertificateHolder } from '../src/lab/cluster-files.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { Crowd, registerMany } from '../test/support/crowd/crowd.js';
 import { epochMs } from '../test/support/crowd/messages.js';
@@ -40,7 +40,7 @@ interface Options {
   readonly tsas: readonly number[];
   readonly processes: number;
   readonly scenes: readonly Scene[];
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   /** Where every process leaves its processor profile; empty: nowhere. */
   readonly profile: string;
   /** The SDK of another build; empty: of this one. */
@@ -88,7 +88,7 @@ export async function crowd(args: readonly string[]): Promise<void> {
 
 async function measure(
   cluster: LabCluster,
-  holders: readonly Holder[],
+  holders: readonly CertificateHolder[],
   options: Options,
   directory: string,
   execArgv: readonly string[],
@@ -103,7 +103,7 @@ async function measure(
   });
   try {
     for (const scene of ['start', ...options.scenes.filter((one) => one !== 'start')] as const) {
-      const result = await play(cluster, tsas, scene, options.patienceMs);
+      const result = await play(cluster, tsas, scene, options.timeoutMs);
       print({ bench: 'crowd', scene, tsas: holders.length, processes, ...result });
     }
   } finally {
@@ -111,7 +111,7 @@ async function measure(
   }
 }
 
-async function play(cluster: LabCluster, tsas: Crowd, scene: Scene, patienceMs: number) {
+async function play(cluster: LabCluster, tsas: Crowd, scene: Scene, timeoutMs: number) {
   const pids = cluster.names.map((name) => cluster.process(name).pid);
   const nodesBefore = cpuSeconds(pids);
   const tsasBefore = cpuSeconds(tsas.pids);
@@ -121,7 +121,7 @@ async function play(cluster: LabCluster, tsas: Crowd, scene: Scene, patienceMs: 
   tsas.takeErrors();
   const begun = scene === 'start' ? tsas.connect() : epochMs();
   const nodesReadyMs = await disturb(cluster, scene);
-  const served = await tsas.allServed(patienceMs);
+  const served = await tsas.allServed(timeoutMs);
   free?.();
   const after = tsas.servedAfter(begun);
   const errors = [...tsas.takeErrors()].sort();
@@ -208,7 +208,7 @@ function readOptions(args: readonly string[]): Options {
     tsas: numbersOf('tsas', values.tsas, USAGE),
     processes: Math.floor(positive('processes', values.processes, 1, USAGE)),
     scenes,
-    patienceMs: 1000 * positive('patience', values.patience, 1, USAGE),
+    timeoutMs: 1000 * positive('patience', values.patience, 1, USAGE),
     profile: values.profile,
     sdk: values.sdk === '' ? '' : resolve(values.sdk),
     taad: values.taad === '' ? '' : resolve(values.taad),

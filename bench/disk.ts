@@ -11,16 +11,16 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { Ledger } from '../src/audit/ledger.js';
-import type { LedgerImage } from '../src/audit/storage.js';
+import type { LedgerSnapshot } from '../src/audit/storage.js';
 import { findPackageRoot } from '../src/files/package-root.js';
 import { hostClock, type LabCluster } from '../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../src/lab/laboratory.js';
-import { asked } from '../src/store/promisify.js';
+import { promisifyCall } from '../src/store/promisify.js';
 import type * as StoreModule from '../src/store/data-directory.js';
 import { openForInspection } from '../src/store/data-directory.js';
 import { ledgerDatabases } from '../src/store/directory-files.js';
 import { chooseEngine, engineAt, type DiskEngine } from '../src/store/engines/engine.js';
-import { EVERYTHING, openKeyValueStore } from '../src/store/engines/kv.js';
+import { ALL_KEYS, openKeyValueStore } from '../src/store/engines/kv.js';
 import { LEDGER_PREFIXES, placeOf } from '../src/store/ledger/values.js';
 import { whenInterrupted } from './interrupt.js';
 import { workDirectory } from './machine.js';
@@ -150,9 +150,9 @@ function cpuSecondsOf(program: string, args: readonly string[]): number {
 async function logIn(path: string): Promise<Log> {
   const directory = await openForInspection(path);
   try {
-    const image = await asked<LedgerImage | null>((done) => directory.ledger.loadImage(done));
+    const image = await promisifyCall<LedgerSnapshot | null>((done) => directory.ledger.loadImage(done));
     const ledger = Ledger.restore(image, directory.ledger);
-    const leaves = await asked<readonly Uint8Array[]>((done) => ledger.leaves(0, ledger.size, done));
+    const leaves = await promisifyCall<readonly Uint8Array[]>((done) => ledger.leaves(0, ledger.size, done));
     return { leaves, state: image?.state ?? new Uint8Array() };
   } finally {
     await directory.close();
@@ -165,7 +165,7 @@ async function compact(path: string): Promise<DiskEngine> {
   await directory.close();
   for (const location of ledgerDatabases(join(path, 'ledger'))) {
     const store = await openKeyValueStore(await engineAt(engine, location));
-    await store.compact(EVERYTHING);
+    await store.compact(ALL_KEYS);
     await store.close();
   }
   return engine;
@@ -212,15 +212,15 @@ async function manyRecords(
     for (; next < end; next++) ledger.append(leaves[next % leaves.length] ?? new Uint8Array());
     const parts = ledger.takeWrites();
     const image = ledger.image(next, 1n, state);
-    await asked((done) => node.ledger.write({ ...parts, bodies: [], checkpoints: [], image }, done));
+    await promisifyCall((done) => node.ledger.write({ ...parts, bodies: [], checkpoints: [], image }, done));
     ledger.written(parts);
   }
-  await asked((done) => node.ledger.sync(done));
+  await promisifyCall((done) => node.ledger.sync(done));
   await node.close();
   return async () => {
     const begun = performance.now();
     const opened = await open();
-    const image = await asked<LedgerImage | null>((done) => opened.ledger.loadImage(done));
+    const image = await promisifyCall<LedgerSnapshot | null>((done) => opened.ledger.loadImage(done));
     Ledger.restore(image, opened.ledger);
     const took = performance.now() - begun;
     await opened.close();

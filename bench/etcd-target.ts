@@ -19,9 +19,9 @@ import { whenInterrupted } from './interrupt.js';
 import { recordOf } from './records.js';
 
 const MEMBERS = 3;
-const START_PATIENCE_MS = 20_000;
-const CALL_PATIENCE_MS = 5_000;
-const STOP_PATIENCE_MS = 5_000;
+const START_TIMEOUT_MS = 20_000;
+const CALL_TIMEOUT_MS = 5_000;
+const STOP_TIMEOUT_MS = 5_000;
 const KEY_DIGITS = 12;
 
 type Answered<T> = (error: ServiceError | null, answer: T) => void;
@@ -151,7 +151,7 @@ export class EtcdTarget implements Target {
   async requireAllStored(): Promise<void> {
     const range = { key: Buffer.from('log/'), range_end: Buffer.from('log0'), count_only: true };
     const { count } = await answer<{ readonly count: string }>((done) =>
-      this.#clients[0]?.Range(range, { deadline: Date.now() + CALL_PATIENCE_MS }, done),
+      this.#clients[0]?.Range(range, { deadline: Date.now() + CALL_TIMEOUT_MS }, done),
     );
     if (Number(count) >= this.#acknowledged) return;
     throw new BenchError(`etcd acknowledged ${this.#acknowledged} puts and holds ${count}`);
@@ -182,7 +182,7 @@ const credentialsOf = ({ certificate, key, authority }: TlsFiles): ChannelCreden
 /** @throws BenchError if no leader is elected in time */
 async function leaderAmong(addresses: readonly string[], as: ChannelCredentials): Promise<string> {
   const members = addresses.map((address) => ({ address, client: openClient(address, as) }));
-  const deadline = performance.now() + START_PATIENCE_MS;
+  const deadline = performance.now() + START_TIMEOUT_MS;
   try {
     while (performance.now() < deadline) {
       for (const { address, client } of members) if (await leads(client)) return address;
@@ -238,7 +238,7 @@ async function stopped(member: ChildProcess): Promise<void> {
   if (member.exitCode !== null || member.signalCode !== null || member.pid === undefined) return;
   const gone = new Promise((resolve) => member.once('exit', resolve));
   member.kill('SIGTERM');
-  const timer = setTimeout(() => member.kill('SIGKILL'), STOP_PATIENCE_MS);
+  const timer = setTimeout(() => member.kill('SIGKILL'), STOP_TIMEOUT_MS);
   await gone;
   clearTimeout(timer);
 }

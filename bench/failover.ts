@@ -25,7 +25,7 @@ const APPEND_EVERY_MS = 5;
 const WARM_MS = 3_000;
 /** How long the load is observed after a kill: acknowledgements have surely resumed by then. */
 const AFTER_KILL_MS = 3_000;
-const WHOLE_PATIENCE_MS = 60_000;
+const WHOLE_TIMEOUT_MS = 60_000;
 
 interface Options {
   readonly kills: number;
@@ -104,7 +104,7 @@ async function killLeader(
 
 /** Resolves with the leader once all nodes name it and have nearly the same log. */
 async function whole(cluster: LabCluster): Promise<string> {
-  const deadline = performance.now() + WHOLE_PATIENCE_MS;
+  const deadline = performance.now() + WHOLE_TIMEOUT_MS;
   while (performance.now() < deadline) {
     const answers = await cluster.operator.callAll('GetStatus', {});
     const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));

@@ -11,7 +11,7 @@ import type { NewEntry } from '../src/authority/entries/register.js';
 import { hexOf } from '../src/base/bytes.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { documentOf } from '../src/operator/documents.js';
-import { signAndSubmit } from '../src/operator/ordering.js';
+import { signAndSubmit } from '../src/operator/submit-order.js';
 import { entryKindNames, entryKinds, stagesOf } from '../src/register/kinds.js';
 import { encodeTexts } from '../src/register/texts.js';
 

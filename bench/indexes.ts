@@ -6,8 +6,8 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { STRETCH } from '../src/history/stretch.js';
-import { historyIn } from '../src/store/index.js';
+import { SEGMENT_LEAVES } from '../src/history/segment.js';
+import { historyDirectoryOf } from '../src/store/index.js';
 import { closedLoop } from './closed-loop.js';
 import { BenchError } from './errors.js';
 import { whenInterrupted } from './interrupt.js';
@@ -38,9 +38,9 @@ export async function indexes(args: readonly string[]): Promise<void> {
       sides.push({ history, taa: await start(directory, history), rounds: [] });
     for (const { history, taa } of sides) {
       // Code is slower until V8 has compiled it; and the first file shows who keeps a history.
-      for (let records = 0; records < 1.1 * STRETCH;)
+      for (let records = 0; records < 1.1 * SEGMENT_LEAVES;)
         records += ((await measure(taa, concurrency, runMs)).opsPerSecond * runMs) / 1000;
-      if (existsSync(historyIn(taa.cluster.dataDirectory(taa.leader))) !== history)
+      if (existsSync(historyDirectoryOf(taa.cluster.dataDirectory(taa.leader))) !== history)
         throw new BenchError(
           `the cluster ${history ? 'with' : 'without'} a history is none; see its taad.log`,
         );

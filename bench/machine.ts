@@ -113,8 +113,8 @@ const LOOK_MS = 300;
 export class QuietMoments {
   #leftMs: number;
 
-  constructor(patienceMs: number) {
-    this.#leftMs = patienceMs;
+  constructor(timeoutMs: number) {
+    this.#leftMs = timeoutMs;
   }
 
   /** Resolves when the machine is quiet, or the patience is used up. */

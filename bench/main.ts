@@ -4,7 +4,7 @@
  */
 
 import { setFlagsFromString } from 'node:v8';
-import { messageFlags } from '../src/host/process/gc-flags.js';
+import { messageGcFlags } from '../src/host/process/gc-flags.js';
 import { audit } from './audit.js';
 import { beside } from './beside.js';
 import { clock } from './clock.js';
@@ -45,7 +45,7 @@ const usage = `usage: npm run bench -- NAME [OPTION …]; NAME is one of ${Objec
  * default, a third of the generator's time went into full collections of a heap in which nothing had changed. The nodes use the
  * same setting; see src/host/process/gc-flags.ts.
  */
-for (const flag of messageFlags(process.versions.node)) setFlagsFromString(flag);
+for (const flag of messageGcFlags(process.versions.node)) setFlagsFromString(flag);
 
 async function main([name = '', ...args]: readonly string[]): Promise<void> {
   const bench = benches[name];

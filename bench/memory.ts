@@ -19,7 +19,7 @@ import { TaaTarget } from './taa-target.js';
 const USAGE = '--minutes 60, --sample 60, --concurrency 64, --dir /var/tmp';
 const FULL_LOAD_MS = 10_000;
 const SETTLED_AFTER_MINUTES = 10;
-const PROBE_PATIENCE_MS = 30_000;
+const PROBE_TIMEOUT_MS = 30_000;
 const PACE_MS = 20;
 const PAUSE_AFTER_ERROR_MS = 100;
 const MIB = 1 << 20;
@@ -125,7 +125,7 @@ class HeapProbes {
     const file = this.#fileOf(name);
     rmSync(file, { force: true });
     process.kill(pid, 'SIGUSR2');
-    const deadline = performance.now() + PROBE_PATIENCE_MS;
+    const deadline = performance.now() + PROBE_TIMEOUT_MS;
     while (performance.now() < deadline) {
       if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8')) as Held;
       await sleep(20);

@@ -2,13 +2,19 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Ledger } from '../src/audit/ledger.js';
-import type { LedgerImage } from '../src/audit/storage.js';
+import type { LedgerSnapshot } from '../src/audit/storage.js';
 import type { FindRecords } from '../src/compliance/gather.js';
 import { recordFinder } from '../src/host/monitors/compliance.js';
 import { NodeHistory } from '../src/host/backends/node-history.js';
 import { indexedLog } from '../src/report/indexed.js';
 import type { ReportLog } from '../src/report/derive.js';
-import { asked, chooseEngine, historyIn, openDataDirectory, type DataDirectory } from '../src/store/index.js';
+import {
+  promisifyCall,
+  chooseEngine,
+  historyDirectoryOf,
+  openDataDirectory,
+  type DataDirectory,
+} from '../src/store/index.js';
 import { RpcError } from '../src/wire/rpc-error.js';
 
 export class MonthDirectory {
@@ -17,11 +23,11 @@ export class MonthDirectory {
   readonly #ledger: Ledger;
   #grown: () => void = () => undefined;
 
-  private constructor(path: string, store: DataDirectory, image: LedgerImage | null) {
+  private constructor(path: string, store: DataDirectory, image: LedgerSnapshot | null) {
     this.#store = store;
     this.#ledger = Ledger.restore(image, store.ledger);
     this.history = new NodeHistory({
-      directory: historyIn(path),
+      directory: historyDirectoryOf(path),
       ledger: () => this.#ledger,
       store: store.ledger,
       onGrowth: (listener) => {
@@ -37,7 +43,7 @@ export class MonthDirectory {
     const { engine } = await chooseEngine({});
     const names = { clusterId: 'month.example', nodeId: 'n1' };
     const store = await openDataDirectory({ path, engine, ...names, genesisBytes: new Uint8Array(1) });
-    const image = await asked<LedgerImage | null>((done) => store.ledger.loadImage(done));
+    const image = await promisifyCall<LedgerSnapshot | null>((done) => store.ledger.loadImage(done));
     return new MonthDirectory(path, store, image);
   }
 
@@ -48,7 +54,7 @@ export class MonthDirectory {
   get log(): ReportLog {
     const ledger = this.#ledger;
     return indexedLog(
-      (start, count) => asked((done) => ledger.leaves(start, count, done)),
+      (start, count) => promisifyCall((done) => ledger.leaves(start, count, done)),
       this.history,
       ledger.size,
     );
@@ -61,7 +67,7 @@ export class MonthDirectory {
   async append(leaves: readonly Uint8Array[]): Promise<void> {
     for (const leaf of leaves) this.#ledger.append(leaf);
     const parts = this.#ledger.takeWrites();
-    await asked((done) => this.#store.ledger.write({ ...parts, bodies: [], checkpoints: [] }, done));
+    await promisifyCall((done) => this.#store.ledger.write({ ...parts, bodies: [], checkpoints: [] }, done));
     this.#ledger.written(parts);
     this.#grown();
   }
@@ -83,8 +89,8 @@ export class MonthDirectory {
     await this.history.close();
     const image = this.#ledger.image(1, 0n, new Uint8Array(0));
     const nothing = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
-    await asked((done) => this.#store.ledger.write({ ...nothing, image }, done));
-    await asked((done) => this.#store.ledger.sync(done));
+    await promisifyCall((done) => this.#store.ledger.write({ ...nothing, image }, done));
+    await promisifyCall((done) => this.#store.ledger.sync(done));
     await this.#store.close();
   }
 }

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { serialize } from 'node:v8';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { LAN_TIMING } from '../src/raft/timing.js';
-import { historyIn } from '../src/store/index.js';
+import { historyDirectoryOf } from '../src/store/index.js';
 import { parseMonth } from '../src/time/month.js';
 import { CommitWatch } from './commit-watch.js';
 import { BenchError } from './errors.js';
@@ -40,7 +40,7 @@ export async function month(args: readonly string[]): Promise<void> {
   try {
     const data = join(directory, 'month');
     const size = await write(records, data);
-    const [ledger, history] = [bytesIn(join(data, 'ledger')), bytesIn(historyIn(data))];
+    const [ledger, history] = [bytesIn(join(data, 'ledger')), bytesIn(historyDirectoryOf(data))];
     print({
       ...{ bench: 'month', records: size, devices: records.devices.length },
       ...{ ledgerMiB: rounded(ledger / MIB), historyMiB: rounded(history / MIB) },

@@ -34,7 +34,7 @@ interface Options {
   /** Load before the first round. */
   readonly warmingMs: number;
   /** Total time to wait for other programs to leave the machine alone. */
-  readonly patienceMs: number;
+  readonly timeoutMs: number;
   readonly directory: string;
   readonly keep: boolean;
   /** Number of clients that send each record as a message of its own; null: one client that coalesces. */
@@ -143,7 +143,7 @@ function lineFigures(delayMs: number, rounds: readonly Round[]) {
 }
 
 async function measure(
-  { rounds, concurrencies, duration, warmingMs, patienceMs }: Options,
+  { rounds, concurrencies, duration, warmingMs, timeoutMs }: Options,
   directory: string,
   taa: TaaTarget,
   etcd: EtcdTarget | null,
@@ -154,7 +154,7 @@ async function measure(
     await taa.followLeader();
     return closedLoop(taa, concurrency, how);
   };
-  const quiet = new QuietMoments(patienceMs);
+  const quiet = new QuietMoments(timeoutMs);
   const warming: Duration = { warmMs: 0, runMs: warmingMs };
   await runTaa(WARMING_CONCURRENCY, warming);
   if (etcd !== null) await closedLoop(etcd, WARMING_CONCURRENCY, warming);
@@ -253,7 +253,7 @@ function readOptions(args: readonly string[]): Options {
     concurrencies: numbersOf('concurrency', values.concurrency, USAGE),
     duration: { warmMs: runMs / 4, runMs },
     warmingMs: 1000 * positive('warm', values.warm, 0.1, USAGE),
-    patienceMs: 1000 * positive('wait', values.wait, 0, USAGE),
+    timeoutMs: 1000 * positive('wait', values.wait, 0, USAGE),
     directory: values.dir,
     keep: values.keep,
     delayMs: positive('delay', values.delay, 0, USAGE),

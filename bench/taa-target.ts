@@ -13,7 +13,7 @@ import { recordOf } from './records.js';
 import { stopAndWalk } from './walk.js';
 import type { Walked } from './walk.js';
 
-const SETTLE_PATIENCE_MS = 20_000;
+const SETTLE_TIMEOUT_MS = 20_000;
 
 /** A cluster whose processes end with this one, however it ends. */
 export async function startCluster(options: LabClusterOptions): Promise<LabCluster> {
@@ -119,7 +119,7 @@ export class TaaTarget implements Target {
   }
 
   async #awaitLeader(): Promise<string> {
-    const deadline = performance.now() + SETTLE_PATIENCE_MS;
+    const deadline = performance.now() + SETTLE_TIMEOUT_MS;
     while (performance.now() < deadline) {
       const { value } = await this.#cluster.status();
       if (value.leader !== '') return value.leader;

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { encodeDetails } from '../src/authority/subscribers/details.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { freePorts } from '../src/lab/ports.js';
-import { detailsOf, signAndSubmit } from '../src/operator/ordering.js';
+import { detailsOf, signAndSubmit } from '../src/operator/submit-order.js';
 import { taiFromDate } from '../src/time/leap-table.js';
 
 const subscriber = 'unreachable';

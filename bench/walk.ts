@@ -17,7 +17,7 @@ import type { Acknowledged } from './acknowledged.js';
 import { BenchError } from './errors.js';
 import { numberOf } from './records.js';
 
-const SETTLE_PATIENCE_MS = 60_000;
+const SETTLE_TIMEOUT_MS = 60_000;
 const READ_BYTES = 4 << 20;
 
 export interface Walked {
@@ -53,7 +53,7 @@ export async function stopAndWalk(cluster: LabCluster, acknowledged: Acknowledge
 }
 
 async function settled(cluster: LabCluster): Promise<void> {
-  const deadline = performance.now() + SETTLE_PATIENCE_MS;
+  const deadline = performance.now() + SETTLE_TIMEOUT_MS;
   while (performance.now() < deadline) {
     const answers = await cluster.operator.callAll('GetStatus', {});
     const states = answers.map((answer) =>

@@ -3,9 +3,9 @@
 import type { AuditFact } from '../src/history/audit-row.js';
 import { AuditTables } from '../src/history/audit-table.js';
 import { encodeClockSums } from '../src/history/clock-sums.js';
-import { StoredStretch } from '../src/history/stored-stretch.js';
-import { encodeContents } from '../src/history/stretch-contents.js';
-import { STRETCH, type Stretch } from '../src/history/stretch.js';
+import { StoredSegment } from '../src/history/stored-segment.js';
+import { encodeContents } from '../src/history/segment-contents.js';
+import { SEGMENT_LEAVES, type Segment } from '../src/history/segment.js';
 import { durNs, NS_PER_MS, NS_PER_S, taiNs, type TaiNs } from '../src/time/types.js';
 
 /** With two records an audit. */
@@ -15,10 +15,10 @@ const MINUTE = 60n * NS_PER_S;
 
 export const AUDITS_A_YEAR = STRETCHES * MINUTES_A_STRETCH;
 
-export function yearUntil(now: TaiNs, devices: readonly [string, ...string[]]): readonly Stretch[] {
+export function yearUntil(now: TaiNs, devices: readonly [string, ...string[]]): readonly Segment[] {
   return Array.from({ length: STRETCHES }, (_, number) => {
     const from = now - BigInt((STRETCHES - number) * MINUTES_A_STRETCH) * MINUTE;
-    const first = number * STRETCH;
+    const first = number * SEGMENT_LEAVES;
     const tables = new AuditTables();
     const audits = tables.encode(
       Array.from({ length: MINUTES_A_STRETCH }, (_none, minute) =>
@@ -31,7 +31,7 @@ export function yearUntil(now: TaiNs, devices: readonly [string, ...string[]]): 
       ).flat(),
     );
     const measured = { from, to: from + BigInt(MINUTES_A_STRETCH) * MINUTE };
-    const outline = { first, end: first + STRETCH, measured, mentions: '' };
+    const outline = { first, end: first + SEGMENT_LEAVES, measured, mentions: '' };
     const contents = encodeContents({
       ...outline,
       ...tables.inCommon,
@@ -40,7 +40,7 @@ export function yearUntil(now: TaiNs, devices: readonly [string, ...string[]]): 
     });
     const clocks = encodeClockSums(['n1', 'n2', 'n3'].map((node) => comparisons(node, from)));
     const parts = [contents, new Uint8Array(), clocks, clocks, audits];
-    return new StoredStretch(outline, (part) => parts[part] ?? new Uint8Array());
+    return new StoredSegment(outline, (part) => parts[part] ?? new Uint8Array());
   });
 }
 

@@ -44,7 +44,7 @@ async function run(args: readonly string[], version: string): Promise<number> {
     },
   );
   // After a usage error or --help, too little of the command has been compiled to be worth caching.
-  if (exitCode !== USAGE && !args.includes('--help')) joined.keep();
+  if (exitCode !== USAGE && !args.includes('--help')) joined.saveCache();
   return exitCode;
 }
 

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { findPackageRoot } from '../src/files/package-root.js';
 import { operatorMessage, stackOf } from '../src/host/process/failure.js';
 import { packageVersion } from '../src/host/process/version.js';
-import { parsed, usageError } from './taad/options.js';
+import { parseOptions, usageError } from './taad/options.js';
 import type * as Run from './taad/run.js';
 
 const version = packageVersion();
@@ -52,7 +52,7 @@ const tools: Readonly<Record<string, (args: readonly string[]) => Promise<number
 };
 
 function commandLine() {
-  const { values, positionals } = parsed({
+  const { values, positionals } = parseOptions({
     allowPositionals: true,
     options: {
       config: { type: 'string' },

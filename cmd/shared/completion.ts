@@ -15,7 +15,7 @@ const offers: Readonly<Record<Shell, (word: string, describe: string) => string>
 };
 
 /** A shell function, the same in both shells, that adds a command's subcommands and options to its caller's variables. */
-function knowledge(name: string, program: CommandDescription, shell: Shell): string {
+function lookupFunction(name: string, program: CommandDescription, shell: Shell): string {
   const offer = offers[shell];
   const cases = everyCommand(program).map(({ words, commands, positionals, options }) => {
     const next = [
@@ -40,7 +40,7 @@ ${choices.join('')}      ;;
 }
 
 /** A shell function that takes the words before the cursor and follows them down the command tree. */
-const walk = (name: string, synonyms: Readonly<Record<string, string>>): string => `_${name}_walk() {
+const walkFunction = (name: string, synonyms: Readonly<Record<string, string>>): string => `_${name}_walk() {
   local word command= before=
   _${name}_knows ''
   for word in "$@"; do
@@ -99,7 +99,11 @@ export function completionScript(
   synonyms: Readonly<Record<string, string>> = {},
 ): string {
   const head = shell === 'zsh' ? `#compdef ${name}\n` : '';
-  return [`${head}${knowledge(name, program, shell)}`, walk(name, synonyms), entries[shell](name)].join('\n');
+  return [
+    `${head}${lookupFunction(name, program, shell)}`,
+    walkFunction(name, synonyms),
+    entries[shell](name),
+  ].join('\n');
 }
 
 export interface OptionDescription {

@@ -3,13 +3,13 @@
 import { randomInt } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { Refusal } from '../../src/console/route.js';
-import type { Question, Terminal } from '../../src/console/signing.js';
+import type { SigningPrompt, Terminal } from '../../src/console/signing.js';
 import { fileFields, statementFields } from '../../src/operator/orders/text.js';
 import type { Sink } from './output/output.js';
 import { renderFields } from './output/table.js';
 
 /** Well below the time for which a statement is valid. */
-const PATIENCE_MS = 180_000;
+const CONFIRM_TIMEOUT_MS = 180_000;
 
 export interface ConsoleTerminal extends Terminal {
   /** True while a prompt is on the screen. */
@@ -18,22 +18,22 @@ export interface ConsoleTerminal extends Terminal {
 }
 
 /** Makes bidirectional control characters visible. Tables drop them, but a signer should see that the text has them. */
-const withoutMarks = (text: string): string =>
+const escapeBidiControls = (text: string): string =>
   text.replace(
     /\p{Bidi_Control}/gu,
     (mark) => `<U+${mark.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}>`,
   );
 
-async function textOf({ person, statement, order, details, notes = [] }: Question): Promise<string> {
+async function textOf({ person, statement, order, details, notes = [] }: SigningPrompt): Promise<string> {
   const attached = details === undefined ? [] : await fileFields(order, details.bytes);
   const signed = renderFields(
-    [...statementFields(statement), ...attached].map(([name, value]) => [name, withoutMarks(value)]),
+    [...statementFields(statement), ...attached].map(([name, value]) => [name, escapeBidiControls(value)]),
   );
   const beside = notes.length === 0 ? '' : `\n${renderFields(notes)}`;
   return `\nThe console asks you to sign this as ${person}:\n\n${signed}${beside}\n`;
 }
 
-export function terminalOn(input: NodeJS.ReadableStream, output: Sink): ConsoleTerminal {
+export function createConsoleTerminal(input: NodeJS.ReadableStream, output: Sink): ConsoleTerminal {
   const lines = createInterface({ input, terminal: false });
   let isEnded = false;
   /** Null while there is no prompt, so that input typed then is ignored. */
@@ -48,7 +48,7 @@ export function terminalOn(input: NodeJS.ReadableStream, output: Sink): ConsoleT
   const answer = (withdrawn: AbortSignal): Promise<string | null> =>
     new Promise((resolve) => {
       const giveUp = (): void => onLine?.(null);
-      const timer = setTimeout(giveUp, PATIENCE_MS);
+      const timer = setTimeout(giveUp, CONFIRM_TIMEOUT_MS);
       withdrawn.addEventListener('abort', giveUp);
       onLine = (line) => {
         onLine = null;

@@ -20,7 +20,7 @@ const UNAUTHENTICATED = 16;
 /** Refusals by the state machine that concern the signer. */
 const deniedByState = /^(SIGNER_UNKNOWN|SIGNER_SUSPENDED|SIGNATURE_INVALID|ROLE_NOT_ALLOWED)\b/;
 /** Error codes that are about a file named by the operator. */
-const aboutFiles = [
+const fileErrorCodes = [
   'ENOENT',
   'EACCES',
   'EISDIR',
@@ -60,7 +60,7 @@ export function exitCodeOf(error: unknown): ExitCode {
   }
   const code = (error as { readonly code?: unknown } | null)?.code;
   if (code === 'PROOF_INVALID') return exitCodes.verificationFailed;
-  return typeof code === 'string' && aboutFiles.includes(code) ? exitCodes.usage : exitCodes.failed;
+  return typeof code === 'string' && fileErrorCodes.includes(code) ? exitCodes.usage : exitCodes.failed;
 }
 
 /** The message to print. A usage error is shown without its code, which would add nothing. */

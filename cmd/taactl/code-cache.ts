@@ -32,18 +32,18 @@ export function cacheFile(environment: NodeJS.ProcessEnv, command: string): stri
   return isOff === undefined && isAbsolute(folder) ? join(folder, 'taactl', name) : null;
 }
 
-export interface Loaded {
+export interface LoadedProgram {
   readonly exports: unknown;
   /** Writes the cache, unless an existing one was accepted. Never throws: without a cache, the next run is only slower. */
-  readonly keep: () => void;
+  readonly saveCache: () => void;
 }
 
 /** @param program a CommonJS file in ASCII */
-export function loadWithCache(program: string, cache: string | null): Loaded {
+export function loadWithCache(program: string, cache: string | null): LoadedProgram {
   const source = readFileSync(program);
   // A checksum is needed because V8 compares only the length of the source, and would run damaged code.
   const sumOf = (code: Uint8Array): number => crc32(code, crc32(process.version, crc32(source)));
-  const cachedData = cache === null ? undefined : codeIn(cache, sumOf);
+  const cachedData = cache === null ? undefined : readCachedCode(cache, sumOf);
   const text = `(function (module, require, __filename) {${source.toString('latin1')}\n})`;
   const script = new Script(text, { filename: program, cachedData });
   const module = { exports: {} };
@@ -51,13 +51,13 @@ export function loadWithCache(program: string, cache: string | null): Loaded {
   const keep = (): void => {
     if (cache !== null && script.cachedDataRejected !== false) write(cache, script.createCachedData(), sumOf);
   };
-  return { exports: module.exports, keep };
+  return { exports: module.exports, saveCache: keep };
 }
 
 type Sum = (code: Uint8Array) => number;
 
 /** Cached code runs with access to the user's key, so the file must be writable by this user alone. */
-function codeIn(cache: string, sumOf: Sum): Buffer | undefined {
+function readCachedCode(cache: string, sumOf: Sum): Buffer | undefined {
   let file: number | null = null;
   try {
     file = openSync(cache, 'r');
@@ -74,7 +74,7 @@ function codeIn(cache: string, sumOf: Sum): Buffer | undefined {
 }
 
 /** Avoids creating a missing home directory, and writing into another user's home under sudo. */
-function isOwnPlace(cache: string): boolean {
+function isOwnedByUser(cache: string): boolean {
   const caches = dirname(dirname(cache));
   const there = statSync(caches, { throwIfNoEntry: false }) ?? statSync(dirname(caches));
   return there.uid === process.geteuid?.();
@@ -85,7 +85,7 @@ function write(cache: string, code: Buffer, sumOf: Sum): void {
   sum.writeUInt32BE(sumOf(code));
   const unfinished = `${cache}.${process.pid}`;
   try {
-    if (!isOwnPlace(cache)) return;
+    if (!isOwnedByUser(cache)) return;
     mkdirSync(dirname(cache), { recursive: true, mode: 0o700 });
     try {
       writeFileSync(unfinished, Buffer.concat([code, sum]), { mode: 0o600, flag: 'wx' });

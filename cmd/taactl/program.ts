@@ -7,11 +7,11 @@ import yargs from 'yargs';
 import type { Argv } from 'yargs';
 import { safeLines, safeText } from '../../src/base/safe-text.js';
 import { loadCommands } from './commands.js';
-import { aboutModes, declareWatch, isWatchable, requirePlainDryRun } from './cli/modes.js';
+import { explainModeError, declareWatch, isWatchable, requirePlainDryRun } from './cli/modes.js';
 import type { Command } from './cli/options.js';
 import { exitCodeOf, messageOf } from '../shared/outcome.js';
-import { globalOptions, type Session, type Surroundings } from './cli/settings.js';
-import { commandLine } from './words.js';
+import { globalOptions, type Session, type ProcessContext } from './cli/settings.js';
+import { normaliseCommandLine } from './words.js';
 import { exitCodes, usageError } from '../../src/operator/errors.js';
 
 export interface ProgramOptions {
@@ -20,12 +20,12 @@ export interface ProgramOptions {
 }
 
 /** Rewrites the message for an unknown command, for which yargs only suggests a similar one or reports an unknown argument. */
-function withCommand(said: string, given: readonly string[]): string {
+function explainParserError(parserMessage: string, given: readonly string[]): string {
   const [first = ''] = given;
-  if (said.startsWith('Not enough non-option arguments'))
+  if (parserMessage.startsWith('Not enough non-option arguments'))
     return 'an argument is missing; the same command with --help names it';
-  const guess = said.startsWith('Did you mean ') ? `; d${said.slice(1)}` : null;
-  if (guess === null && said !== `Unknown argument: ${first}`) return said;
+  const guess = parserMessage.startsWith('Did you mean ') ? `; d${parserMessage.slice(1)}` : null;
+  if (guess === null && parserMessage !== `Unknown argument: ${first}`) return parserMessage;
   return `there is no command ${given.join(' ')}${guess ?? ';'} taactl --help lists them`;
 }
 
@@ -89,10 +89,12 @@ export function commandTree(
       'Exit codes: 0 ok, 1 failed, 2 usage, 3 not reachable, 4 verification failed, 5 denied, 6 not fully checked, 7 waits for more signatures',
     )
     .fail((message: string | null, error: unknown) => {
-      const said = (message ?? 'the command line cannot be understood').replaceAll(/\s*\n\s*/g, ' ');
+      const parserMessage = (message ?? 'the command line cannot be understood').replaceAll(/\s*\n\s*/g, ' ');
       const given = cli.parsed === false ? [] : cli.parsed.argv._;
       // The text that a check returns arrives both as message and as error.
-      throw error instanceof Error ? error : usageError(withCommand(aboutModes(said), given.map(String)));
+      throw error instanceof Error
+        ? error
+        : usageError(explainParserError(explainModeError(parserMessage), given.map(String)));
     })
     // The type declarations still describe an older second argument.
     .check((flags, { array }: { readonly array?: unknown }) => requireOnce(flags, array as readonly string[]))
@@ -104,9 +106,9 @@ export function commandTree(
 }
 
 /** Runs one command line. @returns the exit code; never throws */
-export function runTaactl(options: ProgramOptions, surroundings: Surroundings): Promise<number> {
-  return reported(surroundings, async () => {
-    const line = commandLine(options.arguments);
+export function runTaactl(options: ProgramOptions, processContext: ProcessContext): Promise<number> {
+  return withErrorReporting(processContext, async () => {
+    const line = normaliseCommandLine(options.arguments);
     const commands = await loadCommands(line.words[0]);
     requirePlainDryRun(line.args);
     const run = async (given: Omit<Session, 'exitCode'>): Promise<number> => {
@@ -123,13 +125,13 @@ export function runTaactl(options: ProgramOptions, surroundings: Surroundings): 
     };
     const isWatched =
       isWatchable(line.words) && line.args.includes('--watch') && !line.args.includes('--help');
-    if (!isWatched) return run(surroundings);
+    if (!isWatched) return run(processContext);
     const { watch } = await import('./cli/watch.js');
-    return watch((given) => reported(given, () => run(given)), surroundings);
+    return watch((given) => withErrorReporting(given, () => run(given)), processContext);
   });
 }
 
-async function reported({ stderr }: Surroundings, work: () => Promise<number>): Promise<number> {
+async function withErrorReporting({ stderr }: ProcessContext, work: () => Promise<number>): Promise<number> {
   try {
     return await work();
   } catch (error) {

@@ -25,7 +25,7 @@ const switches = ['--help', '--version', '--watch', '--dry-run'];
 
 const takesValue = (arg: string): boolean => /^(-o|--[^=]+)$/.test(arg) && !switches.includes(arg);
 
-export function commandLine(given: readonly string[]): CommandLine {
+export function normaliseCommandLine(given: readonly string[]): CommandLine {
   const args = [...given];
   const places = () =>
     args.flatMap((arg, i) => (arg.startsWith('-') || takesValue(args[i - 1] ?? '') ? [] : [i])).slice(0, 3);

@@ -1,20 +1,20 @@
 /** `taad backup` and `taad restore`: their options, and what they print. */
 
 import { constants, setPriority } from 'node:os';
-import { backUp, type Telling } from '../../src/host/backup/index.js';
+import { backUp, type BackupOutput } from '../../src/host/backup/index.js';
 import { restore } from '../../src/host/backup/restore.js';
-import { parsed, usageError } from './options.js';
+import { parseOptions, usageError } from './options.js';
 
-const TELL_MS = 5_000;
+const PROGRESS_INTERVAL_MS = 5_000;
 
-function telling(): Telling {
-  let told = performance.now();
+function createProgressReporter(): BackupOutput {
+  let lastReportedAt = performance.now();
   return {
     say: (line) => void process.stdout.write(`${line}\n`),
     warn: (line) => void process.stderr.write(`taad: warning: ${line}\n`),
     progress: (records, of) => {
-      if (performance.now() - told < TELL_MS) return;
-      told = performance.now();
+      if (performance.now() - lastReportedAt < PROGRESS_INTERVAL_MS) return;
+      lastReportedAt = performance.now();
       process.stderr.write(`taad: ${records} of ${of} records so far\n`);
     },
   };
@@ -24,21 +24,28 @@ const file = { type: 'string' } as const;
 
 export async function backupCommand(args: readonly string[]): Promise<number> {
   const options = { config: file, to: file, 'keys-passphrase-file': file };
-  const { config, to, 'keys-passphrase-file': passphrase } = parsed({ args: [...args], options }).values;
+  const {
+    config,
+    to,
+    'keys-passphrase-file': passphrase,
+  } = parseOptions({ args: [...args], options }).values;
   if (!config || !to) throw usageError('give taad backup --config FILE --to DIRECTORY');
   // Give way to the node on processor and disk: Linux derives the I/O priority from the CPU priority.
   setPriority(constants.priority.PRIORITY_LOW);
-  await backUp({ configFile: config, to, keysPassphraseFile: passphrase ?? null }, telling());
+  await backUp({ configFile: config, to, keysPassphraseFile: passphrase ?? null }, createProgressReporter());
   return 0;
 }
 
 export async function restoreCommand(args: readonly string[]): Promise<number> {
   const options = { config: file, from: file, checkpoint: { ...file, multiple: true } } as const;
-  const { values, positionals } = parsed({ args: [...args], options, allowPositionals: true });
+  const { values, positionals } = parseOptions({ args: [...args], options, allowPositionals: true });
   const { config, from, checkpoint = [] } = values;
   // A shell turns `--checkpoint *.receipt` into one option and further words.
   if (!config || !from || (positionals.length > 0 && checkpoint.length === 0))
     throw usageError('give taad restore --config FILE --from DIRECTORY');
-  await restore({ configFile: config, from, checkpoints: [...checkpoint, ...positionals] }, telling());
+  await restore(
+    { configFile: config, from, checkpoints: [...checkpoint, ...positionals] },
+    createProgressReporter(),
+  );
   return 0;
 }

@@ -20,7 +20,7 @@ const optionsIn = (text: string): readonly OptionDescription[] => [
 ];
 
 /** @param usage lines of the form `taad [COMMAND] OPTIONS  description`; indented lines add options */
-function describedBy(usage: string): CommandDescription {
+function parseUsage(usage: string): CommandDescription {
   const forms = usage.split(/^taad /m).map((text) => ({ text, word: /^[a-z][a-z-]*/.exec(text)?.[0] ?? '' }));
   const commandOf = (word: string): CommandDescription => {
     const text = forms.flatMap((form) => (form.word === word ? [form.text] : [])).join('');
@@ -45,6 +45,6 @@ function describedBy(usage: string): CommandDescription {
 export function printCompletion(args: readonly string[], usage: string): Promise<number> {
   const shell = shells.find((known) => known === args.join(' '));
   if (shell === undefined) throw usageError(`give taad completion ${shells.join('|')}`);
-  const script = completionScript('taad', describedBy(usage), shell);
+  const script = completionScript('taad', parseUsage(usage), shell);
   return new Promise((resolve) => process.stdout.write(script, (error) => resolve(error ? 1 : 0)));
 }

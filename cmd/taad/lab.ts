@@ -18,7 +18,7 @@ const print = (line: string): void => {
   process.stdout.write(`${line}\n`);
 };
 
-function welcome(cluster: LabCluster): void {
+function printWelcome(cluster: LabCluster): void {
   const { directory, clusterId } = cluster.files.plan;
   print('');
   print(`laboratory ${clusterId}: its reference is its own clock, NOT UTC(NICT); its certificates say so`);
@@ -50,7 +50,7 @@ function welcome(cluster: LabCluster): void {
   print('');
 }
 
-export interface LaboratoryCall {
+export interface LaboratoryOptions {
   readonly arguments: readonly string[];
   /** The name by which the command was called, for its help. */
   readonly name: string;
@@ -59,7 +59,7 @@ export interface LaboratoryCall {
 }
 
 /** @returns the exit code; wrong arguments end the process */
-export async function laboratory(call: LaboratoryCall): Promise<number> {
+export async function laboratory(call: LaboratoryOptions): Promise<number> {
   const args = await yargs(call.arguments)
     .scriptName(call.name)
     .locale('en')
@@ -103,9 +103,9 @@ const farewell = (name: string, kept: string | undefined): string =>
     ? `the laboratory's keys, log and certificates are deleted; to keep them next time: ${name} --dir DIRECTORY`
     : `the laboratory's keys, log and certificates are kept; to go on with them: ${name} --dir ${shellWord(kept)}`;
 
-async function begin(lab: Laboratory): Promise<void> {
+async function startLaboratory(lab: Laboratory): Promise<void> {
   await lab.startNodes();
-  welcome(lab.cluster);
+  printWelcome(lab.cluster);
   await lab.startTsas();
 }
 
@@ -115,7 +115,7 @@ async function runOnce(directory: string, stopped: AbortSignal): Promise<number>
   print('starting the laboratory …');
   const lab = await Laboratory.prepare(directory, print);
   try {
-    await begin(lab);
+    await startLaboratory(lab);
     if ((await Promise.race([lab.firstCertificate(), interrupted])) === 'interrupted') return 1;
     const report = await lab.report();
     await lab.close();
@@ -141,7 +141,7 @@ async function runUntilStopped(directory: string, stopped: AbortSignal): Promise
     print(
       'starting the laboratory (Ctrl-C stops it); its TSAs are audited every second, and only changes are printed …',
     );
-    await begin(lab);
+    await startLaboratory(lab);
     await interrupted;
     print('stopping …');
     return 0;

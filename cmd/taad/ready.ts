@@ -1,13 +1,13 @@
 /** `taad ready`: the readiness probe of a container. */
 
-import { askReadiness } from '../../src/host/monitors/readiness-probe.js';
-import { parsed, usageError } from './options.js';
+import { probeReadiness } from '../../src/host/monitors/readiness-probe.js';
+import { parseOptions, usageError } from './options.js';
 
 /** @returns 0 if the node is ready */
 export async function readyCommand(args: readonly string[]): Promise<number> {
-  const { config } = parsed({ args: [...args], options: { config: { type: 'string' } } }).values;
+  const { config } = parseOptions({ args: [...args], options: { config: { type: 'string' } } }).values;
   if (config === undefined) throw usageError('give taad ready --config FILE');
-  const { isReady, text } = await askReadiness(config);
+  const { isReady, text } = await probeReadiness(config);
   process.stdout.write(`${text}\n`);
   return isReady ? 0 : 1;
 }

@@ -2,35 +2,35 @@
 
 import { closeSync, openSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
-import { collectorFlags } from '../../src/host/process/gc-flags.js';
+import { nodeGcFlags } from '../../src/host/process/gc-flags.js';
 import { readConfig } from '../../src/host/config/index.js';
 import type { Daemon } from '../../src/host/daemon.js';
 import { operatorMessage, stackOf, startFailure } from '../../src/host/process/failure.js';
-import { journalLine, leadsToJournald, type JournalEntry } from '../../src/host/process/logger.js';
-import { LastEnd } from '../../src/host/process/last-exit.js';
-import { preferThisSession } from '../../src/host/process/cpu-priority.js';
+import { formatLogLine, isJournaldStream, type LogFields } from '../../src/host/process/logger.js';
+import { LastExitFile } from '../../src/host/process/last-exit.js';
+import { raiseSessionPriority } from '../../src/host/process/cpu-priority.js';
 import { endProcess } from '../../src/store/index.js';
 
-const isJournald = leadsToJournald(1, process.env['JOURNAL_STREAM']);
+const isJournald = isJournaldStream(1, process.env['JOURNAL_STREAM']);
 let node: string | null = null;
 
-function log(entry: JournalEntry): void {
-  process.stdout.write(journalLine(new Date(), entry, { node, isJournald }));
+function log(entry: LogFields): void {
+  process.stdout.write(formatLogLine(new Date(), entry, { node, isJournald }));
 }
 
 let ending = false;
-let lastEnd: LastEnd | null = null;
+let lastEnd: LastExitFile | null = null;
 
 /**
  * Ends the process after a disk failure, a broken invariant or an uncaught error. Nothing may be acknowledged afterwards, not even a clean
  * stop.
  */
-function endAtOnce(error: unknown): void {
+function exitOnFatalError(error: unknown): void {
   if (ending) return;
   ending = true;
   const message = operatorMessage(error);
   log({ severity: 'alarm', code: 'FATAL', message, stack: stackOf(error) });
-  endProcess(70, lastEnd?.ends(`with ${message}`));
+  endProcess(70, lastEnd?.recordExit(`with ${message}`));
 }
 
 /** With a terminal, SIGHUP means that it was closed, and the nodes of a laboratory must not outlive it. A service has none. */
@@ -46,14 +46,14 @@ function hasTerminal(): boolean {
 async function run(file: string, version: string): Promise<void> {
   const config = readConfig(file);
   node = config.node;
-  for (const flag of collectorFlags(process.versions.node)) setFlagsFromString(flag);
-  preferThisSession();
+  for (const flag of nodeGcFlags(process.versions.node)) setFlagsFromString(flag);
+  raiseSessionPriority();
   // The bulk of the program is loaded only now, so that a mistake in the configuration is reported in half the time.
   const { startDaemon } = await import('../../src/host/daemon.js');
-  lastEnd = new LastEnd(config.dataDirectory);
+  lastEnd = new LastExitFile(config.dataDirectory);
   let daemon: Daemon | null = null;
   process.on('uncaughtException', (error) => {
-    if (daemon === null) endAtOnce(error);
+    if (daemon === null) exitOnFatalError(error);
     else daemon.core.fail(error);
   });
   let stopping = false;
@@ -89,7 +89,7 @@ async function run(file: string, version: string): Promise<void> {
     version,
     lastEnd,
     notifier: { notify: (notice) => log({ ...notice }) },
-    fatal: endAtOnce,
+    fatal: exitOnFatalError,
     removed: (detail) => {
       log({ severity: 'alarm', code: 'NODE_REMOVED', message: detail });
       stop('removal');
@@ -101,11 +101,11 @@ async function run(file: string, version: string): Promise<void> {
 }
 
 /** Logs a failed start as JSON, like all other output. Databases may be open, and a plain exit could abort in their destructors. */
-function endUnstarted(error: unknown): void {
+function exitOnStartFailure(error: unknown): void {
   log(startFailure(error));
-  endProcess(1, lastEnd?.ends(`with ${operatorMessage(error)}`));
+  endProcess(1, lastEnd?.recordExit(`with ${operatorMessage(error)}`));
 }
 
 /** Resolves when the node runs; a node that cannot start ends the process. */
 export const runNode = (file: string, version: string): Promise<void> =>
-  run(file, version).catch(endUnstarted);
+  run(file, version).catch(exitOnStartFailure);

@@ -8,7 +8,7 @@ import type { SignatureVerifier } from '../base/crypto.js';
 import type { WitnessState } from './storage.js';
 import type { TreeHead, TreeSize } from './types.js';
 
-export type LineForm = 'plain' | 'timestamped';
+export type SignatureForm = 'plain' | 'timestamped';
 
 export type CosignerInput =
   /** The tree has reached a boundary. Sizes must not decrease. */
@@ -21,7 +21,7 @@ export type CosignerInput =
   | {
       readonly kind: 'signed';
       readonly size: TreeSize;
-      readonly form: LineForm;
+      readonly form: SignatureForm;
       readonly signature: Uint8Array;
     }
   /** The log key could not be used. Signing is retried at the next tick. */
@@ -34,7 +34,12 @@ export type CosignerEffect =
   /** Answer with `witnessSaved` after fsync. At most one is outstanding. A failure must end the process. */
   | { readonly kind: 'saveWitness'; readonly state: WitnessState }
   /** Sign with the log key; answer with `signed` or `signFailed`. */
-  | { readonly kind: 'sign'; readonly size: TreeSize; readonly form: LineForm; readonly message: Uint8Array }
+  | {
+      readonly kind: 'sign';
+      readonly size: TreeSize;
+      readonly form: SignatureForm;
+      readonly message: Uint8Array;
+    }
   /** To all other nodes. */
   | { readonly kind: 'broadcast'; readonly bytes: Uint8Array }
   | { readonly kind: 'send'; readonly to: string; readonly bytes: Uint8Array }

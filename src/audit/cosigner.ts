@@ -25,7 +25,7 @@ import { nodesOf, type CheckpointPolicy, type PolicyNode } from '../verify/log/c
 import {
   type Checkpoint,
   cosignatureMessage,
-  holdsOnly,
+  hasOnlySignatures,
   plainMessage,
   possibleMeasurers,
   readCheckpoint,
@@ -40,7 +40,7 @@ import type {
   CosignerInput,
   CosignerStart,
   CosignerStatus,
-  LineForm,
+  SignatureForm,
 } from './cosigner-api.js';
 import {
   MAX_HEADS,
@@ -49,9 +49,9 @@ import {
   type CheckpointMessage,
   type SignedHead,
   type Stamp,
-} from './lines.js';
-import { PeerLines, type ValidLines } from './peer-lines.js';
-import { noteOf, suffice } from './note-of-lines.js';
+} from './cosignature-messages.js';
+import { PeerCosignatures, type ValidCosignatures } from './peer-cosignatures.js';
+import { noteOf, isPublishable } from './checkpoint-note.js';
 import { Recipients } from './recipients.js';
 import type { WitnessState } from './storage.js';
 import type { TreeHead, TreeSize } from './types.js';
@@ -74,7 +74,7 @@ interface Job {
 /** How many heads signed by this node are kept while nothing is published. */
 const KEPT_OWN = 2 * MAX_HEADS;
 /** Every so many ticks, records that nobody waits for are published, up to the tree size of the previous such tick. */
-const TICKS_TO_SETTLE = 10;
+const PERIODIC_PUBLICATION_TICKS = 10;
 
 export class Cosigner {
   readonly #self: string;
@@ -94,15 +94,15 @@ export class Cosigner {
   /** Publication is due up to this size, so this node may start signing on its own initiative. */
   #due: TreeSize;
   /** True if `#due` was raised by the periodic publication, and not for a waiting caller. */
-  #isSettling = false;
+  #isPeriodic = false;
   /** The last size that this node started on its own initiative, and whether its cosignature is broadcast. */
   #begun: { readonly size: TreeSize; readonly isForAll: boolean } = { size: 0, isForAll: true };
   /** Whether a checkpoint has been published since the start. */
   #hasPublished = false;
   #ticks = 0;
   /** The tree size at the last periodic publication. */
-  #settling: TreeSize = 0;
-  readonly #peers: PeerLines;
+  #periodicSize: TreeSize = 0;
+  readonly #peers: PeerCosignatures;
   readonly #recipients = new Recipients();
   #claims: Claim[] = [];
   /** The size signed last, if it was still unpublished at the last tick; otherwise 0. */
@@ -110,10 +110,10 @@ export class Cosigner {
   /** `#awaited` if it was the same at the last two ticks, otherwise 0. This node stops waiting for that size. */
   #stale: TreeSize = 0;
   /** Signing failed: no further attempt before the next tick. */
-  #signerRests = false;
+  #isSigningPaused = false;
   #final: 'diverged' | 'wrongLogKey' | null = null;
   #keyProven = false;
-  readonly #accused = new Set<string>();
+  readonly #reportedForks = new Set<string>();
   #effects: CosignerEffect[] = [];
 
   constructor(start: CosignerStart) {
@@ -122,7 +122,7 @@ export class Cosigner {
     this.#verifier = start.verifier;
     this.#applied = start.size;
     this.#witness = start.witness;
-    this.#peers = new PeerLines(start.verifier);
+    this.#peers = new PeerCosignatures(start.verifier);
     this.#onDemand = start.onDemand === true;
     this.#due = this.#onDemand ? 0 : Infinity;
     if (start.boundary !== null) this.#boundaries.add(start.boundary);
@@ -138,7 +138,7 @@ export class Cosigner {
     this.#settleClaims();
     if (this.#isDiverged()) return this.#effects;
     this.#publish();
-    if (this.#hasLineToShow(input)) this.#ask();
+    if (this.#hasCosignatureToSend(input)) this.#requestCosignatures();
     this.#sign(clock);
     return this.#effects;
   }
@@ -179,7 +179,7 @@ export class Cosigner {
       case 'signFailed':
         if (this.#job?.head.size !== input.size) break;
         this.#job = null;
-        this.#signerRests = true;
+        this.#isSigningPaused = true;
         break;
       case 'message':
         this.#takeMessage(input.from, input.bytes);
@@ -200,17 +200,17 @@ export class Cosigner {
 
   #allowNewest(): void {
     this.#due = Math.max(this.#due, this.#boundaries.newest()?.size ?? 0);
-    this.#isSettling = false;
+    this.#isPeriodic = false;
   }
 
-  #takeSignature(size: TreeSize, form: LineForm, signature: Uint8Array): void {
+  #takeSignature(size: TreeSize, form: SignatureForm, signature: Uint8Array): void {
     const job = this.#job;
     if (job?.head.size !== size) return;
     if (form === 'plain') job.plain = signature;
     else if (job.stamp !== null) job.stamp.signature = signature;
     if (job.plain === null || job.stamp?.signature === null) return;
     this.#job = null;
-    if (!this.#provesKey(job.head, job.plain)) {
+    if (!this.#verifyOwnKey(job.head, job.plain)) {
       this.#final = 'wrongLogKey';
       this.#effects.push({ kind: 'wrongLogKey' });
       return;
@@ -221,7 +221,7 @@ export class Cosigner {
     if (this.#own.size > KEPT_OWN) this.#own.delete(Math.min(...this.#own.keys()));
     const isForAll = size === this.#begun.size && this.#begun.isForAll;
     if (!this.#onDemand || !this.#hasPublished || isStampedLate || isForAll) this.#broadcast([head], false);
-    else for (const name of this.#recipients.waitingFor(size)) this.#send(name, head);
+    else for (const name of this.#recipients.takeRequesters(size)) this.#send(name, head);
   }
 
   #takeMessage(from: string, bytes: Uint8Array): void {
@@ -244,9 +244,9 @@ export class Cosigner {
     if (asked === 0) return;
     const own = this.#own.get(asked) ?? this.#own.get(this.#latestOwn());
     if (own !== undefined && own.size >= asked) {
-      if (retry || !this.#recipients.isTold(from, own.size)) this.#send(from, own);
+      if (retry || !this.#recipients.wasSent(from, own.size)) this.#send(from, own);
     } else if (asked <= this.#published) this.#sendNote(from);
-    else this.#recipients.asked(from, asked);
+    else this.#recipients.noteRequest(from, asked);
   }
 
   #takeHead(from: string, head: SignedHead): void {
@@ -266,24 +266,24 @@ export class Cosigner {
     // before it is reached.
     if (size <= this.#published || this.#claims.some(({ by }) => by === 'quorum')) return;
     const verdict = verifyCheckpoint(note, policy, this.#verifier, possibleMeasurers(policy));
-    if (verdict.ok && holdsOnly(note, verdict.lines)) this.#claim(verdict.checkpoint, 'quorum', note);
+    if (verdict.ok && hasOnlySignatures(note, verdict.lines)) this.#claim(verdict.checkpoint, 'quorum', note);
   }
 
   /** Makes records that nobody waits for due after a delay, during which another node's checkpoint may cover them. */
   #makeDue(newest: TreeSize): void {
     // No delay after a start, because a node that knows no checkpoint can prove nothing.
     if (!this.#hasPublished) this.#allowNewest();
-    else if (++this.#ticks % TICKS_TO_SETTLE === 0) {
-      if (this.#due < this.#settling) {
-        this.#due = this.#settling;
-        this.#isSettling = true;
+    else if (++this.#ticks % PERIODIC_PUBLICATION_TICKS === 0) {
+      if (this.#due < this.#periodicSize) {
+        this.#due = this.#periodicSize;
+        this.#isPeriodic = true;
       }
-      this.#settling = newest;
+      this.#periodicSize = newest;
     }
   }
 
   #tick(clock: number | null): void {
-    this.#signerRests = false;
+    this.#isSigningPaused = false;
     const newest = this.#boundaries.newest()?.size ?? 0;
     const isAwaited = this.#published < Math.min(this.#due, newest);
     this.#makeDue(newest);
@@ -295,7 +295,7 @@ export class Cosigner {
     this.#awaited = awaited;
     // The first tick after signing only starts the wait: the peers' cosignatures may still be on their way.
     if (!isAwaited || awaited !== this.#stale) return;
-    this.#recipients.forsaken();
+    this.#recipients.clearHelpers();
     this.#allowNewest();
     const waiting = [...this.#own.values()].filter(({ size }) => size > this.#published);
     this.#broadcast(waiting.slice(-MAX_HEADS), true);
@@ -379,7 +379,7 @@ export class Cosigner {
     const newest = this.#boundaries.newest();
     if (newest === undefined || newest.size <= floor || floor >= this.#due) return null;
     if (this.#waitsForOwn(witness)) return null;
-    this.#begun = { size: newest.size, isForAll: this.#isSettling };
+    this.#begun = { size: newest.size, isForAll: this.#isPeriodic };
     return newest;
   }
 
@@ -390,7 +390,7 @@ export class Cosigner {
   }
 
   #isBusy(): boolean {
-    return this.#final !== null || this.#saving !== null || this.#job !== null || this.#signerRests;
+    return this.#final !== null || this.#saving !== null || this.#job !== null || this.#isSigningPaused;
   }
 
   #startJob(head: TreeHead, clock: number | null): void {
@@ -421,7 +421,7 @@ export class Cosigner {
   }
 
   /** Verifies this node's first signature to detect a wrong key file: peers would reject every checkpoint signed with it. */
-  #provesKey(head: TreeHead, plain: Uint8Array): boolean {
+  #verifyOwnKey(head: TreeHead, plain: Uint8Array): boolean {
     const node = this.#node(this.#self, head.size);
     this.#keyProven ||=
       node !== undefined && verifyPlain(this.#verifier, node, this.#checkpoint(head), plain);
@@ -429,7 +429,7 @@ export class Cosigner {
   }
 
   /** Whether this node has just finished signing, or a caller now waits for a size that it has already signed. */
-  #hasLineToShow({ kind }: CosignerInput): boolean {
+  #hasCosignatureToSend({ kind }: CosignerInput): boolean {
     return kind === 'signed' ? this.#job === null : kind === 'wanted' && this.#latestOwn() >= this.#due;
   }
 
@@ -437,10 +437,10 @@ export class Cosigner {
    * Requests cosignatures from peers while a local caller waits, even if this node signed the size for a peer: under load, sizes that
    * others started overtake the one that it started itself.
    */
-  #ask(): void {
+  #requestCosignatures(): void {
     const size = this.#latestOwn();
     const own = this.#own.get(size);
-    const isAwaited = this.#onDemand && !this.#isSettling && this.#published < this.#due;
+    const isAwaited = this.#onDemand && !this.#isPeriodic && this.#published < this.#due;
     if (own === undefined || !isAwaited || !this.#hasPublished || size <= this.#published) return;
     const peers = nodesOf(this.#policyAt(size)).flatMap(({ name }) => (name === this.#self ? [] : [name]));
     for (const name of this.#recipients.toAsk(size, peers)) this.#send(name, own);
@@ -465,27 +465,27 @@ export class Cosigner {
 
   #assemble(boundary: TreeHead): Uint8Array | null {
     const policy = this.#policyAt(boundary.size);
-    const own = this.#ownLines(boundary.size);
+    const own = this.#ownCosignatures(boundary.size);
     if (own.length + this.#peers.candidates(policy, boundary) < policy.quorum) return null;
     const lines = [...own];
-    if (suffice(policy, lines)) return this.#note(boundary, lines);
+    if (isPublishable(policy, lines)) return this.#note(boundary, lines);
     // Include no more cosignatures than are needed: every reader of a receipt verifies them again.
     for (const line of this.#peers.valid(policy, this.#checkpoint(boundary))) {
       lines.push(line);
-      if (!suffice(policy, lines)) continue;
-      this.#recipients.helped(lines.flatMap(({ node }) => (node.name === this.#self ? [] : [node.name])));
+      if (!isPublishable(policy, lines)) continue;
+      this.#recipients.setHelpers(lines.flatMap(({ node }) => (node.name === this.#self ? [] : [node.name])));
       return this.#note(boundary, lines);
     }
     return null;
   }
 
-  #ownLines(size: TreeSize): readonly ValidLines[] {
+  #ownCosignatures(size: TreeSize): readonly ValidCosignatures[] {
     const own = this.#own.get(size);
     const node = this.#node(this.#self, size);
     return own === undefined || node === undefined ? [] : [{ node, head: own, stamped: own.stamp !== null }];
   }
 
-  #note(head: TreeHead, lines: readonly ValidLines[]): Uint8Array {
+  #note(head: TreeHead, lines: readonly ValidCosignatures[]): Uint8Array {
     return noteOf(this.#policyAt(head.size), this.#checkpoint(head), lines);
   }
 
@@ -509,10 +509,10 @@ export class Cosigner {
     if (equalBytes(head.root, own.root)) return true;
     this.#peers.drop(peer, head.size);
     const node = this.#node(peer, head.size);
-    if (node === undefined || this.#accused.has(peer)) return false;
+    if (node === undefined || this.#reportedForks.has(peer)) return false;
     const theirs = this.#checkpoint(head);
     if (!verifyPlain(this.#verifier, node, theirs, head.plain)) return false;
-    this.#accused.add(peer);
+    this.#reportedForks.add(peer);
     this.#effects.push({
       kind: 'forkEvidence',
       peer,
@@ -526,13 +526,13 @@ export class Cosigner {
 
   #broadcast(heads: readonly SignedHead[], retry: boolean): void {
     for (const { size } of heads)
-      for (const { name } of nodesOf(this.#policyAt(size))) this.#recipients.told(name, size);
+      for (const { name } of nodesOf(this.#policyAt(size))) this.#recipients.markSent(name, size);
     const message: CheckpointMessage = { kind: 'lines', published: this.#published, retry, heads };
     this.#effects.push({ kind: 'broadcast', bytes: encodeMessage(message) });
   }
 
   #send(to: string, head: SignedHead): void {
-    this.#recipients.told(to, head.size);
+    this.#recipients.markSent(to, head.size);
     const message: CheckpointMessage = {
       kind: 'lines',
       published: this.#published,

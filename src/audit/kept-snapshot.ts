@@ -41,18 +41,18 @@ export interface RecordedState extends SnapshotBody {
 
 const VERSION = 1;
 /** The size limit for everything except the snapshot: the record, its proof and the other fields. */
-const MAX_BESIDE_BYTES = 8 << 20;
+const MAX_OVERHEAD_BYTES = 8 << 20;
 
-export function encodeKept(kept: RecordedState): Uint8Array {
+export function encodeKeptSnapshot(kept: RecordedState): Uint8Array {
   const { index, term, leaf, leafIndex } = kept;
   const proof = kept.proof && publicationBody(kept.proof);
   return encode({ v: VERSION, index, term, leaf, leafIndex, proof, snapshot: encodeSnapshot(kept) });
 }
 
 /** Returns null for malformed bytes. They can be ignored, because the next proven snapshot replaces them. */
-export const decodeKept = (bytes: Uint8Array): RecordedState | null =>
+export const decodeKeptSnapshot = (bytes: Uint8Array): RecordedState | null =>
   orNull(() =>
-    decodeMap(bytes, 'kept', read, { maxBytes: MAX_SNAPSHOT_BYTES + MAX_BESIDE_BYTES, maxDepth: 6 }),
+    decodeMap(bytes, 'kept', read, { maxBytes: MAX_SNAPSHOT_BYTES + MAX_OVERHEAD_BYTES, maxDepth: 6 }),
   );
 
 function read(reader: CborReader): RecordedState {

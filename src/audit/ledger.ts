@@ -10,7 +10,7 @@ import { concat, equalBytes } from '../base/bytes.js';
 import { EMPTY_ROOT, HASH_BYTES, leafHash } from '../verify/log/merkle.js';
 import { LedgerError } from './errors.js';
 import { assemble, consistencySteps, cover, inclusionSteps, type ProofStep } from './proofs.js';
-import type { LedgerImage, LedgerWrites } from './storage.js';
+import type { LedgerSnapshot, LedgerWrites } from './storage.js';
 import {
   DEFAULT_LEDGER_CACHE,
   TileReader,
@@ -54,9 +54,9 @@ export class Ledger {
    * Restores the ledger from a snapshot, or makes an empty one. Costs at most 255 hashes per tile level, whatever the size.
    * @throws LedgerError `damaged` if the parts of the snapshot do not match each other
    */
-  static restore(image: LedgerImage | null, store: LedgerReader, cache = DEFAULT_LEDGER_CACHE): Ledger {
+  static restore(image: LedgerSnapshot | null, store: LedgerReader, cache = DEFAULT_LEDGER_CACHE): Ledger {
     if (image === null) return new Ledger(new TreeEdge(), [], store, cache);
-    const fault = imageFault(image);
+    const fault = ledgerSnapshotFault(image);
     if (fault !== null) throw new LedgerError('damaged', `image of size ${image.size}: ${fault}`);
     return new Ledger(TreeEdge.restore(image.size, image.edge), image.tail, store, cache);
   }
@@ -103,7 +103,7 @@ export class Ledger {
   }
 
   /** The current ledger snapshot. It must be stored in one write with the tiles and bundles taken so far. */
-  image(appliedIndex: number, appliedTime: bigint, state: Uint8Array): LedgerImage {
+  image(appliedIndex: number, appliedTime: bigint, state: Uint8Array): LedgerSnapshot {
     return {
       appliedIndex,
       appliedTime,
@@ -253,7 +253,7 @@ export class Ledger {
 }
 
 /** Describes what is inconsistent in a ledger snapshot, or returns null. The edge must fit the size, and the tail must hash to it. */
-export function imageFault(image: LedgerImage): string | null {
+export function ledgerSnapshotFault(image: LedgerSnapshot): string | null {
   if (!isCount(image.size)) return 'not a size';
   for (let level = 0; level <= MAX_TILE_LEVEL; level++) {
     const hashes = image.edge[level] ?? [];

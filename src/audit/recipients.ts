@@ -10,49 +10,49 @@ export class Recipients {
   /** The peers that cosigned the last checkpoint; null means that all peers are asked. */
   #helpers: readonly string[] | null = null;
   /** By peer: the smallest size for which it wants a cosignature. */
-  readonly #asking = new Map<string, TreeSize>();
+  readonly #requests = new Map<string, TreeSize>();
   /** By size: the peers that have been sent this node's cosignature. */
-  readonly #told = new Map<TreeSize, Set<string>>();
+  readonly #sent = new Map<TreeSize, Set<string>>();
 
   /** Remembers the peers that cosigned a published checkpoint with this node. */
-  helped(names: readonly string[]): void {
+  setHelpers(names: readonly string[]): void {
     this.#helpers = names;
   }
 
   /** Forgets the helpers, because they did not answer. */
-  forsaken(): void {
+  clearHelpers(): void {
     this.#helpers = null;
   }
 
   /** Notes that the peer is to be sent a cosignature as soon as there is one of at least that size. */
-  asked(peer: string, size: TreeSize): void {
-    this.#asking.set(peer, size);
+  noteRequest(peer: string, size: TreeSize): void {
+    this.#requests.set(peer, size);
   }
 
   /** Removes and returns the peers whose requests a cosignature of this size satisfies. */
-  waitingFor(size: TreeSize): readonly string[] {
-    const found = [...this.#asking].flatMap(([peer, asked]) => (asked <= size ? [peer] : []));
-    for (const peer of found) this.#asking.delete(peer);
+  takeRequesters(size: TreeSize): readonly string[] {
+    const found = [...this.#requests].flatMap(([peer, asked]) => (asked <= size ? [peer] : []));
+    for (const peer of found) this.#requests.delete(peer);
     return found;
   }
 
   /** The peers whose cosignatures this node needs and that have not been sent its own. @param peers all that could cosign */
   toAsk(size: TreeSize, peers: readonly string[]): readonly string[] {
-    return (this.#helpers ?? peers).filter((name) => !this.isTold(name, size));
+    return (this.#helpers ?? peers).filter((name) => !this.wasSent(name, size));
   }
 
-  told(peer: string, size: TreeSize): void {
-    const told = this.#told.get(size);
-    if (told === undefined) this.#told.set(size, new Set([peer]));
+  markSent(peer: string, size: TreeSize): void {
+    const told = this.#sent.get(size);
+    if (told === undefined) this.#sent.set(size, new Set([peer]));
     else told.add(peer);
   }
 
-  isTold(peer: string, size: TreeSize): boolean {
-    return this.#told.get(size)?.has(peer) === true;
+  wasSent(peer: string, size: TreeSize): boolean {
+    return this.#sent.get(size)?.has(peer) === true;
   }
 
   /** Cosignatures below this size are no longer sent. */
   forgetBelow(size: TreeSize): void {
-    for (const told of this.#told.keys()) if (told < size) this.#told.delete(told);
+    for (const told of this.#sent.keys()) if (told < size) this.#sent.delete(told);
   }
 }

@@ -6,9 +6,9 @@
 import { asBytes, decodeMap } from '../base/cbor-reader.js';
 import { CborError, encode } from '../base/cbor.js';
 import { HASH_BYTES } from '../verify/log/merkle.js';
-import type { LedgerImage } from './storage.js';
+import type { LedgerSnapshot } from './storage.js';
 
-export type SnapshotBody = Pick<LedgerImage, 'size' | 'edge' | 'tail' | 'state'>;
+export type SnapshotBody = Pick<LedgerSnapshot, 'size' | 'edge' | 'tail' | 'state'>;
 
 const VERSION = 1;
 /** Generous, because the whole replicated state is inside, but still a limit. */

@@ -12,7 +12,7 @@ import type { DetachedBody, LeafIndex, TreeSize } from './types.js';
  * The right edge of the tree and the replicated state after one applied Raft entry. Stored as one value, so that they
  * always match.
  */
-export interface LedgerImage {
+export interface LedgerSnapshot {
   /** Raft index of the last applied entry. */
   readonly appliedIndex: number;
   /** Cluster time of that entry. */
@@ -38,7 +38,7 @@ export interface LedgerWrites {
   readonly checkpoints: readonly { readonly size: TreeSize; readonly note: Uint8Array }[];
   /** The checkpoints were published long ago: none of them is redundant, however quickly they are written. */
   readonly oldCheckpoints?: true;
-  readonly image?: LedgerImage;
+  readonly image?: LedgerSnapshot;
   readonly origin?: LedgerOrigin;
   /** The newest snapshot that this node can prove to a node that was left behind (./kept-snapshot.ts). */
   readonly kept?: Uint8Array;
@@ -89,7 +89,7 @@ export interface FormerLedger {
 export interface LedgerStore {
   /** Absent or null if there is no former ledger. */
   readonly former?: FormerLedger | null;
-  loadImage(done: (error: Error | null, image?: LedgerImage | null) => void): void;
+  loadImage(done: (error: Error | null, image?: LedgerSnapshot | null) => void): void;
   /** Null when the ledger never began with a snapshot. */
   loadOrigin(done: (error: Error | null, origin?: LedgerOrigin | null) => void): void;
   /** Loads the snapshot kept for lagging peers; null if there is none yet. */

@@ -8,7 +8,7 @@ import { equalBytes } from '../base/bytes.js';
 import { HASH_BYTES, leafHash } from '../verify/log/merkle.js';
 import { LedgerError } from './errors.js';
 import type { NodeRef } from './proofs.js';
-import { Recent } from './recent.js';
+import { LruCache } from './lru-cache.js';
 import type { LedgerStore } from './storage.js';
 import { TILE_HEIGHT, TILE_WIDTH, entriesPath, fullTiles, tilePath, type TileRef } from './tiles.js';
 import { FullTile, type PartialTile, type TreeEdge } from './tree.js';
@@ -30,8 +30,8 @@ export const DEFAULT_LEDGER_CACHE: LedgerCacheOptions = { tiles: 512, bundles: 3
 export class TileReader {
   readonly #store: LedgerReader;
   readonly #edge: () => TreeEdge;
-  readonly #tiles: Recent<string, FullTile>;
-  readonly #bundles: Recent<number, readonly Uint8Array[]>;
+  readonly #tiles: LruCache<string, FullTile>;
+  readonly #bundles: LruCache<number, readonly Uint8Array[]>;
   /** Full tiles and bundles that the store may not be able to return yet. */
   readonly #unwrittenTiles = new Map<string, FullTile>();
   readonly #unwrittenBundles = new Map<number, readonly Uint8Array[]>();
@@ -43,8 +43,8 @@ export class TileReader {
   constructor(store: LedgerReader, edge: () => TreeEdge, cache: LedgerCacheOptions) {
     this.#store = store;
     this.#edge = edge;
-    this.#tiles = new Recent(cache.tiles);
-    this.#bundles = new Recent(cache.bundles);
+    this.#tiles = new LruCache(cache.tiles);
+    this.#bundles = new LruCache(cache.bundles);
   }
 
   holdTile(level: number, index: number, tile: FullTile): void {

@@ -41,8 +41,13 @@ export const damage = (code: string, where: string, detail: string): AuditFindin
   isGap: false,
 });
 /** A checkpoint whose root is not that of the verified leaves. */
-export const otherRoot = (code: string, where: string, said: Uint8Array, made: Uint8Array): AuditFinding =>
-  damage(code, where, `its root is ${hexOf(said)}, that of the leaves is ${hexOf(made)}`);
+export const rootMismatchFinding = (
+  code: string,
+  where: string,
+  claimed: Uint8Array,
+  computed: Uint8Array,
+): AuditFinding =>
+  damage(code, where, `its root is ${hexOf(claimed)}, that of the leaves is ${hexOf(computed)}`);
 export const gap = (code: string, where: string, detail: string): AuditFinding => ({
   code,
   where,
@@ -51,11 +56,11 @@ export const gap = (code: string, where: string, detail: string): AuditFinding =
 });
 
 /** A detached body that does not match the hash in its record. */
-export const otherBody = (where: string, hash: string): AuditFinding =>
+export const bodyMismatchFinding = (where: string, hash: string): AuditFinding =>
   damage('bodyMismatch', where, `the stored body does not match its hash ${hash}`);
 
 /** A finding that some detached bodies were not checked because the limit was reached; empty if all were. */
-export const bodiesLeftOut = ({
+export const uncheckedBodiesFindings = ({
   bodies,
   furtherBodies,
 }: Pick<RecordChecks, 'bodies' | 'furtherBodies'>): readonly AuditFinding[] =>

@@ -1,7 +1,7 @@
 /** What the table of the criteria is made from, asked of a running cluster. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Evidence } from './export/write.js';
+import type { ExportSource } from './export/write.js';
 import { hexOf } from '../base/bytes.js';
 import type { ClusterFacts } from '../compliance/core/cluster-facts.js';
 import type { FindRecords } from '../compliance/gather.js';
@@ -10,31 +10,31 @@ import { fetchSalted } from '../operator/documents.js';
 import { LogReader } from '../operator/log-reader.js';
 import { drillDaysIn } from '../register/drills.js';
 import { RpcError } from '../wire/rpc-error.js';
-import { entriesIn } from '../operator/register/entries.js';
+import { fetchEntries } from '../operator/register/entries.js';
 
-export interface Source {
+export interface ComplianceSource {
   readonly facts: ClusterFacts;
   readonly find: FindRecords;
-  readonly evidence: () => Promise<Evidence>;
+  readonly evidence: () => Promise<ExportSource>;
 }
 
-export async function sourceAt(connection: Connection): Promise<Source> {
+export async function clusterComplianceSource(connection: Connection): Promise<ComplianceSource> {
   await connection.askNewest();
   const log = new LogReader(connection);
-  const facts = await factsAt(connection);
+  const facts = await fetchFacts(connection);
   // The log size is read after the state, so that the log has every record that the state refers to.
-  return { facts, find: await recordFinder(log), evidence: () => evidenceAt(connection, log) };
+  return { facts, find: await recordFinder(log), evidence: () => fetchEvidence(connection, log) };
 }
 
 /** Returns a function that searches the log up to its present size. */
 export async function recordFinder(log: LogReader): Promise<FindRecords> {
   const end = await log.size();
-  return (question) => patiently(() => log.find({ ...question, end, newest: question.oldest !== true }));
+  return (query) => retryWhenRateLimited(() => log.find({ ...query, end, newest: query.oldest !== true }));
 }
 
 const PAUSE_MS = 250;
 
-async function patiently<T>(call: () => Promise<T>): Promise<T> {
+async function retryWhenRateLimited<T>(call: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
       return await call();
@@ -45,14 +45,14 @@ async function patiently<T>(call: () => Promise<T>): Promise<T> {
   }
 }
 
-async function factsAt(connection: Connection): Promise<ClusterFacts> {
+async function fetchFacts(connection: Connection): Promise<ClusterFacts> {
   const [{ value: status }, { value: policy }, people, clients, subscribers, entries] = await Promise.all([
     connection.call('GetStatus', {}),
     connection.call('GetPolicy', {}),
     connection.call('ListPeople', {}),
     connection.call('ListClients', {}),
     connection.call('ListSubscribers', {}),
-    entriesIn(connection, { withoutTexts: true }),
+    fetchEntries(connection, { withoutTexts: true }),
   ]);
   const permits = policy.approvals.find(({ orders }) => orders === 'permits');
   return {
@@ -92,16 +92,18 @@ async function factsAt(connection: Connection): Promise<ClusterFacts> {
   };
 }
 
-async function evidenceAt(connection: Connection, log: LogReader): Promise<Evidence> {
+async function fetchEvidence(connection: Connection, log: LogReader): Promise<ExportSource> {
   const { documents } = (await connection.call('ListDocuments', {})).value;
   const leaves = new Map(documents.map(({ hash, leafIndex }) => [hexOf(hash), Number(leafIndex)]));
   return {
     genesis: new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
-    checkpoint: (size) => patiently(() => log.checkpoint(size)),
-    inclusionProof: (leaf, size) => patiently(() => log.inclusionProof(leaf, size)),
+    checkpoint: (size) => retryWhenRateLimited(() => log.checkpoint(size)),
+    inclusionProof: (leaf, size) => retryWhenRateLimited(() => log.inclusionProof(leaf, size)),
     document: async (hash) => {
       const leaf = leaves.get(hexOf(hash));
-      return leaf === undefined ? null : { ...(await patiently(() => fetchSalted(connection, hash))), leaf };
+      return leaf === undefined
+        ? null
+        : { ...(await retryWhenRateLimited(() => fetchSalted(connection, hash))), leaf };
     },
   };
 }

@@ -15,23 +15,23 @@ import type { Genesis } from '../verify/genesis.js';
 import { leafHash, verifyConsistency, verifyInclusion } from '../verify/log/merkle.js';
 import { RpcError } from '../wire/rpc-error.js';
 import {
-  bodiesLeftOut,
+  uncheckedBodiesFindings,
   damage,
   gap,
-  otherBody,
-  otherRoot,
+  bodyMismatchFinding,
+  rootMismatchFinding,
   verdictOf,
   type AuditFinding,
   type AuditReport,
 } from './audit-report.js';
 import { KeptCheckpoints, type KeptCheckpoint } from './checks/kept-checkpoints.js';
 import type { LogReader } from '../operator/log-reader.js';
-import { membersOf } from '../operator/members-of.js';
-import type { TellProgress } from './progress.js';
+import { membersOf } from '../operator/checkpoint-members.js';
+import type { ProgressCallback } from './progress.js';
 import { RecordChecks } from './checks/record-checks.js';
 
 /** The calls by which a node's log is read. */
-export type ShownLog = Pick<
+export type RemoteLog = Pick<
   LogReader,
   'checkpoint' | 'leaves' | 'consistencyProof' | 'inclusionProof' | 'body'
 >;
@@ -39,18 +39,18 @@ export type ShownLog = Pick<
 export interface NodeAuditOptions {
   readonly genesis: Genesis;
   /** The node whose whole log is downloaded. */
-  readonly primary: { readonly node: string; readonly reader: ShownLog };
-  readonly others: readonly { readonly node: string; readonly reader: ShownLog }[];
+  readonly primary: { readonly node: string; readonly reader: RemoteLog };
+  readonly others: readonly { readonly node: string; readonly reader: RemoteLog }[];
   /** Checkpoint notes kept from earlier: this log must contain their trees. */
   readonly earlier: readonly KeptCheckpoint[];
   /** Called for every leaf. */
-  readonly progress?: TellProgress;
+  readonly progress?: ProgressCallback;
 }
 
 /** The newest checkpoint of another node. */
 interface OtherHead {
   readonly node: string;
-  readonly reader: ShownLog;
+  readonly reader: RemoteLog;
   readonly checkpoint: Checkpoint;
 }
 
@@ -80,25 +80,29 @@ class NodeAudit {
   async run(): Promise<AuditReport> {
     const { primary, others } = this.#options;
     const { note: newestNote, members } = await primary.reader.checkpoint();
-    const newest = this.#verified(`${primary.node}: newest checkpoint`, newestNote, members);
+    const newest = this.#verifyCheckpoint(`${primary.node}: newest checkpoint`, newestNote, members);
     const heads = await Promise.all(others.map((other) => this.#otherHead(other)));
     if (newest !== null) {
-      this.#target(newest, `${primary.node}: checkpoint of size ${newest.size}`, 'rootMismatch');
+      this.#addTarget(newest, `${primary.node}: checkpoint of size ${newest.size}`, 'rootMismatch');
       for (const head of heads) {
         if (head !== null && head.checkpoint.size <= newest.size) {
-          this.#target(head.checkpoint, `${head.node}: checkpoint of size ${head.checkpoint.size}`, 'fork');
+          this.#addTarget(
+            head.checkpoint,
+            `${head.node}: checkpoint of size ${head.checkpoint.size}`,
+            'fork',
+          );
         }
       }
       await this.#download(newest.size);
       if (this.#edge.size < newest.size) {
         const detail = `it published ${newest.size} leaves but gives no more than these; name another node first in --endpoints`;
-        this.#find(gap('leavesWithheld', `${primary.node}: leaf ${this.#edge.size}`, detail));
+        this.#addFinding(gap('leavesWithheld', `${primary.node}: leaf ${this.#edge.size}`, detail));
       }
       await this.#bodies(heads.filter((head) => head !== null));
       for (const head of heads) {
-        if (head !== null && head.checkpoint.size > newest.size) await this.#tie(head, newest);
+        if (head !== null && head.checkpoint.size > newest.size) await this.#checkConsistency(head, newest);
       }
-      await this.#proofService(newest);
+      await this.#checkProofService(newest);
     }
     this.#compareEarlier(newest === null ? [] : heads);
     const isShorter = this.#edge.size < Math.max(newest?.size ?? 0, this.#earlier.size);
@@ -128,7 +132,7 @@ class NodeAudit {
         ? damage('rolledBack', kept.name, `${covers}, and no node has it any more. ${keep}`)
         : gap('beyondLog', kept.name, `${covers}: ${node} is behind, or the log was rolled back. ${keep}`);
     });
-    for (const finding of findings) this.#find(finding);
+    for (const finding of findings) this.#addFinding(finding);
   }
 
   async #download(size: number): Promise<void> {
@@ -139,9 +143,9 @@ class NodeAudit {
         this.#sample = { size: this.#edge.size, root: this.#edge.root() };
       }
       const refusal = this.#checks.inspect(index, leaf);
-      if (refusal !== null) this.#find(damage('leafRefused', `leaf ${index}`, refusal));
+      if (refusal !== null) this.#addFinding(damage('leafRefused', `leaf ${index}`, refusal));
       this.#compare();
-      this.#earlier.pass(this.#edge);
+      this.#earlier.captureRoot(this.#edge);
       this.#options.progress?.(this.#edge.size);
     }
   }
@@ -152,18 +156,18 @@ class NodeAudit {
     for (const [hash, leaf] of this.#checks.bodies) {
       const body = await this.#bodyOf(hash, leaf, nodes);
       const refused = body === null ? null : this.#checks.inspectBody(hash, body);
-      if (refused !== null) this.#find(damage('leafRefused', `leaf ${refused.leaf}`, refused.detail));
+      if (refused !== null) this.#addFinding(damage('leafRefused', `leaf ${refused.leaf}`, refused.detail));
     }
     for (const { leaf, detail } of this.#checks.finalFaults())
-      this.#find(damage('leafRefused', `leaf ${leaf}`, detail));
-    this.#findings.push(...bodiesLeftOut(this.#checks));
+      this.#addFinding(damage('leafRefused', `leaf ${leaf}`, detail));
+    this.#findings.push(...uncheckedBodiesFindings(this.#checks));
   }
 
   /** Fetches a body from the first node that has it, because a restarted node catches up on bodies last. */
   async #bodyOf(
     hash: string,
     leaf: number,
-    nodes: readonly { readonly node: string; readonly reader: ShownLog }[],
+    nodes: readonly { readonly node: string; readonly reader: RemoteLog }[],
   ): Promise<Uint8Array | null> {
     const named = Buffer.from(hash, 'hex');
     const refusals: string[] = [];
@@ -171,21 +175,21 @@ class NodeAudit {
       try {
         const { salt, body } = await reader.body(named);
         if (checkBody({ hash: named, salt, bytes: body })) return body;
-        this.#find(otherBody(`${node}: leaf ${leaf}`, hash));
+        this.#addFinding(bodyMismatchFinding(`${node}: leaf ${leaf}`, hash));
       } catch (error) {
         refusals.push(`${node}: ${RpcError.from(error).reason}`);
       }
     }
     // A node that gave a wrong body is reported already.
     if (refusals.length > 0)
-      this.#find(
+      this.#addFinding(
         gap('bodyWithheld', `leaf ${leaf}`, `no node gives the body ${hash} (${refusals.join(', ')})`),
       );
     return null;
   }
 
   /** Checks the proofs that the node gives to others against the tree that was computed here. */
-  async #proofService(newest: Checkpoint): Promise<void> {
+  async #checkProofService(newest: Checkpoint): Promise<void> {
     const sample = this.#sample;
     if (sample === null) return;
     const { node, reader } = this.#options.primary;
@@ -195,31 +199,31 @@ class NodeAudit {
     ]).catch((error: unknown) => RpcError.from(error));
     if (given instanceof RpcError) {
       // The findings about the log itself are still reported.
-      this.#find(gap('notReached', `${node}: proofs`, given.message));
+      this.#addFinding(gap('notReached', `${node}: proofs`, given.message));
       return;
     }
     const [path, proven] = given;
     if (!verifyConsistency(sample.size, newest.size, path, sample.root, newest.root)) {
       const where = `${node}: ${sample.size} → ${newest.size}`;
-      this.#find(damage('consistencyInvalid', where, 'the proof does not verify'));
+      this.#addFinding(damage('consistencyInvalid', where, 'the proof does not verify'));
     }
     const hash = leafHash(proven.leaf);
     if (!verifyInclusion(sample.size - 1, newest.size, hash, proven.path, newest.root)) {
       const where = `${node}: leaf ${sample.size - 1}`;
-      this.#find(damage('inclusionInvalid', where, 'the proof does not verify'));
+      this.#addFinding(damage('inclusionInvalid', where, 'the proof does not verify'));
     }
   }
 
-  async #tie(head: OtherHead, newest: Checkpoint): Promise<void> {
+  async #checkConsistency(head: OtherHead, newest: Checkpoint): Promise<void> {
     const where = `${head.node}: ${newest.size} → ${head.checkpoint.size}`;
     try {
       const path = await head.reader.consistencyProof(newest.size, head.checkpoint.size);
       const { size, root } = head.checkpoint;
       if (!verifyConsistency(newest.size, size, path, newest.root, root)) {
-        this.#find(damage('fork', where, 'its log is not a continuation of this one'));
+        this.#addFinding(damage('fork', where, 'its log is not a continuation of this one'));
       }
     } catch (error) {
-      this.#find(gap('notReached', where, RpcError.from(error).message));
+      this.#addFinding(gap('notReached', where, RpcError.from(error).message));
     }
   }
 
@@ -228,29 +232,29 @@ class NodeAudit {
       const checkpoint = await this.#checkpointOf(other.node, other.reader);
       return checkpoint === null ? null : { ...other, checkpoint };
     } catch (error) {
-      this.#find(gap('notReached', other.node, RpcError.from(error).message));
+      this.#addFinding(gap('notReached', other.node, RpcError.from(error).message));
       return null;
     }
   }
 
-  async #checkpointOf(node: string, reader: ShownLog): Promise<Checkpoint | null> {
+  async #checkpointOf(node: string, reader: RemoteLog): Promise<Checkpoint | null> {
     const { note, members } = await reader.checkpoint();
-    return this.#verified(`${node}: newest checkpoint`, note, members);
+    return this.#verifyCheckpoint(`${node}: newest checkpoint`, note, members);
   }
 
-  #verified(where: string, note: Uint8Array, members: Uint8Array): Checkpoint | null {
+  #verifyCheckpoint(where: string, note: Uint8Array, members: Uint8Array): Checkpoint | null {
     const followed = membersOf(this.#options.genesis, members, note);
     if (!followed.ok) {
-      this.#find(damage('membersInvalid', where, followed.detail));
+      this.#addFinding(damage('membersInvalid', where, followed.detail));
       return null;
     }
     const verdict = verifyCheckpoint(note, followed.policy, nodeVerifier);
     if (verdict.ok) return verdict.checkpoint;
-    this.#find(damage('checkpointInvalid', where, verdict.reasons.join(', ')));
+    this.#addFinding(damage('checkpointInvalid', where, verdict.reasons.join(', ')));
     return null;
   }
 
-  #target(head: TreeHead, where: string, code: string): void {
+  #addTarget(head: TreeHead, where: string, code: string): void {
     this.#targets.push({ ...head, where, code });
     this.#targets.sort((a, b) => b.size - a.size);
   }
@@ -262,11 +266,11 @@ class NodeAudit {
       this.#targets.pop();
       const root = this.#edge.root();
       if (equalBytes(target.root, root)) continue;
-      this.#find(otherRoot(target.code, target.where, target.root, root));
+      this.#addFinding(rootMismatchFinding(target.code, target.where, target.root, root));
     }
   }
 
-  #find(finding: AuditFinding): void {
+  #addFinding(finding: AuditFinding): void {
     this.#findings.push(finding);
   }
 }

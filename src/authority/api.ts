@@ -234,7 +234,7 @@ export interface Authority {
   /** Whether this order would be refused now. Changes nothing. */
   checkOrder(order: UnsignedOrder): OrderCheck;
   /** Whether this key was replaced or reported as compromised. */
-  isSpent(spki: Uint8Array): boolean;
+  isKeyRetired(spki: Uint8Array): boolean;
   /** The hexadecimal SHA-256 of each retired key whose destruction this node has not yet reported. */
   keysToDestroy(node: string): readonly string[];
   membership(): MembershipView;

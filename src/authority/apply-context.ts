@@ -29,7 +29,7 @@ export class RecordTooLong extends Error {
   }
 }
 
-export class Turn {
+export class ApplyContext {
   readonly state: State;
   readonly genesis: Genesis;
   readonly deps: AuthorityDeps;

@@ -23,41 +23,48 @@ import { stateDigest } from './members/nodes.js';
 import {
   decodeCommand,
   isDelayable,
-  mayStandTogether,
+  isBatchable,
   type Command,
   type CommandEnvelope,
   type DecodedCommand,
   type OrderCommand,
   type UnreadableCommand,
 } from './commands/commands.js';
-import { bornState } from './genesis-state.js';
-import { closeMinute } from './commands/denials.js';
+import { initialState } from './genesis-state.js';
+import { runMinutelyTasks } from './commands/denials.js';
 import { dispatch, isMember } from './commands/dispatch.js';
 import { applyConfiguration } from './members/member-changes.js';
-import { isSpent } from './members/revoked-keys.js';
-import { everMember, knownMember, memberInForce, policyAt, stepsAt, viewOf } from './members/members.js';
+import { isKeyRetired } from './members/retired-keys.js';
+import {
+  currentOrFormerMember,
+  knownMember,
+  memberInForce,
+  policyAt,
+  stepsAt,
+  viewOf,
+} from './members/members.js';
 import type { Audit, Device, Judgement, MeasurementFacts } from './model.js';
-import { recoveriesIn, unenforcedRecovery } from './recovery/history.js';
+import { listRecoveries, unenforcedRecovery } from './recovery/history.js';
 import { noticeNumber } from './recovery/numbers.js';
 import { accept, refuse, type CommandOutcome, type CommandRefusal, type RefusalReason } from './refusals.js';
 import {
-  areSealedBy,
-  isSealedBy,
-  isSealedLately,
-  needsSeal,
-  openTogether,
-  type Together,
-} from './commands/seal.js';
+  isBatchSignedBy,
+  isCommandSignedBy,
+  isSignatureFresh,
+  needsNodeSignature,
+  decodeSignedBatch,
+  type SignedBatch,
+} from './commands/node-signature.js';
 import { orderedStop } from './approval/signed-orders.js';
-import { decodeState, encodeState } from './state-image.js';
+import { decodeState, encodeState } from './snapshot.js';
 import { newerVersion } from './errors.js';
-import { followInterruptions, nextInterruption } from './subscribers/interruptions.js';
-import { findAudit, isOnRecord, pendingOf, policyFor, putOnRecord, type State } from './state.js';
+import { advanceInterruptions, nextInterruption } from './subscribers/interruptions.js';
+import { findAudit, isNonceRecorded, pendingOf, policyFor, rememberNonce, type State } from './state.js';
 import { newestNotices, textKey } from './subscribers/outbox.js';
 import { checkOrder, type OrderCheck, type UnsignedOrder } from './orders/dry-run.js';
 import { mailboxOf } from './subscribers/subscribers.js';
-import { RecordTooLong, Turn, type AuthorityDeps } from './apply-context.js';
-import { approvesEndedOrder, waitingAfter, waitingIn } from './approval/waiting-view.js';
+import { RecordTooLong, ApplyContext, type AuthorityDeps } from './apply-context.js';
+import { approvesEndedOrder, waitingAfter, listWaitingOrders } from './approval/waiting-view.js';
 
 export type { AuthorityDeps } from './apply-context.js';
 
@@ -72,11 +79,11 @@ const LAB_BOUNDARY_INTERVAL = NS_PER_S;
  * The state machine of a new cluster, and the first leaf of its log.
  * @throws AuthorityError for an unusable policy, or a version that this program does not know
  */
-export function birthAuthority(
+export function bootstrapAuthority(
   genesis: Genesis,
   deps: AuthorityDeps,
 ): { readonly authority: Authority; readonly leaves: readonly Uint8Array[] } {
-  const { state, leaf } = bornState(genesis);
+  const { state, leaf } = initialState(genesis);
   return { authority: new StateMachine(state, genesis, deps), leaves: [leaf] };
 }
 
@@ -111,72 +118,84 @@ class StateMachine implements Authority {
 
   #applyEntry(entry: AppliedEntry, nextLeaf: LeafIndex): Applied {
     const state = this.#state;
-    const several =
-      state.version >= 6 && entry.configuration === undefined ? openTogether(entry.payload) : null;
-    const isCommand = entry.configuration === undefined && several === null;
+    const batch =
+      state.version >= 6 && entry.configuration === undefined ? decodeSignedBatch(entry.payload) : null;
+    const isCommand = entry.configuration === undefined && batch === null;
     const decoded = isCommand ? decodeCommand(entry.payload, state.version) : null;
     // The snapshot is taken first, because the time of the entry alone can change the state below.
     const before = decoded !== null && recordsDigest(decoded) ? this.snapshot() : null;
-    const turn = new Turn(state, this.#genesis, this.#deps, entry, sha256(entry.payload), nextLeaf);
-    closeMinute(turn);
-    expireAudits(turn);
-    followInterruptions(turn);
+    const context = new ApplyContext(
+      state,
+      this.#genesis,
+      this.#deps,
+      entry,
+      sha256(entry.payload),
+      nextLeaf,
+    );
+    runMinutelyTasks(context);
+    expireAudits(context);
+    advanceInterruptions(context);
     const kind =
-      several !== null
-        ? applyTogether(turn, several)
+      batch !== null
+        ? applyBatch(context, batch)
         : decoded === null
-          ? configured(turn, entry)
-          : this.#command(turn, decoded, before, nextLeaf);
+          ? applyConfigEntry(context, entry)
+          : this.#command(context, decoded, before, nextLeaf);
     return {
-      leaves: turn.leaves,
-      bodies: turn.bodies,
-      boundary: this.#boundary(turn, kind),
-      events: turn.events,
+      leaves: context.leaves,
+      bodies: context.bodies,
+      boundary: this.#boundary(context, kind),
+      events: context.events,
       ...(before === null ? {} : { before }),
     };
   }
 
   /** Applies a command. @returns its kind, as far as `#boundary` distinguishes them */
   #command(
-    turn: Turn,
+    context: ApplyContext,
     decoded: DecodedCommand,
     state: Uint8Array | null,
     size: LeafIndex,
   ): 'bulk' | 'checkpoint' | 'other' {
-    const { commands } = turn.state;
-    const before = turn.leaves.length;
+    const { commands } = context.state;
+    const before = context.leaves.length;
     if (!decoded.ok) {
-      refuseUnreadable(turn, decoded.unreadable);
+      refuseUnreadable(context, decoded.unreadable);
       return 'other';
     }
     const { node, nonce, command, happened } = decoded.envelope;
-    turn.node = node;
-    turn.happened = happened;
-    const fault = faultOfSeal(turn, decoded.envelope);
-    const again = fault === null ? this.#recordedBefore(turn, decoded.envelope) : undefined;
+    context.node = node;
+    context.happened = happened;
+    const fault = checkNodeSignature(context, decoded.envelope);
+    const again = fault === null ? this.#earlierResult(context, decoded.envelope) : undefined;
     const outcome =
       again !== undefined
         ? accept(again)
         : fault === null
-          ? this.#dispatch(turn, command, state, size)
+          ? this.#dispatch(context, command, state, size)
           : refuse(fault);
     if (outcome.ok) {
       if (again === undefined) {
-        commands.remember(turn.digest, outcome.leaf);
-        if (isDelayable(command.kind)) putOnRecord(turn.state, node, nonce);
+        commands.remember(context.digest, outcome.leaf);
+        if (isDelayable(command.kind)) rememberNonce(context.state, node, nonce);
       }
-      turn.events.push({ kind: 'accepted', nonce, leaf: outcome.leaf });
+      context.events.push({ kind: 'accepted', nonce, leaf: outcome.leaf });
     } else {
-      recordRefusal(turn, nameOf(command), nonce, outcome);
+      recordRefusal(context, nameOf(command), nonce, outcome);
       return 'other';
     }
     if (command.kind === 'checkpoint') return 'checkpoint';
     return command.kind === 'labAppend' && before === 0 ? 'bulk' : 'other';
   }
 
-  #dispatch(turn: Turn, command: Command, state: Uint8Array | null, size: LeafIndex): CommandOutcome {
-    if (command.kind !== 'stateDigest' || state === null) return dispatchRecorded(turn, command);
-    return isMember(turn) ? stateDigest(turn, state, size) : refuse('NODE_UNKNOWN');
+  #dispatch(
+    context: ApplyContext,
+    command: Command,
+    state: Uint8Array | null,
+    size: LeafIndex,
+  ): CommandOutcome {
+    if (command.kind !== 'stateDigest' || state === null) return dispatchRecorded(context, command);
+    return isMember(context) ? stateDigest(context, state, size) : refuse('NODE_UNKNOWN');
   }
 
   /**
@@ -184,23 +203,26 @@ class StateMachine implements Authority {
    * proposed twice with different payloads: at once, and again later as delayed. It is recognised by its nonce, which
    * is remembered for longer.
    */
-  #recordedBefore(turn: Turn, { node, nonce, command }: CommandEnvelope): LeafIndex | null | undefined {
-    const again = turn.state.commands.leafOf(turn.digest);
+  #earlierResult(
+    context: ApplyContext,
+    { node, nonce, command }: CommandEnvelope,
+  ): LeafIndex | null | undefined {
+    const again = context.state.commands.leafOf(context.digest);
     if (again !== undefined) return again;
-    return isDelayable(command.kind) && isOnRecord(turn.state, node, nonce) ? null : undefined;
+    return isDelayable(command.kind) && isNonceRecorded(context.state, node, nonce) ? null : undefined;
   }
 
-  #boundary(turn: Turn, kind: 'bulk' | 'checkpoint' | 'other'): boolean {
+  #boundary(context: ApplyContext, kind: 'bulk' | 'checkpoint' | 'other'): boolean {
     const state = this.#state;
-    state.uncovered += turn.leaves.length;
+    state.uncovered += context.leaves.length;
     if (state.uncovered === 0) return false;
     const due =
       kind === 'bulk'
-        ? turn.leaves.length > 0 && turn.time - state.lastBoundary >= LAB_BOUNDARY_INTERVAL
-        : kind === 'checkpoint' || turn.leaves.length > 0;
+        ? context.leaves.length > 0 && context.time - state.lastBoundary >= LAB_BOUNDARY_INTERVAL
+        : kind === 'checkpoint' || context.leaves.length > 0;
     if (!due) return false;
     state.uncovered = 0;
-    state.lastBoundary = turn.time;
+    state.lastBoundary = context.time;
     return true;
   }
 
@@ -309,7 +331,7 @@ class StateMachine implements Authority {
   }
 
   recoveries(): ReturnType<Authority['recoveries']> {
-    return recoveriesIn(this.#state);
+    return listRecoveries(this.#state);
   }
 
   unenforcedRecovery(): LeafIndex | null {
@@ -349,7 +371,7 @@ class StateMachine implements Authority {
   }
 
   waitingOrders(): readonly WaitingView[] {
-    return waitingIn(this.#state);
+    return listWaitingOrders(this.#state);
   }
 
   waitingAfter(statement: Uint8Array): WaitingView | null {
@@ -360,8 +382,8 @@ class StateMachine implements Authority {
     return checkOrder(this.#state, this.#genesis, this.#deps, order);
   }
 
-  isSpent(spki: Uint8Array): boolean {
-    return isSpent(this.#state, spki);
+  isKeyRetired(spki: Uint8Array): boolean {
+    return isKeyRetired(this.#state, spki);
   }
 
   keysToDestroy(node: string): readonly string[] {
@@ -373,7 +395,7 @@ class StateMachine implements Authority {
   }
 
   member(id: string): ReturnType<Authority['member']> {
-    return everMember(this.#state, id);
+    return currentOrFormerMember(this.#state, id);
   }
 
   checkpointPolicy(size: number): CheckpointPolicy {
@@ -394,56 +416,62 @@ class StateMachine implements Authority {
 }
 
 /** Why the node's signature on a command is not accepted, or null. Non-members are refused later, with their own reason. */
-function faultOfSeal({ state, deps, index }: Turn, envelope: CommandEnvelope): RefusalReason | null {
+function checkNodeSignature(
+  { state, deps, index }: ApplyContext,
+  envelope: CommandEnvelope,
+): RefusalReason | null {
   const { node, command, happened, opened } = envelope;
-  if (!needsSeal(command.kind, happened !== undefined)) return null;
+  if (!needsNodeSignature(command.kind, happened !== undefined)) return null;
   const member = knownMember(state, node);
   if (member === undefined) return null;
-  if (!isSealedBy(opened, member.logKey, deps.verifier)) return 'NOT_SIGNED_BY_NODE';
-  return isSealedLately(opened, index) ? null : 'SEAL_OUTDATED';
+  if (!isCommandSignedBy(opened, member.logKey, deps.verifier)) return 'NOT_SIGNED_BY_NODE';
+  return isSignatureFresh(opened, index) ? null : 'SEAL_OUTDATED';
 }
 
 /**
  * Applies a signed batch of one node's commands. Each command has its own outcome, and a refused one does not affect the others. The batch
  * is remembered as a whole and a duplicate is ignored, because the proposers got their answers the first time.
  */
-function applyTogether(turn: Turn, several: Together): 'other' {
-  const { state } = turn;
-  if (state.commands.leafOf(turn.digest) !== undefined) return 'other';
-  let sealedBy: string | null = null;
+function applyBatch(context: ApplyContext, batch: SignedBatch): 'other' {
+  const { state } = context;
+  if (state.commands.leafOf(context.digest) !== undefined) return 'other';
+  let signer: string | null = null;
   let fault: RefusalReason | null = null;
-  for (const payload of several.payloads) {
+  for (const payload of batch.payloads) {
     const decoded = decodeCommand(payload, state.version);
     if (!decoded.ok) {
-      refuseUnreadable(turn, decoded.unreadable);
+      refuseUnreadable(context, decoded.unreadable);
       continue;
     }
     const { node, nonce, command, happened } = decoded.envelope;
-    turn.node = node;
-    if (sealedBy === null) {
-      sealedBy = node;
-      fault = faultOfCommonSeal(turn, several);
+    context.node = node;
+    if (signer === null) {
+      signer = node;
+      fault = checkBatchSignature(context, batch);
     }
-    const isAlone = happened !== undefined || !mayStandTogether(command.kind);
-    const refusal = node !== sealedBy ? 'NOT_SIGNED_BY_NODE' : isAlone ? 'MALFORMED' : fault;
-    const outcome = refusal === null ? dispatchRecorded(turn, command) : refuse(refusal);
-    if (outcome.ok) turn.events.push({ kind: 'accepted', nonce, leaf: outcome.leaf });
-    else recordRefusal(turn, nameOf(command), nonce, outcome);
+    const isUnbatchable = happened !== undefined || !isBatchable(command.kind);
+    const refusal = node !== signer ? 'NOT_SIGNED_BY_NODE' : isUnbatchable ? 'MALFORMED' : fault;
+    const outcome = refusal === null ? dispatchRecorded(context, command) : refuse(refusal);
+    if (outcome.ok) context.events.push({ kind: 'accepted', nonce, leaf: outcome.leaf });
+    else recordRefusal(context, nameOf(command), nonce, outcome);
   }
-  if (sealedBy !== null && fault === null) state.commands.remember(turn.digest, null);
+  if (signer !== null && fault === null) state.commands.remember(context.digest, null);
   return 'other';
 }
 
 /** Like `checkNodeSignature`, for a batch. */
-function faultOfCommonSeal({ state, deps, index, node }: Turn, several: Together): RefusalReason | null {
+function checkBatchSignature(
+  { state, deps, index, node }: ApplyContext,
+  batch: SignedBatch,
+): RefusalReason | null {
   const member = knownMember(state, node);
   if (member === undefined) return null;
-  if (!areSealedBy(several, member.logKey, deps.verifier)) return 'NOT_SIGNED_BY_NODE';
-  return isSealedLately(several, index) ? null : 'SEAL_OUTDATED';
+  if (!isBatchSignedBy(batch, member.logKey, deps.verifier)) return 'NOT_SIGNED_BY_NODE';
+  return isSignatureFresh(batch, index) ? null : 'SEAL_OUTDATED';
 }
 
-function configured(turn: Turn, { index, payload, configuration }: AppliedEntry): 'other' {
-  if (configuration !== undefined) applyConfiguration(turn, index, payload, configuration);
+function applyConfigEntry(context: ApplyContext, { index, payload, configuration }: AppliedEntry): 'other' {
+  if (configuration !== undefined) applyConfiguration(context, index, payload, configuration);
   return 'other';
 }
 
@@ -451,9 +479,9 @@ const recordsDigest = (decoded: DecodedCommand): boolean =>
   decoded.ok && decoded.envelope.command.kind === 'stateDigest';
 
 /** An order that is refused here is not remembered as used. That is safe, because its record will always be too long. */
-function dispatchRecorded(turn: Turn, command: Command): CommandOutcome {
+function dispatchRecorded(context: ApplyContext, command: Command): CommandOutcome {
   try {
-    return dispatch(turn, command);
+    return dispatch(context, command);
   } catch (error) {
     if (error instanceof RecordTooLong) return refuse('MALFORMED', error.message);
     throw error;
@@ -462,24 +490,24 @@ function dispatchRecorded(turn: Turn, command: Command): CommandOutcome {
 
 const nameOf = (command: Command): string => command.kind;
 
-function refuseUnreadable(turn: Turn, { node, nonce, kind, error }: UnreadableCommand): void {
+function refuseUnreadable(context: ApplyContext, { node, nonce, kind, error }: UnreadableCommand): void {
   const refusal = refuse(
     'MALFORMED',
     `the command cannot be read: ${error.code} at ${printable(error.where)}`,
   );
-  turn.node = printable(node);
-  recordRefusal(turn, kind, nonce, refusal);
+  context.node = printable(node);
+  recordRefusal(context, kind, nonce, refusal);
 }
 
 /** The detail text goes only to the proposer. If it were recorded, a release that words it differently would produce another tree. */
 function recordRefusal(
-  turn: Turn,
+  context: ApplyContext,
   command: string,
   nonce: Uint8Array,
   { reason, detail }: CommandRefusal,
 ): void {
-  turn.record('refused', { command, reason });
-  turn.events.push({ kind: 'refused', nonce, reason, detail });
+  context.record('refused', { command, reason });
+  context.events.push({ kind: 'refused', nonce, reason, detail });
 }
 
 /** Reduces a name from an unreadable payload to characters that are safe to display. */

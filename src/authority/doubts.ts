@@ -20,10 +20,10 @@ import {
 } from '../verify/doubts/causes.js';
 import { doubtBody, isWithdrawn, readDoubt, type Doubt } from '../verify/doubts/doubt.js';
 import { DoubtTree, encodeDoubtLists, MAX_DOUBTS } from '../verify/doubts/lists.js';
-import { tellOfDoubt } from './concerns/doubt-notices.js';
+import { notifyDoubtChange } from './concerns/doubt-notices.js';
 import { memberInForce } from './members/members.js';
 import { accept, type CommandOutcome } from './refusals.js';
-import type { Turn } from './apply-context.js';
+import type { ApplyContext } from './apply-context.js';
 
 /** Cosigners' time-stamps are whole seconds, so a more recent root would not give a later date. */
 const MIN_ROOT_INTERVAL = NS_PER_S;
@@ -43,22 +43,22 @@ export interface DoubtState extends KnownDoubts {
   readonly lastRoot: (RecordedTree & { readonly leaf: LeafIndex; readonly time: TaiNs }) | null;
 }
 
-export const bornDoubts: DoubtState = { ...NO_DOUBTS, lastRoot: null };
+export const initialDoubts: DoubtState = { ...NO_DOUBTS, lastRoot: null };
 
 /** Earlier versions did not keep the causes of doubts in the state, so those doubts are unknown until an order enters them. */
-export function beginDoubts({ state }: Turn, raised: LeafIndex): void {
-  if (state.version === DOUBTS_VERSION) state.doubts = { ...bornDoubts, unknownUntil: raised };
+export function beginDoubts({ state }: ApplyContext, raised: LeafIndex): void {
+  if (state.version === DOUBTS_VERSION) state.doubts = { ...initialDoubts, unknownUntil: raised };
 }
 
 /**
  * Updates the doubts from this entry's records, starting at leaf `first`. Call it after making records that can cause or change a doubt.
  */
-export function noteDoubts(turn: Turn, first: LeafIndex): void {
-  const { state } = turn;
+export function updateDoubts(context: ApplyContext, first: LeafIndex): void {
+  const { state } = context;
   if (state.version < DOUBTS_VERSION) return;
   const before = state.doubts;
-  const after = turn.leaves
-    .slice(first - turn.nextLeaf)
+  const after = context.leaves
+    .slice(first - context.nextLeaf)
     .reduce<KnownDoubts>(
       (known, leaf, i) => doubtsAfter(known, first + i, recordOf(leaf) ?? new Map()),
       before,
@@ -68,24 +68,24 @@ export function noteDoubts(turn: Turn, first: LeafIndex): void {
   // Doubts are replaced and never modified, so comparing by identity finds those that changed.
   const unchanged = new Set(before.doubts);
   for (const doubt of after.doubts.filter((one) => !unchanged.has(one)))
-    tell(
-      turn,
+    notifyDoubt(
+      context,
       first,
       doubt,
       before.doubts.find((one) => isSameDoubt(one, doubt)),
     );
-  recordRoot(turn);
+  recordRoot(context);
 }
 
-function tell(turn: Turn, leaf: LeafIndex, doubt: Doubt, was: Doubt | undefined): void {
+function notifyDoubt(context: ApplyContext, leaf: LeafIndex, doubt: Doubt, was: Doubt | undefined): void {
   const { id, cause, since, until } = doubt;
   const gained = doubt.devices.filter((device) => was?.devices.includes(device) !== true);
   const isRaised = was === undefined || gained.length > 0;
   // No notice is sent for a device that is added to a withdrawn doubt.
   if (isRaised && isWithdrawn(doubt)) return;
   // A witness certifies nothing, so a fault of its clock concerns no subscriber.
-  if (doubt.node !== null && memberInForce(turn.state, doubt.node)?.kind === 'witness') return;
-  tellOfDoubt(turn, leaf, {
+  if (doubt.node !== null && memberInForce(context.state, doubt.node)?.kind === 'witness') return;
+  notifyDoubtChange(context, leaf, {
     change: isRaised ? 'raised' : isWithdrawn(doubt) ? 'withdrawn' : 'corrected',
     doubt: id,
     cause,
@@ -98,46 +98,47 @@ function tell(turn: Turn, leaf: LeafIndex, doubt: Doubt, was: Doubt | undefined)
 }
 
 /** Records a root with the present time. A node asks for one when somebody fetches a doubts file. */
-export function renewDoubtRoot(turn: Turn): CommandOutcome {
-  const { lastRoot } = turn.state.doubts;
+export function renewDoubtRoot(context: ApplyContext): CommandOutcome {
+  const { lastRoot } = context.state.doubts;
   const isFresh =
     lastRoot !== null &&
-    turn.time - lastRoot.time < MIN_ROOT_INTERVAL &&
-    equalBytes(lastRoot.devices, digestOfDevices(deviceIds(turn)));
-  return accept(isFresh ? lastRoot.leaf : recordRoot(turn));
+    context.time - lastRoot.time < MIN_ROOT_INTERVAL &&
+    equalBytes(lastRoot.devices, digestOfDevices(deviceIds(context)));
+  return accept(isFresh ? lastRoot.leaf : recordRoot(context));
 }
 
 /**
  * Records a root with the first entry of each TAI day, so that a backup or a copied directory holds one that is at most a day old.
  * @param before a cluster time of the entry before this one; 0 if there was none
  */
-export function recordDailyDoubtRoot(turn: Turn, before: bigint): void {
-  if (turn.state.version >= DOUBTS_VERSION && before > 0n && turn.time / DAY > before / DAY) recordRoot(turn);
+export function recordDailyDoubtRoot(context: ApplyContext, before: bigint): void {
+  if (context.state.version >= DOUBTS_VERSION && before > 0n && context.time / DAY > before / DAY)
+    recordRoot(context);
 }
 
-function recordRoot(turn: Turn): LeafIndex {
-  const { state } = turn;
+function recordRoot(context: ApplyContext): LeafIndex {
+  const { state } = context;
   const { lastRoot, unknownUntil } = state.doubts;
-  const ids = deviceIds(turn);
+  const ids = deviceIds(context);
   const devices = digestOfDevices(ids);
   const { root, size, lists } =
-    lastRoot !== null && equalBytes(lastRoot.devices, devices) ? lastRoot : buildTree(turn, ids, devices);
-  const leaf = turn.record('doubtRoot', { root, size, complete: unknownUntil === null, lists });
-  state.doubts = { ...state.doubts, lastRoot: { root, size, lists, devices, leaf, time: turn.time } };
+    lastRoot !== null && equalBytes(lastRoot.devices, devices) ? lastRoot : buildTree(context, ids, devices);
+  const leaf = context.record('doubtRoot', { root, size, complete: unknownUntil === null, lists });
+  state.doubts = { ...state.doubts, lastRoot: { root, size, lists, devices, leaf, time: context.time } };
   return leaf;
 }
 
-function buildTree(turn: Turn, ids: readonly string[], devices: Uint8Array): RecordedTree {
+function buildTree(context: ApplyContext, ids: readonly string[], devices: Uint8Array): RecordedTree {
   // Subscribers know neither the entry nor the ids of all devices, and the record reveals only hashes of them.
-  const seed = sha256(concat([turn.digest, devices])).slice(0, 16);
-  const lists = { seed, devices: ids, doubts: turn.state.doubts.doubts };
-  const body = turn.detached(encodeDoubtLists(lists));
-  turn.bodies.push(body);
+  const seed = sha256(concat([context.digest, devices])).slice(0, 16);
+  const lists = { seed, devices: ids, doubts: context.state.doubts.doubts };
+  const body = context.detached(encodeDoubtLists(lists));
+  context.bodies.push(body);
   const { root, size } = new DoubtTree(lists);
   return { root, size, lists: body.hash, devices };
 }
 
-const deviceIds = ({ state }: Turn): readonly string[] => [...state.devices.keys()].sort();
+const deviceIds = ({ state }: ApplyContext): readonly string[] => [...state.devices.keys()].sort();
 
 export const digestOfDevices = (ids: readonly string[]): Uint8Array => sha256(bytesOf(ids.join(' ')));
 

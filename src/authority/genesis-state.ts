@@ -3,19 +3,19 @@
 import { taiNs } from '../time/types.js';
 import { genesisDocument, genesisHash, type Genesis } from '../verify/genesis.js';
 import { membershipOfGenesis } from '../verify/members/membership.js';
-import { bornDoubts } from './doubts.js';
+import { initialDoubts } from './doubts.js';
 import { AuthorityError, newerVersion, olderVersion } from './errors.js';
-import { bornMembers } from './members/members.js';
+import { initialMembers } from './members/members.js';
 import { emptyOutbox } from './subscribers/outbox.js';
-import { bornPeople } from './members/people.js';
+import { initialPeople } from './members/people.js';
 import { encodePolicy, partSince6, policyOfGenesis } from './policy.js';
 import { encodeRecord, leafRandom, type RecordFields } from './records.js';
 import { RegisterState } from './entries/register-state.js';
-import { bornReports } from './subscribers/reports.js';
+import { initialReports } from './subscribers/reports.js';
 import { CommandMemory, OLDEST_VERSION, SUPPORTED_VERSION, type State } from './state.js';
 
 /** @throws AuthorityError for an unusable policy, or a version that this program does not know */
-export function bornState(genesis: Genesis): { readonly state: State; readonly leaf: Uint8Array } {
+export function initialState(genesis: Genesis): { readonly state: State; readonly leaf: Uint8Array } {
   const policy = policyOfGenesis(genesis.policy, genesis.lab);
   const version = genesis.stateMachineVersion ?? 1;
   if (version > SUPPORTED_VERSION) throw newerVersion(version);
@@ -27,8 +27,8 @@ export function bornState(genesis: Genesis): { readonly state: State; readonly l
     version,
     policy,
     leap: { table: null, entries: [] },
-    members: bornMembers(membershipOfGenesis(genesis)),
-    people: bornPeople(genesis),
+    members: initialMembers(membershipOfGenesis(genesis)),
+    people: initialPeople(genesis),
     devices: new Map(),
     identities: new Map(),
     nodes: new Map(),
@@ -42,9 +42,9 @@ export function bornState(genesis: Genesis): { readonly state: State; readonly l
     releases: new Map(),
     register: new RegisterState(),
     outbox: emptyOutbox(),
-    reports: bornReports(),
+    reports: initialReports(),
     spentKeys: new Map(),
-    doubts: bornDoubts,
+    doubts: initialDoubts,
     backups: new Map(),
     interruptions: [],
     recoveries: [],

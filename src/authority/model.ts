@@ -224,7 +224,7 @@ export interface Credential {
 }
 
 /** What each measurement records about its device from state machine version 6 on. Before that, it keeps its initial values. */
-export interface Standing {
+export interface DeviceStanding {
   /** The number of the device's last failed audit; 0 if none failed. */
   readonly lastFailure: number;
   /** How often the device's permission to issue was restricted or given back: stops, releases and key suspensions. */
@@ -247,5 +247,5 @@ export interface Device {
   readonly held?: true | undefined;
   readonly lastSequence: number;
   /** Undefined while the standing has its initial values. */
-  readonly standing?: Standing | undefined;
+  readonly standing?: DeviceStanding | undefined;
 }

@@ -117,9 +117,9 @@ export function changePolicy(policy: ClusterPolicy, change: PolicyChange): Clust
     ...(change.approvals === undefined && policy.approvals === undefined
       ? {}
       : { approvals: { ...policy.approvals, ...change.approvals } }),
-    ...dayIf(change.reportDay ?? policy.reportDay),
-    ...noticesIn(policy),
-    ...noticesIn(change),
+    ...optionalReportDay(change.reportDay ?? policy.reportDay),
+    ...noticePeriodFields(policy),
+    ...noticePeriodFields(change),
     ...(change.drillDays === undefined && policy.drillDays === undefined
       ? {}
       : { drillDays: { ...policy.drillDays, ...change.drillDays } }),
@@ -127,7 +127,7 @@ export function changePolicy(policy: ClusterPolicy, change: PolicyChange): Clust
 }
 
 /** Copies only the fields that are set, so that an unset field stays absent. */
-const noticesIn = ({
+const noticePeriodFields = ({
   suspensionNotice,
   terminationNotice,
 }: PolicyChange | ClusterPolicy): Pick<ClusterPolicy, 'suspensionNotice' | 'terminationNotice'> => ({
@@ -153,16 +153,16 @@ export function policyFault(policy: ClusterPolicy, lab: boolean): string | null 
 export function readChange(reader: CborReader): PolicyChange {
   const change = {
     audit: reader.optionalMap('audit', readAuditOverrides) ?? {},
-    ...lengthIf(reader, 'taaAlarm'),
-    ...lengthIf(reader, 'taaStop'),
-    ...confirmByIf(reader),
-    ...textIf(reader, 'policyOid'),
-    ...textIf(reader, 'sourceOid'),
-    ...textIf(reader, 'sourceName'),
+    ...readOptionalDuration(reader, 'taaAlarm'),
+    ...readOptionalDuration(reader, 'taaStop'),
+    ...readOptionalConfirmBy(reader),
+    ...readOptionalText(reader, 'policyOid'),
+    ...readOptionalText(reader, 'sourceOid'),
+    ...readOptionalText(reader, 'sourceName'),
     ...(reader.has('approvals') ? { approvals: reader.map('approvals', readApprovals) } : {}),
-    ...dayIf(reader.optionalUint('reportDay', LAST_REPORT_DAY)),
-    ...lengthIf(reader, 'suspensionNotice'),
-    ...lengthIf(reader, 'terminationNotice'),
+    ...optionalReportDay(reader.optionalUint('reportDay', LAST_REPORT_DAY)),
+    ...readOptionalDuration(reader, 'suspensionNotice'),
+    ...readOptionalDuration(reader, 'terminationNotice'),
     ...(reader.has('drillDays') ? { drillDays: reader.map('drillDays', readDrillDays) } : {}),
   };
   if (change.reportDay === 0) throw new CborError('outOfRange', 'reportDay', 'days begin with 1');
@@ -174,7 +174,10 @@ export function readChange(reader: CborReader): PolicyChange {
 
 /** @throws CborError */
 export function readAuditOverrides(reader: CborReader): Partial<AuditPolicy> {
-  return Object.assign({}, ...auditKeys.map((key) => lengthIf(reader, key))) as Partial<AuditPolicy>;
+  return Object.assign(
+    {},
+    ...auditKeys.map((key) => readOptionalDuration(reader, key)),
+  ) as Partial<AuditPolicy>;
 }
 
 /** @throws CborError when a length is missing */
@@ -208,13 +211,13 @@ export function readClusterPolicy(reader: CborReader): ClusterPolicy {
     sourceOid,
     sourceName,
     ...(approvals === undefined ? {} : { approvals }),
-    ...dayIf(reportDay),
-    ...noticesIn(change),
+    ...optionalReportDay(reportDay),
+    ...noticePeriodFields(change),
     ...(change.drillDays === undefined ? {} : { drillDays: change.drillDays }),
   };
 }
 
-const dayIf = (reportDay: number | undefined): { readonly reportDay?: number } =>
+const optionalReportDay = (reportDay: number | undefined): { readonly reportDay?: number } =>
   reportDay === undefined ? {} : { reportDay };
 
 export function encodeAuditPolicy<P extends Partial<AuditPolicy>>(policy: P): Pick<P, keyof AuditPolicy> {
@@ -273,7 +276,7 @@ function readApproval(reader: CborReader): Approval {
 }
 
 /** Only the lease may be zero, which gives audits that certify without permitting the device to issue. */
-function lengthIf<K extends string>(reader: CborReader, key: K): { readonly [P in K]?: DurNs } {
+function readOptionalDuration<K extends string>(reader: CborReader, key: K): { readonly [P in K]?: DurNs } {
   const value = reader.optionalInt64(key);
   if (value === undefined) return {};
   if (value < (key === 'lease' ? 0n : 1n) || value > MAX_LENGTH) {
@@ -282,7 +285,7 @@ function lengthIf<K extends string>(reader: CborReader, key: K): { readonly [P i
   return { [key]: durNs(value) } as { readonly [P in K]?: DurNs };
 }
 
-function confirmByIf(reader: CborReader): { readonly confirmBy?: ConfirmBy } {
+function readOptionalConfirmBy(reader: CborReader): { readonly confirmBy?: ConfirmBy } {
   const value = reader.optionalText('confirmBy', { max: 16 });
   if (value === undefined) return {};
   if (value !== 'peers' && value !== 'reference') {
@@ -291,7 +294,7 @@ function confirmByIf(reader: CborReader): { readonly confirmBy?: ConfirmBy } {
   return { confirmBy: value };
 }
 
-function textIf<K extends string>(reader: CborReader, key: K): { readonly [P in K]?: string } {
+function readOptionalText<K extends string>(reader: CborReader, key: K): { readonly [P in K]?: string } {
   const value = reader.optionalText(key, { max: 256 });
   return value === undefined ? {} : ({ [key]: value } as { readonly [P in K]?: string });
 }

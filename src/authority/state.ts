@@ -18,8 +18,8 @@ import type { Recovery } from './recovery/history.js';
 import type { CommandOutcome } from './refusals.js';
 import type { RegisterState } from './entries/register-state.js';
 import type { ReportsState } from './subscribers/reports.js';
-import type { SpentKeys } from './members/revoked-keys.js';
-import { SEAL_LASTS } from './commands/seal.js';
+import type { RetiredKeys } from './members/retired-keys.js';
+import { SIGNATURE_VALID_ENTRIES } from './commands/node-signature.js';
 import type { Interruption } from './subscribers/interruption-state.js';
 
 /** The state machine versions that this program can apply. To find what a version changes, search for comparisons with `version`. */
@@ -41,7 +41,7 @@ export const MAX_CREDENTIALS = 256;
 /** Signed statements of one person that are remembered until they expire. */
 export const MAX_STATEMENTS = 4_096;
 /** Commands that are remembered, so that one proposed twice takes effect once. */
-export const MAX_COMMANDS = SEAL_LASTS;
+export const MAX_COMMANDS = SIGNATURE_VALID_ENTRIES;
 /** Nonces of restrictions and faults that are remembered per node, because these can be recorded late. */
 export const MAX_DELAYED = 512;
 /** Pairs of identity and reason that are counted separately within one minute of denials. */
@@ -139,7 +139,7 @@ export interface State {
   /** The notices that are still to be delivered to subscribers. */
   readonly outbox: Outbox;
   readonly reports: ReportsState;
-  spentKeys: SpentKeys;
+  spentKeys: RetiredKeys;
   doubts: DoubtState;
   readonly backups: Backups;
   /** The planned, active and final interruptions of the service, in the order in which they last changed. */
@@ -239,7 +239,7 @@ export function pendingOf(state: State, matches: (audit: Audit) => boolean): rea
 }
 
 /** Whether the node's restriction or fault with this nonce is on record. */
-export function isOnRecord(state: State, node: string, nonce: Uint8Array): boolean {
+export function isNonceRecorded(state: State, node: string, nonce: Uint8Array): boolean {
   const known = state.delayable.get(node) ?? new Uint8Array(0);
   for (let at = 0; at < known.length; at += 16) {
     if (equalBytes(known.subarray(at, at + 16), nonce)) return true;
@@ -247,7 +247,7 @@ export function isOnRecord(state: State, node: string, nonce: Uint8Array): boole
   return false;
 }
 
-export function putOnRecord(state: State, node: string, nonce: Uint8Array): void {
+export function rememberNonce(state: State, node: string, nonce: Uint8Array): void {
   const known = state.delayable.get(node) ?? new Uint8Array(0);
   state.delayable.set(
     node,

@@ -57,7 +57,7 @@ const MAX_KEPT_SCRATCH = 1 << 20;
  * Byte strings of at least this length bypass the scratch area and are copied only once, into the result. The snapshot of a large state
  * consists almost entirely of them.
  */
-const LONG = 1024;
+const LONG_BYTE_STRING = 1024;
 
 type Nested = readonly CborInput[] | ReadonlyMap<string, CborInput> | CborObject;
 
@@ -141,7 +141,7 @@ class Writer {
   }
 
   #ascii(value: string, length: number): boolean {
-    this.#room(length + 2);
+    this.#reserve(length + 2);
     const buffer = this.#buffer;
     const start = this.#at;
     let at = start;
@@ -186,7 +186,7 @@ class Writer {
   }
 
   #head(major: number, argument: number): void {
-    this.#room(9);
+    this.#reserve(9);
     const buffer = this.#buffer;
     const type = major << 5;
     if (argument < 24) buffer[this.#at++] = type | argument;
@@ -204,7 +204,7 @@ class Writer {
   }
 
   #longHead(major: number, high: number, low: number): void {
-    this.#room(9);
+    this.#reserve(9);
     this.#buffer[this.#at++] = (major << 5) | 27;
     this.#word(high);
     this.#word(low);
@@ -219,24 +219,24 @@ class Writer {
   }
 
   #byte(byte: number): void {
-    this.#room(1);
+    this.#reserve(1);
     this.#buffer[this.#at++] = byte;
   }
 
   #raw(bytes: Uint8Array): void {
-    if (bytes.length >= LONG) {
+    if (bytes.length >= LONG_BYTE_STRING) {
       if (this.#at > this.#begun) this.#before.push(this.#buffer.subarray(this.#begun, this.#at));
       this.#before.push(bytes);
       this.#begun = this.#at;
       this.#long += bytes.length;
       return;
     }
-    this.#room(bytes.length);
+    this.#reserve(bytes.length);
     this.#buffer.set(bytes, this.#at);
     this.#at += bytes.length;
   }
 
-  #room(length: number): void {
+  #reserve(length: number): void {
     if (this.#at + length <= this.#buffer.length) return;
     const larger = new Uint8Array(Math.max(this.#buffer.length * 2, this.#at + length));
     larger.set(this.#buffer.subarray(0, this.#at));

@@ -15,10 +15,10 @@ import {
 } from './cbor-value.js';
 
 /** The longest text whose length fits into its initial byte. */
-const SHORT = 23;
+const MAX_SHORT_TEXT = 23;
 
 /** Decodes a fixed set of keys from encoded maps. */
-export class Picker {
+export class CborKeyPicker {
   /** Indexed by a hash of the key's bytes, because creating a string for every skipped key would dominate the cost. */
   readonly #wanted: ReadonlyMap<number, string>;
 
@@ -32,7 +32,7 @@ export class Picker {
    */
   pick(bytes: Uint8Array): CborMap {
     const found = new Map<string, CborValue>();
-    const place = new Place(bytes);
+    const place = new Cursor(bytes);
     if (place.head() !== MAJOR_MAP) throw new CborError('wrongType', 'byte 0', 'a map is expected');
     for (let pairs = place.argument; pairs > 0; pairs--) {
       if (place.head() !== MAJOR_TEXT) throw place.error();
@@ -40,7 +40,7 @@ export class Picker {
       const start = place.position;
       const key = this.#wanted.get(hash);
       place.skip();
-      if (key !== undefined && isBefore(bytes, start, key))
+      if (key !== undefined && isKeyBefore(bytes, start, key))
         found.set(key, valueIn(bytes, start, place.position));
     }
     return found;
@@ -48,7 +48,7 @@ export class Picker {
 }
 
 /** Detects that a map equals the previous one except for the contents of its byte strings. That is much faster than decoding it. */
-export class Repetitions {
+export class RepetitionDetector {
   #last: Uint8Array = new Uint8Array(0);
   /** The positions to compare in `#last`; null until first needed. */
   #positions: readonly number[] | null = null;
@@ -71,7 +71,7 @@ export class Repetitions {
 /** Returns the offsets of all bytes of an encoded value except the contents of byte strings. */
 function outsideByteStrings(bytes: Uint8Array): readonly number[] {
   const positions: number[] = [];
-  const place = new Place(bytes);
+  const place = new Cursor(bytes);
   do {
     const start = place.position;
     const major = place.head();
@@ -83,7 +83,7 @@ function outsideByteStrings(bytes: Uint8Array): readonly number[] {
 }
 
 /** Whether the bytes just before `end` spell the key. Another key may have the same hash. */
-function isBefore(bytes: Uint8Array, end: number, key: string): boolean {
+function isKeyBefore(bytes: Uint8Array, end: number, key: string): boolean {
   const start = end - key.length;
   for (let i = 0; i < key.length; i++) if (bytes[start + i] !== key.charCodeAt(i)) return false;
   return true;
@@ -92,7 +92,7 @@ function isBefore(bytes: Uint8Array, end: number, key: string): boolean {
 /** Decodes one value. Most values are short ASCII names, which take a fast path. */
 function valueIn(bytes: Uint8Array, start: number, end: number): CborValue {
   const length = (bytes[start] as number) - (MAJOR_TEXT << 5);
-  if (length < 0 || length > SHORT) return decode(bytes.subarray(start, end));
+  if (length < 0 || length > MAX_SHORT_TEXT) return decode(bytes.subarray(start, end));
   let text = '';
   for (let at = start + 1; at < end; at++) {
     const byte = bytes[at] as number;
@@ -106,7 +106,7 @@ const next = (hash: number, byte: number): number => (Math.imul(hash, 31) + byte
 
 const hashOf = (bytes: Uint8Array): number => bytes.reduce(next, 0);
 
-class Place {
+class Cursor {
   readonly #bytes: Uint8Array;
   position = 0;
   /** The argument of the last head. It is inexact beyond 2^53, which only affects integer values, and those are not read here. */

@@ -2,17 +2,17 @@
 
 import { safeText } from './safe-text.js';
 
-const figure = /^[+-]?\d+(\.\d+)?$/;
+const numberPattern = /^[+-]?\d+(\.\d+)?$/;
 
 /**
  * A spreadsheet runs a cell that begins with one of these characters as a formula; an apostrophe makes it text. Japanese Excel also accepts
  * the full-width forms, and some programs trim the cell first.
  */
-const escaped = (text: string): string =>
-  /^\s*[=+\-@＝＋－＠−]/.test(text) && !figure.test(text) ? `'${text}` : text;
+const escapeFormula = (text: string): string =>
+  /^\s*[=+\-@＝＋－＠−]/.test(text) && !numberPattern.test(text) ? `'${text}` : text;
 
 function cell(text: string): string {
-  const value = escaped(safeText(text));
+  const value = escapeFormula(safeText(text));
   return /[",]/.test(value) ? `"${value.replaceAll('"', '""')}"` : value;
 }
 

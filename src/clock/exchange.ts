@@ -23,9 +23,9 @@ const MAX_DATAGRAMS = 4;
  * How long the thread busy-waits after a request. Waking a sleeping thread takes longer than the round trip to a nearby server,
  * and would be counted as delay.
  */
-const AWAKE_NS = 300_000n;
+const BUSY_WAIT_NS = 300_000n;
 
-export interface Question {
+export interface NtpRequest {
   readonly address: string;
   readonly family: 4 | 6;
   readonly port: number;
@@ -41,16 +41,16 @@ export interface ExchangeOutcome {
 }
 
 /** Whether the sender has seen the request: the datagram returns its nonce. */
-function belongs(bytes: Uint8Array, nonce: bigint): boolean {
+function matchesNonce(bytes: Uint8Array, nonce: bigint): boolean {
   const decoded = decodeNtp(bytes);
   return decoded.ok && decoded.packet.origin === nonce;
 }
 
 /** Sends one request. @returns a function that cancels it; no callback is called afterwards */
-export function ask(question: Question, outcome: ExchangeOutcome): () => void {
+export function sendNtpRequest(request: NtpRequest, outcome: ExchangeOutcome): () => void {
   const nonce = randomBytes(8).readBigUInt64BE();
-  const { packet, authenticate } = question.protect(encodeRequest(nonce));
-  const socket = createSocket(question.family === 6 ? 'udp6' : 'udp4');
+  const { packet, authenticate } = request.protect(encodeRequest(nonce));
+  const socket = createSocket(request.family === 6 ? 'udp6' : 'udp4');
   let open = true;
   let seen = 0;
   let m1 = readMono();
@@ -66,10 +66,10 @@ export function ask(question: Question, outcome: ExchangeOutcome): () => void {
     close();
     outcome.onSilence();
   };
-  const deadline = setTimeout(silence, question.windowMs);
+  const deadline = setTimeout(silence, request.windowMs);
   /** Keeps the event loop busy. Each iteration polls the socket. */
-  const stayAwake = (): void => {
-    if (open && readMono() - m1 < AWAKE_NS) setImmediate(stayAwake);
+  const busyWait = (): void => {
+    if (open && readMono() - m1 < BUSY_WAIT_NS) setImmediate(busyWait);
   };
 
   socket.on('message', (bytes) => {
@@ -77,7 +77,7 @@ export function ask(question: Question, outcome: ExchangeOutcome): () => void {
     if (!open) return;
     seen++;
     const authentication = authenticate(bytes);
-    const final = belongs(bytes, nonce) && authentication !== 'bad';
+    const final = matchesNonce(bytes, nonce) && authentication !== 'bad';
     if (final) close();
     outcome.onAnswer({ m1, m4, nonce, bytes: new Uint8Array(bytes), authentication });
     if (!final && seen >= MAX_DATAGRAMS) silence();
@@ -88,10 +88,10 @@ export function ask(question: Question, outcome: ExchangeOutcome): () => void {
     if (!open) return;
     m1 = readMono();
     socket.send(packet);
-    stayAwake();
+    busyWait();
   });
   socket.bind(0, () => {
-    if (open) socket.connect(question.port, question.address);
+    if (open) socket.connect(request.port, request.address);
   });
   return close;
 }

@@ -74,7 +74,7 @@ export function watchVmClock(read: (buffer: Uint8Array) => number, close: () => 
     if (closed) return null;
     try {
       const [first, second] = [head(buffers[0]), head(buffers[1])];
-      if (first.kind !== 'unusable') return marker.look(first, second);
+      if (first.kind !== 'unusable') return marker.check(first, second);
     } catch {
       // During a live migration reads fail with ETIMEDOUT. The first read that succeeds afterwards shows the new marker.
       return null;

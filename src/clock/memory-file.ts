@@ -101,15 +101,15 @@ export function interpretMemory(text: string, identity: OscillatorIdentity, wall
       wallNs,
     );
   }
-  const doubt = doubtAbout(parsed.identity, identity);
+  const mismatch = identityMismatch(parsed.identity, identity);
   // Without a stored drift nothing is lost, so an unidentifiable host is not reported at each start.
-  if (doubt === null || (identity.host === null && parsed.memory.driftPpb === null))
+  if (mismatch === null || (identity.host === null && parsed.memory.driftPpb === null))
     return { memory: parsed.memory, problem: null };
-  return { memory: { ...parsed.memory, driftPpb: null }, problem: `${doubt}; its drift was dropped` };
+  return { memory: { ...parsed.memory, driftPpb: null }, problem: `${mismatch}; its drift was dropped` };
 }
 
 /** Explains why a memory may belong to another oscillator; null if it belongs to this one. */
-function doubtAbout(stored: OscillatorIdentity, present: OscillatorIdentity): string | null {
+function identityMismatch(stored: OscillatorIdentity, present: OscillatorIdentity): string | null {
   if (present.host === null)
     return `the clock memory may be of another host, since ${MACHINE_ID} names none (in a container, mount that of the host)`;
   if (stored.host === present.host && stored.clocksource === present.clocksource) return null;
@@ -151,7 +151,7 @@ export function memoryText(memory: ClockMemory, identity: OscillatorIdentity): s
 }
 
 /** Writes a fresh memory for a node that starts with an existing log. An existing file is kept. */
-export async function beginMemory(path: string): Promise<void> {
+export async function initialiseMemory(path: string): Promise<void> {
   if (existsSync(path)) return;
   await makeDirectory(dirname(path));
   await writeFileAtomically(path, bytesOf(memoryText(freshMemory, readOscillatorIdentity())));

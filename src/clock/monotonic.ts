@@ -24,31 +24,31 @@ export interface Range {
 }
 
 /** Once the range is this narrow, another attempt would cost more than it gains. */
-const SHARP_NS = 2_000n;
+const TARGET_WIDTH_NS = 2_000n;
 
 /** Range of (other clock − monotonic). `read` returns the other clock rounded down to a multiple of `grainNs`. */
-function difference(read: () => bigint, grainNs: bigint): Range {
+function difference(read: () => bigint, resolutionNs: bigint): Range {
   const before = readMono();
   const value = read();
   const after = readMono();
-  return { lo: value - after, hi: value + grainNs - before };
+  return { lo: value - after, hi: value + resolutionNs - before };
 }
 
 /** Compares a clock with the monotonic clock, and finds a lower limit for how far it has jumped. */
 class JumpProbe {
   #known: Range;
   readonly #read: () => bigint;
-  readonly #grainNs: bigint;
+  readonly #resolutionNs: bigint;
 
-  constructor(read: () => bigint, grainNs: bigint) {
+  constructor(read: () => bigint, resolutionNs: bigint) {
     this.#read = read;
-    this.#grainNs = grainNs;
-    this.#known = difference(read, grainNs);
+    this.#resolutionNs = resolutionNs;
+    this.#known = difference(read, resolutionNs);
   }
 
   /** Signed size of the jump since the last call, as far as it is certain; 0 if there was none. */
   jump(): bigint {
-    const now = difference(this.#read, this.#grainNs);
+    const now = difference(this.#read, this.#resolutionNs);
     const known = this.#known;
     const lo = now.lo > known.lo ? now.lo : known.lo;
     const hi = now.hi < known.hi ? now.hi : known.hi;
@@ -67,8 +67,8 @@ class JumpProbe {
  * sandbox hides /proc/uptime, Node returns whole seconds only.
  */
 export function suspendProbe(): { jump(): bigint } {
-  const grainNs = existsSync('/proc/uptime') ? 20_000_000n : 1_020_000_000n;
-  return new JumpProbe(() => BigInt(Math.floor(uptime() * 100)) * 10_000_000n, grainNs);
+  const resolutionNs = existsSync('/proc/uptime') ? 20_000_000n : 1_020_000_000n;
+  return new JumpProbe(() => BigInt(Math.floor(uptime() * 100)) * 10_000_000n, resolutionNs);
 }
 
 /** Finds steps of the host's wall clock. Slewing moves both clocks together and is not visible here. */
@@ -80,10 +80,10 @@ export function wallProbe(): { jump(): bigint } {
  * POSIX time minus monotonic time, to a few microseconds, although the wall clock is read in milliseconds: a busy loop of
  * 2.5 ms at most catches the instant at which the millisecond changes.
  */
-export function wallMinusMonoSharply(): Range {
+export function measureWallOffsetRange(): Range {
   let known = difference(readWall, 1_000_000n);
   const deadline = readMono() + 2_500_000n;
-  while (known.hi - known.lo > SHARP_NS && readMono() < deadline) {
+  while (known.hi - known.lo > TARGET_WIDTH_NS && readMono() < deadline) {
     const now = difference(readWall, 1_000_000n);
     const lo = now.lo > known.lo ? now.lo : known.lo;
     const hi = now.hi < known.hi ? now.hi : known.hi;
@@ -93,7 +93,7 @@ export function wallMinusMonoSharply(): Range {
 }
 
 /** The midpoint of the range that `measureWallOffsetRange` returns. */
-export function readWallSharply(): bigint {
-  const { lo, hi } = wallMinusMonoSharply();
+export function measureWallOffset(): bigint {
+  const { lo, hi } = measureWallOffsetRange();
   return (lo + hi) / 2n;
 }

@@ -83,7 +83,7 @@ export function decodeOffer(bytes: Uint8Array): KeyOffer | null {
   );
 }
 
-const nameOf = (key: Uint8Array): Uint8Array =>
+const fingerprintOf = (key: Uint8Array): Uint8Array =>
   new Uint8Array(createHash('sha256').update(key).digest().subarray(0, HAVE_BYTES));
 
 export class PeerKeyAgreement {
@@ -123,10 +123,10 @@ export class PeerKeyAgreement {
     const known = pair.theirs !== null && equalBytes(pair.theirs, offer.key);
     pair.theyHave = offer.have;
     pair.theirs = offer.key;
-    this.#derive(pair);
+    this.#updateKeys(pair);
     // Reply at once if the peer lacks our key or cannot know yet that we hold its key. `offeredRecently` prevents endless replies.
-    const lately = performance.now() - pair.offeredAt < ANSWER_MS;
-    if (!known || !equalBytes(offer.have, nameOf(this.#public)) || !lately) this.#offer(pair);
+    const offeredRecently = performance.now() - pair.offeredAt < ANSWER_MS;
+    if (!known || !equalBytes(offer.have, fingerprintOf(this.#public)) || !offeredRecently) this.#offer(pair);
   }
 
   close(): void {
@@ -139,7 +139,7 @@ export class PeerKeyAgreement {
       [this.#own, this.#public] = newKey();
       this.#madeAt = now;
       for (const pair of this.#pairs.values()) {
-        this.#derive(pair);
+        this.#updateKeys(pair);
         this.#offer(pair);
       }
       return;
@@ -152,17 +152,17 @@ export class PeerKeyAgreement {
 
   #offer(pair: Pair): void {
     pair.offeredAt = performance.now();
-    const have = pair.theirs === null ? new Uint8Array(0) : nameOf(pair.theirs);
+    const have = pair.theirs === null ? new Uint8Array(0) : fingerprintOf(pair.theirs);
     this.#options.send(pair.peer, encodeOffer({ key: this.#public, have }));
   }
 
   /** Keeps the newest key of the pair and the two before it: the peer may not have heard of the last two changes yet. */
-  #derive(pair: Pair): void {
+  #updateKeys(pair: Pair): void {
     if (pair.theirs === null) return;
-    const made = this.#derived(pair.peer, pair.theirs);
+    const made = this.#deriveKey(pair.peer, pair.theirs);
     // The point is not on the curve: no honest peer sends such an offer.
     if (made === null) return;
-    const shared = equalBytes(pair.theyHave, nameOf(this.#public));
+    const shared = equalBytes(pair.theyHave, fingerprintOf(this.#public));
     const before = pair.keys.filter(({ id }) => id !== made.id);
     // Until the peer holds the newest key, keys that both hold stay in use.
     const kept = (shared ? before : before.filter((key) => key.shared)).slice(0, 2);
@@ -172,7 +172,7 @@ export class PeerKeyAgreement {
     this.#options.onKeys(pair.peer, pair.keys);
   }
 
-  #derived(peer: string, theirs: Uint8Array): Omit<PeerKey, 'shared'> | null {
+  #deriveKey(peer: string, theirs: Uint8Array): Omit<PeerKey, 'shared'> | null {
     const { cluster, node } = this.#options;
     let secret: Uint8Array;
     try {

@@ -30,13 +30,13 @@ import { readMono } from './monotonic.js';
 import type { PeerKey } from './peer-keys.js';
 
 /** A request without a response is forgotten after this time; a later response is ignored. */
-const QUESTION_LIFE_NS = 1_000_000_000n;
+const REQUEST_TIMEOUT_NS = 1_000_000_000n;
 /** How far a reordered datagram may lag behind the newest number of its key. */
 const REPLAY_WINDOW = 64n;
 const REBIND_MS = 5_000;
 const LOOK_UP_AGAIN_MS = 3_600_000;
 /** A failure to send is reported after this many requests in a row: half a minute of rounds at least, longer than a network hiccup. */
-const UNSENT_TOLD = 150;
+const SEND_FAILURES_TO_REPORT = 150;
 const MAX_PPB = 2 ** 31 - 1;
 
 export interface PeerSocketOptions {
@@ -88,7 +88,7 @@ class KeyUse {
   }
 }
 
-interface Followed {
+interface ResolvedPeer {
   readonly host: string;
   readonly port: number;
   /** The address in the form that the socket sends to; null until the name has been resolved. */
@@ -100,7 +100,7 @@ interface Followed {
   timer: NodeJS.Timeout | undefined;
 }
 
-interface Question {
+interface PendingPeerRequest {
   readonly peer: string;
   readonly round: number;
   readonly m1: MonoNs;
@@ -115,13 +115,13 @@ const lookupOfNames: NonNullable<SocketOptions['lookup']> = (host, options, done
 export class PeerSocket {
   readonly #options: PeerSocketOptions;
   readonly #keys = new Map<string, readonly KeyUse[]>();
-  readonly #questions = new Map<bigint, Question>();
+  readonly #pending = new Map<bigint, PendingPeerRequest>();
   #socket: Socket | null = null;
   #rebind: NodeJS.Timeout | null = null;
   /** True while a reported failure to bind lasts. */
   #failed = false;
   /** By peer: its address, and when its name is looked up again. */
-  readonly #followed = new Map<string, Followed>();
+  readonly #addresses = new Map<string, ResolvedPeer>();
   #closed = false;
 
   constructor(options: PeerSocketOptions) {
@@ -132,21 +132,22 @@ export class PeerSocket {
 
   /** The peers from now on, with their addresses. The keys of all others are dropped. */
   setPeers(peers: PeerSocketOptions['peers']): void {
-    for (const name of this.#followed.keys()) if (!peers.some((peer) => peer.name === name)) this.#drop(name);
+    for (const name of this.#addresses.keys())
+      if (!peers.some((peer) => peer.name === name)) this.#drop(name);
     for (const { name, host, port } of peers) {
-      const known = this.#followed.get(name);
+      const known = this.#addresses.get(name);
       if (known?.host === host && known.port === port) continue;
       if (known !== undefined) clearTimeout(known.timer);
       const unknown = { address: null, unresolved: null, unsent: 0, timer: undefined };
-      const followed: Followed = { host, port, ...unknown };
-      this.#followed.set(name, followed);
-      void this.#follow(name, followed);
+      const peerAddress: ResolvedPeer = { host, port, ...unknown };
+      this.#addresses.set(name, peerAddress);
+      void this.#resolve(name, peerAddress);
     }
   }
 
   #drop(name: string): void {
-    clearTimeout(this.#followed.get(name)?.timer);
-    this.#followed.delete(name);
+    clearTimeout(this.#addresses.get(name)?.timer);
+    this.#addresses.delete(name);
     this.#keys.delete(name);
   }
 
@@ -163,55 +164,56 @@ export class PeerSocket {
   }
 
   ask(round: number, peers: readonly string[]): void {
-    this.#forgetOld();
+    this.#expireRequests();
     for (const peer of peers) {
       const use = this.#keys.get(peer)?.find(({ key }) => key.shared);
-      const to = this.#followed.get(peer);
+      const to = this.#addresses.get(peer);
       if (use === undefined || to === undefined || this.#socket === null) continue;
       if (to.address === null) {
-        if (to.unresolved !== null) this.#asked(peer, to, to.unresolved);
+        if (to.unresolved !== null) this.#onSendResult(peer, to, to.unresolved);
         continue;
       }
       const nonce = randomBytes(8).readBigUInt64BE();
-      const bytes = this.#sealed(use, {
+      const bytes = this.#encodeAuthenticated(use, {
         kind: 'request',
         nonce,
         received: ZERO_STAMP,
         sent: this.#options.stampAt(readMono()),
       });
-      this.#questions.set(nonce, { peer, round, m1: readMono() });
-      this.#send(bytes, to.address, to.port, (error) => this.#asked(peer, to, error));
+      this.#pending.set(nonce, { peer, round, m1: readMono() });
+      this.#send(bytes, to.address, to.port, (error) => this.#onSendResult(peer, to, error));
     }
   }
 
   close(): void {
     this.#closed = true;
     if (this.#rebind !== null) clearTimeout(this.#rebind);
-    for (const { timer } of this.#followed.values()) clearTimeout(timer);
+    for (const { timer } of this.#addresses.values()) clearTimeout(timer);
     this.#socket?.close();
     this.#socket = null;
   }
 
-  #asked(peer: string, to: Followed, error: Error | null): void {
+  #onSendResult(peer: string, to: ResolvedPeer, error: Error | null): void {
     to.unsent = error === null ? 0 : to.unsent + 1;
-    if (error !== null && to.unsent === UNSENT_TOLD) this.#options.onFailure(`${peer}: ${error.message}`);
+    if (error !== null && to.unsent === SEND_FAILURES_TO_REPORT)
+      this.#options.onFailure(`${peer}: ${error.message}`);
   }
 
   /** Looks up a peer's address every hour. While the name server fails, the last known address stays in use. */
-  async #follow(peer: string, followed: Followed): Promise<void> {
-    const { host } = followed;
+  async #resolve(peer: string, peerAddress: ResolvedPeer): Promise<void> {
+    const { host } = peerAddress;
     // An IPv6 socket also reaches IPv4 addresses, in their mapped form. An IPv4 socket reaches IPv4 only.
     const family = isIPv6(this.#options.host) ? 0 : 4;
     let again = LOOK_UP_AGAIN_MS;
     try {
       const { address } = isIP(host) === 0 ? await lookup(host, { family }) : { address: host };
-      followed.address = family === 0 && isIPv4(address) ? `::ffff:${address}` : address;
+      peerAddress.address = family === 0 && isIPv4(address) ? `::ffff:${address}` : address;
     } catch (error) {
       again = REBIND_MS;
-      followed.unresolved = error as Error;
+      peerAddress.unresolved = error as Error;
     }
-    if (this.#closed || isIP(host) !== 0 || this.#followed.get(peer) !== followed) return;
-    followed.timer = setTimeout(() => void this.#follow(peer, followed), again);
+    if (this.#closed || isIP(host) !== 0 || this.#addresses.get(peer) !== peerAddress) return;
+    peerAddress.timer = setTimeout(() => void this.#resolve(peer, peerAddress), again);
   }
 
   #bind(): void {
@@ -228,30 +230,30 @@ export class PeerSocket {
       this.#rebind = setTimeout(() => this.#bind(), REBIND_MS);
     });
     socket.on('listening', () => (this.#failed = false));
-    socket.on('message', (bytes, from) => this.#received(readMono(), bytes, from));
+    socket.on('message', (bytes, from) => this.#onDatagram(readMono(), bytes, from));
     this.#socket = socket;
     socket.bind({ address: host, port });
   }
 
-  #received(arrived: MonoNs, bytes: Uint8Array, from: RemoteInfo): void {
+  #onDatagram(arrived: MonoNs, bytes: Uint8Array, from: RemoteInfo): void {
     // Ignore a datagram replayed from port 0: Node throws when asked to reply to that port.
     if (from.port === 0) return;
     const packet = decodePeerPacket(bytes);
     if (packet === null) return;
-    const found = this.#authentic(packet, bytes);
+    const found = this.#authenticate(packet, bytes);
     if (found === null || !found.use.isNew(packet.number)) return;
     switch (packet.kind) {
       case 'request':
-        this.#answer(found.use, packet, arrived, from);
+        this.#respond(found.use, packet, arrived, from);
         this.#options.onAsked(found.peer);
         return;
       case 'response':
-        this.#answered(found.peer, packet, arrived);
+        this.#onResponse(found.peer, packet, arrived);
     }
   }
 
   /** The peer and key under which the datagram's MAC verifies; null if there is none. */
-  #authentic(packet: PeerPacket, bytes: Uint8Array): { peer: string; use: KeyUse } | null {
+  #authenticate(packet: PeerPacket, bytes: Uint8Array): { peer: string; use: KeyUse } | null {
     for (const [peer, uses] of this.#keys) {
       for (const use of uses) {
         if (use.key.id !== packet.keyId) continue;
@@ -262,24 +264,24 @@ export class PeerSocket {
     return null;
   }
 
-  #answer(use: KeyUse, question: PeerPacket, arrived: MonoNs, from: RemoteInfo): void {
+  #respond(use: KeyUse, request: PeerPacket, arrived: MonoNs, from: RemoteInfo): void {
     const { stampAt } = this.#options;
-    const bytes = this.#sealed(use, {
+    const bytes = this.#encodeAuthenticated(use, {
       kind: 'response',
-      nonce: question.nonce,
+      nonce: request.nonce,
       received: stampAt(arrived),
       sent: stampAt(readMono()),
     });
     this.#send(bytes, from.address, from.port, () => undefined);
   }
 
-  #answered(peer: string, { nonce, ...packet }: PeerPacket, m4: MonoNs): void {
-    const question = this.#questions.get(nonce);
-    if (question?.peer !== peer) return;
-    this.#questions.delete(nonce);
+  #onResponse(peer: string, { nonce, ...packet }: PeerPacket, m4: MonoNs): void {
+    const request = this.#pending.get(nonce);
+    if (request?.peer !== peer) return;
+    this.#pending.delete(nonce);
     const { received, sent, state, disputed, epoch } = packet;
-    this.#options.onAnswer(peer, question.round, {
-      m1: question.m1,
+    this.#options.onAnswer(peer, request.round, {
+      m1: request.m1,
       m4,
       received,
       sent,
@@ -291,7 +293,10 @@ export class PeerSocket {
     });
   }
 
-  #sealed(use: KeyUse, part: Pick<PeerPacket, 'kind' | 'nonce' | 'received' | 'sent'>): Uint8Array {
+  #encodeAuthenticated(
+    use: KeyUse,
+    part: Pick<PeerPacket, 'kind' | 'nonce' | 'received' | 'sent'>,
+  ): Uint8Array {
     const { state, disputed, epoch, ratePpb, rhoPpb } = this.#options.standing();
     const covered = encodePeerPacket({
       state,
@@ -314,10 +319,10 @@ export class PeerSocket {
     this.#socket?.send(bytes, port, address, done);
   }
 
-  #forgetOld(): void {
+  #expireRequests(): void {
     const now = readMono();
-    for (const [nonce, { m1 }] of this.#questions) {
-      if (now - m1 > QUESTION_LIFE_NS) this.#questions.delete(nonce);
+    for (const [nonce, { m1 }] of this.#pending) {
+      if (now - m1 > REQUEST_TIMEOUT_NS) this.#pending.delete(nonce);
     }
   }
 }

@@ -5,13 +5,13 @@ import type { Exchange } from './core/verdict.js';
 import { macIsGood, makeMac, type NtpKey } from './mac.js';
 
 /** A request as it is sent, and the check of its response. */
-export interface ProtectedQuestion {
+export interface ProtectedRequest {
   readonly packet: Uint8Array;
   readonly authenticate: (datagram: Uint8Array) => Exchange['authentication'];
 }
 
 /** Adds authentication to a 48-byte request. */
-export type Protect = (request: Uint8Array) => ProtectedQuestion;
+export type Protect = (request: Uint8Array) => ProtectedRequest;
 
 export const unprotected: Protect = (request) => ({ packet: request, authenticate: () => 'none' });
 

@@ -3,7 +3,7 @@
 import type { LeapTable } from '../time/leap-table.js';
 import type { ClockReading, MonoNs, TaiNs } from '../time/types.js';
 import type { MachineLimits } from './core/machine.js';
-import { readingAt, type Published } from './core/reading.js';
+import { readingAt, type PublishedClockState } from './core/reading.js';
 import { readMono } from './monotonic.js';
 import { SharedStateReader } from './shared-state.js';
 
@@ -46,7 +46,7 @@ export class ClockReader {
   }
 
   /** The last published state, for events. */
-  published(): Published {
+  published(): PublishedClockState {
     return this.#state.read();
   }
 

@@ -5,7 +5,7 @@ import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { decodeNtp, encodeRequest, MODE_SERVER, posixNsFromNtp } from './core/packets/ntp-packet.js';
 
-const PATIENCE_MS = 2_000;
+const TIMEOUT_MS = 2_000;
 const ATTEMPTS = 3;
 
 /** POSIX ns. */
@@ -25,7 +25,7 @@ export interface ServerDifference {
  * @param now reads our clock; returns null while it does not know the time
  * @returns null without a response; never rejects
  */
-export async function askServerClock(
+export async function queryServerClock(
   { host, port }: { readonly host: string; readonly port: number },
   now: () => Bounds | null,
 ): Promise<ServerDifference | null> {
@@ -47,7 +47,7 @@ function exchange(
   let timer: NodeJS.Timeout;
   let sent: Bounds | null = null;
   return new Promise<ServerDifference | null>((resolve) => {
-    timer = setTimeout(() => resolve(null), PATIENCE_MS);
+    timer = setTimeout(() => resolve(null), TIMEOUT_MS);
     socket.on('error', () => resolve(null));
     socket.on('message', (bytes) => {
       const [received, answer] = [now(), decodeNtp(bytes)];

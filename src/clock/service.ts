@@ -10,7 +10,7 @@ import { isIPv4 } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { builtinLeapTable, type LeapTable } from '../time/leap-table.js';
 import type { ClockReading, TaiNs } from '../time/types.js';
-import type { ClockInput, ClockReleaseOrder, ReleaseWhat, WithoutMoment } from './core/inputs.js';
+import type { ClockInput, ClockReleaseOrder, ReleaseWhat, WithoutInputTime } from './core/inputs.js';
 import type { ClockEvent, SourceRole } from './core/events.js';
 import { freshMemory } from './core/memory.js';
 import type { MachineLimits } from './core/machine.js';
@@ -21,7 +21,7 @@ import {
   type ClockProfile,
   type ProfileName,
 } from './core/profile.js';
-import { effectiveTable, withEarlier, type LeapKnowledge } from './core/leap/leap-policy.js';
+import { effectiveTable, mergeEarlierEntries, type LeapKnowledge } from './core/leap/leap-policy.js';
 import { ClockConfigError, ClockError } from './errors.js';
 import type { NtpKey } from './mac.js';
 import { MemoryWriter, loadMemory, readOscillatorIdentity, type LoadedMemory } from './memory-file.js';
@@ -29,7 +29,7 @@ import { readWall } from './monotonic.js';
 import type { PeerKey } from './peer-keys.js';
 import { ClockReader } from './reader.js';
 import { createSharedState } from './shared-state.js';
-import { watchForStall } from './stall-watch.js';
+import { startStallMonitor } from './stall-monitor.js';
 import type {
   ClockStatus,
   FromWorker,
@@ -278,7 +278,7 @@ class RunningClock implements ClockService {
     { resolve: (status: ClockStatus) => void; reject: (error: Error) => void }
   >();
   /** Stops the stall monitor, which starts when the worker is ready. */
-  #unwatch: () => void = () => undefined;
+  #stopStallMonitor: () => void = () => undefined;
   /** Resolves when the worker has sent its last message or exited. Its thread may live on for minutes if a name lookup hangs. */
   readonly #ended: Promise<void>;
   #nextRequest = 1;
@@ -296,9 +296,9 @@ class RunningClock implements ClockService {
   ) {
     this.#worker = worker;
     this.#transports = new Map(start.sources.map(({ name, transport }) => [name, transport]));
-    this.#writer = writer((failure) => this.#written(failure));
+    this.#writer = writer((failure) => this.#onMemoryWritten(failure));
     // As in the worker, the persisted entries of operators count, because UTC is needed before the log has been replayed.
-    this.#leap = withEarlier(start.leap, start.memory.leapEntries);
+    this.#leap = mergeEarlierEntries(start.leap, start.memory.leapEntries);
     this.#leapTable = effectiveTable(this.#leap);
     const { samplesNeeded, addressesNeeded, staleAfterNs } = start.profile;
     this.limits = { samplesNeeded, addressesNeeded, staleAfterNs, ...start.limits };
@@ -357,7 +357,7 @@ class RunningClock implements ClockService {
   setLeap(leap: LeapKnowledge): void {
     // The worker uses the new table a moment later than this thread. That does no harm: no sample is used so close to a leap
     // second.
-    this.#leap = withEarlier(leap, this.#leap.entries);
+    this.#leap = mergeEarlierEntries(leap, this.#leap.entries);
     this.#leapTable = effectiveTable(this.#leap);
     this.#reader.table = this.#leapTable;
     this.#input({ kind: 'leapKnowledge', leap });
@@ -386,7 +386,7 @@ class RunningClock implements ClockService {
   async stop(): Promise<void> {
     if (!this.#stopping) {
       this.#stopping = true;
-      this.#unwatch();
+      this.#stopStallMonitor();
       this.#post({ kind: 'stop' });
     }
     await this.#ended;
@@ -398,7 +398,7 @@ class RunningClock implements ClockService {
     this.#emit({ kind: 'anomaly', ...this.#time(), code, source: null, detail });
   }
 
-  #input(input: WithoutMoment<ClockInput>): void {
+  #input(input: WithoutInputTime<ClockInput>): void {
     this.#post({ kind: 'input', input });
   }
 
@@ -409,7 +409,7 @@ class RunningClock implements ClockService {
   #receive(message: FromWorker): void {
     switch (message.kind) {
       case 'ready':
-        this.#unwatch = watchForStall(
+        this.#stopStallMonitor = startStallMonitor(
           () => this.#reader.heartbeat(),
           (silentForNs) => this.#onStall(silentForNs),
         );
@@ -444,7 +444,7 @@ class RunningClock implements ClockService {
    * Reports only changes between failure and success, since a serving clock writes every second. Without a listener the report waits for
    * the next write.
    */
-  #written(failure: Error | null): void {
+  #onMemoryWritten(failure: Error | null): void {
     if (this.#cannotWrite === (failure !== null) || this.#listeners.size === 0) return;
     this.#cannotWrite = failure !== null;
     if (failure === null) this.report('persistRecovered', 'the clock memory can be written again');
@@ -458,16 +458,16 @@ class RunningClock implements ClockService {
   #establish(source: string): void {
     const transport = this.#transports.get(source);
     if (transport?.kind !== 'nts') return;
-    const turn = this.#establishments.get(source) ?? 0;
-    this.#establishments.set(source, turn + 1);
+    const attempt = this.#establishments.get(source) ?? 0;
+    this.#establishments.set(source, attempt + 1);
     void import('./nts/key-establishment.js')
-      .then(({ establishKeys }) => establishKeys(transport, turn))
+      .then(({ establishKeys }) => establishKeys(transport, attempt))
       .then((result) => this.#post({ kind: 'established', source, result }));
   }
 
   #onExit(): void {
     this.#alive = false;
-    this.#unwatch();
+    this.#stopStallMonitor();
     for (const { reject } of this.#statusRequests.values()) {
       reject(
         new ClockError(

@@ -6,7 +6,7 @@
 
 import { deserialize, serialize } from 'node:v8';
 import { monoNs, type MonoNs } from '../time/types.js';
-import type { Published } from './core/reading.js';
+import type { PublishedClockState } from './core/reading.js';
 
 /** Capacity for the state, in 8-byte words. A state takes less than half of this. */
 const STATE_WORDS = 128;
@@ -34,7 +34,7 @@ export class SharedStateWriter {
   }
 
   /** Publishes the state unless it is unchanged, as after most ticks, so that readers need not decode it again. */
-  publish(published: Published): void {
+  publish(published: PublishedClockState): void {
     const { generation, words } = this.#shared;
     const bytes = serialize(published);
     if (this.#last?.equals(bytes) === true) return;
@@ -52,7 +52,7 @@ export class SharedStateWriter {
   }
 }
 
-const nothingPublished: Published = {
+const nothingPublished: PublishedClockState = {
   state: 'unsynchronised',
   epoch: 0,
   samples: 0,
@@ -68,14 +68,14 @@ export class SharedStateReader {
   readonly #shared: ReturnType<typeof views>;
   /** Generation of `#last`; −1 before the first read. */
   #seen = -1;
-  #last: Published = nothingPublished;
+  #last: PublishedClockState = nothingPublished;
 
   constructor(buffer: SharedArrayBuffer) {
     this.#shared = views(buffer);
   }
 
   /** The newest consistent state. It is decoded only when it has changed. */
-  read(): Published {
+  read(): PublishedClockState {
     const { generation, words } = this.#shared;
     if (Atomics.load(generation, 0) === this.#seen) return this.#last;
     for (let spin = 0; spin < MAX_SPINS; spin++) {
@@ -85,7 +85,9 @@ export class SharedStateReader {
       if (Atomics.load(generation, 0) !== before) continue;
       // At first, generation 0 means that nothing was published yet. After some years the counter wraps around to it.
       const isFirst = before === 0 && this.#seen === -1;
-      this.#last = isFirst ? nothingPublished : (deserialize(new Uint8Array(state.buffer)) as Published);
+      this.#last = isFirst
+        ? nothingPublished
+        : (deserialize(new Uint8Array(state.buffer)) as PublishedClockState);
       this.#seen = before;
       break;
     }

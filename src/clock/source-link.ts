@@ -5,15 +5,15 @@
 
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
-import type { ClockInput, WithoutMoment } from './core/inputs.js';
+import type { ClockInput, WithoutInputTime } from './core/inputs.js';
 import type { ClockProfile } from './core/profile.js';
-import { ask } from './exchange.js';
+import { sendNtpRequest } from './exchange.js';
 import { unprotected, withKey, type Protect } from './protection.js';
 import type { NtpKey } from './mac.js';
 
 /** What a link needs from the thread that it runs in. */
 export interface LinkHost {
-  handle(input: WithoutMoment<ClockInput>): void;
+  handle(input: WithoutInputTime<ClockInput>): void;
   /** Runs `task` after `ms` unless the clock has stopped. */
   later(ms: number, task: () => void): void;
   /** Asks the main thread to establish NTS keys with the source's server. */
@@ -34,7 +34,7 @@ const RESOLVE_RETRY_MS = 5_000;
 const GRACE_MS = 100;
 
 /** Resolves a source's names, periodically. All of their addresses are used. */
-export class AddressBook {
+export class AddressResolver {
   readonly #source: string;
   readonly #host: LinkHost;
   /** Incremented with each new set of names. Results of earlier lookups are ignored. */
@@ -55,7 +55,7 @@ export class AddressBook {
    *
    * @param near an address of the same family as this one is preferred
    */
-  stayWith(name: string, near: string): void {
+  pin(name: string, near: string): void {
     this.#generation++;
     void this.#resolve([name], this.#generation, near);
   }
@@ -91,7 +91,7 @@ export class AddressBook {
 }
 
 /** The pending requests to one source, each on a connected socket of its own. */
-export class Questions {
+export class PendingRequests {
   readonly #source: string;
   readonly #windowMs: number;
   readonly #host: LinkHost;
@@ -105,7 +105,7 @@ export class Questions {
 
   ask(address: string, port: number, protect: Protect, onSilence: () => void = () => undefined): void {
     const source = this.#source;
-    const abandon = ask(
+    const abandon = sendNtpRequest(
       { address, family: address.includes(':') ? 6 : 4, port, protect, windowMs: this.#windowMs },
       {
         onAnswer: (exchange) => this.#host.handle({ kind: 'answer', source, address, exchange }),
@@ -136,14 +136,14 @@ export interface NtpTransport {
 /** NTP, with or without an AES-CMAC key. */
 export class NtpLink implements SourceLink {
   readonly #transport: NtpTransport;
-  readonly #questions: Questions;
-  readonly #addresses: AddressBook;
+  readonly #requests: PendingRequests;
+  readonly #addresses: AddressResolver;
   readonly #protect: Protect;
 
   constructor(source: string, transport: NtpTransport, profile: ClockProfile, host: LinkHost) {
     this.#transport = transport;
-    this.#questions = new Questions(source, profile, host);
-    this.#addresses = new AddressBook(source, host);
+    this.#requests = new PendingRequests(source, profile, host);
+    this.#addresses = new AddressResolver(source, host);
     this.#protect = transport.key === null ? unprotected : withKey(transport.key);
   }
 
@@ -152,10 +152,10 @@ export class NtpLink implements SourceLink {
   }
 
   ask(address: string): void {
-    this.#questions.ask(address, this.#transport.port, this.#protect);
+    this.#requests.ask(address, this.#transport.port, this.#protect);
   }
 
   close(): void {
-    this.#questions.close();
+    this.#requests.close();
   }
 }

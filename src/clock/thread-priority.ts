@@ -8,7 +8,7 @@ const CLOCK_NICE = -15;
  * Raises the priority of the calling thread. Without the permission to do so (`LimitNICE` in deploy/taad.service gives it) the
  * thread keeps the priority of its process; then a busy node states wider intervals, and nothing else changes.
  */
-export function preferThisThread(): void {
+export function raiseThreadPriority(): void {
   try {
     setPriority(0, CLOCK_NICE);
   } catch {

@@ -1,12 +1,12 @@
 /** The messages between the main thread and the clock worker. Readings are not among them: they come from shared memory. */
 
 import type { DisciplineStatus } from './core/discipline.js';
-import type { ClockInput, WithoutMoment } from './core/inputs.js';
+import type { ClockInput, WithoutInputTime } from './core/inputs.js';
 import type { SourceConfig } from './core/sources/source.js';
 import type { ClockEvent } from './core/events.js';
 import type { LeapKnowledge } from './core/leap/leap-policy.js';
 import type { ClockMemory } from './core/memory.js';
-import type { WatchedPeer } from './core/peers.js';
+import type { MonitoredPeer } from './core/peers.js';
 import type { ClockProfile } from './core/profile.js';
 import type { ChronydTransport } from './chronyd/link.js';
 import type { EstablishmentResult } from './nts/key-establishment.js';
@@ -24,7 +24,7 @@ export interface WorkerSource extends SourceConfig {
 /** The UDP addresses of this node and its peers. */
 export interface WorkerPeers {
   readonly listen: { readonly host: string; readonly port: number };
-  readonly peers: readonly (WatchedPeer & { readonly host: string; readonly port: number })[];
+  readonly peers: readonly (MonitoredPeer & { readonly host: string; readonly port: number })[];
   /** Whether this node is a voter. */
   readonly votes: boolean;
 }
@@ -45,7 +45,7 @@ export type ToWorker =
   /** Reply to `begun`: the memory has been written, or cannot be. */
   | { readonly kind: 'remembered' }
   /** An input for `Discipline`, time-stamped when it arrives. */
-  | { readonly kind: 'input'; readonly input: WithoutMoment<ClockInput> }
+  | { readonly kind: 'input'; readonly input: WithoutInputTime<ClockInput> }
   | { readonly kind: 'peerKeys'; readonly peer: string; readonly keys: readonly PeerKey[] }
   /** The clocks to compare with from now on. */
   | ({ readonly kind: 'peers' } & Omit<WorkerPeers, 'listen'>)

@@ -6,7 +6,7 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { parentPort, workerData } from 'node:worker_threads';
 import { Discipline } from './core/discipline.js';
-import type { ClockEffect, ClockInput, WithoutMoment } from './core/inputs.js';
+import type { ClockEffect, ClockInput, WithoutInputTime } from './core/inputs.js';
 import type { PeersConfig } from './core/peers.js';
 import { ChronydLink } from './chronyd/link.js';
 import { hostProbes, type HostProbes } from './host-probes.js';
@@ -15,7 +15,7 @@ import { NtsLink } from './nts/link.js';
 import { PeerSocket } from './peer-socket.js';
 import { SharedStateWriter } from './shared-state.js';
 import { NtpLink, type LinkHost, type SourceLink } from './source-link.js';
-import { preferThisThread } from './thread-priority.js';
+import { raiseThreadPriority } from './thread-priority.js';
 import type { FromWorker, ToWorker, WorkerPeers, WorkerSource, WorkerStart } from './worker-protocol.js';
 
 /** Longest time between two heartbeats. */
@@ -141,7 +141,7 @@ class ClockWorker {
     this.#send({ kind: 'stopped', memory: this.#discipline.memory(true) });
   }
 
-  #handle(input: WithoutMoment<ClockInput>): void {
+  #handle(input: WithoutInputTime<ClockInput>): void {
     if (this.#stopped) return;
     const effects = this.#discipline.handle({ mono: readMono(), wallNs: readWall(), ...input });
     this.#shared.publish(this.#discipline.published());
@@ -154,7 +154,7 @@ class ClockWorker {
       ...listen,
       peers,
       stampAt: (mono) => this.#discipline.stampAt(mono),
-      standing: () => this.#discipline.standing(),
+      standing: () => this.#discipline.ownClockState(),
       onAsked: (peer) => {
         if (this.#discipline.askedBy(peer, readMono())) this.#handle({ kind: 'tick' });
       },
@@ -245,7 +245,7 @@ const peersOf = ({ peers, votes: own }: Omit<WorkerPeers, 'listen'>): PeersConfi
 });
 
 if (parentPort !== null) {
-  preferThisThread();
+  raiseThreadPriority();
   const port = parentPort;
   const worker = new ClockWorker(workerData as WorkerStart, (message) => port.postMessage(message));
   port.on('message', (message: ToWorker) => {

@@ -1,13 +1,13 @@
 /** Types and helpers for the server side of a page: handlers that return JSON, serve files or propose orders. */
 
 import type { Order } from '../authority/orders/index.js';
-import type { Connected } from '../operator/connection.js';
-import type { Details } from '../operator/ordering.js';
+import type { ClusterAccess } from '../operator/connection.js';
+import type { Details } from '../operator/submit-order.js';
 import type { Role } from '../verify/identity.js';
-import type { EncodedFile, Flat, Ordered, PageEntry, Route } from './view/api.js';
+import type { EncodedFile, FlatJson, OrderResult, PageEntry, Route } from './view/api.js';
 
 /** The user's own connection and credentials, which are the console's only access to the cluster. */
-export type Reach = Connected;
+export type Reach = ClusterAccess;
 
 /** A refused request. The message is one sentence and includes the remedy. */
 export class Refusal extends Error {
@@ -21,7 +21,7 @@ export class Refusal extends Error {
 }
 
 /** The fields of a request from the browser. Each method throws a Refusal if the field has the wrong type. */
-export class Given<Asked extends Flat> {
+export class RequestFields<Asked extends FlatJson> {
   readonly #fields: ReadonlyMap<string, unknown>;
 
   constructor(fields: object) {
@@ -60,7 +60,7 @@ export interface Handler {
   readonly handle: (
     fields: object,
     reach: Reach,
-    propose: (proposal: Proposal) => Promise<Ordered>,
+    propose: (proposal: Proposal) => Promise<OrderResult>,
   ) => Promise<unknown>;
 }
 
@@ -70,26 +70,29 @@ export interface ConsolePage extends PageEntry {
   readonly routes: readonly Handler[];
 }
 
-type Work<Asked extends Flat, Result> = (asked: Given<Asked>, reach: Reach) => Result | Promise<Result>;
+type RouteFunction<Asked extends FlatJson, Result> = (
+  asked: RequestFields<Asked>,
+  reach: Reach,
+) => Result | Promise<Result>;
 
-export const answering = <Asked extends Flat, Answer>(
+export const jsonHandler = <Asked extends FlatJson, Answer>(
   { name }: Route<Asked, Answer>,
-  answer: Work<Asked, NoInfer<Answer>>,
-): Handler => ({ name, handle: async (fields, reach) => answer(new Given(fields), reach) });
+  answer: RouteFunction<Asked, NoInfer<Answer>>,
+): Handler => ({ name, handle: async (fields, reach) => answer(new RequestFields(fields), reach) });
 
-export const serving = <Asked extends Flat>(
+export const fileHandler = <Asked extends FlatJson>(
   route: Route<Asked, EncodedFile>,
-  file: Work<Asked, { readonly name: string; readonly bytes: Uint8Array }>,
+  file: RouteFunction<Asked, { readonly name: string; readonly bytes: Uint8Array }>,
 ): Handler =>
-  answering(route, async (asked, reach) => {
+  jsonHandler(route, async (asked, reach) => {
     const { name, bytes } = await file(asked, reach);
     return { name, base64: Buffer.from(bytes).toString('base64') };
   });
 
-export const ordering = <Asked extends Flat>(
-  { name }: Route<Asked, Ordered>,
-  proposal: Work<Asked, Proposal>,
+export const orderHandler = <Asked extends FlatJson>(
+  { name }: Route<Asked, OrderResult>,
+  proposal: RouteFunction<Asked, Proposal>,
 ): Handler => ({
   name,
-  handle: async (fields, reach, propose) => propose(await proposal(new Given(fields), reach)),
+  handle: async (fields, reach, propose) => propose(await proposal(new RequestFields(fields), reach)),
 });

@@ -6,8 +6,8 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { mayOrder, orderNames } from '../authority/orders/index.js';
 import { readAssets, type Asset } from './assets.js';
-import { isForUs, isOurPage, securityHeaders } from './guard.js';
-import { answering, Refusal, type ConsolePage, type Handler, type Reach } from './route.js';
+import { isOwnOrigin, isAuthorisedRequest, securityHeaders } from './origin-check.js';
+import { jsonHandler, Refusal, type ConsolePage, type Handler, type Reach } from './route.js';
 import { signIfConfirmed, type Terminal } from './signing.js';
 import { session, type Failure, type FailureKind } from './view/api.js';
 import { statusCodes } from '../wire/reasons.js';
@@ -30,7 +30,7 @@ function kindOf(error: Error, code: string): FailureKind {
   return isDenied ? 'denied' : 'failed';
 }
 
-const MOST_ASKED = 64 * 1024;
+const MAX_REQUEST_BYTES = 64 * 1024;
 
 export interface ConsoleOptions {
   readonly reach: Reach;
@@ -65,8 +65,8 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const token = randomBytes(32).toString('base64url');
   const handlers = handlersOf(options);
   const visited = new Promise<void>((onVisit) => {
-    const site = { ...options, host, token, assets, handlers, onVisit };
-    server.on('request', (request, response) => void respond(site, request, response));
+    const context = { ...options, host, token, assets, handlers, onVisit };
+    server.on('request', (request, response) => void respond(context, request, response));
   });
   return {
     address: `http://${host}/#token=${token}`,
@@ -83,7 +83,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
 function handlersOf({ pages, reach }: ConsoleOptions): ReadonlyMap<string, Handler> {
   const { role, name, clusterId } = reach.credentials.identity;
   const shown = pages.filter(({ isFor }) => isFor?.(role) ?? true);
-  const ofSession = answering(session, () => ({
+  const ofSession = jsonHandler(session, () => ({
     person: name,
     role,
     cluster: clusterId,
@@ -94,7 +94,7 @@ function handlersOf({ pages, reach }: ConsoleOptions): ReadonlyMap<string, Handl
   return new Map(all.map((handler) => [`/api/${handler.name}`, handler]));
 }
 
-interface Site extends ConsoleOptions {
+interface ServerContext extends ConsoleOptions {
   readonly host: string;
   readonly token: string;
   readonly assets: ReadonlyMap<string, Asset>;
@@ -105,31 +105,35 @@ interface Site extends ConsoleOptions {
 const stranger: Failure = { kind: 'stranger', code: 'UNAUTHENTICATED', message: '' };
 const unknown: Failure = { kind: 'failed', code: 'NOT_FOUND', message: 'the console has no such page' };
 
-async function respond(site: Site, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function respond(
+  context: ServerContext,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   const gone = new AbortController();
   response.once('close', () => gone.abort());
-  const [status, { type, bytes }] = await replyTo(site, request, gone.signal);
+  const [status, { type, bytes }] = await replyTo(context, request, gone.signal);
   response.writeHead(status, { ...securityHeaders, 'content-type': type, 'content-length': bytes.length });
   response.end(bytes);
 }
 
 async function replyTo(
-  site: Site,
+  context: ServerContext,
   request: IncomingMessage,
   gone: AbortSignal,
 ): Promise<readonly [status: number, Asset]> {
   const { method, headers, url = '' } = request;
-  if (!isForUs(headers, site.host)) return [403, json({ failure: stranger })];
-  const asset = method === 'GET' ? site.assets.get(url) : undefined;
+  if (!isOwnOrigin(headers, context.host)) return [403, json({ failure: stranger })];
+  const asset = method === 'GET' ? context.assets.get(url) : undefined;
   if (asset !== undefined) return [200, asset];
   if (method !== 'POST') return [404, json({ failure: unknown })];
-  if (!isOurPage(headers, site.host, site.token)) return [403, json({ failure: stranger })];
-  site.onVisit();
-  const handler = site.handlers.get(url);
+  if (!isAuthorisedRequest(headers, context.host, context.token)) return [403, json({ failure: stranger })];
+  context.onVisit();
+  const handler = context.handlers.get(url);
   if (handler === undefined) return [404, json({ failure: unknown })];
   try {
-    const answer = await handler.handle(await fieldsOf(request), site.reach, (proposal) =>
-      signIfConfirmed(site.reach, site.terminal, proposal, gone),
+    const answer = await handler.handle(await fieldsOf(request), context.reach, (proposal) =>
+      signIfConfirmed(context.reach, context.terminal, proposal, gone),
     );
     return [200, json({ answer: answer ?? null })];
   } catch (error) {
@@ -147,9 +151,9 @@ const json = (value: object): Asset => ({
 async function fieldsOf(request: IncomingMessage): Promise<object> {
   const malformed = new Refusal(
     'MALFORMED_MESSAGE',
-    `a question is a JSON object of at most ${MOST_ASKED} bytes`,
+    `a question is a JSON object of at most ${MAX_REQUEST_BYTES} bytes`,
   );
-  if (!(Number(request.headers['content-length']) <= MOST_ASKED)) throw malformed;
+  if (!(Number(request.headers['content-length']) <= MAX_REQUEST_BYTES)) throw malformed;
   const text = Buffer.concat((await request.toArray()) as Buffer[]).toString();
   try {
     const fields: unknown = JSON.parse(text);

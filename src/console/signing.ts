@@ -1,11 +1,11 @@
 /** Turns the browser's proposal into a signed order. The browser can only propose; signing needs confirmation in the terminal. */
 
 import { mayOrder, versionFor } from '../authority/orders/index.js';
-import { statementFor, submitSigned } from '../operator/ordering.js';
+import { prepareOrder, submitSigned } from '../operator/submit-order.js';
 import { Refusal, type Proposal, type Reach } from './route.js';
-import type { Ordered } from './view/api.js';
+import type { OrderResult } from './view/api.js';
 
-export interface Question extends Proposal {
+export interface SigningPrompt extends Proposal {
   /** The person whose key will sign. */
   readonly person: string;
   /** The very bytes that are signed. */
@@ -18,7 +18,7 @@ export interface Terminal {
    * @param withdrawn aborted when the browser stops waiting
    * @throws Refusal
    */
-  confirm(question: Question, withdrawn: AbortSignal): Promise<void>;
+  confirm(prompt: SigningPrompt, withdrawn: AbortSignal): Promise<void>;
 }
 
 /** @throws Refusal, RpcError */
@@ -27,7 +27,7 @@ export async function signIfConfirmed(
   terminal: Terminal,
   proposal: Proposal,
   withdrawn: AbortSignal,
-): Promise<Ordered> {
+): Promise<OrderResult> {
   const { order, details = null } = proposal;
   // The cluster would refuse both, but only after the person has read and confirmed the order.
   if (!mayOrder(identity.role, order.command))
@@ -38,7 +38,7 @@ export async function signIfConfirmed(
       'STATE_MACHINE_OLDER',
       `${order.command} needs version ${needed} of the state machine: taactl node raise-version ${needed}`,
     );
-  const prepared = await statementFor(connection, order);
+  const prepared = await prepareOrder(connection, order);
   await terminal.confirm({ ...proposal, person: person.name, statement: prepared.statement }, withdrawn);
   const { leaf, waiting } = await submitSigned(connection, person, prepared, details);
   return {

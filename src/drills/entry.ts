@@ -6,31 +6,31 @@
 import type { Order } from '../authority/orders/index.js';
 import { bytesOf } from '../base/bytes.js';
 import type { Document } from '../operator/documents.js';
-import type { Committed } from '../operator/ordering.js';
+import type { CommittedOrder } from '../operator/submit-order.js';
 import { PASSED, protocolName } from '../register/drills.js';
 import type { EntryKind } from '../register/kinds.js';
 import { taiFromDate } from '../time/leap-table.js';
 import {
-  entryNumbered,
+  fetchEntry,
   keptDocuments,
   today,
   withTexts,
-  type KnownEntry,
+  type EntryWithTexts,
 } from '../operator/register/entries.js';
-import { numbersIn } from '../operator/register/steps.js';
-import type { Connected } from '../operator/connection.js';
+import { fetchOpenedNumbers } from '../operator/register/steps.js';
+import type { ClusterAccess } from '../operator/connection.js';
 import { CliError, exitCodes, usageError } from '../operator/errors.js';
-import { sendAll, textsDocument } from '../operator/register/entry-documents.js';
+import { sendDocuments, textsDocument } from '../operator/register/entry-documents.js';
 import { requireVersion } from '../operator/answers.js';
 
 /** The connection and helpers that a running drill uses. */
-export interface Holding extends Connected {
+export interface DrillContext extends ClusterAccess {
   /** Adds a line to the protocol, and prints it. */
   readonly note: (line: string) => void;
   /** Tells the person what to do now. */
   readonly ask: (line: string) => void;
   /** Signs and submits an order. If it waits for approvals, the protocol and the exit code say so. */
-  readonly order: (order: Order) => Promise<Committed>;
+  readonly order: (order: Order) => Promise<CommittedOrder>;
   /** After this call, Ctrl-C only aborts the waiting, so that the drill can undo what it has done. */
   readonly interruption: () => AbortSignal;
   /**
@@ -38,7 +38,7 @@ export interface Holding extends Connected {
    * @param what completes the message "waited … in vain for"
    * @throws CliError
    */
-  readonly until: <T>(what: string, withinMs: number, look: () => Promise<T | null>) => Promise<T>;
+  readonly until: <T>(what: string, withinMs: number, poll: () => Promise<T | null>) => Promise<T>;
 }
 
 export interface Drill {
@@ -46,7 +46,7 @@ export interface Drill {
   readonly title: string;
   readonly sites: readonly string[];
   /** Runs the drill, which has passed if the promise resolves. */
-  readonly hold: (holding: Holding) => Promise<void>;
+  readonly hold: (context: DrillContext) => Promise<void>;
 }
 
 export const drillFailed = (why: string): CliError => new CliError(exitCodes.failed, 'DRILL_FAILED', why);
@@ -60,59 +60,65 @@ export function stopwatch(): () => string {
 /** Only this command sets a drill's `since`, by which the compliance table tells a drill that was run from one that was only declared. */
 const runMark = () => ({ since: taiFromDate(Date.now()) });
 
-type Make = (bytes: Uint8Array) => Document;
+type DocumentMaker = (bytes: Uint8Array) => Document;
 
 /** Opens the drill's entry; null if the order waits for approvals. */
-export async function opened(
-  holding: Holding,
+export async function openDrillEntry(
+  context: DrillContext,
   { kind, title, sites }: Drill,
-  make: Make,
-): Promise<KnownEntry | null> {
+  make: DocumentMaker,
+): Promise<EntryWithTexts | null> {
   const texts = textsDocument({ title, people: '', note: '', files: [] }, make);
-  const fields = { sites, responsible: holding.credentials.person.name, texts: texts.hash, ...runMark() };
+  const fields = { sites, responsible: context.credentials.person.name, texts: texts.hash, ...runMark() };
   const order: Order = { command: 'openEntry', entries: [{ kind, fields }] };
-  await requireVersion(holding.connection, order);
-  await sendAll(holding, [texts]);
-  const { leaf, waiting } = await holding.order(order);
-  return waiting === null ? entryNumbered(holding, Number((await numbersIn(holding, leaf))['entry'])) : null;
+  await requireVersion(context.connection, order);
+  await sendDocuments(context, [texts]);
+  const { leaf, waiting } = await context.order(order);
+  return waiting === null
+    ? fetchEntry(context, Number((await fetchOpenedNumbers(context, leaf))['entry']))
+    : null;
 }
 
-export async function planned(holding: Holding, { kind }: Drill, number: number): Promise<KnownEntry> {
-  const entry = await entryNumbered(holding, number);
+export async function fetchPlannedEntry(
+  context: DrillContext,
+  { kind }: Drill,
+  number: number,
+): Promise<EntryWithTexts> {
+  const entry = await fetchEntry(context, number);
   if (entry.kind === kind && entry.stage === 'planned' && entry.closed === null) return entry;
   throw usageError(
     `--entry: ${number} is no ${kind} that is planned and open; leave it out to open a new one`,
   );
 }
 
-export async function attach(
-  holding: Holding,
+export async function attachProtocol(
+  context: DrillContext,
   number: number,
   stage: 'planned' | 'held',
   protocol: readonly string[],
-  make: Make,
-): Promise<Committed> {
+  make: DocumentMaker,
+): Promise<CommittedOrder> {
   // Fetch the entry again, because it may have changed during the drill.
-  const entry = await withTexts(holding, await entryNumbered(holding, number));
+  const entry = await withTexts(context, await fetchEntry(context, number));
   const { kind, changed: after, title, people, note } = entry;
   const file = make(bytesOf(`${protocol.join('\n')}\n`));
   const all = [...keptDocuments(entry), { hash: file.hash, name: protocolName(entry.documents.length + 1) }];
   const texts = textsDocument({ title, people, note, files: all.map(({ name }) => name) }, make);
-  await sendAll(holding, [file, texts]);
+  await sendDocuments(context, [file, texts]);
   const day = stage === 'held' ? { from: today() } : {};
   const change = { ...day, ...runMark(), documents: all.map(({ hash }) => hash), texts: texts.hash };
-  return holding.order({ command: 'changeEntry', entry: number, kind, after, stage, change });
+  return context.order({ command: 'changeEntry', entry: number, kind, after, stage, change });
 }
 
 /** @returns whether the entry is closed; false while an order waits for approvals */
 export async function finish(
-  holding: Holding,
-  { number: entry, kind }: KnownEntry,
+  context: DrillContext,
+  { number: entry, kind }: EntryWithTexts,
   protocol: readonly string[],
-  make: Make,
+  make: DocumentMaker,
 ): Promise<boolean> {
-  const { leaf: after, waiting } = await attach(holding, entry, 'held', protocol, make);
+  const { leaf: after, waiting } = await attachProtocol(context, entry, 'held', protocol, make);
   if (waiting !== null) return false;
   const closing = { entry, kind, after, outcome: 'done', reason: PASSED } as const;
-  return (await holding.order({ command: 'closeEntry', ...closing })).waiting === null;
+  return (await context.order({ command: 'closeEntry', ...closing })).waiting === null;
 }

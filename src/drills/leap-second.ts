@@ -10,30 +10,30 @@ import { packageVersion } from '../host/process/version.js';
 import type { LabCluster } from '../lab/lab-cluster.js';
 import { Laboratory } from '../lab/laboratory.js';
 import { passLeapSecond } from '../lab/leap-second.js';
-import { leapStory } from '../lab/stories.js';
-import { together, type Words } from '../lab/words.js';
+import { narrateLeapSecond } from '../lab/narration.js';
+import { joinMessages, type LabMessage } from '../lab/messages.js';
 import { verifyGenesis } from '../verify/genesis.js';
-import type { Connected } from '../operator/connection.js';
-import { drillFailed, type Drill, type Holding } from './entry.js';
+import type { ClusterAccess } from '../operator/connection.js';
+import { drillFailed, type Drill, type DrillContext } from './entry.js';
 
-export async function leapSecondDrill({ connection }: Connected, withinMs: number): Promise<Drill> {
+export async function leapSecondDrill({ connection }: ClusterAccess, withinMs: number): Promise<Drill> {
   const { nodes } = (await connection.call('GetStatus', {})).value;
   const version = packageVersion();
   const others = nodes.filter(({ programVersion }) => programVersion !== '' && programVersion !== version);
-  const hold = async (holding: Holding): Promise<void> => {
-    holding.note(`a laboratory of version ${version} starts on this machine`);
+  const hold = async (context: DrillContext): Promise<void> => {
+    context.note(`a laboratory of version ${version} starts on this machine`);
     for (const { node, programVersion } of others)
-      holding.note(`${node} runs version ${programVersion}, which is NOT tried`);
-    await inLaboratory(async (lab) => {
-      await goThrough(lab, holding, withinMs);
+      context.note(`${node} runs version ${programVersion}, which is NOT tried`);
+    await withLaboratory(async (lab) => {
+      await runLeapSecond(lab, context, withinMs);
       await lab.close();
-      await verifyLog(lab.cluster, holding);
+      await verifyLog(lab.cluster, context);
     });
   };
   return { kind: 'drill-leap-second', title: 'A leap second in a laboratory', sites: [], hold };
 }
 
-function inLaboratory(work: (lab: Laboratory) => Promise<void>): Promise<void> {
+function withLaboratory(work: (lab: Laboratory) => Promise<void>): Promise<void> {
   let lab: Laboratory | undefined;
   const run = async (directory: string): Promise<void> => {
     lab = await Laboratory.prepare(directory, () => undefined);
@@ -46,23 +46,23 @@ function inLaboratory(work: (lab: Laboratory) => Promise<void>): Promise<void> {
   return withScratch('taa-drill-', run, () => lab?.cluster.killAll());
 }
 
-async function goThrough(lab: Laboratory, { note }: Holding, withinMs: number): Promise<void> {
+async function runLeapSecond(lab: Laboratory, { note }: DrillContext, withinMs: number): Promise<void> {
   const signal = AbortSignal.timeout(withinMs);
-  const tell = ({ en }: Words): void => note(en);
+  const tell = ({ en }: LabMessage): void => note(en);
   await lab.startNodes();
   await lab.startTsas();
   const passage = await passLeapSecond(lab, { tell, signal }).catch((error: unknown) => {
     throw signal.aborted ? drillFailed(`waited ${withinMs / 1000} s in vain for the laboratory`) : error;
   });
-  const { ending, sentences } = leapStory(passage);
-  if (ending === 'wrong') throw drillFailed(together(sentences).en);
+  const { ending, sentences } = narrateLeapSecond(passage);
+  if (ending === 'wrong') throw drillFailed(joinMessages(sentences).en);
   sentences.forEach(tell);
-  const { certificates, decisions } = lab.wrong.sight;
+  const { certificates, decisions } = lab.wrong.observation;
   if (certificates > 0) throw drillFailed(`a TSA that is 700 ms wrong got ${certificates} certificates`);
   note(`A TSA that is 700 ms wrong failed ${decisions} audits, and passed none.`);
 }
 
-async function verifyLog(cluster: LabCluster, { note }: Holding): Promise<void> {
+async function verifyLog(cluster: LabCluster, { note }: DrillContext): Promise<void> {
   const auditor = new DirectoryAuditor();
   const path = cluster.dataDirectory(cluster.names[0] as string);
   const genesis = verifyGenesis(cluster.files.genesis, nodeVerifier);

@@ -6,10 +6,10 @@ import { withScratch } from '../auditor/offline/scratch.js';
 import { bytesOf, hexOf } from '../base/bytes.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { allowsRecovery } from '../host/backup/keys.js';
-import { upTo } from '../host/backup/index.js';
-import { provenBackup, restoreInto } from '../host/backup/restore.js';
+import { formatUpTo } from '../host/backup/index.js';
+import { openVerifiedBackup, restoreInto } from '../host/backup/restore.js';
 import { LogReader } from '../operator/log-reader.js';
-import { logKeyIn } from '../operator/recovering.js';
+import { readLogKey } from '../operator/recovery-file.js';
 import { keyDamageText, verifyKeyFiles } from '../store/backup-key-files.js';
 import { chooseEngine, isBackup, type Backup } from '../store/index.js';
 import { ed25519Spki } from '../verify/log/checkpoint-policy.js';
@@ -17,11 +17,11 @@ import { readCheckpoint } from '../verify/log/checkpoint.js';
 import { verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
 import type { Membership } from '../verify/members/membership.js';
 import { verifyConsistency } from '../verify/log/merkle.js';
-import type { Connected } from '../operator/connection.js';
+import type { ClusterAccess } from '../operator/connection.js';
 import { usageError } from '../operator/errors.js';
-import { drillFailed, stopwatch, type Drill, type Holding } from './entry.js';
+import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 
-export interface RestoreDrill {
+export interface RestoreDrillOptions {
   readonly from: string;
   /** Directories with `log.key`. */
   readonly keys: readonly string[];
@@ -29,30 +29,33 @@ export interface RestoreDrill {
   readonly passphraseFiles: readonly string[];
 }
 
-type State = Awaited<ReturnType<typeof provenBackup>>['state'];
+type State = Awaited<ReturnType<typeof openVerifiedBackup>>['state'];
 
-export async function restoreDrill({ connection }: Connected, given: RestoreDrill): Promise<Drill> {
+export async function restoreDrill(
+  { connection }: ClusterAccess,
+  given: RestoreDrillOptions,
+): Promise<Drill> {
   const { from, keys, passphraseFiles } = given;
   if (!isBackup(from)) throw usageError(`--from: ${from} is no backup, or this account may not enter it`);
   if (passphraseFiles.length > 1 && passphraseFiles.length !== keys.length)
     throw usageError('give one --keys-passphrase-file for all --keys, or one for each');
   const genesisBytes = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
   const genesis = verifyGenesis(genesisBytes, nodeVerifier);
-  const hold = async (holding: Holding): Promise<void> => {
-    const { backup, state } = await provenBackup(resolve(from), genesisBytes, genesis.genesis);
+  const hold = async (context: DrillContext): Promise<void> => {
+    const { backup, state } = await openVerifiedBackup(resolve(from), genesisBytes, genesis.genesis);
     const { size, root } = state.ledger.head();
-    holding.note(
-      `the backup of ${backup.head.node} holds ${size} records ${upTo(state)}, root ${hexOf(root)}`,
+    context.note(
+      `the backup of ${backup.head.node} holds ${size} records ${formatUpTo(state)}, root ${hexOf(root)}`,
     );
-    await requireContinued(holding, state);
-    await requireSoundKeyFiles(holding, backup);
-    tryKeys(holding, state.authority.membership().current, given);
-    await restoreAndVerify(holding, backup, state, genesis);
+    await requirePrefixOfLog(context, state);
+    await requireSoundKeyFiles(context, backup);
+    tryKeys(context, state.authority.membership().current, given);
+    await restoreAndVerify(context, backup, state, genesis);
   };
   return { kind: 'drill-restore', title: 'Restore from a backup', sites: [], hold };
 }
 
-async function requireContinued({ connection, note }: Holding, { ledger }: State): Promise<void> {
+async function requirePrefixOfLog({ connection, note }: DrillContext, { ledger }: State): Promise<void> {
   const { size, root } = ledger.head();
   const reader = new LogReader(connection);
   await connection.askNewest();
@@ -65,7 +68,7 @@ async function requireContinued({ connection, note }: Holding, { ledger }: State
   note(`the cluster continues it; the loss of every site would now cost ${newest.size - size} records`);
 }
 
-async function requireSoundKeyFiles({ note }: Holding, { path }: Backup): Promise<void> {
+async function requireSoundKeyFiles({ note }: DrillContext, { path }: Backup): Promise<void> {
   const keyFiles = await verifyKeyFiles(path);
   const damage = keyDamageText(path, keyFiles);
   if (damage !== null) throw drillFailed(`the backup is damaged: ${damage}`);
@@ -74,14 +77,20 @@ async function requireSoundKeyFiles({ note }: Holding, { path }: Backup): Promis
 }
 
 /** Has the log keys sign a test message, which is not a recovery and authorises nothing. */
-function tryKeys({ note }: Holding, membership: Membership, { keys, passphraseFiles }: RestoreDrill): void {
+function tryKeys(
+  { note }: DrillContext,
+  membership: Membership,
+  { keys, passphraseFiles }: RestoreDrillOptions,
+): void {
   if (keys.length === 0) {
     note('the copies of the log keys, which a recovery needs, were NOT tried');
     return;
   }
   const message = bytesOf('taa drill v1');
   const holders = keys.map((directory, at) => {
-    const signature = logKeyIn(directory, passphraseFiles[at] ?? passphraseFiles[0] ?? null).signNow(message);
+    const signature = readLogKey(directory, passphraseFiles[at] ?? passphraseFiles[0] ?? null).signNow(
+      message,
+    );
     const member = membership.members.find(({ logKey }) =>
       nodeVerifier.verify('ed25519', ed25519Spki(logKey), message, signature),
     );
@@ -97,7 +106,7 @@ function tryKeys({ note }: Holding, membership: Membership, { keys, passphraseFi
 }
 
 async function restoreAndVerify(
-  { note }: Holding,
+  { note }: DrillContext,
   backup: Backup,
   state: State,
   genesis: VerifiedGenesis,

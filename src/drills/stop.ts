@@ -6,16 +6,16 @@
 import type { Order } from '../authority/orders/index.js';
 import { LogReader } from '../operator/log-reader.js';
 import { recordOf } from '../verify/log/audit-records.js';
-import { deviceNamed } from '../operator/device-lookup.js';
-import { entryNumbered } from '../operator/register/entries.js';
-import type { Connected } from '../operator/connection.js';
+import { lookUpDevice } from '../operator/device-lookup.js';
+import { fetchEntry } from '../operator/register/entries.js';
+import type { ClusterAccess } from '../operator/connection.js';
 import { CliError, exitCodes } from '../operator/errors.js';
-import { drillFailed, stopwatch, type Drill, type Holding } from './entry.js';
+import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 import { recordAs } from '../authority/records/index.js';
 
 const reason = 'drill';
 
-interface Way {
+interface StopMethod {
   readonly name: string;
   readonly stop: Order;
   /** @param stop the leaf index of the stop order */
@@ -24,7 +24,7 @@ interface Way {
   readonly byHand: string;
 }
 
-const waysToStop = (device: string): readonly Way[] => [
+const stopMethods = (device: string): readonly StopMethod[] => [
   {
     name: 'stop order',
     stop: { command: 'stopClient', device, reason },
@@ -45,46 +45,46 @@ const waysToStop = (device: string): readonly Way[] => [
   },
 ];
 
-export async function stopDrill(connected: Connected, name: string, withinMs: number): Promise<Drill> {
+export async function stopDrill(connected: ClusterAccess, name: string, withinMs: number): Promise<Drill> {
   if (connected.credentials.identity.role !== 'admin')
     throw new CliError(exitCodes.denied, 'DRILL_REFUSED', 'only an admin could release the device again');
-  const { device, stopped } = await deviceNamed(connected, name);
+  const { device, stopped } = await lookUpDevice(connected, name);
   if (stopped)
     throw new CliError(
       exitCodes.failed,
       'DRILL_REFUSED',
       `${name} is stopped already; name a device that issues`,
     );
-  const hold = async (holding: Holding): Promise<void> => {
-    for (const way of waysToStop(device)) await stopAndRelease({ ...holding, device, way, withinMs });
+  const hold = async (context: DrillContext): Promise<void> => {
+    for (const way of stopMethods(device)) await stopAndRelease({ ...context, device, way, withinMs });
   };
   return { kind: 'drill-stop', title: `Stop of the device ${device}`, sites: [], hold };
 }
 
-interface Stopping extends Holding {
+interface StopContext extends DrillContext {
   readonly device: string;
-  readonly way: Way;
+  readonly way: StopMethod;
   readonly withinMs: number;
 }
 
 /** Warns that an order whose response was lost may still have taken effect, and rethrows. */
-const inDoubt =
-  ({ note, way }: Stopping) =>
+const warnMayBeStopped =
+  ({ note, way }: StopContext) =>
   (error: unknown): never => {
     note(`THE DEVICE MAY BE STOPPED: ${way.byHand}`);
     throw error;
   };
 
-async function stopAndRelease(stopping: Stopping): Promise<void> {
+async function stopAndRelease(stopping: StopContext): Promise<void> {
   const { connection, note, order, until, device, way, withinMs } = stopping;
   if (stopping.interruption().aborted) throw drillFailed(`interrupted before the ${way.name}`);
   const took = stopwatch();
-  const { leaf: stop } = await order(way.stop).catch(inDoubt(stopping));
+  const { leaf: stop } = await order(way.stop).catch(warnMayBeStopped(stopping));
   note(`the ${way.name} is on record (leaf ${stop})`);
   const reader = new LogReader(connection);
   const first = async (type: string, start: number) => {
-    const question = { filter: { type, device }, start, end: await reader.size(), limit: 1, newest: false };
-    return (await reader.find(question))[0]?.index ?? null;
+    const query = { filter: { type, device }, start, end: await reader.size(), limit: 1, newest: false };
+    return (await reader.find(query))[0]?.index ?? null;
   };
   let isReleased: boolean;
   try {
@@ -104,25 +104,25 @@ async function stopAndRelease(stopping: Stopping): Promise<void> {
 }
 
 /** @returns false if the release waits for approvals */
-async function release(stopping: Stopping, stop: number): Promise<boolean> {
+async function release(stopping: StopContext, stop: number): Promise<boolean> {
   const { note, order, way } = stopping;
-  const { waiting } = await order(way.release(stop)).catch(inDoubt(stopping));
+  const { waiting } = await order(way.release(stop)).catch(warnMayBeStopped(stopping));
   if (waiting === null) await closeIncident(stopping, stop);
   else note('THE DEVICE STAYS STOPPED until that is approved');
   return waiting === null;
 }
 
 /** Closes the incident that the stop opened, if any. */
-async function closeIncident(holding: Holding, stop: number): Promise<void> {
-  const { connection, note, order } = holding;
+async function closeIncident(context: DrillContext, stop: number): Promise<void> {
+  const { connection, note, order } = context;
   const reader = new LogReader(connection);
-  const question = { filter: { type: 'incident' }, start: stop, limit: 1, newest: false };
-  const [found] = await reader.find({ ...question, end: await reader.size() });
+  const query = { filter: { type: 'incident' }, start: stop, limit: 1, newest: false };
+  const [found] = await reader.find({ ...query, end: await reader.size() });
   const record = found === undefined ? null : recordOf(found.leaf);
   const incident = recordAs('incident', record);
   const number = incident?.because === stop ? incident.entry : undefined;
   if (number === undefined) return;
-  const { kind, changed: after, closed } = await entryNumbered(holding, number);
+  const { kind, changed: after, closed } = await fetchEntry(context, number);
   if (closed === null)
     await order({ command: 'closeEntry', entry: number, kind, after, outcome: 'done', reason });
   note(`the stop opened incident ${number}, which is over`);

@@ -8,11 +8,11 @@ import type { FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /** Suffix of the temporary file. A leftover from a crash is never read, and the next write replaces it. */
-export const UNFINISHED = '.new';
+export const TEMPORARY_SUFFIX = '.new';
 
 /** @param mode permission bits; the default is readable by the owner only */
 export async function writeFileAtomically(path: string, bytes: Uint8Array, mode = 0o600): Promise<void> {
-  const temporary = `${path}${UNFINISHED}`;
+  const temporary = `${path}${TEMPORARY_SUFFIX}`;
   const file = await openNew(temporary, mode);
   try {
     try {

@@ -3,7 +3,7 @@
 import { equalBytes } from '../base/bytes.js';
 import { parseCertificate, type Certificate } from '../base/x509.js';
 
-interface Read {
+interface ChainEntry {
   readonly der: Uint8Array;
   /** Null if it cannot be parsed or is outside the allow-list; it may still be sent with the chain. */
   readonly certificate: Certificate | null;
@@ -19,7 +19,7 @@ export function ownChain(
   certificates: readonly Uint8Array[],
   spki: Uint8Array,
 ): readonly Uint8Array[] | null {
-  const all = certificates.map((der): Read => ({ der, certificate: readable(der) }));
+  const all = certificates.map((der): ChainEntry => ({ der, certificate: tryParseCertificate(der) }));
   const [own] = all
     .filter(({ certificate }) => certificate !== null && equalBytes(certificate.spki, spki))
     .sort((a, b) => endOf(b) - endOf(a));
@@ -38,9 +38,9 @@ export function ownChain(
 export const holdersIn = (certificates: readonly Certificate[]): readonly Certificate[] =>
   certificates.filter(({ authority }) => authority === null);
 
-const endOf = ({ certificate }: Read): number => certificate?.notAfter ?? 0;
+const endOf = ({ certificate }: ChainEntry): number => certificate?.notAfter ?? 0;
 
-const issuerOf = ({ certificate }: Read, all: readonly Read[]): Read | undefined =>
+const issuerOf = ({ certificate }: ChainEntry, all: readonly ChainEntry[]): ChainEntry | undefined =>
   all.find((other) => {
     const { subject, authority } = other.certificate ?? {};
     return (
@@ -51,7 +51,7 @@ const issuerOf = ({ certificate }: Read, all: readonly Read[]): Read | undefined
     );
   });
 
-function readable(der: Uint8Array): Certificate | null {
+function tryParseCertificate(der: Uint8Array): Certificate | null {
   try {
     return parseCertificate(der);
   } catch {

@@ -66,7 +66,7 @@ export const fileProblem = (code: string, path: string): string | null =>
 export function readNamedFile(
   path: string,
   kind: FileKind,
-  judge: (found: Stats) => void = () => undefined,
+  checkStats: (found: Stats) => void = () => undefined,
 ): Buffer {
   let descriptor: number;
   try {
@@ -76,7 +76,7 @@ export function readNamedFile(
   }
   try {
     const found = fstatSync(descriptor);
-    judge(found);
+    checkStats(found);
     if (found.size > kind.most && found.isFile()) throw tooLarge(path, kind, sizeText(found.size));
     return readWhole(descriptor) ?? fail(tooLarge(path, kind, `more than ${sizeText(kind.most)}`));
   } catch (cause) {

@@ -14,7 +14,7 @@ export function writeNewFile(file: string, contents: string | Uint8Array, mode: 
     // Continues after a partial write, which a nearly full disk may make.
     writeFileSync(descriptor, contents);
     fsyncSync(descriptor);
-    syncDirectoryNow(dirname(file));
+    syncDirectorySync(dirname(file));
     isDurable = true;
   } finally {
     closeSync(descriptor);
@@ -27,10 +27,10 @@ export function writeNewFile(file: string, contents: string | Uint8Array, mode: 
  * created, and only SIGKILL would end the program.
  * @returns the directories that were created, outermost first
  */
-export function makeDirectoryNow(path: string): readonly string[] {
+export function makeDirectorySync(path: string): readonly string[] {
   if (isDirectory(path)) return [];
   const parent = dirname(path);
-  const above = parent === path ? [] : makeDirectoryNow(parent);
+  const above = parent === path ? [] : makeDirectorySync(parent);
   try {
     mkdirSync(path, { mode: 0o700 });
   } catch (error) {
@@ -38,7 +38,7 @@ export function makeDirectoryNow(path: string): readonly string[] {
     if (isDirectory(path)) return above;
     throw error;
   }
-  syncDirectoryNow(parent);
+  syncDirectorySync(parent);
   return [...above, path];
 }
 
@@ -51,7 +51,7 @@ function isDirectory(path: string): boolean {
 }
 
 /** Synchronous version of `syncDirectory` in ./atomic-file.ts. */
-export function syncDirectoryNow(path: string): void {
+export function syncDirectorySync(path: string): void {
   // Windows cannot open directories and needs no sync of them.
   if (process.platform === 'win32') return;
   const descriptor = openSync(path, 'r');

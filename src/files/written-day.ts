@@ -49,7 +49,7 @@ const forms: readonly RegExp[] = [
 ].map((form) => new RegExp(`^${form}$`, 'i'));
 
 /** Ambiguous forms of a date, each with its problem. The first match is reported. */
-const doubts: readonly (readonly [RegExp, problem: string])[] = [
+const ambiguities: readonly (readonly [RegExp, problem: string])[] = [
   [
     /^\d\d?[ /-][a-z]{3,9}[ /-]\d\d$|^\d\d?年\d\d?月\d\d?日$/i,
     'has a year of two digits, which could be of two centuries or eras',
@@ -70,13 +70,13 @@ type Fields = Readonly<Record<string, string | undefined>>;
 export function readDay(text: string): number {
   if (text.length > MAX_LENGTH)
     throw new WrittenValueError(`${text.slice(0, 40)}…`, 'is too long for a day', EXAMPLE);
-  const withoutTime = plainOf(text).replace(TIME, ' ');
+  const withoutTime = normalise(text).replace(TIME, ' ');
   const date = withoutTime
     .replace(WEEKDAY, ' ')
     .replace(/\s+/g, ' ')
     .replace(/^[ ,]+|[ ,]+$/g, '');
   const fields = forms.map((form) => form.exec(date)?.groups).find((groups) => groups !== undefined);
-  if (fields === undefined) throw doubtOf(text, date);
+  if (fields === undefined) throw unreadableDayError(text, date);
   const days = daysOf(fields);
   if (days === null) throw new WrittenValueError(text, 'names a day that does not exist', 'correct the date');
   requireWeekday(text, WEEKDAY.exec(withoutTime), days);
@@ -84,7 +84,7 @@ export function readDay(text: string): number {
 }
 
 /** Normalises to ASCII digits and hyphens, and drops invisible characters and the apostrophe that marks a cell as text. */
-const plainOf = (text: string): string =>
+const normalise = (text: string): string =>
   text
     .normalize('NFKC')
     .replace(/^'|\p{Cf}/gu, '')
@@ -134,7 +134,7 @@ function requireWeekday(text: string, written: RegExpExecArray | null, days: num
 /** Excel counts days from here, in the date system of 1900. In that of 1904 the same number is 1,462 days later. */
 const EXCEL_EPOCH = daysFromCivil(1899, 12, 30);
 
-function doubtOf(text: string, date: string): WrittenValueError {
+function unreadableDayError(text: string, date: string): WrittenValueError {
   if (/^\d{5}(\.\d+)?$/.test(date)) {
     const days = EXCEL_EPOCH + parseInt(date, 10);
     return new WrittenValueError(
@@ -143,7 +143,7 @@ function doubtOf(text: string, date: string): WrittenValueError {
       'format the cell as a date (yyyy-mm-dd), and save the list again',
     );
   }
-  const problem = doubts.find(([form]) => form.test(date))?.[1];
+  const problem = ambiguities.find(([form]) => form.test(date))?.[1];
   return new WrittenValueError(
     text,
     problem ?? 'is not a day, or has more beside it than a weekday and a time of day',

@@ -35,9 +35,9 @@ const monthForms: readonly RegExp[] = [
 
 const WEEKDAY = /^(mon|tue|wed|thu|fri|sat|sun)[a-z]*,?\s+/i;
 
-const plainOf = (text: string): string => text.normalize('NFKC').trim().replace(WEEKDAY, '');
+const normalise = (text: string): string => text.normalize('NFKC').trim().replace(WEEKDAY, '');
 
-const fieldsBy = (known: readonly RegExp[], plain: string): Fields | undefined =>
+const matchFields = (known: readonly RegExp[], plain: string): Fields | undefined =>
   known.map((form) => form.exec(plain)?.groups).find((groups) => groups !== undefined);
 
 type Fields = Readonly<Record<string, string | undefined>>;
@@ -53,10 +53,10 @@ export interface WrittenSpan {
  * @throws WrittenValueError
  */
 export function readSpan(text: string, table: LeapTable): WrittenSpan {
-  const plain = plainOf(text);
+  const plain = normalise(text);
   // Try the day forms first: the "-24" of 2026-11-24 could be read as the zone of a month.
-  const day = fieldsBy(forms, plain);
-  const fields = day ?? fieldsBy(monthForms, plain);
+  const day = matchFields(forms, plain);
+  const fields = day ?? matchFields(monthForms, plain);
   const at = (year: number, ofYear: number, day: number): TaiNs =>
     readInstant(`${String(year).padStart(4, '0')}-${ofYear}-${day} ${fields?.['zone'] ?? 'Z'}`, table);
   if (fields === undefined || fields['hour'] !== undefined) {
@@ -76,10 +76,10 @@ export function readSpan(text: string, table: LeapTable): WrittenSpan {
 
 /** @throws WrittenValueError */
 export function readInstant(text: string, table: LeapTable): TaiNs {
-  const plain = plainOf(text);
+  const plain = normalise(text);
   if (/^\d{1,2}[-/.]\d{1,2}[-/.]\d{2,4}\b/.test(plain))
     throw new WrittenValueError(text, 'could be two dates', 'write the year first, e.g. 2026-11-24');
-  const fields = fieldsBy(forms, plain);
+  const fields = matchFields(forms, plain);
   const label = fields === undefined ? null : utcLabel(text, fields);
   if (label === null)
     throw new WrittenValueError(text, 'is not an instant', 'write e.g. 2026-11-24T12:00:00Z or 2026-11-24');

@@ -42,7 +42,7 @@ export function readTable(
   bytes: Uint8Array,
   isHeader: IsHeader = (cells) => cells.length > 1,
 ): readonly TableRow[] {
-  const text = decoded(bytes);
+  const text = decodeTableText(bytes);
   const delimiter = separatorOf(text, isHeader);
   try {
     const records = parse(text, {
@@ -89,7 +89,7 @@ function separatorOf(text: string, isHeader: IsHeader): string {
 
 const SAVE_AS_UTF8 = 'save the file as CSV (UTF-8)';
 
-function decoded(bytes: Uint8Array): string {
+function decodeTableText(bytes: Uint8Array): string {
   // The signatures of .xlsx and .ods, and of .xls.
   if (['504b0304', 'd0cf11e0'].includes(hexOf(bytes.subarray(0, 4))))
     throw new TableError(1, 'this is a workbook; save the sheet as CSV (UTF-8) and name that file');

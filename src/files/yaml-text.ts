@@ -24,7 +24,7 @@ export interface YamlText {
 }
 
 /** Maximum nesting. Hand-written files stay below it, and the parser crashes the process at several thousand levels. */
-const DEEPEST = 100;
+const MAX_DEPTH = 100;
 
 /** @throws YamlError */
 export function readYaml(given: string): YamlText {
@@ -38,13 +38,22 @@ export function readYaml(given: string): YamlText {
   const [fault] = document.errors;
   if (fault !== undefined) {
     const line = lineAt(fault.pos[0]);
-    throw new YamlError(line, pasted(text.split('\n')[line - 1] ?? '') ?? wordsFor(fault));
+    throw new YamlError(
+      line,
+      describePasteError(text.split('\n')[line - 1] ?? '') ?? describeParseError(fault),
+    );
   }
   requireSound(document, lineAt);
-  return { value: expanded(document), lineOf: (path) => lineOf(document, path, lineAt) };
+  return { value: expandAliases(document), lineOf: (path) => lineOf(document, path, lineAt) };
 }
 
-const wordsFor = ({ code, message }: { readonly code: string; readonly message: string }): string =>
+const describeParseError = ({
+  code,
+  message,
+}: {
+  readonly code: string;
+  readonly message: string;
+}): string =>
   code === 'MULTIPLE_DOCS'
     ? 'a second document begins here (---); leave one in the file'
     : message.split('\n', 1).join('');
@@ -53,7 +62,7 @@ const wordsFor = ({ code, message }: { readonly code: string; readonly message: 
  * Explains characters pasted from a web page or typed with an input method: they look right, and the parser's message would not help. Null
  * if the line has none.
  */
-function pasted(line: string): string | null {
+function describePasteError(line: string): string | null {
   if (line.startsWith('```')) return 'the line with ``` belongs to a web page; remove it';
   if (/^ *\t/.test(line)) return 'the line is indented with a tab; YAML takes only spaces there';
   const [found] = /[\u00a0\u2000-\u200b\u202f\u3000\uff1a]/.exec(line) ?? [];
@@ -75,8 +84,8 @@ function requireShallow(text: string): void {
       line += token.split('\n').length - 1;
       dashes = 0;
     }
-    if (depth + dashes > DEEPEST)
-      throw new YamlError(line, `more than ${DEEPEST} levels lie in each other; close the brackets`);
+    if (depth + dashes > MAX_DEPTH)
+      throw new YamlError(line, `more than ${MAX_DEPTH} levels lie in each other; close the brackets`);
   }
 }
 
@@ -102,7 +111,7 @@ function requireSound(document: Document, lineAt: (offset: number) => number): v
   });
 }
 
-function expanded(document: Document): unknown {
+function expandAliases(document: Document): unknown {
   try {
     return document.toJS();
   } catch (cause) {

@@ -19,7 +19,7 @@ export type AuditEnd =
   | { readonly kind: 'voided'; readonly leaf: number; readonly recorded: TaiNs; readonly reason: string };
 
 /** The time of a measurement and the offset that it found. */
-export interface Found extends TaiInterval {
+export interface MeasuredOffset extends TaiInterval {
   /** TSA − UTC(NICT) lies in [low, high]. */
   readonly low: DurNs;
   readonly high: DurNs;
@@ -36,7 +36,7 @@ export interface AuditRow {
   /** Cluster time of that record. */
   readonly recorded: TaiNs;
   /** Null for a measurement without a single exchange. */
-  readonly found: Found | null;
+  readonly found: MeasuredOffset | null;
   /** TAI − UTC at the measurement, for its UTC label. Seconds. */
   readonly taiMinusUtc: number;
   readonly verdict: StatementVerdict;
@@ -172,7 +172,7 @@ function rowIn(leaf: number, reader: StrictRecord<'measurement'>): AuditRow {
 function foundIn(
   reader: StrictRecord<'measurement'>,
   judgement: StrictRecord<'measurement'>['judgement'],
-): Found | null {
+): MeasuredOffset | null {
   const best = bestSample(reader.samples.map(readSample));
   if (best === null) return null;
   const [taaLow, taaHigh] = [durNs(reader.taaLow), durNs(reader.taaHigh)];

@@ -5,11 +5,11 @@
 
 import { concat } from '../base/bytes.js';
 import { durNs, taiNs } from '../time/types.js';
-import type { AuditEnd, AuditFact, AuditRow, Found } from './audit-row.js';
-import { encodeTable, numbersIn, TableReader, type Column, type Table } from './columns.js';
+import type { AuditEnd, AuditFact, AuditRow, MeasuredOffset } from './audit-row.js';
+import { encodeTable, numbersIn, TableReader, type IntegerColumn, type IntegerTable } from './columns.js';
 
 /** The values that many measurements share. */
-export interface Terms extends Pick<
+export interface AuditTerms extends Pick<
   AuditRow,
   | 'node'
   | 'taiMinusUtc'
@@ -26,7 +26,7 @@ export interface Terms extends Pick<
 }
 
 /** Assigns an index to each distinct value. */
-class Places<T> {
+class ValueDictionary<T> {
   readonly values: T[] = [];
   readonly #known = new Map<string, bigint>();
 
@@ -41,8 +41,8 @@ class Places<T> {
 }
 
 /** What the tables of all devices refer to. */
-export interface InCommon {
-  readonly terms: readonly Terms[];
+export interface SharedAuditValues {
+  readonly terms: readonly AuditTerms[];
   /** The reasons why audits were voided. The empty string stands for a certified audit. */
   readonly endings: readonly string[];
 }
@@ -54,10 +54,10 @@ const ENDED_COLUMNS = 4;
 
 /** Encodes the tables of a segment, one device at a time. */
 export class AuditTables {
-  readonly #terms = new Places<Terms>();
-  readonly #endings = new Places<string>();
+  readonly #terms = new ValueDictionary<AuditTerms>();
+  readonly #endings = new ValueDictionary<string>();
 
-  get inCommon(): InCommon {
+  get inCommon(): SharedAuditValues {
     return { terms: this.#terms.values, endings: this.#endings.values };
   }
 
@@ -68,13 +68,13 @@ export class AuditTables {
     return concat([encodeTable(this.#measured(rows)), encodeTable(this.#ended(ended))]);
   }
 
-  #measured(rows: readonly AuditRow[]): Table {
-    const found = rows.map(({ found: seen, recorded }) => seen ?? nothing(recorded));
+  #measured(rows: readonly AuditRow[]): IntegerTable {
+    const found = rows.map(({ found: seen, recorded }) => seen ?? emptyMeasurement(recorded));
     return [
-      column(rows, (row) => this.#placeOf(row)),
-      steps(column(rows, ({ sequence }) => BigInt(sequence))),
-      steps(column(rows, ({ leaf }) => BigInt(leaf))),
-      steps(column(found, ({ earliest }) => earliest)),
+      column(rows, (row) => this.#termsIndexOf(row)),
+      deltas(column(rows, ({ sequence }) => BigInt(sequence))),
+      deltas(column(rows, ({ leaf }) => BigInt(leaf))),
+      deltas(column(found, ({ earliest }) => earliest)),
       column(found, ({ earliest, latest }) => latest - earliest),
       column(found, ({ low }) => low),
       // The offset interval is as wide as the time interval, apart from the device's response time, so only the difference is stored.
@@ -83,19 +83,19 @@ export class AuditTables {
     ];
   }
 
-  #ended(ended: readonly Ended[]): Table {
+  #ended(ended: readonly Ended[]): IntegerTable {
     return [
       column(ended, ({ end }) => {
         const reason = end.kind === 'voided' ? end.reason : '';
         return this.#endings.of(reason, reason);
       }),
-      steps(column(ended, ({ sequence }) => BigInt(sequence))),
-      steps(column(ended, ({ end }) => BigInt(end.leaf))),
-      steps(column(ended, ({ end }) => end.recorded)),
+      deltas(column(ended, ({ sequence }) => BigInt(sequence))),
+      deltas(column(ended, ({ end }) => BigInt(end.leaf))),
+      deltas(column(ended, ({ end }) => end.recorded)),
     ];
   }
 
-  #placeOf(row: AuditRow): bigint {
+  #termsIndexOf(row: AuditRow): bigint {
     const { node, taiMinusUtc, verdict, reason, limit, interval, lease, certificateLife, policyVersion } =
       row;
     const hasFound = row.found !== null;
@@ -107,26 +107,31 @@ export class AuditTables {
   }
 }
 
-const nothing = (recorded: AuditRow['recorded']): Found => ({
+const emptyMeasurement = (recorded: AuditRow['recorded']): MeasuredOffset => ({
   earliest: recorded,
   latest: recorded,
   low: durNs(0n),
   high: durNs(0n),
 });
 
-const column = <Row>(rows: readonly Row[], value: (row: Row, at: number) => bigint): Column =>
+const column = <Row>(rows: readonly Row[], value: (row: Row, at: number) => bigint): IntegerColumn =>
   BigInt64Array.from(rows, value);
 
 /** Each value minus the previous one. */
-const steps = (values: Column): Column => values.map((value, row) => value - at(values, row - 1));
+const deltas = (values: IntegerColumn): IntegerColumn =>
+  values.map((value, row) => value - at(values, row - 1));
 
-const at = (values: Column, row: number): bigint => values[row] ?? 0n;
+const at = (values: IntegerColumn, row: number): bigint => values[row] ?? 0n;
 
 /**
  * Decodes a device's facts: first the measurements, each with its outcome if that is in the same tables, then the remaining outcomes.
  * @throws RangeError for malformed bytes
  */
-export function decodeAudits(bytes: Uint8Array, device: string, inCommon: InCommon): readonly AuditFact[] {
+export function decodeAudits(
+  bytes: Uint8Array,
+  device: string,
+  inCommon: SharedAuditValues,
+): readonly AuditFact[] {
   const reader = new TableReader(bytes);
   const rows = rowsIn(reader.table(MEASURED_COLUMNS), device, inCommon);
   const facts = rows.map((row): AuditFact => ({ kind: 'measured', row }));
@@ -152,12 +157,12 @@ function rowNumbered(rows: readonly OpenRow[], sequence: number): OpenRow | unde
   return undefined;
 }
 
-const none: Column = new BigInt64Array();
+const none: IntegerColumn = new BigInt64Array();
 
 type OpenRow = Omit<AuditRow, 'end'> & { end: AuditEnd | null };
 
 /** Builds each row field by field: a month has tens of thousands, and spreading objects would take most of the time. */
-function rowsIn(table: Table, device: string, { terms }: InCommon): readonly OpenRow[] {
+function rowsIn(table: IntegerTable, device: string, { terms }: SharedAuditValues): readonly OpenRow[] {
   const [places = [], sequences = [], leaves = []] = table.slice(0, 3).map(numbersIn);
   const [starts = none, widths = none, lows = none, further = none, delays = none] = table.slice(3);
   const rows: OpenRow[] = [];
@@ -198,8 +203,8 @@ function rowsIn(table: Table, device: string, { terms }: InCommon): readonly Ope
 const sum = (a: bigint, b: bigint): bigint => BigInt.asIntN(64, a + b);
 
 function eachEndIn(
-  table: Table,
-  { endings }: InCommon,
+  table: IntegerTable,
+  { endings }: SharedAuditValues,
   take: (sequence: number, end: AuditEnd) => void,
 ): void {
   const [places = [], sequences = [], leaves = []] = table.slice(0, 3).map(numbersIn);

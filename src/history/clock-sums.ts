@@ -46,10 +46,10 @@ const SINGLE_SECONDS = 128n;
 export const FIVE_MINUTES = 300n * NS_PER_S;
 
 /** Reports and the plot of a year use days; the plot of a day uses five minutes. */
-export type Grain = 'day' | 'minutes';
+export type ClockSumResolution = 'day' | 'minutes';
 
-function beginningOfSum(time: bigint, grain: Grain): TaiNs {
-  if (grain === 'minutes') return taiNs(time - (time % FIVE_MINUTES));
+function beginningOfSum(time: bigint, resolution: ClockSumResolution): TaiNs {
+  if (resolution === 'minutes') return taiNs(time - (time % FIVE_MINUTES));
   const second = time / NS_PER_S;
   const ofDay = second % SECONDS_PER_DAY;
   return taiNs((ofDay < SINGLE_SECONDS ? second : second - ofDay + SINGLE_SECONDS) * NS_PER_S);
@@ -60,13 +60,17 @@ function beginningOfSum(time: bigint, grain: Grain): TaiNs {
  * @param record a `clockComparison`
  * @throws CborError if it cannot be read
  */
-export function comparisonIn(leaf: number, record: CborMap, grain: Grain = 'day'): ClockSum | null {
+export function comparisonIn(
+  leaf: number,
+  record: CborMap,
+  resolution: ClockSumResolution = 'day',
+): ClockSum | null {
   const reader = strictFieldsOf('clockComparison', record, leaf);
   if (reader.raw('role') !== 'reference') return null;
   const offset = durNs(reader.offset);
   return {
     node: reader.node,
-    from: beginningOfSum(reader.time, grain),
+    from: beginningOfSum(reader.time, resolution),
     count: 1,
     lowest: offset,
     highest: offset,
@@ -81,7 +85,7 @@ export function comparisonIn(leaf: number, record: CborMap, grain: Grain = 'day'
 const larger = (a: DurNs, b: DurNs): DurNs => (a > b ? a : b);
 
 /** Merges two sums, keeping the node and time of the first. */
-export const together = (a: ClockSum, b: ClockSum): ClockSum => ({
+export const mergeClockSums = (a: ClockSum, b: ClockSum): ClockSum => ({
   node: a.node,
   from: a.from,
   count: a.count + b.count,
@@ -102,7 +106,7 @@ export class ClockSums {
     if (sum === null) return;
     const key = `${sum.node} ${sum.from}`;
     const known = this.#sums.get(key);
-    this.#sums.set(key, known === undefined ? sum : together(known, sum));
+    this.#sums.set(key, known === undefined ? sum : mergeClockSums(known, sum));
   }
 
   get all(): readonly ClockSum[] {

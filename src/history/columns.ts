@@ -4,10 +4,10 @@
  */
 
 /** A column of signed 64-bit integers. */
-export type Column = BigInt64Array;
+export type IntegerColumn = BigInt64Array;
 
 /** The number of bytes that the widest value of a column needs, sign included; 0 if all are zero. */
-function widthOf(column: Column): number {
+function widthOf(column: IntegerColumn): number {
   let least = 0n;
   let most = 0n;
   for (const value of column) {
@@ -22,10 +22,10 @@ function widthOf(column: Column): number {
 }
 
 /** Columns of equal length. */
-export type Table = readonly Column[];
+export type IntegerTable = readonly IntegerColumn[];
 
 /** Writes the number of rows, then each column preceded by its width. */
-export function encodeTable(columns: Table): Uint8Array {
+export function encodeTable(columns: IntegerTable): Uint8Array {
   const rows = columns[0]?.length ?? 0;
   const widths = columns.map(widthOf);
   const bytes = new Uint8Array(4 + columns.length + rows * widths.reduce((sum, width) => sum + width, 0));
@@ -58,7 +58,7 @@ export class TableReader {
   }
 
   /** The next table. @throws RangeError if the bytes hold no table of so many columns */
-  table(count: number): Table {
+  table(count: number): IntegerTable {
     const bytes = this.#bytes;
     if (this.#at + 4 > bytes.length) throw new RangeError('a table is missing');
     const rows = new DataView(bytes.buffer, bytes.byteOffset + this.#at).getUint32(0);
@@ -71,12 +71,12 @@ export class TableReader {
       const start = this.#at + 1;
       this.#at = start + width * rows;
       if (width > 8 || this.#at > bytes.length) throw new RangeError('a table is incomplete');
-      return filled(values.subarray(column * rows, (column + 1) * rows), bytes, start, width);
+      return fillColumn(values.subarray(column * rows, (column + 1) * rows), bytes, start, width);
     });
   }
 }
 
-function filled(column: Column, bytes: Uint8Array, at: number, width: number): Column {
+function fillColumn(column: IntegerColumn, bytes: Uint8Array, at: number, width: number): IntegerColumn {
   const rows = column.length;
   if (width === 0) return column;
   // Writes 32-bit halves directly into the column's memory: a BigInt for every byte would take ten times as long.
@@ -96,7 +96,7 @@ function filled(column: Column, bytes: Uint8Array, at: number, width: number): C
 }
 
 /** Converts a column of safe integers to numbers. It uses their 32-bit halves, because converting through BigInt is slow. */
-export function numbersIn(column: Column): readonly number[] {
+export function numbersIn(column: IntegerColumn): readonly number[] {
   const halves = halvesOf(column);
   const numbers: number[] = [];
   for (let at = 0; at < halves.length; at += 2) {
@@ -106,7 +106,7 @@ export function numbersIn(column: Column): readonly number[] {
   return numbers;
 }
 
-const halvesOf = (column: Column): Int32Array =>
+const halvesOf = (column: IntegerColumn): Int32Array =>
   new Int32Array(column.buffer, column.byteOffset, 2 * column.length);
 
 /** The positions of the halves of a 64-bit integer in this machine's byte order. */

@@ -3,9 +3,9 @@
  * query for something rare can then skip most segments without reading their subjects.
  */
 
-import type { RecordFilter, Subject } from './subject.js';
+import type { RecordFilter, RecordSubject } from './subject.js';
 
-export function mentionsOf(subjects: readonly Subject[]): string {
+export function mentionsOf(subjects: readonly RecordSubject[]): string {
   const lines = subjects.flatMap(({ type, node, people }) =>
     [node, ...people].map((who) => `${type}\t${who}`),
   );
@@ -13,7 +13,7 @@ export function mentionsOf(subjects: readonly Subject[]): string {
 }
 
 /** Returns false only if no record of the segment can match. */
-export function mayBeAbout(mentions: string, { type, types, node, person }: RecordFilter): boolean {
+export function mayMatchFilter(mentions: string, { type, types, node, person }: RecordFilter): boolean {
   const named = [node, person].flatMap((who) => (who === undefined ? [] : [`${who}\n`]));
   const beginnings = (type === undefined ? types : [type])?.map((one) => `\n${one}\t`) ?? ['\t'];
   return beginnings.some((begin) => ['', ...named].every((end) => mentions.includes(begin + end)));

@@ -1,9 +1,9 @@
 /** Queries a device's audits over a list of segments that cover the log without a gap. */
 
 import { instantOf, resultOf, type AuditFact, type AuditRow } from './audit-row.js';
-import type { Period, Stretch } from './stretch.js';
+import type { Period, Segment } from './segment.js';
 
-export interface AuditQuestion {
+export interface AuditQuery {
   readonly device: string;
   /** The period in which the audits were measured. */
   readonly period: Period;
@@ -22,9 +22,9 @@ export interface AuditAnswer {
 }
 
 /** @param segments ascending; each is read at most once, and only if it may contain a match */
-export function auditsIn(stretches: readonly Stretch[], question: AuditQuestion): AuditAnswer {
+export function queryAudits(segments: readonly Segment[], query: AuditQuery): AuditAnswer {
   const audits: AuditRow[] = [];
-  const next = eachAuditIn(stretches, question, (row) => audits.push(row));
+  const next = forEachAudit(segments, query, (row) => audits.push(row));
   return { audits, next };
 }
 
@@ -32,29 +32,29 @@ export function auditsIn(stretches: readonly Stretch[], question: AuditQuestion)
  * Like `queryAudits`, but row by row, so that the garbage collector need not keep copying tens of thousands of rows.
  * @returns the leaf at which the next page begins; null if there are no more audits
  */
-export function eachAuditIn(
-  stretches: readonly Stretch[],
-  question: AuditQuestion,
+export function forEachAudit(
+  segments: readonly Segment[],
+  query: AuditQuery,
   found: (row: AuditRow) => void,
 ): number | null {
-  const page = new Page(question, found);
-  for (const stretch of stretches) {
+  const page = new Page(query, found);
+  for (const segment of segments) {
     if (page.isFull) break;
-    page.read(stretch);
+    page.read(segment);
   }
   return page.finish();
 }
 
 class Page {
-  readonly #question: AuditQuestion;
+  readonly #query: AuditQuery;
   readonly #found: (row: AuditRow) => void;
   /** Rows held back, in log order, until the outcome of the oldest is known. */
   readonly #waiting = new Map<number, AuditRow>();
   #count = 0;
   #next: number | null = null;
 
-  constructor(question: AuditQuestion, found: (row: AuditRow) => void) {
-    this.#question = question;
+  constructor(query: AuditQuery, found: (row: AuditRow) => void) {
+    this.#query = query;
     this.#found = found;
   }
 
@@ -63,11 +63,11 @@ class Page {
     return this.#next !== null;
   }
 
-  read(stretch: Stretch): void {
-    const { device, period, from } = this.#question;
-    if (stretch.end <= from) return;
-    if (this.#waiting.size === 0 && !overlaps(stretch.measured, period)) return;
-    this.#add(stretch.auditsOf(device), covers(period, stretch.measured));
+  read(segment: Segment): void {
+    const { device, period, from } = this.#query;
+    if (segment.end <= from) return;
+    if (this.#waiting.size === 0 && !overlaps(segment.measured, period)) return;
+    this.#add(segment.auditsOf(device), covers(period, segment.measured));
     this.#settle(false);
   }
 
@@ -77,7 +77,7 @@ class Page {
   }
 
   #add(facts: readonly AuditFact[], areInPeriod: boolean): void {
-    const [{ period, from }, waiting] = [this.#question, this.#waiting];
+    const [{ period, from }, waiting] = [this.#query, this.#waiting];
     for (const fact of facts) {
       if (fact.kind === 'ended') {
         const row = waiting.get(fact.sequence);
@@ -98,7 +98,7 @@ class Page {
   }
 
   #take(row: AuditRow): void {
-    const { failed, limit } = this.#question;
+    const { failed, limit } = this.#query;
     if (failed && ['passed', 'waiting'].includes(resultOf(row))) return;
     if (this.#count++ < limit) this.#found(row);
     else this.#next ??= row.leaf;

@@ -1,18 +1,18 @@
 /** Queries the clock sums over a list of segments that cover the log without a gap. */
 
 import { ClockSums, type ClockSum } from './clock-sums.js';
-import type { Stretch } from './stretch.js';
+import type { Segment } from './segment.js';
 
 /** A range of leaves; `end` is exclusive. */
-export interface ClockQuestion {
+export interface ClockQuery {
   readonly start: number;
   readonly end: number;
 }
 
 /** The sums of all segments that overlap the range, which therefore include some earlier and later times. */
-export function clocksIn(stretches: readonly Stretch[], { start, end }: ClockQuestion): readonly ClockSum[] {
+export function queryClocks(segments: readonly Segment[], { start, end }: ClockQuery): readonly ClockSum[] {
   const sums = new ClockSums();
-  for (const stretch of stretches)
-    if (stretch.end > start && stretch.first < end) for (const sum of stretch.clocks()) sums.add(sum);
+  for (const segment of segments)
+    if (segment.end > start && segment.first < end) for (const sum of segment.clocks()) sums.add(sum);
   return sums.all;
 }

@@ -1,9 +1,9 @@
 /** Finds records by their subject, over a list of segments that cover the log without a gap. */
 
-import type { Stretch } from './stretch.js';
+import type { Segment } from './segment.js';
 import type { RecordFilter } from './subject.js';
 
-export interface RecordQuestion {
+export interface RecordQuery {
   readonly filter: RecordFilter;
   /** The range of leaves to search; `end` is exclusive. */
   readonly start: number;
@@ -21,14 +21,14 @@ export interface RecordAnswer {
   readonly next: number | null;
 }
 
-export function recordsIn(
-  stretches: readonly Stretch[],
-  { filter, start, end, limit, newest }: RecordQuestion,
+export function queryRecords(
+  segments: readonly Segment[],
+  { filter, start, end, limit, newest }: RecordQuery,
 ): RecordAnswer {
   const found: number[] = [];
-  const wanted = stretches.filter((stretch) => stretch.end > start && stretch.first < end);
-  for (const stretch of newest ? wanted.reverse() : wanted) {
-    const leaves = stretch.leavesAbout(filter).filter((leaf) => leaf >= start && leaf < end);
+  const wanted = segments.filter((segment) => segment.end > start && segment.first < end);
+  for (const segment of newest ? wanted.reverse() : wanted) {
+    const leaves = segment.leavesAbout(filter).filter((leaf) => leaf >= start && leaf < end);
     if (newest) found.unshift(...leaves.slice(-limit - 1));
     else found.push(...leaves.slice(0, limit + 1));
     if (found.length > limit) break;

@@ -2,27 +2,27 @@
 
 import { encode, type CborValue } from '../base/cbor.js';
 import { asText, decodeMap } from '../base/cbor-reader.js';
-import { isAbout, type RecordFilter, type Subject } from './subject.js';
+import { matchesFilter, type RecordFilter, type RecordSubject } from './subject.js';
 
 export interface SubjectsOfRecords {
-  readonly subjects: readonly Subject[];
+  readonly subjects: readonly RecordSubject[];
   /** One index into `subjects` for each record. */
   readonly places: ArrayLike<number>;
 }
 
 /** Collects the subjects of a segment. Each index must fit into 16 bits. */
 export class SubjectList implements SubjectsOfRecords {
-  readonly subjects: Subject[] = [];
+  readonly subjects: RecordSubject[] = [];
   readonly places: number[] = [];
   readonly #known = new Map<string, number>();
-  #last: { readonly subject: Subject; readonly place: number } | null = null;
+  #last: { readonly subject: RecordSubject; readonly place: number } | null = null;
 
-  add(subject: Subject): void {
+  add(subject: RecordSubject): void {
     if (this.#last?.subject !== subject) this.#last = { subject, place: this.#placeOf(subject) };
     this.places.push(this.#last.place);
   }
 
-  #placeOf(subject: Subject): number {
+  #placeOf(subject: RecordSubject): number {
     const { type, node, device, people } = subject;
     const key = `${type}\n${node}\n${device}\n${people.length === 0 ? '' : people.join('\n')}`;
     const known = this.#known.get(key) ?? this.subjects.push(subject) - 1;
@@ -32,12 +32,15 @@ export class SubjectList implements SubjectsOfRecords {
 }
 
 /** The positions of the matching records within the segment, counted from 0. */
-export function matching({ subjects, places }: SubjectsOfRecords, filter: RecordFilter): readonly number[] {
-  const isMeant = subjects.map((subject) => isAbout(subject, filter));
-  if (!isMeant.includes(true)) return [];
+export function matchingRecords(
+  { subjects, places }: SubjectsOfRecords,
+  filter: RecordFilter,
+): readonly number[] {
+  const isMatch = subjects.map((subject) => matchesFilter(subject, filter));
+  if (!isMatch.includes(true)) return [];
   const found: number[] = [];
   for (let record = 0; record < places.length; record++)
-    if (isMeant[places[record] as number] === true) found.push(record);
+    if (isMatch[places[record] as number] === true) found.push(record);
   return found;
 }
 
@@ -58,7 +61,7 @@ export function encodeSubjects({ subjects, places }: SubjectsOfRecords): Uint8Ar
 /** @throws CborError for malformed bytes */
 export function decodeSubjects(encoded: Uint8Array): SubjectsOfRecords {
   return decodeMap(encoded, 'subjects', (reader) => {
-    const subjects = reader.array('subjects', (value, path): Subject => {
+    const subjects = reader.array('subjects', (value, path): RecordSubject => {
       const items = Array.isArray(value) ? (value as readonly CborValue[]) : [];
       const texts = items.map((text) => asText(text, {}, path));
       const [type = '', node = '', device = '', ...people] = texts;

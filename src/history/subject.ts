@@ -2,7 +2,7 @@
 
 import type { CborMap } from '../base/cbor.js';
 
-export interface Subject {
+export interface RecordSubject {
   readonly type: string;
   /** The node that brought it into the log. */
   readonly node: string;
@@ -25,7 +25,7 @@ export interface RecordFilter {
 /** The record fields that `subjectOf` reads. */
 export const subjectKeys = ['type', 'node', 'device', 'signer', 'name', 'identity'] as const;
 
-export function subjectOf(record: CborMap): Subject {
+export function subjectOf(record: CborMap): RecordSubject {
   const text = (key: string): string => {
     const value = record.get(key);
     return typeof value === 'string' ? value : '';
@@ -50,7 +50,10 @@ function personBehind(identity: string): string {
   return role === 'client' || role === 'node' ? '' : name;
 }
 
-export const isAbout = (subject: Subject, { type, types, node, device, person }: RecordFilter): boolean =>
+export const matchesFilter = (
+  subject: RecordSubject,
+  { type, types, node, device, person }: RecordFilter,
+): boolean =>
   (type === undefined || subject.type === type) &&
   (types === undefined || types.includes(subject.type)) &&
   (node === undefined || subject.node === node) &&

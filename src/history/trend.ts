@@ -1,11 +1,11 @@
 /** Aggregates a device's audits or a node's comparisons into time steps. A year becomes a few hundred numbers that keep every extreme. */
 
 import { instantOf, resultOf } from './audit-row.js';
-import { eachAuditIn } from './past-audits.js';
-import type { Period, Stretch } from './stretch.js';
+import { forEachAudit } from './past-audits.js';
+import type { Period, Segment } from './segment.js';
 import { DAY } from '../time/types.js';
 
-export interface TrendQuestion {
+export interface TrendQuery {
   readonly of: { readonly device: string } | { readonly node: string };
   /** The first step begins at the start of this period. */
   readonly period: Period;
@@ -30,27 +30,27 @@ export interface TrendStep {
 }
 
 /** Ascending; steps in which nothing happened are left out. */
-export function trendIn(all: readonly Stretch[], question: TrendQuestion): readonly TrendStep[] {
-  const { of, period, step, start, end } = question;
-  const stretches = all.filter((stretch) => stretch.end > start && stretch.first < end);
+export function queryTrend(all: readonly Segment[], query: TrendQuery): readonly TrendStep[] {
+  const { of, period, step, start, end } = query;
+  const segments = all.filter((segment) => segment.end > start && segment.first < end);
   const steps = new Map<bigint, TrendStep>();
   const add = (part: TrendStep): void => {
     const from = part.from - ((part.from - period.from) % step);
     const known = steps.get(from);
-    steps.set(from, known === undefined ? { ...part, from } : together(known, part));
+    steps.set(from, known === undefined ? { ...part, from } : mergeSteps(known, part));
   };
-  if ('device' in of) eachAudit(stretches, of.device, period, add);
-  else for (const stretch of stretches) sumsOf(stretch, of.node, question).forEach(add);
+  if ('device' in of) eachAudit(segments, of.device, period, add);
+  else for (const segment of segments) sumsOf(segment, of.node, query).forEach(add);
   return [...steps.values()].sort((a, b) => Number(a.from - b.from));
 }
 
 function eachAudit(
-  stretches: readonly Stretch[],
+  segments: readonly Segment[],
   device: string,
   period: Period,
   add: (part: TrendStep) => void,
 ): void {
-  eachAuditIn(stretches, { device, period, from: 0, failed: false, limit: Infinity }, (row) => {
+  forEachAudit(segments, { device, period, from: 0, failed: false, limit: Infinity }, (row) => {
     const result = resultOf(row);
     add({
       from: instantOf(row),
@@ -63,8 +63,8 @@ function eachAudit(
   });
 }
 
-const sumsOf = (stretch: Stretch, node: string, { period, step }: TrendQuestion): readonly TrendStep[] =>
-  stretch
+const sumsOf = (segment: Segment, node: string, { period, step }: TrendQuery): readonly TrendStep[] =>
+  segment
     .clocks(step % DAY === 0n && period.from % DAY === 0n ? 'day' : 'minutes')
     .filter((sum) => sum.node === node && period.from <= sum.from && sum.from <= period.to)
     .map(({ from, count, lowest, highest, bound, exceeded }) => ({
@@ -77,7 +77,7 @@ const sumsOf = (stretch: Stretch, node: string, { period, step }: TrendQuestion)
 const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 const most = (a: bigint, b: bigint): bigint => (a > b ? a : b);
 
-const together = (a: TrendStep, b: TrendStep): TrendStep => ({
+const mergeSteps = (a: TrendStep, b: TrendStep): TrendStep => ({
   from: a.from,
   count: a.count + b.count,
   range:

@@ -5,41 +5,41 @@ import { startClock, type ClockService } from '../clock/index.js';
 import { makeDirectory } from '../files/atomic-file.js';
 import type { DataDirectory } from '../store/index.js';
 import type { LeapTable } from '../time/leap-table.js';
-import type { Notifier } from '../node/environment.js';
-import { collectEvents } from './timekeeping/records.js';
+import type { Logger } from '../node/environment.js';
+import { bufferClockEvents } from './timekeeping/records.js';
 import type { NodeConfig } from './config/index.js';
 import { openCredentials } from './keys/credentials.js';
-import { contentsOf } from './keys/credentials-renewal.js';
-import { readGenesis, requireFits } from './config/genesis-file.js';
-import type { LastEnd } from './process/last-exit.js';
-import { inLaboratory, readLeapList } from './timekeeping/leap-list.js';
-import { tryListeners } from './config/port-check.js';
+import { credentialsFingerprint } from './keys/credentials-renewal.js';
+import { readGenesis, requireConfigFitsGenesis } from './config/genesis-file.js';
+import type { LastExitFile } from './process/last-exit.js';
+import { extendForLaboratory, readLeapList } from './timekeeping/leap-list.js';
+import { probeListeners } from './config/port-check.js';
 import { hasRunBefore, openStore } from './node-store.js';
 
-export interface GroundOptions {
+export interface BootstrapOptions {
   readonly config: NodeConfig;
   /** Records how this process ends, where possible. */
-  readonly lastEnd: LastEnd;
+  readonly lastEnd: LastExitFile;
   /** Writes one line of JSON for each log event. */
-  readonly notifier: Notifier;
+  readonly notifier: Logger;
 }
 
-export async function openGround({ config, notifier, lastEnd }: GroundOptions) {
+export async function bootstrapNode({ config, notifier, lastEnd }: BootstrapOptions) {
   const { genesisBytes, genesis: verified } = readGenesis(config);
-  requireFits(config, verified);
+  requireConfigFitsGenesis(config, verified);
   const { genesis } = verified;
   // Fingerprint the credential files before reading them, so that no later change is missed.
-  const contents = await contentsOf(config);
+  const contents = await credentialsFingerprint(config);
   const { keys, tls } = openCredentials(config, genesis);
   const listed = readLeapList(config.clock.leapSeconds);
-  const leapList = genesis.lab ? inLaboratory(listed) : listed;
+  const leapList = genesis.lab ? extendForLaboratory(listed) : listed;
   const store = await openStore(config, verified, genesisBytes, notifier);
   const howItEnded = lastEnd.begin();
   if (howItEnded !== null)
     notifier.notify({ severity: 'info', code: 'LAST_END', message: `the last process ended ${howItEnded}` });
-  await tryListeners(config.listen);
+  await probeListeners(config.listen);
   const clock = await startNodeClock(config, store, leapList);
-  const clockEvents = collectEvents(clock);
+  const clockEvents = bufferClockEvents(clock);
   const genesisHash = verified.hash;
   return {
     genesis,
@@ -56,7 +56,7 @@ export async function openGround({ config, notifier, lastEnd }: GroundOptions) {
   };
 }
 
-export type Ground = Awaited<ReturnType<typeof openGround>>;
+export type Bootstrap = Awaited<ReturnType<typeof bootstrapNode>>;
 
 async function startNodeClock(
   config: NodeConfig,

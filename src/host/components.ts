@@ -1,37 +1,37 @@
 /** What a running node has beside its core: records of its clock, monitors, delivery, history, and the back ends of its listeners. */
 
 import type { TlsMaterial } from '../pki/tls.js';
-import { asked, historyIn } from '../store/index.js';
+import { promisifyCall, historyDirectoryOf } from '../store/index.js';
 import { indexedLog } from '../report/indexed.js';
 import { leapTableDaysLeft } from '../time/leap-table.js';
 import { memberOf, type Member } from '../verify/members/membership.js';
 import type { NodeCore } from '../node/node.js';
 import type { AlarmAges } from './metrics/alarm-ages.js';
-import { BackupRecords } from './backup/records.js';
+import { BackupRecorder } from './backup/records.js';
 import { ClockEventCounts } from './timekeeping/counts.js';
 import { isLeapListApproved } from './timekeeping/status.js';
-import { certificateEnds, type CertificateEnd } from './keys/certificate-expiry.js';
-import { ClockRecords } from './timekeeping/records.js';
-import { ComplianceWatch, lookAt } from './monitors/compliance.js';
+import { certificateExpiries, type CertificateExpiry } from './keys/certificate-expiry.js';
+import { ClockRecorder } from './timekeeping/records.js';
+import { ComplianceMonitor, createComplianceReader } from './monitors/compliance.js';
 import { CredentialsRenewal } from './keys/credentials-renewal.js';
 import { countDevices } from './metrics/device-counts.js';
-import { DiskWatch, diskSpace } from './monitors/disk-space.js';
-import { ServedNode } from './backends/node.js';
-import { LeapList } from './timekeeping/leap-list.js';
+import { DiskMonitor, diskSpace } from './monitors/disk-space.js';
+import { NodeBackendAdapter } from './backends/node.js';
+import { LeapListFile } from './timekeeping/leap-list.js';
 import { coreSnapshot } from './metrics/index.js';
 import { MonthlyReports } from './reporting/monthly-reports.js';
 import { NodeHistory } from './backends/node-history.js';
-import { deliverNotices, oldestWaitingAge } from './delivery/index.js';
-import { ServingWatch } from './monitors/replication.js';
-import { StaffMail } from './delivery/staff-mail.js';
-import type { World, WorldOptions } from './environment.js';
+import { startNoticeDelivery, oldestWaitingAge } from './delivery/index.js';
+import { ReplicationMonitor } from './monitors/replication.js';
+import { StaffReminders } from './delivery/staff-mail.js';
+import type { HostEnvironment, HostOptions } from './environment.js';
 import type { Closers } from './process/closers.js';
 
 /** What every component, listener and job is made from. */
 export interface RunningNode {
-  readonly options: WorldOptions;
+  readonly options: HostOptions;
   readonly core: NodeCore;
-  readonly world: World;
+  readonly world: HostEnvironment;
   readonly alarms: AlarmAges;
   readonly closers: Closers;
 }
@@ -49,13 +49,13 @@ export function openComponents(
   const { config, notifier } = options;
   // The clock events that were buffered while the node started.
   const earlier = world.clockEvents();
-  const records = closers.add(new ClockRecords(core, world.clock, config.clock, notifier, earlier));
+  const records = closers.add(new ClockRecorder(core, world.clock, config.clock, notifier, earlier));
   const counts = new ClockEventCounts(world.clock, earlier);
   const leap = closers.add(
-    new LeapList(config.clock.leapSeconds, world.leapList, core, world.clock, notifier),
+    new LeapListFile(config.clock.leapSeconds, world.leapList, core, world.clock, notifier),
   );
   world.usedLeapList = () => leap.list;
-  const post = closers.add(deliverNotices(core, config.notices, notifier));
+  const delivery = closers.add(startNoticeDelivery(core, config.notices, notifier));
   const renewal = new CredentialsRenewal({
     config,
     genesis: world.genesis,
@@ -68,16 +68,16 @@ export function openComponents(
     },
     notifier,
   });
-  const ends = (): readonly CertificateEnd[] => endsOf(core, renewal.tls);
+  const expiries = (): readonly CertificateExpiry[] => expiriesOf(core, renewal.tls);
   const disk = closers.add(
-    new DiskWatch(
+    new DiskMonitor(
       () => diskSpace(config.dataDirectory),
       () => world.store.unreadable,
       notifier,
     ),
   );
   const serving = closers.add(
-    new ServingWatch({
+    new ReplicationMonitor({
       raft: () => participantOf(core),
       isCatchingUp: () => core.impairments().includes('CATCHING_UP'),
       peers: () => world.network.statistics(),
@@ -87,7 +87,7 @@ export function openComponents(
   );
   const history = closers.add(
     new NodeHistory({
-      directory: historyIn(config.dataDirectory),
+      directory: historyDirectoryOf(config.dataDirectory),
       ledger: () => core.ledger,
       store: world.store.ledger,
       onGrowth: (listener) => core.onGrowth(listener),
@@ -95,35 +95,39 @@ export function openComponents(
     }),
   );
   const served = closers.add(
-    new ServedNode(core, world.clock, {
+    new NodeBackendAdapter(core, world.clock, {
       genesisFile: world.genesisBytes,
       storageEngine: world.store.identity.engine,
       sourceName: core.authority.policy().sourceName,
       reportIssuer: config.notices.issuer,
       leapList: () => leap.list,
-      certificateEnds: ends,
+      certificateEnds: expiries,
       disk,
       peers: world.peerWatch,
       administrationOf: (peer) => world.network.administrationOf(peer),
       clocks: records,
-      notices: post,
+      notices: delivery,
       serving,
       history,
     }),
   );
   closers.add(
     new MonthlyReports(core, (size) =>
-      indexedLog((start, count) => asked((done) => core.ledger.leaves(start, count, done)), history, size),
+      indexedLog(
+        (start, count) => promisifyCall((done) => core.ledger.leaves(start, count, done)),
+        history,
+        size,
+      ),
     ),
   );
-  closers.add(new BackupRecords(config.dataDirectory, core));
-  const staff = new StaffMail(config.notices, notifier);
+  closers.add(new BackupRecorder(config.dataDirectory, core));
+  const staff = new StaffReminders(config.notices, notifier);
   const compliance = closers.add(
-    new ComplianceWatch(lookAt(core, history), notifier, async (made) => {
-      if (core.raft.status().role === 'leader') await staff.tell(made);
+    new ComplianceMonitor(createComplianceReader(core, history), notifier, async (made) => {
+      if (core.raft.status().role === 'leader') await staff.remind(made);
     }),
   );
-  return { records, counts, leap, renewal, ends, disk, history, served, compliance };
+  return { records, counts, leap, renewal, ends: expiries, disk, history, served, compliance };
 }
 
 export function renderMetrics(
@@ -163,8 +167,8 @@ export function renderMetrics(
 export const ownMember = ({ authority, options }: NodeCore): Member | undefined =>
   memberOf(authority.membership().current, options.node);
 
-function endsOf(core: NodeCore, { chain }: TlsMaterial): readonly CertificateEnd[] {
+function expiriesOf(core: NodeCore, { chain }: TlsMaterial): readonly CertificateExpiry[] {
   const member = ownMember(core);
   const issuing = member === undefined || member.kind === 'witness' ? null : member.issuingCertificate;
-  return certificateEnds(core.options.node, chain, issuing, Math.floor(Date.now() / 1000));
+  return certificateExpiries(core.options.node, chain, issuing, Math.floor(Date.now() / 1000));
 }

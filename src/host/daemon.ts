@@ -4,17 +4,17 @@
  */
 
 import { AlarmAges } from './metrics/alarm-ages.js';
-import { openGround } from './bootstrap.js';
+import { bootstrapNode } from './bootstrap.js';
 import type { Daemon } from './serve.js';
-import type { WorldOptions } from './environment.js';
+import type { HostOptions } from './environment.js';
 
 export type { Daemon };
 
-export async function startDaemon(given: WorldOptions): Promise<Daemon> {
+export async function startDaemon(given: HostOptions): Promise<Daemon> {
   const alarms = new AlarmAges(given.notifier);
   const options = { ...given, notifier: alarms };
-  const ground = await openGround(options);
+  const bootstrap = await bootstrapNode(options);
   // Most of the program is loaded only now, while the clock waits for its first answers.
-  const { runOn } = await import('./serve.js');
-  return runOn(ground, options, alarms);
+  const { runNode } = await import('./serve.js');
+  return runNode(bootstrap, options, alarms);
 }

@@ -13,16 +13,16 @@ import { addressText } from '../wire/host-port.js';
 import { NodeCore, type NodeCoreOptions } from '../node/node.js';
 import type { Environment } from '../node/environment.js';
 import { connectClockPeers } from './timekeeping/peers.js';
-import type { StoreUpkeep } from './config/index.js';
-import { issuingFilesIn } from './keys/credentials.js';
+import type { StoreMaintenance } from './config/index.js';
+import { readIssuingFiles } from './keys/credentials.js';
 import { KnownCertificatesFile } from './keys/known-certificates.js';
 import { IssuingKeys } from './keys/issuing-keys.js';
 import { Metrics } from './metrics/index.js';
 import { suspectLog } from './node-store.js';
-import { PeerWatch } from './monitors/peers.js';
+import { PeerMonitor } from './monitors/peers.js';
 import { randomness } from './process/randomness.js';
 import { SpoolFile } from './spool-file.js';
-import type { Ground, GroundOptions } from './bootstrap.js';
+import type { Bootstrap, BootstrapOptions } from './bootstrap.js';
 
 /** The node's monotonic clock, and its Timers interface on Node's event loop. */
 const hostMono = (): MonoNs => monoNs(process.hrtime.bigint());
@@ -39,7 +39,7 @@ const hostTimers: Timers = {
   },
 };
 
-export interface WorldOptions extends GroundOptions {
+export interface HostOptions extends BootstrapOptions {
   readonly version: string;
   /** The disk failed or an invariant broke: the process must end. */
   readonly fatal: (error: Error) => void;
@@ -47,24 +47,24 @@ export interface WorldOptions extends GroundOptions {
   readonly removed: (detail: string) => void;
 }
 
-export async function openWorld({ config, notifier }: WorldOptions, ground: Ground) {
-  const { genesis, tls, keys, store, clock, leapList } = ground;
-  const peerWatch = new PeerWatch(() => network.statistics().map(({ peer }) => peer), notifier);
+export async function openHostEnvironment({ config, notifier }: HostOptions, bootstrap: Bootstrap) {
+  const { genesis, tls, keys, store, clock, leapList } = bootstrap;
+  const peerWatch = new PeerMonitor(() => network.statistics().map(({ peer }) => peer), notifier);
   const knownCertificates = new KnownCertificatesFile(config.dataDirectory);
   const network = createPeerNetwork({
     node: config.node,
     clusterId: genesis.clusterId,
-    genesisHash: ground.genesisHash,
+    genesisHash: bootstrap.genesisHash,
     incarnation: store.identity.incarnation,
     peers: config.peers.map(({ node, address }) => ({ node, ...address })),
     tls,
     administration: addressText(config.listen.administration),
     knownCertificates,
-    onEvent: (event) => peerWatch.happened(event),
+    onEvent: (event) => peerWatch.onEvent(event),
   });
   const names = { cluster: genesis.clusterId, node: config.node, peers: config.peers };
   return {
-    ...ground,
+    ...bootstrap,
     knownCertificates,
     spool: new SpoolFile(join(store.directory.spool, 'records')),
     documents: await DocumentFiles.open(store.directory.documents),
@@ -74,20 +74,20 @@ export async function openWorld({ config, notifier }: WorldOptions, ground: Grou
     network,
     peerWatch,
     metrics: new Metrics(),
-    issuingKeys: new IssuingKeys(config, issuingFilesIn(keys), notifier),
+    issuingKeys: new IssuingKeys(config, readIssuingFiles(keys), notifier),
   };
 }
 
-export type World = Awaited<ReturnType<typeof openWorld>>;
+export type HostEnvironment = Awaited<ReturnType<typeof openHostEnvironment>>;
 
-export function coreIn(world: World, options: WorldOptions, roleChanged: () => void): NodeCore {
+export function createCore(host: HostEnvironment, options: HostOptions, roleChanged: () => void): NodeCore {
   const { config, notifier } = options;
-  const { store, spool, clock, keys, issuingKeys } = world;
+  const { store, spool, clock, keys, issuingKeys } = host;
   const environment: Environment = {
     mono: hostMono,
     random: randomness,
     timers: hostTimers,
-    transport: world.clockPeers.network,
+    transport: host.clockPeers.network,
     storage: {
       log: store.log,
       ledger: store.ledger,
@@ -100,7 +100,7 @@ export function coreIn(world: World, options: WorldOptions, roleChanged: () => v
       issue: (message, done) => issuingKeys.issue(message, done),
       issuesWith: (issuingKey) => issuingKeys.issuesWith(issuingKey),
     },
-    documents: world.documents,
+    documents: host.documents,
     verifier: nodeVerifier,
     clockReading: () => clock.reading(),
     requestPeerRounds: (rounds) => clock.requestPeerRounds(rounds),
@@ -110,40 +110,42 @@ export function coreIn(world: World, options: WorldOptions, roleChanged: () => v
   };
   return new NodeCore({
     environment,
-    genesis: world.genesis,
+    genesis: host.genesis,
     node: config.node,
     incarnation: store.identity.incarnation,
     timing: config.timing === 'lan' ? LAN_TIMING : WAN_TIMING,
     seed: randomBytes(4).readUInt32BE(),
     version: options.version,
-    lastEnd: world.howItEnded,
+    lastEnd: host.howItEnded,
     statements: statementCodec,
-    observer: world.metrics,
-    notices: { leapTable: () => world.usedLeapList(), contact: config.notices.contact },
-    ...upkeepOptions(config.upkeep),
+    observer: host.metrics,
+    notices: { leapTable: () => host.usedLeapList(), contact: config.notices.contact },
+    ...maintenanceOptions(config.maintenance),
     hooks: { fatal: options.fatal, removed: options.removed, role: roleChanged },
   });
 }
 
-export async function closeWorld({ lastEnd }: WorldOptions, world: World): Promise<void> {
-  world.clockPeers.close();
-  world.peerWatch.close();
-  world.network.close();
-  await world.knownCertificates.close();
-  await world.clock.stop();
-  await world.spool.close();
-  await world.documents.close();
-  await world.store.close();
-  await lastEnd.stopped();
+export async function closeHostEnvironment({ lastEnd }: HostOptions, host: HostEnvironment): Promise<void> {
+  host.clockPeers.close();
+  host.peerWatch.close();
+  host.network.close();
+  await host.knownCertificates.close();
+  await host.clock.stop();
+  await host.spool.close();
+  await host.documents.close();
+  await host.store.close();
+  await lastEnd.recordCleanStop();
 }
 
-const upkeepOptions = (upkeep: StoreUpkeep): Pick<NodeCoreOptions, 'limits' | 'ledgerSync' | 'pullRate'> => ({
+const maintenanceOptions = (
+  maintenance: StoreMaintenance,
+): Pick<NodeCoreOptions, 'limits' | 'ledgerSync' | 'pullRate'> => ({
   limits: {
     ...DEFAULT_LIMITS,
-    trailingEntries: upkeep.keepEntries,
-    trimBytes: upkeep.trimMiB * 1024 * 1024,
-    trimIntervalNs: upkeep.trimSeconds * 1e9,
+    trailingEntries: maintenance.keepEntries,
+    trimBytes: maintenance.trimMiB * 1024 * 1024,
+    trimIntervalNs: maintenance.trimSeconds * 1e9,
   },
-  ledgerSync: durNs(BigInt(upkeep.syncSeconds) * NS_PER_S),
-  pullRate: upkeep.pullMiBPerSecond * 1024 * 1024,
+  ledgerSync: durNs(BigInt(maintenance.syncSeconds) * NS_PER_S),
+  pullRate: maintenance.pullMiBPerSecond * 1024 * 1024,
 });

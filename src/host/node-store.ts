@@ -1,6 +1,6 @@
 /** Opens the configured data directory, and extracts what the node's core and clock need to know about it. */
 
-import type { SuspectLog, Notifier } from '../node/environment.js';
+import type { SuspectLog, Logger } from '../node/environment.js';
 import { asError } from '../store/errors.js';
 import {
   chooseEngine,
@@ -16,7 +16,7 @@ export async function openStore(
   config: NodeConfig,
   genesis: VerifiedGenesis,
   genesisBytes: Uint8Array,
-  notifier: Notifier,
+  notifier: Logger,
 ): Promise<DataDirectory> {
   requireRecovered(config.dataDirectory);
   const { engine, notice } = await chooseEngine({

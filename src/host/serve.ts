@@ -5,12 +5,12 @@ import { hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import type { NodeCore } from '../node/node.js';
 import type { AlarmAges } from './metrics/alarm-ages.js';
-import { EndsTeller } from './keys/certificate-expiry.js';
-import { LeaderWatch } from './monitors/leader.js';
-import { reportDaily } from './reporting/node-report.js';
-import { PracticeWatch } from './monitors/practice-statement.js';
-import type { Ground } from './bootstrap.js';
-import { closeWorld, coreIn, openWorld, type WorldOptions } from './environment.js';
+import { CertificateExpiryReporter } from './keys/certificate-expiry.js';
+import { LeaderMonitor } from './monitors/leader.js';
+import { startDailyReport } from './reporting/node-report.js';
+import { PracticeMonitor } from './monitors/practice-statement.js';
+import type { Bootstrap } from './bootstrap.js';
+import { closeHostEnvironment, createCore, openHostEnvironment, type HostOptions } from './environment.js';
 import {
   openComponents,
   ownMember,
@@ -32,21 +32,28 @@ export interface Daemon {
   stop(): Promise<void>;
 }
 
-export async function runOn(ground: Ground, options: WorldOptions, alarms: AlarmAges): Promise<Daemon> {
-  const world = await openWorld(options, ground);
-  let leaders: LeaderWatch | null = null;
-  const core = coreIn(world, options, () => leaders?.look());
+export async function runNode(
+  bootstrap: Bootstrap,
+  options: HostOptions,
+  alarms: AlarmAges,
+): Promise<Daemon> {
+  const hostEnv = await openHostEnvironment(options, bootstrap);
+  let leaderMonitor: LeaderMonitor | null = null;
+  const core = createCore(hostEnv, options, () => leaderMonitor?.check());
   await new Promise<void>((resolve) => core.start(resolve));
-  leaders = new LeaderWatch({ status: () => participantOf(core)?.status() ?? null, notifier: alarms });
-  leaders.look();
-  return serve({ options, core, world, alarms, closers: new Closers() });
+  leaderMonitor = new LeaderMonitor({
+    status: () => participantOf(core)?.status() ?? null,
+    notifier: alarms,
+  });
+  leaderMonitor.check();
+  return serve({ options, core, world: hostEnv, alarms, closers: new Closers() });
 }
 
 /** Things close in reverse order: the jobs, the core, the listeners, the components, and last the files and sockets beneath them. */
 async function serve(node: RunningNode): Promise<Daemon> {
   const { options, core, world, closers } = node;
   const stopCore = (): Promise<void> => new Promise((resolve) => core.stop(resolve));
-  closers.add({ close: () => closeWorld(options, world) });
+  closers.add({ close: () => closeHostEnvironment(options, world) });
   const components = openComponents(node, (tls) => servers.renew(tls));
   const servers: RunningServers = await startListeners(node, components).catch(async (error: unknown) => {
     await stopCore();
@@ -68,7 +75,7 @@ async function startListeners(node: RunningNode, components: Components): Promis
     clusterId: world.genesis.clusterId,
     listen: config.listen,
     tls: world.tls,
-    doors: served.doors,
+    backend: served.backend,
     peers: world.network,
     calls: world.metrics,
     metrics: { contentType: world.metrics.contentType, render: () => renderMetrics(node, components) },
@@ -95,21 +102,21 @@ function startJobs(
   world.issuingKeys.start({
     inForce: () => ownMember(core)?.issuingKey ?? null,
     toDestroy: () => core.authority.keysToDestroy(config.node),
-    destroyed: (key, done) => core.testimony.keyDestroyed(key, done),
+    destroyed: (key, done) => core.nodeCommands.keyDestroyed(key, done),
   });
   closers.add(world.issuingKeys);
-  closers.add(new EndsTeller(ends, notifier));
+  closers.add(new CertificateExpiryReporter(ends, notifier));
   const practice = closers.add(
-    new PracticeWatch({
+    new PracticeMonitor({
       authority: () => core.authority,
       identity: { cluster: world.genesis.clusterId, genesis: hexOf(sha256(world.genesisBytes)) },
       documents: world.documents,
       notifier,
-      changed: (): void => daily.again(),
+      changed: (): void => daily.runAgain(),
     }),
   );
   const daily = closers.add(
-    reportDaily({
+    startDailyReport({
       practice,
       core,
       config,
@@ -122,7 +129,7 @@ function startJobs(
   );
   return async () => {
     await renewal.reload();
-    daily.again();
+    daily.runAgain();
     void compliance.refresh();
   };
 }

@@ -8,7 +8,7 @@ import { open, readFile, rename, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { syncDirectory } from '../files/atomic-file.js';
-import { makeDirectoryNow } from '../files/new-file.js';
+import { makeDirectorySync } from '../files/new-file.js';
 import { asError, codeOf, messageOf } from '../store/errors.js';
 import type { SpoolStore } from '../node/environment.js';
 
@@ -50,19 +50,21 @@ export class SpoolFile implements SpoolStore {
   #file: FileHandle | null = null;
   #end = MAGIC.length;
   /** The name to which an unreadable file is moved before a new one is created; null if there is no such file. */
-  #aside: string | null = null;
+  #quarantinePath: string | null = null;
   #last: Promise<void> = Promise.resolve();
 
   constructor(path: string) {
     this.#path = path;
-    makeDirectoryNow(dirname(path));
+    makeDirectorySync(dirname(path));
   }
 
   load(done: (error: Error | null, items?: readonly Uint8Array[]) => void): void {
     let items: readonly Uint8Array[] = [];
     this.#queue(
       async () => {
-        const read = readSpool(await readFile(this.#path).catch((error: unknown) => this.#unread(error)));
+        const read = readSpool(
+          await readFile(this.#path).catch((error: unknown) => this.#onReadError(error)),
+        );
         items = read?.items ?? [];
         this.#end = read?.end ?? MAGIC.length;
       },
@@ -72,7 +74,7 @@ export class SpoolFile implements SpoolStore {
 
   append(item: Uint8Array, done: (error: Error | null) => void): void {
     this.#queue(async () => {
-      const file = await this.#opened();
+      const file = await this.#open();
       const framed = spoolItem(item);
       await writeAll(file, framed, this.#end);
       await file.datasync();
@@ -82,7 +84,7 @@ export class SpoolFile implements SpoolStore {
 
   clear(done: (error: Error | null) => void): void {
     this.#queue(async () => {
-      const file = await this.#opened();
+      const file = await this.#open();
       await file.truncate(MAGIC.length);
       // Set before the sync, which may fail: an item at the old offset would follow a hole, and never be loaded.
       this.#end = MAGIC.length;
@@ -104,27 +106,27 @@ export class SpoolFile implements SpoolStore {
     );
   }
 
-  #unread(error: unknown): Uint8Array {
+  #onReadError(error: unknown): Uint8Array {
     if (isAbsent(error)) return new Uint8Array(0);
-    this.#aside = `${this.#path}.unread-${Date.now()}`;
+    this.#quarantinePath = `${this.#path}.unread-${Date.now()}`;
     throw new Error(
-      `the records that wait in ${this.#path} cannot be read (${messageOf(error)}): check the disk. The file is renamed to ${this.#aside} before the next record, and a start under its old name reads it again`,
+      `the records that wait in ${this.#path} cannot be read (${messageOf(error)}): check the disk. The file is renamed to ${this.#quarantinePath} before the next record, and a start under its old name reads it again`,
       { cause: error },
     );
   }
 
-  async #setAside(path: string): Promise<void> {
+  async #quarantine(path: string): Promise<void> {
     await rename(this.#path, path).catch((error: unknown) => {
       // The file may not exist: the read may have failed for another reason, such as too many open files.
       if (!isAbsent(error)) throw error;
     });
-    this.#aside = null;
+    this.#quarantinePath = null;
   }
 
   /** Opens the file, and truncates it after the last complete item before anything is appended. */
-  async #opened(): Promise<FileHandle> {
+  async #open(): Promise<FileHandle> {
     if (this.#file !== null) return this.#file;
-    if (this.#aside !== null) await this.#setAside(this.#aside);
+    if (this.#quarantinePath !== null) await this.#quarantine(this.#quarantinePath);
     const file = await open(this.#path, constants.O_RDWR | constants.O_CREAT, 0o600);
     try {
       await writeAll(file, MAGIC, 0);

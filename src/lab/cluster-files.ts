@@ -8,7 +8,7 @@ import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { SUPPORTED_VERSION } from '../authority/state.js';
-import { makeDirectoryNow } from '../files/new-file.js';
+import { makeDirectorySync } from '../files/new-file.js';
 import { createRoot, openAuthority, type CertificateAuthority } from '../pki/ca.js';
 import { openKeyDirectory } from '../pki/key-store.js';
 import { encodePem, pemContents } from '../pki/pem.js';
@@ -54,7 +54,7 @@ export interface ClusterPlan {
 }
 
 /** A person or a TSA with a certificate: what a client needs to connect and to sign. */
-export interface Holder {
+export interface CertificateHolder {
   readonly name: string;
   readonly identity: string;
   readonly signer: SynchronousSigner;
@@ -70,11 +70,11 @@ export interface ClusterFiles {
   readonly genesis: Uint8Array;
   readonly genesisFile: string;
   readonly authorityFile: string;
-  readonly administrator: Holder;
+  readonly administrator: CertificateHolder;
   /** Configuration file per node name. */
   readonly configurations: ReadonlyMap<string, string>;
   /** Issues a certificate from the cluster's CA for a new client or person. */
-  readonly enrol: (role: Role, name: string) => Holder;
+  readonly enrol: (role: Role, name: string) => CertificateHolder;
 }
 
 /** The content of cluster.json, which allows a laboratory to be restarted. */
@@ -105,11 +105,11 @@ export function readOutline(directory: string): ClusterOutline | null {
 
 /** Makes the files of a new cluster, or reads those that are there. */
 export function clusterFiles(plan: ClusterPlan): ClusterFiles {
-  makeDirectoryNow(plan.directory);
+  makeDirectorySync(plan.directory);
   const notBefore = Math.floor(Date.now() / 1000);
   const authorityFile = join(plan.directory, 'ca.crt');
   const root = openRoot(plan, authorityFile, notBefore);
-  const enrol = (role: Role, name: string): Holder =>
+  const enrol = (role: Role, name: string): CertificateHolder =>
     makeHolder(plan, root, authorityFile, notBefore, role, name);
   const administrator = enrol('admin', 'administrator');
   const genesisFile = join(plan.directory, 'genesis');
@@ -159,9 +159,9 @@ function makeHolder(
   notBefore: number,
   role: Role,
   name: string,
-): Holder {
+): CertificateHolder {
   const directory = join(plan.directory, role === 'client' ? 'clients' : 'people', name);
-  makeDirectoryNow(directory);
+  makeDirectorySync(directory);
   const identity = { clusterId: plan.clusterId, role, name };
   const files = {
     certificate: join(directory, `${name}.crt`),
@@ -194,7 +194,7 @@ function makeHolder(
 function makeGenesis(
   plan: ClusterPlan,
   root: CertificateAuthority,
-  administrator: Holder,
+  administrator: CertificateHolder,
   notBefore: number,
 ): Uint8Array {
   const members = plan.nodes.map(({ name, site }) => {

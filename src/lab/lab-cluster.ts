@@ -4,8 +4,8 @@
  */
 
 import { join } from 'node:path';
-import { makeDirectoryNow } from '../files/new-file.js';
-import { signAndSubmit } from '../operator/ordering.js';
+import { makeDirectorySync } from '../files/new-file.js';
+import { signAndSubmit } from '../operator/submit-order.js';
 import { Connection } from '../operator/connection.js';
 import type { AuditPolicy } from '../authority/model.js';
 import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
@@ -20,7 +20,7 @@ import {
   type ClusterFiles,
   type ClusterOutline,
   type ClusterPlan,
-  type Holder,
+  type CertificateHolder,
   type NodePorts,
 } from './cluster-files.js';
 import { freePorts } from './ports.js';
@@ -55,7 +55,7 @@ export interface LabClusterOptions {
   readonly process?: Partial<Pick<TaadOptions, 'environment' | 'program' | 'wrapper'>>;
 }
 
-export interface RegisteredClient extends Holder {
+export interface RegisteredClient extends CertificateHolder {
   /** Opaque device id. */
   readonly device: string;
 }
@@ -77,7 +77,7 @@ export class LabCluster {
   readonly #processes = new Map<string, TaadProcess>();
   readonly #connection: Connection;
   /** Cached connections to single nodes. */
-  readonly #kept = new Map<string, Connection>();
+  readonly #nodeConnections = new Map<string, Connection>();
   #closed = false;
 
   private constructor(
@@ -188,11 +188,11 @@ export class LabCluster {
     return node;
   }
 
-  connect(holder: Holder): Connection {
+  connect(holder: CertificateHolder): Connection {
     return this.connectTo(holder, this.names);
   }
 
-  connectTo(holder: Holder, nodes: readonly string[]): Connection {
+  connectTo(holder: CertificateHolder, nodes: readonly string[]): Connection {
     return new Connection({
       cluster: this.files.plan.clusterId,
       endpoints: nodes.map((node) => ({
@@ -207,13 +207,13 @@ export class LabCluster {
    * Queries one node as the administrator. The connection is cached, because callers poll ten times a second. After a failure it is
    * dropped, so that the next query reconnects without the channel's backoff.
    */
-  async ask<T>(node: string, question: (connection: Connection) => Promise<T>): Promise<T> {
-    const connection = this.#kept.get(node) ?? this.connectTo(this.files.administrator, [node]);
-    this.#kept.set(node, connection);
+  async queryNode<T>(node: string, query: (connection: Connection) => Promise<T>): Promise<T> {
+    const connection = this.#nodeConnections.get(node) ?? this.connectTo(this.files.administrator, [node]);
+    this.#nodeConnections.set(node, connection);
     try {
-      return await question(connection);
+      return await query(connection);
     } catch (error) {
-      if (this.#kept.get(node) === connection) this.#kept.delete(node);
+      if (this.#nodeConnections.get(node) === connection) this.#nodeConnections.delete(node);
       connection.close();
       throw error;
     }
@@ -221,16 +221,16 @@ export class LabCluster {
 
   /** Status as one node sees it. */
   statusOf(node: string, withinMs?: number): Promise<GetStatusResponse__Output> {
-    return this.ask(node, async (connection) => {
+    return this.queryNode(node, async (connection) => {
       const { value } = await connection.call('GetStatus', {}, withinMs);
       return value;
     });
   }
 
   /** Connects a TSA, which the caller must close. By default its certificates are stored in its own directory, so that it can resume. */
-  connectTsa(holder: Holder, options: Partial<ConnectOptions> = {}): TsaClient {
+  connectTsa(holder: CertificateHolder, options: Partial<ConnectOptions> = {}): TsaClient {
     const store = options.store ?? join(this.#options.directory, 'clients', holder.name, 'store');
-    makeDirectoryNow(store);
+    makeDirectorySync(store);
     return connect({
       cluster: this.files.plan.clusterId,
       trust: this.files.genesis,
@@ -284,7 +284,7 @@ export class LabCluster {
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
-    for (const connection of [this.#connection, ...this.#kept.values()]) connection.close();
+    for (const connection of [this.#connection, ...this.#nodeConnections.values()]) connection.close();
     await Promise.all([...this.#processes.values()].map((process) => process.stop()));
     await this.reference.stop();
   }

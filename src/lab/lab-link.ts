@@ -25,12 +25,12 @@ export class LabLink {
 
   static async between(one: string, other: string): Promise<LabLink> {
     const link = new LabLink();
-    await link.#lay(one, other);
-    await link.#lay(other, one);
+    await link.#addProxies(one, other);
+    await link.#addProxies(other, one);
     return link;
   }
 
-  async #lay(from: string, to: string): Promise<void> {
+  async #addProxies(from: string, to: string): Promise<void> {
     const portOf = (node: string): number | null => this.#ports.get(node)?.peers ?? null;
     const datagrams = createSocket('udp4');
     datagrams.bind(0, HOST);

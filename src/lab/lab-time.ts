@@ -87,7 +87,7 @@ export class LabTime {
     return taiNs((host.now() as TaiNs) + this.#ahead);
   }
 
-  serveBy(reference: ReferenceServer): void {
+  attachReference(reference: ReferenceServer): void {
     this.#reference = reference;
     this.#setReference();
   }

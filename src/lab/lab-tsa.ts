@@ -4,39 +4,46 @@ import { nodeVerifier } from '../base/crypto.js';
 import type { TsaClient, VerdictEvent, VerifiedCertificate } from '../sdk/index.js';
 import type { TaiNs } from '../time/types.js';
 import { verifyCertificateBundle, type BundleTrust } from '../verify/certificate/bundle.js';
-import type { SeenCertificate, TsaSight } from './sight.js';
+import type { SeenCertificate, TsaObservation } from './observation.js';
 
 const UNDATED = ' '.repeat(30);
 
-export interface TsaSurroundings {
+export interface TsaEnvironment {
   readonly trust: BundleTrust;
   readonly label: (instant: TaiNs) => string;
   readonly print: (line: string) => void;
 }
 
 /** Receives the outcome of every audit while it is attached to a TSA. */
-export interface TsaWitness {
+export interface AuditListener {
   readonly certificate: (certificate: SeenCertificate) => void;
   readonly refusal: (reason: string) => void;
 }
 
 export class LabTsa {
-  readonly #around: TsaSurroundings;
+  readonly #environment: TsaEnvironment;
   #client: TsaClient | null = null;
-  #sight: TsaSight;
+  #observation: TsaObservation;
   #unverified = 0;
   /** Outcomes and errors that were printed since the last change between passing and not passing. */
-  readonly #told = new Set<string>();
-  witness: TsaWitness | null = null;
+  readonly #printed = new Set<string>();
+  listener: AuditListener | null = null;
 
-  constructor(name: string, around: TsaSurroundings) {
-    this.#around = around;
+  constructor(name: string, environment: TsaEnvironment) {
+    this.#environment = environment;
     const counts = { interruptions: 0, certificates: 0, decisions: 0 };
-    this.#sight = { name, mayIssue: false, isStopped: false, certificate: null, decided: null, ...counts };
+    this.#observation = {
+      name,
+      mayIssue: false,
+      isStopped: false,
+      certificate: null,
+      decided: null,
+      ...counts,
+    };
   }
 
-  get sight(): TsaSight {
-    return this.#sight;
+  get observation(): TsaObservation {
+    return this.#observation;
   }
 
   /** The number of certificates that failed offline verification. */
@@ -46,17 +53,17 @@ export class LabTsa {
 
   run(client: TsaClient): void {
     this.#client = client;
-    client.on('certificate', (certificate) => this.#certified(certificate));
-    client.on('verdict', (verdict) => this.#judged(verdict));
+    client.on('certificate', (certificate) => this.#onCertificate(certificate));
+    client.on('verdict', (verdict) => this.#onVerdict(verdict));
     client.on('error', ({ code, message, retryable }) => {
       // After its first audit, retryable errors are not printed: the TSA fails over by itself, and the outcome is printed instead.
-      if (!retryable || this.#sight.decisions === 0) this.#tell(code, UNDATED, message);
+      if (!retryable || this.#observation.decisions === 0) this.#printOnce(code, UNDATED, message);
     });
     client.on('state', ({ interlock }) => {
       const { open } = interlock;
       const isStopped = !interlock.open && interlock.code === 'STOPPED';
-      const { mayIssue, interruptions } = this.#sight;
-      this.#saw({ mayIssue: open, isStopped, interruptions: interruptions + (mayIssue && !open ? 1 : 0) });
+      const { mayIssue, interruptions } = this.#observation;
+      this.#update({ mayIssue: open, isStopped, interruptions: interruptions + (mayIssue && !open ? 1 : 0) });
     });
   }
 
@@ -69,36 +76,43 @@ export class LabTsa {
     await this.#client?.close();
   }
 
-  #saw(change: Partial<TsaSight>): void {
-    this.#sight = { ...this.#sight, ...change };
+  #update(change: Partial<TsaObservation>): void {
+    this.#observation = { ...this.#observation, ...change };
   }
 
-  #certified({ sequence, serial, node, measuredAt, low, high, receipt }: VerifiedCertificate): void {
+  #onCertificate({ sequence, serial, node, measuredAt, low, high, receipt }: VerifiedCertificate): void {
     // Checked again as an auditor would: offline, from the genesis alone.
-    const checked = verifyCertificateBundle(null, receipt, this.#around.trust, nodeVerifier);
+    const checked = verifyCertificateBundle(null, receipt, this.#environment.trust, nodeVerifier);
     if (!checked.ok) this.#unverified += 1;
     const taiMinusUtc = checked.ok ? checked.statement.measuredAt.taiMinusUtc : null;
     const certificate = { sequence, serial, node, measuredAt, taiMinusUtc, receivedMs: performance.now() };
-    this.#saw({ certificate, certificates: this.#sight.certificates + 1 });
-    this.witness?.certificate(certificate);
+    this.#update({ certificate, certificates: this.#observation.certificates + 1 });
+    this.listener?.certificate(certificate);
     const text = `certificate ${sequence} by ${node}: ${difference(low, high)}`;
-    this.#tell('pass', this.#around.label(measuredAt), text);
+    this.#printOnce('pass', this.#environment.label(measuredAt), text);
   }
 
-  #judged({ node, outcome: { verdict, reason, sequence, low, high } }: VerdictEvent): void {
+  #onVerdict({ node, outcome: { verdict, reason, sequence, low, high } }: VerdictEvent): void {
     if (verdict !== 'inconclusive')
-      this.#saw({ decided: { passed: verdict === 'pass', low, high }, decisions: this.#sight.decisions + 1 });
+      this.#update({
+        decided: { passed: verdict === 'pass', low, high },
+        decisions: this.#observation.decisions + 1,
+      });
     if (verdict === 'pass') return;
-    this.witness?.refusal(reason);
+    this.listener?.refusal(reason);
     const bounds = sequence === 0 && low === high ? '' : ` ${difference(low, high)}`;
-    this.#tell(`${verdict} ${reason}`, UNDATED, `${verdict} by ${node} (${reason})${bounds}; may not issue`);
+    this.#printOnce(
+      `${verdict} ${reason}`,
+      UNDATED,
+      `${verdict} by ${node} (${reason})${bounds}; may not issue`,
+    );
   }
 
-  #tell(what: string, when: string, text: string): void {
-    if (this.#told.has(what)) return;
-    if (what === 'pass' || this.#told.has('pass')) this.#told.clear();
-    this.#told.add(what);
-    this.#around.print(`${when}  ${this.#sight.name}  ${text}`);
+  #printOnce(what: string, when: string, text: string): void {
+    if (this.#printed.has(what)) return;
+    if (what === 'pass' || this.#printed.has('pass')) this.#printed.clear();
+    this.#printed.add(what);
+    this.#environment.print(`${when}  ${this.#observation.name}  ${text}`);
   }
 }
 

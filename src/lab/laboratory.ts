@@ -6,7 +6,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { CborMap, CborValue } from '../base/cbor.js';
 import { nodeVerifier } from '../base/crypto.js';
-import { signAndSubmit } from '../operator/ordering.js';
+import { signAndSubmit } from '../operator/submit-order.js';
 import { NS_PER_MS, taiNs, type TaiNs } from '../time/types.js';
 import { formatUtc } from '../time/utc-label.js';
 import { trustOfGenesis } from '../verify/certificate/bundle.js';
@@ -16,17 +16,17 @@ import { LabCluster } from './lab-cluster.js';
 import { LabLink } from './lab-link.js';
 import { LabTime } from './lab-time.js';
 import { LabTsa } from './lab-tsa.js';
-import { nodeSight } from './node-sight.js';
-import { CUT_LINK, heldClocks, STOPPED_NODE, type Sight } from './sight.js';
+import { observeNode } from './observe-node.js';
+import { CUT_LINK, heldClocks, STOPPED_NODE, type LabObservation } from './observation.js';
 
 /** The clock error of the second TSA. */
 const WRONG_BY = 700n * NS_PER_MS;
 /** `--once` gives up when the honest TSA has no verified certificate by then. */
 const FIRST_CERTIFICATE_TIMEOUT_MS = 60_000;
 /** How long to wait for the clocks to synchronise before starting the TSAs anyway. */
-const CLOCKS_PATIENCE_MS = 10_000;
+const CLOCKS_TIMEOUT_MS = 10_000;
 /** How often a slow start checks for held clocks that need a release. */
-const HELD_LOOK_MS = 3_000;
+const HELD_POLL_INTERVAL_MS = 3_000;
 
 const lengthOf = (milliseconds: number): number => milliseconds * 1_000_000;
 
@@ -69,9 +69,9 @@ export class Laboratory {
     const { genesis } = verifyGenesis(cluster.files.genesis, nodeVerifier);
     this.createdAt = genesis.createdAt;
     const label = (instant: TaiNs): string => formatUtc(instant, time.table);
-    const around = { trust: trustOfGenesis(genesis), label, print };
-    this.honest = new LabTsa('tsa-honest', around);
-    this.wrong = new LabTsa('tsa-wrong', around);
+    const environment = { trust: trustOfGenesis(genesis), label, print };
+    this.honest = new LabTsa('tsa-honest', environment);
+    this.wrong = new LabTsa('tsa-wrong', environment);
   }
 
   /** Creates the laboratory's files and starts its reference, but no node. The caller closes it. */
@@ -90,7 +90,7 @@ export class Laboratory {
         clockAddress,
       };
       const cluster = await LabCluster.prepare(options);
-      time.serveBy(cluster.reference);
+      time.attachReference(cluster.reference);
       return new Laboratory(cluster, time, link, print);
     } catch (error) {
       await link.close();
@@ -102,7 +102,7 @@ export class Laboratory {
   async startNodes(): Promise<void> {
     const ready = Promise.all(this.cluster.names.map((name) => this.cluster.startNode(name)));
     const isReady = ready.then(() => true);
-    while (!(await Promise.race([isReady, delay(HELD_LOOK_MS, false, { ref: false })]))) {
+    while (!(await Promise.race([isReady, delay(HELD_POLL_INTERVAL_MS, false, { ref: false })]))) {
       // The release fails while there is no leader; the next iteration retries.
       const released = await this.releaseClocks('the laboratory starts again').catch(() => []);
       if (released.length > 0) this.#print(`released the clocks of ${released.join(', ')}, which were held`);
@@ -111,11 +111,11 @@ export class Laboratory {
 
   /** Registers and starts the two TSAs. */
   async startTsas(): Promise<void> {
-    await this.#clocks();
+    await this.#waitForClocks();
     const { cluster, time } = this;
     const [honest, wrong] = await Promise.all([
-      cluster.register(this.honest.sight.name),
-      cluster.register(this.wrong.sight.name),
+      cluster.register(this.honest.observation.name),
+      cluster.register(this.wrong.observation.name),
     ]);
     const software = 'taa laboratory';
     this.honest.run(cluster.connectTsa(honest, { software }));
@@ -125,8 +125,8 @@ export class Laboratory {
   }
 
   /** Waits for the clocks to synchronise. Nodes refuse audits until then, and a refusal should not be a newcomer's first sight. */
-  async #clocks(): Promise<void> {
-    const deadline = performance.now() + CLOCKS_PATIENCE_MS;
+  async #waitForClocks(): Promise<void> {
+    const deadline = performance.now() + CLOCKS_TIMEOUT_MS;
     for (const node of this.cluster.names) {
       const isSynchronised = async (): Promise<boolean> =>
         (await this.cluster.statusOf(node)).clockState === 'CLOCK_STATE_SYNCHRONISED';
@@ -139,16 +139,16 @@ export class Laboratory {
     return this.honest.permitted(timeoutMs);
   }
 
-  async sight(): Promise<Sight> {
+  async observe(): Promise<LabObservation> {
     const { cluster } = this;
-    const nodes = await Promise.all(cluster.names.map((name) => nodeSight(cluster, name)));
+    const nodes = await Promise.all(cluster.names.map((name) => observeNode(cluster, name)));
     const positions = {
       isNodeStopped: !cluster.isRunning(STOPPED_NODE),
       isLinkCut: this.link.isCut,
       isTsaRight: this.isTsaRight,
       isReferenceMoved: this.time.referenceError !== 0n,
     };
-    return { positions, nodes, honest: this.honest.sight, wrong: this.wrong.sight };
+    return { positions, nodes, honest: this.honest.observation, wrong: this.wrong.observation };
   }
 
   /**
@@ -156,7 +156,7 @@ export class Laboratory {
    * @returns the names of their nodes
    */
   async releaseClocks(reason: string): Promise<readonly string[]> {
-    const held = heldClocks(await this.sight());
+    const held = heldClocks(await this.observe());
     const { operator, files } = this.cluster;
     for (const clock of held)
       await signAndSubmit(operator, files.administrator, {
@@ -171,7 +171,7 @@ export class Laboratory {
   /** Summarises a run in which no control was used. */
   async report(): Promise<LaboratoryReport> {
     const { value } = await this.cluster.status();
-    const [honest, wrong] = [this.honest.sight.certificates, this.wrong.sight.certificates];
+    const [honest, wrong] = [this.honest.observation.certificates, this.wrong.observation.certificates];
     return {
       certificates: honest + wrong,
       logSize: Number(value.logSize),

@@ -2,8 +2,14 @@
 
 import { taiMinusUtcAt, type LeapEntry, type LeapTable } from '../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../time/types.js';
-import { answering, answerOf, offsetMsOf, type SeenCertificate, type Sight } from './sight.js';
-import { listOf, type Words } from './words.js';
+import {
+  answeringNodes,
+  answerOf,
+  offsetMsOf,
+  type SeenCertificate,
+  type LabObservation,
+} from './observation.js';
+import { listOf, type LabMessage } from './messages.js';
 
 /** Far above the uncertainty of a measurement, and far below one second. */
 const SLIP_MS = 250;
@@ -13,9 +19,9 @@ export interface LeapPassage {
   /** The midnight after the inserted second. */
   readonly leap: LeapEntry;
   /** An observation with a certificate and a decided audit from the last seconds of the month. */
-  readonly before: Sight;
+  readonly before: LabObservation;
   /** An observation with a certificate and a decided audit from after the clocks sampled the reference again. */
-  readonly after: Sight;
+  readonly after: LabObservation;
   /** The honest TSA's certificates, starting with the last one in `before`. */
   readonly certificates: readonly SeenCertificate[];
   /** Audits of that TSA that were refused because of the leap second. */
@@ -36,16 +42,19 @@ function slipMsOf({ before: { wrong: before }, after: { wrong: after } }: LeapPa
 }
 
 /** Empty if the leap second was handled correctly. */
-export const faultsOf = (passage: LeapPassage): readonly Words[] => [
+export const faultsOf = (passage: LeapPassage): readonly LabMessage[] => [
   ...clockFaults(passage),
   ...certificateFaults(passage),
 ];
 
-function clockFaults(passage: LeapPassage): readonly Words[] {
+function clockFaults(passage: LeapPassage): readonly LabMessage[] {
   const { before, after, leap, recorded } = passage;
-  const faults: Words[] = [];
-  const check = (holds: (node: string, epoch: number) => boolean, say: (nodes: Words) => Words): void => {
-    const others = answering(before).flatMap(({ name, epoch }) => (holds(name, epoch) ? [] : [name]));
+  const faults: LabMessage[] = [];
+  const check = (
+    holds: (node: string, epoch: number) => boolean,
+    say: (nodes: LabMessage) => LabMessage,
+  ): void => {
+    const others = answeringNodes(before).flatMap(({ name, epoch }) => (holds(name, epoch) ? [] : [name]));
     if (others.length > 0) faults.push(say(listOf(others)));
   };
   check(
@@ -75,7 +84,7 @@ function clockFaults(passage: LeapPassage): readonly Words[] {
   return faults;
 }
 
-function certificateFaults({ certificates, table, leap }: LeapPassage): readonly Words[] {
+function certificateFaults({ certificates, table, leap }: LeapPassage): readonly LabMessage[] {
   return certificates.flatMap(({ sequence, measuredAt, taiMinusUtc }) => {
     if (taiMinusUtc === null)
       return { en: `Certificate ${sequence} does not verify.`, ja: `証明書 ${sequence} は検証できません。` };

@@ -5,7 +5,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { LogReader } from '../operator/log-reader.js';
-import { detailsOf, signAndSubmit } from '../operator/ordering.js';
+import { detailsOf, signAndSubmit } from '../operator/submit-order.js';
 import type { LeapEntry, LeapTable } from '../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../time/types.js';
 import { formatUtc } from '../time/utc-label.js';
@@ -15,29 +15,29 @@ import type { Laboratory } from './laboratory.js';
 import { isInserted, type LeapPassage } from './leap-passage.js';
 import {
   allRunning,
-  answering,
+  answeringNodes,
   answerOf,
   certificateSince,
   decidedSince,
   heldClocks,
   recordsIn,
   type SeenCertificate,
-  type Sight,
-} from './sight.js';
-import { listOf, type Words } from './words.js';
+  type LabObservation,
+} from './observation.js';
+import { listOf, type LabMessage } from './messages.js';
 import { recordAs } from '../authority/records/index.js';
 
-const LOOK_MS = 250;
+const POLL_INTERVAL_MS = 250;
 /** How many seconds before the leap second each attempt skips to. If a busy machine misses one, the next month gets a longer lead. */
 const LEADS_S = [15n, 45n, 135n] as const;
 /** For this long after the leap second the clocks ignore the reference, which cannot represent these instants. */
-const UNHEARD = 6n * NS_PER_S;
+const REFERENCE_BLACKOUT = 6n * NS_PER_S;
 /** The latest leap second, counted from the laboratory's creation. Its certificates are valid for a year. */
 const LAST_LEAP = 330n * 86_400n * NS_PER_S;
 
-export interface LeapWatcher {
+export interface LeapMonitor {
   /** Called after each completed step. */
-  readonly tell: (step: Words) => void;
+  readonly tell: (step: LabMessage) => void;
   readonly signal: AbortSignal;
 }
 
@@ -51,15 +51,15 @@ const lastOf = ({ entries }: LeapTable): LeapEntry => entries.at(-1) ?? entries[
  * Has no timeout of its own.
  * @throws the signal's reason, or RpcError if an order fails
  */
-export async function passLeapSecond(lab: Laboratory, watcher: LeapWatcher): Promise<LeapPassage> {
-  await until(lab, watcher.signal, ({ honest }) => honest.mayIssue);
+export async function passLeapSecond(lab: Laboratory, monitor: LeapMonitor): Promise<LeapPassage> {
+  await pollUntil(lab, monitor.signal, ({ honest }) => honest.mayIssue);
   for (const seconds of LEADS_S) {
     const lead = seconds * NS_PER_S;
     const table = withNextLeap(lab.time.table, taiNs(lab.time.now() + lead));
-    await announce(lab, table, watcher);
-    const before = await approach(lab, lastOf(table), lead, watcher);
-    if (before !== null) return cross(lab, table, before, watcher);
-    watcher.tell({
+    await announce(lab, table, monitor);
+    const before = await approach(lab, lastOf(table), lead, monitor);
+    if (before !== null) return cross(lab, table, before, monitor);
+    monitor.tell({
       en: 'This machine was too busy to issue a certificate before that midnight, so the next month is tried.',
       ja: 'このマシンの負荷が高く、月末までに証明書を発行できなかったため、翌月末でやり直します。',
     });
@@ -67,26 +67,28 @@ export async function passLeapSecond(lab: Laboratory, watcher: LeapWatcher): Pro
   throw new Error('no certificate was issued in the minutes before any of three leap seconds');
 }
 
-async function until(
+async function pollUntil(
   lab: Laboratory,
   signal: AbortSignal,
-  holds: (sight: Sight) => boolean | Promise<boolean>,
-): Promise<Sight> {
+  holds: (observation: LabObservation) => boolean | Promise<boolean>,
+): Promise<LabObservation> {
   for (;;) {
     signal.throwIfAborted();
-    const sight = await lab.sight();
-    if (await holds(sight)) return sight;
-    await delay(LOOK_MS);
+    const observation = await lab.observe();
+    if (await holds(observation)) return observation;
+    await delay(POLL_INTERVAL_MS);
   }
 }
 
-async function announce(lab: Laboratory, table: LeapTable, { tell, signal }: LeapWatcher): Promise<void> {
+async function announce(lab: Laboratory, table: LeapTable, { tell, signal }: LeapMonitor): Promise<void> {
   const { operator, files } = lab.cluster;
   const details = detailsOf(leapListOf(table));
   const order = { command: 'approveLeapTable', details: details.hash, source: table.source } as const;
   await signAndSubmit(operator, files.administrator, order, details);
   await lab.time.install(table);
-  await until(lab, signal, (sight) => allRunning(sight, ({ leapList }) => leapList === table.hash));
+  await pollUntil(lab, signal, (observation) =>
+    allRunning(observation, ({ leapList }) => leapList === table.hash),
+  );
   const day = formatUtc(taiNs(lastOf(table).sinceTai - 1n), table).slice(0, 10);
   tell({
     en: `The administrator approved a list with a leap second at the end of ${day} (UTC), and the nodes have it.`,
@@ -99,8 +101,8 @@ async function approach(
   lab: Laboratory,
   leap: LeapEntry,
   lead: bigint,
-  { tell, signal }: LeapWatcher,
-): Promise<Sight | null> {
+  { tell, signal }: LeapMonitor,
+): Promise<LabObservation | null> {
   const begins = leap.sinceTai - NS_PER_S;
   const arrival = taiNs(begins - lead);
   await lab.time.skipTo(arrival);
@@ -110,17 +112,21 @@ async function approach(
   });
   const isLate = (): boolean => lab.time.now() >= begins;
   const held: string[] = [];
-  const arrived = await until(lab, signal, async (sight) => {
+  const arrived = await pollUntil(lab, signal, async (observation) => {
     // A clock sees the skip as a jump of its reference, and the third jump within an hour puts it into quarantine.
-    if (isHeld(sight)) held.push(...(await lab.releaseClocks('the laboratory skipped some days')));
-    return isLate() || allRunning(sight, ({ time }) => time !== null && time.tai > arrival - NS_PER_S);
+    if (isHeld(observation)) held.push(...(await lab.releaseClocks('the laboratory skipped some days')));
+    return isLate() || allRunning(observation, ({ time }) => time !== null && time.tai > arrival - NS_PER_S);
   });
   if (held.length > 0) tell(released(lab.cluster.names.filter((name) => held.includes(name))));
-  const before = await until(lab, signal, (sight) => isLate() || isAuditedSince(arrived, sight));
+  const before = await pollUntil(
+    lab,
+    signal,
+    (observation) => isLate() || isAuditedSince(arrived, observation),
+  );
   return isLate() ? null : before;
 }
 
-function released(nodes: readonly string[]): Words {
+function released(nodes: readonly string[]): LabMessage {
   const { en, ja } = listOf(nodes);
   return {
     en: `That jump was one too many for the clocks of ${en}: the administrator released them.`,
@@ -128,51 +134,59 @@ function released(nodes: readonly string[]): Words {
   };
 }
 
-const isHeld = (sight: Sight): boolean => heldClocks(sight).length > 0;
+const isHeld = (observation: LabObservation): boolean => heldClocks(observation).length > 0;
 
-const isAuditedSince = (earlier: Sight, sight: Sight): boolean =>
-  allRunning(sight, ({ clock }) => clock === 'serving') &&
-  certificateSince(earlier, sight.honest) !== null &&
-  decidedSince(earlier.wrong, sight.wrong) !== null;
+const isAuditedSince = (earlier: LabObservation, observation: LabObservation): boolean =>
+  allRunning(observation, ({ clock }) => clock === 'serving') &&
+  certificateSince(earlier, observation.honest) !== null &&
+  decidedSince(earlier.wrong, observation.wrong) !== null;
 
 async function cross(
   lab: Laboratory,
   table: LeapTable,
-  before: Sight,
-  { signal }: LeapWatcher,
+  before: LabObservation,
+  { signal }: LeapMonitor,
 ): Promise<LeapPassage> {
   const leap = lastOf(table);
   const certificates: SeenCertificate[] =
     before.honest.certificate === null ? [] : [before.honest.certificate];
   let refused = 0;
   let reading: LeapPassage['reading'] = null;
-  lab.honest.witness = {
+  lab.honest.listener = {
     certificate: (certificate) => void certificates.push(certificate),
     refusal: (reason) => void (refused += reason === 'NEAR_LEAP_SECOND' ? 1 : 0),
   };
   try {
-    const past = await until(lab, signal, (sight) => {
-      for (const { name, time } of answering(sight))
+    const past = await pollUntil(lab, signal, (observation) => {
+      for (const { name, time } of answeringNodes(observation))
         if (time !== null && isInserted(leap, time.tai)) reading ??= { node: name, tai: time.tai };
-      return lab.time.now() > leap.sinceTai + UNHEARD && allRunning(sight, () => true);
+      return lab.time.now() > leap.sinceTai + REFERENCE_BLACKOUT && allRunning(observation, () => true);
     });
     // Only a sample from after midnight can show that a clock has missed the second.
-    const heard = await until(
+    const heard = await pollUntil(
       lab,
       signal,
-      (sight) =>
-        isHeld(sight) ||
-        allRunning(sight, ({ name, samples }) => samples > (answerOf(past, name)?.samples ?? 0)),
+      (observation) =>
+        isHeld(observation) ||
+        allRunning(observation, ({ name, samples }) => samples > (answerOf(past, name)?.samples ?? 0)),
     );
-    const after = await until(lab, signal, (sight) => isHeld(sight) || isAuditedSince(heard, sight));
+    const after = await pollUntil(
+      lab,
+      signal,
+      (observation) => isHeld(observation) || isAuditedSince(heard, observation),
+    );
     const recorded = await insertedBy(lab, before, after);
     return { table, leap, before, after, certificates, refused, reading, recorded };
   } finally {
-    lab.honest.witness = null;
+    lab.honest.listener = null;
   }
 }
 
-async function insertedBy({ cluster }: Laboratory, before: Sight, after: Sight): Promise<readonly string[]> {
+async function insertedBy(
+  { cluster }: Laboratory,
+  before: LabObservation,
+  after: LabObservation,
+): Promise<readonly string[]> {
   const range = { start: recordsIn(before), end: recordsIn(after), limit: 256, newest: false };
   const found = await new LogReader(cluster.operator).find({ filter: { type: 'leapCheck' }, ...range });
   return found.flatMap(({ leaf }) => {

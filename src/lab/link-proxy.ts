@@ -7,7 +7,7 @@
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 
 /** The most bytes in flight in one direction of a connection. Beyond this, the sender is paused. */
-const MAX_UNDER_WAY = 64 << 20;
+const MAX_BYTES_IN_FLIGHT = 64 << 20;
 
 export class LinkProxy {
   readonly #server: Server;
@@ -81,7 +81,7 @@ export class LinkProxy {
     });
     from.on('data', (chunk: Buffer) => {
       line.put(chunk, this.#delayMs);
-      if (line.bytes > MAX_UNDER_WAY) from.pause();
+      if (line.bytes > MAX_BYTES_IN_FLIGHT) from.pause();
     });
     from.on('end', () => line.put(null, this.#delayMs));
     to.on('drain', () => {
@@ -103,7 +103,7 @@ export class LinkProxy {
   }
 }
 
-interface UnderWay {
+interface DelayedChunk {
   readonly due: number;
   /** Null ends the stream. */
   readonly chunk: Buffer | null;
@@ -113,7 +113,7 @@ interface UnderWay {
 class DelayLine {
   readonly #passes: () => boolean;
   readonly #deliver: (chunk: Buffer | null) => void;
-  #waiting: UnderWay[] = [];
+  #waiting: DelayedChunk[] = [];
   #lastDue = 0;
   #bytes = 0;
   #timer: NodeJS.Timeout | null = null;

@@ -5,7 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 
-const LOOK_EVERY_MS = 500;
+const POLL_INTERVAL_MS = 500;
 
 interface ProcessFacts {
   readonly parent: number;
@@ -39,6 +39,6 @@ export function whenNpmEnds(ended: () => void, parent = process.ppid): void {
     if (process.ppid === parent && (npm === null || factsOf(parent)?.parent === npm)) return;
     clearInterval(timer);
     ended();
-  }, LOOK_EVERY_MS);
+  }, POLL_INTERVAL_MS);
   timer.unref();
 }

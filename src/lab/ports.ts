@@ -35,7 +35,7 @@ async function takeBlock(): Promise<void> {
     if (next + BLOCK > END) next = FIRST;
     const first = next;
     next += BLOCK;
-    if (!(await isKept(first))) continue;
+    if (!(await tryReserve(first))) continue;
     next = first + 1;
     left = BLOCK - 1;
     return;
@@ -43,7 +43,7 @@ async function takeBlock(): Promise<void> {
 }
 
 /** Tries to listen on the port until this process ends; resolves to whether that succeeded. */
-function isKept(port: number): Promise<boolean> {
+function tryReserve(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', () => resolve(false));

@@ -10,7 +10,7 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { ClockError } from '../clock/errors.js';
 import type { NtpKey } from '../clock/mac.js';
-import { readWallSharply } from '../clock/monotonic.js';
+import { measureWallOffset } from '../clock/monotonic.js';
 
 const HOST = '127.0.0.1';
 
@@ -40,7 +40,7 @@ export interface ReferenceServerOptions {
 
 export class ReferenceServer {
   readonly #controls = new BigInt64Array(new SharedArrayBuffer(24));
-  readonly #base = readWallSharply();
+  readonly #base = measureWallOffset();
   readonly #key: NtpKey | null;
   #port: number;
   #worker: Worker | null = null;

@@ -67,9 +67,9 @@ function answer(bytes: Uint8Array, from: RemoteInfo): void {
   socket.send(keyed ? appendMac(header, makeMac(key, header)) : header, from.port, from.address);
 }
 
-const tell = (message: FromReferenceWorker): void => parentPort?.postMessage(message);
+const notifyParent = (message: FromReferenceWorker): void => parentPort?.postMessage(message);
 
 // Later errors are those of sending: the client is gone, and nobody waits for the response.
-socket.on('error', (error) => tell({ failed: error.message }));
+socket.on('error', (error) => notifyParent({ failed: error.message }));
 socket.on('message', answer);
-socket.bind(port, host, () => tell({ port: socket.address().port }));
+socket.bind(port, host, () => notifyParent({ port: socket.address().port }));

@@ -8,9 +8,9 @@ import { fileURLToPath } from 'node:url';
 import { findPackageRoot } from '../files/package-root.js';
 
 /** Generous, because a heavily loaded two-core machine needs most of a minute to start three nodes. */
-const READY_PATIENCE_MS = 120_000;
+const READY_TIMEOUT_MS = 120_000;
 /** A clean stop that takes longer than this becomes a kill. */
-const STOP_PATIENCE_MS = 10_000;
+const STOP_TIMEOUT_MS = 10_000;
 
 export interface TaadOptions {
   readonly name: string;
@@ -74,18 +74,19 @@ export class TaadProcess {
   }
 
   /** Resolves when /readyz succeeds, which implies that the clock serves time. Rejects if the process exits or the timeout passes. */
-  async ready(timeoutMs = READY_PATIENCE_MS): Promise<void> {
+  async ready(timeoutMs = READY_TIMEOUT_MS): Promise<void> {
     const deadline = performance.now() + timeoutMs;
     while (performance.now() < deadline) {
-      if (!this.#running) throw new Error(`${this.options.name} ended while starting: ${this.#lastWords()}`);
+      if (!this.#running)
+        throw new Error(`${this.options.name} ended while starting: ${this.#lastLogLine()}`);
       if (await isReady(this.options.metricsPort)) return;
       await new Promise((resolve) => setTimeout(resolve, 40));
     }
-    throw new Error(`${this.options.name} was not ready within ${timeoutMs} ms: ${this.#lastWords()}`);
+    throw new Error(`${this.options.name} was not ready within ${timeoutMs} ms: ${this.#lastLogLine()}`);
   }
 
   /** Errors quote the last log line, because the log file may be deleted before anybody reads the error. */
-  #lastWords(): string {
+  #lastLogLine(): string {
     return readFileSync(this.options.logFile, 'utf8').trimEnd().split('\n').at(-1) ?? '';
   }
 
@@ -96,7 +97,7 @@ export class TaadProcess {
   /** Clean stop. */
   async stop(): Promise<void> {
     this.signal('SIGTERM');
-    const timer = setTimeout(() => this.signal('SIGKILL'), STOP_PATIENCE_MS);
+    const timer = setTimeout(() => this.signal('SIGKILL'), STOP_TIMEOUT_MS);
     await this.exited;
     clearTimeout(timer);
   }

@@ -4,9 +4,9 @@
  */
 
 import { Ledger } from '../audit/ledger.js';
-import type { LedgerImage, LedgerOrigin } from '../audit/storage.js';
+import type { LedgerSnapshot, LedgerOrigin } from '../audit/storage.js';
 import type { Authority, AuthorityEvent } from '../authority/api.js';
-import { birthAuthority, restoreAuthority } from '../authority/authority.js';
+import { bootstrapAuthority, restoreAuthority } from '../authority/authority.js';
 import { isServing } from '../clock/core/peer-relation.js';
 import { createRaft } from '../raft/driver.js';
 import type { Raft, RaftOptions } from '../raft/driver-api.js';
@@ -16,26 +16,26 @@ import { DEFAULT_LIMITS } from '../raft/timing.js';
 import { logIndex, nodeId, term, type Entry } from '../raft/types.js';
 import { durNs } from '../time/types.js';
 import { memberOf } from '../verify/members/membership.js';
-import type { Documents } from './catch-up/documents.js';
+import type { DocumentReplicator } from './catch-up/documents.js';
 import type { Environment } from './environment.js';
 import { Erasures } from './catch-up/erasures.js';
 import { knownMembership } from './membership/initial.js';
 import { CatchUp, digestPace } from './catch-up/catch-up.js';
 import { CaughtUp } from './health/caught-up.js';
-import type { ClockWords } from './cluster-time/clock-gossip.js';
+import type { ClockGossip } from './cluster-time/clock-gossip.js';
 import type { ClusterTime } from './cluster-time/cluster-time.js';
-import type { Condition } from './health/condition.js';
+import type { NodeCondition } from './health/condition.js';
 import { Issuance } from './sessions/issuance.js';
 import { noteRecordsSought } from './catch-up/former-ledger.js';
-import type { LastKnown } from './cluster-time/last-known.js';
-import type { LeapWatch } from './cluster-time/leap-watch.js';
+import type { LastKnownTime } from './cluster-time/last-known.js';
+import type { LeapTableMonitor } from './cluster-time/leap-table-monitor.js';
 import type { RecordedState } from '../audit/kept-snapshot.js';
 import type { LogRepairDeps } from './catch-up/log-repair.js';
 import { policyAfter } from './membership/member-history.js';
-import { knownMembers, MemberEmptiedError, MembersKeeper } from './membership/reconciler.js';
+import { knownMembers, MemberEmptiedError, MembershipReconciler } from './membership/reconciler.js';
 import type { NodeCoreOptions } from './node-api.js';
 import { Outcomes } from './sessions/outcomes.js';
-import { ParticipantWatch } from './membership/participant-watch.js';
+import { ParticipantMonitor } from './membership/participant-monitor.js';
 import type { OwnMeasurements } from './sessions/own-measurements.js';
 import { raftTransport } from './peer-messages.js';
 import { Proposals } from './proposing/proposals.js';
@@ -44,78 +44,78 @@ import { isReady } from './health/readiness.js';
 import { Holds } from './recovery/holds.js';
 import { Receipts } from './sessions/receipts.js';
 import { LEDGER_SYNC_INTERVAL, Replica } from './replica.js';
-import { SealedProposals } from './proposing/sealed-proposals.js';
+import { SignedProposals } from './proposing/signed-proposals.js';
 import type { ProvenSnapshot } from './catch-up/snapshot-pull.js';
 import type { Spool } from './proposing/spool.js';
-import { Testimony } from './proposing/node-commands.js';
+import { NodeCommands } from './proposing/node-commands.js';
 
 /** The context that outlives the components, because it belongs to the node and not to one of its states. */
-export interface Foundation {
+export interface NodeContext {
   readonly env: Environment;
   readonly options: NodeCoreOptions;
   /** The random id of this process. */
   readonly run: Uint8Array;
-  readonly condition: Condition;
+  readonly condition: NodeCondition;
   readonly clusterTime: ClusterTime;
-  readonly clockWords: ClockWords;
-  readonly leapWatch: LeapWatch;
-  readonly lastKnown: LastKnown;
+  readonly clockGossip: ClockGossip;
+  readonly leapMonitor: LeapTableMonitor;
+  readonly lastKnown: LastKnownTime;
   readonly spool: Spool;
   /** Outlives the components, so that a running audit continues with a new state. */
   readonly measured: OwnMeasurements;
   /** Null if this node stores no documents. */
-  readonly documents: Documents | null;
+  readonly documents: DocumentReplicator | null;
   /** Returns the current components. */
-  readonly parts: () => Parts;
+  readonly components: () => Components;
 }
 
 /** Callbacks for events in the components that concern the whole node. */
-export interface Reactions {
+export interface ComponentCallbacks {
   readonly event: (event: AuthorityEvent, entry: Entry) => void;
   readonly grown: (size: number) => void;
   readonly install: (snapshot: ProvenSnapshot) => void;
 }
 
 /** The initial state of the components, as loaded from disk. */
-export interface Beginning {
-  readonly image: LedgerImage | null;
+export interface LoadedState {
+  readonly image: LedgerSnapshot | null;
   readonly origin: LedgerOrigin | null;
   readonly kept: RecordedState | null;
   /** Null unless the log is damaged and can be repaired in place. */
   readonly repair: LogRepairDeps | null;
 }
 
-export class Parts {
-  readonly #node: Foundation;
-  readonly #reactions: Reactions;
+export class Components {
+  readonly #node: NodeContext;
+  readonly #callbacks: ComponentCallbacks;
   readonly authority: Authority;
   readonly ledger: Ledger;
   readonly raft: Raft;
   readonly caughtUp: CaughtUp;
   readonly proposals: Proposals;
-  readonly sealed: SealedProposals;
-  readonly testimony: Testimony;
+  readonly signedProposals: SignedProposals;
+  readonly nodeCommands: NodeCommands;
   readonly publication: Publication;
   readonly receipts: Receipts;
   readonly issuance: Issuance;
   readonly replica: Replica;
   readonly outcomes: Outcomes;
   readonly catchUp: CatchUp;
-  readonly members: MembersKeeper;
+  readonly members: MembershipReconciler;
   readonly holds: Holds;
   readonly erasures = new Erasures();
 
-  constructor(node: Foundation, beginning: Beginning, reactions: Reactions) {
+  constructor(node: NodeContext, loaded: LoadedState, callbacks: ComponentCallbacks) {
     this.#node = node;
-    this.#reactions = reactions;
+    this.#callbacks = callbacks;
     const { env, run, spool, measured, options } = node;
     const { genesis, statements } = options;
-    const { image, origin } = beginning;
+    const { image, origin } = loaded;
     this.ledger = Ledger.restore(image, env.storage.ledger);
     const deps = { verifier: env.verifier, statements };
-    const born = image === null ? birthAuthority(genesis, deps) : null;
-    for (const leaf of born?.leaves ?? []) this.ledger.append(leaf);
-    const authority = born?.authority ?? restoreAuthority((image as LedgerImage).state, genesis, deps);
+    const initial = image === null ? bootstrapAuthority(genesis, deps) : null;
+    for (const leaf of initial?.leaves ?? []) this.ledger.append(leaf);
+    const authority = initial?.authority ?? restoreAuthority((image as LedgerSnapshot).state, genesis, deps);
     this.authority = authority;
     this.raft = createRaft(this.#raftOptions(image?.appliedIndex ?? 0, origin));
     this.caughtUp = new CaughtUp(this.raft);
@@ -124,24 +124,29 @@ export class Parts {
     );
     this.proposals = proposals;
     const version = (): number => authority.stateMachineVersion();
-    const sealed = new SealedProposals(proposals, env.signer, version, () => this.replica.appliedIndex);
-    this.sealed = sealed;
-    this.testimony = new Testimony(
+    const signedProposals = new SignedProposals(
+      proposals,
+      env.signer,
+      version,
+      () => this.replica.appliedIndex,
+    );
+    this.signedProposals = signedProposals;
+    this.nodeCommands = new NodeCommands(
       options.node,
       run,
       env.random,
-      { proposals, sealed },
+      { proposals, signedProposals },
       spool,
       version,
       measured,
     );
-    this.publication = this.#publication();
+    this.publication = this.#createPublication();
     this.receipts = new Receipts(authority, this.ledger, this.publication, statements);
-    this.issuance = this.#issuance();
-    this.replica = this.#replica(beginning);
-    this.outcomes = this.#outcomes();
-    this.catchUp = this.#catchUp(beginning);
-    this.members = this.#members();
+    this.issuance = this.#createIssuance();
+    this.replica = this.#createReplica(loaded);
+    this.outcomes = this.#createOutcomes();
+    this.catchUp = this.#createCatchUp(loaded);
+    this.members = this.#createMembers();
     this.holds = new Holds(authority, this.ledger);
     node.documents?.restored();
   }
@@ -156,7 +161,7 @@ export class Parts {
 
   /** Waits until the node has caught up: otherwise audits that later entries have confirmed would look pending, and be voided. */
   issue(): void {
-    if (this.caughtUp.isSo) this.issuance.advance();
+    if (this.caughtUp.isReached) this.issuance.advance();
   }
 
   /** Stops the components: they no longer use the disk or send messages. */
@@ -167,9 +172,9 @@ export class Parts {
   }
 
   #raftOptions(appliedIndex: number, origin: LedgerOrigin | null): RaftOptions {
-    const { env, options, clockWords, clusterTime, condition } = this.#node;
+    const { env, options, clockGossip, clusterTime, condition } = this.#node;
     const { genesis, node, incarnation, timing, seed, hooks } = options;
-    const participants = new ParticipantWatch(node, env.notifier);
+    const participants = new ParticipantMonitor(node, env.notifier);
     return {
       id: nodeId(node),
       clusterId: genesis.clusterId,
@@ -178,7 +183,7 @@ export class Parts {
       store: env.storage.log,
       transport: raftTransport(env.transport, {
         checkpoint: (from, bytes) => this.publication.receive(from, bytes),
-        clock: (from, bytes) => clockWords.heard(from, bytes),
+        clock: (from, bytes) => clockGossip.receive(from, bytes),
         snapshot: (from, bytes) => this.catchUp.receive(from, bytes),
         lost: (peer) => {
           this.catchUp.lost(peer);
@@ -198,9 +203,9 @@ export class Parts {
       mayLead: () => condition.unable === null && !condition.diverged && !this.catchUp.behind,
       onEvent: (event) => {
         if (event.kind === 'role') hooks.role?.(event.role, event.term);
-        if (event.kind === 'snapshotNeeded') this.catchUp.needed(event.firstIndex);
+        if (event.kind === 'snapshotNeeded') this.catchUp.requestSnapshot(event.firstIndex);
         if (event.kind === 'persisted') options.observer?.synced(durNs(event.durationNs));
-        participants.happened(event);
+        participants.onEvent(event);
       },
       onFatal: hooks.fatal,
     };
@@ -228,7 +233,7 @@ export class Parts {
     this.advance();
   }
 
-  #publication(): Publication {
+  #createPublication(): Publication {
     const { env, options } = this.#node;
     const { node, hooks } = options;
     const { authority } = this;
@@ -244,7 +249,7 @@ export class Parts {
         this.outcomes.advance();
       },
       diverged: (detail) => this.#diverged(detail),
-      fork: (peer, evidence) => this.testimony.forkEvidence(peer, evidence),
+      fork: (peer, evidence) => this.nodeCommands.forkEvidence(peer, evidence),
       complete: () => this.catchUp.ledgerComplete,
       fatal: hooks.fatal,
     });
@@ -252,19 +257,19 @@ export class Parts {
 
   /** Reports that this node's tree differs from the one that others signed. */
   #diverged(detail: string): void {
-    if (this.#node.condition.note('LEDGER_DIVERGED', detail)) this.testimony.diverged(detail);
+    if (this.#node.condition.note('LEDGER_DIVERGED', detail)) this.nodeCommands.diverged(detail);
   }
 
-  #issuance(): Issuance {
-    const { env, options, run, measured, leapWatch } = this.#node;
-    return new Issuance(env, this.authority, options.node, run, this.testimony, {
+  #createIssuance(): Issuance {
+    const { env, options, run, measured, leapMonitor } = this.#node;
+    return new Issuance(env, this.authority, options.node, run, this.nodeCommands, {
       step: (kind, audit) => options.hooks.step?.(kind, audit),
-      mayIssue: (reading) => reading.leap !== 'doubtful' && !leapWatch.differs(this.authority),
+      mayIssue: (reading) => reading.leap !== 'doubtful' && !leapMonitor.differs(this.authority),
       isOwn: (facts) => measured.has(facts),
     });
   }
 
-  #outcomes(): Outcomes {
+  #createOutcomes(): Outcomes {
     const { node, hooks } = this.#node.options;
     return new Outcomes(
       {
@@ -281,11 +286,11 @@ export class Parts {
   }
 
   /** Gives Raft the ledger's position. Called when the durable index changes, and when the ledger becomes complete. */
-  #tellPosition(): void {
+  #reportLedgerPosition(): void {
     this.raft.ledgerPosition(logIndex(this.replica.durableIndex), this.catchUp.ledgerComplete);
   }
 
-  #replica({ image, kept }: Beginning): Replica {
+  #createReplica({ image, kept }: LoadedState): Replica {
     const { env, options } = this.#node;
     const { hooks, ledgerSync = LEDGER_SYNC_INTERVAL } = options;
     const from = {
@@ -305,16 +310,16 @@ export class Parts {
         if (event.kind === 'membershipChanged') this.members.changed();
         if (event.kind === 'membershipAnomaly')
           env.notifier.notify({ severity: 'alarm', code: 'MEMBERSHIP_ANOMALY', message: event.detail });
-        this.#reactions.event(event, entry);
+        this.#callbacks.event(event, entry);
       },
-      grown: this.#reactions.grown,
+      grown: this.#callbacks.grown,
       recorded: (state) => this.catchUp.recorded(state),
-      synced: () => this.#tellPosition(),
+      synced: () => this.#reportLedgerPosition(),
       fatal: hooks.fatal,
     });
   }
 
-  #catchUp({ image, origin, kept, repair }: Beginning): CatchUp {
+  #createCatchUp({ image, origin, kept, repair }: LoadedState): CatchUp {
     const { env, options, condition } = this.#node;
     const { genesis, hooks } = options;
     const { replica, ledger } = this;
@@ -336,21 +341,21 @@ export class Parts {
       log: () => this.raft.status(),
       readLog: (from, to, maxBytes, done) => env.storage.log.read(from, to, maxBytes, done),
       repair,
-      proposeDigest: () => this.testimony.stateDigest(),
-      install: this.#reactions.install,
+      proposeDigest: () => this.nodeCommands.stateDigest(),
+      install: this.#callbacks.install,
       recordsSought: (remedy) => noteRecordsSought(condition, options.node, remedy),
-      completed: () => this.#tellPosition(),
+      completed: () => this.#reportLedgerPosition(),
       documents: (from, message) => this.#node.documents?.receive(from, message),
       diverged: (detail) => this.#diverged(detail),
       fatal: hooks.fatal,
     });
   }
 
-  #members(): MembersKeeper {
+  #createMembers(): MembershipReconciler {
     const { env, options } = this.#node;
     const { node, genesis, hooks } = options;
     const { verifier, mono, transport: network, notifier } = env;
-    return new MembersKeeper(
+    return new MembershipReconciler(
       {
         node,
         genesis,
@@ -364,7 +369,7 @@ export class Parts {
       },
       this.authority,
       this.raft,
-      this.testimony,
+      this.nodeCommands,
     );
   }
 }

@@ -38,7 +38,7 @@ export interface DocumentPiece {
 
 /**
  * Documents in the data directory: ordinary files, named by SHA-256(salt ‖ bytes). The state lists those that every node keeps
- * (`nameDocument` in src/authority/entries/register.ts); the nodes fetch them from each other (./catch-up/documents.ts).
+ * (`registerDocument` in src/authority/entries/register.ts); the nodes fetch them from each other (./catch-up/documents.ts).
  */
 export interface DocumentStore {
   /** `done` runs when the document is on disk. An existing document is left unchanged. */
@@ -88,12 +88,12 @@ export interface NodeSigner {
   issuesWith?(issuingKey: Uint8Array): boolean;
   /** Log key: cosigns checkpoints. Ed25519. */
   cosign(message: Uint8Array, done: (error: Error | null, signature?: Uint8Array) => void): void;
-  /** Log key: signs node commands (src/authority/commands/seal.ts). Ed25519. */
-  testify(message: Uint8Array, done: (error: Error | null, signature?: Uint8Array) => void): void;
+  /** Log key: signs node commands (src/authority/commands/node-signature.ts). Ed25519. */
+  signCommand(message: Uint8Array, done: (error: Error | null, signature?: Uint8Array) => void): void;
 }
 
 /** Logs events that the operator should see now, such as alarms and refusals to serve. Their records are in the audit log. */
-export interface Notifier {
+export interface Logger {
   notify(notice: {
     readonly severity: 'info' | 'warning' | 'alarm';
     readonly code: string;
@@ -124,5 +124,5 @@ export interface Environment {
   readonly releasesOnRecord: (
     releases: readonly { readonly what: ClockRelease; readonly number: number }[],
   ) => void;
-  readonly notifier: Notifier;
+  readonly notifier: Logger;
 }

@@ -3,38 +3,44 @@
  * snapshot is installed or a damaged log has been repaired; the last one ends with the process.
  */
 
-import { decodeKept } from '../audit/kept-snapshot.js';
+import { decodeKeptSnapshot } from '../audit/kept-snapshot.js';
 import type { LedgerOrigin } from '../audit/storage.js';
 import { durNs, NS_PER_MS } from '../time/types.js';
 import { INSTALLING, SHUTTING_DOWN, SUSPECT } from './health/condition.js';
 import type { SuspectLog } from './environment.js';
 import type { LogRepairDeps } from './catch-up/log-repair.js';
 import type { OwnEvents } from './own-events.js';
-import { baseOf, Parts, type Beginning, type Foundation, type Reactions } from './components.js';
+import {
+  baseOf,
+  Components,
+  type LoadedState,
+  type NodeContext,
+  type ComponentCallbacks,
+} from './components.js';
 import type { Sessions } from './sessions/sessions.js';
-import type { SettledStorage } from './settled-storage.js';
+import type { TrackedStorage } from './tracked-storage.js';
 import type { ProvenSnapshot } from './catch-up/snapshot-pull.js';
-import type { Upkeep } from './tick.js';
+import type { PeriodicTasks } from './tick.js';
 
 /** The interval of the periodic tasks, which run even when no message arrives: clock gossip, cosigning, snapshots, issuance. */
 const TICK = durNs(100n * NS_PER_MS);
 
 /** The components that all incarnations share, in addition to the `NodeContext`. */
-export interface Company {
+export interface SharedComponents {
   readonly sessions: Sessions;
-  readonly upkeep: Upkeep;
+  readonly periodicTasks: PeriodicTasks;
   readonly own: OwnEvents;
-  readonly grown: Reactions['grown'];
+  readonly grown: ComponentCallbacks['grown'];
 }
 
-export class Lives {
-  readonly #node: Foundation;
-  readonly #storage: SettledStorage;
-  readonly #company: Company;
-  readonly #mustEnd: (error: Error) => void;
-  #parts: Parts | null = null;
+export class Lifecycle {
+  readonly #node: NodeContext;
+  readonly #storage: TrackedStorage;
+  readonly #shared: SharedComponents;
+  readonly #onFatal: (error: Error) => void;
+  #components: Components | null = null;
   /** True from the start of loading until this node takes part again. */
-  #isBeginning = false;
+  #isStarting = false;
   /** The callback of a stop that was requested while the node was starting. */
   #stopLater: (() => void) | null = null;
   #hasFailed = false;
@@ -43,41 +49,45 @@ export class Lives {
 
   /** @param onFatal called once, with the error after which the process must end */
   constructor(
-    node: Foundation,
-    storage: SettledStorage,
-    company: Company,
+    node: NodeContext,
+    storage: TrackedStorage,
+    shared: SharedComponents,
     suspect: SuspectLog | null,
-    mustEnd: (error: Error) => void,
+    onFatal: (error: Error) => void,
   ) {
     this.#node = node;
     this.#storage = storage;
-    this.#company = company;
+    this.#shared = shared;
     this.#suspect = suspect;
-    this.#mustEnd = mustEnd;
+    this.#onFatal = onFatal;
     if (suspect !== null) node.condition.unable = SUSPECT;
   }
 
   /** Null before the first start. */
-  get parts(): Parts | null {
-    return this.#parts;
+  get components(): Components | null {
+    return this.#components;
   }
 
   /** Whether this node knows a leader that can commit its proposals. */
   get hasLeader(): boolean {
-    return !this.#isBeginning && this.#parts !== null && this.#parts.raft.status().leader !== null;
+    return !this.#isStarting && this.#components !== null && this.#components.raft.status().leader !== null;
   }
 
   /** Loads the ledger snapshot and starts consensus; `ready` runs when this node takes part. */
-  begin(ready: () => void): void {
+  start(ready: () => void): void {
     const { ledger } = this.#storage;
-    this.#isBeginning = true;
+    this.#isStarting = true;
     ledger.loadOrigin((noOrigin, origin = null) => {
       ledger.loadKept((noKept, kept = null) => {
         ledger.loadImage((noImage, image = null) => {
           const error = noImage ?? noOrigin ?? noKept;
           const repair = this.#repair(origin);
           if (error !== null) this.fail(error);
-          else this.#live({ image, origin, kept: kept === null ? null : decodeKept(kept), repair }, ready);
+          else
+            this.#startComponents(
+              { image, origin, kept: kept === null ? null : decodeKeptSnapshot(kept), repair },
+              ready,
+            );
         });
       });
     });
@@ -86,13 +96,13 @@ export class Lives {
   /** Hands leadership over, ends all sessions, and writes a last ledger snapshot. */
   stop(done: () => void): void {
     if (this.#isStopping) return;
-    if (this.#isBeginning) {
+    if (this.#isStarting) {
       this.#stopLater = done;
       return;
     }
     this.#node.condition.unable = SHUTTING_DOWN;
-    this.#company.sessions.endAll(SHUTTING_DOWN);
-    const { raft, replica, proposals, testimony, members } = this.#node.parts();
+    this.#shared.sessions.endAll(SHUTTING_DOWN);
+    const { raft, replica, proposals, nodeCommands, members } = this.#node.components();
     const end = (): void => {
       this.#halt();
       proposals.stop();
@@ -102,7 +112,7 @@ export class Lives {
       });
     };
     if (this.#suspect === null && !members.isRemoved)
-      testimony.nodeStopping(() => raft.transferLeadership(null, end));
+      nodeCommands.nodeStopping(() => raft.transferLeadership(null, end));
     else end();
   }
 
@@ -114,8 +124,8 @@ export class Lives {
     if (this.#hasFailed) return;
     this.#hasFailed = true;
     this.#storage.shut();
-    this.#mustEnd(error);
-    if (this.#parts !== null) this.#halt();
+    this.#onFatal(error);
+    if (this.#components !== null) this.#halt();
   }
 
   get #isStopping(): boolean {
@@ -124,12 +134,12 @@ export class Lives {
 
   #halt(): void {
     this.#cancelTick();
-    this.#node.parts().halt();
+    this.#node.components().halt();
   }
 
-  #live(beginning: Beginning, ready: () => void): void {
-    const { sessions, own, grown } = this.#company;
-    const parts = new Parts(this.#node, beginning, {
+  #startComponents(loaded: LoadedState, ready: () => void): void {
+    const { sessions, own, grown } = this.#shared;
+    const components = new Components(this.#node, loaded, {
       event: (event, entry) => {
         own.applied(event, entry);
         sessions.applied(event);
@@ -137,27 +147,27 @@ export class Lives {
       grown,
       install: (snapshot) => this.#install(snapshot),
     });
-    this.#parts = parts;
-    own.restored(parts.authority);
-    const { authority, ledger, raft, publication, members } = parts;
+    this.#components = components;
+    own.restored(components.authority);
+    const { authority, ledger, raft, publication, members } = components;
     const suspect = this.#suspect;
     // A node with a damaged log runs only for inspection: it reports the damage, and does not vote, campaign, acknowledge or sign.
     if (suspect !== null) publication.stop();
     publication.start(ledger.size - authority.uncovered(), () => {
       if (suspect !== null) {
-        this.#inspect(parts, suspect);
-        this.#goOn(ready);
+        this.#inspect(components, suspect);
+        this.#finishStart(ready);
         return;
       }
       raft.start(() => {
-        own.joined(parts);
+        own.joined(components);
         members.start();
-        this.#goOn(ready);
+        this.#finishStart(ready);
       });
     });
   }
 
-  #inspect({ catchUp, members }: Parts, { message }: SuspectLog): void {
+  #inspect({ catchUp, members }: Components, { message }: SuspectLog): void {
     const { env, condition } = this.#node;
     env.transport.onMessage((from, kind, bytes) => {
       if (kind === 'snapshot') catchUp.receive(from, bytes);
@@ -167,11 +177,11 @@ export class Lives {
     condition.note(SUSPECT.reason, message);
   }
 
-  #goOn(ready: () => void): void {
-    this.#node.parts().catchUp.start();
+  #finishStart(ready: () => void): void {
+    this.#node.components().catchUp.start();
     this.#tick();
     ready();
-    this.#isBeginning = false;
+    this.#isStarting = false;
     const stop = this.#stopLater;
     if (stop !== null) this.stop(stop);
   }
@@ -179,8 +189,8 @@ export class Lives {
   #tick(): void {
     // Arm the timer first: the calls below may stop this node or restart its components, which cancels the timer.
     this.#cancelTick = this.#node.env.timers.after(TICK, () => this.#tick());
-    this.#company.upkeep.look();
-    this.#node.parts().advance();
+    this.#shared.periodicTasks.run();
+    this.#node.components().advance();
   }
 
   /**
@@ -189,11 +199,11 @@ export class Lives {
    */
   #install(snapshot: ProvenSnapshot): void {
     if (this.#isStopping) return;
-    const { catchUp, proposals, replica } = this.#node.parts();
-    this.#isBeginning = true;
+    const { catchUp, proposals, replica } = this.#node.components();
+    this.#isStarting = true;
     this.#halt();
     // End the sessions before their proposals fail: each would be told that there is no quorum, and admit a waiting client.
-    this.#company.sessions.endAll(INSTALLING);
+    this.#shared.sessions.endAll(INSTALLING);
     proposals.stop();
     const orFail =
       (next: () => void) =>
@@ -202,12 +212,12 @@ export class Lives {
         else this.fail(error);
       };
     // The ledger's records are not fetched again, so they must all be durable before the snapshot is written.
-    this.#storage.whenSettled(() =>
+    this.#storage.whenIdle(() =>
       replica.close(
         orFail(() =>
           catchUp.write(
             snapshot,
-            orFail(() => this.begin(() => undefined)),
+            orFail(() => this.start(() => undefined)),
           ),
         ),
       ),
@@ -233,7 +243,7 @@ export class Lives {
   /** Restarts the components after the log has been repaired, so that the node takes part again. */
   #repaired(): void {
     if (this.#isStopping) return;
-    const { condition, env, parts } = this.#node;
+    const { condition, env, components } = this.#node;
     this.#suspect = null;
     condition.unable = null;
     condition.clear(SUSPECT.reason);
@@ -242,9 +252,9 @@ export class Lives {
       code: 'LOG_REPAIRED',
       message: 'the damaged part of the log was fetched again; this node takes part again',
     });
-    this.#isBeginning = true;
+    this.#isStarting = true;
     this.#halt();
-    parts().proposals.stop();
-    this.#storage.whenSettled(() => this.begin(() => undefined));
+    components().proposals.stop();
+    this.#storage.whenIdle(() => this.start(() => undefined));
   }
 }

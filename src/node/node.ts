@@ -13,34 +13,34 @@ import type { Raft } from '../raft/driver-api.js';
 import { votersOf } from '../verify/members/membership.js';
 import type { Refusal, SessionResponse } from '../wire/messages.js';
 import type { DocumentStore, Environment } from './environment.js';
-import { Documents } from './catch-up/documents.js';
-import { admission, type AdmittedCaller } from './sessions/admission.js';
-import type { ArrivalCounts } from './sessions/admission-queue.js';
+import { DocumentReplicator } from './catch-up/documents.js';
+import { admissionRefusal, type AdmittedCaller } from './sessions/admission.js';
+import type { AdmissionCounts } from './sessions/admission-queue.js';
 import type { CatchUp } from './catch-up/catch-up.js';
-import type { ClockChange } from './cluster-time/clock-watch.js';
-import { ClockWords } from './cluster-time/clock-gossip.js';
+import type { ClockChange } from './cluster-time/clock-monitor.js';
+import { ClockGossip } from './cluster-time/clock-gossip.js';
 import { ClusterTime } from './cluster-time/cluster-time.js';
-import { CATCHING_UP, Condition } from './health/condition.js';
-import { LeapWatch } from './cluster-time/leap-watch.js';
+import { CATCHING_UP, NodeCondition } from './health/condition.js';
+import { LeapTableMonitor } from './cluster-time/leap-table-monitor.js';
 import type { Denial } from './sessions/denials.js';
-import type { MembersKeeper } from './membership/reconciler.js';
+import type { MembershipReconciler } from './membership/reconciler.js';
 import type { NodeCoreOptions, SessionCaller, SessionPeer, SignedCommandSubmission } from './node-api.js';
 import { OwnMeasurements } from './sessions/own-measurements.js';
-import { lettersOf, type Letters } from './sessions/notice-renderer.js';
-import { LastKnown } from './cluster-time/last-known.js';
-import type { Foundation, Parts } from './components.js';
+import { createNoticeRenderer, type NoticeRenderer } from './sessions/notice-renderer.js';
+import { LastKnownTime } from './cluster-time/last-known.js';
+import type { NodeContext, Components } from './components.js';
 import type { CommandResult } from './proposing/proposals.js';
 import type { Publication } from './publication.js';
 import { ENDED_BY_RECOVERY } from './recovery/holds.js';
 import type { ReportedStop } from './recovery/reported-stops.js';
 import type { Receipts } from './sessions/receipts.js';
 import { Sessions } from './sessions/sessions.js';
-import { settledStorage } from './settled-storage.js';
+import { trackStorage } from './tracked-storage.js';
 import { Spool } from './proposing/spool.js';
-import type { Testimony } from './proposing/node-commands.js';
-import { Upkeep } from './tick.js';
-import { impairmentDetailsOf, impairmentsOf, measures } from './health/impairments.js';
-import { Lives } from './lifecycle.js';
+import type { NodeCommands } from './proposing/node-commands.js';
+import { PeriodicTasks } from './tick.js';
+import { impairmentDetailsOf, impairmentsOf, isFullMember } from './health/impairments.js';
+import { Lifecycle } from './lifecycle.js';
 import { OwnEvents } from './own-events.js';
 
 export type { NodeCoreHooks, NodeCoreOptions, Observer, SessionCaller } from './node-api.js';
@@ -48,51 +48,57 @@ export type { NodeCoreHooks, NodeCoreOptions, Observer, SessionCaller } from './
 export class NodeCore {
   readonly options: NodeCoreOptions;
   /** Renders notices for subscribers. */
-  readonly letters: Letters;
-  readonly #node: Foundation;
-  readonly #upkeep: Upkeep;
+  readonly noticeRenderer: NoticeRenderer;
+  readonly #node: NodeContext;
+  readonly #periodicTasks: PeriodicTasks;
   readonly #sessions: Sessions;
   readonly #own: OwnEvents;
-  readonly #lives: Lives;
+  readonly #lifecycle: Lifecycle;
   readonly #growth = new Set<(size: number) => void>();
 
   constructor(options: NodeCoreOptions) {
     const { environment, hooks } = options;
     this.options = { ...options, hooks: { ...hooks, fatal: (error) => this.fail(error) } };
-    const storage = settledStorage(environment.storage);
-    this.#node = this.#foundation({ ...environment, storage });
-    this.#upkeep = new Upkeep(this.#node);
-    this.letters = lettersOf(this.#node);
-    this.#sessions = new Sessions(this.#node, this.letters, () => this.canCertify());
+    const storage = trackStorage(environment.storage);
+    this.#node = this.#createContext({ ...environment, storage });
+    this.#periodicTasks = new PeriodicTasks(this.#node);
+    this.noticeRenderer = createNoticeRenderer(this.#node);
+    this.#sessions = new Sessions(this.#node, this.noticeRenderer, () => this.canCertify());
     this.#own = new OwnEvents(this.#node);
-    const company = {
+    const shared = {
       sessions: this.#sessions,
-      upkeep: this.#upkeep,
+      periodicTasks: this.#periodicTasks,
       own: this.#own,
       grown: (size: number) => {
         for (const listener of this.#growth) listener(size);
       },
     };
-    this.#lives = new Lives(this.#node, storage, company, environment.storage.suspect ?? null, hooks.fatal);
+    this.#lifecycle = new Lifecycle(
+      this.#node,
+      storage,
+      shared,
+      environment.storage.suspect ?? null,
+      hooks.fatal,
+    );
   }
 
-  #foundation(env: Environment): Foundation {
-    const parts = (): Parts => this.#running;
+  #createContext(env: Environment): NodeContext {
+    const components = (): Components => this.#running;
     // Only voters count: a node that has yet to join, or never votes,
     // may not even be running, and its clock is not waited for.
     const clusterTime = new ClusterTime(
       env.clockReading,
-      () => votersOf(parts().authority.membership().current).length === 1,
+      () => votersOf(components().authority.membership().current).length === 1,
     );
-    const lastKnown = new LastKnown();
+    const lastKnown = new LastKnownTime();
     return {
       env,
       options: this.options,
       run: env.random(16),
-      condition: new Condition(env.notifier),
+      condition: new NodeCondition(env.notifier),
       clusterTime,
-      clockWords: new ClockWords(env, clusterTime),
-      leapWatch: new LeapWatch(env.notifier),
+      clockGossip: new ClockGossip(env, clusterTime),
+      leapMonitor: new LeapTableMonitor(env.notifier),
       lastKnown,
       spool: new Spool({
         node: this.options.node,
@@ -100,52 +106,52 @@ export class NodeCore {
         mono: env.mono,
         random: env.random,
         happened: () => lastKnown.at(env.clockReading()),
-        hasLeader: () => this.#lives.hasLeader,
-        submit: (...command) => parts().sealed.submit(...command),
+        hasLeader: () => this.#lifecycle.hasLeader,
+        submit: (...command) => components().signedProposals.submit(...command),
         failed: (error) => {
           const message = `${error.message}; records of restrictions are lost if this process ends before they are committed`;
           env.notifier.notify({ severity: 'alarm', code: 'SPOOL_FAILED', message });
         },
       }),
       measured: new OwnMeasurements(env.mono),
-      documents: env.documents === undefined ? null : this.#documents(env, env.documents, parts),
-      parts,
+      documents: env.documents === undefined ? null : this.#createDocuments(env, env.documents, components),
+      components,
     };
   }
 
-  #documents(env: Environment, store: DocumentStore, parts: () => Parts): Documents {
-    return new Documents({
+  #createDocuments(env: Environment, store: DocumentStore, components: () => Components): DocumentReplicator {
+    return new DocumentReplicator({
       store,
       node: this.options.node,
-      register: () => parts().authority.register(),
-      peers: () => parts().members.peers(),
-      voters: () => votersOf(parts().authority.membership().current).map(({ id }) => id),
+      register: () => components().authority.register(),
+      peers: () => components().members.peers(),
+      voters: () => votersOf(components().authority.membership().current).map(({ id }) => id),
       send: (to, message) => env.transport.send(to, 'bulk', 'snapshot', message),
       mono: env.mono,
       timers: env.timers,
     });
   }
 
-  get #running(): Parts {
-    const { parts } = this.#lives;
-    if (parts === null) throw new Error('the node has not started');
-    return parts;
+  get #running(): Components {
+    const { components } = this.#lifecycle;
+    if (components === null) throw new Error('the node has not started');
+    return components;
   }
 
   /** `ready` runs when this node takes part. */
   start(ready: () => void): void {
     this.#node.spool.load();
-    this.#lives.begin(ready);
+    this.#lifecycle.start(ready);
   }
 
   /** Hands leadership over, ends all sessions, and writes a last ledger snapshot. */
   stop(done: () => void): void {
-    this.#lives.stop(done);
+    this.#lifecycle.stop(done);
   }
 
   /** Reports a fatal error, after which the process must end. */
   fail(error: Error): void {
-    this.#lives.fail(error);
+    this.#lifecycle.fail(error);
   }
 
   get authority(): Authority {
@@ -172,8 +178,8 @@ export class NodeCore {
     return this.#running.receipts;
   }
 
-  get testimony(): Testimony {
-    return this.#running.testimony;
+  get nodeCommands(): NodeCommands {
+    return this.#running.nodeCommands;
   }
 
   /** This node's site according to the applied state; empty while it is not a member. */
@@ -182,11 +188,11 @@ export class NodeCore {
   }
 
   /** Null if this node stores no documents. */
-  get documents(): Documents | null {
+  get documents(): DocumentReplicator | null {
     return this.#node.documents;
   }
 
-  get members(): MembersKeeper {
+  get members(): MembershipReconciler {
     return this.#running.members;
   }
 
@@ -199,7 +205,7 @@ export class NodeCore {
   }
 
   /** The numbers of clients that are being admitted, are queued, or were told to come back later. */
-  get arrivals(): ArrivalCounts {
+  get arrivals(): AdmissionCounts {
     return this.#sessions.arrivals;
   }
 
@@ -220,12 +226,12 @@ export class NodeCore {
 
   /** Records that a person read log records about others. */
   logRead(reader: Omit<Denial, 'reason'>): void {
-    this.#upkeep.logRead(reader);
+    this.#periodicTasks.logRead(reader);
   }
 
   /** Records that a caller was refused. */
   denied(denial: Denial): void {
-    this.#upkeep.denied(denial);
+    this.#periodicTasks.denied(denial);
   }
 
   /**
@@ -233,8 +239,8 @@ export class NodeCore {
    * so it is sent to another node and not recorded as refused.
    */
   admission(caller: AdmittedCaller, acts = false): Refusal | null {
-    const refused = admission(this.authority, caller, acts);
-    const isOld = caller.role === 'client' && !this.#running.caughtUp.isSo;
+    const refused = admissionRefusal(this.authority, caller, acts);
+    const isOld = caller.role === 'client' && !this.#running.caughtUp.isReached;
     return refused !== null && isOld ? CATCHING_UP : refused;
   }
 
@@ -260,7 +266,7 @@ export class NodeCore {
 
   /** Like `certified`, for full members only: a client that stayed with a witness or a standby would never get a certificate. */
   canCertify(): boolean {
-    return this.certified() && measures(this.#node);
+    return this.certified() && isFullMember(this.#node);
   }
 
   onGrowth(listener: (size: number) => void): () => void {
@@ -285,7 +291,7 @@ export class NodeCore {
     }
     const order = { kind: 'signed', ...command } as const;
     if (!this.certified()) this.#sessions.stopAhead(order);
-    this.testimony.signed(command, (result) => {
+    this.nodeCommands.signed(command, (result) => {
       // The quorum may have been lost at that very moment.
       if (result.status === 'unknown') this.#sessions.stopAhead(order);
       done(result);
@@ -293,17 +299,17 @@ export class NodeCore {
   }
 
   /** Called when the clock has a new sample or peer round, so that audits waiting for confirmation continue at once. */
-  clockLooked(): void {
-    this.#lives.parts?.issue();
+  clockSampled(): void {
+    this.#lifecycle.components?.issue();
   }
 
   /** Called when the clock reports a change of its state. */
   clockChanged(change: ClockChange): void {
-    this.#upkeep.clockChanged(change);
+    this.#periodicTasks.clockChanged(change);
   }
 
   /** Sets the check word of the leap-second list that the clock uses. The host calls it at start and at every change. */
   useLeapTable(hash: string): void {
-    this.#node.leapWatch.use(hash);
+    this.#node.leapMonitor.use(hash);
   }
 }

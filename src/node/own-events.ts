@@ -8,12 +8,12 @@ import { SUPPORTED_VERSION } from '../authority/state.js';
 import type { Entry } from '../raft/types.js';
 import { durNs, NS_PER_MS } from '../time/types.js';
 import { SHUTTING_DOWN } from './health/condition.js';
-import type { Foundation, Parts } from './components.js';
+import type { NodeContext, Components } from './components.js';
 
 const ANNOUNCE_AGAIN = durNs(100n * NS_PER_MS);
 
 export class OwnEvents {
-  readonly #node: Foundation;
+  readonly #node: NodeContext;
   /** Audits of this node by outcome, since the process started. */
   readonly outcomes = { certified: 0, failed: 0, inconclusive: 0, voided: 0 };
   /** Where this node's log ended when the process started; null before it takes part. */
@@ -21,7 +21,7 @@ export class OwnEvents {
   /** Whether the start of this process has been recorded. */
   #isAnnounced = false;
 
-  constructor(node: Foundation) {
+  constructor(node: NodeContext) {
     this.#node = node;
   }
 
@@ -37,13 +37,13 @@ export class OwnEvents {
   }
 
   /** Called when this node begins to take part in consensus. */
-  joined(parts: Parts): void {
-    this.#logAtStart ??= parts.raft.status().lastIndex;
-    this.#announce(parts);
+  joined(components: Components): void {
+    this.#logAtStart ??= components.raft.status().lastIndex;
+    this.#announce(components);
   }
 
   applied(event: AuthorityEvent, { index }: Entry): void {
-    const { env, options, measured, parts } = this.#node;
+    const { env, options, measured, components } = this.#node;
     const isNew = this.#logAtStart !== null && index > this.#logAtStart;
     if (event.kind === 'clockReleased' && event.node === options.node) {
       const { what, leaf: number } = event;
@@ -56,16 +56,22 @@ export class OwnEvents {
     if (outcome === null) return;
     if (isNew) this.outcomes[outcome.kind] += 1;
     measured.ended(facts);
-    if (outcome.kind === 'certified') parts().publication.wanted();
+    if (outcome.kind === 'certified') components().publication.wanted();
   }
 
   /** Puts this start on record; a node that waits for its order to join goes on trying until it is a member. */
-  #announce(parts: Parts): void {
+  #announce(components: Components): void {
     const { env, options, condition } = this.#node;
-    if (this.#isAnnounced || condition.unable === SHUTTING_DOWN || parts !== this.#node.parts()) return;
-    parts.testimony.nodeStarted(options.version, SUPPORTED_VERSION, options.lastEnd ?? null, ({ status }) => {
-      if (status !== 'unknown') this.#isAnnounced = true;
-      else env.timers.after(ANNOUNCE_AGAIN, () => this.#announce(parts));
-    });
+    if (this.#isAnnounced || condition.unable === SHUTTING_DOWN || components !== this.#node.components())
+      return;
+    components.nodeCommands.nodeStarted(
+      options.version,
+      SUPPORTED_VERSION,
+      options.lastEnd ?? null,
+      ({ status }) => {
+        if (status !== 'unknown') this.#isAnnounced = true;
+        else env.timers.after(ANNOUNCE_AGAIN, () => this.#announce(components));
+      },
+    );
   }
 }

@@ -9,21 +9,21 @@ import type { Applied, Authority, AuthorityEvent } from '../authority/api.js';
 import type { Ledger } from '../audit/ledger.js';
 import type { LedgerStore, LedgerWrites } from '../audit/storage.js';
 import type { DetachedBody, TreeHead } from '../audit/types.js';
-import { applicable } from '../raft/configuration.js';
+import { toApplicableEntry } from '../raft/configuration.js';
 import type { Entry } from '../raft/types.js';
 import { readStateDigestRecord } from '../verify/log/audit-records.js';
-import { encodeKept, type RecordedState } from '../audit/kept-snapshot.js';
+import { encodeKeptSnapshot, type RecordedState } from '../audit/kept-snapshot.js';
 import type { DurNs, MonoNs, Timers } from '../time/types.js';
 import { NS_PER_S, clamp, durNs } from '../time/types.js';
 
 /** A ledger snapshot is due after this many entries, or after a second, whichever comes first. */
-const ENTRIES_PER_IMAGE = 4096;
-const IMAGE_INTERVAL = NS_PER_S;
+const ENTRIES_PER_SNAPSHOT = 4096;
+const SNAPSHOT_INTERVAL = NS_PER_S;
 /** Writing snapshots may take at most a twentieth of the time and, to limit disk wear, a megabyte a second. */
-const IMAGE_COST_FACTOR = 20n;
-const IMAGE_NS_PER_BYTE = 1_000n;
+const SNAPSHOT_COST_FACTOR = 20n;
+const SNAPSHOT_NS_PER_BYTE = 1_000n;
 /** One slow write must not delay the next snapshot, and with it the trimming of the log, for long. */
-const LONGEST_IMAGE_INTERVAL = 60n * NS_PER_S;
+const MAX_SNAPSHOT_INTERVAL = 60n * NS_PER_S;
 
 /** The ledger is made durable this often: a log is trimmed no further than a majority of ledgers is synced. */
 export const LEDGER_SYNC_INTERVAL = durNs(10n * NS_PER_S);
@@ -57,9 +57,9 @@ export class Replica {
   #appliedTerm: number | null = null;
   #bodies: DetachedBody[] = [];
   #checkpoints: { size: number; note: Uint8Array }[] = [];
-  #imageAt: number;
+  #snapshotIndex: number;
   /** When the next snapshot may be written; null while one is being written. */
-  #imageDue: bigint | null;
+  #snapshotDue: bigint | null;
   readonly #syncInterval: DurNs;
   #syncing = false;
   /** The last entry of the stored snapshot for lagging peers. `#toKeep` is a newer one that waits to be written. */
@@ -87,8 +87,8 @@ export class Replica {
     this.#timers = timers;
     this.#appliedIndex = from.appliedIndex;
     this.#appliedTime = from.appliedTime;
-    this.#imageAt = from.appliedIndex;
-    this.#imageDue = mono() + IMAGE_INTERVAL;
+    this.#snapshotIndex = from.appliedIndex;
+    this.#snapshotDue = mono() + SNAPSHOT_INTERVAL;
     this.#keptIndex = from.keptIndex;
     this.#keptSynced = from.keptIndex;
     this.#syncInterval = syncInterval;
@@ -138,7 +138,7 @@ export class Replica {
     const { index } = snapshot;
     // Encode it now: encoding a large one together with the ledger snapshot would block the thread for the sum of both.
     if (index > (this.#toKeep?.index ?? this.#keptIndex))
-      this.#toKeep = { index, encoded: encodeKept(snapshot) };
+      this.#toKeep = { index, encoded: encodeKeptSnapshot(snapshot) };
   }
 
   /** Deletes bodies. A snapshot is written first, so that the ledger holds the record that says why they are missing. */
@@ -151,8 +151,8 @@ export class Replica {
 
   /** Called periodically: writes a snapshot even if no more entries arrive, and syncs. */
   tick(): void {
-    const news = this.#appliedIndex > this.#imageAt || this.#toKeep !== null;
-    if (news && this.#mayWriteImage()) this.#write(true);
+    const hasChanges = this.#appliedIndex > this.#snapshotIndex || this.#toKeep !== null;
+    if (hasChanges && this.#mayWriteSnapshot()) this.#write(true);
     this.#sync();
   }
 
@@ -165,10 +165,10 @@ export class Replica {
 
   /** Writes are ordered, so after a sync everything up to the last snapshot is durable. */
   #sync(): void {
-    const covered = this.#imageAt;
+    const covered = this.#snapshotIndex;
     const kept = this.#keptIndex;
-    const news = covered > this.#syncedIndex || kept > this.#keptSynced;
-    if (this.#syncing || !news || this.#mono() < this.#syncDue) return;
+    const hasChanges = covered > this.#syncedIndex || kept > this.#keptSynced;
+    if (this.#syncing || !hasChanges || this.#mono() < this.#syncDue) return;
     this.#syncing = true;
     this.#store.sync((error) => {
       this.#syncing = false;
@@ -192,7 +192,7 @@ export class Replica {
     this.#appliedTime = entry.time;
     this.#appliedTerm = entry.term;
     this.#appliedBytes += entry.payload.length;
-    const given = applicable(entry);
+    const given = toApplicableEntry(entry);
     if (given === null) return;
     const applied: Applied = this.#authority.apply(given, this.#ledger.size);
     if (applied.before !== undefined) this.#keep(before, applied.before, applied.leaves);
@@ -215,28 +215,28 @@ export class Replica {
     this.#listener.recorded({ index: last.index, term: last.term, size, edge, tail, state, leaf, leafIndex });
   }
 
-  #imageIsDue(): boolean {
-    return this.#appliedIndex - this.#imageAt >= ENTRIES_PER_IMAGE && this.#mayWriteImage();
+  #isSnapshotDue(): boolean {
+    return this.#appliedIndex - this.#snapshotIndex >= ENTRIES_PER_SNAPSHOT && this.#mayWriteSnapshot();
   }
 
-  #mayWriteImage(): boolean {
-    return this.#imageDue !== null && this.#mono() >= this.#imageDue;
+  #mayWriteSnapshot(): boolean {
+    return this.#snapshotDue !== null && this.#mono() >= this.#snapshotDue;
   }
 
   /** Writes after the replies have been sent: hashing the new leaves and handing them to the disk takes as long as applying them. */
   #writeSoon(): void {
     this.#cancelWrite ??= this.#timers.after(durNs(0n), () => {
       this.#cancelWrite = null;
-      this.#write(this.#imageIsDue());
+      this.#write(this.#isSnapshotDue());
     });
   }
 
-  #write(withImage: boolean): void {
+  #write(withSnapshot: boolean): void {
     const parts = this.#ledger.takeWrites();
     const bodies = this.#bodies;
     const checkpoints = this.#checkpoints;
     const pieces = parts.bundles.length + parts.tiles.length + bodies.length + checkpoints.length;
-    if (!withImage && pieces === 0) return;
+    if (!withSnapshot && pieces === 0) return;
     this.#bodies = [];
     this.#checkpoints = [];
     const writes = { ...parts, bodies, checkpoints };
@@ -244,21 +244,21 @@ export class Replica {
       if (error === null) this.#ledger.written(parts);
       else this.#listener.fatal(error);
     };
-    if (withImage) this.#writeImage(writes, done);
+    if (withSnapshot) this.#writeSnapshot(writes, done);
     else this.#store.write(writes, done);
   }
 
-  #writeImage(writes: LedgerWrites, done: (error: Error | null) => void): void {
+  #writeSnapshot(writes: LedgerWrites, done: (error: Error | null) => void): void {
     const begun = this.#mono();
-    this.#imageDue = null;
-    this.#imageAt = this.#appliedIndex;
+    this.#snapshotDue = null;
+    this.#snapshotIndex = this.#appliedIndex;
     const image = this.#ledger.image(this.#appliedIndex, this.#appliedTime, this.#authority.snapshot());
     this.#store.write({ ...writes, ...this.#takeKept(), image }, (error) => {
       const now = this.#mono();
-      const byCost = (now - begun) * IMAGE_COST_FACTOR;
-      const byBytes = BigInt(image.state.length) * IMAGE_NS_PER_BYTE;
+      const byCost = (now - begun) * SNAPSHOT_COST_FACTOR;
+      const byBytes = BigInt(image.state.length) * SNAPSHOT_NS_PER_BYTE;
       const rest = byCost > byBytes ? byCost : byBytes;
-      this.#imageDue = now + clamp(rest, IMAGE_INTERVAL, LONGEST_IMAGE_INTERVAL);
+      this.#snapshotDue = now + clamp(rest, SNAPSHOT_INTERVAL, MAX_SNAPSHOT_INTERVAL);
       done(error);
     });
   }

@@ -19,13 +19,13 @@ import { NS_PER_S, taiNs, type TaiNs, MINUTE } from '../time/types.js';
 /** Seconds after midnight: only then is the month over for everybody, whatever TAI − UTC is. */
 const AFTER_MIDNIGHT = 30n;
 /** How long one node is waited for before the next one begins. */
-const TURN = 10n * MINUTE;
+const TIME_SLOT = 10n * MINUTE;
 /** A correction waits this long: files are often imported one after the other, and one correction should cover them all. */
-const SETTLE = 10n * MINUTE;
+const CORRECTION_DELAY = 10n * MINUTE;
 /** A disputed report is made again only after this long, because other nodes may still confirm it. */
-const DISPUTE = 60n * MINUTE;
+const DISPUTE_DELAY = 60n * MINUTE;
 /** How many missed months get a report, after an outage or an upgrade to a version that makes reports. */
-const MISSED = 3;
+const MAX_MISSED_MONTHS = 3;
 
 export interface ReportTask {
   readonly kind: 'make' | 'confirm';
@@ -54,7 +54,7 @@ export interface ReportSituation {
 
 /** The tasks that are due now, oldest first. */
 export function reportTasks(situation: ReportSituation): readonly ReportTask[] {
-  const tasks = [...firstReports(situation), ...onRecord(situation)];
+  const tasks = [...firstReports(situation), ...followUpTasks(situation)];
   return tasks
     .filter(({ since }) => since <= situation.now)
     .sort((a, b) => Number(a.since - b.since) || (reportKey(a) < reportKey(b) ? -1 : 1));
@@ -72,7 +72,7 @@ function firstReports({
   const offset = BigInt(taiMinusUtc);
   const present = monthAt(now / NS_PER_S - offset);
   const nodes = members.map(({ id }) => id);
-  const months = Array.from({ length: MISSED }, (_, i) => present - 1 - i).filter(
+  const months = Array.from({ length: MAX_MISSED_MONTHS }, (_, i) => present - 1 - i).filter(
     (month) => beginningOf(month + 1) > born / NS_PER_S - offset,
   );
   return [...new Set(subscribers)].flatMap((subscriber) =>
@@ -86,7 +86,7 @@ function firstReports({
   );
 }
 
-function onRecord({ reports, members, now }: ReportSituation): readonly ReportTask[] {
+function followUpTasks({ reports, members, now }: ReportSituation): readonly ReportTask[] {
   return [...reports.made.values()].flatMap((report): readonly ReportTask[] => {
     const { subscriber, month, number, size, leaf, node, recorded, confirmed, disputed } = report;
     const next = { kind: 'make', subscriber, month, number: number + 1, size: leaf } as const;
@@ -97,13 +97,14 @@ function onRecord({ reports, members, now }: ReportSituation): readonly ReportTa
       const confirm: ReportTask = {
         ...{ kind: 'confirm', subscriber, month, number, size, since: recorded, nodes },
       };
-      const again = disputed === null ? [] : [{ ...next, since: taiNs(disputed + DISPUTE), nodes: others }];
+      const again =
+        disputed === null ? [] : [{ ...next, since: taiNs(disputed + DISPUTE_DELAY), nodes: others }];
       return [confirm, ...again];
     }
     const since = laterSince(reports, report);
     return since === null || !isOpen(month, now)
       ? []
-      : [{ ...next, since: taiNs(since + SETTLE), nodes: members.map(({ id }) => id) }];
+      : [{ ...next, since: taiNs(since + CORRECTION_DELAY), nodes: members.map(({ id }) => id) }];
   });
 }
 
@@ -117,7 +118,7 @@ function laterSince({ later }: ReportsState, { subscriber, month, size }: Report
 }
 
 /** Whether this node's time slot for the task has begun. */
-export function isTurnOf(node: string, task: ReportTask, now: TaiNs): boolean {
+export function isScheduledFor(node: string, task: ReportTask, now: TaiNs): boolean {
   const order = task.nodes
     .map((id) => ({
       id,
@@ -125,5 +126,5 @@ export function isTurnOf(node: string, task: ReportTask, now: TaiNs): boolean {
     }))
     .sort((a, b) => (a.place < b.place ? -1 : 1));
   const place = order.findIndex(({ id }) => id === node);
-  return place >= 0 && now >= task.since + BigInt(place) * TURN;
+  return place >= 0 && now >= task.since + BigInt(place) * TIME_SLOT;
 }

@@ -8,95 +8,97 @@ import { logIndex, nodeId } from '../raft/types.js';
 import { type ClockReading, HOUR } from '../time/types.js';
 import { memberOf, votersOf } from '../verify/members/membership.js';
 import { ClockHandover } from './cluster-time/clock-handover.js';
-import { ClockWatch, type ClockChange } from './cluster-time/clock-watch.js';
+import { ClockStateMonitor, type ClockChange } from './cluster-time/clock-monitor.js';
 import { Denials, type Denial } from './sessions/denials.js';
-import { FormerRemoval } from './catch-up/former-ledger.js';
+import { FormerLedgerRemoval } from './catch-up/former-ledger.js';
 import { impairmentsOf } from './health/impairments.js';
-import { OwedEntry } from './proposing/owed-entry.js';
-import type { Foundation } from './components.js';
-import { PublicationWatch, whyUnpublished } from './health/publication-watch.js';
+import { IdleEntryTimer } from './proposing/idle-entry.js';
+import type { NodeContext } from './components.js';
+import { PublicationMonitor, whyUnpublished } from './health/publication-monitor.js';
 
-export class Upkeep {
-  readonly #node: Foundation;
-  readonly #clockWatch: ClockWatch;
+export class PeriodicTasks {
+  readonly #node: NodeContext;
+  readonly #clockMonitor: ClockStateMonitor;
   readonly #clockHandover = new ClockHandover();
-  readonly #publicationWatch = new PublicationWatch();
-  readonly #owedEntry = new OwedEntry();
+  readonly #publicationMonitor = new PublicationMonitor();
+  readonly #idleEntry = new IdleEntryTimer();
   readonly #denials: Denials;
   /** Reads of the log, which are summarised in the same way as denials. */
-  readonly #readings: Denials;
-  readonly #formerRemoval: FormerRemoval;
+  readonly #logReads: Denials;
+  readonly #formerRemoval: FormerLedgerRemoval;
   #hasBeenReady = false;
 
-  constructor(node: Foundation) {
-    const { env, parts } = node;
+  constructor(node: NodeContext) {
+    const { env, components } = node;
     this.#node = node;
-    this.#clockWatch = new ClockWatch(env.notifier);
-    this.#denials = new Denials(env.mono, (denial, count) => parts().testimony.accessDenied(denial, count));
-    this.#readings = new Denials(
+    this.#clockMonitor = new ClockStateMonitor(env.notifier);
+    this.#denials = new Denials(env.mono, (denial, count) =>
+      components().nodeCommands.accessDenied(denial, count),
+    );
+    this.#logReads = new Denials(
       env.mono,
-      (reading, count) => parts().testimony.logRead(reading, count),
+      (reading, count) => components().nodeCommands.logRead(reading, count),
       // For reading, which is no incident, and which some programs do all day.
       HOUR,
     );
-    this.#formerRemoval = new FormerRemoval(env.storage.ledger, env.notifier);
+    this.#formerRemoval = new FormerLedgerRemoval(env.storage.ledger, env.notifier);
   }
 
   /** Records that a caller was refused. */
   denied(denial: Denial): void {
-    this.#denials.happened(denial);
+    this.#denials.add(denial);
   }
 
   /** Records that a person read log records about others. */
   logRead(reader: Omit<Denial, 'reason'>): void {
-    this.#readings.happened({ ...reader, reason: '' });
+    this.#logReads.add({ ...reader, reason: '' });
   }
 
   /** Called when the clock reports a change of its state. */
   clockChanged(change: ClockChange): void {
-    const { env, parts } = this.#node;
-    this.#clockWatch.changed(change, env.clockReading(), parts().testimony);
+    const { env, components } = this.#node;
+    this.#clockMonitor.changed(change, env.clockReading(), components().nodeCommands);
   }
 
-  look(): void {
-    const { env, condition, clockWords, leapWatch, lastKnown, spool } = this.#node;
-    const { replica, publication, catchUp, caughtUp, raft, authority, testimony, members, erasures } =
-      this.#node.parts();
+  run(): void {
+    const { env, condition, clockGossip, leapMonitor, lastKnown, spool } = this.#node;
+    const { replica, publication, catchUp, caughtUp, raft, authority, nodeCommands, members, erasures } =
+      this.#node.components();
     const isLeader = raft.status().role === 'leader';
     const reading = env.clockReading();
-    this.#clockWatch.look(reading, testimony);
-    lastKnown.look(reading);
-    if (raft.status().leader !== null) caughtUp.look();
+    this.#clockMonitor.check(reading, nodeCommands);
+    lastKnown.update(reading);
+    if (raft.status().leader !== null) caughtUp.check();
     // The approval of the list may be among what is still to be applied.
-    if (caughtUp.isSo) leapWatch.look(authority, testimony);
-    clockWords.say(reading, members.peers());
+    if (caughtUp.isReached) leapMonitor.check(authority, nodeCommands);
+    clockGossip.send(reading, members.peers());
     this.#handOver(isLeader, reading);
-    this.#watchPublication();
+    this.#checkPublication();
     publication.tick();
     replica.tick();
     const { names } = authority.register();
     catchUp.tick(isLeader, names.erasure?.index);
-    erasures.look({
+    erasures.carryOut({
       names,
       publishedSize: publication.publishedSize,
       isLedgerComplete: catchUp.ledgerComplete,
       eraseBodies: (hashes) => replica.erase(hashes),
-      giveUpLog: (index) => raft.giveUp(logIndex(index)),
+      giveUpLog: (index) => raft.discardUpTo(logIndex(index)),
     });
-    this.#node.documents?.tick(caughtUp.isSo);
-    if (this.#owedEntry.isDue(authority, isLeader, reading, env.mono())) testimony.checkpoint();
+    this.#node.documents?.tick(caughtUp.isReached);
+    if (this.#idleEntry.isDue(authority, isLeader, reading, env.mono())) nodeCommands.checkpoint();
     spool.drain();
-    this.#denials.look();
-    this.#readings.look();
-    this.#formerRemoval.look({
-      isWhole: catchUp.ledgerComplete && caughtUp.isSo && !condition.diverged,
+    this.#denials.flush();
+    this.#logReads.flush();
+    this.#formerRemoval.removeIfDue({
+      isWhole: catchUp.ledgerComplete && caughtUp.isReached && !condition.diverged,
       publishedSize: publication.publishedSize,
     });
-    this.#tellReady();
+    this.#reportReady();
   }
 
   /** Logged only once: every later impairment has an alarm of its own. */
-  #tellReady(): void {
+  #reportReady(): void {
     const { env, options } = this.#node;
     if (this.#hasBeenReady || impairmentsOf(this.#node).length > 0) return;
     this.#hasBeenReady = true;
@@ -104,8 +106,8 @@ export class Upkeep {
   }
 
   #handOver(leads: boolean, reading: ClockReading): void {
-    const { clusterTime, parts } = this.#node;
-    const { authority, raft } = parts();
+    const { clusterTime, components } = this.#node;
+    const { authority, raft } = components();
     const successor = this.#clockHandover.successor(leads, reading, () => {
       const { current } = authority.membership();
       return clusterTime.serving(reading.mono).filter((id) => memberOf(current, id)?.kind === 'full');
@@ -113,13 +115,13 @@ export class Upkeep {
     if (successor !== null) raft.transferLeadership(nodeId(successor), () => undefined);
   }
 
-  #watchPublication(): void {
-    const { env, condition, parts } = this.#node;
-    const { publication, ledger, authority, raft } = parts();
+  #checkPublication(): void {
+    const { env, condition, components } = this.#node;
+    const { publication, ledger, authority, raft } = components();
     const { publishedSize } = publication;
     // Without a leader nothing is due; that is reported as an impairment of its own.
     const due = raft.status().leader === null ? publishedSize : ledger.size - authority.uncovered();
-    if (!this.#publicationWatch.isStalled(due, publishedSize, env.mono())) {
+    if (!this.#publicationMonitor.isStalled(due, publishedSize, env.mono())) {
       condition.clear('NOT_PUBLISHED');
       return;
     }

@@ -23,7 +23,7 @@ export function messageOf(kind: NoticeKind, language: Language, own: string | nu
 }
 
 /** The line above the text of an e-mail to which some files could not be attached. */
-export const withoutFiles = (names: readonly string[], language: Language): string =>
+export const missingAttachmentsText = (names: readonly string[], language: Language): string =>
   language === 'ja'
     ? `次のファイルは、このメールに添付できませんでした。taactl report get で取得するか、お問い合わせください：${names.join('、')}`
     : `These files could not be attached to this e-mail. Fetch them with taactl report get, or ask us: ${names.join(', ')}`;

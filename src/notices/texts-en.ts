@@ -2,7 +2,7 @@
 
 import type { NoticeKind } from '../authority/subscribers/notice-kinds.js';
 
-const letter = (subject: string, text: string): string => `[Time audit] ${subject}
+const template = (subject: string, text: string): string => `[Time audit] ${subject}
 To {subscriber}
 
 ${text}
@@ -11,7 +11,7 @@ Questions: {contact}
 {service}, notice {number}`;
 
 export const textsEn: { readonly [K in NoticeKind]: string } = {
-  termsChanged: letter(
+  termsChanged: template(
     'The terms of audits have changed',
     `The terms of audits have changed. They apply to every audit after {at}.
 Device: {device}
@@ -20,7 +20,7 @@ Device: {device}
 A device that does not meet them fails its audit, and cannot issue time-stamps until it passes again.
 Please check that the clocks of your devices are accurate enough.`,
   ),
-  deviceStopped: letter(
+  deviceStopped: template(
     'A device was ordered to stop issuing',
     `{device} was ordered to stop issuing time-stamps.
 When: {at}
@@ -29,7 +29,7 @@ Reason: {reason}
 Until the order is lifted, the device can issue no time-stamps and gets no certificates.
 Please check that it has stopped, and contact us.`,
   ),
-  deviceReleased: letter(
+  deviceReleased: template(
     'A device may issue again',
     `The order to stop that stood against {device} has been lifted.
 When: {at}
@@ -37,7 +37,7 @@ Reason: {reason}
 
 It can issue time-stamps again once it has passed its next audit.`,
   ),
-  deviceFailing: letter(
+  deviceFailing: template(
     'A device has failed its audit',
     `{device} has failed its audit.
 Since: {since}
@@ -45,7 +45,7 @@ Since: {since}
 It can issue no time-stamps until it passes again.
 Please check its clock and where that gets its time from. You will hear once a day while this goes on, and when it is over.`,
   ),
-  deviceStillFailing: letter(
+  deviceStillFailing: template(
     'A device is still failing its audits',
     `{device} is still failing its audits.
 Since: {since}
@@ -53,7 +53,7 @@ Failed so far: {failures}
 
 It can issue no time-stamps until it passes again. Please check its clock and where that gets its time from.`,
   ),
-  deviceRecovered: letter(
+  deviceRecovered: template(
     'A device passes its audits again',
     `{device} passes its audits again.
 It failed from {since} until {until}.
@@ -61,7 +61,7 @@ Failed audits: {failures}
 
 It can issue time-stamps again. The audits of this time will also be in the monthly report.`,
   ),
-  clockOut: letter(
+  clockOut: template(
     'A clock of the time authority is out of tolerance',
     `The clock at {site} ({node}) can no longer vouch for the accuracy that we state.
 Since: {since}
@@ -69,14 +69,14 @@ Since: {since}
 It audits nothing until it has recovered. Other sites go on auditing your devices; if none can, no certificates are issued.
 You need not do anything. We will tell you when we expect it to recover.`,
   ),
-  clockBack: letter(
+  clockBack: template(
     'A clock of the time authority has recovered',
     `The clock at {site} ({node}) has recovered, and is as accurate as we state.
 It was out of tolerance from {since} until {until}.
 
 No certificate was issued with it in this time. You need not do anything.`,
   ),
-  recoveryExpected: letter(
+  recoveryExpected: template(
     'When we expect to recover',
     `We expect the service to recover by {until}.
 Site: {site}
@@ -86,7 +86,7 @@ Device: {device}
 
 You will hear from us if that changes.`,
   ),
-  interruptionPlanned: letter(
+  interruptionPlanned: template(
     'Planned interruption',
     `The service will be interrupted as planned.
 From: {from}
@@ -99,7 +99,7 @@ Device: {device}
 A device that cannot be audited in this time has to stop issuing time-stamps when its permission ends.
 Devices that can connect to another site are audited there: please check which sites yours are configured for.`,
   ),
-  disclosureChanged: letter(
+  disclosureChanged: template(
     'Our published documents change',
     `The rules of the service, or what we publish about it, will change.
 In force from: {from}
@@ -108,7 +108,7 @@ In force from: {from}
 
 Please read what is new.`,
   ),
-  serviceSuspended: letter(
+  serviceSuspended: template(
     'The service is suspended',
     `The service is suspended.
 From: {from}
@@ -120,7 +120,7 @@ Reason: {reason}
 Devices are not audited in this time, and have to stop issuing time-stamps when their permission ends.
 You will hear from us when it resumes.`,
   ),
-  serviceResumed: letter(
+  serviceResumed: template(
     'The service has resumed',
     `The service has resumed.
 Since: {from}
@@ -129,7 +129,7 @@ Device: {device}
 
 A device can issue time-stamps again once it has passed its next audit.`,
   ),
-  serviceTerminated: letter(
+  serviceTerminated: template(
     'The service will end',
     `The service will end.
 End: {from}
@@ -140,7 +140,7 @@ Reason: {reason}
 Your devices cannot be audited afterwards. Please move to another time authority before then.
 Certificates and records can still be verified after the end.`,
   ),
-  incidentOpened: letter(
+  incidentOpened: template(
     'Incident',
     `There is an incident in the service (number {incident}).
 Since: {since}
@@ -149,19 +149,19 @@ Expected to end: {expected}
 A device that gets no certificate has to stop issuing time-stamps when its permission ends.
 You will hear from us when it is over.`,
   ),
-  incidentChanged: letter(
+  incidentChanged: template(
     'Incident: another time of recovery',
     `Another end is expected for incident {incident}.
 Expected to end: {expected}`,
   ),
-  incidentClosed: letter(
+  incidentClosed: template(
     'Incident: recovered',
     `Incident {incident} is over.
 It lasted from {since} until {until}.
 
 Please check that none of your devices is still stopped.`,
   ),
-  reportMade: letter(
+  reportMade: template(
     'Monthly report',
     `The report on the audits of {month} is ready.
 It replaces an earlier report (correction {correction}).
@@ -169,7 +169,7 @@ It replaces an earlier report (correction {correction}).
 E-mail has it attached: pages (PDF), a table (CSV), and the report itself (.cbor) with its receipt.
 Please keep the last two: they are the evidence, and taactl report verify checks them. The SDK and taactl report get fetch them as well.`,
   ),
-  keyCompromised: letter(
+  keyCompromised: template(
     'A key may be in the hands of others',
     `Somebody else may have this key. It is no longer accepted.
 Device: {device}
@@ -182,7 +182,7 @@ Reported: {at}
 The key can never be used again. If it is one of yours, please make a new one and have its certificate registered.
 Certificates that rest on this key are in doubt from the time at which somebody else may have had it.`,
   ),
-  keySuspended: letter(
+  keySuspended: template(
     'A key of a device was suspended',
     `A key of {device} was suspended.
 When: {at}
@@ -191,7 +191,7 @@ Reason: {reason}
 The device cannot be audited with this key until the key is restored. Without another key it has to stop issuing time-stamps.
 Certificates that were issued before are not affected. Please contact us.`,
   ),
-  keyRestored: letter(
+  keyRestored: template(
     'A key of a device is accepted again',
     `The suspension of a key of {device} has been lifted.
 When: {at}
@@ -199,7 +199,7 @@ Reason: {reason}
 
 The device can be audited with this key again.`,
   ),
-  doubtRaised: letter(
+  doubtRaised: template(
     'Certificates are in doubt',
     `We can no longer vouch for the certificates and time-stamps described below (doubt {doubt}).
 Cause: {cause}
@@ -211,7 +211,7 @@ Reason: {reason}
 Evidence that you fetched earlier does not show this. Please fetch it again with taactl cert get, and inform those who rely on it.
 Monthly reports on this period will be corrected. You will hear from us if the period changes or the doubt is withdrawn.`,
   ),
-  doubtCorrected: letter(
+  doubtCorrected: template(
     'The period of a doubt was corrected',
     `The period of doubt {doubt} was corrected. It now applies as follows.
 Cause: {cause}
@@ -222,7 +222,7 @@ Reason: {reason}
 
 Please fetch your evidence again with taactl cert get. Monthly reports will be corrected where they change.`,
   ),
-  doubtWithdrawn: letter(
+  doubtWithdrawn: template(
     'A doubt was withdrawn',
     `Doubt {doubt} was withdrawn. It no longer applies to the certificates described below.
 Cause: {cause}
@@ -234,7 +234,7 @@ Reason: {reason}
 A key that was reported as stolen stays refused.
 Please fetch your evidence again with taactl cert get. Monthly reports will be corrected where they change.`,
   ),
-  recordsLost: letter(
+  recordsLost: template(
     'Records were lost, and all devices are held',
     `The time authority was recovered after a failure. Whatever it recorded in the following period is lost.
 From: {since}
@@ -245,7 +245,7 @@ Stop orders and reports of stolen keys may be among the lost records. Every devi
 Please tell us of any stop order or stolen key in this period, and keep the certificates and receipts that your devices received in it.
 Time-stamps of this period are in doubt. You will hear from us when your devices are released.`,
   ),
-  holdReleased: letter(
+  holdReleased: template(
     'Devices were released after the recovery',
     `Devices that were held after the recovery have been released.
 Number of devices: {released}

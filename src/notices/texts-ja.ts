@@ -2,7 +2,7 @@
 
 import type { NoticeKind } from '../authority/subscribers/notice-kinds.js';
 
-const letter = (subject: string, text: string): string => `【時刻監査】${subject}
+const template = (subject: string, text: string): string => `【時刻監査】${subject}
 {subscriber} 様
 
 ${text}
@@ -11,7 +11,7 @@ ${text}
 {service}（通知番号 {number}）`;
 
 export const textsJa: { readonly [K in NoticeKind]: string } = {
-  termsChanged: letter(
+  termsChanged: template(
     '監査条件の変更',
     `監査の条件を変更しました。{at} 以降の監査に適用されます。
 対象: {device}
@@ -20,7 +20,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 変更後の条件を満たさない時刻監査は不合格となり、その間はタイムスタンプを発行できません。
 機器の時刻精度が新しい条件を満たすことをご確認ください。`,
   ),
-  deviceStopped: letter(
+  deviceStopped: template(
     'タイムスタンプ発行の停止指示',
     `{device} に、タイムスタンプの発行を停止するよう指示しました。
 日時: {at}
@@ -29,7 +29,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 停止が解除されるまで、この機器はタイムスタンプを発行できません。時刻差証明書も発行されません。
 機器が停止していることをご確認のうえ、下記へご連絡ください。`,
   ),
-  deviceReleased: letter(
+  deviceReleased: template(
     'タイムスタンプ発行停止の解除',
     `{device} への発行停止の指示を解除しました。
 日時: {at}
@@ -37,7 +37,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 
 次の時刻監査に合格すると、タイムスタンプの発行を再開できます。`,
   ),
-  deviceFailing: letter(
+  deviceFailing: template(
     '時刻監査の不合格',
     `{device} が時刻監査に不合格となりました。
 発生日時: {since}
@@ -45,7 +45,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 合格するまで、この機器はタイムスタンプを発行できません。
 機器の時刻と、その同期元をご確認ください。続く場合は 1 日 1 回お知らせし、回復したときにもお知らせします。`,
   ),
-  deviceStillFailing: letter(
+  deviceStillFailing: template(
     '時刻監査の不合格が続いています',
     `{device} の時刻監査の不合格が続いています。
 発生日時: {since}
@@ -53,7 +53,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 
 合格するまで、この機器はタイムスタンプを発行できません。機器の時刻と、その同期元をご確認ください。`,
   ),
-  deviceRecovered: letter(
+  deviceRecovered: template(
     '時刻監査の合格（回復）',
     `{device} が再び時刻監査に合格しました。
 不合格の期間: {since} から {until} まで
@@ -61,7 +61,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 
 タイムスタンプの発行を再開できます。この期間の監査結果は、月次の報告書にも記載します。`,
   ),
-  clockOut: letter(
+  clockOut: template(
     '時刻監査局の時計の精度逸脱',
     `{site} の時計（{node}）が、公表している精度を保証できない状態になりました。
 発生日時: {since}
@@ -69,14 +69,14 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 この時計による時刻監査は直ちに止めました。監査は他の拠点が続けます。他の拠点も使えない間は時刻差証明書を発行できません。
 お客様の作業は必要ありません。復旧の見込みは、わかり次第お知らせします。`,
   ),
-  clockBack: letter(
+  clockBack: template(
     '時刻監査局の時計の復旧',
     `{site} の時計（{node}）が復旧し、公表している精度に戻りました。
 期間: {since} から {until} まで
 
 この期間に、この時計で時刻差証明書を発行したことはありません。お客様の作業は必要ありません。`,
   ),
-  recoveryExpected: letter(
+  recoveryExpected: template(
     '復旧の見込み',
     `サービスは次の日時までに復旧する見込みです。
 復旧見込み: {until}
@@ -87,7 +87,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 
 見込みが変わったときは、改めてお知らせします。`,
   ),
-  interruptionPlanned: letter(
+  interruptionPlanned: template(
     '計画停止のお知らせ',
     `次のとおり、サービスを計画的に停止します。
 開始: {from}
@@ -100,7 +100,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 停止中に監査を受けられない機器は、許可された時間が過ぎるとタイムスタンプを発行できなくなります。
 他の拠点に接続できる機器は、そのまま監査を受けられます。接続先の設定をご確認ください。`,
   ),
-  disclosureChanged: letter(
+  disclosureChanged: template(
     '公開文書の変更',
     `サービスの規程、または公開している情報を変更します。
 適用開始: {from}
@@ -109,7 +109,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 
 内容をご確認ください。`,
   ),
-  serviceSuspended: letter(
+  serviceSuspended: template(
     'サービスの停止',
     `サービスを停止します。
 開始: {from}
@@ -121,7 +121,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 停止中は時刻監査を受けられず、許可された時間が過ぎるとタイムスタンプを発行できなくなります。
 再開するときにお知らせします。`,
   ),
-  serviceResumed: letter(
+  serviceResumed: template(
     'サービスの再開',
     `サービスを再開しました。
 再開日時: {from}
@@ -130,7 +130,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 
 次の時刻監査に合格すると、タイムスタンプの発行を再開できます。`,
   ),
-  serviceTerminated: letter(
+  serviceTerminated: template(
     'サービスの終了',
     `サービスを終了します。
 終了日時: {from}
@@ -141,7 +141,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 終了後は時刻監査を受けられません。それまでに、他の時刻監査サービスへの移行をお願いします。
 これまでの時刻差証明書と記録は、終了後も検証できます。`,
   ),
-  incidentOpened: letter(
+  incidentOpened: template(
     '障害の発生',
     `サービスに障害が発生しました（障害番号 {incident}）。
 発生日時: {since}
@@ -150,19 +150,19 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 時刻差証明書を受け取れない機器は、許可された時間が過ぎるとタイムスタンプを発行できなくなります。
 復旧したときにお知らせします。`,
   ),
-  incidentChanged: letter(
+  incidentChanged: template(
     '障害の復旧見込み',
     `障害（障害番号 {incident}）の復旧見込みが変わりました。
 復旧見込み: {expected}`,
   ),
-  incidentClosed: letter(
+  incidentClosed: template(
     '障害の復旧',
     `障害（障害番号 {incident}）は復旧しました。
 期間: {since} から {until} まで
 
 タイムスタンプの発行が止まっている機器がないか、ご確認ください。`,
   ),
-  reportMade: letter(
+  reportMade: template(
     '月次レポートの発行',
     `{month} の月次レポートを発行しました。
 先に発行したレポートの訂正版です（訂正 {correction}）。
@@ -170,7 +170,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 メールには、書面（PDF）、表（CSV）、レポートの原本（.cbor）とその受領証を添付しています。
 原本と受領証は証拠となりますので、保存をお願いします。taactl report verify で検証できます。SDK や taactl report get でも取得できます。`,
   ),
-  keyCompromised: letter(
+  keyCompromised: template(
     '鍵の危殆化',
     `次の鍵が、第三者に知られたおそれがあります。この鍵の使用を直ちに止めました。
 機器: {device}
@@ -183,7 +183,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 この鍵は二度と使えません。機器の鍵の場合は、新しい鍵を作り、証明書を登録してください。
 第三者に知られたおそれのある時点以降、この鍵に基づく時刻差証明書には疑義が生じます。`,
   ),
-  keySuspended: letter(
+  keySuspended: template(
     '機器の鍵の一時停止',
     `{device} の鍵を一時停止しました。
 日時: {at}
@@ -192,7 +192,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 一時停止が解除されるまで、この鍵では時刻監査を受けられません。ほかに鍵がない機器は、タイムスタンプを発行できなくなります。
 発行済みの時刻差証明書には影響しません。下記へご連絡ください。`,
   ),
-  keyRestored: letter(
+  keyRestored: template(
     '機器の鍵の一時停止の解除',
     `{device} の鍵の一時停止を解除しました。
 日時: {at}
@@ -200,7 +200,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 
 この鍵で再び時刻監査を受けられます。`,
   ),
-  doubtRaised: letter(
+  doubtRaised: template(
     '時刻差証明書の疑義',
     `次の時刻差証明書とタイムスタンプは、正しさを保証できなくなりました（疑義番号 {doubt}）。
 原因: {cause}
@@ -212,7 +212,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 取得済みの証拠ファイルには、この疑義は反映されていません。taactl cert get で取得し直し、関係者にお知らせください。
 この期間の月次レポートは訂正します。対象期間を訂正したとき、または疑義を取り下げたときは、改めてお知らせします。`,
   ),
-  doubtCorrected: letter(
+  doubtCorrected: template(
     '疑義の対象期間の訂正',
     `疑義（疑義番号 {doubt}）の対象期間を訂正しました。訂正後の内容は次のとおりです。
 原因: {cause}
@@ -223,7 +223,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 
 証拠ファイルを taactl cert get で取得し直してください。内容が変わる月次レポートは訂正します。`,
   ),
-  doubtWithdrawn: letter(
+  doubtWithdrawn: template(
     '疑義の取り下げ',
     `次の疑義（疑義番号 {doubt}）を取り下げました。
 原因: {cause}
@@ -235,7 +235,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 危殆化が報告された鍵は、引き続き使用できません。
 証拠ファイルを taactl cert get で取得し直してください。内容が変わる月次レポートは訂正します。`,
   ),
-  recordsLost: letter(
+  recordsLost: template(
     '記録の消失と全機器の保留',
     `障害のため、時刻監査局を復旧しました。次の期間の記録は失われています。
 開始: {since}
@@ -246,7 +246,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 この期間に発行停止の指示や鍵の危殆化があった場合は、下記へお知らせください。この期間に機器が受け取った時刻差証明書と受領証は、保存をお願いします。
 この期間のタイムスタンプには疑義が生じます。保留を解除したときは、改めてお知らせします。`,
   ),
-  holdReleased: letter(
+  holdReleased: template(
     '復旧後の保留の解除',
     `復旧後に保留としていた機器について、保留を解除しました。
 台数: {released}

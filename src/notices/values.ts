@@ -5,7 +5,7 @@ import { noticeKinds, type NoticeFacts, type NoticeKind } from '../authority/sub
 import type { CborMap, CborValue } from '../base/cbor.js';
 import { isMap } from '../base/cbor-reader.js';
 import type { LeapTable } from '../time/leap-table.js';
-import { formatNs } from '../time/length-text.js';
+import { formatNs } from '../time/duration-text.js';
 import { taiNs } from '../time/types.js';
 import { formatJst, formatUtc } from '../time/utc-label.js';
 import { oneLine } from './template.js';
@@ -24,7 +24,7 @@ export interface NoticeRecord {
 }
 
 /** Null if the record is no notice, or of a kind that this program does not know. */
-export function noticeIn(leaf: number, record: CborMap): NoticeRecord | null {
+export function readNoticeRecord(leaf: number, record: CborMap): NoticeRecord | null {
   const notice = recordAs('notice', record);
   if (notice === null) return null;
   const kind = noticeKinds.find((known) => known === notice.kind);
@@ -35,7 +35,7 @@ export function noticeIn(leaf: number, record: CborMap): NoticeRecord | null {
     : null;
 }
 
-export interface Reader {
+export interface NoticeRecipient {
   readonly language: Language;
   readonly leapTable: LeapTable;
   /** The subscriber's name for a device; undefined if it is no longer known. */
@@ -45,18 +45,18 @@ export interface Reader {
 /** @param cause the record that the notice is about */
 export function valuesOf(
   { leaf, facts, time }: NoticeRecord,
-  behind: CborMap | null,
-  reader: Reader,
+  cause: CborMap | null,
+  recipient: NoticeRecipient,
 ): Values {
-  const values: Record<string, string> = { at: instantText(time, reader.leapTable) };
+  const values: Record<string, string> = { at: instantText(time, recipient.leapTable) };
   for (const [name, value] of facts) {
-    const text = textOf(name, value, reader);
+    const text = textOf(name, value, recipient);
     if (text !== null) values[name] = text;
   }
-  const changes = changesIn(facts, reader.language);
+  const changes = changesIn(facts, recipient.language);
   if (changes !== '') values['changes'] = changes;
-  if (facts.has('doubt')) values['period'] = periodText(values['since'], values['until'], reader.language);
-  const { reason = '' } = commonOf(behind);
+  if (facts.has('doubt')) values['period'] = periodText(values['since'], values['until'], recipient.language);
+  const { reason = '' } = commonOf(cause);
   if (reason.trim() !== '') values['reason'] = oneLine(reason);
   // A report has a `number` fact too, but `{number}` in a template is always the number of the notice.
   return { ...values, number: String(leaf) };
@@ -78,7 +78,11 @@ export function plainValuesOf(
 
 const isInstant = (name: string): boolean => ['since', 'from', 'until', 'expected'].includes(name);
 
-function textOf(name: string, value: CborValue, { language, leapTable, nameOf }: Reader): string | null {
+function textOf(
+  name: string,
+  value: CborValue,
+  { language, leapTable, nameOf }: NoticeRecipient,
+): string | null {
   if (isInstant(name)) return instantText(BigInt(value as number), leapTable);
   if (typeof value === 'number') return String(value);
   if (typeof value !== 'string') return null;

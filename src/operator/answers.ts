@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { RpcError } from '../wire/rpc-error.js';
 import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
-import type { Connection, Connected } from './connection.js';
+import type { Connection, ClusterAccess } from './connection.js';
 import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
 import type { Order } from '../authority/orders/index.js';
 import { CliError, exitCodes } from './errors.js';
@@ -12,7 +12,7 @@ import type { Issuer } from '../verify/doubts/key-history.js';
 const prefixes = ['RAFT_ROLE_', 'CLOCK_STATE_', 'LEAP_STATE_', 'VERDICT_', 'TIMESCALE_'];
 
 /** `RAFT_ROLE_PRE_CANDIDATE` → `preCandidate`; an unspecified value is null. */
-export function word(name: string): string | null {
+export function enumLabel(name: string): string | null {
   const prefix = prefixes.find((candidate) => name.startsWith(candidate));
   if (prefix === undefined) return name;
   const bare = name.slice(prefix.length);
@@ -28,7 +28,7 @@ export type NodeAnswer<T> = { readonly node: string } & (
 );
 
 /** Every node's status. @throws RpcError of the last node when none answers */
-export async function statusOfAll(connection: Connection): Promise<readonly StatusAnswer[]> {
+export async function fetchAllStatuses(connection: Connection): Promise<readonly StatusAnswer[]> {
   const answers = await connection.callAll('GetStatus', {});
   const last = answers.at(-1);
   if (last !== undefined && 'error' in last && answers.every((answer) => 'error' in answer)) throw last.error;
@@ -40,14 +40,14 @@ export type StatusAnswer = NodeAnswer<GetStatusResponse__Output>;
 /** The leader's view, or else that of the first node that answered. */
 export function bestView(answers: readonly StatusAnswer[]): GetStatusResponse__Output | undefined {
   const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
-  return views.find(leads) ?? views[0];
+  return views.find(isLeader) ?? views[0];
 }
 
-export const leads = ({ role }: GetStatusResponse__Output): boolean => word(role) === 'leader';
+export const isLeader = ({ role }: GetStatusResponse__Output): boolean => enumLabel(role) === 'leader';
 
 /** @param device a device id, or empty for all; resolve typed names with `lookUpDevice` first */
-export async function clientsOf(
-  { connection }: Connected,
+export async function fetchClients(
+  { connection }: ClusterAccess,
   device: string,
 ): Promise<readonly Client__Output[]> {
   await connection.askNewest();
@@ -69,7 +69,7 @@ export async function requireVersion(connection: Connection, order: Order): Prom
 }
 
 /** The members in the genesis, whose issuing keys appear in no record. */
-export async function firstMembers(connection: Connection): Promise<readonly Issuer[]> {
+export async function fetchGenesisMembers(connection: Connection): Promise<readonly Issuer[]> {
   const { verifyGenesis } = await import('../verify/genesis.js');
   const { nodeVerifier } = await import('../base/crypto.js');
   const { value } = await connection.call('GetGenesis', {});

@@ -60,7 +60,7 @@ type Unary<M extends Method> = (
   callback: (error: ServiceError | null, value?: Answer<M>) => void,
 ) => ClientUnaryCall;
 
-const changing: readonly Method[] = ['SubmitCommand', 'PutDocument', 'TransferLeadership', 'TestMail'];
+const mutatingMethods: readonly Method[] = ['SubmitCommand', 'PutDocument', 'TransferLeadership', 'TestMail'];
 
 interface Node {
   readonly endpoint: Endpoint;
@@ -77,7 +77,7 @@ export class Connection {
   readonly isReadOnly: boolean;
   readonly nodes: readonly Node[];
   readonly #signal: AbortSignal | undefined;
-  #turn: readonly Node[];
+  #callOrder: readonly Node[];
 
   constructor(options: ConnectionOptions) {
     this.cluster = options.cluster;
@@ -99,12 +99,12 @@ export class Connection {
         own: this.isOfSubscriber ? [open('taa.v1.SubscriberService'), open('taa.v1.ReportService')] : null,
       };
     });
-    this.#turn = this.nodes;
+    this.#callOrder = this.nodes;
   }
 
   /** The nodes in the order in which calls try them. */
-  inTurn(): readonly Node[] {
-    return this.#turn;
+  inCallOrder(): readonly Node[] {
+    return this.#callOrder;
   }
 
   /**
@@ -116,23 +116,24 @@ export class Connection {
     request: Request<M>,
     deadlineMs: number = this.isOfSubscriber ? SUBSCRIBER_DEADLINE_MS : CALL_DEADLINE_MS,
   ): Promise<{ readonly value: Answer<M>; readonly node: string }> {
-    if (this.isReadOnly && changing.includes(method)) throw new Error(`a dry run does not call ${method}`);
-    let told = new RpcError('UNREACHABLE', 'no endpoint was given');
-    for (const node of this.inTurn()) {
+    if (this.isReadOnly && mutatingMethods.includes(method))
+      throw new Error(`a dry run does not call ${method}`);
+    let failure = new RpcError('UNREACHABLE', 'no endpoint was given');
+    for (const node of this.inCallOrder()) {
       try {
         const value = await unary(node, method, request, deadlineMs, this.#signal);
         // Try this node first from now on; otherwise every page of a log would wait for the deadline of a dead node.
-        this.#turn = [node, ...this.#turn.filter((other) => other !== node)];
+        this.#callOrder = [node, ...this.#callOrder.filter((other) => other !== node)];
         return { value, node: node.endpoint.node };
       } catch (error) {
         const failed = RpcError.from(error);
         // A caller who suspends themselves is refused by the next node when retrying. Report the earlier error then: the order may have
         // taken effect.
-        if (!failed.retryable) throw isAboutCaller(failed) && mayHaveActed(told) ? told : failed;
-        if (!mayHaveActed(told)) told = failed;
+        if (!failed.retryable) throw isAboutCaller(failed) && mayHaveActed(failure) ? failure : failed;
+        if (!mayHaveActed(failure)) failure = failed;
       }
     }
-    throw told;
+    throw failure;
   }
 
   /** Asks every node; the answers come in the order of the endpoints, with an error where one did not answer. */
@@ -167,13 +168,16 @@ export class Connection {
       answers.map((answer) => [answer.node, 'value' in answer ? Number(answer.value.logSize) : -1]),
     );
     const sizeOf = ({ endpoint }: Node): number => sizes.get(endpoint.node) ?? -1;
-    this.#turn = [...this.nodes].sort((a, b) => sizeOf(b) - sizeOf(a));
+    this.#callOrder = [...this.nodes].sort((a, b) => sizeOf(b) - sizeOf(a));
   }
 
   /** Makes later calls try this node first. */
-  askFirst(node: string): void {
-    const isIt = ({ endpoint }: Node): boolean => endpoint.node === node;
-    this.#turn = [...this.#turn.filter(isIt), ...this.#turn.filter((other) => !isIt(other))];
+  preferNode(node: string): void {
+    const isPreferred = ({ endpoint }: Node): boolean => endpoint.node === node;
+    this.#callOrder = [
+      ...this.#callOrder.filter(isPreferred),
+      ...this.#callOrder.filter((other) => !isPreferred(other)),
+    ];
   }
 
   close(): void {
@@ -230,7 +234,7 @@ const notForSubscribers = ({ address }: Endpoint): RpcError =>
     `${address} does not answer subscribers; they use the address that their TSAs connect to`,
   );
 
-export interface Connected {
+export interface ClusterAccess {
   readonly connection: Connection;
   readonly credentials: Credentials;
 }

@@ -6,7 +6,7 @@
 import { createPrivateKey } from 'node:crypto';
 import { holdersIn, ownChain } from '../files/certificate-chain.js';
 import { fileKinds, readNamedFile } from '../files/named-file.js';
-import { certificatesOf, encryptCommand, insteadOf } from '../pki/foreign-files.js';
+import { certificatesOf, encryptCommand, explainWrongFile } from '../pki/foreign-files.js';
 import { readKeyFile, readPassphrase } from '../pki/key-store.js';
 import { encodePem } from '../pki/pem.js';
 import { softwareSigner } from '../pki/signer.js';
@@ -14,7 +14,7 @@ import type { TlsMaterial } from '../pki/tls.js';
 import { equalBytes } from '../base/bytes.js';
 import { parseIdentity, type Identity } from '../verify/identity.js';
 import { parseCertificate, type Certificate } from '../base/x509.js';
-import type { Person } from './ordering.js';
+import type { Person } from './submit-order.js';
 
 export { readPassphrase };
 
@@ -105,6 +105,7 @@ export function identityOf(file: string, { uris }: Certificate): Identity {
 export function certificatesIn(file: string): readonly Uint8Array[] {
   const bytes = readNamedFile(file, fileKinds.pem);
   const found = certificatesOf(bytes);
-  if (found.length === 0) throw new CredentialError(`${file} ${insteadOf('certificate', file, bytes)}`);
+  if (found.length === 0)
+    throw new CredentialError(`${file} ${explainWrongFile('certificate', file, bytes)}`);
   return found;
 }

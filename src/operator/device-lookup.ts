@@ -2,20 +2,20 @@
 
 import { RpcError } from '../wire/rpc-error.js';
 import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
-import type { Connected } from './connection.js';
+import type { ClusterAccess } from './connection.js';
 import { CliError, exitCodes, usageError } from './errors.js';
 
 type Named = Pick<Client__Output, 'device' | 'identity'>;
 
 /** Ids and names contain no capitals, spaces or full-width letters, but people and their input methods type them. */
-const asWritten = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
+const normaliseName = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
 
 /**
  * The devices that match a text: by id, else by whole name or identity, else by prefix. Ids come first because scripts use them, and a
  * device must not capture another's orders by its choice of name.
  */
-export function devicesMeant<T extends Named>(devices: readonly T[], text: string): readonly T[] {
-  const wanted = asWritten(text);
+export function matchDevices<T extends Named>(devices: readonly T[], text: string): readonly T[] {
+  const wanted = normaliseName(text);
   if (wanted === '') return [];
   const byId = devices.filter(({ device }) => device === wanted);
   if (byId.length > 0) return byId;
@@ -28,11 +28,11 @@ export function devicesMeant<T extends Named>(devices: readonly T[], text: strin
 export const isDeviceId = (text: string): boolean => /^d-[0-9a-f]{16}$/.test(text);
 
 /** How many candidates an error message lists, so that it stays readable. */
-const MOST_NAMED = 8;
+const MAX_CANDIDATES = 8;
 
 /** @throws CliError unless exactly one device matches */
-export function theDevice<T extends Named>(devices: readonly T[], text: string): T {
-  const [found, ...others] = devicesMeant(devices, text);
+export function selectDevice<T extends Named>(devices: readonly T[], text: string): T {
+  const [found, ...others] = matchDevices(devices, text);
   if (found === undefined)
     throw new CliError(
       exitCodes.failed,
@@ -40,7 +40,7 @@ export function theDevice<T extends Named>(devices: readonly T[], text: string):
       `there is no device ${text}; taactl client list shows names and ids`,
     );
   if (others.length === 0) return found;
-  const named = [found, ...others].slice(0, MOST_NAMED).map((each) => `${nameOf(each)} (${each.device})`);
+  const named = [found, ...others].slice(0, MAX_CANDIDATES).map((each) => `${nameOf(each)} (${each.device})`);
   const more = others.length + 1 - named.length;
   throw usageError(
     `${text} may be any of ${named.join(', ')}${more === 0 ? '' : ` and ${more} more`}; give more of the name, or the id`,
@@ -48,17 +48,17 @@ export function theDevice<T extends Named>(devices: readonly T[], text: string):
 }
 
 /** @throws CliError unless exactly one device matches */
-export async function deviceNamed({ connection }: Connected, text: string): Promise<Client__Output> {
+export async function lookUpDevice({ connection }: ClusterAccess, text: string): Promise<Client__Output> {
   await connection.askNewest();
   try {
-    const { value } = await connection.call('ListClients', { device: asWritten(text) });
+    const { value } = await connection.call('ListClients', { device: normaliseName(text) });
     const [found] = value.clients;
     if (found !== undefined && value.clients.length === 1) return found;
   } catch (error) {
     if (!(error instanceof RpcError) || error.reason !== 'NOT_FOUND') throw error;
   }
   const { value } = await connection.call('ListClients', { device: '' });
-  return theDevice(value.clients, text);
+  return selectDevice(value.clients, text);
 }
 
 /** What people call a device: the last part of taa://<cluster>/client/<name>. */

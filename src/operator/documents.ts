@@ -5,10 +5,10 @@ import { sha256 } from '../base/crypto.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Connection } from './connection.js';
 
-const PIECE = 512 * 1024;
+const CHUNK_BYTES = 512 * 1024;
 /** How long to wait for replication to a majority. Links between sites may be slow, and each reply waits a few seconds for progress. */
-const UNTIL_SPREAD_MS = 300_000;
-const ANSWER_MS = 15_000;
+const REPLICATION_TIMEOUT_MS = 300_000;
+const CALL_TIMEOUT_MS = 15_000;
 
 export interface Document {
   readonly salt: Uint8Array;
@@ -32,14 +32,14 @@ export function documentOf(secret: Uint8Array, bytes: Uint8Array): Document {
 export async function sendDocument(connection: Connection, { salt, bytes, hash }: Document): Promise<void> {
   const put = async (at: number, data: Uint8Array) => {
     const request = { hash, salt, size: bytes.length, at, data };
-    return (await connection.call('PutDocument', request, ANSWER_MS)).value;
+    return (await connection.call('PutDocument', request, CALL_TIMEOUT_MS)).value;
   };
-  const until = Date.now() + UNTIL_SPREAD_MS;
+  const until = Date.now() + REPLICATION_TIMEOUT_MS;
   let answer = await put(0, new Uint8Array(0));
   for (;;) {
     // Continue from what the node reports: after a failover, another node may have received less.
     const have = Number(answer.have);
-    if (have < bytes.length) answer = await put(have, bytes.subarray(have, have + PIECE));
+    if (have < bytes.length) answer = await put(have, bytes.subarray(have, have + CHUNK_BYTES));
     else if (answer.holders.length >= answer.needed) return;
     else if (Date.now() < until) answer = await put(have, new Uint8Array(0));
     else
@@ -58,7 +58,7 @@ export const fetchDocument = async (connection: Connection, hash: Uint8Array): P
 export async function fetchSalted(connection: Connection, hash: Uint8Array): Promise<Omit<Document, 'hash'>> {
   const parts: Uint8Array[] = [];
   for (let at = 0; ;) {
-    const { salt, size, data } = (await connection.call('GetDocument', { hash, at }, ANSWER_MS)).value;
+    const { salt, size, data } = (await connection.call('GetDocument', { hash, at }, CALL_TIMEOUT_MS)).value;
     parts.push(new Uint8Array(data));
     at += data.length;
     if (at < Number(size) && data.length > 0) continue;

@@ -27,7 +27,7 @@ export const NOT_KEPT: FetchedDoubts = {
 
 /** The doubts file of a device, dated about now for staff, and up to a minute ago for subscribers. It is not verified here: give it to `verifyDoubts`. @throws RpcError */
 export async function fetchDoubtsFile(connection: Connection, device: string): Promise<FetchedDoubts> {
-  const answer = await unlessUnknown(connection.call('GetDoubts', { device }, FILE_DEADLINE_MS));
+  const answer = await nullIfUnimplemented(connection.call('GetDoubts', { device }, FILE_DEADLINE_MS));
   const file = new Uint8Array(answer?.value.file ?? []);
   return file.length === 0 ? NOT_KEPT : { ok: true, file };
 }
@@ -41,12 +41,12 @@ export interface ListedDoubts {
 
 /** The doubts in the state of a node, without proof. Null while the state machine version is below 7. @throws RpcError */
 export async function listDoubts(connection: Connection): Promise<ListedDoubts | null> {
-  const listed = (await unlessUnknown(connection.call('ListDoubts', {})))?.value;
+  const listed = (await nullIfUnimplemented(connection.call('ListDoubts', {})))?.value;
   return listed?.kept === true ? { doubts: listed.doubts.map(doubtOf), complete: listed.complete } : null;
 }
 
 /** A node whose program lacks the call cannot be part of a cluster at version 7. */
-const unlessUnknown = <T>(call: Promise<T>): Promise<T | null> =>
+const nullIfUnimplemented = <T>(call: Promise<T>): Promise<T | null> =>
   call.catch((error: unknown) => {
     if (error instanceof RpcError && error.reason === 'METHOD_UNKNOWN') return null;
     throw error;

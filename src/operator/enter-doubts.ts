@@ -8,7 +8,7 @@ import type { DoubtsInLog } from '../verify/doubts/doubts-in-log.js';
 import { MAX_STATEMENT } from '../verify/orders.js';
 
 /** Bytes available for doubts; the rest of the statement is reserved for its envelope. */
-const ROOM = MAX_STATEMENT - 1_024;
+const MAX_DOUBT_BYTES = MAX_STATEMENT - 1_024;
 /** Devices per doubt in one order. Any further devices remain missing, so the next order adds them. */
 const MAX_DEVICES_EACH = 256;
 
@@ -25,7 +25,7 @@ export function orderToEnter(found: DoubtsInLog, size: number): Order<'enterDoub
   for (const whole of missing) {
     const doubt = { ...whole, devices: whole.devices.slice(0, MAX_DEVICES_EACH) };
     bytes += encode(doubtBody(doubt)).length;
-    const fits = bytes <= ROOM && doubts.length < MAX_ENTERED;
+    const fits = bytes <= MAX_DOUBT_BYTES && doubts.length < MAX_ENTERED;
     if (fits) doubts.push(doubt);
     isAll &&= fits && doubt.devices.length === whole.devices.length;
   }

@@ -27,7 +27,7 @@ import {
 import { formatIdentity, isIdentityName, parseIdentity } from '../verify/identity.js';
 import { isNodeName, MAX_VOTERS, type Member } from '../verify/members/membership.js';
 import { CertificateError, checkChain, parseCertificate, type Certificate } from '../base/x509.js';
-import type { Person } from './ordering.js';
+import type { Person } from './submit-order.js';
 import { certificatesIn, readCertificateFile } from './credentials.js';
 
 /** An input file of the genesis is wrong. */
@@ -77,7 +77,7 @@ export function makeGenesis(request: GenesisRequest): {
     administrators,
     trustAnchors: roots.map(({ der }) => der),
     policy,
-    trust: { quorum, distinctSites: request.distinctSites ?? Math.min(quorum, sitesLeft(sites)) },
+    trust: { quorum, distinctSites: request.distinctSites ?? Math.min(quorum, defaultDistinctSites(sites)) },
     stateMachineVersion: SUPPORTED_VERSION,
   });
   const signature = request.signer.signer.signNow(genesisToBeSigned(document));
@@ -86,7 +86,7 @@ export function makeGenesis(request: GenesisRequest): {
 }
 
 /** The default for `distinctSites`: any one site may fail, but at least two must sign. With only two sites, both must. */
-const sitesLeft = (sites: number): number => (sites > 2 ? sites - 1 : sites);
+const defaultDistinctSites = (sites: number): number => (sites > 2 ? sites - 1 : sites);
 
 /**
  * Rejects now what consensus would refuse later, when the genesis can no longer be changed.

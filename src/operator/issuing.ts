@@ -11,7 +11,7 @@ import { stringify } from 'yaml';
 import { ownChain } from '../files/certificate-chain.js';
 import { fileKinds, readNamedFile, textOf } from '../files/named-file.js';
 import { createRoot, openAuthority, type CertificateAuthority } from '../pki/ca.js';
-import { insteadOf } from '../pki/foreign-files.js';
+import { explainWrongFile } from '../pki/foreign-files.js';
 import { readKeyFile } from '../pki/key-store.js';
 import { encodePem, pemContents } from '../pki/pem.js';
 import { generateKey, rawEd25519, softwareSigner, spkiOf } from '../pki/signer.js';
@@ -202,7 +202,7 @@ export function issueNode(request: NodeRequest): IssuedNode {
 export function publicKeyIn(file: string): Uint8Array {
   const bytes = readNamedFile(file, fileKinds.pem);
   const [der, another] = pemContents(textOf(bytes), 'PUBLIC KEY');
-  if (der === undefined) throw new CredentialError(`${file} ${insteadOf('publicKey', file, bytes)}`);
+  if (der === undefined) throw new CredentialError(`${file} ${explainWrongFile('publicKey', file, bytes)}`);
   if (another !== undefined)
     throw new CredentialError(`${file} holds several public keys; leave the right one in it`);
   try {

@@ -6,10 +6,10 @@ import { pastAuditsOf, type PastAuditMessage } from '../wire/past-audits.js';
 import { RpcError } from '../wire/rpc-error.js';
 
 /** Leaves requested per call; the server may send fewer. */
-const PAGE = 256;
+const LEAVES_PER_CALL = 256;
 
 /** Audits requested per call. */
-const AUDITS = 10_000;
+const AUDITS_PER_CALL = 10_000;
 
 /** Pause after a node limited the rate, or did not answer in the middle of a log; it grows with each attempt. */
 const PAUSE_MS = 500;
@@ -41,20 +41,23 @@ export class LogReader {
 
   /** Leaves from `start` on, at least one. */
   async page(start: number, count: number): Promise<readonly Uint8Array[]> {
-    const { value } = await this.#connection.call('GetEntries', { start, count: Math.min(count, PAGE) });
+    const { value } = await this.#connection.call('GetEntries', {
+      start,
+      count: Math.min(count, LEAVES_PER_CALL),
+    });
     return value.leaves.map(plain);
   }
 
   /** Yields the leaves `start` … `end − 1` in order. Ten years of log take hours to read, so failed calls are retried. */
   async *leaves(start: number, end: number): AsyncGenerator<{ index: number; leaf: Uint8Array }> {
     for (let next = start; next < end;) {
-      const leaves = await this.#pageWithin(next, end - next, next === start ? 1 : ATTEMPTS);
+      const leaves = await this.#pageWithRetries(next, end - next, next === start ? 1 : ATTEMPTS);
       if (leaves.length === 0) return;
       for (const leaf of leaves.slice(0, end - next)) yield { index: next++, leaf };
     }
   }
 
-  async #pageWithin(start: number, count: number, attempts: number): ReturnType<LogReader['page']> {
+  async #pageWithRetries(start: number, count: number, attempts: number): ReturnType<LogReader['page']> {
     for (let attempt = 1; ; attempt += 1) {
       try {
         return await this.page(start, count);
@@ -78,8 +81,8 @@ export class LogReader {
     const found: (PastAuditMessage & { readonly device: string })[] = [];
     const span = { fromTaiNs: period.from.toString(), toTaiNs: (period.to + 1n).toString() };
     for (let start: number | null = 0; start !== null;) {
-      const question = { device, ...span, failed, start, count: AUDITS };
-      const { value } = await this.#connection.call('ListAudits', question);
+      const query = { device, ...span, failed, start, count: AUDITS_PER_CALL };
+      const { value } = await this.#connection.call('ListAudits', query);
       const { audits, next } = pastAuditsOf(value);
       for (const audit of audits) found.push({ device, ...audit });
       start = next;
@@ -88,20 +91,20 @@ export class LogReader {
   }
 
   /** Finds the oldest or the newest records that match a filter, and returns them in ascending order. */
-  async find(question: {
+  async find(query: {
     readonly filter: { readonly [K in 'type' | 'node' | 'device' | 'person']?: string | undefined };
     readonly start: number;
     readonly end: number;
     readonly limit: number;
     readonly newest: boolean;
   }): Promise<readonly { readonly index: number; readonly leaf: Uint8Array }[]> {
-    const { newest, limit } = question;
-    const { type = '', node = '', device = '', person = '' } = question.filter;
+    const { newest, limit } = query;
+    const { type = '', node = '', device = '', person = '' } = query.filter;
     const filter = { type, node, device, person };
-    let { start, end } = question;
+    let { start, end } = query;
     let found: { readonly index: number; readonly leaf: Uint8Array }[] = [];
     while (found.length < limit && start < end) {
-      const count = Math.min(PAGE, limit - found.length);
+      const count = Math.min(LEAVES_PER_CALL, limit - found.length);
       const { value } = await this.#connection.call('FindEntries', { ...filter, start, end, newest, count });
       const entries = value.entries.map(({ index, leaf }) => ({ index: Number(index), leaf: plain(leaf) }));
       found = newest ? [...entries, ...found] : [...found, ...entries];

@@ -4,7 +4,7 @@ import type { KeyObject } from 'node:crypto';
 import { existsSync, readdirSync, rmdirSync, unlinkSync } from 'node:fs';
 import { protectKey } from '../pki/key-protection.js';
 import { writeSecretFile } from '../pki/key-store.js';
-import { makeDirectoryNow, writeNewFile } from '../files/new-file.js';
+import { makeDirectorySync, writeNewFile } from '../files/new-file.js';
 
 /** The file exists already: keys and certificates are never overwritten. */
 export class FileExistsError extends Error {
@@ -48,7 +48,7 @@ export function writeTogether(files: readonly NewFile[], directory?: string): vo
 function makeDirectory(path: string): readonly (() => void)[] {
   let made: readonly string[];
   try {
-    made = makeDirectoryNow(path);
+    made = makeDirectorySync(path);
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
     if (code !== 'EEXIST' && code !== 'ENOTDIR') throw cause;

@@ -6,7 +6,7 @@ import { NS_PER_S, taiNs } from '../time/types.js';
 import type { GetStatusResponse__Output as View } from '../wire/gen/taa/v1/GetStatusResponse.js';
 import type { Interruption__Output as Interruption } from '../wire/gen/taa/v1/Interruption.js';
 
-export interface Heard {
+export interface CollectedStatus {
   /** The members in force. */
   readonly members: readonly { readonly node: string; readonly site: string; readonly kind: string }[];
   /** The status of each node that answered. */
@@ -20,18 +20,20 @@ const bestFirst: readonly SiteState[] = ['measuring', 'supporting', 'interrupted
 const secondsOf = (tai: string): number =>
   Number(posixNsFromTai(taiNs(BigInt(tai)), builtinLeapTable) / NS_PER_S);
 
-export function publicStatusOf(heard: Heard): Pick<PublicStatus, 'service' | 'sites' | 'interruptions'> {
-  const general = heard.interruptions.filter(({ scope }) => scope === 'all' || scope === 'site');
+export function publicStatusOf(
+  collected: CollectedStatus,
+): Pick<PublicStatus, 'service' | 'sites' | 'interruptions'> {
+  const general = collected.interruptions.filter(({ scope }) => scope === 'all' || scope === 'site');
   const begun = general.filter(({ inForce }) => inForce);
-  const stateOf = ({ node, site, kind }: Heard['members'][number]): SiteState => {
+  const stateOf = ({ node, site, kind }: CollectedStatus['members'][number]): SiteState => {
     if (begun.some(({ scope, name }) => scope === 'all' || name === site)) return 'interrupted';
-    const view = heard.views.find((one) => one.node === node);
+    const view = collected.views.find((one) => one.node === node);
     if (view === undefined) return 'silent';
     if (view.impairments.length > 0) return 'impaired';
     return kind === 'full' ? 'measuring' : 'supporting';
   };
-  const sites = [...new Set(heard.members.map(({ site }) => site))].sort().map((site) => {
-    const here = heard.members.filter((member) => member.site === site);
+  const sites = [...new Set(collected.members.map(({ site }) => site))].sort().map((site) => {
+    const here = collected.members.filter((member) => member.site === site);
     // A healthy witness does not make up for a node that measures.
     const full = here.filter(({ kind }) => kind === 'full');
     const states = (full.length > 0 ? full : here).map(stateOf);
@@ -39,7 +41,7 @@ export function publicStatusOf(heard: Heard): Pick<PublicStatus, 'service' | 'si
   });
   return {
     service:
-      heard.views.length === 0
+      collected.views.length === 0
         ? 'unreachable'
         : serviceOf(
             sites.map(({ state }) => state),

@@ -2,7 +2,7 @@
 
 import { builtinLeapTable } from '../time/leap-table.js';
 import type { TaiNs } from '../time/types.js';
-import { formatNs } from '../time/length-text.js';
+import { formatNs } from '../time/duration-text.js';
 import { formatUtc } from '../time/utc-label.js';
 
 const units = { m: 60_000_000_000n, h: 3_600_000_000_000n, d: 86_400_000_000_000n } as const;

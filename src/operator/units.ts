@@ -6,7 +6,7 @@ import { hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import { readUnitCertificate } from '../verify/time-stamp-token.js';
 import { decodeUnits, type Units } from '../verify/moment/units.js';
-import type { Connected } from './connection.js';
+import type { ClusterAccess } from './connection.js';
 
 /** A certificate's subject on one line. OpenSSL may fail to read the certificates of other authorities. */
 export function subjectOf(der: Uint8Array): string {
@@ -18,7 +18,7 @@ export function subjectOf(der: Uint8Array): string {
 }
 
 /** The subject, hash and expiry of a time-stamping unit's certificate. */
-export function unitOf(der: Uint8Array): {
+export function describeUnit(der: Uint8Array): {
   readonly subject: string;
   readonly sha256: string;
   readonly until: string;
@@ -32,7 +32,7 @@ export function unitOf(der: Uint8Array): {
 }
 
 /** Fetches the unit certificates that a device's hash refers to. */
-export async function unitsOf({ connection }: Connected, hash: Uint8Array): Promise<Units> {
+export async function fetchUnits({ connection }: ClusterAccess, hash: Uint8Array): Promise<Units> {
   if (hash.length === 0) return [];
   const { value } = await connection.call('GetBody', { hash });
   return decodeUnits(new Uint8Array(value.body)) ?? [];

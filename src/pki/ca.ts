@@ -19,7 +19,7 @@ import {
   encodeName,
   type CertificateFields,
 } from './certificate-encoding.js';
-import { quoted } from './foreign-files.js';
+import { shellQuote } from './foreign-files.js';
 import type { SynchronousSigner } from './signer.js';
 
 /**
@@ -116,7 +116,7 @@ export function requireIssuer({ der, authority, keyUsage }: Certificate): void {
   // A CA certificate without keyCertSign, which is what `openssl req -x509` makes by default.
   const subject = `/${name.replaceAll(/[/\\+]/g, String.raw`\$&`).replaceAll('\n', '/')}`;
   throw new IssueRefusedError(
-    `the certificate of the authority does not say that its key may sign certificates (keyUsage keyCertSign), and nobody would accept what it issues; make it again with the same key: openssl req -x509 -new -key KEY -days 3650 -utf8 -subj ${quoted(subject)} -addext keyUsage=critical,keyCertSign,cRLSign -out ca.crt`,
+    `the certificate of the authority does not say that its key may sign certificates (keyUsage keyCertSign), and nobody would accept what it issues; make it again with the same key: openssl req -x509 -new -key KEY -days 3650 -utf8 -subj ${shellQuote(subject)} -addext keyUsage=critical,keyCertSign,cRLSign -out ca.crt`,
   );
 }
 

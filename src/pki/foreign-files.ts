@@ -9,7 +9,7 @@ import { decodePem } from './pem.js';
 import { minIterations } from './passphrase.js';
 
 /** What the file should hold. `plainKey` is a key in the clear, for laboratories. */
-export type Wanted = 'key' | 'plainKey' | 'certificate' | 'publicKey' | 'pkcs12';
+export type ExpectedContent = 'key' | 'plainKey' | 'certificate' | 'publicKey' | 'pkcs12';
 
 type Kind =
   | 'certificate'
@@ -45,7 +45,7 @@ const names: Readonly<Record<Kind, string>> = {
 };
 
 /** The first match wins. PEM-style headers come first, because they are unambiguous. */
-const marks: readonly (readonly [mark: RegExp, kind: Kind])[] = [
+const textMarkers: readonly (readonly [mark: RegExp, kind: Kind])[] = [
   [/^-----BEGIN OPENSSH PRIVATE KEY-----/m, 'opensshKey'],
   [/^-----BEGIN ([A-Z]+ )?PRIVATE KEY-----/m, 'key'],
   [/^-----BEGIN (X509 )?CERTIFICATE-----/m, 'certificate'],
@@ -61,7 +61,7 @@ const marks: readonly (readonly [mark: RegExp, kind: Kind])[] = [
 ];
 
 /** Identifies DER files by the tags of the elements of the outermost sequence. */
-const shapes: readonly (readonly [tags: RegExp, kind: Kind])[] = [
+const derShapes: readonly (readonly [tags: RegExp, kind: Kind])[] = [
   [/^06 a0/, 'pkcs7'],
   [/^02 30( 30)?$/, 'pkcs12'],
   [/^02 (30 04|04|02 02)/, 'key'],
@@ -70,22 +70,22 @@ const shapes: readonly (readonly [tags: RegExp, kind: Kind])[] = [
   [/^30 30 03$/, 'certificate'],
 ];
 
-interface Found {
+interface DetectedFormat {
   readonly kind: Kind;
   readonly isDer: boolean;
 }
 
-function kindOf(bytes: Uint8Array): Found | null {
+function kindOf(bytes: Uint8Array): DetectedFormat | null {
   const magic = Buffer.from(bytes.subarray(0, 4)).toString('hex');
   if (magic === 'feedfeed' || magic === 'cececece') return { kind: 'javaStore', isDer: true };
   const text = textOf(bytes);
-  const marked = marks.find(([mark]) => mark.test(text));
+  const marked = textMarkers.find(([mark]) => mark.test(text));
   if (marked !== undefined) return { kind: marked[1], isDer: false };
   // Firefox and macOS write PKCS#12 files with an indefinite length, which DER does not allow.
   if (magic.startsWith('3080')) return { kind: 'pkcs12', isDer: true };
   try {
     const tags = tagsIn(bytes);
-    const kind = shapes.find(([shape]) => shape.test(tags))?.[1];
+    const kind = derShapes.find(([shape]) => shape.test(tags))?.[1];
     if (kind === undefined) return null;
     // A request begins with its version, a certificate with the tag of its version.
     const inner =
@@ -115,19 +115,19 @@ function tagsIn(der: Uint8Array): string {
  * The rest of an error message that begins with the file's name: what the file holds, and what to do.
  * @param file the path to use in suggested commands
  */
-export function insteadOf(wanted: Wanted, file: string, bytes: Uint8Array): string {
+export function explainWrongFile(wanted: ExpectedContent, file: string, bytes: Uint8Array): string {
   if (bytes.length === 0) return 'is empty; restore it from a copy';
   const found = kindOf(bytes);
   if (found === null && wanted === 'pkcs12') return 'is no PKCS#12 file; name another file';
-  if (found === null) return `holds no ${words[wanted]} in PEM; name another file`;
+  if (found === null) return `holds no ${contentNames[wanted]} in PEM; name another file`;
   const isKeyWanted = wanted === 'key' || wanted === 'plainKey';
   const says = found.kind === 'key' && !isKeyWanted ? 'a private key' : names[found.kind];
   const command = commandFor(wanted, found, file);
   if (command !== null) return `holds ${says}; convert it: ${command}`;
-  return `holds ${says}, not a ${words[wanted]}; ${elsewhere(wanted, found.kind)}`;
+  return `holds ${says}, not a ${contentNames[wanted]}; ${adviceFor(wanted, found.kind)}`;
 }
 
-const words: Readonly<Record<Wanted, string>> = {
+const contentNames: Readonly<Record<ExpectedContent, string>> = {
   key: 'private key',
   plainKey: 'private key',
   certificate: 'certificate',
@@ -136,46 +136,47 @@ const words: Readonly<Record<Wanted, string>> = {
 };
 
 /** The advice for a file that cannot be converted. */
-function elsewhere(wanted: Wanted, kind: Kind): string {
+function adviceFor(wanted: ExpectedContent, kind: Kind): string {
   if (wanted === 'certificate' && kind === 'request') return 'name the certificate that was issued for it';
   const isOther = ['certificate', 'request', 'key', 'publicKey'].includes(kind);
   return isOther && wanted !== 'pkcs12'
-    ? `name the ${words[wanted]} that belongs to it`
+    ? `name the ${contentNames[wanted]} that belongs to it`
     : 'name another file';
 }
 
 /** The openssl command that encrypts a key as `protectKey` does. It prompts for the passphrases. */
 export const encryptCommand = (file: string): string =>
-  `openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -iter ${minIterations} -in ${quoted(file)} -out ${quoted(`${file}.new`)}`;
+  `openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -iter ${minIterations} -in ${shellQuote(file)} -out ${shellQuote(`${file}.new`)}`;
 
 /** The command that converts the file to the expected form; null if there is none. */
-function commandFor(wanted: Wanted, { kind, isDer }: Found, file: string): string | null {
-  const from = `${isDer ? '-inform DER ' : ''}-in ${quoted(file)}`;
-  const to = (end: string): string => quoted(`${file}.${end}`);
-  const takeOver = (store: string): string =>
+function commandFor(wanted: ExpectedContent, { kind, isDer }: DetectedFormat, file: string): string | null {
+  const from = `${isDer ? '-inform DER ' : ''}-in ${shellQuote(file)}`;
+  const to = (end: string): string => shellQuote(`${file}.${end}`);
+  const importCommand = (store: string): string =>
     `taactl ca import ${store} --import-passphrase-file FILE ${wanted === 'plainKey' ? '--lab' : '--passphrase-file FILE'} --out DIRECTORY`;
-  if (kind === 'pkcs12' && wanted !== 'publicKey' && wanted !== 'pkcs12') return takeOver(quoted(file));
+  if (kind === 'pkcs12' && wanted !== 'publicKey' && wanted !== 'pkcs12')
+    return importCommand(shellQuote(file));
   if (kind === 'javaStore')
-    return `keytool -importkeystore -srckeystore ${quoted(file)} -destkeystore ${to('p12')} -deststoretype PKCS12, then ${takeOver(to('p12'))}`;
+    return `keytool -importkeystore -srckeystore ${shellQuote(file)} -destkeystore ${to('p12')} -deststoretype PKCS12, then ${importCommand(to('p12'))}`;
   switch (wanted) {
     case 'key':
     case 'plainKey': {
       const convert = (source: string): string =>
         wanted === 'key'
           ? encryptCommand(source).replace('-in ', isDer ? '-inform DER -in ' : '-in ')
-          : `openssl pkcs8 -topk8 -nocrypt ${isDer ? '-inform DER ' : ''}-in ${quoted(source)} -out ${quoted(`${source}.new`)}`;
+          : `openssl pkcs8 -topk8 -nocrypt ${isDer ? '-inform DER ' : ''}-in ${shellQuote(source)} -out ${shellQuote(`${source}.new`)}`;
       if (kind === 'key') return convert(file);
       if (kind === 'opensshKey')
-        return `cp ${quoted(file)} ${to('pem')} && ssh-keygen -p -m PEM -f ${to('pem')} && ${convert(`${file}.pem`)}`;
+        return `cp ${shellQuote(file)} ${to('pem')} && ssh-keygen -p -m PEM -f ${to('pem')} && ${convert(`${file}.pem`)}`;
       if (kind === 'puttyKey')
-        return `puttygen ${quoted(file)} -O private-openssh -o ${to('pem')} && ${convert(`${file}.pem`)}`;
+        return `puttygen ${shellQuote(file)} -O private-openssh -o ${to('pem')} && ${convert(`${file}.pem`)}`;
       return null;
     }
     case 'certificate':
       if (kind === 'pkcs7') return `openssl pkcs7 -print_certs ${from} -out ${to('pem')}`;
       return kind === 'trustedCertificate' ? `openssl x509 ${from} -out ${to('pem')}` : null;
     case 'publicKey':
-      return publicKeyCommand(kind, from, quoted(file), to('pub'));
+      return publicKeyCommand(kind, from, shellQuote(file), to('pub'));
     case 'pkcs12':
       return null;
   }
@@ -205,5 +206,5 @@ function publicKeyCommand(kind: Kind, from: string, file: string, to: string): s
 }
 
 /** Quotes text as a single shell word. */
-export const quoted = (text: string): string =>
+export const shellQuote = (text: string): string =>
   /^[\w./@%+,:=-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;

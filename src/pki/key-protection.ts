@@ -9,7 +9,7 @@ import { textOf } from '../files/named-file.js';
 import { requireAllowed } from '../base/allow-list.js';
 import { DerReader, Tag, derNull, integer, octetString, oid, sequence } from '../base/der.js';
 import { oids } from '../base/oids.js';
-import { encryptCommand, insteadOf } from './foreign-files.js';
+import { encryptCommand, explainWrongFile } from './foreign-files.js';
 import { minIterations, passphraseSpellings, typedPassphrase } from './passphrase.js';
 import { decodePem, encodePem } from './pem.js';
 import { CodedError } from '../base/errors.js';
@@ -59,7 +59,7 @@ export function openKey(pem: string | Uint8Array, passphrase: Uint8Array | null,
   const [block] = blocks;
   if (block === undefined) {
     const wanted = passphrase === null ? 'plainKey' : 'key';
-    throw new KeyProtectionError('KEY_UNREADABLE', `${where} ${insteadOf(wanted, where, bytes)}`);
+    throw new KeyProtectionError('KEY_UNREADABLE', `${where} ${explainWrongFile(wanted, where, bytes)}`);
   }
   if (blocks.length > 1) {
     throw new KeyProtectionError(
@@ -85,11 +85,11 @@ function openEncrypted(der: Uint8Array, passphrase: Uint8Array | null, where: st
     );
   }
   requireStrong(der, where);
-  return decrypted(der, passphraseSpellings(passphrase), where);
+  return decryptKey(der, passphraseSpellings(passphrase), where);
 }
 
 /** Decrypts the key with the first passphrase that works. */
-function decrypted(
+function decryptKey(
   der: Uint8Array,
   [passphrase = new Uint8Array(0), ...others]: readonly Uint8Array[],
   where: string,
@@ -99,7 +99,7 @@ function decrypted(
     return read({ key: Buffer.from(der), ...options }, where, 'PASSPHRASE_WRONG');
   } catch (error) {
     if (others.length === 0) throw error;
-    return decrypted(der, others, where);
+    return decryptKey(der, others, where);
   }
 }
 

@@ -24,7 +24,7 @@ import { dirname, join } from 'node:path';
 import { encodePem } from './pem.js';
 import { openKey, protectKey } from './key-protection.js';
 import { fileKinds, NamedFileError, readNamedFile, type FileKind } from '../files/named-file.js';
-import { makeDirectoryNow, syncDirectoryNow, writeNewFile } from '../files/new-file.js';
+import { makeDirectorySync, syncDirectorySync, writeNewFile } from '../files/new-file.js';
 import { typedPassphrase } from './passphrase.js';
 import { generateKey, softwareSigner, spkiOf, type KeyKind, type Signer } from './signer.js';
 import { CodedError } from '../base/errors.js';
@@ -55,7 +55,7 @@ const keyName = /^[a-z0-9][a-z0-9._-]{0,63}$/;
 
 /** Opens (and makes, mode 0700) a directory of key files `<name>.key`. */
 export function openKeyDirectory({ directory, passphrase }: KeyDirectoryOptions): KeyStore {
-  makeDirectoryNow(directory);
+  makeDirectorySync(directory);
   requireUnwritableByOthers(directory);
   const opened = new Map<string, KeyObject>();
 
@@ -159,33 +159,33 @@ export function writeSecretFile(file: string, contents: string): void {
   } finally {
     unlinkSync(temporary);
   }
-  syncDirectoryNow(dirname(file));
+  syncDirectorySync(dirname(file));
 }
 
 /**
  * Renames the key `next`, if it exists, to `name`, and destroys the old key's file. A key exists under `name` at every moment, and the next
  * call completes an interrupted rotation. Flash memory may retain the overwritten key, in encrypted form.
  */
-export function succeedKeyFile(directory: string, name: string, next: string): void {
+export function rotateKeyFile(directory: string, name: string, next: string): void {
   const [present, successor] = [keyFile(directory, name), keyFile(directory, next)];
-  destroySpentKey(directory, name);
+  destroyRetiredKey(directory, name);
   if (!existsSync(successor)) return;
   linkSync(present, keyFile(directory, `${name}.spent`));
   renameSync(successor, present);
-  syncDirectoryNow(directory);
-  destroySpentKey(directory, name);
+  syncDirectorySync(directory);
+  destroyRetiredKey(directory, name);
 }
 
 const keyFile = (directory: string, name: string): string => join(directory, `${name}.key`);
 
 /** Destroys the previous key's file, if a rotation has left it behind. */
-export function destroySpentKey(directory: string, name: string): void {
-  const [present, spent] = [keyFile(directory, name), keyFile(directory, `${name}.spent`)];
-  if (!existsSync(spent)) return;
+export function destroyRetiredKey(directory: string, name: string): void {
+  const [present, retired] = [keyFile(directory, name), keyFile(directory, `${name}.spent`)];
+  if (!existsSync(retired)) return;
   // If the rotation was interrupted before the rename, this is still a hard link to the present key.
-  if (statSync(spent).ino !== statSync(present).ino) overwrite(spent);
-  unlinkSync(spent);
-  syncDirectoryNow(dirname(spent));
+  if (statSync(retired).ino !== statSync(present).ino) overwrite(retired);
+  unlinkSync(retired);
+  syncDirectorySync(dirname(retired));
 }
 
 function overwrite(file: string): void {

@@ -6,14 +6,14 @@ import { textOf } from '../files/named-file.js';
 export const minIterations = 600_000;
 
 /** A byte order mark of UTF-8 or UTF-16, as editors on Windows put it before a text. */
-const hasMark = ([first, second, third]: Uint8Array): boolean =>
+const hasByteOrderMark = ([first, second, third]: Uint8Array): boolean =>
   (first === 0xff && second === 0xfe) ||
   (first === 0xfe && second === 0xff) ||
   (first === 0xef && second === 0xbb && third === 0xbf);
 
 /** The passphrase as somebody would type it, in UTF-8, without the byte order mark and line end that an editor added. */
 export const typedPassphrase = (passphrase: Uint8Array): Uint8Array =>
-  hasMark(passphrase) ? Buffer.from(textOf(passphrase).replace(/\r?\n$/, '')) : passphrase;
+  hasByteOrderMark(passphrase) ? Buffer.from(textOf(passphrase).replace(/\r?\n$/, '')) : passphrase;
 
 /**
  * The encodings that other programs may have used for this passphrase, the most likely first. macOS sometimes decomposes accents, and
@@ -21,7 +21,7 @@ export const typedPassphrase = (passphrase: Uint8Array): Uint8Array =>
  */
 export function passphraseSpellings(passphrase: Uint8Array): readonly Uint8Array[] {
   const typed = typedPassphrase(passphrase);
-  const text = textIn(typed);
+  const text = decodeUtf8OrNull(typed);
   const normal = text === null ? [] : [text.normalize('NFC'), text.normalize('NFD')];
   const all = [typed, ...normal.map((each) => Buffer.from(each)), passphrase];
   return all.filter((each, i) => all.findIndex((other) => Buffer.compare(each, other) === 0) === i);
@@ -35,9 +35,9 @@ const MIN_DIFFERENT = 6;
  * Why a passphrase is too weak to protect a new key, or null. A test can find only what is plainly weak: passing it does not show that
  * a passphrase is hard to guess.
  */
-export function weaknessOf(passphrase: Uint8Array): string | null {
+export function passphraseWeakness(passphrase: Uint8Array): string | null {
   const typed = typedPassphrase(passphrase);
-  const text = (textIn(typed)?.normalize('NFC') ?? Buffer.from(typed).toString('latin1')).trim();
+  const text = (decodeUtf8OrNull(typed)?.normalize('NFC') ?? Buffer.from(typed).toString('latin1')).trim();
   const characters = Array.from(text);
   if (characters.length < MIN_CHARACTERS) return `it has fewer than ${MIN_CHARACTERS} characters`;
   if (new Set(characters).size < MIN_DIFFERENT)
@@ -47,7 +47,7 @@ export function weaknessOf(passphrase: Uint8Array): string | null {
 }
 
 /** Null if the bytes are not valid UTF-8. */
-export function textIn(bytes: Uint8Array): string | null {
+export function decodeUtf8OrNull(bytes: Uint8Array): string | null {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch {

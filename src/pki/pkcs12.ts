@@ -8,8 +8,8 @@ import { createHmac, createPrivateKey, type KeyObject } from 'node:crypto';
 import forge from 'node-forge';
 import { equalBytes } from '../base/bytes.js';
 import { parseCertificate, type Certificate } from '../base/x509.js';
-import { insteadOf } from './foreign-files.js';
-import { passphraseSpellings, textIn } from './passphrase.js';
+import { explainWrongFile } from './foreign-files.js';
+import { passphraseSpellings, decodeUtf8OrNull } from './passphrase.js';
 import { spkiOf } from './signer.js';
 
 export class Pkcs12Error extends Error {
@@ -57,7 +57,7 @@ function openContainer(file: Uint8Array, passphrase: Uint8Array, name: string): 
     pfx = forge.asn1.fromDer(forge.util.createBuffer(Buffer.from(file)));
     content = octetsOf(child(pfx, 1, 1, 0));
   } catch (cause) {
-    throw new Pkcs12Error(`${name} ${insteadOf('pkcs12', name, file)}`, { cause });
+    throw new Pkcs12Error(`${name} ${explainWrongFile('pkcs12', name, file)}`, { cause });
   }
   const mac = (pfx.value as Asn1[])[2];
   const texts = textsOf(passphrase).filter((text) => mac === undefined || hasMac(mac, content, text));
@@ -75,7 +75,7 @@ function openContainer(file: Uint8Array, passphrase: Uint8Array, name: string): 
 /** The candidate passwords: each spelling as text, and with each byte as one character, as OpenSSL before 1.1.0 read it. */
 function textsOf(passphrase: Uint8Array): readonly string[] {
   const spellings = passphraseSpellings(passphrase);
-  const texts = spellings.flatMap((bytes) => textIn(bytes) ?? []);
+  const texts = spellings.flatMap((bytes) => decodeUtf8OrNull(bytes) ?? []);
   return [...new Set([...texts, ...spellings.map((bytes) => Buffer.from(bytes).toString('latin1'))])];
 }
 

@@ -84,7 +84,7 @@ export function nodeSigner(
 ): {
   issue(message: Uint8Array, done: SignDone): void;
   cosign(message: Uint8Array, done: SignDone): void;
-  testify(message: Uint8Array, done: SignDone): void;
+  signCommand(message: Uint8Array, done: SignDone): void;
 } {
   if (issuing.algorithm !== 'ecdsa-p256-sha256') {
     throw new TypeError(
@@ -101,7 +101,7 @@ export function nodeSigner(
     cosign: (message, done) => {
       log.sign(message, done);
     },
-    testify: (message, done) => {
+    signCommand: (message, done) => {
       log.sign(message, done);
     },
   };

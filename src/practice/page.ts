@@ -3,11 +3,11 @@
 import { colours } from '../report/rendering/colours.js';
 import { civilFromDays } from '../time/utc-label.js';
 import { readSource, type Section } from './source.js';
-import type { PracticeText, Revision, Version } from './version.js';
+import type { PracticeText, Revision, PracticeVersion } from './version.js';
 import type { Language } from '../base/language.js';
 import { escapeHtml } from '../base/safe-text.js';
 
-const words = {
+const messages = {
   ja: {
     name: '日本語',
     contents: '目次',
@@ -48,10 +48,10 @@ th { font-weight: normal; color: ${colours.quiet}; }
 /** The permanent file name of a version's page, in the same folder as the newest page. */
 export const pageName = (number: number): string => `version-${number}.html`;
 
-export function pageOf(version: Version): string {
+export function pageOf(version: PracticeVersion): string {
   const { texts } = version;
   const links = texts.map(
-    ({ language }) => `<a href="#${language}" lang="${language}">${words[language].name}</a>`,
+    ({ language }) => `<a href="#${language}" lang="${language}">${messages[language].name}</a>`,
   );
   return [
     '<!DOCTYPE html>',
@@ -74,10 +74,10 @@ export function pageOf(version: Version): string {
   ].join('\n');
 }
 
-function articleOf({ language, text }: PracticeText, version: Version): readonly string[] {
+function articleOf({ language, text }: PracticeText, version: PracticeVersion): readonly string[] {
   const { title, sections } = readSource(text);
   const [preface, ...headed] = sections;
-  const { contents, history, columns, inForce } = words[language];
+  const { contents, history, columns, inForce } = messages[language];
   const idOf = ({ item }: Section, at: number): string => `${language}-${item ?? at + 1}`;
   const entries = headed.map(
     (one, at) => `<li><a href="#${idOf(one, at)}">${escapeHtml(one.heading)}</a></li>`,

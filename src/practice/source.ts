@@ -5,13 +5,13 @@
  */
 
 import { items } from './items.js';
-import { variableNames, variables, type Terms, type VariableName } from './terms.js';
+import { variableNames, variables, type PracticeTerms, type VariableName } from './terms.js';
 import type { Language } from '../base/language.js';
 
 /** Enough for a few hundred printed pages. */
 export const MAX_SOURCE_BYTES = 1_000_000;
 
-export interface Fault {
+export interface PracticeFault {
   /** Counted from 1; 0 if the fault is that something is missing. */
   readonly line: number;
   readonly problem: string;
@@ -31,7 +31,7 @@ export interface Section {
   readonly lines: readonly Line[];
 }
 
-export interface Source {
+export interface PracticeSource {
   readonly title: string;
   readonly sections: readonly Section[];
 }
@@ -43,7 +43,7 @@ const placeholder = /\{\{|\}\}|\{[^{}]*\}|[{}]/g;
 /** Normalises the full-width characters that Japanese input methods produce, such as `＃`, `Ｄ１．４` and wide spaces. */
 const narrow = (text: string): string => text.normalize('NFKC');
 
-export function readSource(text: string): Source {
+export function readSource(text: string): PracticeSource {
   let title = '';
   const sections: (Section & { readonly lines: Line[] })[] = [
     { item: null, heading: '', line: 1, lines: [] },
@@ -69,12 +69,12 @@ const variableIn = (found: string): VariableName | undefined =>
 const variablesIn = (lines: readonly Line[]): readonly VariableName[] =>
   lines.flatMap(({ text }) => (text.match(placeholder) ?? []).flatMap((found) => variableIn(found) ?? []));
 
-export const statedBy = ({ sections }: Source): readonly VariableName[] => [
+export const variablesUsedBy = ({ sections }: PracticeSource): readonly VariableName[] => [
   ...new Set(sections.flatMap(({ lines }) => variablesIn(lines))),
 ];
 
 /** All faults that prevent publication, in the order of the lines. */
-export function faultsOf({ title, sections }: Source): readonly Fault[] {
+export function faultsOf({ title, sections }: PracticeSource): readonly PracticeFault[] {
   const missing = items
     .filter(({ id }) => !sections.some(({ item }) => item === id))
     .map(({ id, en, ja }) => ({
@@ -126,10 +126,10 @@ function faultsOfLine(text: string): readonly string[] {
 }
 
 /** Replaces the placeholders with the values in force. The text must have no faults. */
-export const filled = (text: string, terms: Terms, language: Language): string =>
+export const fillPlaceholders = (text: string, terms: PracticeTerms, language: Language): string =>
   text.replace(placeholder, (found) => {
     const name = variableIn(found);
     return name === undefined
       ? found.charAt(0)
-      : variables[name].words(variables[name].value(terms), language);
+      : variables[name].format(variables[name].value(terms), language);
   });

@@ -2,12 +2,12 @@
 
 import type { AuditPolicy } from '../authority/model.js';
 import { recordCatalogue, retentionClasses, type RetentionClass } from '../authority/records.js';
-import { formatNs } from '../time/length-text.js';
+import { formatNs } from '../time/duration-text.js';
 import { NS_PER_S } from '../time/types.js';
 import type { Language } from '../base/language.js';
 
 /** Durations are in ns. */
-export interface Terms extends Readonly<Record<Exclude<keyof AuditPolicy, 'voidAfter'>, bigint>> {
+export interface PracticeTerms extends Readonly<Record<Exclude<keyof AuditPolicy, 'voidAfter'>, bigint>> {
   readonly cluster: string;
   /** SHA-256 of the genesis, hexadecimal. */
   readonly genesis: string;
@@ -27,17 +27,17 @@ export interface Terms extends Readonly<Record<Exclude<keyof AuditPolicy, 'voidA
 
 interface Variable {
   /** The canonical value, the same in every language and release. It is used to compare a published policy with the one in force. */
-  readonly value: (terms: Terms) => string;
-  readonly words: (value: string, language: Language) => string;
+  readonly value: (terms: PracticeTerms) => string;
+  readonly format: (value: string, language: Language) => string;
 }
 
-type Of<T> = { [K in keyof Terms]: Terms[K] extends T ? K : never }[keyof Terms];
+type Of<T> = { [K in keyof PracticeTerms]: PracticeTerms[K] extends T ? K : never }[keyof PracticeTerms];
 
-const plain = (value: Variable['value']): Variable => ({ value, words: (text) => text });
-const said = (name: Of<string | number>): Variable => plain((terms) => String(terms[name]));
+const plain = (value: Variable['value']): Variable => ({ value, format: (text) => text });
+const verbatim = (name: Of<string | number>): Variable => plain((terms) => String(terms[name]));
 const length = (name: Of<bigint>): Variable => ({
   value: (terms) => String(terms[name]),
-  words: (ns, language) => lengthText(BigInt(ns), language),
+  format: (ns, language) => lengthText(BigInt(ns), language),
 });
 
 const spans = [
@@ -64,7 +64,7 @@ const classes = Object.keys(classNames) as (keyof typeof classNames)[];
 /** Renders one list item per retention class. The canonical value omits the record types, so a new type does not outdate a policy. */
 const retention: Variable = {
   value: () => classes.map((name) => `${name} ${retentionClasses[name].minimumYears}`).join(', '),
-  words: (_value, language) =>
+  format: (_value, language) =>
     classes
       .map((name) => {
         const [title, years] = [classNames[name][language], retentionClasses[name].minimumYears];
@@ -77,10 +77,10 @@ const retention: Variable = {
 };
 
 export const variables = {
-  cluster: said('cluster'),
-  genesis: said('genesis'),
+  cluster: verbatim('cluster'),
+  genesis: verbatim('genesis'),
   sites: plain(({ sites }) => [...new Set(sites)].sort().join(', ')),
-  policyOid: said('policyOid'),
+  policyOid: verbatim('policyOid'),
   source: plain(({ sourceName, sourceOid }) =>
     sourceOid === '' ? sourceName : `${sourceName} (OID ${sourceOid})`,
   ),
@@ -93,8 +93,8 @@ export const variables = {
   lease: length('lease'),
   suspensionNotice: length('suspensionNotice'),
   terminationNotice: length('terminationNotice'),
-  reportDay: said('reportDay'),
-  signatures: said('signatures'),
+  reportDay: verbatim('reportDay'),
+  signatures: verbatim('signatures'),
   retention,
 } as const satisfies Record<string, Variable>;
 
@@ -105,5 +105,8 @@ export const variableNames = Object.keys(variables) as readonly VariableName[];
  * @param stated the values, by name, with which a version was filled
  * @returns the names of the values that have changed since
  */
-export const outdatedIn = (stated: ReadonlyMap<string, string>, terms: Terms): readonly VariableName[] =>
+export const findOutdatedVariables = (
+  stated: ReadonlyMap<string, string>,
+  terms: PracticeTerms,
+): readonly VariableName[] =>
   variableNames.filter((name) => stated.has(name) && stated.get(name) !== variables[name].value(terms));

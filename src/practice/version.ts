@@ -8,8 +8,8 @@ import { languages } from '../authority/subscribers/details.js';
 import { encode } from '../base/cbor.js';
 import { asText, decodeMap, isMap, orNull, type CborReader } from '../base/cbor-reader.js';
 import type { Day } from '../register/entry.js';
-import { faultsOf, filled, MAX_SOURCE_BYTES, readSource, statedBy } from './source.js';
-import { variables, type Terms } from './terms.js';
+import { faultsOf, fillPlaceholders, MAX_SOURCE_BYTES, readSource, variablesUsedBy } from './source.js';
+import { variables, type PracticeTerms } from './terms.js';
 import type { Language } from '../base/language.js';
 
 export interface PracticeText {
@@ -29,7 +29,7 @@ export interface Revision {
   readonly summary: string;
 }
 
-export interface Version extends Revision {
+export interface PracticeVersion extends Revision {
   /** The public address of the version's page. */
   readonly url: string;
   readonly texts: readonly PracticeText[];
@@ -39,7 +39,7 @@ export interface Version extends Revision {
   readonly earlier: readonly Revision[];
 }
 
-export interface RegisteredVersion extends Version {
+export interface RegisteredVersion extends PracticeVersion {
   /** The document hashes of this version's page and of the previous version. */
   readonly page: Uint8Array;
   readonly before: Uint8Array | null;
@@ -51,16 +51,16 @@ const MAX_VERSIONS = 10_000;
 
 /** @param sources the texts, which must have no faults */
 export function nextVersion(
-  last: Version | null,
-  said: Pick<Version, 'from' | 'summary' | 'url'>,
+  last: PracticeVersion | null,
+  revision: Pick<PracticeVersion, 'from' | 'summary' | 'url'>,
   sources: readonly Omit<PracticeText, 'text'>[],
-  terms: Terms,
-): Version {
-  const names = sources.flatMap(({ source }) => statedBy(readSource(source)));
+  terms: PracticeTerms,
+): PracticeVersion {
+  const names = sources.flatMap(({ source }) => variablesUsedBy(readSource(source)));
   return {
-    ...said,
+    ...revision,
     number: (last?.number ?? 0) + 1,
-    texts: sources.map((one) => ({ ...one, text: filled(one.source, terms, one.language) })),
+    texts: sources.map((one) => ({ ...one, text: fillPlaceholders(one.source, terms, one.language) })),
     stated: new Map(names.map((name) => [name, variables[name].value(terms)])),
     earlier: last === null ? [] : [revisionOf(last), ...last.earlier],
   };
@@ -69,7 +69,7 @@ export function nextVersion(
 const revisionOf = ({ number, from, summary }: Revision): Revision => ({ number, from, summary });
 
 /** Whether every language has all items. */
-export const isComplete = ({ texts }: Version): boolean =>
+export const isComplete = ({ texts }: PracticeVersion): boolean =>
   texts.length > 0 && texts.every(({ source }) => faultsOf(readSource(source)).length === 0);
 
 export const encodeVersion = (version: RegisteredVersion): Uint8Array =>

@@ -8,12 +8,12 @@ import { EVERYBODY } from '../register/entry.js';
 import { incidentCauseNames, type IncidentCause } from '../register/incidents.js';
 import { NS_PER_S } from '../time/types.js';
 import type { Doubt } from '../verify/doubts/doubt.js';
-import { recordAt } from '../operator/orders/proposal.js';
-import type { KnownEntry } from '../operator/register/entries.js';
+import { fetchRecord } from '../operator/orders/proposal.js';
+import type { EntryWithTexts } from '../operator/register/entries.js';
 import { commonOf, fieldsOf } from '../authority/records/index.js';
 
 /** How far before an incident to look: the timeline includes what led up to it, and a clock fault is detected only after some time. */
-export const BEFORE = 600n * NS_PER_S;
+export const LOOKBACK_NS = 600n * NS_PER_S;
 
 interface Cause {
   readonly name: IncidentCause;
@@ -23,26 +23,30 @@ interface Cause {
 }
 
 /** Null for an incident that a person opened. */
-export async function causeOf(connection: Connection, { opened }: KnownEntry): Promise<Cause | null> {
-  const opening = await recordAt(connection, opened);
+export async function causeOf(connection: Connection, { opened }: EntryWithTexts): Promise<Cause | null> {
+  const opening = await fetchRecord(connection, opened);
   const { cause, because: leaf } = fieldsOf('incident', opening);
   const name = incidentCauseNames.find((known) => known === cause);
   if (name === undefined || leaf === undefined) return null;
-  const record = await recordAt(connection, leaf);
+  const record = await fetchRecord(connection, leaf);
   return { name, leaf, record, time: commonOf(record).time ?? 0n };
 }
 
 export const earlier = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
 /** An entry causes no doubt itself. These are the doubts of the record that opened it, or else those that overlap its period. */
-export function doubtsOf(all: readonly Doubt[], entry: KnownEntry, cause: Cause | null): readonly Doubt[] {
+export function doubtsOf(
+  all: readonly Doubt[],
+  entry: EntryWithTexts,
+  cause: Cause | null,
+): readonly Doubt[] {
   const spki = cause === null ? undefined : fieldsOf('keyCompromised', cause.record).spki;
   if (spki !== undefined) return all.filter(({ key }) => key !== null && equalBytes(key, sha256(spki)));
   if (cause?.name === 'recovery') return all.filter(({ id }) => id === cause.leaf);
   const began = earlier(entry.since ?? 0n, cause?.time ?? entry.since ?? 0n);
   const during = all.filter(
     ({ since, until }) =>
-      until >= began - (cause === null ? 0n : BEFORE) &&
+      until >= began - (cause === null ? 0n : LOOKBACK_NS) &&
       (entry.closed === null || (since ?? 0n) <= entry.closed),
   );
   if (cause === null) return during;
@@ -53,7 +57,7 @@ export function doubtsOf(all: readonly Doubt[], entry: KnownEntry, cause: Cause 
 /** The devices of the subscribers that a person named in the entry; null for all. */
 export async function devicesOf(
   connection: Connection,
-  { subscribers }: KnownEntry,
+  { subscribers }: EntryWithTexts,
   cause: Cause | null,
 ): Promise<readonly string[] | null> {
   if (cause !== null || subscribers.length === 0 || subscribers.includes(EVERYBODY)) return null;
@@ -64,7 +68,7 @@ export async function devicesOf(
 /** The period that covers all these doubts, or that of the entry if there is none. */
 export function periodOf(
   doubts: readonly Doubt[],
-  entry: KnownEntry,
+  entry: EntryWithTexts,
 ): { readonly since: bigint | null; readonly until: bigint | null } {
   if (doubts.length === 0) return { since: entry.since, until: entry.closed };
   const since = doubts.map((doubt): bigint => doubt.since ?? 0n).reduce(earlier);

@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import type { CertificatesOfDevice } from '../auditor/evidence/certificates-in-doubt.js';
 import type { Order } from '../authority/orders/index.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
-import type { Committed, Details } from '../operator/ordering.js';
+import type { CommittedOrder, Details } from '../operator/submit-order.js';
 import type { KeyUses } from '../verify/doubts/causes.js';
 import type { Doubt } from '../verify/doubts/doubt.js';
 import { RpcError } from '../wire/rpc-error.js';
-import type { Connected } from '../operator/connection.js';
+import type { ClusterAccess } from '../operator/connection.js';
 import { CliError, exitCodes, usageError } from '../operator/errors.js';
-import { fingerprintOf, firstMembers } from '../operator/answers.js';
-import { unitsOf } from '../operator/units.js';
+import { fingerprintOf, fetchGenesisMembers } from '../operator/answers.js';
+import { fetchUnits } from '../operator/units.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS } from '../operator/orders/doubt-changes.js';
 
 /** A public key, with its certificate if one was given. */
@@ -22,7 +22,7 @@ export interface GivenKey {
 }
 
 /** Who uses the key, as the cluster knows it. */
-interface Holders {
+interface KeyHolders {
   readonly devices: readonly string[];
   /** Devices with a time-stamping unit that has the key. */
   readonly units: readonly string[];
@@ -40,9 +40,9 @@ interface Step {
  * Checks the version before any order is submitted, because an older cluster knows only some of the orders.
  * @returns the state machine version and the cluster time
  */
-export async function requireKnown({
+export async function requireSupportedVersion({
   connection,
-}: Connected): Promise<{ readonly version: number; readonly now: bigint }> {
+}: ClusterAccess): Promise<{ readonly version: number; readonly now: bigint }> {
   const { versionFor } = await import('../authority/orders/index.js');
   const order = { command: 'compromiseKey', spki: new Uint8Array(0), since: null, reason: '' } as const;
   const version = versionFor(order);
@@ -58,8 +58,8 @@ export async function requireKnown({
 
 // ---- which key -----------------------------------------------------------------------------------------------------
 
-export async function keyGiven(connected: Connected, given: string): Promise<GivenKey> {
-  if (existsSync(given)) return keyInFile(given);
+export async function resolveKey(connected: ClusterAccess, given: string): Promise<GivenKey> {
+  if (existsSync(given)) return readKeyFromFile(given);
   const digits = given.toLowerCase();
   if (!/^[0-9a-f]{8,64}$/.test(digits))
     throw usageError(`${given} is neither a file nor the first 8 digits or more of a SHA-256`);
@@ -76,7 +76,7 @@ export async function keyGiven(connected: Connected, given: string): Promise<Giv
   return { spki: match[1], certificate: null };
 }
 
-async function keyInFile(file: string): Promise<GivenKey> {
+async function readKeyFromFile(file: string): Promise<GivenKey> {
   const { fileKinds, readNamedFile } = await import('../files/named-file.js');
   const { certificatesOf } = await import('../pki/foreign-files.js');
   const { readUnitCertificate } = await import('../verify/time-stamp-token.js');
@@ -95,7 +95,7 @@ async function keyInFile(file: string): Promise<GivenKey> {
   return { spki: holder.spki, certificate: holder.der };
 }
 
-export async function holdersOf(connected: Connected, spki: Uint8Array): Promise<Holders> {
+export async function holdersOf(connected: ClusterAccess, spki: Uint8Array): Promise<KeyHolders> {
   const { connection } = connected;
   const { clients } = (await connection.call('ListClients', { device: '' })).value;
   const { people } = (await connection.call('ListPeople', {})).value;
@@ -103,7 +103,7 @@ export async function holdersOf(connected: Connected, spki: Uint8Array): Promise
   const { readUnitCertificate } = await import('../verify/time-stamp-token.js');
   const units: string[] = [];
   for (const client of clients) {
-    const certificates = await unitsOf(connected, new Uint8Array(client.units));
+    const certificates = await fetchUnits(connected, new Uint8Array(client.units));
     if (certificates.some((der) => equalBytes(readUnitCertificate(der)?.spki ?? new Uint8Array(0), spki)))
       units.push(client.device);
   }
@@ -119,43 +119,46 @@ export async function holdersOf(connected: Connected, spki: Uint8Array): Promise
  * report never waits for a scan of the whole log.
  */
 export async function usesOf(
-  { connection }: Connected,
+  { connection }: ClusterAccess,
   spki: Uint8Array,
-  holders: Holders,
+  holders: KeyHolders,
 ): Promise<KeyUses> {
   const { keyUsesFromIndex } = await import('../auditor/evidence/doubts-from-log.js');
   const { MAX_UNIT_DEVICES } = await import('../authority/orders/compromise-key.js');
   const { LogReader } = await import('../operator/log-reader.js');
   const log = new LogReader(connection);
-  const found = await keyUsesFromIndex(log, await log.size(), await firstMembers(connection), spki).catch(
-    unreadable,
-  );
+  const found = await keyUsesFromIndex(
+    log,
+    await log.size(),
+    await fetchGenesisMembers(connection),
+    spki,
+  ).catch(nullIfRpcError);
   const { units, node, retired } = found ?? { units: holders.units, node: null, retired: null };
   const partial = found === null || units.length > MAX_UNIT_DEVICES ? true : undefined;
   return { units: units.slice(0, MAX_UNIT_DEVICES), node, retired, partial };
 }
 
-function unreadable(error: unknown): null {
+function nullIfRpcError(error: unknown): null {
   if (error instanceof RpcError) return null;
   throw error;
 }
 
 // ---- orders --------------------------------------------------------------------------------------------------------
 
-export interface Done {
+export interface StepResult {
   readonly command: string;
   readonly whom: string;
   /** Null if the key had been reported before. */
-  readonly committed: Committed | null;
+  readonly committed: CommittedOrder | null;
 }
 
 /**
  * Plans separate orders, each of which can be repeated if this command is interrupted. A person who reports their own key is suspended
  * last.
  */
-export async function stepsAgainst(
-  connected: Connected,
-  { devices, units, people }: Holders,
+export async function planSteps(
+  connected: ClusterAccess,
+  { devices, units, people }: KeyHolders,
   report: Omit<Order<'compromiseKey'>, 'command'>,
 ): Promise<readonly Step[]> {
   const { spki, reason: why } = report;
@@ -169,21 +172,21 @@ export async function stepsAgainst(
       : [step({ command: 'revokeCredential', device, spki, since, reason: why }, devices.join(', '))]),
     step({ command: 'compromiseKey', ...report }, 'every role'),
   ];
-  for (const each of units) steps.push(await withoutUnit(connected, each, spki));
+  for (const each of units) steps.push(await removeUnitStep(connected, each, spki));
   for (const name of [...people].sort((a, b) => Number(a === self) - Number(b === self)))
     steps.push(step({ command: 'suspendPerson', name, reason: why }, name));
   return steps;
 }
 
-export async function carryOut(
-  { connection, credentials }: Connected,
+export async function submitSteps(
+  { connection, credentials }: ClusterAccess,
   steps: readonly Step[],
-): Promise<readonly Done[]> {
-  const { signAndSubmit } = await import('../operator/ordering.js');
-  const done: Done[] = [];
+): Promise<readonly StepResult[]> {
+  const { signAndSubmit } = await import('../operator/submit-order.js');
+  const done: StepResult[] = [];
   for (const { order, details, whom } of steps) {
     const committed = await signAndSubmit(connection, credentials.person, order, details).catch(
-      reportedBefore,
+      nullIfAlreadyReported,
     );
     done.push({ command: order.command, whom, committed });
   }
@@ -192,19 +195,19 @@ export async function carryOut(
 
 const step = (order: Order, whom: string, details: Details | null = null): Step => ({ order, whom, details });
 
-function reportedBefore(error: unknown): null {
+function nullIfAlreadyReported(error: unknown): null {
   if (error instanceof RpcError && error.detail.startsWith('KEY_COMPROMISED')) return null;
   throw error;
 }
 
 /** Removes only the time-stamping units that have this key from the device. */
-async function withoutUnit(connected: Connected, device: string, spki: Uint8Array): Promise<Step> {
-  const { detailsOf } = await import('../operator/ordering.js');
+async function removeUnitStep(connected: ClusterAccess, device: string, spki: Uint8Array): Promise<Step> {
+  const { detailsOf } = await import('../operator/submit-order.js');
   const { encodeUnits } = await import('../verify/moment/units.js');
   const { readUnitCertificate } = await import('../verify/time-stamp-token.js');
   const { value } = await connected.connection.call('ListClients', { device });
   const hash = new Uint8Array(value.clients[0]?.units ?? []);
-  const rest = (await unitsOf(connected, hash)).filter(
+  const rest = (await fetchUnits(connected, hash)).filter(
     (der) => !equalBytes(readUnitCertificate(der)?.spki ?? new Uint8Array(0), spki),
   );
   const details = rest.length === 0 ? null : detailsOf(encodeUnits(rest));
@@ -225,8 +228,8 @@ interface RequestFlags {
  * Prepares the revocation request before any order is submitted. Null for a certificate of the cluster's own CA, which the cluster refuses
  * by itself.
  */
-export async function requestFor(
-  { connection, credentials }: Connected,
+export async function prepareRevocationRequest(
+  { connection, credentials }: ClusterAccess,
   { certificate, spki }: GivenKey,
   { out, reason: why, privateKey, privateKeyPassphraseFile }: RequestFlags,
   since: string | null,
@@ -258,7 +261,7 @@ export async function requestFor(
 
 // ---- output --------------------------------------------------------------------------------------------------------
 
-export interface Findings {
+export interface KeyFindings {
   readonly doubts: readonly Doubt[];
   readonly certificates: readonly CertificatesOfDevice[] | null;
   /** What keeps verifiers from learning of these doubts, with the remedy; null if nothing does. */
@@ -266,14 +269,17 @@ export interface Findings {
 }
 
 /** The present doubts about the key, even if it had been reported before. Null if the log cannot be searched. */
-export async function findingsOf({ connection }: Connected, spki: Uint8Array): Promise<Findings | null> {
+export async function findingsOf(
+  { connection }: ClusterAccess,
+  spki: Uint8Array,
+): Promise<KeyFindings | null> {
   const { certificatesInDoubt } = await import('../auditor/evidence/certificates-in-doubt.js');
   const { doubtsFromIndex } = await import('../auditor/evidence/doubts-from-log.js');
   const { LogReader } = await import('../operator/log-reader.js');
   await connection.askNewest();
   const log = new LogReader(connection);
   const found = await (async () =>
-    doubtsFromIndex(log, await log.size(), await firstMembers(connection)))().catch(unreadable);
+    doubtsFromIndex(log, await log.size(), await fetchGenesisMembers(connection)))().catch(nullIfRpcError);
   if (found === null) return null;
   const doubts = found.doubts().filter(({ key }) => key !== null && hexOf(key) === fingerprintOf(spki));
   const unpublished =

@@ -7,26 +7,29 @@ import { sha256 } from '../base/crypto.js';
 import { readNamedText } from '../files/named-file.js';
 import { fetchDocument } from '../operator/documents.js';
 import { faultsOf, MAX_SOURCE_BYTES, readSource } from '../practice/source.js';
-import type { Terms } from '../practice/terms.js';
+import type { PracticeTerms } from '../practice/terms.js';
 import { decodeVersion, type PracticeText, type RegisteredVersion } from '../practice/version.js';
-import { entriesOf, type KnownEntry } from '../operator/register/entries.js';
-import type { Connected } from '../operator/connection.js';
+import { fetchNewestEntries, type EntryWithTexts } from '../operator/register/entries.js';
+import type { ClusterAccess } from '../operator/connection.js';
 import { CliError, exitCodes, usageError } from '../operator/errors.js';
 import type { Language } from '../base/language.js';
 
-export type Written = Omit<PracticeText, 'text'>;
+export type PracticeSource = Omit<PracticeText, 'text'>;
 
 export const fileOf = (directory: string, language: Language): string =>
   join(directory, `policy.${language}.md`);
 
 /** How many faults are listed at most; a file of the wrong kind has one in every line. */
-const SHOWN = 60;
+const MAX_FAULTS_SHOWN = 60;
 
 /**
  * @param reportFault called with one line for each fault
  * @throws CliError unless the directory has a policy that can be published
  */
-export function writtenIn(directory: string, tell: (fault: string) => void): readonly Written[] {
+export function readPracticeSources(
+  directory: string,
+  reportFault: (fault: string) => void,
+): readonly PracticeSource[] {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw usageError(`${directory} is no directory; name the one of taactl practice draft`);
   const written = (['ja', 'en'] as const)
@@ -47,7 +50,7 @@ export function writtenIn(directory: string, tell: (fault: string) => void): rea
     ),
   );
   if (faults.length === 0) return written;
-  for (const fault of faults.slice(0, SHOWN)) tell(fault);
+  for (const fault of faults.slice(0, MAX_FAULTS_SHOWN)) reportFault(fault);
   const count = faults.length === 1 ? 'one fault' : `${faults.length} faults`;
   throw new CliError(
     exitCodes.usage,
@@ -56,7 +59,7 @@ export function writtenIn(directory: string, tell: (fault: string) => void): rea
   );
 }
 
-export async function termsOf({ connection }: Connected): Promise<Terms> {
+export async function fetchPracticeTerms({ connection }: ClusterAccess): Promise<PracticeTerms> {
   const { value: policy } = await connection.call('GetPolicy', {});
   const { value: status } = await connection.call('GetStatus', {});
   const { genesis } = (await connection.call('GetGenesis', {})).value;
@@ -84,15 +87,15 @@ export async function termsOf({ connection }: Connected): Promise<Terms> {
   };
 }
 
-export interface Published {
-  readonly entry: KnownEntry;
+export interface PublishedPractice {
+  readonly entry: EntryWithTexts;
   /** Null if the entry's first document is not a version, or was erased. */
   readonly newest: RegisteredVersion | null;
 }
 
 /** Null before the first version. */
-export async function publishedIn(connected: Connected): Promise<Published | null> {
-  const entry = (await entriesOf(connected)).find(
+export async function fetchPublishedPractice(connected: ClusterAccess): Promise<PublishedPractice | null> {
+  const entry = (await fetchNewestEntries(connected)).find(
     ({ kind, closed }) => kind === 'taa-policy' && closed === null,
   );
   if (entry === undefined) return null;
@@ -105,11 +108,11 @@ export async function publishedIn(connected: Connected): Promise<Published | nul
  * The versions from the newest down to `oldest`.
  * @throws CliError if none is published
  */
-export async function versionsIn(
-  connected: Connected,
+export async function fetchVersions(
+  connected: ClusterAccess,
   oldest = 1,
 ): Promise<readonly [RegisteredVersion, ...RegisteredVersion[]]> {
-  const newest = (await publishedIn(connected))?.newest ?? null;
+  const newest = (await fetchPublishedPractice(connected))?.newest ?? null;
   if (newest === null)
     throw new CliError(
       exitCodes.failed,

@@ -1,7 +1,7 @@
 // Renders answers into the page. Strings only ever become text nodes, so file contents cannot inject markup.
 /* global document, navigator, location, addEventListener */
 
-import { toneMarks } from './page-words.js';
+import { toneMarks } from './page-messages.js';
 
 export function element(tag, attributes, ...children) {
   const made = document.createElement(tag);

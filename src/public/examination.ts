@@ -16,8 +16,8 @@ import {
   type VerifiedBundle,
 } from '../verify/certificate/bundle.js';
 import { judgeCertificate, type JudgedCertificate } from '../verify/answer/certificate.js';
-import { typedMoment } from '../verify/answer/leap-seconds.js';
-import type { Refusal } from '../verify/answer/refusal-words.js';
+import { parseTypedMoment } from '../verify/answer/leap-seconds.js';
+import type { Refusal } from '../verify/answer/refusal-messages.js';
 import { isBracket, isSignedData, looksLikeToken } from '../verify/file-kinds.js';
 import { decodeSignedGenesis, GenesisError, verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
 import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '../verify/moment/index.js';
@@ -44,7 +44,7 @@ export interface GivenFile {
   readonly bytes: Uint8Array;
 }
 
-export interface Question {
+export interface VerifyRequest {
   readonly files: readonly GivenFile[];
   /** A moment as it was typed; empty for none. */
   readonly at: string;
@@ -53,7 +53,7 @@ export interface Question {
 }
 
 /** What the visitor must add, remove or correct. It is no verdict on the evidence. */
-export type Lack =
+export type InputProblem =
   | 'knownFiles'
   | 'evidence'
   | 'genesis'
@@ -63,19 +63,19 @@ export type Lack =
   | 'readableMoment'
   | 'readableHash';
 
-export interface Trusted extends VerifiedGenesis {
+export interface TrustedGenesis extends VerifiedGenesis {
   /** True if the visitor typed a hash and the genesis matches it. */
   readonly isCompared: boolean;
 }
 
-export type Finding =
-  | { readonly is: 'lacking'; readonly lack: Lack }
+export type VerifyOutcome =
+  | { readonly is: 'lacking'; readonly lack: InputProblem }
   | ({ readonly is: 'refused' } & Refusal)
-  | { readonly is: 'status'; readonly trusted: Trusted; readonly status: VerifiedStatus }
-  | { readonly is: 'certificate'; readonly trusted: Trusted; readonly judged: JudgedCertificate }
+  | { readonly is: 'status'; readonly trusted: TrustedGenesis; readonly status: VerifiedStatus }
+  | { readonly is: 'certificate'; readonly trusted: TrustedGenesis; readonly judged: JudgedCertificate }
   | {
       readonly is: 'moment';
-      readonly trusted: Trusted;
+      readonly trusted: TrustedGenesis;
       readonly judged: JudgedMoment;
       readonly audit: VerifiedBundle | null;
     };
@@ -101,16 +101,16 @@ function isGenesis(bytes: Uint8Array): boolean {
   }
 }
 
-const lacking = (lack: Lack): Finding => ({ is: 'lacking', lack });
+const lacking = (lack: InputProblem): VerifyOutcome => ({ is: 'lacking', lack });
 
-const refused = (refusal: Refusal): Finding => ({ ...refusal, is: 'refused' });
+const refused = (refusal: Refusal): VerifyOutcome => ({ ...refusal, is: 'refused' });
 
-const filesOf = ({ files }: Question, ...kinds: readonly FileKind[]): readonly Uint8Array[] =>
+const filesOf = ({ files }: VerifyRequest, ...kinds: readonly FileKind[]): readonly Uint8Array[] =>
   files.filter(({ kind }) => kinds.includes(kind)).map(({ bytes }) => bytes);
 
 /** Never throws, whatever the files hold. */
-export function examine(question: Question): Finding {
-  const count = (...kinds: readonly FileKind[]): number => filesOf(question, ...kinds).length;
+export function examine(request: VerifyRequest): VerifyOutcome {
+  const count = (...kinds: readonly FileKind[]): number => filesOf(request, ...kinds).length;
   const audits = count('receipt', 'bracket', 'certificate');
   // An unrecognised file may be the one that the visitor meant, and a yes for the other files would seem to apply to it.
   if (count('unknown', 'tooLarge', 'unreadable') > 0) return lacking('knownFiles');
@@ -118,17 +118,17 @@ export function examine(question: Question): Finding {
   const isCrowded = count('status') > 0 && audits + count('token', 'doubts') > 0;
   if (isCrowded || (['genesis', 'certificate', 'token', 'status'] as const).some((kind) => count(kind) > 1))
     return lacking('oneOfEach');
-  const [genesisFile] = filesOf(question, 'genesis');
+  const [genesisFile] = filesOf(request, 'genesis');
   if (genesisFile === undefined) return lacking('genesis');
-  const trusted = trustIn(genesisFile, question.published);
+  const trusted = verifyGivenGenesis(genesisFile, request.published);
   if ('is' in trusted) return trusted;
-  const [statusFile] = filesOf(question, 'status');
-  if (statusFile === undefined) return examineAudits(question, trusted);
+  const [statusFile] = filesOf(request, 'status');
+  if (statusFile === undefined) return examineAudits(request, trusted);
   const status = verifyStatus(statusFile, trusted);
   return status.ok ? { is: 'status', trusted, status } : refused({ ...status, codes: ['STATUS_NOT_SIGNED'] });
 }
 
-function trustIn(file: Uint8Array, typed: string): Trusted | Finding {
+function verifyGivenGenesis(file: Uint8Array, typed: string): TrustedGenesis | VerifyOutcome {
   const published = typed
     .normalize('NFKC')
     .toLowerCase()
@@ -145,25 +145,25 @@ function trustIn(file: Uint8Array, typed: string): Trusted | Finding {
   }
 }
 
-function askedIn(question: Question): Asked | Finding | null {
-  const [token] = filesOf(question, 'token');
-  if (question.at.trim() === '') return token === undefined ? null : { token };
+function readAskedMoment(request: VerifyRequest): Asked | VerifyOutcome | null {
+  const [token] = filesOf(request, 'token');
+  if (request.at.trim() === '') return token === undefined ? null : { token };
   if (token !== undefined) return lacking('oneQuestion');
   try {
-    return typedMoment(question.at, (text) => readInstant(text, builtinLeapTable));
+    return parseTypedMoment(request.at, (text) => readInstant(text, builtinLeapTable));
   } catch (error) {
     if (error instanceof WrittenValueError) return lacking('readableMoment');
     throw error;
   }
 }
 
-function examineAudits(question: Question, trusted: Trusted): Finding {
-  const asked = askedIn(question);
+function examineAudits(request: VerifyRequest, trusted: TrustedGenesis): VerifyOutcome {
+  const asked = readAskedMoment(request);
   if (asked !== null && 'is' in asked) return asked;
-  const [certificate = null] = filesOf(question, 'certificate');
-  const receipts = filesOf(question, 'receipt');
-  const evidence = filesOf(question, 'receipt', 'bracket');
-  const doubts = filesOf(question, 'doubts');
+  const [certificate = null] = filesOf(request, 'certificate');
+  const receipts = filesOf(request, 'receipt');
+  const evidence = filesOf(request, 'receipt', 'bracket');
+  const doubts = filesOf(request, 'doubts');
   const trust = trustOfGenesis(trusted.genesis);
   const isOne = evidence.length <= 1 && evidence.length === receipts.length;
   const isOwn = (receipt: Uint8Array): boolean =>

@@ -4,21 +4,22 @@ import { readFileSync } from 'node:fs';
 import { toBase64 } from '../base/base64.js';
 import { bytesOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
-import { joined } from '../verify/answer/text.js';
-import { statusWords, verifyWords } from './page-words.js';
-import { statusSentences } from './status-words.js';
+import { joinSentences } from '../verify/answer/text.js';
+import { statusWords, verifyWords } from './page-messages.js';
+import { statusSentences } from './status-messages.js';
 import type { PublicStatus } from './status.js';
 
-const bundled = (name: string): string => readFileSync(new URL(`bundles/${name}`, import.meta.url), 'utf8');
+const readBundle = (name: string): string =>
+  readFileSync(new URL(`bundles/${name}`, import.meta.url), 'utf8');
 
-const allowed = (text: string): string => `'sha256-${toBase64(sha256(bytesOf(text)))}'`;
+const cspHash = (text: string): string => `'sha256-${toBase64(sha256(bytesOf(text)))}'`;
 
 const answer = '<div id="verdict" role="status"></div>\n<div id="sections"></div>';
 
 /** @param body markup from this file; external data may be included only as Base64 */
 function page(title: string, scriptName: string, about: string, body: string): string {
-  const [script, style] = [bundled(scriptName), bundled('page.css')];
-  const policy = `default-src 'none'; script-src ${allowed(script)}; style-src ${allowed(style)}; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'`;
+  const [script, style] = [readBundle(scriptName), readBundle('page.css')];
+  const policy = `default-src 'none'; script-src ${cspHash(script)}; style-src ${cspHash(style)}; base-uri 'none'; form-action 'none'; require-trusted-types-for 'script'`;
   return `<!DOCTYPE html>
 <html lang="en">
 <head>
@@ -68,7 +69,7 @@ ${answer}
  */
 export function statusPage(status: PublicStatus, signed: string, genesis: Uint8Array): string {
   const [state, age] = statusSentences(status);
-  const rest = joined(age, statusWords.unchecked);
+  const rest = joinSentences(age, statusWords.unchecked);
   const plain = (['en', 'ja'] as const).map(
     (one) => `<div lang="${one}"><h2>${state[one]}</h2><p>${rest[one]}</p></div>`,
   );

@@ -5,8 +5,8 @@ import { fromBase64 } from '../base/base64.js';
 import { taiFromDate } from '../time/leap-table.js';
 import { inLanguage, show } from './drawing.js';
 import { examine } from './examination.js';
-import { answerOf } from './finding-words.js';
-import { statusWords } from './page-words.js';
+import { answerOf } from './outcome-messages.js';
+import { statusWords } from './page-messages.js';
 
 const now = () => taiFromDate(Date.now());
 const { dataset } = document.querySelector('main');

@@ -87,7 +87,7 @@ const secondsOf = (value: unknown): number =>
     ? value
     : malformed();
 
-function parsed(text: string): unknown {
+function tryParseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
@@ -95,15 +95,15 @@ function parsed(text: string): unknown {
   }
 }
 
-const envelopeOf = (file: Uint8Array) => fieldsOf(parsed(new TextDecoder().decode(file)) ?? {});
+const envelopeOf = (file: Uint8Array) => fieldsOf(tryParseJson(new TextDecoder().decode(file)) ?? {});
 
 export function isStatusFile(file: Uint8Array): boolean {
-  const value = parsed(new TextDecoder().decode(file));
+  const value = tryParseJson(new TextDecoder().decode(file));
   return typeof value === 'object' && value !== null && 'format' in value && value.format === FORMAT;
 }
 
 function readStatus(text: string): PublicStatus {
-  const { genesis, made, stale, service, sites, interruptions } = fieldsOf(parsed(text));
+  const { genesis, made, stale, service, sites, interruptions } = fieldsOf(tryParseJson(text));
   return {
     genesis: textOf(genesis),
     made: secondsOf(made),
@@ -129,7 +129,7 @@ export function verifyStatus(
   trusted: VerifiedGenesis,
 ): VerifiedStatus | { readonly ok: false; readonly message: string } {
   try {
-    return verified(file, trusted);
+    return verifyOrThrow(file, trusted);
   } catch (error) {
     if ([StatusError, CertificateError, DerError, IdentityError].some((kind) => error instanceof kind))
       return { ok: false, message: (error as Error).message };
@@ -137,7 +137,7 @@ export function verifyStatus(
   }
 }
 
-function verified(file: Uint8Array, { genesis, hash }: VerifiedGenesis): VerifiedStatus {
+function verifyOrThrow(file: Uint8Array, { genesis, hash }: VerifiedGenesis): VerifiedStatus {
   const { format, status: text, signature, chain } = envelopeOf(file);
   oneOf([FORMAT], format);
   const status = readStatus(textOf(text));

@@ -5,9 +5,9 @@ import { equalBytes } from '../base/bytes.js';
 import { taiFromDate } from '../time/leap-table.js';
 import { element, inLanguage, language, show } from './drawing.js';
 import { examine, MAX_FILE_BYTES, recognise } from './examination.js';
-import { answerOf } from './finding-words.js';
-import { brokenWords, verifyWords } from './page-words.js';
-import { kindWords } from './lack-words.js';
+import { answerOf } from './outcome-messages.js';
+import { brokenWords, verifyWords } from './page-messages.js';
+import { kindWords } from './input-messages.js';
 
 const form = document.querySelector('form');
 const { chosen, at, published } = form.elements;

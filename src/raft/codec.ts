@@ -228,17 +228,17 @@ export function decodeMessage(tag: ClusterTag, bytes: Uint8Array): Decoded {
 const malformed: Decoded = { ok: false, reason: 'malformed' };
 
 /** Two flags share a byte. */
-const standings = oneOf([0b00, 0b01, 0b10, 0b11]);
+const replyFlags = oneOf([0b00, 0b01, 0b10, 0b11]);
 
 function writeHeartbeatReply(writer: Writer, reply: HeartbeatReply): void {
   for (const value of [reply.matched, reply.synced, reply.round, reply.durable]) writer.varint(value);
-  standings.write(writer, (reply.ready ? 0b01 : 0) | (reply.mayLead ? 0b10 : 0));
+  replyFlags.write(writer, (reply.ready ? 0b01 : 0) | (reply.mayLead ? 0b10 : 0));
 }
 
 function readHeartbeatReply(reader: Reader): Omit<HeartbeatReply, 'kind' | 'term'> {
   const [matched, synced] = [index.read(reader), index.read(reader)];
   const [round, durable] = [reader.varint(), index.read(reader)];
-  const flags = standings.read(reader);
+  const flags = replyFlags.read(reader);
   return { matched, synced, round, durable, ready: (flags & 0b01) !== 0, mayLead: (flags & 0b10) !== 0 };
 }
 

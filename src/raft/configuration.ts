@@ -23,9 +23,9 @@ export interface DescribedConfiguration {
 
 /** @throws MembershipFormatError */
 export const describeConfiguration = (payload: Uint8Array): DescribedConfiguration =>
-  described(decodeMembership(payload));
+  describeMembership(decodeMembership(payload));
 
-const described = ({ voters, outgoing, learners }: Membership): DescribedConfiguration => ({
+const describeMembership = ({ voters, outgoing, learners }: Membership): DescribedConfiguration => ({
   voters: voters.map(participant),
   outgoing: outgoing?.map(({ id }) => id) ?? null,
   learners: learners.map((learner) => ({ ...participant(learner), kind: learner.kind })),
@@ -52,7 +52,7 @@ export interface ApplicableEntry {
 }
 
 /** Returns null for a noop, which the state machine does not need. @throws MembershipFormatError */
-export function applicable({ index, term, time, kind, payload }: Entry): ApplicableEntry | null {
+export function toApplicableEntry({ index, term, time, kind, payload }: Entry): ApplicableEntry | null {
   if (kind === 'noop') return null;
   const entry = { index, term, time: taiNs(time), payload };
   return kind === 'config' ? { ...entry, configuration: describeConfiguration(payload) } : entry;

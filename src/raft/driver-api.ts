@@ -86,7 +86,7 @@ export interface MembershipStatus {
 }
 
 /** How a participant takes part. */
-export type Standing =
+export type ParticipantStanding =
   | 'voter'
   | 'witness'
   | 'staging'
@@ -103,13 +103,13 @@ export interface RaftStatus {
   readonly appliedIndex: LogIndex;
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
-  readonly standing: Standing;
+  readonly standing: ParticipantStanding;
   /** Leader only: highest durable index known per peer. */
   readonly peers: readonly {
     readonly id: NodeId;
     readonly match: LogIndex;
     readonly recentlyActive: boolean;
-    readonly standing: Standing;
+    readonly standing: ParticipantStanding;
     /** Its durable log became shorter within this term: it no longer counts, and has to be replaced. */
     readonly regressed: boolean;
     /** Learners: the last round of catching up was shorter than an election timeout. */
@@ -234,6 +234,6 @@ export interface Raft {
    * Discards the entries up to this applied one, which hold data that must not be kept, as soon as the ledgers allow. No trailing entries
    * are spared.
    */
-  giveUp(to: LogIndex): void;
+  discardUpTo(to: LogIndex): void;
   stop(): void;
 }

@@ -18,7 +18,7 @@ import { clusterTag, decodeMessage, type ClusterTag } from './codec.js';
 import { coreConfig } from './core-config.js';
 import { RaftConfigError, type CoreConfig, type Nanos } from './core/config.js';
 import type { Effect, Input, Proposal, ReadPurpose } from './core/effects.js';
-import { createCore, type CoreImage, type CoreState } from './core/state.js';
+import { createCore, type LoadedCore, type CoreState } from './core/state.js';
 import { membershipStatus, nextDeadline, step } from './core/step.js';
 import type {
   ChangeResult,
@@ -34,7 +34,7 @@ import { PersistGather } from './gather.js';
 import { isContiguous, loadCore } from './loading.js';
 import { incarnationBytes, incarnationOf, type MembershipTarget } from './membership.js';
 import { Outbox } from './outbox.js';
-import { Questions } from './questions.js';
+import { PendingCalls } from './pending-calls.js';
 import { statusOf } from './status.js';
 import { logIndex, type Incarnation, type LogIndex, type NodeId } from './types.js';
 
@@ -70,10 +70,13 @@ class Driver implements Raft {
 
   #proposals: Proposal[] = [];
   #flushScheduled = false;
-  readonly #questions = new Questions();
+  readonly #pendingCalls = new PendingCalls();
   #newReads: number[] = [];
   /** The last incarnation seen of each peer, as bytes and as text: saves a conversion per message. */
-  readonly #speakers = new Map<NodeId, { readonly bytes: Uint8Array; readonly incarnation: Incarnation }>();
+  readonly #peerIncarnations = new Map<
+    NodeId,
+    { readonly bytes: Uint8Array; readonly incarnation: Incarnation }
+  >();
 
   #cancelTimer: (() => void) | null = null;
   #timerAt: Nanos = Infinity;
@@ -113,15 +116,15 @@ class Driver implements Raft {
       });
       return;
     }
-    const request = this.#questions.proposed(done);
+    const request = this.#pendingCalls.addProposal(done);
     this.#proposals.push({ from: 'local', request, payloads });
     this.#scheduleFlush();
   }
 
   transferLeadership(target: NodeId | null, done: (transferred: boolean) => void): void {
-    const request = this.#questions.transferAsked(done);
+    const request = this.#pendingCalls.addTransfer(done);
     if (this.#isRunning()) this.#enqueue({ kind: 'transfer', request, target });
-    else this.#questions.answer({ kind: 'transferred', request, transferred: false });
+    else this.#pendingCalls.answer({ kind: 'transferred', request, transferred: false });
   }
 
   membership(): MembershipStatus {
@@ -137,12 +140,12 @@ class Driver implements Raft {
       });
       return;
     }
-    const request = this.#questions.changeAsked(done);
+    const request = this.#pendingCalls.addChange(done);
     this.#enqueue({ kind: 'changeMembership', request, target });
   }
 
   readIndex(done: (result: ReadResult) => void): void {
-    const request = this.#questions.readAsked(done);
+    const request = this.#pendingCalls.addRead(done);
     if (this.#newReads.length === 0) {
       this.#options.timers.after(durNs(0n), () => {
         this.#flushReads();
@@ -157,7 +160,7 @@ class Driver implements Raft {
     this.#newReads = [];
     const refused = { status: 'notLeader', leader: null } as const;
     if (this.#isRunning()) this.#enqueue({ kind: 'read', requests });
-    else this.#questions.answer({ kind: 'read', requests, result: refused });
+    else this.#pendingCalls.answer({ kind: 'read', requests, result: refused });
   }
 
   status(): RaftStatus {
@@ -168,19 +171,19 @@ class Driver implements Raft {
     this.#enqueue({ kind: 'ledger', synced, complete });
   }
 
-  giveUp(to: LogIndex): void {
+  discardUpTo(to: LogIndex): void {
     this.#options.store.retire?.(to);
     this.#enqueue({ kind: 'giveUp', to });
   }
 
   stop(): void {
     this.#end();
-    this.#questions.end();
+    this.#pendingCalls.end();
   }
 
   // ---- start
 
-  #run(image: CoreImage, ready: () => void): void {
+  #run(image: LoadedCore, ready: () => void): void {
     try {
       this.#core = createCore(this.#config, image, this.#now());
     } catch (error) {
@@ -211,15 +214,15 @@ class Driver implements Raft {
       this.#scheduleFlush();
       return;
     }
-    if (message.kind === 'timeoutNow' || message.kind === 'heartbeat') this.#askHost();
+    if (message.kind === 'timeoutNow' || message.kind === 'heartbeat') this.#pollHost();
     this.#enqueue({ kind: 'message', from, incarnation, message });
   }
 
   #incarnationOf(from: NodeId, bytes: Uint8Array): Incarnation {
-    const known = this.#speakers.get(from);
+    const known = this.#peerIncarnations.get(from);
     if (known !== undefined && equalBytes(known.bytes, bytes)) return known.incarnation;
     const incarnation = incarnationOf(bytes);
-    this.#speakers.set(from, { bytes: bytes.slice(), incarnation });
+    this.#peerIncarnations.set(from, { bytes: bytes.slice(), incarnation });
     return incarnation;
   }
 
@@ -267,14 +270,14 @@ class Driver implements Raft {
   // ---- effects
 
   #carryOut(effects: readonly Effect[], lastInput: boolean): void {
-    let spoke = false;
+    let hasSent = false;
     for (const effect of effects) {
       if (effect.kind === 'persist') this.#gather.add(effect.seq, effect.batch);
-      else if (effect.kind === 'send') spoke = this.#outbox.post(effect) || spoke;
+      else if (effect.kind === 'send') hasSent = this.#outbox.post(effect) || hasSent;
     }
     // Start writing before entries are applied, which keeps this
     // thread busy; unless more inputs are about to join this write.
-    if (spoke) this.#writeAfterMessages();
+    if (hasSent) this.#writeAfterMessages();
     else if (lastInput) this.#startWrite();
     for (const effect of effects) {
       this.#perform(effect);
@@ -306,7 +309,7 @@ class Driver implements Raft {
       case 'changed':
       case 'read':
       case 'transferred':
-        this.#questions.answer(effect);
+        this.#pendingCalls.answer(effect);
         return;
       case 'event':
         this.#options.onEvent(effect.event);
@@ -448,11 +451,11 @@ class Driver implements Raft {
       this.#arm();
       return;
     }
-    this.#askHost();
+    this.#pollHost();
     this.#enqueue({ kind: 'tick', stalled });
   }
 
-  #askHost(): void {
+  #pollHost(): void {
     const { mayLead, ready: isReady } = this.#options;
     const leads = mayLead();
     if (leads !== this.#mayLead) {
@@ -473,7 +476,7 @@ class Driver implements Raft {
     this.#end();
     // Report the error before any caller is answered: a caller, such as a node that is stopping, might go on to write.
     this.#options.onFatal(error);
-    this.#questions.end();
+    this.#pendingCalls.end();
   }
 
   #end(): void {

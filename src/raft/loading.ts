@@ -6,12 +6,12 @@
  * write. After a crash the next start finds either the old log, and does the same again, or the new one.
  */
 
-import type { CoreImage } from './core/state.js';
+import type { LoadedCore } from './core/state.js';
 import type { RaftOptions } from './driver-api.js';
 import { asError, StorageFailure } from './errors.js';
 import { decodeMembership, type MembershipAt } from './membership.js';
 import { lacksEntry, restartAfter } from './restart.js';
-import type { LogBase, LogImage } from './storage.js';
+import type { LogBase, StoredLog } from './storage.js';
 import { logIndex, type Entry, type LogIndex } from './types.js';
 
 /** The most bytes that one read fetches during a start. */
@@ -19,33 +19,33 @@ const LOAD_READ_BYTES = 1 << 20;
 
 export type LoadOptions = Pick<RaftOptions, 'store' | 'appliedIndex' | 'installed' | 'membership'>;
 
-type Loaded = (error: Error | null, image?: CoreImage) => void;
+type Loaded = (error: Error | null, image?: LoadedCore) => void;
 
 /** @param isWanted checked whenever the store answers; once it is false, loading stops and `done` does not run */
-export function loadCore(options: LoadOptions, wanted: () => boolean, done: Loaded): void {
-  new Loading(options, wanted, done).begin();
+export function loadCore(options: LoadOptions, isWanted: () => boolean, done: Loaded): void {
+  new CoreLoader(options, isWanted, done).begin();
 }
 
-class Loading {
+class CoreLoader {
   readonly #options: LoadOptions;
-  readonly #wanted: () => boolean;
+  readonly #isWanted: () => boolean;
   readonly #done: Loaded;
 
-  constructor(options: LoadOptions, wanted: () => boolean, done: Loaded) {
+  constructor(options: LoadOptions, isWanted: () => boolean, done: Loaded) {
     this.#options = options;
-    this.#wanted = wanted;
+    this.#isWanted = isWanted;
     this.#done = done;
   }
 
   begin(): void {
     this.#options.store.load((error, image) => {
-      if (!this.#wanted()) return;
+      if (!this.#isWanted()) return;
       if (error !== null || image === undefined) this.#done(new StorageFailure('load the log', error));
       else this.#found(image);
     });
   }
 
-  #found(image: LogImage): void {
+  #found(image: StoredLog): void {
     const { appliedIndex, installed, membership } = this.#options;
     if (installed !== undefined && installed !== null && lacksEntry(image, installed)) {
       this.#restart(image, installed);
@@ -75,10 +75,10 @@ class Loading {
   /**
    * The state machine was installed from a snapshot whose last entry the log does not hold: restart the log behind it.
    */
-  #restart(image: LogImage, base: LogBase): void {
+  #restart(image: StoredLog, base: LogBase): void {
     const begun = restartAfter(image, base);
     this.#options.store.persist(begun.batch, (failed) => {
-      if (!this.#wanted()) return;
+      if (!this.#isWanted()) return;
       if (failed !== null) this.#done(new StorageFailure('begin the log behind a snapshot', failed));
       else this.#found(begun.image);
     });
@@ -107,7 +107,7 @@ class Loading {
   /** `done` receives at least one entry. */
   #read(from: LogIndex, to: LogIndex, done: (entries: readonly Entry[]) => void): void {
     this.#options.store.read(from, to, LOAD_READ_BYTES, (error, entries) => {
-      if (!this.#wanted()) return;
+      if (!this.#isWanted()) return;
       if (error !== null || entries === undefined || !isContiguous(entries, from, to)) {
         this.#done(new StorageFailure(`read entries ${from} to ${to}`, error));
         return;

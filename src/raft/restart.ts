@@ -3,20 +3,20 @@
  * batch: a crash leaves either the old log, which the next start restarts again, or the new one.
  */
 
-import type { LogBase, LogBatch, LogImage } from './storage.js';
+import type { LogBase, LogBatch, StoredLog } from './storage.js';
 import { logIndex, type HardState } from './types.js';
 
 /** Whether the log neither holds this entry nor held it before it was trimmed. */
-export function lacksEntry(image: LogImage, { index, term }: LogBase): boolean {
+export function lacksEntry(image: StoredLog, { index, term }: LogBase): boolean {
   if (index <= (image.base?.index ?? 0)) return false;
   return index > image.lastIndex || image.termRuns.findLast((run) => run.firstIndex <= index)?.term !== term;
 }
 
 /** The batch to persist, and the resulting log. The vote is kept unless the term grows. */
 export function restartAfter(
-  image: LogImage,
+  image: StoredLog,
   base: LogBase,
-): { readonly batch: LogBatch; readonly image: LogImage & { readonly hardState: HardState } } {
+): { readonly batch: LogBatch; readonly image: StoredLog & { readonly hardState: HardState } } {
   const { term, vote } = image.hardState;
   const raised = base.term > term;
   const hardState: HardState = {

@@ -49,7 +49,7 @@ export function requireBelowLast(to: number, last: number): void {
 }
 
 /** The log's outline as found at open. `termRuns` lists where each term begins, ascending, without gaps. */
-export interface LogImage {
+export interface StoredLog {
   readonly hardState: HardState;
   /** Absent: nothing was ever trimmed. */
   readonly base?: LogBase;
@@ -61,7 +61,7 @@ export interface LogImage {
 
 export interface RaftLogStore {
   /** Called once, before anything else. Fails if a record is damaged or missing (never silently shortens the log). */
-  load(done: (error: Error | null, image?: LogImage) => void): void;
+  load(done: (error: Error | null, image?: StoredLog) => void): void;
   /** `done` runs when it is on disk. At most one call is outstanding; the driver gathers the rest. */
   persist(batch: LogBatch, done: (error: Error | null) => void): void;
   /** Entries from `from` up to and including `to`, stopping early (but not before one entry) at `maxBytes` of payload. */

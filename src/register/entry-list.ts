@@ -22,7 +22,7 @@ const columns = {
   ignored: ['no', 'no.', '#', '番号', '項番'],
 } as const;
 
-export type Column = keyof typeof columns;
+export type EntryColumn = keyof typeof columns;
 
 /** Normalises what people type differently: case, full-width letters, kinds of spaces and invisible characters. */
 export const plain = (text: string): string =>
@@ -38,14 +38,15 @@ export const meansNone = (text: string): boolean =>
   /^(|none|n\/a|never|indefinite|unlimited|[-‐–—―ー−]+|(期限|該当)?(なし|無し)|無期限)$/.test(plain(text));
 
 /** Null if no column has this name. */
-export const columnNamed = (header: string): Column | null =>
-  (Object.keys(columns) as Column[]).find((column) =>
+export const columnNamed = (header: string): EntryColumn | null =>
+  (Object.keys(columns) as EntryColumn[]).find((column) =>
     (columns[column] as readonly string[]).includes(plain(header)),
   ) ?? null;
 
 export const columnNames: readonly string[] = Object.keys(columns).filter((column) => column !== 'ignored');
 
-export const NOT_BY_HAND = 'the TAA policy is checked before it is registered: taactl practice publish';
+export const USE_PRACTICE_PUBLISH =
+  'the TAA policy is checked before it is registered: taactl practice publish';
 
 /** The kind with this name, or with this English or Japanese title; null if there is none. */
 export const kindNamed = (text: string): EntryKind | null =>
@@ -53,7 +54,7 @@ export const kindNamed = (text: string): EntryKind | null =>
     [kind, entryKinds[kind].en, entryKinds[kind].ja].map(plain).includes(plain(text)),
   ) ?? null;
 
-export type Cells = Partial<Record<Column, string>>;
+export type Cells = Partial<Record<EntryColumn, string>>;
 
 /** A row of the table, before its days are parsed and its files are read. */
 export interface ListedEntry {
@@ -67,27 +68,35 @@ export interface ListedEntry {
 }
 
 /** A sentence that says why a cell is invalid. */
-export type Fault = { readonly fault: string };
+export type CellFault = { readonly fault: string };
 
 /** Splits a cell with several values. A file name may contain a comma or semicolon, so files are separated by line breaks or `|`. */
-const several = (text: string | undefined, between: RegExp): readonly string[] =>
+const splitCell = (text: string | undefined, between: RegExp): readonly string[] =>
   (text ?? '')
     .split(between)
     .map((part) => part.trim())
     .filter((part) => part !== '');
 
-export function entryOf(cells: Cells): ListedEntry | Fault {
-  const { kind: said = '', title = '', note = '', responsible = '', from = '', until = '', due = '' } = cells;
-  const kind = kindNamed(said);
+export function entryOf(cells: Cells): ListedEntry | CellFault {
+  const {
+    kind: kindText = '',
+    title = '',
+    note = '',
+    responsible = '',
+    from = '',
+    until = '',
+    due = '',
+  } = cells;
+  const kind = kindNamed(kindText);
   if (kind === null)
-    return { fault: `there is no kind ${JSON.stringify(said)}; taactl register kinds lists them` };
+    return { fault: `there is no kind ${JSON.stringify(kindText)}; taactl register kinds lists them` };
   if (title.trim() === '') return { fault: 'it has no title' };
   const reader = readers.find((name) => name === plain(cells.readers ?? ''));
   if (reader === undefined && (cells.readers ?? '').trim() !== '')
     return { fault: `readers is one of ${readers.join(', ')}, not ${JSON.stringify(cells.readers)}` };
-  const sites = several(cells.sites, /[,;、，；\r\n]/);
-  const subscribers = several(cells.subscribers, /[,;、，；\r\n]/);
-  if (kind === 'taa-policy') return { fault: NOT_BY_HAND };
+  const sites = splitCell(cells.sites, /[,;、，；\r\n]/);
+  const subscribers = splitCell(cells.subscribers, /[,;、，；\r\n]/);
+  if (kind === 'taa-policy') return { fault: USE_PRACTICE_PUBLISH };
   if (entryKinds[kind].each === 'site' && sites.length === 0)
     return { fault: `a ${kind} belongs to a site; name it in the column site` };
   return {
@@ -95,7 +104,7 @@ export function entryOf(cells: Cells): ListedEntry | Fault {
     title: title.trim(),
     note: note.trim(),
     responsible: responsible.trim(),
-    files: several(cells.files, /[|\n]/),
+    files: splitCell(cells.files, /[|\n]/),
     days: { from, until, due },
     fields: {
       ...(sites.length === 0 ? {} : { sites }),

@@ -14,7 +14,7 @@ export const readers = ['team', 'auditors', 'subscribers', 'everybody'] as const
 export type Readers = (typeof readers)[number];
 
 /** Stands for a person who is not registered. No registered person can have this name. */
-export const ELSEWHERE = '-';
+export const UNREGISTERED_PERSON = '-';
 
 /** Stands for all subscribers in a list of subscriber ids. */
 export const EVERYBODY = 'all';

@@ -17,7 +17,7 @@ export type StepApproval = 'atOnce' | 'routine' | 'permits';
 /** A field that an entry must have to be complete. */
 export type Demand = 'documents' | 'responsible' | 'due' | 'until';
 
-export type Told = 'responsible' | 'subscribers';
+export type NotifiedParty = 'responsible' | 'subscribers';
 
 export interface EntryKindInfo {
   readonly en: string;
@@ -31,7 +31,7 @@ export interface EntryKindInfo {
   readonly demands: readonly Demand[];
   /** For how many days an entry is valid if it names no last day; null if it is valid until it is closed. */
   readonly days: number | null;
-  readonly tells: readonly Told[];
+  readonly tells: readonly NotifiedParty[];
   /** Who may read the documents, unless the entry says otherwise. */
   readonly readers: Readers;
   /** Whether the criteria always require such an entry. If not, it is needed only on occasion, or when the policy lists the drill. */
@@ -43,7 +43,7 @@ export interface EntryKindInfo {
 const YEAR = 366;
 
 /** A document that is in force until it is replaced. The person responsible reviews it once a year. */
-const paper = (
+const documentKind = (
   en: string,
   ja: string,
   rows: readonly string[],
@@ -64,45 +64,68 @@ const paper = (
 });
 
 /** A document that every site needs, including the sites of witnesses and standbys. */
-const sitePaper = (en: string, ja: string, row: string, days: number | null = YEAR): EntryKindInfo =>
-  paper(en, ja, [row], { each: 'site', days });
+const siteDocumentKind = (en: string, ja: string, row: string, days: number | null = YEAR): EntryKindInfo =>
+  documentKind(en, ja, [row], { each: 'site', days });
 
 /** An activity, whose documents remain after its entry is closed. */
-const work = (en: string, ja: string, rows: readonly string[], more: Partial<EntryKindInfo>): EntryKindInfo =>
-  paper(en, ja, rows, { stages: { planned: 'routine', held: 'routine' }, demands: ['responsible'], ...more });
+const activityKind = (
+  en: string,
+  ja: string,
+  rows: readonly string[],
+  more: Partial<EntryKindInfo>,
+): EntryKindInfo =>
+  documentKind(en, ja, rows, {
+    stages: { planned: 'routine', held: 'routine' },
+    demands: ['responsible'],
+    ...more,
+  });
 
 const kinds = {
   // ---- documents of the whole TAA
   // One entry holds all versions of the TAA policy (src/practice/version.ts).
-  'taa-policy': paper('TAA policy', '運用規程', ['D1 H', 'D3.3'], {
+  'taa-policy': documentKind('TAA policy', '運用規程', ['D1 H', 'D3.3'], {
     stages: { published: 'permits' },
     closing: 'permits',
     tells: ['responsible', 'subscribers'],
     readers: 'everybody',
   }),
-  'organisation-chart': paper('Organisation chart', '組織図', ['O3 H', 'O3.1', 'O3.4']),
-  'staff-roles': paper('Roles and their requirements', '各役職の役割・要件', ['O3 H', 'O3.2']),
-  training: paper('Training plan or records', '教育訓練の記録・計画書', ['O3 H', 'O3.2']),
-  'operating-procedures': paper('Operating procedures', '業務手順書', ['O3.3', 'O9', 'O10 H', 'S3.2', 'S5']),
-  'incident-procedures': paper('Procedures and contacts for incidents', '障害対応手順書・緊急連絡網', [
+  'organisation-chart': documentKind('Organisation chart', '組織図', ['O3 H', 'O3.1', 'O3.4']),
+  'staff-roles': documentKind('Roles and their requirements', '各役職の役割・要件', ['O3 H', 'O3.2']),
+  training: documentKind('Training plan or records', '教育訓練の記録・計画書', ['O3 H', 'O3.2']),
+  'operating-procedures': documentKind('Operating procedures', '業務手順書', [
+    'O3.3',
+    'O9',
+    'O10 H',
+    'S3.2',
+    'S5',
+  ]),
+  'incident-procedures': documentKind('Procedures and contacts for incidents', '障害対応手順書・緊急連絡網', [
     'O3.5',
     'O8 H',
     'O8.1',
     'O8.2',
   ]),
-  'continuity-plan': paper('Business continuity plan', '事業継続計画', ['O3.6', 'O8 H']),
-  'spare-equipment': paper('Spare equipment', '予備機の確保状況', ['O8.3']),
-  'confidentiality-rules': paper('Rules for confidential information', '機密情報管理規定', ['O4 H', 'O4.1']),
-  'personal-data-rules': paper('Rules for personal data', '個人情報管理規定', ['O4 H', 'O4.2']),
-  'record-keeping': paper('How audit records are kept', '時刻監査記録保管方法・体制', ['T4', 'O7 H']),
-  'audit-rules': paper('Rules for business audits', '監査実施要綱', ['O6 H', 'O6.1', 'O6.2']),
-  liability: paper('Liability and disclaimers', '賠償責任・免責事項', ['O2 H', 'O2.1', 'O2.2', 'D1.6'], {
+  'continuity-plan': documentKind('Business continuity plan', '事業継続計画', ['O3.6', 'O8 H']),
+  'spare-equipment': documentKind('Spare equipment', '予備機の確保状況', ['O8.3']),
+  'confidentiality-rules': documentKind('Rules for confidential information', '機密情報管理規定', [
+    'O4 H',
+    'O4.1',
+  ]),
+  'personal-data-rules': documentKind('Rules for personal data', '個人情報管理規定', ['O4 H', 'O4.2']),
+  'record-keeping': documentKind('How audit records are kept', '時刻監査記録保管方法・体制', ['T4', 'O7 H']),
+  'audit-rules': documentKind('Rules for business audits', '監査実施要綱', ['O6 H', 'O6.1', 'O6.2']),
+  liability: documentKind(
+    'Liability and disclaimers',
+    '賠償責任・免責事項',
+    ['O2 H', 'O2.1', 'O2.2', 'D1.6'],
+    {
+      readers: 'everybody',
+    },
+  ),
+  'terms-of-service': documentKind('Terms of service', 'サービス約款', ['O1 H', 'O5 H', 'D1.10'], {
     readers: 'everybody',
   }),
-  'terms-of-service': paper('Terms of service', 'サービス約款', ['O1 H', 'O5 H', 'D1.10'], {
-    readers: 'everybody',
-  }),
-  'subscriber-information': paper(
+  'subscriber-information': documentKind(
     'Information for subscribers',
     '加入者向け説明資料',
     ['D2.1', 'D2.4', 'D2.5'],
@@ -110,25 +133,37 @@ const kinds = {
       readers: 'subscribers',
     },
   ),
-  'management-information': paper('Management information', '経営情報', ['D2.6'], { readers: 'subscribers' }),
-  contract: paper('Contract with a subscriber', '加入者との契約書', ['O1 H'], {
+  'management-information': documentKind('Management information', '経営情報', ['D2.6'], {
+    readers: 'subscribers',
+  }),
+  contract: documentKind('Contract with a subscriber', '加入者との契約書', ['O1 H'], {
     each: 'subscriber',
     days: null,
     readers: 'team',
   }),
 
   // ---- documents of each site
-  'building-earthquake': sitePaper('Earthquake resistance of the building', '建築物の耐震性', 'F1.1', null),
-  'equipment-earthquake': sitePaper('Earthquake protection of the equipment', '設備の耐震性', 'F1.2', null),
-  'fire-resistance': sitePaper('Fire resistance of the building', '建築物の耐火', 'F2', null),
-  'flood-protection': sitePaper('Flood protection', '水害防止', 'F3', null),
-  'power-supply': sitePaper('Power supply', '電気設備', 'F4'),
-  'fire-alarm': sitePaper('Fire alarm and extinguishers', '火災報知・消火設備', 'F5'),
-  'air-conditioning': sitePaper('Temperature and humidity control', '温湿度管理', 'F6'),
-  'locked-servers': sitePaper('Locked room or racks', '別室・錠付きラック', 'F7.1'),
-  'entry-control': sitePaper('Entry control', '入退室管理', 'F7.2'),
-  'locked-storage': sitePaper('Locked storage of confidential records', '機密情報の保管場所', 'O4.3'),
-  'network-equipment': paper(
+  'building-earthquake': siteDocumentKind(
+    'Earthquake resistance of the building',
+    '建築物の耐震性',
+    'F1.1',
+    null,
+  ),
+  'equipment-earthquake': siteDocumentKind(
+    'Earthquake protection of the equipment',
+    '設備の耐震性',
+    'F1.2',
+    null,
+  ),
+  'fire-resistance': siteDocumentKind('Fire resistance of the building', '建築物の耐火', 'F2', null),
+  'flood-protection': siteDocumentKind('Flood protection', '水害防止', 'F3', null),
+  'power-supply': siteDocumentKind('Power supply', '電気設備', 'F4'),
+  'fire-alarm': siteDocumentKind('Fire alarm and extinguishers', '火災報知・消火設備', 'F5'),
+  'air-conditioning': siteDocumentKind('Temperature and humidity control', '温湿度管理', 'F6'),
+  'locked-servers': siteDocumentKind('Locked room or racks', '別室・錠付きラック', 'F7.1'),
+  'entry-control': siteDocumentKind('Entry control', '入退室管理', 'F7.2'),
+  'locked-storage': siteDocumentKind('Locked storage of confidential records', '機密情報の保管場所', 'O4.3'),
+  'network-equipment': documentKind(
     'Network equipment and its updates',
     'ネットワーク機器・更新履歴',
     ['S1', 'S2'],
@@ -136,12 +171,12 @@ const kinds = {
   ),
 
   // ---- readings of each site, imported every month
-  'environment-readings': paper('Temperature and humidity readings', '温湿度の記録', ['F6'], {
+  'environment-readings': documentKind('Temperature and humidity readings', '温湿度の記録', ['F6'], {
     each: 'site',
     demands: ['documents'],
     days: 45,
   }),
-  'entry-log': paper('Entries and exits', '入退室の記録', ['F7.2'], {
+  'entry-log': documentKind('Entries and exits', '入退室の記録', ['F7.2'], {
     each: 'site',
     demands: ['documents'],
     days: 45,
@@ -149,41 +184,51 @@ const kinds = {
   }),
 
   // ---- incidents and activities
-  incident: work('Incident', '障害・事故', ['O3.5', 'O7.3', 'O8 H', 'D3.2'], {
+  incident: activityKind('Incident', '障害・事故', ['O3.5', 'O7.3', 'O8 H', 'D3.2'], {
     stages: { reported: 'atOnce', contained: 'atOnce', resolved: 'atOnce' },
     days: null,
     tells: ['responsible', 'subscribers'],
     needed: false,
   }),
-  'business-audit': work('Business audit', '業務監査', ['O3.4', 'O6 H', 'O6.1', 'O6.3', 'O6.4'], {
+  'business-audit': activityKind('Business audit', '業務監査', ['O3.4', 'O6 H', 'O6.1', 'O6.3', 'O6.4'], {
     stages: { planned: 'routine', held: 'routine', disclosed: 'routine' },
     demands: ['responsible', 'due'],
     closing: 'permits',
   }),
-  finding: work('Finding of an audit, and its correction', '監査指摘事項・対処', ['O6.4'], {
+  finding: activityKind('Finding of an audit, and its correction', '監査指摘事項・対処', ['O6.4'], {
     stages: { found: 'atOnce', treated: 'routine', corrected: 'routine' },
     demands: ['responsible', 'due'],
     closing: 'permits',
     days: null,
     needed: false,
   }),
-  'drill-site-loss': work('Drill: loss of a site', '訓練：拠点の喪失', ['O3.6', 'O8.3', 'S4'], {}),
-  'drill-restore': work('Drill: restore from a backup', '訓練：バックアップからの復旧', ['O3.6', 'O8.2'], {}),
-  'drill-stop': work('Drill: stop of a device', '訓練：配信先機器の停止', ['T3', 'O8 H'], {}),
-  'drill-leap-second': work('Drill: a leap second in a laboratory', '訓練：試験環境でのうるう秒', ['O9'], {
-    needed: false,
-  }),
-  'software-change': work('Change of software', 'ソフトウェアの変更', ['S1', 'S3.1', 'S3.2'], {
+  'drill-site-loss': activityKind('Drill: loss of a site', '訓練：拠点の喪失', ['O3.6', 'O8.3', 'S4'], {}),
+  'drill-restore': activityKind(
+    'Drill: restore from a backup',
+    '訓練：バックアップからの復旧',
+    ['O3.6', 'O8.2'],
+    {},
+  ),
+  'drill-stop': activityKind('Drill: stop of a device', '訓練：配信先機器の停止', ['T3', 'O8 H'], {}),
+  'drill-leap-second': activityKind(
+    'Drill: a leap second in a laboratory',
+    '訓練：試験環境でのうるう秒',
+    ['O9'],
+    {
+      needed: false,
+    },
+  ),
+  'software-change': activityKind('Change of software', 'ソフトウェアの変更', ['S1', 'S3.1', 'S3.2'], {
     stages: { proposed: 'atOnce', tested: 'routine', installed: 'permits' },
     needed: false,
     days: null,
   }),
-  'key-ceremony': work('Key ceremony', '鍵の生成（複数人管理）', ['O1.3', 'O10 H', 'O10.1'], {
+  'key-ceremony': activityKind('Key ceremony', '鍵の生成（複数人管理）', ['O1.3', 'O10 H', 'O10.1'], {
     demands: ['documents', 'responsible'],
     closing: 'permits',
     days: null,
   }),
-  'key-destruction': work('Destruction of keys', '鍵の廃棄', ['O10.4'], {
+  'key-destruction': activityKind('Destruction of keys', '鍵の廃棄', ['O10.4'], {
     demands: ['documents', 'responsible'],
     closing: 'permits',
     days: null,

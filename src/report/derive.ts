@@ -8,7 +8,7 @@ import { taiNs, type TaiNs } from '../time/types.js';
 import { beginningOf, type Month } from '../time/month.js';
 import { recordOf } from '../verify/log/audit-records.js';
 import { leafHash } from '../verify/log/merkle.js';
-import { Circumstances, circumstantialTypes, type EarlierReport } from './core/circumstances.js';
+import { ReportContext, contextRecordTypes, type EarlierReport } from './core/report-context.js';
 import { clocksOfMonth } from './core/clock-month.js';
 import {
   contentHash,
@@ -19,7 +19,7 @@ import {
   type ReportContent,
   type Span,
 } from './core/format.js';
-import { MonthReading, type NoReport } from './core/month-reading.js';
+import { MonthlyReportBuilder, type NoReport } from './core/report-builder.js';
 import { clockTypes, UtcBoundary } from './core/utc-boundary.js';
 import { commonOf } from '../authority/records/index.js';
 
@@ -60,7 +60,7 @@ export interface DerivedReport {
 
 /** Derives a series of reports, and caches what the reports of one month have in common. */
 export class ReportDeriver {
-  #circumstances: { readonly of: Circumstances; read: number } | null = null;
+  #context: { readonly of: ReportContext; read: number } | null = null;
   #clocks: { readonly month: Month; readonly clocks: readonly ClockReport[] } | null = null;
 
   /** @throws CborError if a relevant record is unreadable */
@@ -68,61 +68,61 @@ export class ReportDeriver {
     log: ReportLog,
     { subscriber, month }: { readonly subscriber: string; readonly month: Month },
   ): Promise<DerivedReport | NoReport> {
-    const circumstances = await this.#circumstancesOf(log, month);
+    const context = await this.#readContext(log, month);
     const period = await periodOf(log, month);
     const last = await log.leaf(log.size - 1);
     const named = { size: log.size, last: leafHash(last), time: timeOf(recordOf(last) ?? new Map()) };
     if (period === null || named.time < period.to) return 'NO_TIME';
-    const version = circumstances.versionAt(log.size);
-    const reading = new MonthReading(circumstances, subscriber, period, version);
-    if (reading.devices.length === 0) return 'NO_DEVICES';
-    const earlier = circumstances.earlier(subscriber);
+    const version = context.versionAt(log.size);
+    const builder = new MonthlyReportBuilder(context, subscriber, period, version);
+    if (builder.devices.length === 0) return 'NO_DEVICES';
+    const earlier = context.earlier(subscriber);
     // Only reports of one format can be compared by their hashes.
     const inEarlierFormat =
       earlier === null || earlier.version === version
         ? null
-        : new MonthReading(circumstances, subscriber, period, earlier.version);
-    await log.audits(reading.devices, reading.window, (row) => {
-      const known = upTo(log.size, row);
-      reading.add(known);
+        : new MonthlyReportBuilder(context, subscriber, period, earlier.version);
+    await log.audits(builder.devices, builder.window, (row) => {
+      const known = limitToLogSize(log.size, row);
+      builder.add(known);
       inEarlierFormat?.add(known);
     });
-    const clocks = await this.#clocksOf(log, circumstances, period);
-    const report = reading.report(named, clocks);
+    const clocks = await this.#clocksOf(log, context, period);
+    const report = builder.report(named, clocks);
     const [file, says] = [encodeReport(report), contentHash(report)];
     const saysNothingNew =
       earlier !== null &&
       (inEarlierFormat === null
         ? equalBytes(says, earlier.says)
         : equalBytes(contentHash(inEarlierFormat.report(named, clocks)), earlier.says) &&
-          !hasLateConcern(reading, earlier));
+          !hasLateConcern(builder, earlier));
     return { report, file, hash: reportHash(file), says, earlier, saysNothingNew };
   }
 
-  async #circumstancesOf(log: ReportLog, month: Month): Promise<Circumstances> {
-    const known = this.#circumstances;
+  async #readContext(log: ReportLog, month: Month): Promise<ReportContext> {
+    const known = this.#context;
     const state =
-      known?.of.month === month && known.read <= log.size ? known : { of: new Circumstances(month), read: 0 };
+      known?.of.month === month && known.read <= log.size ? known : { of: new ReportContext(month), read: 0 };
     // The cache is cleared while reading, so that a failure cannot leave it half updated.
-    this.#circumstances = null;
-    for await (const { index, leaf } of log.records(circumstantialTypes, { leaf: state.read })) {
+    this.#context = null;
+    for await (const { index, leaf } of log.records(contextRecordTypes, { leaf: state.read })) {
       const record = recordOf(leaf);
       if (record !== null) state.of.add(index, record);
     }
     state.read = log.size;
-    this.#circumstances = state;
+    this.#context = state;
     return state.of;
   }
 
   /** Cached, because the result is the same for every subscriber and final once the month is over. */
   async #clocksOf(
     log: ReportLog,
-    circumstances: Circumstances,
+    context: ReportContext,
     period: ReportContent['period'],
   ): Promise<readonly ClockReport[]> {
-    const { month } = circumstances;
+    const { month } = context;
     if (this.#clocks?.month === month) return this.#clocks.clocks;
-    const clocks = clocksOfMonth(await log.clocks(period), period, (node) => circumstances.siteOf(node));
+    const clocks = clocksOfMonth(await log.clocks(period), period, (node) => context.siteOf(node));
     this.#clocks = { month, clocks };
     return clocks;
   }
@@ -132,8 +132,8 @@ export class ReportDeriver {
  * Whether something that only the newer format shows became known after the earlier report. That is always so for a certificate in doubt,
  * because the state machine kept no doubts then. Its doubt may lie in the previous month, and then shows only as a gap.
  */
-const hasLateConcern = (reading: MonthReading, earlier: EarlierReport): boolean =>
-  reading.hasDoubtfulCertificates || reading.concerns.some(({ revised }) => revised >= earlier.size);
+const hasLateConcern = (builder: MonthlyReportBuilder, earlier: EarlierReport): boolean =>
+  builder.hasDoubtfulCertificates || builder.concerns.some(({ revised }) => revised >= earlier.size);
 
 /** Derives a single report. */
 export const deriveReport = (
@@ -159,7 +159,7 @@ async function boundaryOf(log: ReportLog, month: Month): Promise<UtcBoundary> {
 }
 
 /** Drops an outcome beyond `size`, because an index may be ahead of the log view. */
-function upTo(size: number, row: AuditRow): AuditRow {
+function limitToLogSize(size: number, row: AuditRow): AuditRow {
   return row.end === null || row.end.leaf < size ? row : { ...row, end: null };
 }
 

@@ -1,6 +1,6 @@
 /** Looks up the names with which a report is rendered. They are stored beside the log and may have been erased. */
 
-import { orderIn } from '../authority/orders/index.js';
+import { decodeOrderStatement } from '../authority/orders/index.js';
 import { decodeDetails } from '../authority/subscribers/details.js';
 import { hexOf } from '../base/bytes.js';
 import { orNull } from '../base/cbor-reader.js';
@@ -17,7 +17,7 @@ import { commonOf, fieldsOf } from '../authority/records/index.js';
 export type ReadBody = (hash: Uint8Array) => Promise<Uint8Array | null>;
 
 /** @param subjectOf returns a certificate's distinguished name in readable form */
-export async function namesInLog(
+export async function readReportNames(
   log: ReportLog,
   body: ReadBody,
   report: MonthlyReport,
@@ -62,7 +62,7 @@ async function contentsOf(
   const bytes = hash === undefined ? null : await body(hash);
   if (bytes === null) return { name: null, certificates: [] };
   if (!isRegistration) return { name: null, certificates: decodeUnits(bytes) ?? [] };
-  const order = orNull(() => orderIn(bytes).order);
+  const order = orNull(() => decodeOrderStatement(bytes).order);
   const identity = order?.command === 'registerClient' ? order.identity : null;
   return { name: identity && identity.slice(identity.lastIndexOf('/') + 1), certificates: [] };
 }

@@ -1,7 +1,7 @@
 /** A ReportLog that scans any log sequentially. ./indexed.ts is faster where an index exists. */
 
 import { setImmediate as pause } from 'node:timers/promises';
-import { Picker } from '../base/cbor-pick.js';
+import { CborKeyPicker } from '../base/cbor-pick.js';
 import type { CborMap } from '../base/cbor.js';
 import { auditKeys, factIn } from '../history/audit-row.js';
 import { ClockSums, comparisonIn, comparisonKeys } from '../history/clock-sums.js';
@@ -15,10 +15,10 @@ export type ReadLeaves = (start: number, count: number) => Promise<readonly Uint
 
 const PAGE = 64;
 
-const audit = new Picker(auditKeys);
-const comparison = new Picker(comparisonKeys);
-const typeIn = new Picker(['type']);
-const timeIn = new Picker(['time']);
+const audit = new CborKeyPicker(auditKeys);
+const comparison = new CborKeyPicker(comparisonKeys);
+const typeIn = new CborKeyPicker(['type']);
+const timeIn = new CborKeyPicker(['time']);
 
 /** @param size the number of leaves in the view */
 export function scannedLog(read: ReadLeaves, size: number): ReportLog {

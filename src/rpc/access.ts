@@ -108,7 +108,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
 };
 
 /** Methods that reveal data about other parties' devices. Their callers are recorded in the audit log. */
-export const tellsOfOthers: ReadonlySet<string> = new Set([
+export const recordedReadMethods: ReadonlySet<string> = new Set([
   '/taa.v1.AdminService/ListClients',
   '/taa.v1.LogService/GetEntries',
   '/taa.v1.LogService/ListAudits',

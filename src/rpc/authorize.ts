@@ -12,14 +12,14 @@ import {
 } from '@grpc/grpc-js';
 import { callerOf } from '../pki/tls.js';
 import { isErrorReason, reasonInfo } from '../wire/reasons.js';
-import { mayCall, tellsOfOthers, type ListenerName } from './access.js';
-import { hasEnded, whenEnded } from './certificate-end.js';
-import type { Caller, NodeDoors } from './backend.js';
+import { mayCall, recordedReadMethods, type ListenerName } from './access.js';
+import { hasExpired, whenExpired } from './certificate-expiry.js';
+import type { Caller, NodeBackend } from './backend.js';
 import { statusOf } from './errors.js';
 import { RpcError } from '../wire/rpc-error.js';
 import { IdentityLimits, type RpcLimits } from './limits.js';
 import { limitReceived } from './peers/received-messages.js';
-import { breakStream, GRACE_MS } from './reset-stream.js';
+import { resetStreamNow, GRACE_MS } from './reset-stream.js';
 import type { Refusal } from '../wire/messages.js';
 import { posixLabel, type PosixSeconds } from '../base/calendar.js';
 import type { Role } from '../verify/identity.js';
@@ -40,10 +40,10 @@ export interface CallObserver {
   readonly onDenied: (listener: ListenerName, reason: string) => void;
 }
 
-export interface GuardOptions {
+export interface AuthInterceptorOptions {
   readonly listener: ListenerName;
   readonly clusterId: string;
-  readonly doors: Pick<NodeDoors, 'admission' | 'denied' | 'read'>;
+  readonly backend: Pick<NodeBackend, 'admission' | 'denied' | 'read'>;
   readonly limits: RpcLimits;
   readonly calls: CallObserver;
 }
@@ -55,15 +55,15 @@ interface CertifiedCaller extends Caller {
   readonly notAfter: PosixSeconds;
 }
 
-export class Guard {
-  readonly #options: GuardOptions;
+export class AuthInterceptor {
+  readonly #options: AuthInterceptorOptions;
   readonly #identities: IdentityLimits;
   /** The caller of each call, by the metadata object that grpc-js passes from the interceptor to the handler. */
   readonly #callers = new WeakMap<Metadata, Caller>();
   /** Parsed certificates, by fingerprint and remote address: parsing costs more than a call. */
   readonly #certificates = new Map<string, CertifiedCaller>();
 
-  constructor(options: GuardOptions) {
+  constructor(options: AuthInterceptorOptions) {
     this.#options = options;
     this.#identities = new IdentityLimits(options.limits, () => performance.now());
   }
@@ -92,7 +92,7 @@ export class Guard {
     const { status } = reasonInfo(error.reason);
     if (status !== 'PERMISSION_DENIED' && status !== 'UNAUTHENTICATED') return;
     this.#options.calls.onDenied(this.#options.listener, error.reason);
-    this.#options.doors.denied(caller, identity, error.reason);
+    this.#options.backend.denied(caller, identity, error.reason);
   }
 
   readonly interceptor: ServerInterceptor = (method, call) => {
@@ -125,7 +125,7 @@ export class Guard {
       const refusal = statusOf(error);
       status = grpcStatus[refusal.code];
       call.sendStatus(refusal);
-      const timer = setTimeout(() => breakStream(call), GRACE_MS);
+      const timer = setTimeout(() => resetStreamNow(call), GRACE_MS);
       stopWaiting = () => clearTimeout(timer);
     };
     return new ServerInterceptingCall(call, {
@@ -138,7 +138,7 @@ export class Guard {
               this.#callers.set(metadata, caller);
               // Streams between nodes are exempt: expired certificates must not break up a running cluster.
               if (stream && caller.role !== 'node')
-                stopWaiting = whenEnded(caller.notAfter, () => expired(caller));
+                stopWaiting = whenExpired(caller.notAfter, () => expired(caller));
             } catch (caught) {
               const refusal = statusOf(caught);
               status = grpcStatus[refusal.code];
@@ -166,7 +166,7 @@ export class Guard {
     };
     // Expiry is ignored between nodes: the peers listener admits only known keys (./peers/member-certificates.ts).
     const isPeer = listener === 'peers' && caller.role === 'node';
-    if (hasEnded(caller.notAfter) && !isPeer) throw refuse(expiryOf(caller));
+    if (hasExpired(caller.notAfter) && !isPeer) throw refuse(expiryOf(caller));
     if (!caller.identity.startsWith(`taa://${clusterId}/`)) {
       throw refuse(new RpcError('WRONG_CLUSTER', `${caller.identity} is not of the cluster ${clusterId}`));
     }
@@ -182,12 +182,12 @@ export class Guard {
     // Methods open to auditors count as reads; a submitted order is authorised by its own signature.
     const refused = this.#refusalOf(caller, !mayCall(listener, method, 'auditor'));
     if (refused) throw refuse(refused);
-    if (listener === 'administration' && tellsOfOthers.has(method)) this.#options.doors.read(caller);
+    if (listener === 'administration' && recordedReadMethods.has(method)) this.#options.backend.read(caller);
     return caller;
   }
 
   #refusalOf(caller: Caller, acts: boolean): RpcError | null {
-    const refused = caller.role === 'node' ? null : this.#options.doors.admission(caller, acts);
+    const refused = caller.role === 'node' ? null : this.#options.backend.admission(caller, acts);
     return refused && errorOfRefusal(refused);
   }
 

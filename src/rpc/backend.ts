@@ -7,12 +7,12 @@ import type { Authority } from '../authority/api.js';
 import type { Audit, AuditPolicy, ClusterPolicy, Device } from '../authority/model.js';
 import type { SubscriberState } from '../authority/subscribers/subscribers.js';
 import type { ReportedStop } from '../node/recovery/reported-stops.js';
-import type { Letter } from '../node/sessions/notice-renderer.js';
+import type { RenderedNotice } from '../node/sessions/notice-renderer.js';
 import type { Concern } from '../history/concerns/concern.js';
-import type { AuditQuestion } from '../history/past-audits.js';
-import type { RecordAnswer, RecordQuestion } from '../history/past-records.js';
-import type { TrendQuestion, TrendStep } from '../history/trend.js';
-import type { Spread } from '../node/catch-up/documents.js';
+import type { AuditQuery } from '../history/past-audits.js';
+import type { RecordAnswer, RecordQuery } from '../history/past-records.js';
+import type { TrendQuery, TrendStep } from '../history/trend.js';
+import type { ReplicationProgress } from '../node/catch-up/documents.js';
 import type { DocumentPiece } from '../node/environment.js';
 import type { SessionPeer, SignedCommandSubmission } from '../node/node-api.js';
 import type { People } from '../verify/members/people.js';
@@ -25,7 +25,7 @@ import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResp
 import type { RegisterEntry__Output } from '../wire/gen/taa/v1/RegisterEntry.js';
 import type { StoredDocument__Output } from '../wire/gen/taa/v1/StoredDocument.js';
 import type { Refusal, SessionResponse } from '../wire/messages.js';
-import type { DoubtSource } from './doubts.js';
+import type { DoubtsBackend } from './doubts.js';
 
 /**
  * A message type in which every field is required, so that the compiler finds senders that miss a field newly added to proto/. `Output` is
@@ -67,7 +67,7 @@ export interface SubscriberView extends SubscriberState {
   readonly devices: readonly string[];
 }
 
-export interface LogDoor {
+export interface LogBackend {
   size(): number;
   /**
    * Resolves when this node has applied everything that had been committed on any node at the time of the call. Rejects with an RpcError:
@@ -93,14 +93,14 @@ export interface LogDoor {
 }
 
 /** Indexed queries on past records. All methods reject with CATCHING_UP while the index is being built. */
-export interface HistoryDoor {
+export interface HistoryBackend {
   /** @returns a ListAuditsResponse, encoded */
-  audits(question: AuditQuestion): Promise<Uint8Array>;
+  audits(query: AuditQuery): Promise<Uint8Array>;
   /** @param query an `end` of null means the end of the log */
   records(
-    question: Omit<RecordQuestion, 'end'> & { readonly end: number | null },
+    query: Omit<RecordQuery, 'end'> & { readonly end: number | null },
   ): Promise<RecordAnswer & { readonly size: number }>;
-  trend(question: TrendQuestion): Promise<readonly TrendStep[]>;
+  trend(query: TrendQuery): Promise<readonly TrendStep[]>;
 }
 
 export interface ConfirmedReport extends RecordedReport {
@@ -112,7 +112,7 @@ export interface ConfirmedReport extends RecordedReport {
 }
 
 /** A subscriber's records of any age. All methods reject with CATCHING_UP while the index is being built. */
-export interface HoldingsDoor {
+export interface SubscriberIndexBackend {
   /** All reports on record, oldest first. */
   reports(subscriber: string): Promise<readonly ConfirmedReport[]>;
   /** In the order in which they were recorded. */
@@ -148,7 +148,7 @@ export interface LastResults {
   readonly failed: boolean;
 }
 
-export interface AdminDoor {
+export interface AdminBackend {
   status(): StatusMessage;
   /** Resolves when applied on this node; rejects with an RpcError (refused with its reason, not leader, overloaded, unknown). */
   submit(command: SignedCommandSubmission): Promise<{
@@ -166,7 +166,7 @@ export interface AdminDoor {
   /** Newest first. @param subscriber null for the notices to all subscribers */
   notices(subscriber: string | null, count: number): ReturnType<Authority['notices']>;
   /** The notice as rendered for this subscriber, or in English if that is null. Rejects with an RpcError NOT_FOUND. */
-  notice(leaf: number, subscriber: string | null): Promise<Letter>;
+  notice(leaf: number, subscriber: string | null): Promise<RenderedNotice>;
   /** Sends a test message from this node. Never rejects. @param to null: to the sender's own address */
   testMail(to: string | null): Promise<MailTestResult>;
   interruptions(): ReturnType<Authority['interruptions']>;
@@ -180,9 +180,9 @@ export interface AdminDoor {
 }
 
 /** The register and its documents. */
-export interface RegisterDoor {
+export interface RegisterBackend {
   /** By default all entries, with their texts. @param options `start` is an entry number */
-  entries(wish?: {
+  entries(options?: {
     readonly withoutTexts: boolean;
     readonly start: number;
     readonly count: number;
@@ -191,10 +191,10 @@ export interface RegisterDoor {
   /** Rejects NOT_FOUND, and ROLE_NOT_ALLOWED if its entry is not for this caller. */
   read(hash: Uint8Array, at: number, caller: Caller): Promise<DocumentPiece>;
   /** Rejects DOCUMENT_NOT_TAKEN with the reason. */
-  write(hash: Uint8Array, piece: DocumentPiece): Promise<Spread & { readonly have: number }>;
+  write(hash: Uint8Array, piece: DocumentPiece): Promise<ReplicationProgress & { readonly have: number }>;
 }
 
-export interface LabDoor {
+export interface LabBackend {
   /** Calls `done` once, after commit and apply on this node, with the first record's leaf index or the reason for refusal. */
   append(
     records: readonly Uint8Array[],
@@ -202,19 +202,19 @@ export interface LabDoor {
   ): void;
 }
 
-export interface NodeDoors {
+export interface NodeBackend {
   readonly clockReading: () => ClockReading;
   /** False while the node has no quorum, or if it does not measure: it serves time, but says that it cannot certify. */
   readonly certified: () => boolean;
   readonly sessions: SessionHost;
-  readonly log: LogDoor;
-  readonly history: HistoryDoor;
-  readonly holdings: HoldingsDoor;
-  readonly doubts: DoubtSource;
-  readonly admin: AdminDoor;
-  readonly register: RegisterDoor;
+  readonly log: LogBackend;
+  readonly history: HistoryBackend;
+  readonly holdings: SubscriberIndexBackend;
+  readonly doubts: DoubtsBackend;
+  readonly admin: AdminBackend;
+  readonly register: RegisterBackend;
   /** Null unless the genesis says that this cluster is a laboratory. */
-  readonly lab: LabDoor | null;
+  readonly lab: LabBackend | null;
   /**
    * Why replicated state does not admit this caller; null if it does. Called at the start of every call, except those of nodes, so
    * that a suspension takes effect as soon as it is committed. A client needs a registered key that is not suspended. A person who

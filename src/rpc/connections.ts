@@ -8,8 +8,8 @@ import type { Server } from '@grpc/grpc-js';
 import type { Server as NetServer, Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { ListenerName } from './access.js';
-import { HandshakePace } from './handshake-pace.js';
-import { Places } from './limits.js';
+import { HandshakePacer } from './handshake-pace.js';
+import { ConcurrencyLimit } from './limits.js';
 
 /** A listener cannot accept connections. Called at most once a minute for each. */
 export type AcceptErrorListener = (listener: ListenerName | 'metrics', error: Error) => void;
@@ -18,7 +18,7 @@ interface Sessions {
   readonly sessions: ReadonlySet<{ destroy(): void }>;
 }
 
-const listening = (server: Server): ReadonlyMap<NetServer, Sessions> => {
+const netServersOf = (server: Server): ReadonlyMap<NetServer, Sessions> => {
   const { http2Servers } = server as unknown as { readonly http2Servers?: ReadonlyMap<NetServer, Sessions> };
   return http2Servers ?? new Map<NetServer, Sessions>();
 };
@@ -29,16 +29,16 @@ const listening = (server: Server): ReadonlyMap<NetServer, Sessions> => {
  */
 export function limitConnections(
   server: Server,
-  most: number,
-  each: number,
-  paceOf = (): HandshakePace => new HandshakePace(),
+  maxTotal: number,
+  maxPerCertificate: number,
+  createPacer = (): HandshakePacer => new HandshakePacer(),
 ): void {
-  for (const listener of listening(server).keys()) {
-    listener.maxConnections = most;
-    paceHandshakes(listener, paceOf());
-    const places = new Places(each, most);
+  for (const listener of netServersOf(server).keys()) {
+    listener.maxConnections = maxTotal;
+    paceHandshakes(listener, createPacer());
+    const slots = new ConcurrencyLimit(maxPerCertificate, maxTotal);
     listener.on('secureConnection', (socket: TLSSocket) => {
-      const release = places.take(socket.getPeerX509Certificate()?.fingerprint256 ?? '');
+      const release = slots.take(socket.getPeerX509Certificate()?.fingerprint256 ?? '');
       if (release === null) socket.destroy();
       else socket.once('close', release);
     });
@@ -46,21 +46,21 @@ export function limitConnections(
 }
 
 /** Node's own `connection` listener starts the handshake, so it is called only when the pacer allows (./handshake-pace.ts). */
-function paceHandshakes(listener: NetServer, pace: HandshakePace): void {
-  const beginnings = listener.listeners('connection') as ((socket: Socket) => void)[];
+function paceHandshakes(listener: NetServer, pacer: HandshakePacer): void {
+  const handshakeStarters = listener.listeners('connection') as ((socket: Socket) => void)[];
   listener.removeAllListeners('connection');
   listener.on('connection', (socket: Socket) => {
     // Until the handshake begins, nobody else listens for its errors.
     const ignore = (): void => undefined;
     socket.on('error', ignore);
     let hasGivenUp = (): boolean => socket.destroyed;
-    const hasBegun = pace.add(() => {
+    const hasBegun = pacer.add(() => {
       socket.off('error', ignore);
       if (hasGivenUp()) {
         socket.destroy();
         return false;
       }
-      for (const begin of beginnings) begin.call(listener, socket);
+      for (const begin of handshakeStarters) begin.call(listener, socket);
       return true;
     });
     if (!hasBegun) hasGivenUp = watchForEnd(socket);
@@ -75,37 +75,37 @@ function paceHandshakes(listener: NetServer, pace: HandshakePace): void {
 function watchForEnd(socket: Socket): () => boolean {
   let length = 0;
   let hasEnded = false;
-  const look = (): void => {
+  const onReadable = (): void => {
     hasEnded = socket.readableLength === length;
     length = socket.readableLength;
   };
-  socket.on('readable', look);
+  socket.on('readable', onReadable);
   return () => {
-    socket.off('readable', look);
+    socket.off('readable', onReadable);
     return hasEnded || socket.destroyed;
   };
 }
 
 /** Applies `tolerateAcceptErrors` to a gRPC server. To be called once the server is bound. */
-export function keepAccepting(server: Server, tell: (error: Error) => void): void {
-  for (const listener of listening(server).keys()) tolerateAcceptErrors(listener, tell);
+export function keepAccepting(server: Server, report: (error: Error) => void): void {
+  for (const listener of netServersOf(server).keys()) tolerateAcceptErrors(listener, report);
 }
 
 /** While the system is out of file descriptors or memory, `accept` fails in every iteration of the event loop. */
-const TELL_AGAIN_MS = 60_000;
+const REPORT_INTERVAL_MS = 60_000;
 
 /** Handles `accept` errors, which would otherwise end the process. @param report called at most once a minute */
-export function tolerateAcceptErrors(listener: NetServer, tell: (error: Error) => void): void {
-  let toldAt = -Infinity;
+export function tolerateAcceptErrors(listener: NetServer, report: (error: Error) => void): void {
+  let reportedAt = -Infinity;
   listener.on('error', (error) => {
     const now = performance.now();
-    if (now - toldAt < TELL_AGAIN_MS) return;
-    toldAt = now;
-    tell(error);
+    if (now - reportedAt < REPORT_INTERVAL_MS) return;
+    reportedAt = now;
+    report(error);
   });
 }
 
-export function breakConnections(server: Server): void {
-  for (const { sessions } of listening(server).values())
+export function destroyConnections(server: Server): void {
+  for (const { sessions } of netServersOf(server).values())
     for (const session of [...sessions]) session.destroy();
 }

@@ -5,7 +5,7 @@ import { doubtToProto } from '../wire/doubts.js';
 import type { ListDoubtsResponse } from '../wire/gen/taa/v1/ListDoubtsResponse.js';
 
 /** What the services need of a node. */
-export interface DoubtSource {
+export interface DoubtsBackend {
   /** Null while the state machine version is below 7. */
   known(): KnownDoubts | null;
   /** The doubts file of a device, with a recent date if the cluster has a quorum; empty below version 7. Rejects with an RpcError. */
@@ -14,7 +14,7 @@ export interface DoubtSource {
 
 /** @param isOwn limits the list to a subscriber's devices, hiding other devices' doubts and any other device that shares a doubt */
 export function listDoubts(
-  source: DoubtSource,
+  source: DoubtsBackend,
   isOwn: (device: string) => boolean = () => true,
 ): ListDoubtsResponse {
   const known = source.known();

@@ -5,7 +5,7 @@
 
 import { RpcError } from '../wire/rpc-error.js';
 
-export interface TurnLimits {
+export interface FairQueueLimits {
   /** The most queries that may be waiting or running: per subscriber, and in total. */
   readonly each: number;
   readonly together: number;
@@ -15,29 +15,29 @@ export interface TurnLimits {
   readonly burstMs: number;
 }
 
-export const turnLimits: TurnLimits = { each: 8, together: 512, share: 0.25, burstMs: 2_000 };
+export const fairQueueLimits: FairQueueLimits = { each: 8, together: 512, share: 0.25, burstMs: 2_000 };
 
-export interface TurnClock {
+export interface FairQueueClock {
   /** Monotonic. Unit: ms. */
   readonly now: () => number;
   readonly pause: (ms: number) => Promise<void>;
 }
 
-const realClock: TurnClock = {
+const realClock: FairQueueClock = {
   now: () => performance.now(),
   pause: (ms) => new Promise((resolve) => setTimeout(resolve, ms).unref()),
 };
 
-export class Turns {
-  readonly #limits: TurnLimits;
-  readonly #clock: TurnClock;
+export class FairQueue {
+  readonly #limits: FairQueueLimits;
+  readonly #clock: FairQueueClock;
   /** One queue per subscriber, in round-robin order. A query stays in its queue until it is answered. */
-  readonly #lines = new Map<string, (() => Promise<void>)[]>();
+  readonly #queues = new Map<string, (() => Promise<void>)[]>();
   #waiting = 0;
   /** The time by which the share will have paid off all work done so far. */
   #paidAt = -Infinity;
 
-  constructor(limits: TurnLimits = turnLimits, clock: TurnClock = realClock) {
+  constructor(limits: FairQueueLimits = fairQueueLimits, clock: FairQueueClock = realClock) {
     this.#limits = limits;
     this.#clock = clock;
   }
@@ -46,12 +46,12 @@ export class Turns {
    * @param signal the work is skipped if this aborts while it is queued
    * @throws RpcError RATE_LIMITED, OVERLOADED
    */
-  async take<T>(subscriber: string, signal: AbortSignal, work: () => T | Promise<T>): Promise<T> {
-    const line = this.#lines.get(subscriber) ?? [];
-    if (line.length >= this.#limits.each)
+  async run<T>(subscriber: string, signal: AbortSignal, work: () => T | Promise<T>): Promise<T> {
+    const queue = this.#queues.get(subscriber) ?? [];
+    if (queue.length >= this.#limits.each)
       throw new RpcError(
         'RATE_LIMITED',
-        `${line.length} questions of this subscriber wait for their answers`,
+        `${queue.length} questions of this subscriber wait for their answers`,
       );
     if (this.#waiting >= this.#limits.together) throw new RpcError('OVERLOADED');
     const answer = async (): Promise<T> => {
@@ -59,8 +59,8 @@ export class Turns {
       return work();
     };
     return new Promise((resolve, reject) => {
-      line.push(() => answer().then(resolve, reject));
-      this.#lines.set(subscriber, line);
+      queue.push(() => answer().then(resolve, reject));
+      this.#queues.set(subscriber, queue);
       this.#waiting += 1;
       if (this.#waiting === 1) void this.#serve();
     });
@@ -70,16 +70,16 @@ export class Turns {
     const { share, burstMs } = this.#limits;
     const { now, pause } = this.#clock;
     // A key that is deleted and set again moves to the end of the Map, where this same loop reaches it.
-    for (const [subscriber, line] of this.#lines) {
+    for (const [subscriber, queue] of this.#queues) {
       const early = this.#paidAt - now() - burstMs / share;
       if (early > 0) await pause(early);
       const begun = now();
-      await line[0]?.();
+      await queue[0]?.();
       this.#paidAt = Math.max(this.#paidAt, begun) + (now() - begun) / share;
-      line.shift();
+      queue.shift();
       this.#waiting -= 1;
-      this.#lines.delete(subscriber);
-      if (line.length > 0) this.#lines.set(subscriber, line);
+      this.#queues.delete(subscriber);
+      if (queue.length > 0) this.#queues.set(subscriber, queue);
     }
   }
 }

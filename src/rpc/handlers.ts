@@ -8,7 +8,7 @@ import type { handleServerStreamingCall, handleUnaryCall, UntypedServiceImplemen
 import type { Caller } from './backend.js';
 import { statusOf } from './errors.js';
 import { RpcError } from '../wire/rpc-error.js';
-import type { Guard } from './authorize.js';
+import type { AuthInterceptor } from './authorize.js';
 
 /** Returned by the deserialiser for a message that it cannot decode: the handler answers with the error. */
 export class Unreadable {
@@ -23,7 +23,7 @@ export class Unreadable {
  * The same method with a deserialiser that returns Unreadable instead of throwing, because grpc-js would answer INTERNAL without
  * a reason. The limit of the transport is higher than `maxBytes`, so that a slightly longer message gets a reason, too.
  */
-export function tolerant<Input, Output, InputOut, OutputOut>(
+export function withTolerantDecoder<Input, Output, InputOut, OutputOut>(
   definition: MethodDefinition<Input, Output, InputOut, OutputOut>,
   maxBytes: number,
 ): MethodDefinition<Input, Output, InputOut | Unreadable, OutputOut> {
@@ -47,7 +47,7 @@ export function tolerant<Input, Output, InputOut, OutputOut>(
   };
 }
 
-export function readable<T>(message: T | Unreadable): T {
+export function requireReadable<T>(message: T | Unreadable): T {
   if (message instanceof Unreadable) throw message.error;
   return message;
 }
@@ -71,7 +71,7 @@ type Answer<Method> = Method extends {
 
 /** The unary methods of a service, typed by its generated definition. */
 export function unary<Definition>(
-  guard: Guard,
+  auth: AuthInterceptor,
   answers: {
     // Omits the index signature, which would accept any method name.
     readonly [Method in keyof Definition as string extends Method ? never : Method]?: Answer<
@@ -82,30 +82,30 @@ export function unary<Definition>(
   return Object.fromEntries(
     Object.entries<unknown>(answers).map(([method, answer]) => [
       method,
-      handlerOf(guard, answer as Answer<MethodDefinition<object, object>>),
+      handlerOf(auth, answer as Answer<MethodDefinition<object, object>>),
     ]),
   );
 }
 
 const handlerOf =
   (
-    guard: Guard,
+    auth: AuthInterceptor,
     answer: Answer<MethodDefinition<object, object>>,
   ): handleUnaryCall<object | Unreadable, object> =>
   (call, callback) => {
     const work = async (): Promise<object> =>
-      answer(readable(call.request), guard.callerOf(call), signalOf(call));
+      answer(requireReadable(call.request), auth.callerOf(call), signalOf(call));
     work()
       .then(
         (value) => callback(null, value),
-        (caught: unknown) => callback(failure(guard, call, caught)),
+        (caught: unknown) => callback(failureStatus(auth, call, caught)),
       )
-      .catch(() => callback(notAnswered()));
+      .catch(() => callback(internalErrorStatus()));
   };
 
 /** `produce` writes to the call. The stream ends when it resolves, or with the status of the error when it rejects. */
 export function serverStream<Input, Output>(
-  guard: Guard,
+  auth: AuthInterceptor,
   produce: (
     request: Input,
     call: Parameters<handleServerStreamingCall<Input | Unreadable, Output>>[0],
@@ -113,27 +113,27 @@ export function serverStream<Input, Output>(
   ) => Promise<void>,
 ): handleServerStreamingCall<Input | Unreadable, Output> {
   return (call) => {
-    const work = async (): Promise<void> => produce(readable(call.request), call, signalOf(call));
+    const work = async (): Promise<void> => produce(requireReadable(call.request), call, signalOf(call));
     work()
       .then(
         () => call.end(),
-        (caught: unknown) => call.emit('error', failure(guard, call, caught)),
+        (caught: unknown) => call.emit('error', failureStatus(auth, call, caught)),
       )
-      .catch(() => call.emit('error', notAnswered()));
+      .catch(() => call.emit('error', internalErrorStatus()));
   };
 }
 
 /** For an error while answering, which must not end the process. */
-const notAnswered = (): ReturnType<typeof statusOf> => statusOf(new RpcError('INTERNAL'));
+const internalErrorStatus = (): ReturnType<typeof statusOf> => statusOf(new RpcError('INTERNAL'));
 
 /** The status of a failed call. A refusal by the node is recorded like one by the auth interceptor. */
-export function failure(
-  guard: Guard,
-  call: Parameters<Guard['callerOf']>[0],
+export function failureStatus(
+  auth: AuthInterceptor,
+  call: Parameters<AuthInterceptor['callerOf']>[0],
   caught: unknown,
 ): ReturnType<typeof statusOf> {
   const error = RpcError.from(caught);
-  const caller = guard.callerOf(call);
-  guard.reportDenial(error, caller, caller.identity);
+  const caller = auth.callerOf(call);
+  auth.reportDenial(error, caller, caller.identity);
   return statusOf(error);
 }

@@ -20,16 +20,16 @@ const realClock: PaceClock = {
 };
 
 /** This many handshakes start at once after an idle period, including the peers' lanes, which consensus waits for. */
-const AT_ONCE = 16;
+const BURST = 16;
 /** Each idle period of this length restores one handshake of the burst. Unit: ms. */
-const QUIET_MS = 50;
+const REFILL_MS = 50;
 /** Caps the pause, so that handshakes continue however busy the node is. Unit: ms. */
 const LONGEST_PAUSE_MS = 100;
 
-export class HandshakePace {
+export class HandshakePacer {
   readonly #clock: PaceClock;
   readonly #waiting: (() => boolean)[] = [];
-  #free = AT_ONCE;
+  #free = BURST;
   #since: number;
   #isPacing = false;
 
@@ -43,7 +43,7 @@ export class HandshakePace {
    * @returns whether it was called at once
    */
   add(begin: () => boolean): boolean {
-    this.#regain();
+    this.#refill();
     if (this.#isPacing) {
       this.#waiting.push(begin);
       return false;
@@ -59,11 +59,11 @@ export class HandshakePace {
     return true;
   }
 
-  #regain(): void {
+  #refill(): void {
     const now = this.#clock.now();
-    const quiet = this.#isPacing ? 0 : Math.floor((now - this.#since) / QUIET_MS);
+    const quiet = this.#isPacing ? 0 : Math.floor((now - this.#since) / REFILL_MS);
     if (quiet === 0) return;
-    this.#free = Math.min(AT_ONCE, this.#free + quiet);
+    this.#free = Math.min(BURST, this.#free + quiet);
     this.#since = now;
   }
 

@@ -58,7 +58,7 @@ export const defaultLimits: RpcLimits = {
 };
 
 /** A token bucket. `take` returns false if the caller is too fast. Times are in ms of any monotonic clock. */
-export class RateMeter {
+export class TokenBucket {
   readonly #perMs: number;
   readonly #burst: number;
   #tokens: number;
@@ -86,7 +86,7 @@ export class RateMeter {
 }
 
 /** Counts the resources that identities hold at the same time, with a limit per identity and a total limit. */
-export class Places {
+export class ConcurrencyLimit {
   readonly #each: number;
   readonly #together: number;
   readonly #held = new Map<string, number>();
@@ -113,10 +113,10 @@ export class Places {
 }
 
 /** One token bucket for each identity. */
-class Rates {
+class RateLimiter {
   readonly #perSecond: number;
   readonly #burst: number;
-  readonly #meters = new Map<string, RateMeter>();
+  readonly #buckets = new Map<string, TokenBucket>();
 
   constructor(perSecond: number, burst: number) {
     this.#perSecond = perSecond;
@@ -124,35 +124,35 @@ class Rates {
   }
 
   take(identity: string, now: number): boolean {
-    let meter = this.#meters.get(identity);
-    if (!meter) {
-      if (this.#meters.size >= 1_024) this.#forgetIdle(now);
-      meter = new RateMeter(this.#perSecond, this.#burst, now);
-      this.#meters.set(identity, meter);
+    let bucket = this.#buckets.get(identity);
+    if (!bucket) {
+      if (this.#buckets.size >= 1_024) this.#forgetIdle(now);
+      bucket = new TokenBucket(this.#perSecond, this.#burst, now);
+      this.#buckets.set(identity, bucket);
     }
-    return meter.take(now);
+    return bucket.take(now);
   }
 
   #forgetIdle(now: number): void {
-    for (const [identity, meter] of this.#meters) if (meter.isIdle(now)) this.#meters.delete(identity);
+    for (const [identity, bucket] of this.#buckets) if (bucket.isIdle(now)) this.#buckets.delete(identity);
   }
 }
 
 /** Open streams, open calls, and the rates of calls and sessions of every identity on one listener. */
 export class IdentityLimits {
   readonly #now: () => number;
-  readonly #callRates: Rates;
-  readonly #sessionRates: Rates;
-  readonly #streams: Places;
+  readonly #callRates: RateLimiter;
+  readonly #sessionRates: RateLimiter;
+  readonly #streams: ConcurrencyLimit;
   /** Needed because some calls wait for an event, and not every caller sets a deadline. */
-  readonly #calls: Places;
+  readonly #calls: ConcurrencyLimit;
 
   constructor(limits: RpcLimits, now: () => number) {
     this.#now = now;
-    this.#callRates = new Rates(limits.callsPerSecond, limits.callBurst);
-    this.#sessionRates = new Rates(limits.sessionsPerSecond, limits.sessionBurst);
-    this.#streams = new Places(limits.streamsPerIdentity, limits.streams);
-    this.#calls = new Places(limits.openCallsPerIdentity, Infinity);
+    this.#callRates = new RateLimiter(limits.callsPerSecond, limits.callBurst);
+    this.#sessionRates = new RateLimiter(limits.sessionsPerSecond, limits.sessionBurst);
+    this.#streams = new ConcurrencyLimit(limits.streamsPerIdentity, limits.streams);
+    this.#calls = new ConcurrencyLimit(limits.openCallsPerIdentity, Infinity);
   }
 
   mayCall(identity: string): boolean {

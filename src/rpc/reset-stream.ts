@@ -19,14 +19,14 @@ export function resetStream(
   call: { once(event: 'cancelled', listener: () => void): unknown },
   graceMs: number = GRACE_MS,
 ): void {
-  const timer = setTimeout(() => breakStream(field(call, 'call')), graceMs);
+  const timer = setTimeout(() => resetStreamNow(field(call, 'call')), graceMs);
   call.once('cancelled', () => {
     clearTimeout(timer);
   });
 }
 
 /** Like `resetStream`, without the grace period. @param call as passed to an interceptor */
-export function breakStream(call: unknown): void {
+export function resetStreamNow(call: unknown): void {
   // grpc-js clients report this code as RESOURCE_EXHAUSTED.
   streamOf(call)?.close(constants.NGHTTP2_ENHANCE_YOUR_CALM);
 }

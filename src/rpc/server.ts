@@ -11,34 +11,34 @@ import { addressText, type HostPort } from '../wire/host-port.js';
 import { adminHandlers, historyHandlers } from './services/admin-service.js';
 import { listenerNames, type ListenerName } from './access.js';
 import {
-  breakConnections,
+  destroyConnections,
   keepAccepting,
   limitConnections,
   type AcceptErrorListener,
 } from './connections.js';
-import type { NodeDoors } from './backend.js';
-import { Guard, type CallObserver } from './authorize.js';
-import { failure, readable, tolerant, type Unreadable } from './handlers.js';
+import type { NodeBackend } from './backend.js';
+import { AuthInterceptor, type CallObserver } from './authorize.js';
+import { failureStatus, requireReadable, withTolerantDecoder, type Unreadable } from './handlers.js';
 import { Health } from './services/health.js';
 import { startOperationsListener, type MetricsPage, type OperationsListener } from './http.js';
 import { labHandlers } from './services/lab-service.js';
 import { defaultLimits, type RpcLimits } from './limits.js';
 import { ListenError } from './listen-error.js';
 import { logHandlers } from './services/log-service.js';
-import { judgeCallers, RenewableServerCredentials } from './peers/member-credentials.js';
+import { installPeerVerifier, RenewableServerCredentials } from './peers/member-credentials.js';
 import type { PeerTransport, SubscribeCall } from './peers/peers.js';
 import { addReflection } from './services/reflection.js';
 import { reportHandlers } from './services/report-service.js';
 import { subscriberHandlers } from './services/subscriber-service.js';
 import { timeHandlers } from './services/time-service.js';
-import { Turns } from './fair-queue.js';
+import { FairQueue } from './fair-queue.js';
 
 export interface ServersOptions {
   /** Port 0 takes any free one. */
   readonly listen: Readonly<Record<ListenerName, HostPort>> & { readonly metrics: HostPort | null };
   readonly clusterId: string;
   readonly tls: TlsMaterial;
-  readonly doors: NodeDoors;
+  readonly backend: NodeBackend;
   readonly peers: PeerTransport;
   readonly calls: CallObserver;
   readonly metrics: MetricsPage;
@@ -78,12 +78,12 @@ export async function startServers(options: ServersOptions): Promise<RunningServ
     for (const listener of listeners) {
       const { name, server } = listener;
       ports[name] = await bind(listener, options.listen[name], limits);
-      if (name === 'peers') judgeCallers(server, (caller) => options.peers.refusalOf(caller));
+      if (name === 'peers') installPeerVerifier(server, (caller) => options.peers.refusalOf(caller));
       keepAccepting(server, (error) => options.onAcceptError?.(name, error));
     }
     const { metrics } = options.listen;
     if (metrics) operations = await startOperationsListener({ ...options, listen: metrics });
-    return running(listeners, operations, ports);
+    return toRunningServers(listeners, operations, ports);
   } catch (error) {
     for (const { server, health } of listeners) {
       health.close();
@@ -93,7 +93,7 @@ export async function startServers(options: ServersOptions): Promise<RunningServ
   }
 }
 
-function running(
+function toRunningServers(
   listeners: readonly Listener[],
   operations: OperationsListener | null,
   ports: Record<ListenerName, number>,
@@ -113,7 +113,7 @@ function shutdown({ server, health }: Listener, graceMs: number): Promise<void> 
   health.close();
   return new Promise((resolve) => {
     const timer = setTimeout(() => {
-      breakConnections(server);
+      destroyConnections(server);
       server.forceShutdown();
       resolve();
     }, graceMs);
@@ -145,14 +145,14 @@ function largestRequest(service: ServiceName, limits: RpcLimits): number {
 }
 
 function createListener(name: ListenerName, options: ServersOptions, limits: RpcLimits): Listener {
-  const { doors, clusterId, calls, tls } = options;
-  const guard = new Guard({ listener: name, clusterId, doors, limits, calls });
+  const { backend, clusterId, calls, tls } = options;
+  const auth = new AuthInterceptor({ listener: name, clusterId, backend, limits, calls });
   const health = new Health(served[name], () => options.unready().length === 0);
   // Each open call can hold an incomplete message of the maximum size, so the laboratory's higher limit applies only in a laboratory.
-  const used = served[name].filter((service) => service !== 'taa.v1.LabService' || doors.lab !== null);
+  const used = served[name].filter((service) => service !== 'taa.v1.LabService' || backend.lab !== null);
   const largest = Math.max(...used.map((service) => largestRequest(service, limits)));
   const server = new Server({
-    interceptors: [guard.interceptor],
+    interceptors: [auth.interceptor],
     // Twice our own limit: a slightly longer message is refused with a reason (./handlers.ts), a larger one by grpc-js without.
     'grpc.max_receive_message_length': 2 * largest,
     'grpc.max_concurrent_streams': 256,
@@ -171,40 +171,42 @@ function createListener(name: ListenerName, options: ServersOptions, limits: Rpc
       serviceDefinition(service) as Record<string, MethodDefinition<object, object>>,
     );
     server.addService(
-      Object.fromEntries(methods.map(([method, definition]) => [method, tolerant(definition, maxBytes)])),
+      Object.fromEntries(
+        methods.map(([method, definition]) => [method, withTolerantDecoder(definition, maxBytes)]),
+      ),
       handlers,
     );
   };
-  add('grpc.health.v1.Health', health.handlers(guard));
+  add('grpc.health.v1.Health', health.handlers(auth));
   switch (name) {
     case 'peers':
-      add('taa.v1.ConsensusService', consensusHandlers(options.peers, guard));
+      add('taa.v1.ConsensusService', consensusHandlers(options.peers, auth));
       break;
     case 'clients': {
-      const turns = new Turns();
-      add('taa.v1.TimeService', timeHandlers(doors, guard, limits));
-      add('taa.v1.LogService', logHandlers(doors, guard));
-      add('taa.v1.ReportService', reportHandlers(doors, guard, turns));
-      add('taa.v1.SubscriberService', subscriberHandlers(doors, guard, turns));
+      const queue = new FairQueue();
+      add('taa.v1.TimeService', timeHandlers(backend, auth, limits));
+      add('taa.v1.LogService', logHandlers(backend, auth));
+      add('taa.v1.ReportService', reportHandlers(backend, auth, queue));
+      add('taa.v1.SubscriberService', subscriberHandlers(backend, auth, queue));
       break;
     }
     case 'administration':
-      add('taa.v1.AdminService', adminHandlers(doors, guard));
-      add('taa.v1.LogService', { ...logHandlers(doors, guard), ...historyHandlers(doors, guard) });
-      add('taa.v1.LabService', labHandlers(doors.lab, guard));
+      add('taa.v1.AdminService', adminHandlers(backend, auth));
+      add('taa.v1.LogService', { ...logHandlers(backend, auth), ...historyHandlers(backend, auth) });
+      add('taa.v1.LabService', labHandlers(backend.lab, auth));
       break;
   }
-  if (doors.lab !== null) addReflection(server, ['grpc.health.v1.Health', ...served[name]]);
+  if (backend.lab !== null) addReflection(server, ['grpc.health.v1.Health', ...served[name]]);
   return { name, server, credentials: new RenewableServerCredentials(tls), health };
 }
 
-const consensusHandlers = (peers: PeerTransport, guard: Guard) => ({
+const consensusHandlers = (peers: PeerTransport, auth: AuthInterceptor) => ({
   Subscribe: (call: SubscribeCall & { readonly request: SubscribeCall['request'] | Unreadable }) => {
     try {
-      readable(call.request);
-      peers.accept(call, guard.callerOf(call));
+      requireReadable(call.request);
+      peers.accept(call, auth.callerOf(call));
     } catch (caught) {
-      call.emit('error', failure(guard, call, caught));
+      call.emit('error', failureStatus(auth, call, caught));
     }
   },
 });

@@ -16,7 +16,7 @@ import { sha256 } from '../base/crypto.js';
 import { opensslFiles } from '../verify/openssl-files.js';
 import { decodeReceipt } from '../verify/log/receipt.js';
 import type { VerifiedCertificate } from './core/events.js';
-import { UNFINISHED } from '../files/atomic-file.js';
+import { TEMPORARY_SUFFIX } from '../files/atomic-file.js';
 import { isMissing, writeDurably } from './durable-file.js';
 import { SdkError } from './errors.js';
 
@@ -116,9 +116,9 @@ export class CertificateStore {
    */
   has(device: string, sequence: number): boolean {
     const directory = join(this.directory, directoryName(device));
-    const months = namesIn(directory)
+    const months = listDirectory(directory)
       .slice(-2)
-      .flatMap((year) => namesIn(join(directory, year)).map((month) => join(directory, year, month)));
+      .flatMap((year) => listDirectory(join(directory, year)).map((month) => join(directory, year, month)));
     return months.slice(-2).some((month) => existsSync(join(month, fileName(sequence))));
   }
 
@@ -129,14 +129,14 @@ export class CertificateStore {
 
   /** Skips `lost+found`, which exists if the store has its own volume, and which only root may read. */
   #devices(): string[] {
-    return namesIn(this.directory).filter((name) => name !== 'lost+found');
+    return listDirectory(this.directory).filter((name) => name !== 'lost+found');
   }
 
   *#filesOf(device: string, inOrder = (names: string[]): string[] => names): Generator<string> {
-    for (const year of inOrder(namesIn(join(this.directory, device)))) {
-      for (const month of inOrder(namesIn(join(this.directory, device, year)))) {
+    for (const year of inOrder(listDirectory(join(this.directory, device)))) {
+      for (const month of inOrder(listDirectory(join(this.directory, device, year)))) {
         const directory = join(this.directory, device, year, month);
-        for (const name of inOrder(namesIn(directory)))
+        for (const name of inOrder(listDirectory(directory)))
           if (name.endsWith(SUFFIX)) yield join(directory, name);
       }
     }
@@ -159,10 +159,10 @@ const isNoDirectory = (error: unknown): boolean =>
   error instanceof Error && 'code' in error && error.code === 'ENOTDIR';
 
 /** Lists a directory in sorted order, without hidden or unfinished files. Empty if the path is missing or is a file. @throws SdkError */
-export function namesIn(directory: string): string[] {
+export function listDirectory(directory: string): string[] {
   try {
     return readdirSync(directory)
-      .filter((name) => !name.startsWith('.') && !name.endsWith(UNFINISHED))
+      .filter((name) => !name.startsWith('.') && !name.endsWith(TEMPORARY_SUFFIX))
       .sort();
   } catch (error) {
     if (isMissing(error) || isNoDirectory(error)) return [];

@@ -6,8 +6,8 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { nodeVerifier } from '../base/crypto.js';
-import { rememberingVerifier } from '../base/known-signatures.js';
-import { endWarning } from '../verify/certificate-end.js';
+import { cachingVerifier } from '../base/signature-cache.js';
+import { expiryWarning } from '../verify/certificate-expiry.js';
 import { CertificateStore } from './certificate-store.js';
 import { probeDirectory } from './durable-file.js';
 import { FailureStore, failureOf } from './failure-store.js';
@@ -15,10 +15,10 @@ import { DisciplinedClock, type ServedTime } from './core/disciplined-clock.js';
 import type {
   ClientEffect,
   ClientEvent,
-  ClientNotice,
+  ClientNotification,
   ClientPorts,
   Connection,
-  ErrorNotice,
+  ErrorNotification,
   OwnReading,
   VerdictEvent,
   VerifiedCertificate,
@@ -33,12 +33,12 @@ import { Listeners, type ClientState, type Listener, type TsaClientEvents } from
 import { MissedCertificates } from './missed-certificates.js';
 import { NewestCertificate } from './newest-certificate.js';
 import type { NodeChannel, SessionStream } from './node-channel.js';
-import { NoticeBox } from './notice-box.js';
-import { FIRST_SURVEY_MS, Nodes } from './nodes.js';
+import { NoticeInbox } from './notice-inbox.js';
+import { FIRST_SURVEY_MS, NodePool } from './node-pool.js';
 import { checkOptions, type CheckedOptions, type ConnectOptions } from './options.js';
-import { untilPermitted } from './permission-wait.js';
+import { waitForPermission } from './permission-wait.js';
 import { fetchReport, type Report } from './reports.js';
-import { SoleUse } from './sole-use.js';
+import { StoreLockHolder } from './store-lock-holder.js';
 import { StopStore } from './stop-store.js';
 import { StoreLock } from './store-lock.js';
 import { TICK_MS, everyTick } from './ticks.js';
@@ -54,32 +54,32 @@ const SURVEY_MS = 60_000;
 const LONGEST_SURVEY_MS = 8 * SURVEY_MS;
 
 /** Shared by the clients of a program. */
-const verifier = rememberingVerifier(nodeVerifier);
+const verifier = cachingVerifier(nodeVerifier);
 
 /** The connection of one TSA to the cluster, made by `connect`: its time, its audits, and whether it may issue. */
 export class TsaClient {
   readonly #options: CheckedOptions;
   readonly #session: ClientSession;
   readonly #clock: DisciplinedClock;
-  readonly #nodes: Nodes;
+  readonly #nodes: NodePool;
   readonly #streams = new Map<number, SessionStream>();
   readonly #stops: StopStore;
   readonly #certificates: CertificateStore;
   readonly #failures: FailureStore;
   readonly #missed: MissedCertificates;
-  readonly #use: SoleUse;
+  readonly #lockHolder: StoreLockHolder;
   readonly #newest: NewestCertificate;
-  readonly #notices: NoticeBox;
+  readonly #inbox: NoticeInbox;
   readonly #listeners = new Listeners();
-  readonly #tellError = (error: SdkError): void => this.#listeners.tell('error', error);
+  readonly #emitError = (error: SdkError): void => this.#listeners.emit('error', error);
   readonly #timers: NodeJS.Timeout[] = [];
   #nextSurvey: NodeJS.Timeout | undefined;
-  #endTicks: () => void = () => undefined;
+  #stopTicks: () => void = () => undefined;
   /** Ticks since the last one that was passed to the state machine. */
   #ticks = 0;
   #connection: Connection = { kind: 'disconnected' };
   /** The last error since the interlock was open: usually the reason why it is closed. */
-  #lastError: ErrorNotice | null = null;
+  #lastError: ErrorNotification | null = null;
   #closed = false;
   readonly #ended = new AbortController();
   /** Reports are fetched one at a time, because two requests may write the same file. */
@@ -96,19 +96,19 @@ export class TsaClient {
     this.#stops = new StopStore(options.store, options.cluster);
     this.#certificates = new CertificateStore(options.store, options);
     this.#failures = new FailureStore(options.store);
-    this.#newest = new NewestCertificate(this.#certificates, options.trust, this.#tellError);
+    this.#newest = new NewestCertificate(this.#certificates, options.trust, this.#emitError);
     this.#missed = new MissedCertificates({
       store: this.#certificates,
-      fetch: (device, sequence) => this.#receiptOf(device, sequence),
-      keep: (receipt, device, sequence) => this.#keepMissed(receipt, device, sequence),
+      fetch: (device, sequence) => this.#fetchReceipt(device, sequence),
+      keep: (receipt, device, sequence) => this.#storeMissed(receipt, device, sequence),
     });
-    this.#notices = new NoticeBox({
+    this.#inbox = new NoticeInbox({
       store: options.store,
       cluster: options.cluster,
       sign: options.credential.sign,
-      tell: (notice) => this.#listeners.tell('notice', notice),
+      tell: (notice) => this.#listeners.emit('notice', notice),
     });
-    this.#use = new SoleUse(new StoreLock(options.store), (other) =>
+    this.#lockHolder = new StoreLockHolder(new StoreLock(options.store), (other) =>
       this.#handle({ kind: 'storeUser', other }),
     );
     this.#clock = new DisciplinedClock(options.rateErrorPpb);
@@ -125,11 +125,11 @@ export class TsaClient {
       this.#clock,
       this.#stops.read(),
     );
-    this.#nodes = new Nodes(options, (event) => {
+    this.#nodes = new NodePool(options, (event) => {
       if (!this.#closed) this.#handle(event);
     });
     // The first check is deferred, so that the program can add its listeners.
-    this.#timers.push(setTimeout(this.#tellOfEnd, 0), setInterval(this.#tellOfEnd, DAY_MS));
+    this.#timers.push(setTimeout(this.#warnOfExpiry, 0), setInterval(this.#warnOfExpiry, DAY_MS));
     void this.#start();
   }
 
@@ -175,7 +175,7 @@ export class TsaClient {
       interlock: () => this.state().interlock,
       lastError: () => (this.#lastError === null ? null : errorOf(this.#lastError)),
     };
-    return untilPermitted(waited, timeoutMs);
+    return waitForPermission(waited, timeoutMs);
   }
 
   /**
@@ -229,11 +229,11 @@ export class TsaClient {
     this.#handle({ kind: 'close' });
     for (const timer of this.#timers) clearInterval(timer);
     clearTimeout(this.#nextSurvey);
-    this.#endTicks();
+    this.#stopTicks();
     for (const stream of this.#streams.values()) stream.hangUp();
     // A finished write may start the next one.
     while (this.#writing.size > 0) await Promise.all(this.#writing);
-    await this.#use.close();
+    await this.#lockHolder.close();
     this.#nodes.close();
     await this.#lastReport;
   }
@@ -241,17 +241,17 @@ export class TsaClient {
   // ---- running -----------------------------------------------------------------------------------------------------
 
   async #start(): Promise<void> {
-    await this.#use.start();
-    const enough = new AbortController();
+    await this.#lockHolder.start();
+    const surveyTimeout = new AbortController();
     await Promise.race([
       this.#nodes.findNearest(),
-      delay(FIRST_SURVEY_MS, undefined, { signal: enough.signal }).catch(() => undefined),
+      delay(FIRST_SURVEY_MS, undefined, { signal: surveyTimeout.signal }).catch(() => undefined),
     ]);
-    enough.abort();
+    surveyTimeout.abort();
     if (this.#closed) return;
     // Start the timers before the first event, because a listener may call `close`, which stops them.
-    this.#endTicks = everyTick(this.#tick);
-    this.#surveyLater((1 + Math.random()) * SURVEY_MS, SURVEY_MS);
+    this.#stopTicks = everyTick(this.#tick);
+    this.#scheduleSurvey((1 + Math.random()) * SURVEY_MS, SURVEY_MS);
     this.#handle({ kind: 'tick', ticks: 1 });
   }
 
@@ -262,10 +262,10 @@ export class TsaClient {
     this.#ticks = 0;
   };
 
-  #surveyLater(afterMs: number, pauseMs: number): void {
+  #scheduleSurvey(afterMs: number, pauseMs: number): void {
     this.#nextSurvey = setTimeout(() => {
       void this.#survey();
-      this.#surveyLater(pauseMs, Math.min(2 * pauseMs, LONGEST_SURVEY_MS));
+      this.#scheduleSurvey(pauseMs, Math.min(2 * pauseMs, LONGEST_SURVEY_MS));
     }, afterMs);
   }
 
@@ -294,11 +294,11 @@ export class TsaClient {
   #handle(event: ClientEvent): void {
     const effects = this.#session.handle(event);
     // Effects that nodes wait for come first, because the program's listeners may be slow.
-    for (const effect of effects) if (effect.kind !== 'notify') this.#carryOut(effect);
-    for (const effect of effects) if (effect.kind === 'notify') this.#happened(effect.notice);
+    for (const effect of effects) if (effect.kind !== 'notify') this.#execute(effect);
+    for (const effect of effects) if (effect.kind === 'notify') this.#onNotification(effect.notice);
   }
 
-  #carryOut(effect: Exclude<ClientEffect, { readonly kind: 'notify' }>): void {
+  #execute(effect: Exclude<ClientEffect, { readonly kind: 'notify' }>): void {
     switch (effect.kind) {
       case 'dial':
         this.#dial(effect.link, effect.node);
@@ -315,7 +315,7 @@ export class TsaClient {
         break;
       case 'clearStop':
         this.#write(this.#stops.clear(), undefined, (cause) => {
-          this.#tellError(
+          this.#emitError(
             new SdkError('STORE_UNUSABLE', `${this.#stops.file} could not be removed`, { cause }),
           );
         });
@@ -335,7 +335,7 @@ export class TsaClient {
   #dial(link: number, node: string): void {
     const stream = this.#nodes.channelTo(node).openSession({
       received: (message) => {
-        if (message.kind === 'notice') this.#noticed(message, stream);
+        if (message.kind === 'notice') this.#onNotice(message, stream);
         else this.#handle({ kind: 'received', link, message });
       },
       lost: (failure) => {
@@ -357,13 +357,13 @@ export class TsaClient {
     return message.kind === 'hello' ? { ...message, notices: this.#listeners.has('notice') } : message;
   }
 
-  #noticed(message: NoticeMessage, from: SessionStream): void {
+  #onNotice(message: NoticeMessage, from: SessionStream): void {
     this.#write(
-      this.#notices.received(message, (answer) => from.send(answer)),
+      this.#inbox.received(message, (answer) => from.send(answer)),
       undefined,
       (cause) => {
-        const detail = `${this.#notices.file} could not be written; the notice comes again`;
-        this.#tellError(new SdkError('STORE_UNUSABLE', detail, { cause, retryable: true }));
+        const detail = `${this.#inbox.file} could not be written; the notice comes again`;
+        this.#emitError(new SdkError('STORE_UNUSABLE', detail, { cause, retryable: true }));
       },
     );
   }
@@ -394,7 +394,7 @@ export class TsaClient {
     if (failure === null) return;
     this.#write(this.#failures.store(failure), undefined, (cause) => {
       const detail = `a failed audit could not be noted in ${this.#failures.directory}: ${String(cause)}`;
-      this.#tellError(new SdkError('STORE_UNUSABLE', detail, { cause, retryable: true }));
+      this.#emitError(new SdkError('STORE_UNUSABLE', detail, { cause, retryable: true }));
     });
   }
 
@@ -410,27 +410,27 @@ export class TsaClient {
     );
   };
 
-  async #receiptOf(device: string, sequence: number): Promise<Uint8Array | null> {
+  async #fetchReceipt(device: string, sequence: number): Promise<Uint8Array | null> {
     if (this.#connection.kind !== 'connected' || this.#closed)
       throw new SdkError('UNREACHABLE', 'there is no session', { retryable: true });
     return this.#nodes.channelTo(this.#connection.node).receipt(device, sequence);
   }
 
   /** Verifies and stores a missed certificate as evidence. It does not open the interlock. */
-  async #keepMissed(receipt: Uint8Array, device: string, sequence: number): Promise<void> {
+  async #storeMissed(receipt: Uint8Array, device: string, sequence: number): Promise<void> {
     if (this.#closed) return;
     let certificate: VerifiedCertificate;
     try {
       certificate = readReceiptOf(receipt, { device, sequence }, this.#options.trust, verifier);
     } catch (cause) {
       const detail = `the receipt of the missed audit ${sequence} does not verify`;
-      this.#tellError(new SdkError('VERIFICATION_FAILED', detail, { cause }));
+      this.#emitError(new SdkError('VERIFICATION_FAILED', detail, { cause }));
       return;
     }
     const storing = this.#certificates.store(certificate);
     this.#write(storing, undefined, () => undefined);
     await storing;
-    this.#happened({ kind: 'certificate', certificate });
+    this.#onNotification({ kind: 'certificate', certificate });
   }
 
   #write(task: Promise<unknown>, done: (() => void) | undefined, failed: (cause: unknown) => void): void {
@@ -441,20 +441,20 @@ export class TsaClient {
   // ---- events ------------------------------------------------------------------------------------------------------
 
   /** Updates the client's own state before emitting, because a listener may read it. */
-  #happened(notice: ClientNotice): void {
-    this.#learn(notice);
-    this.#tell(notice);
+  #onNotification(notice: ClientNotification): void {
+    this.#updateState(notice);
+    this.#emit(notice);
   }
 
-  #learn(notice: ClientNotice): void {
+  #updateState(notice: ClientNotification): void {
     switch (notice.kind) {
       case 'certificate':
         this.#newest.stored(notice.certificate);
         // The promise rejects only with an SdkError of the certificate store.
-        this.#missed.before(notice.certificate).catch(this.#tellError);
+        this.#missed.fetchBefore(notice.certificate).catch(this.#emitError);
         break;
       case 'verdict':
-        this.#missed.told(notice.verdict.outcome);
+        this.#missed.onOutcome(notice.verdict.outcome);
         this.#storeFailure(notice.verdict);
         break;
       case 'connection':
@@ -471,24 +471,24 @@ export class TsaClient {
     }
   }
 
-  #tell(notice: ClientNotice): void {
+  #emit(notice: ClientNotification): void {
     switch (notice.kind) {
       case 'certificate':
-        this.#listeners.tell('certificate', notice.certificate);
+        this.#listeners.emit('certificate', notice.certificate);
         break;
       case 'verdict':
-        this.#listeners.tell('verdict', notice.verdict);
+        this.#listeners.emit('verdict', notice.verdict);
         break;
       case 'stop':
-        this.#listeners.tell('stop', notice.stop);
+        this.#listeners.emit('stop', notice.stop);
         break;
       case 'connection':
       case 'interlock':
         // Read the current state, because an earlier listener may have closed the client.
-        this.#listeners.tell('state', this.state());
+        this.#listeners.emit('state', this.state());
         break;
       case 'error':
-        this.#tellError(errorOf(notice));
+        this.#emitError(errorOf(notice));
         break;
     }
   }
@@ -496,19 +496,19 @@ export class TsaClient {
   /** The error is deferred, because the clock is read in the middle of a session's decision, which a listener must not re-enter. */
   readonly #ownClockFailed = (detail: string, cause: unknown): void => {
     setImmediate(() =>
-      this.#happened({ kind: 'error', code: 'CLOCK_UNREADABLE', detail, retryable: true, cause }),
+      this.#onNotification({ kind: 'error', code: 'CLOCK_UNREADABLE', detail, retryable: true, cause }),
     );
   };
 
   /** Warns that the TSA's TLS certificate expires soon, which nothing else would reveal in time. */
-  readonly #tellOfEnd = (): void => {
-    const warning = endWarning(this.#options.credential.daysLeft());
+  readonly #warnOfExpiry = (): void => {
+    const warning = expiryWarning(this.#options.credential.daysLeft());
     if (warning !== null)
-      this.#tellError(new SdkError('CERTIFICATE_ENDS', `the certificate of this TSA ${warning}`));
+      this.#emitError(new SdkError('CERTIFICATE_ENDS', `the certificate of this TSA ${warning}`));
   };
 }
 
-const errorOf = ({ code, detail, retryable, cause }: ErrorNotice): SdkError =>
+const errorOf = ({ code, detail, retryable, cause }: ErrorNotification): SdkError =>
   new SdkError(sdkErrorCode(code), detail, { retryable, cause });
 
 function makeStore(directory: string): void {

@@ -4,7 +4,7 @@ import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { makeDirectory, syncDirectory, writeFileAtomically } from '../files/atomic-file.js';
-import { makeDirectoryNow } from '../files/new-file.js';
+import { makeDirectorySync } from '../files/new-file.js';
 
 /** The probe is as large as a receipt, because a full disk may still have space for an empty file. */
 const PROBE_BYTES = 16_384;
@@ -20,7 +20,7 @@ export async function writeDurably(file: string, bytes: Uint8Array): Promise<voi
  * disks report lack of space at `write`, and file servers at `close`. @throws the system's error if that fails
  */
 export function probeDirectory(directory: string): void {
-  makeDirectoryNow(directory);
+  makeDirectorySync(directory);
   const file = join(directory, '.probe.tmp');
   const handle = openSync(file, 'w', 0o600);
   try {

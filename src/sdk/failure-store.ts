@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { makeDirectory, syncDirectory } from '../files/atomic-file.js';
-import { namesIn } from './certificate-store.js';
+import { listDirectory } from './certificate-store.js';
 import type { VerdictEvent } from './core/events.js';
 import { SdkError } from './errors.js';
 
@@ -77,10 +77,10 @@ export class FailureStore {
 
   /** Oldest first; the files are read as the iteration proceeds. @throws SdkError STORE_UNUSABLE */
   *list(): Generator<StoredFailure> {
-    for (const year of namesIn(this.directory))
-      for (const month of namesIn(join(this.directory, year)))
-        for (const day of namesIn(join(this.directory, year, month)))
-          if (day.endsWith('.jsonl')) yield* failuresIn(join(this.directory, year, month, day));
+    for (const year of listDirectory(this.directory))
+      for (const month of listDirectory(join(this.directory, year)))
+        for (const day of listDirectory(join(this.directory, year, month)))
+          if (day.endsWith('.jsonl')) yield* readFailures(join(this.directory, year, month, day));
   }
 
   async #append(failure: StoredFailure): Promise<void> {
@@ -92,7 +92,7 @@ export class FailureStore {
       if (size >= MAX_DAY_BYTES) return;
       // A crash may have left half a line. Start a new line, so that this entry stays readable.
       const isCut = size > 0 && (await handle.read(new Uint8Array(1), 0, 1, size - 1)).buffer[0] !== NEWLINE;
-      const lineOf = (told: StoredFailure): string => `${isCut ? '\n' : ''}${JSON.stringify(told)}\n`;
+      const lineOf = (entry: StoredFailure): string => `${isCut ? '\n' : ''}${JSON.stringify(entry)}\n`;
       const isLast = size + Buffer.byteLength(lineOf(failure)) >= MAX_DAY_BYTES;
       await handle.appendFile(lineOf(isLast ? { ...failure, dayIsFull: true } : failure));
       await handle.datasync();
@@ -103,7 +103,7 @@ export class FailureStore {
   }
 }
 
-function failuresIn(file: string): readonly StoredFailure[] {
+function readFailures(file: string): readonly StoredFailure[] {
   let text: string;
   try {
     text = readFileSync(file, 'utf8');

@@ -25,7 +25,7 @@ export function connect(options: ConnectOptions): TsaClient {
 
 export type { TsaClient } from './client.js';
 export type { ClientState, TsaClientEvents } from './listeners.js';
-export type { Notice } from './notice-box.js';
+export type { Notice } from './notice-inbox.js';
 export type { ConnectOptions, Endpoint, TsaClock } from './options.js';
 export type { TlsOptions } from './tls.js';
 export { InterlockClosedError } from './core/interlock.js';

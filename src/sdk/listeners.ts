@@ -4,7 +4,7 @@ import { EventEmitter } from 'node:events';
 import type { Connection, VerdictEvent, VerifiedCertificate } from './core/events.js';
 import type { InterlockStatus, Stop } from './core/interlock.js';
 import type { SdkError } from './errors.js';
-import type { Notice } from './notice-box.js';
+import type { Notice } from './notice-inbox.js';
 
 /** The interlock and the connection at one moment. */
 export interface ClientState {
@@ -59,7 +59,7 @@ export class Listeners {
   }
 
   /** Calls the listeners. An exception from one is rethrown asynchronously, so that it cannot interrupt the client. */
-  tell<K extends keyof TsaClientEvents>(event: K, ...args: TsaClientEvents[K]): void {
+  emit<K extends keyof TsaClientEvents>(event: K, ...args: TsaClientEvents[K]): void {
     // EventEmitter would throw an `error` event that has no listener.
     if (event === 'error' && this.#events.listenerCount('error') === 0) return;
     try {

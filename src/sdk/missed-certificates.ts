@@ -8,7 +8,7 @@ import type { VerifiedCertificate } from './core/events.js';
 import type { OutcomeMessage } from '../wire/messages.js';
 
 /** Number of audits of a device whose receipts every node has at hand (proto/taa/v1/audit.proto, GetReceipt). */
-const REMEMBERED = 8;
+const RECEIPTS_KEPT_BY_NODES = 8;
 
 export interface MissedDeps {
   readonly store: Pick<CertificateStore, 'has'>;
@@ -25,14 +25,14 @@ export class MissedCertificates {
   readonly #deps: MissedDeps;
   #device = '';
   /** The store has been checked up to this sequence number. */
-  #lookedUpTo = 0;
+  #checkedUpTo = 0;
   /**
    * Maps each audit whose certificate may be missing to the sequence number at which to ask for it next. Some never get a certificate,
    * because a failure is reported without its sequence number, so retries back off.
    */
   readonly #missing = new Map<number, number>();
   /** Recent audits that are known to have no certificate. */
-  readonly #without = new Set<number>();
+  readonly #withoutCertificate = new Set<number>();
   #fetching = false;
 
   constructor(deps: MissedDeps) {
@@ -40,25 +40,25 @@ export class MissedCertificates {
   }
 
   /** Notes an outcome without a certificate, so that none is fetched for it. */
-  told({ sequence, receipt }: Pick<OutcomeMessage, 'sequence' | 'receipt'>): void {
+  onOutcome({ sequence, receipt }: Pick<OutcomeMessage, 'sequence' | 'receipt'>): void {
     // Sequence 0 means that the audit has no number, or none yet.
     if (sequence === 0 || receipt.length > 0) return;
     this.#missing.delete(sequence);
-    this.#without.add(sequence);
+    this.#withoutCertificate.add(sequence);
   }
 
   /**
    * Fetches the certificates missing before this newly stored one. Failed fetches are retried with the next certificate.
    * @throws SdkError STORE_UNUSABLE when the store cannot be read
    */
-  async before({ device, sequence }: Pick<VerifiedCertificate, 'device' | 'sequence'>): Promise<void> {
+  async fetchBefore({ device, sequence }: Pick<VerifiedCertificate, 'device' | 'sequence'>): Promise<void> {
     if (device !== this.#device) {
       this.#device = device;
-      this.#lookedUpTo = 0;
+      this.#checkedUpTo = 0;
       this.#missing.clear();
-      this.#without.clear();
+      this.#withoutCertificate.clear();
     }
-    this.#look(sequence);
+    this.#findMissing(sequence);
     if (this.#fetching) return;
     this.#fetching = true;
     for (const [missing, from] of this.#missing) {
@@ -72,15 +72,15 @@ export class MissedCertificates {
     this.#fetching = false;
   }
 
-  #look(sequence: number): void {
-    const oldest = sequence - REMEMBERED + 1;
-    for (const known of [this.#missing, this.#without])
+  #findMissing(sequence: number): void {
+    const oldest = sequence - RECEIPTS_KEPT_BY_NODES + 1;
+    for (const known of [this.#missing, this.#withoutCertificate])
       for (const number of known.keys()) if (number < oldest) known.delete(number);
     this.#missing.delete(sequence);
-    for (let before = Math.max(this.#lookedUpTo + 1, oldest, 1); before < sequence; before += 1)
-      if (!this.#without.has(before) && !this.#deps.store.has(this.#device, before))
+    for (let before = Math.max(this.#checkedUpTo + 1, oldest, 1); before < sequence; before += 1)
+      if (!this.#withoutCertificate.has(before) && !this.#deps.store.has(this.#device, before))
         this.#missing.set(before, sequence);
-    this.#lookedUpTo = Math.max(this.#lookedUpTo, sequence);
+    this.#checkedUpTo = Math.max(this.#checkedUpTo, sequence);
   }
 
   async #fetch(device: string, sequence: number, newest: number): Promise<void> {

@@ -8,19 +8,19 @@ import { readReceipt } from './core/receipts.js';
 import { SdkError } from './errors.js';
 
 /** After this many receipts of one device that do not verify, the genesis or the disk is at fault: the search ends. */
-const MOST_UNREADABLE = 3;
+const MAX_UNREADABLE = 3;
 
 export class NewestCertificate {
   readonly #store: CertificateStore;
   readonly #trust: BundleTrust;
-  readonly #tellError: (error: SdkError) => void;
+  readonly #onError: (error: SdkError) => void;
   /** Undefined until the store was searched. */
   #newest: VerifiedCertificate | null | undefined;
 
-  constructor(store: CertificateStore, trust: BundleTrust, tellError: (error: SdkError) => void) {
+  constructor(store: CertificateStore, trust: BundleTrust, onError: (error: SdkError) => void) {
     this.#store = store;
     this.#trust = trust;
-    this.#tellError = tellError;
+    this.#onError = onError;
   }
 
   /** Null if there is none. The first call may read the store. */
@@ -34,17 +34,17 @@ export class NewestCertificate {
   }
 
   #search(): VerifiedCertificate | null {
-    const devices = this.#orTold(() => this.#store.newestFirst(), []);
-    const newest = devices.map((files) => this.#orTold(() => this.#firstVerified(files), null));
+    const devices = this.#readOrReport(() => this.#store.newestFirst(), []);
+    const newest = devices.map((files) => this.#readOrReport(() => this.#firstVerified(files), null));
     return newest.reduce((a, b) => (isLater(b, a) ? b : a), null);
   }
 
   /** Reports an unreadable directory and returns the fallback, so that the other directories are still searched. */
-  #orTold<T>(read: () => T, otherwise: T): T {
+  #readOrReport<T>(read: () => T, otherwise: T): T {
     try {
       return read();
     } catch (error) {
-      this.#tellError(error as SdkError);
+      this.#onError(error as SdkError);
       return otherwise;
     }
   }
@@ -55,9 +55,9 @@ export class NewestCertificate {
       try {
         return readReceipt(this.#store.read(file), this.#trust, nodeVerifier);
       } catch (cause) {
-        this.#tellError(new SdkError('VERIFICATION_FAILED', `${file} does not verify`, { cause }));
+        this.#onError(new SdkError('VERIFICATION_FAILED', `${file} does not verify`, { cause }));
         unreadable += 1;
-        if (unreadable === MOST_UNREADABLE) return null;
+        if (unreadable === MAX_UNREADABLE) return null;
       }
     }
     return null;

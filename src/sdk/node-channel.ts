@@ -40,7 +40,7 @@ export interface SessionListener {
 
 /** Errors that did not come from the node, and so say nothing about its distance. */
 const unanswered: readonly string[] = ['UNREACHABLE', 'DEADLINE_EXCEEDED', 'CANCELLED'];
-const QUESTION_DEADLINE_MS = 2_000;
+const QUERY_DEADLINE_MS = 2_000;
 /** Records are published within two seconds. */
 const CHECKPOINT_DEADLINE_MS = 5_000;
 
@@ -81,12 +81,12 @@ export class NodeChannel {
   openSession(listener: SessionListener): SessionStream {
     return new Stream(this.#client.Session(), {
       received: (message) => listener.received(message),
-      lost: (failure) => listener.lost(failure && this.#explained(failure)),
+      lost: (failure) => listener.lost(failure && this.#explainFailure(failure)),
     });
   }
 
   /** Reports a server with the wrong certificate as WRONG_NODE; grpc-js only calls it unreachable. */
-  #explained(failure: LinkFailure): LinkFailure {
+  #explainFailure(failure: LinkFailure): LinkFailure {
     if (this.#refusal === null || failure.code !== 'UNREACHABLE') return failure;
     return { code: 'WRONG_NODE', message: this.#refusal.message, retryable: false, cause: failure.cause };
   }
@@ -96,7 +96,7 @@ export class NodeChannel {
     if (this.#closed) return Promise.resolve(null);
     return new Promise((resolve) => {
       const sent = monotonicNow();
-      const deadline = Date.now() + QUESTION_DEADLINE_MS;
+      const deadline = Date.now() + QUERY_DEADLINE_MS;
       this.#client.GetTime(timeRequestToProto(nonce), { deadline }, (error, time) => {
         const roundTrip = durNs(monotonicNow() - sent);
         const answered = error === null || !unanswered.includes(RpcError.from(error).reason);
@@ -112,7 +112,7 @@ export class NodeChannel {
   receipt(device: string, sequence: number): Promise<Uint8Array | null> {
     // A method of another service, called over the same connection.
     const { path, requestSerialize, responseDeserialize } = serviceDefinition('taa.v1.LogService').GetReceipt;
-    const deadline = Date.now() + QUESTION_DEADLINE_MS;
+    const deadline = Date.now() + QUERY_DEADLINE_MS;
     return new Promise((resolve, reject) => {
       const answered = (error: ServiceError | null, response?: GetReceiptResponse__Output): void => {
         if (response !== undefined) {

@@ -155,7 +155,7 @@ function requireClock({ timescale, now }: { readonly timescale: unknown; readonl
 }
 
 /** The last genesis that verified. Clients of one program share a cluster, and verifying costs more than connecting. */
-let verified: OpenedGenesis | null = null;
+let cachedGenesis: OpenedGenesis | null = null;
 
 interface OpenedGenesis {
   readonly file: Uint8Array;
@@ -164,11 +164,11 @@ interface OpenedGenesis {
 }
 
 function openGenesis(file: Uint8Array): OpenedGenesis {
-  if (verified !== null && equalBytes(verified.file, file)) return verified;
+  if (cachedGenesis !== null && equalBytes(cachedGenesis.file, file)) return cachedGenesis;
   try {
     const { genesis } = verifyGenesis(file, nodeVerifier);
-    verified = { file: file.slice(), genesis, trust: trustOfGenesis(genesis) };
-    return verified;
+    cachedGenesis = { file: file.slice(), genesis, trust: trustOfGenesis(genesis) };
+    return cachedGenesis;
   } catch (cause) {
     throw new SdkError('GENESIS_INVALID', cause instanceof Error ? cause.message : String(cause), { cause });
   }

@@ -7,7 +7,7 @@ export class OwnClock {
   readonly #clock: TsaClock;
   readonly #failed: (detail: string, cause?: unknown) => void;
   /** Set once a lasting failure has been reported, since the clock is read several times a second. */
-  #told = false;
+  #reported = false;
 
   constructor(clock: TsaClock, failed: (detail: string, cause?: unknown) => void) {
     this.#clock = clock;
@@ -20,18 +20,20 @@ export class OwnClock {
     try {
       tai = this.#clock.now();
     } catch (cause) {
-      return this.#none(`\`clock.now()\` threw ${String(cause)}`, cause);
+      return this.#reportFailure(`\`clock.now()\` threw ${String(cause)}`, cause);
     }
     if (tai === null) return null;
     if (!isTai(tai))
-      return this.#none(`\`clock.now()\` returned a ${typeof tai} that is not TAI ns, a bigint of 64 bits`);
-    this.#told = false;
+      return this.#reportFailure(
+        `\`clock.now()\` returned a ${typeof tai} that is not TAI ns, a bigint of 64 bits`,
+      );
+    this.#reported = false;
     return { tai, timescale: this.#clock.timescale };
   }
 
-  #none(detail: string, cause?: unknown): null {
-    if (!this.#told) this.#failed(detail, cause);
-    this.#told = true;
+  #reportFailure(detail: string, cause?: unknown): null {
+    if (!this.#reported) this.#failed(detail, cause);
+    this.#reported = true;
     return null;
   }
 }

@@ -7,7 +7,7 @@ import type { Listeners } from './listeners.js';
 /** Longest delay of a Node timer; a timer with a longer delay fires at once. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
-export interface Waited {
+export interface PermissionWaitDeps {
   readonly listeners: Listeners;
   readonly interlock: () => InterlockStatus;
   /** The last error since the interlock was open: usually the reason why it is closed. */
@@ -18,12 +18,12 @@ export interface Waited {
  * @param timeoutMs in milliseconds; 0 waits without a limit
  * @throws SdkError NOT_PERMITTED_IN_TIME; at once if the client is closed
  */
-export function untilPermitted(
-  { listeners, interlock, lastError }: Waited,
+export function waitForPermission(
+  { listeners, interlock, lastError }: PermissionWaitDeps,
   timeoutMs: number,
 ): Promise<Permission> {
   return new Promise((resolve, reject) => {
-    const look = (isLast: boolean): void => {
+    const check = (isLast: boolean): void => {
       const status = interlock();
       const isFinal = isLast || (!status.open && status.code === 'CLIENT_CLOSED');
       if (!status.open && !isFinal) return;
@@ -32,9 +32,9 @@ export function untilPermitted(
       if (status.open) resolve(status.permission);
       else reject(notPermitted(status, lastError()));
     };
-    const changed = (): void => look(false);
+    const changed = (): void => check(false);
     const timeout = Math.min(timeoutMs, LONGEST_TIMER_MS);
-    const timer = timeout > 0 ? setTimeout(() => look(true), timeout) : undefined;
+    const timer = timeout > 0 ? setTimeout(() => check(true), timeout) : undefined;
     listeners.addFirst('state', changed);
     changed();
   });

@@ -53,19 +53,19 @@ export async function fetchReport(deps: ReportsDeps, month: string, number: numb
   for (let round = 1; ; round += 1) {
     const errors: SdkError[] = [];
     for (const ask of deps.nodes()) {
-      const found = await fromNode(deps, ask, month, number).catch(errorOf);
+      const found = await fetchFromNode(deps, ask, month, number).catch(errorOf);
       if (deps.closed.aborted) throw new SdkError('CANCELLED', 'the client was closed');
-      if (!(found instanceof SdkError)) return stored(found);
+      if (!(found instanceof SdkError)) return storeReport(found);
       errors.push(found);
     }
-    const error = mostTelling(errors);
+    const error = mostInformative(errors);
     if (!error.retryable || round === ROUNDS) throw error;
     const pause = PAUSE_MS * round * (0.5 + Math.random());
     await delay(pause, undefined, { signal: deps.closed }).catch(() => undefined);
   }
 }
 
-async function fromNode(
+async function fetchFromNode(
   { store, trust, verifier, subscriber: own }: ReportsDeps,
   ask: Parameters<typeof collectReport>[0],
   month: string,
@@ -92,7 +92,7 @@ function errorOf(cause: unknown): SdkError {
 }
 
 /** Picks the error to report: a failed verification first, then a node that may have the report soon, an unreachable node last. */
-function mostTelling(errors: readonly SdkError[]): SdkError {
+function mostInformative(errors: readonly SdkError[]): SdkError {
   const answered = errors.filter(({ code }) => code !== 'UNREACHABLE' && code !== 'DEADLINE_EXCEEDED');
   return (
     answered.find(({ code }) => code === 'VERIFICATION_FAILED') ??
@@ -104,7 +104,7 @@ function mostTelling(errors: readonly SdkError[]): SdkError {
 }
 
 /** Writes the receipt first, so that a stored report always has its receipt. */
-async function stored(report: Report): Promise<Report> {
+async function storeReport(report: Report): Promise<Report> {
   try {
     await writeDurably(`${report.file}.receipt`, report.receipt);
     await writeDurably(report.file, report.bytes);

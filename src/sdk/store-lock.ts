@@ -28,7 +28,7 @@ export interface LockTiming {
 const TIMING: LockTiming = { beatMs: 2_000, silentMs: 6_000 };
 
 /** The scope in which a process id is valid: one PID namespace in one boot of one machine. */
-interface Place {
+interface PidNamespace {
   readonly name: string;
   /** The start time of a process, which distinguishes it from a later one with the same id; null if there is no such process. */
   readonly began: (pid: number) => string | null;
@@ -43,7 +43,7 @@ interface Holder {
   readonly host: string;
 }
 
-interface Seen {
+interface LockFileContents {
   readonly text: string;
   /** Null for a file that a crash left unfinished, or that is not ours. */
   readonly holder: Holder | null;
@@ -53,7 +53,7 @@ interface Seen {
  * Ownership of the file is checked every this many heartbeats, and at the first and any late one. That is enough, because the lock is never
  * taken from a holder with a regular heartbeat.
  */
-const BEATS_PER_LOOK = 5;
+const BEATS_PER_CHECK = 5;
 /** The counter has a fixed width, so that the file can be rewritten on a full disk. */
 const BEAT_DIGITS = 12;
 
@@ -67,7 +67,7 @@ export class StoreLock {
   #beatAt = 0;
 
   /** @param place lets tests simulate another PID namespace */
-  constructor(store: string, timing = TIMING, place: Place = (ownPlace ??= placeOfProcess())) {
+  constructor(store: string, timing = TIMING, place: PidNamespace = (ownNamespace ??= readPidNamespace())) {
     this.file = join(store, 'LOCK');
     this.#timing = timing;
     this.#self = {
@@ -80,7 +80,7 @@ export class StoreLock {
     this.#began = place.began;
   }
 
-  readonly #began: Place['began'];
+  readonly #began: PidNamespace['began'];
 
   get beatMs(): number {
     return this.#timing.beatMs;
@@ -107,23 +107,23 @@ export class StoreLock {
    */
   async beat(): Promise<string | null> {
     const isLate = Math.abs(Date.now() - this.#beatAt) > this.#timing.silentMs / 2;
-    if (isLate || this.#beats % BEATS_PER_LOOK === 0) return this.#lookAndBeat();
-    await this.#count();
+    if (isLate || this.#beats % BEATS_PER_CHECK === 0) return this.#checkAndBeat();
+    await this.#writeBeat();
     return null;
   }
 
-  async #lookAndBeat(): Promise<string | null> {
+  async #checkAndBeat(): Promise<string | null> {
     const seen = await this.#read();
     // The lock file was deleted.
-    if (seen === null) return (await this.#create()) ? null : this.#lookAndBeat();
+    if (seen === null) return (await this.#create()) ? null : this.#checkAndBeat();
     if (seen.holder?.id !== this.#self.id) return nameOf(seen.holder);
     // Heartbeats go through the open handle, so that they never overwrite a file that another program has put in its place.
-    if (seen.text !== this.#text()) await this.#use(await open(this.file, 'r+'));
-    await this.#count();
+    if (seen.text !== this.#text()) await this.#replaceHandle(await open(this.file, 'r+'));
+    await this.#writeBeat();
     return null;
   }
 
-  async #count(): Promise<void> {
+  async #writeBeat(): Promise<void> {
     this.#beats += 1;
     this.#beatAt = Date.now();
     await this.#handle?.write(this.#text(), 0, 'utf8');
@@ -137,7 +137,7 @@ export class StoreLock {
     } catch {
       // The lock file stays, and the next program will find that this process is gone.
     }
-    await this.#use(null);
+    await this.#replaceHandle(null);
   }
 
   async #create(): Promise<boolean> {
@@ -148,27 +148,27 @@ export class StoreLock {
       if (error instanceof Error && 'code' in error && error.code === 'EEXIST') return false;
       throw error;
     }
-    await this.#use(handle);
+    await this.#replaceHandle(handle);
     await handle.write(this.#text(), 0, 'utf8');
     return true;
   }
 
   /** Renames the stale file, which only one program can do, and then competes for the lock as usual. */
-  async #takeOver(stale: Seen, signal?: AbortSignal): Promise<string | null> {
-    const aside = `${this.file}.${this.#self.id}`;
+  async #takeOver(stale: LockFileContents, signal?: AbortSignal): Promise<string | null> {
+    const movedFile = `${this.file}.${this.#self.id}`;
     try {
-      await rename(this.file, aside);
+      await rename(this.file, movedFile);
     } catch (error) {
       if (isMissing(error)) return this.take(signal);
       throw error;
     }
     // If another program took over first, restore its file. A third that created the file meanwhile notices at its next heartbeat.
-    if ((await readFile(aside, 'utf8')) !== stale.text) await rename(aside, this.file);
-    else await unlink(aside);
+    if ((await readFile(movedFile, 'utf8')) !== stale.text) await rename(movedFile, this.file);
+    else await unlink(movedFile);
     return this.take(signal);
   }
 
-  async #isGone({ text, holder }: Seen, signal?: AbortSignal): Promise<boolean> {
+  async #isGone({ text, holder }: LockFileContents, signal?: AbortSignal): Promise<boolean> {
     if (holder?.place === this.#self.place && holder.began !== '')
       return this.#began(holder.pid) !== holder.began;
     const deadline = performance.now() + this.#timing.silentMs;
@@ -181,10 +181,10 @@ export class StoreLock {
     return true;
   }
 
-  async #read(): Promise<Seen | null> {
+  async #read(): Promise<LockFileContents | null> {
     try {
       const text = await readFile(this.file, 'utf8');
-      return { text, holder: holderIn(text) };
+      return { text, holder: parseHolder(text) };
     } catch (error) {
       if (isMissing(error)) return null;
       throw error;
@@ -196,14 +196,14 @@ export class StoreLock {
     return `${JSON.stringify({ ...this.#self, beat })}\n`;
   }
 
-  async #use(handle: FileHandle | null): Promise<void> {
+  async #replaceHandle(handle: FileHandle | null): Promise<void> {
     const before = this.#handle;
     this.#handle = handle;
     await before?.close().catch(() => undefined);
   }
 }
 
-function holderIn(text: string): Holder | null {
+function parseHolder(text: string): Holder | null {
   try {
     const { id, pid, began, place, host } = JSON.parse(text) as Partial<Record<keyof Holder, unknown>>;
     const isWhole = [id, began, place, host].every((value) => typeof value === 'string');
@@ -217,23 +217,23 @@ const nameOf = (holder: Holder | null): string =>
   holder === null ? 'another program' : `process ${holder.pid} on ${holder.host}`;
 
 /** Cached, since it is the same for all clients of a program. */
-let ownPlace: Place | undefined;
+let ownNamespace: PidNamespace | undefined;
 
 /** Outside Linux a reused process id cannot be detected, so every holder is judged by its heartbeat. */
-function placeOfProcess(): Place {
+function readPidNamespace(): PidNamespace {
   try {
     const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'latin1').trim();
-    const own = beginningOf(process.pid);
+    const own = processStartTime(process.pid);
     return {
       name: `${boot} ${readlinkSync('/proc/self/ns/pid')}`,
-      began: (pid) => (pid === process.pid ? own : beginningOf(pid)),
+      began: (pid) => (pid === process.pid ? own : processStartTime(pid)),
     };
   } catch {
     return { name: '', began: () => null };
   }
 }
 
-function beginningOf(pid: number): string | null {
+function processStartTime(pid: number): string | null {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
     // The name in parentheses may contain any character. Field 22 is the start time, in ticks since boot.

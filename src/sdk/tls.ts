@@ -12,7 +12,7 @@ import type { ChannelCredentials, ClientOptions } from '@grpc/grpc-js';
 import { ownChain } from '../files/certificate-chain.js';
 import type { SignatureAlgorithm } from '../base/crypto.js';
 import { equalBytes } from '../base/bytes.js';
-import { daysLeft } from '../verify/certificate-end.js';
+import { daysLeft } from '../verify/certificate-expiry.js';
 import { peerOf, serverRefusal, tlsContextProfile } from '../verify/peer.js';
 import { keyAlgorithm } from '../base/x509.js';
 import { SdkError } from './errors.js';
@@ -67,9 +67,9 @@ function open(
   // OpenSSL's own message would be "interrupted or cancelled".
   if (passphrase === undefined && /^-----BEGIN ENCRYPTED |^Proc-Type: 4,ENCRYPTED/m.test(key))
     throw invalid('the key is encrypted, and `passphrase` is missing');
-  const privateKey = privateKeyIn(key, passphrase);
+  const privateKey = parsePrivateKey(key, passphrase);
   const spki = spkiOf(privateKey);
-  const found = certificatesIn(cert);
+  const found = parseCertificates(cert);
   // CAs send the chain in any order. If no certificate matches the key, the first one is used for the error message.
   const chain = ownChain(found, spki) ?? found;
   const { uri, identity, certificate } = peerOf(chain[0] as Uint8Array, 'client');
@@ -101,7 +101,7 @@ function open(
   };
 }
 
-function privateKeyIn(key: string, passphrase: string | undefined): KeyObject {
+function parsePrivateKey(key: string, passphrase: string | undefined): KeyObject {
   try {
     return createPrivateKey({ key, ...(passphrase === undefined ? {} : { passphrase }) });
   } catch (cause) {
@@ -120,13 +120,13 @@ export function credentialsFor(
   { context }: Credential,
   cluster: string,
   node: string,
-  judged: (refusal: Error | null) => void,
+  onHandshake: (refusal: Error | null) => void,
 ): ChannelCredentials {
   return credentials.createFromSecureContext(context, {
     rejectUnauthorized: true,
     checkServerIdentity: (_host, { raw }) => {
       const refusal = serverRefusal(raw, { clusterId: cluster, role: 'node', name: node });
-      judged(refusal);
+      onHandshake(refusal);
       return refusal ?? undefined;
     },
   });
@@ -140,7 +140,7 @@ export const channelOptionsFor = (cluster: string, node: string): ClientOptions 
 const spkiOf = (key: KeyObject): Uint8Array =>
   new Uint8Array(createPublicKey(key).export({ type: 'spki', format: 'der' }));
 
-function certificatesIn(pem: string): readonly Uint8Array[] {
+function parseCertificates(pem: string): readonly Uint8Array[] {
   const blocks = pem.matchAll(/-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g);
   const found = Array.from(blocks, ([, base64 = '']) => new Uint8Array(Buffer.from(base64, 'base64')));
   if (found.length === 0) throw invalid('`cert` holds no certificate in PEM');

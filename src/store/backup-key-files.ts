@@ -3,7 +3,7 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { verifyChecksums, type DamagedFile } from '../files/checksums.js';
-import { namesIn } from './backup/files.js';
+import { listDirectory } from './backup/files.js';
 
 export interface KeyFileReport {
   /** With names that are relative to the backup: `keys/tokyo/log.key`. */
@@ -14,14 +14,18 @@ export interface KeyFileReport {
 
 /** People and their file managers leave files beside the folders of the nodes. */
 export const keyDirectoriesIn = async (path: string): Promise<readonly string[]> =>
-  (await namesIn(join(path, 'keys'))).filter((name) => statSync(join(path, 'keys', name)).isDirectory());
+  (await listDirectory(join(path, 'keys'))).filter((name) =>
+    statSync(join(path, 'keys', name)).isDirectory(),
+  );
 
 export async function verifyKeyFiles(path: string): Promise<KeyFileReport> {
   const damaged: DamagedFile[] = [];
   const unverified: string[] = [];
   for (const node of await keyDirectoriesIn(path)) {
     const directory = `keys/${node}`;
-    const names = (await namesIn(join(path, directory))).filter((name) => /^\w+\.(key|pub|crt)$/.test(name));
+    const names = (await listDirectory(join(path, directory))).filter((name) =>
+      /^\w+\.(key|pub|crt)$/.test(name),
+    );
     const found = verifyChecksums(join(path, directory));
     damaged.push(...found.damaged.map(({ name, problem }) => ({ name: `${directory}/${name}`, problem })));
     if (found.damaged.length === 0 && names.some((name) => !found.checksums.has(name)))

@@ -42,11 +42,11 @@ import {
 import { createGuard, openGuard } from './raft-log/guard.js';
 import { journalEngine } from './journal/journal.js';
 import { openKeyValueStore, type Engine, type KeyValueStore } from './engines/kv.js';
-import { locking, requireOwn } from './directory-lock.js';
-import { createDatabase, createLedger, settleLedger } from './ledger/directory.js';
+import { explainLockFailure, requireOwnership } from './directory-lock.js';
+import { createDatabase, createLedger, finishLedgerMove } from './ledger/directory.js';
 import { openLedgerStore, type OpenLedger } from './ledger/store.js';
-import { noteOpening, requireOpenable } from './ledger/trial.js';
-import { readingLedger } from './ledger/values.js';
+import { withOpeningMarker, requireOpenable } from './ledger/probe.js';
+import { mapLedgerErrors } from './ledger/values.js';
 import type { PrivateCopy } from './engines/level.js';
 import { INCARNATION_KEY } from './raft-log/outline.js';
 import { openLogOrSuspect, type FoundLog, type SuspectLog } from './raft-log/suspect.js';
@@ -95,7 +95,7 @@ export async function openDataDirectory(options: OpenDirectoryOptions): Promise<
   const state = await readVersion(layout);
   if (state !== 'complete') await create(layout, state, options);
   const identity = await readIdentity(layout);
-  await requireOwn(layout);
+  await requireOwnership(layout);
   checkIdentity(layout, identity, options);
   const genesis = await readGenesis(layout, identity);
   if (options.genesisBytes !== undefined && !equalBytes(options.genesisBytes, genesis)) {
@@ -105,7 +105,7 @@ export async function openDataDirectory(options: OpenDirectoryOptions): Promise<
       'Configure the genesis file of this cluster, or another data directory',
     );
   }
-  return openParts(layout, identity, genesis, { engine: options.engine });
+  return openComponents(layout, identity, genesis, { engine: options.engine });
 }
 
 /**
@@ -125,7 +125,7 @@ export async function openForInspection(
     );
   }
   const identity = await readIdentity(layout);
-  return openParts(layout, identity, await readGenesis(layout, identity), { copy });
+  return openComponents(layout, identity, await readGenesis(layout, identity), { copy });
 }
 
 /** The engine that an existing directory names; null when there is none yet. */
@@ -158,7 +158,13 @@ function checkIdentity(
 // ---------------------------------------------------------------------------------------------------------- creating
 
 /** What an operator may have put there before the first start, and the lock of a start that ended before it wrote VERSION. */
-export const MAY_BE_THERE: ReadonlySet<string> = new Set(['keys', 'spool', 'clock', 'lost+found', 'lock']);
+export const ALLOWED_INITIAL_ENTRIES: ReadonlySet<string> = new Set([
+  'keys',
+  'spool',
+  'clock',
+  'lost+found',
+  'lock',
+]);
 
 async function create(
   layout: DirectoryLayout,
@@ -176,11 +182,14 @@ async function create(
     await makeDirectory(layout.path);
     if (state === 'absent') await refuseForeignContent(layout);
     await mkdir(layout.lock, { recursive: true, mode: 0o700 });
-    const lock = await locking(layout, openKeyValueStore(await engineAt(options.engine, layout.lock)));
+    const lock = await explainLockFailure(
+      layout,
+      openKeyValueStore(await engineAt(options.engine, layout.lock)),
+    );
     try {
       // Another process may have created it since this one looked.
       if ((await readVersion(layout)) !== 'complete')
-        await createParts(layout, options, options.genesisBytes);
+        await createComponents(layout, options, options.genesisBytes);
     } finally {
       await lock.close();
     }
@@ -195,7 +204,7 @@ async function create(
 
 async function refuseForeignContent(layout: DirectoryLayout): Promise<void> {
   const found = await readdir(layout.path);
-  const foreign = found.filter((name) => !MAY_BE_THERE.has(name) && name !== 'VERSION.new');
+  const foreign = found.filter((name) => !ALLOWED_INITIAL_ENTRIES.has(name) && name !== 'VERSION.new');
   // If VERSION exists, another process has begun to create the directory, and the lock decides.
   if (foreign.length === 0 || found.includes('VERSION')) return;
   throw new StoreError(
@@ -205,7 +214,7 @@ async function refuseForeignContent(layout: DirectoryLayout): Promise<void> {
   );
 }
 
-async function createParts(
+async function createComponents(
   layout: DirectoryLayout,
   options: OpenDirectoryOptions,
   genesisBytes: Uint8Array,
@@ -242,7 +251,7 @@ type Closer = () => Promise<void>;
 /** Either to run a node with this engine, or to inspect the directory read-only. */
 type Purpose = { readonly engine: DiskEngine } | { readonly copy: PrivateCopy };
 
-async function openParts(
+async function openComponents(
   layout: DirectoryLayout,
   named: DirectoryIdentity,
   genesis: Uint8Array,
@@ -266,10 +275,11 @@ async function openParts(
       return store;
     };
     // Both engines lock the same file in the same way, and open each other's empty databases.
-    if (!readOnly) await locking(layout, openAt(await engineAt(identity.engine, layout.lock), true));
+    if (!readOnly)
+      await explainLockFailure(layout, openAt(await engineAt(identity.engine, layout.lock), true));
     // The guard is opened before the log, so that beside a running node the log is newer and holds everything that the guard refers to.
     const guard = await openGuard(layout.guard, identity.incarnation, slotFile);
-    closers.push(() => (readOnly ? guard.abandon() : guard.close()));
+    closers.push(() => (readOnly ? guard.closeWithoutSaving() : guard.close()));
     const raft = await openAt(journalEngine(layout.raft));
     if (readOnly) await checkOwner(raft, layout.raft, identity);
     const { log, suspect }: FoundLog = readOnly
@@ -279,7 +289,7 @@ async function openParts(
     const witness = await openWitnessFile(layout.witness, identity.incarnation, slotFile);
     closers.push(() => witness.close());
     const openOwned = async (location: string): Promise<KeyValueStore> => {
-      const database = await readingLedger(openAt(await engineAt(identity.engine, location, copy)));
+      const database = await mapLedgerErrors(openAt(await engineAt(identity.engine, location, copy)));
       await checkOwner(database, location, identity);
       return database;
     };
@@ -292,9 +302,9 @@ async function openParts(
     };
     const open = async (): Promise<OpenLedger> => {
       await requireOpenable(layout.ledger, identity.engine);
-      return readOnly ? openLedger() : noteOpening(layout.ledger, openLedger);
+      return readOnly ? openLedger() : withOpeningMarker(layout.ledger, openLedger);
     };
-    if (!readOnly) await settleLedger(layout, named);
+    if (!readOnly) await finishLedgerMove(layout, named);
     const { ledger, ledgerRebuilt } = readOnly
       ? { ledger: await open(), ledgerRebuilt: false }
       : await openOwnLedger({ layout, named, identity, guard, log, suspect, witness, open });

@@ -11,7 +11,7 @@ import { hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import { writeFileAtomically } from '../files/atomic-file.js';
 import type { DiskEngine } from './engines/engine.js';
-import { codeOf, messageOf, REPLACE, StorageFailedError, StoreError } from './errors.js';
+import { codeOf, messageOf, REPLACE_NODE_REMEDY, StorageFailedError, StoreError } from './errors.js';
 
 /**
  * Versions 1 and 2 were never released. A directory begins with version 3, and has version 4 as soon as its ledger may hold compressed
@@ -21,7 +21,7 @@ const FIRST_VERSION = '3\n';
 const NEWEST_VERSION = '4\n';
 /** The content of VERSION while a directory is being created. Nothing in it has been acknowledged yet, so it can be discarded. */
 const CREATING = 'creating\n';
-const RESTORE = `Restore it from a copy of this very directory; if there is none, ${REPLACE}`;
+const RESTORE = `Restore it from a copy of this very directory; if there is none, ${REPLACE_NODE_REMEDY}`;
 
 export interface DirectoryIdentity {
   readonly clusterId: string;
@@ -86,7 +86,7 @@ export async function readVersion(layout: DirectoryLayout): Promise<DirectorySta
     throw new StoreError(
       'DIRECTORY_OLDER_VERSION',
       `${layout.path} was written before the first release, in format version ${text.trim()}`,
-      `In a laboratory begin anew with an empty directory; otherwise ${REPLACE}`,
+      `In a laboratory begin anew with an empty directory; otherwise ${REPLACE_NODE_REMEDY}`,
     );
   }
   if (/^[1-9][0-9]{0,5}\n$/.test(text)) {

@@ -9,7 +9,7 @@ import { codeOf, StoreError } from './errors.js';
 import { openKeyValueStore, type KeyValueStore } from './engines/kv.js';
 
 /** Root could open the directory, but would leave files in it that the node's own account cannot read. */
-export async function requireOwn({ path, identity }: DirectoryLayout): Promise<void> {
+export async function requireOwnership({ path, identity }: DirectoryLayout): Promise<void> {
   const own = process.getuid?.();
   const { uid } = await stat(identity);
   if (own !== undefined && uid !== own) {
@@ -23,7 +23,7 @@ export async function requireOwn({ path, identity }: DirectoryLayout): Promise<v
 }
 
 /** Turns a failure to open the lock into an error that names the directory. */
-export async function locking<T>(layout: DirectoryLayout, opening: Promise<T>): Promise<T> {
+export async function explainLockFailure<T>(layout: DirectoryLayout, opening: Promise<T>): Promise<T> {
   try {
     return await opening;
   } catch (error) {
@@ -51,7 +51,7 @@ export async function locking<T>(layout: DirectoryLayout, opening: Promise<T>): 
  * @param busy the error message if another process holds the lock
  * @throws StoreError DIRECTORY_LOCKED
  */
-export async function whileLocked<T>(location: string, busy: string, work: () => Promise<T>): Promise<T> {
+export async function withLock<T>(location: string, busy: string, work: () => Promise<T>): Promise<T> {
   await makeDirectory(location);
   const lock = await lockAt(location).catch((error: unknown) => {
     if (codeOf(error) !== 'STORAGE_LOCKED') throw error;

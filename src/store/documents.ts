@@ -44,7 +44,7 @@ export class DocumentFiles {
   /** Hash → salt, both hexadecimal, of the complete documents. */
   readonly #salts = new Map<string, string>();
   /** Hashes that may have partial files. Every start repeats all past erasures, and must not list the directory for each. */
-  readonly #begun = new Set<string>();
+  readonly #partial = new Set<string>();
   /** Whether a record names the document, as far as is known. */
   #isNamed: (hash: string) => boolean = () => true;
   /** The tail of the queue that runs operations one at a time, in request order. */
@@ -61,7 +61,7 @@ export class DocumentFiles {
       const [, hash, salt, part] = NAME.exec(name) ?? [];
       if (hash === undefined || salt === undefined) continue;
       if (part === undefined) files.#salts.set(hash, salt);
-      else files.#begun.add(hash);
+      else files.#partial.add(hash);
     }
     return files;
   }
@@ -150,7 +150,7 @@ export class DocumentFiles {
 
   async #add(hash: Uint8Array, { salt, size, at, bytes }: DocumentPiece): Promise<number> {
     if (size < 1 || size > MAX_DOCUMENT || at + bytes.length > size)
-      throw notWhole(hash, `it has ${size} bytes, and a document has 1 to ${MAX_DOCUMENT}`);
+      throw invalidDocument(hash, `it has ${size} bytes, and a document has 1 to ${MAX_DOCUMENT}`);
     const path = this.#partOf(hash, salt);
     const before = (await stat(path).catch(ignoreAbsent))?.size ?? 0;
     if (before > size) {
@@ -158,8 +158,8 @@ export class DocumentFiles {
       return 0;
     }
     if (at !== before || (bytes.length === 0 && before < size)) return before;
-    if (at === 0) await this.#requireRoom(size);
-    this.#begun.add(hexOf(hash));
+    if (at === 0) await this.#requireFreeSpace(size);
+    this.#partial.add(hexOf(hash));
     try {
       await append(path, bytes);
     } catch (error) {
@@ -175,15 +175,15 @@ export class DocumentFiles {
   async #finish(hash: Uint8Array, salt: Uint8Array, path: string): Promise<void> {
     if ((await readVerified(path, hash, salt)) === null) {
       await unlink(path);
-      throw notWhole(hash, 'its contents are not what its hash says');
+      throw invalidDocument(hash, 'its contents are not what its hash says');
     }
     await rename(path, this.#pathOf(hash, hexOf(salt)));
     await syncDirectory(this.#directory);
     this.#salts.set(hexOf(hash), hexOf(salt));
-    this.#begun.delete(hexOf(hash));
+    this.#partial.delete(hexOf(hash));
   }
 
-  async #requireRoom(size: number): Promise<void> {
+  async #requireFreeSpace(size: number): Promise<void> {
     if (size + (await this.#unnamed()) > MAX_UNNAMED) {
       throw new StoreError(
         'DOCUMENTS_NO_ROOM',
@@ -213,7 +213,7 @@ export class DocumentFiles {
 
   async #remove(hash: Uint8Array): Promise<void> {
     const name = hexOf(hash);
-    const there = [this.#salts.delete(name), this.#begun.delete(name)];
+    const there = [this.#salts.delete(name), this.#partial.delete(name)];
     if (!there.includes(true)) return;
     const files = (await readdir(this.#directory)).filter((file) => file.startsWith(`${name}.`));
     for (const file of files) await unlink(join(this.#directory, file)).catch(ignoreAbsent);
@@ -235,7 +235,7 @@ export class DocumentFiles {
   }
 }
 
-const notWhole = (hash: Uint8Array, why: string): StoreError =>
+const invalidDocument = (hash: Uint8Array, why: string): StoreError =>
   new StoreError('DOCUMENT_DAMAGED', `the document ${hexOf(hash)} was not taken: ${why}`, 'Send it again');
 
 const fromHex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'hex'));

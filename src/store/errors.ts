@@ -68,8 +68,8 @@ export class StoreError extends Error {
 }
 
 /** The only remaining remedy, because the other nodes refuse an emptied directory under an old name. */
-export const REPLACE = 'replace the node by one with a new name (taactl node replace)';
-const REPLACE_FORGETFUL = `This node may have forgotten what it promised: keep a copy, and ${REPLACE}`;
+export const REPLACE_NODE_REMEDY = 'replace the node by one with a new name (taactl node replace)';
+const LOG_DAMAGE_REMEDY = `This node may have forgotten what it promised: keep a copy, and ${REPLACE_NODE_REMEDY}`;
 
 /** A write failed. The handle acknowledges nothing after that, and every later call fails with the same error. */
 export class StorageFailedError extends StoreError {
@@ -95,17 +95,17 @@ type LogDamageCode = 'LOG_RECORD_DAMAGED' | 'LOG_HOLE' | 'LOG_TAIL_LOST' | 'LOG_
 export class LogDamagedError extends StoreError {
   declare readonly code: LogDamageCode;
 
-  constructor(code: LogDamageCode, what: string, cause?: unknown, remedy: string = REPLACE_FORGETFUL) {
+  constructor(code: LogDamageCode, what: string, cause?: unknown, remedy: string = LOG_DAMAGE_REMEDY) {
     super(code, what, remedy, cause);
   }
 }
 
 /** @param unreadable a disk read failure that may be the cause; null if there was none */
-export const damageOf = (error: LogDamagedError, unreadable: string | null): LogDamagedError =>
+export const withReadFailure = (error: LogDamagedError, unreadable: string | null): LogDamagedError =>
   unreadable === null ? error : new LogDamagedError(error.code, `${error.what}; ${unreadable}`, error.cause);
 
 /** For damage found at run time or by an inspection. The remedy is to start the node, which safely examines the whole log. */
-export const judgedByNextStart = ({ code, what, cause }: LogDamagedError): LogDamagedError =>
+export const withRestartRemedy = ({ code, what, cause }: LogDamagedError): LogDamagedError =>
   new LogDamagedError(
     code,
     what,
@@ -127,7 +127,12 @@ export class LedgerDamagedError extends StoreError {
 
 export class WitnessError extends StoreError {
   constructor(code: 'WITNESS_DAMAGED' | 'WITNESS_WOULD_GO_BACK', what: string, cause?: unknown) {
-    super(code, what, `This node must not cosign again under its key: keep a copy, and ${REPLACE}`, cause);
+    super(
+      code,
+      what,
+      `This node must not cosign again under its key: keep a copy, and ${REPLACE_NODE_REMEDY}`,
+      cause,
+    );
   }
 }
 

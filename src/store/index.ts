@@ -11,16 +11,16 @@ export { moveLedger, type MoveProgress } from './ledger/move.js';
 export { StoreError, type StoreErrorCode } from './errors.js';
 export { inspectDirectory, type Inspection } from './inspection.js';
 export { DocumentFiles, MAX_DOCUMENT, type DocumentPiece } from './documents.js';
-export { asked } from './promisify.js';
-export { endProcess, endsOfDamage } from './process-end.js';
+export { promisifyCall } from './promisify.js';
+export { endProcess, engineAbortSignals } from './process-end.js';
 export { openScratch, type Scratch } from './scratch.js';
-export { historyIn, StretchFiles } from './history-files/segment-files.js';
-export { Backup, isBackup, type LedgerToRead } from './backup/reader.js';
+export { historyDirectoryOf, SegmentFiles } from './history-files/segment-files.js';
+export { Backup, isBackup, type ReadOnlyLedger } from './backup/reader.js';
 export { BackupWriter } from './backup/writer.js';
-export { backupWorkIn, RunningNode } from './running-node.js';
+export { backupWorkDirectoryOf, RunningNode } from './running-node.js';
 export {
   createRestored,
-  noteRecovered,
+  markRecovered,
   requireRecovered,
   type RestoredOptions,
 } from './restored-directory.js';

@@ -15,12 +15,12 @@ import {
   readVersion,
   type DirectoryIdentity,
 } from './directory-files.js';
-import { asked } from './promisify.js';
-import { judgedByNextStart, LogDamagedError, messageOf, StoreError } from './errors.js';
+import { promisifyCall } from './promisify.js';
+import { withRestartRemedy, LogDamagedError, messageOf, StoreError } from './errors.js';
 import { checkAgainstGuard, openGuard, type GuardState } from './raft-log/guard.js';
 import type { LedgerExtent } from './ledger/idle-ledger.js';
 import { journalEngine } from './journal/journal.js';
-import { within, type KeyValueStore } from './engines/kv.js';
+import { withStore, type KeyValueStore } from './engines/kv.js';
 import { inspectLedger } from './ledger/inspection.js';
 import { decodeBlock } from './raft-log/block.js';
 import {
@@ -28,7 +28,7 @@ import {
   BLOCKS_END,
   EMPTY_OUTLINE,
   readHardState,
-  refuseLoss,
+  requireNoLoss,
   walk,
   type TermRun,
 } from './raft-log/outline.js';
@@ -100,7 +100,7 @@ async function inspect(path: string, range: IndexRange): Promise<Inspection> {
     } catch (error) {
       if (error instanceof StoreError && /LOCKED|MOVED_ON|UNAVAILABLE|UNUSABLE|NOT_FOUND/.test(error.code))
         throw error;
-      findings.push(messageOf(isOfLog(error) ? judgedByNextStart(error) : error));
+      findings.push(messageOf(isRaftLogDamage(error) ? withRestartRemedy(error) : error));
       return null;
     }
   };
@@ -109,18 +109,18 @@ async function inspect(path: string, range: IndexRange): Promise<Inspection> {
   };
   const usedBy = await lockHolder(join(layout.lock, 'LOCK'));
   const identity = await attempt(() => readIdentity(layout));
-  if (identity === null) return { ...NOTHING, usedBy, findings };
+  if (identity === null) return { ...EMPTY_INSPECTION, usedBy, findings };
   await attempt(() => readGenesis(layout, identity));
   const { incarnation, engine } = identity;
   const guard = await attempt(async () => {
     const opened = await openGuard(layout.guard, incarnation, { readOnly: true, unreadable });
-    await opened.abandon();
+    await opened.closeWithoutSaving();
     return opened.state;
   });
   const witness = await attempt(async () => {
     const opened = await openWitnessFile(layout.witness, incarnation, { readOnly: true, unreadable });
     try {
-      return await asked<WitnessState | null>((done) => {
+      return await promisifyCall<WitnessState | null>((done) => {
         opened.load(done);
       });
     } finally {
@@ -128,14 +128,14 @@ async function inspect(path: string, range: IndexRange): Promise<Inspection> {
     }
   });
   const raft = await attempt(() =>
-    within(journalEngine(layout.raft), async (store) => {
+    withStore(journalEngine(layout.raft), async (store) => {
       await attempt(() => {
-        refuseLoss(store);
+        requireNoLoss(store);
         return Promise.resolve(null);
       });
       const hardState = await attempt(() => readHardState(store));
       const marker = await attempt(() => readMarker(store));
-      const log = marker === null ? null : await attempt(() => wholeLog(store, marker));
+      const log = marker === null ? null : await attempt(() => walkWholeLog(store, marker));
       if (hardState !== null && guard !== null && log !== null) {
         await attempt(() => {
           checkAgainstGuard(guard, { ...hardState, lastIndex: log.lastIndex as LogIndex });
@@ -148,15 +148,15 @@ async function inspect(path: string, range: IndexRange): Promise<Inspection> {
     }),
   );
   const ledger = await attempt(() => inspectLedger(layout.ledger, engine, guard?.ledgerIndex ?? 0));
-  const { hardState, marker, log, entries } = raft ?? NOTHING;
+  const { hardState, marker, log, entries } = raft ?? EMPTY_INSPECTION;
   return { identity, usedBy, hardState, marker, log, guard, witness, ledger, entries, findings };
 }
 
 /** Excludes a damaged guard file, with which a node does not start at all. */
-const isOfLog = (error: unknown): error is LogDamagedError =>
+const isRaftLogDamage = (error: unknown): error is LogDamagedError =>
   error instanceof LogDamagedError && error.code !== 'GUARD_DAMAGED';
 
-const NOTHING: Omit<Inspection, 'findings'> = {
+const EMPTY_INSPECTION: Omit<Inspection, 'findings'> = {
   identity: null,
   usedBy: null,
   hardState: null,
@@ -169,7 +169,10 @@ const NOTHING: Omit<Inspection, 'findings'> = {
 };
 
 /** Every block, from the marker to the end. @throws LogDamagedError at the first that does not continue the one before */
-async function wholeLog(store: KeyValueStore, marker: LogMarker): Promise<NonNullable<Inspection['log']>> {
+async function walkWholeLog(
+  store: KeyValueStore,
+  marker: LogMarker,
+): Promise<NonNullable<Inspection['log']>> {
   const { lastIndex, termRuns } = await walk(store, startOfLog(marker), EMPTY_OUTLINE);
   await checkFirstBlock(store, marker, lastIndex);
   return { firstIndex: marker.index + 1, lastIndex, termRuns };

@@ -15,7 +15,7 @@ const CLOSE_LIMIT_MS = 3_000;
  * The signals that end a process whose engine has hit damage. Any other end (such as SIGKILL for lack of memory) says nothing about the
  * data.
  */
-export const endsOfDamage: readonly (NodeJS.Signals | null)[] = [
+export const engineAbortSignals: readonly (NodeJS.Signals | null)[] = [
   'SIGABRT',
   'SIGSEGV',
   'SIGBUS',
@@ -27,8 +27,8 @@ export const endsOfDamage: readonly (NodeJS.Signals | null)[] = [
  * Ends the process with `code`, or by SIGKILL if a database does not close within 3 s.
  * @param finalWrite a last message that is being written; the same timeout applies to it
  */
-export function endProcess(code: number, last: Promise<void> = Promise.resolve()): void {
-  const written = Promise.race([last.then(() => true), delay(CLOSE_LIMIT_MS, false)]);
+export function endProcess(code: number, finalWrite: Promise<void> = Promise.resolve()): void {
+  const written = Promise.race([finalWrite.then(() => true), delay(CLOSE_LIMIT_MS, false)]);
   void Promise.all([closeAllStores(CLOSE_LIMIT_MS), written]).then((done) => {
     if (done.includes(false)) process.kill(process.pid, 'SIGKILL');
     process.exit(code);

@@ -3,7 +3,7 @@
 import { asError } from './errors.js';
 
 /** Makes a callback-style call and returns its result as a promise. */
-export function asked<T>(call: (done: (error: Error | null, value?: T) => void) => void): Promise<T> {
+export function promisifyCall<T>(call: (done: (error: Error | null, value?: T) => void) => void): Promise<T> {
   return new Promise((resolve, reject) => {
     call((error, value) => {
       if (error !== null) reject(error);

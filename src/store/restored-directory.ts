@@ -8,24 +8,24 @@ import { existsSync } from 'node:fs';
 import { rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeDirectory, syncDirectory } from '../files/atomic-file.js';
-import { namesIn } from './backup/files.js';
+import { listDirectory } from './backup/files.js';
 import {
-  MAY_BE_THERE,
+  ALLOWED_INITIAL_ENTRIES,
   openDataDirectory,
   type DataDirectory,
   type OpenDirectoryOptions,
 } from './data-directory.js';
 import { layoutOf, unusable } from './directory-files.js';
-import { whileLocked } from './directory-lock.js';
+import { withLock } from './directory-lock.js';
 import { isDiskFull, StoreError } from './errors.js';
 
-const STAGE = 'restoring';
-const PARTS = ['identity', 'genesis', 'guard', 'witness', 'raft', 'ledger', 'documents'];
+const STAGING_DIRECTORY = 'restoring';
+const RESTORED_ENTRIES = ['identity', 'genesis', 'guard', 'witness', 'raft', 'ledger', 'documents'];
 /**
  * An empty marker file: the directory has a member's name but is another incarnation. The other nodes would ignore it; the marker lets the
  * start explain why.
  */
-const AWAITS = 'awaits-recovery';
+const AWAITS_RECOVERY_FILE = 'awaits-recovery';
 
 export interface RestoredOptions extends OpenDirectoryOptions {
   readonly awaitsRecovery: boolean;
@@ -43,7 +43,7 @@ export async function createRestored(
   try {
     await makeDirectory(path);
     await requireEmpty(path);
-    await whileLocked(layoutOf(path).lock, `${path} is in use by another process`, async () => {
+    await withLock(layoutOf(path).lock, `${path} is in use by another process`, async () => {
       // Another process may have made it since this one looked.
       await requireEmpty(path);
       await clear(path);
@@ -51,7 +51,7 @@ export async function createRestored(
         await clear(path);
         throw error;
       });
-      if (options.awaitsRecovery) await writeFile(join(path, AWAITS), '', { mode: 0o600 });
+      if (options.awaitsRecovery) await writeFile(join(path, AWAITS_RECOVERY_FILE), '', { mode: 0o600 });
       await moveUp(path);
     });
   } catch (error) {
@@ -67,9 +67,11 @@ export async function createRestored(
 }
 
 async function requireEmpty(path: string): Promise<void> {
-  const found = await namesIn(path);
-  const ofAttempt = found.includes(STAGE) ? [STAGE, AWAITS, ...PARTS] : [];
-  const foreign = found.filter((name) => !MAY_BE_THERE.has(name) && !ofAttempt.includes(name));
+  const found = await listDirectory(path);
+  const ofAttempt = found.includes(STAGING_DIRECTORY)
+    ? [STAGING_DIRECTORY, AWAITS_RECOVERY_FILE, ...RESTORED_ENTRIES]
+    : [];
+  const foreign = found.filter((name) => !ALLOWED_INITIAL_ENTRIES.has(name) && !ofAttempt.includes(name));
   if (foreign.length > 0) {
     throw new StoreError(
       'DIRECTORY_NOT_EMPTY',
@@ -84,14 +86,15 @@ async function requireEmpty(path: string): Promise<void> {
 
 /** The staging directory is removed last, because it marks the other entries as leftovers of a restore. */
 async function clear(path: string): Promise<void> {
-  for (const name of [...PARTS, AWAITS, STAGE]) await rm(join(path, name), { recursive: true, force: true });
+  for (const name of [...RESTORED_ENTRIES, AWAITS_RECOVERY_FILE, STAGING_DIRECTORY])
+    await rm(join(path, name), { recursive: true, force: true });
 }
 
 async function build(
   options: OpenDirectoryOptions,
   fill: (directory: DataDirectory) => Promise<void>,
 ): Promise<void> {
-  const directory = await openDataDirectory({ ...options, path: join(options.path, STAGE) });
+  const directory = await openDataDirectory({ ...options, path: join(options.path, STAGING_DIRECTORY) });
   await makeDirectory(directory.directory.documents);
   try {
     await fill(directory);
@@ -104,17 +107,17 @@ async function build(
 }
 
 async function moveUp(path: string): Promise<void> {
-  const move = (name: string): Promise<void> => rename(join(path, STAGE, name), join(path, name));
-  for (const name of PARTS) await move(name);
+  const move = (name: string): Promise<void> => rename(join(path, STAGING_DIRECTORY, name), join(path, name));
+  for (const name of RESTORED_ENTRIES) await move(name);
   await syncDirectory(path);
   await move('VERSION');
   await syncDirectory(path);
-  await rm(join(path, STAGE), { recursive: true, force: true });
+  await rm(join(path, STAGING_DIRECTORY), { recursive: true, force: true });
 }
 
 /** @throws StoreError DIRECTORY_AWAITS_RECOVERY */
 export function requireRecovered(path: string): void {
-  if (!existsSync(join(path, AWAITS))) return;
+  if (!existsSync(join(path, AWAITS_RECOVERY_FILE))) return;
   throw new StoreError(
     'DIRECTORY_AWAITS_RECOVERY',
     `${path} was restored from a backup under the name of a member, which may have voted and signed since`,
@@ -123,7 +126,7 @@ export function requireRecovered(path: string): void {
 }
 
 /** To be called once the recovery is durable. */
-export async function noteRecovered(path: string): Promise<void> {
-  await rm(join(path, AWAITS), { force: true });
+export async function markRecovered(path: string): Promise<void> {
+  await rm(join(path, AWAITS_RECOVERY_FILE), { force: true });
   await syncDirectory(path);
 }

@@ -8,10 +8,10 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { LogImage } from '../raft/storage.js';
+import type { StoredLog } from '../raft/storage.js';
 import { logIndex, type Entry } from '../raft/types.js';
-import { asked } from './promisify.js';
-import { copyOfMoment } from './ledger/database-copy.js';
+import { promisifyCall } from './promisify.js';
+import { copyConsistently } from './ledger/database-copy.js';
 import {
   layoutOf,
   ledgerDatabases,
@@ -21,19 +21,19 @@ import {
   type DirectoryIdentity,
   type DirectoryLayout,
 } from './directory-files.js';
-import { requireOwn, whileLocked } from './directory-lock.js';
+import { requireOwnership, withLock } from './directory-lock.js';
 import { StoreError } from './errors.js';
 import { openGuard } from './raft-log/guard.js';
 import { withLedger } from './ledger/idle-ledger.js';
 import { journalEngine } from './journal/journal.js';
-import { within } from './engines/kv.js';
+import { withStore } from './engines/kv.js';
 import type { OpenLedger } from './ledger/store.js';
 import { openRaftLog } from './raft-log/raft-log.js';
 
 /** Payload bytes read at once. */
 const READ_BYTES = 1 << 20;
 
-export const backupWorkIn = (dataDirectory: string): string => join(dataDirectory, 'backup');
+export const backupWorkDirectoryOf = (dataDirectory: string): string => join(dataDirectory, 'backup');
 
 export class RunningNode {
   readonly directory: DirectoryLayout;
@@ -47,7 +47,7 @@ export class RunningNode {
   }
 
   /** @throws StoreError */
-  static async reading<T>(path: string, work: (node: RunningNode) => Promise<T>): Promise<T> {
+  static async withReader<T>(path: string, work: (node: RunningNode) => Promise<T>): Promise<T> {
     const layout = layoutOf(path);
     if ((await readVersion(layout)) !== 'complete') {
       throw new StoreError(
@@ -57,23 +57,23 @@ export class RunningNode {
       );
     }
     const identity = await readIdentity(layout);
-    await requireOwn(layout);
+    await requireOwnership(layout);
     const node = new RunningNode(layout, identity, await readGenesis(layout, identity));
     const busy = `another backup of ${identity.nodeId} is being made`;
-    return whileLocked(join(backupWorkIn(path), 'lock'), busy, () => work(node));
+    return withLock(join(backupWorkDirectoryOf(path), 'lock'), busy, () => work(node));
   }
 
   /** Runs `work` on a copy of the current ledger. @throws StoreError; STORAGE_MOVED_ON is temporary */
   async withLedger<T>(work: (ledger: OpenLedger) => Promise<T>): Promise<T> {
-    const location = join(backupWorkIn(this.directory.path), 'ledger');
+    const location = join(backupWorkDirectoryOf(this.directory.path), 'ledger');
     const remove = (): Promise<void> => rm(location, { recursive: true, force: true });
     const [tree, index] = ledgerDatabases(this.directory.ledger);
     const [treeCopy, indexCopy] = ledgerDatabases(location);
     await remove();
     try {
       // The index is copied first, so that the tree is newer and holds everything that the image refers to.
-      await copyOfMoment(index, indexCopy);
-      await copyOfMoment(tree, treeCopy);
+      await copyConsistently(index, indexCopy);
+      await copyConsistently(tree, treeCopy);
       // An error from `work` must not be mistaken for damage of the ledger.
       const { done } = await withLedger(
         { location, engine: this.identity.engine, readOnly: false },
@@ -97,15 +97,17 @@ export class RunningNode {
       readOnly: true,
       unreadable: () => undefined,
     });
-    await guard.abandon();
-    return within(journalEngine(directory.raft), async (journal) => {
+    await guard.closeWithoutSaving();
+    return withStore(journalEngine(directory.raft), async (journal) => {
       const log = await openRaftLog(journal, guard, { readOnly: true });
-      const { firstIndex, lastIndex } = await asked<LogImage>((done) => log.load(done));
+      const { firstIndex, lastIndex } = await promisifyCall<StoredLog>((done) => log.load(done));
       if (firstIndex > index + 1) throw trimmed(firstIndex, index);
       const entries: Entry[] = [];
       while (index + entries.length < lastIndex) {
         const from = logIndex(index + entries.length + 1);
-        const read = await asked<readonly Entry[]>((done) => log.read(from, lastIndex, READ_BYTES, done));
+        const read = await promisifyCall<readonly Entry[]>((done) =>
+          log.read(from, lastIndex, READ_BYTES, done),
+        );
         for (const entry of read) entries.push(entry);
       }
       return entries;

@@ -33,7 +33,7 @@ export function openScratch(
 ): Scratch {
   const scratch: Open = { directory: null, ending };
   const remove = (): void => drop(scratch);
-  if (open.size === 0) for (const signal of signals) process.on(signal, endAll);
+  if (open.size === 0) for (const signal of signals) process.on(signal, cleanUpOnSignal);
   open.add(scratch);
   try {
     const directory = mkdtempSync(join(within, prefix));
@@ -47,11 +47,11 @@ export function openScratch(
 
 function drop(scratch: Open): void {
   if (!open.delete(scratch)) return;
-  if (open.size === 0) for (const signal of signals) process.off(signal, endAll);
+  if (open.size === 0) for (const signal of signals) process.off(signal, cleanUpOnSignal);
   if (scratch.directory !== null) rmSync(scratch.directory, { recursive: true, force: true, maxRetries: 5 });
 }
 
-function endAll(signal: NodeJS.Signals): void {
+function cleanUpOnSignal(signal: NodeJS.Signals): void {
   for (const { ending } of open) ending();
   for (const scratch of [...open]) drop(scratch);
   // No listener is left, so the signal now has its default effect.

@@ -83,7 +83,7 @@ export async function openSlotFile(
     );
     const { newest, whole } = newestOf(bytes, kind, incarnation);
     const opened = new OpenSlotFile(file, kind, incarnation, newest);
-    if (!options.readOnly) await heal(opened, whole);
+    if (!options.readOnly) await rewriteCopies(opened, whole);
     openFiles.add(file);
     return opened;
   } catch (error) {
@@ -92,7 +92,7 @@ export async function openSlotFile(
   }
 }
 
-async function heal(opened: OpenSlotFile, whole: boolean): Promise<void> {
+async function rewriteCopies(opened: OpenSlotFile, whole: boolean): Promise<void> {
   try {
     // After a failed sync, the newest value may exist only in the page cache.
     await opened.renew();

@@ -47,12 +47,12 @@ export function checksumOf(text: string): number {
 }
 
 /** Builds the text that the checksum covers. @param label the text before the checksum, usually `CKSUM = ` */
-type Summed = (lines: readonly string[], label: string) => string;
+type ChecksumInput = (lines: readonly string[], label: string) => string;
 
 /** The standard rule: every character before the checksum, without line ends. */
-const asDefined: Summed = (lines, label) => lines.join('') + label;
+const asDefined: ChecksumInput = (lines, label) => lines.join('') + label;
 
-const inPractice: readonly Summed[] = [
+const inPractice: readonly ChecksumInput[] = [
   asDefined,
   // An editor or a mail added blanks at the ends of lines.
   (lines, label) => lines.map((line) => line.trimEnd()).join('') + label,
@@ -87,7 +87,7 @@ export function readHeader(lines: readonly string[], rules: FileRules): Header {
     const line = lines[i] ?? '';
     const [, label, stated] = statedSum[rules].exec(line) ?? [];
     if (label !== undefined && stated !== undefined) {
-      const checksum = judge(lines.slice(first, i), label, stated, rules, i + 1);
+      const checksum = verifyHeaderChecksum(lines.slice(first, i), label, stated, rules, i + 1);
       return { ...header, checksum, next: i + 1 };
     }
     if (rules === 'practice' && COLUMNS.test(line)) return { ...header, checksum: 'none', next: i };
@@ -97,14 +97,14 @@ export function readHeader(lines: readonly string[], rules: FileRules): Header {
   throw new TimeTransferError(FILE, 0, 'its header has no checksum line (CKSUM)');
 }
 
-function judge(
+function verifyHeaderChecksum(
   lines: readonly string[],
   label: string,
   stated: string,
   rules: FileRules,
   line: number,
 ): HeaderChecksum {
-  const fits = (summed: Summed): boolean => checksumOf(summed(lines, label)) === parseInt(stated, 16);
+  const fits = (summed: ChecksumInput): boolean => checksumOf(summed(lines, label)) === parseInt(stated, 16);
   if (rules === 'practice') return inPractice.some(fits) ? 'agrees' : 'differs';
   if (fits(asDefined)) return 'agrees';
   const found = checksumOf(asDefined(lines, label)).toString(16).toUpperCase().padStart(2, '0');

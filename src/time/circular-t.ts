@@ -63,7 +63,7 @@ function headingOf(line: string, rules: FileRules): Heading | null {
 }
 
 /** Adds to the heading what the lines below the dates state: the kind of values, their unit, and in some issues the uncertainties. */
-function completed(heading: Heading, line: string, number: number): Heading {
+function completeHeading(heading: Heading, line: string, number: number): Heading {
   const words = line.trim().split(/\s+/);
   const named = words.filter(isUncertainty);
   const isOfTable = /^Laboratory$/i.test(words[0] ?? '');
@@ -183,7 +183,7 @@ function rowsOf(lines: readonly string[], laboratory: string, rules: FileRules):
     if (section !== '1' && (rules === 'definition' || section !== null)) continue;
     heading = headingOf(line, rules) ?? heading;
     if (heading === null) continue;
-    if (rules === 'practice') heading = completed(heading, line, i + 1);
+    if (rules === 'practice') heading = completeHeading(heading, line, i + 1);
     if (section === null && !heading.isUtcMinusUtcK) continue;
     const words = rowOf(line, laboratory);
     if (words !== null) rows.push(readRow(words, heading, i + 1, rules));

@@ -76,7 +76,7 @@ const signalOf = ({ satellite, combination }: CggttsTrack): string =>
 const isIonosphereFree = ({ signal }: Differences): boolean => signal?.includes(' L3') ?? false;
 
 /** Sorts the best signal first: ionosphere-free, then most tracks, then by name. */
-function byWorth(a: Differences, b: Differences): number {
+function byQuality(a: Differences, b: Differences): number {
   if (isIonosphereFree(a) !== isIonosphereFree(b)) return isIonosphereFree(a) ? -1 : 1;
   if (a.count !== b.count) return a.count > b.count ? -1 : 1;
   return (a.signal ?? '') < (b.signal ?? '') ? -1 : 1;
@@ -107,7 +107,7 @@ export function commonView(own: CggttsFile, nict: CggttsFile, rules: FileRules):
     differences.add(track, track.refSys - mine);
     signals.set(signal, differences);
   }
-  return [...signals.values()].sort(byWorth)[0]?.result() ?? null;
+  return [...signals.values()].sort(byQuality)[0]?.result() ?? null;
 }
 
 /** √((n Σd² − (Σd)²) / (n (n − 1))), rounded down to the picosecond. */

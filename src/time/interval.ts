@@ -16,7 +16,7 @@ export function outsideLimit(a: DurInterval, limit: bigint): boolean {
 }
 
 /** Describes the gap between two disjoint intervals, e.g. "at least 5 ns ahead of". The caller appends the name of `b`. */
-export function apart(a: DurInterval, b: DurInterval): string {
+export function describeGap(a: DurInterval, b: DurInterval): string {
   const [least, side] = a.lo > b.hi ? [a.lo - b.hi, 'ahead of'] : [b.lo - a.hi, 'behind'];
   return `at least ${least.toString()} ns ${side}`;
 }

@@ -33,17 +33,17 @@ const MAX_TRANSFER_FILE: Readonly<Record<FileRules, number>> = { definition: 1_0
 export const MAX_LINE = 1_000;
 
 /** Characters that editors, browsers and spreadsheets substitute for ASCII, both as Latin-1 octets and decoded. */
-const STRANGE_BLANKS = /\xc2?\xa0/g;
-const STRANGE_MINUS = /\xe2\x88\x92|\u2212/g;
+const NO_BREAK_SPACES = /\xc2?\xa0/g;
+const UNICODE_MINUS = /\xe2\x88\x92|\u2212/g;
 /** Detects UTF-16 by its byte order mark, or by a zero in every second octet. */
-const TWO_OCTETS = /^(?:\xff\xfe|\xfe\xff|\ufffe|(?:[^\0]\0){4}|(?:\0[^\0]){4})/;
+const UTF_16_START = /^(?:\xff\xfe|\xfe\xff|\ufffe|(?:[^\0]\0){4}|(?:\0[^\0]){4})/;
 const END_OF_DOS_FILE = '\x1a';
 const BYTE_ORDER_MARK = /^(?:\xef\xbb\xbf|\ufeff)/;
 
 /** Removes what editors add: byte order mark, non-ASCII spaces and minus signs, DOS end-of-file mark. Null for UTF-16. */
 export function plainText(text: string): string | null {
-  if (TWO_OCTETS.test(text)) return null;
-  const plain = text.replace(BYTE_ORDER_MARK, '').replace(STRANGE_BLANKS, ' ').replace(STRANGE_MINUS, '-');
+  if (UTF_16_START.test(text)) return null;
+  const plain = text.replace(BYTE_ORDER_MARK, '').replace(NO_BREAK_SPACES, ' ').replace(UNICODE_MINUS, '-');
   const end = plain.trimEnd();
   return end.endsWith(END_OF_DOS_FILE) ? end.slice(0, -1) : plain;
 }

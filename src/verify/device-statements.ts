@@ -41,7 +41,7 @@ export interface Prober {
 }
 
 const probeDomain = bytesOf('taa probe v1\0');
-const MOST_PROBES = 64;
+const MAX_PROBES = 64;
 
 /**
  * The nonce of a probe, which the device signs with its reading. Nobody can predict it, and it is bound to this run of
@@ -52,10 +52,10 @@ export const probeNonce = ({ node, run, seed }: Prober, number: number): Uint8Ar
   sha256(concat([probeDomain, seed, run, Uint8Array.of(number), bytesOf(node)])).slice(0, 16);
 
 /** Whether the readings answer distinct probes of this prober, in order. Probes may be missing, because some are lost. */
-function wereAskedBy(prober: Prober, readings: readonly Reading[]): boolean {
+function answerProbesOf(prober: Prober, readings: readonly Reading[]): boolean {
   let number = 0;
   return readings.every(({ nonce }) => {
-    while (number < MOST_PROBES) if (equalBytes(probeNonce(prober, number++), nonce)) return true;
+    while (number < MAX_PROBES) if (equalBytes(probeNonce(prober, number++), nonce)) return true;
     return false;
   });
 }
@@ -77,7 +77,7 @@ const algorithms: readonly SignatureAlgorithm[] = [
 
 /** The readings in the statement; null if it is malformed or was made for another audit. Never throws. */
 export function readingsOf(statement: Uint8Array, audit: AuditOfReadings): readonly Reading[] | null {
-  const said = readStatement(statement, (reader) => ({
+  const signed = readStatement(statement, (reader) => ({
     cluster: reader.text('cluster'),
     device: reader.text('device'),
     session: reader.bytes('session'),
@@ -86,12 +86,12 @@ export function readingsOf(statement: Uint8Array, audit: AuditOfReadings): reado
     readings: reader.array('readings', readReading),
   }));
   const isOfAudit =
-    said?.cluster === audit.cluster &&
-    said.device === audit.device &&
-    equalBytes(said.session, audit.session) &&
-    said.request === audit.request &&
-    said.timescale === audit.timescale;
-  return isOfAudit ? said.readings : null;
+    signed?.cluster === audit.cluster &&
+    signed.device === audit.device &&
+    equalBytes(signed.session, audit.session) &&
+    signed.request === audit.request &&
+    signed.timescale === audit.timescale;
+  return isOfAudit ? signed.readings : null;
 }
 
 /**
@@ -110,7 +110,7 @@ export function isMeasurementSigned(
   const readings = readingsOf(clientStatement, { ...measured, cluster });
   return (
     readings?.length === samples.length &&
-    wereAskedBy(prober, readings) &&
+    answerProbesOf(prober, readings) &&
     readings.every(
       ({ received, transmitted }, i) => received === samples[i]?.t2 && transmitted === samples[i].t3,
     ) &&
@@ -125,12 +125,14 @@ export function isStopSigned(
   keys: readonly Uint8Array[],
   verifier: SignatureVerifier,
 ): boolean {
-  const said = readStatement(statement, (reader) => {
+  const signed = readStatement(statement, (reader) => {
     reader.value('stoppedAt');
     return { cluster: reader.text('cluster'), order: reader.uint('order') };
   });
   return (
-    said?.cluster === cluster && said.order === order && isSignedByOneOf(keys, statement, signature, verifier)
+    signed?.cluster === cluster &&
+    signed.order === order &&
+    isSignedByOneOf(keys, statement, signature, verifier)
   );
 }
 
@@ -149,13 +151,13 @@ export function isNoticeSigned(
   keys: readonly Uint8Array[],
   verifier: SignatureVerifier,
 ): boolean {
-  const said = readStatement(statement, (reader) => ({
+  const signed = readStatement(statement, (reader) => ({
     cluster: reader.text('cluster'),
     notice: reader.uint('notice'),
   }));
   return (
-    said?.cluster === cluster &&
-    said.notice === notice &&
+    signed?.cluster === cluster &&
+    signed.notice === notice &&
     isSignedByOneOf(keys, statement, signature, verifier)
   );
 }

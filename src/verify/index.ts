@@ -75,7 +75,7 @@ export { decodeUnits, encodeUnits, type SaltedUnits, type Units } from './moment
 export { answerOfRefusal, type Answer, type Judged, type Missing } from './answer/answer.js';
 export { judgeCertificate, type JudgedCertificate } from './answer/certificate.js';
 export type { Findings } from './answer/findings.js';
-export { describeCertificate, describeMoment, describeRefusal, type AnswerWords } from './answer/words.js';
+export { describeCertificate, describeMoment, describeRefusal, type AnswerWords } from './answer/messages.js';
 export { doubtsAbout, type Doubt, type DoubtCause, type DoubtQuery } from './doubts/doubt.js';
 export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from './doubts/file.js';
 

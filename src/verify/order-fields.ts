@@ -51,26 +51,26 @@ export function orderFormat<const N extends string, V extends object>(
 
 // ---- fields that many orders have ----------------------------------------------------------------------------------
 
-const asItIs = (value: CborInput): CborInput => value;
+const unchanged = (value: CborInput): CborInput => value;
 
 export const text = (bounds: LengthBounds): Field<string> => ({
   read: (reader, key) => reader.text(key, bounds),
-  write: asItIs,
+  write: unchanged,
 });
 
 export const bytes = (bounds: LengthBounds): Field<Uint8Array> => ({
   read: (reader, key) => reader.bytes(key, bounds),
-  write: asItIs,
+  write: unchanged,
 });
 
 export const uint = (max?: number): Field<number> => ({
   read: (reader, key) => reader.uint(key, max),
-  write: asItIs,
+  write: unchanged,
 });
 
 export const oneOf = <const T extends string>(values: readonly T[]): Field<T> => ({
   read: (reader, key) => reader.oneOf(key, values),
-  write: asItIs,
+  write: unchanged,
 });
 
 export const orNull = <T>({ read, write }: Field<T>): Field<T | null> => ({

@@ -12,7 +12,7 @@ import { recordOf } from './log/audit-records.js';
 import type { BundleTrust } from './certificate/bundle.js';
 import { readSteps, stepBody, type MembershipStep } from './members/membership-chain.js';
 import { MAX_NOTE_BYTES } from './log/note.js';
-import { provenInput, readProven, verifyLeaves, type ProvenLeaf } from './log/receipt.js';
+import { provenLeafBody, readProvenLeaf, verifyLeaves, type ProvenLeaf } from './log/receipt.js';
 
 export const REPORT_RECEIPT_VERSION = 1;
 /** The same as the size limit of a document. */
@@ -41,8 +41,8 @@ export const encodeReportReceipt = ({
     type: 'reportReceipt',
     checkpoint,
     members: members?.map(stepBody),
-    report: provenInput(report),
-    confirmation: provenInput(confirmation),
+    report: provenLeafBody(report),
+    confirmation: provenLeafBody(confirmation),
   });
 
 /**
@@ -59,8 +59,8 @@ export const decodeReportReceipt = (bytes: Uint8Array): ReportReceipt =>
       return {
         checkpoint: reader.bytes('checkpoint', { max: MAX_NOTE_BYTES }),
         members: reader.has('members') ? readSteps(reader, 'members') : undefined,
-        report: readProven(reader.value('report'), 'reportReceipt.report'),
-        confirmation: readProven(reader.value('confirmation'), 'reportReceipt.confirmation'),
+        report: readProvenLeaf(reader.value('report'), 'reportReceipt.report'),
+        confirmation: readProvenLeaf(reader.value('confirmation'), 'reportReceipt.confirmation'),
       };
     },
     LIMITS,

@@ -136,12 +136,13 @@ function readSigner({ signerInfo: info, content, certificates }: TokenEnvelope):
   const scheme = schemeOf(digestId, intoBer(info));
   const signature = info.octets();
   const values = attributesOf(berReader(attributes.content));
-  const said = values.get(oids.messageDigest)?.octets();
-  if (values.get(oids.contentType)?.oid() !== oids.timeStampToken || said === undefined)
+  const signedDigest = values.get(oids.messageDigest)?.octets();
+  if (values.get(oids.contentType)?.oid() !== oids.timeStampToken || signedDigest === undefined)
     throw new DerError('its signed attributes are incomplete');
   const digest = tokenHashes[digestId];
-  if (digest !== undefined && !equalBytes(said, tokenDigest(digest, content))) return tokenFaults.altered;
-  const certificateHash = hashIn(values.get(oids.signingCertificateV2));
+  if (digest !== undefined && !equalBytes(signedDigest, tokenDigest(digest, content)))
+    return tokenFaults.altered;
+  const certificateHash = readCertificateHash(values.get(oids.signingCertificateV2));
   return {
     ...id,
     certificateHash,
@@ -172,7 +173,7 @@ function attributesOf(reader: DerReader): ReadonlyMap<string, DerReader> {
 }
 
 /** Reads the certificate hash of ESSCertIDv2. SHA-256 is the default algorithm, and is not named. */
-function hashIn(signingCertificate: DerReader | undefined): TokenSigner['certificateHash'] {
+function readCertificateHash(signingCertificate: DerReader | undefined): TokenSigner['certificateHash'] {
   if (signingCertificate === undefined) return null;
   const id = intoBer(intoBer(intoBer(signingCertificate)));
   const name = tokenHashes[id.nextTag === Tag.sequence ? intoBer(id).oid() : oids.sha256];

@@ -13,7 +13,7 @@ import {
   type ServiceClientConstructor,
 } from '@grpc/grpc-js';
 import { serviceDefinition } from './descriptor.js';
-import { EndingCredentials } from './ending-credentials.js';
+import { ClosableCredentials } from './closable-credentials.js';
 import type { HealthClient } from './gen/grpc/health/v1/Health.js';
 import type { AdminServiceClient } from './gen/taa/v1/AdminService.js';
 import type { LogServiceClient } from './gen/taa/v1/LogService.js';
@@ -55,7 +55,7 @@ export function openClient<Name extends keyof Clients>(
   options: ClientOptions = {},
 ): Clients[Name] {
   const Constructor = constructorOf(name);
-  const ending = new EndingCredentials(credentials);
+  const ending = new ClosableCredentials(credentials);
   const client = new Constructor(address, ending, { ...defaultClientOptions, ...options });
   const close = client.close.bind(client);
   client.close = () => {

@@ -44,7 +44,7 @@ export class MessageWriter {
     if (bytes === undefined) this.#texts.set(value, (bytes = utf8.encode(value)));
     this.#key(field, wireType.bytes);
     this.#varint(0, bytes.length);
-    this.#room(bytes.length);
+    this.#reserve(bytes.length);
     for (let i = 0; i < bytes.length; i++) this.#bytes[this.#at++] = bytes[i] as number;
     return this;
   }
@@ -74,8 +74,8 @@ export class MessageWriter {
   }
 
   /** Appends a copy of the bytes between two earlier positions, which is much faster than encoding those fields again. */
-  again(start: number, end: number): void {
-    this.#room(end - start + 4);
+  repeatRange(start: number, end: number): void {
+    this.#reserve(end - start + 4);
     const distance = this.#at - start;
     const view = this.#view;
     // Copy in 32-bit words, the last of which may overshoot the end. This is faster than calling `copyWithin`.
@@ -96,11 +96,11 @@ export class MessageWriter {
   }
 
   #key(field: number, type: number): void {
-    this.#room(16);
+    this.#reserve(16);
     this.#bytes[this.#at++] = field * 8 + type;
   }
 
-  #room(length: number): void {
+  #reserve(length: number): void {
     if (this.#at + length <= this.#bytes.length) return;
     const larger = new Uint8Array(4 * (this.#bytes.length + length));
     larger.set(this.#bytes);

@@ -59,8 +59,8 @@ export function encodePastAudits(
   find: (found: (audit: PastAuditMessage) => void) => PastAuditsMessage['next'],
 ): Uint8Array {
   const writer = new MessageWriter();
-  const terms = new TermsWriter();
-  const next = find((audit) => writeAudit(writer, audit, terms));
+  const policyFields = new PolicyFieldsWriter();
+  const next = find((audit) => writeAudit(writer, audit, policyFields));
   return writer
     .integer(2, next ?? 0)
     .integer(3, size)
@@ -68,22 +68,22 @@ export function encodePastAudits(
 }
 
 /** Most audits have the same verdict and policy as the previous one, so its encoded fields are copied. */
-class TermsWriter {
+class PolicyFieldsWriter {
   #last: { readonly audit: PastAuditMessage; readonly start: number; readonly end: number } | null = null;
 
   write(writer: MessageWriter, audit: PastAuditMessage): void {
     const last = this.#last;
-    if (last !== null && haveSameTerms(last.audit, audit)) {
-      writer.again(last.start, last.end);
+    if (last !== null && haveSamePolicyFields(last.audit, audit)) {
+      writer.repeatRange(last.start, last.end);
       return;
     }
     const start = writer.length;
-    writeTerms(writer, audit);
+    writePolicyFields(writer, audit);
     this.#last = { audit, start, end: writer.length };
   }
 }
 
-const haveSameTerms = (a: PastAuditMessage, b: PastAuditMessage): boolean =>
+const haveSamePolicyFields = (a: PastAuditMessage, b: PastAuditMessage): boolean =>
   a.verdict === b.verdict &&
   a.reason === b.reason &&
   a.limit === b.limit &&
@@ -92,7 +92,7 @@ const haveSameTerms = (a: PastAuditMessage, b: PastAuditMessage): boolean =>
   a.certificateLife === b.certificateLife &&
   a.policyVersion === b.policyVersion;
 
-function writeTerms(writer: MessageWriter, audit: PastAuditMessage): void {
+function writePolicyFields(writer: MessageWriter, audit: PastAuditMessage): void {
   writer
     .integer(5, verdictNumbers[audit.verdict])
     .text(6, audit.reason)
@@ -103,7 +103,7 @@ function writeTerms(writer: MessageWriter, audit: PastAuditMessage): void {
     .integer(11, audit.policyVersion);
 }
 
-function writeAudit(writer: MessageWriter, audit: PastAuditMessage, terms: TermsWriter): void {
+function writeAudit(writer: MessageWriter, audit: PastAuditMessage, policyFields: PolicyFieldsWriter): void {
   const { found, end } = audit;
   const whole = writer.begin(1);
   writer.integer(1, audit.sequence).integer(2, audit.leaf).text(3, audit.node);
@@ -111,7 +111,7 @@ function writeAudit(writer: MessageWriter, audit: PastAuditMessage, terms: Terms
     const part = writer.begin(4);
     writer.long(1, found.earliest).long(2, found.latest).long(3, found.low).long(4, found.high).end(part);
   }
-  terms.write(writer, audit);
+  policyFields.write(writer, audit);
   writer.long(12, audit.recorded).integer(13, zigzag(audit.taiMinusUtc));
   if (end !== null) {
     const part = writer.begin(14);

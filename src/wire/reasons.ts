@@ -36,20 +36,20 @@ export interface ReasonInfo {
   readonly remedy: string;
 }
 
-type Said = Pick<ReasonInfo, 'meaning' | 'remedy'>;
+type Explanation = Pick<ReasonInfo, 'meaning' | 'remedy'>;
 
-const call = (status: StatusName, retry: 'retry' | 'final', said: Said): ReasonInfo => ({
+const call = (status: StatusName, retry: 'retry' | 'final', explanation: Explanation): ReasonInfo => ({
   about: 'call',
   status,
   retryable: retry === 'retry',
-  ...said,
+  ...explanation,
 });
 
-const audit = (retry: 'retry' | 'final', said: Said): ReasonInfo => ({
+const audit = (retry: 'retry' | 'final', explanation: Explanation): ReasonInfo => ({
   about: 'audit',
   status: 'FAILED_PRECONDITION',
   retryable: retry === 'retry',
-  ...said,
+  ...explanation,
 });
 
 export const reasons = {

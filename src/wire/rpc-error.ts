@@ -43,15 +43,15 @@ export class RpcError extends Error {
   constructor(reason: ErrorReason, detail?: string, options: RpcErrorOptions = {}) {
     const info = reasonInfo(reason);
     // Cutting may leave half of a surrogate pair, for which grpc-js would throw an exception that nobody catches.
-    const said = (detail ?? info.meaning).slice(0, MAX_DETAIL).replaceAll(/\p{Surrogate}/gu, '\ufffd');
-    super(`${reason}: ${said.replace(/\.$/, '')}. ${info.remedy}`, options);
+    const detailText = (detail ?? info.meaning).slice(0, MAX_DETAIL).replaceAll(/\p{Surrogate}/gu, '\ufffd');
+    super(`${reason}: ${detailText.replace(/\.$/, '')}. ${info.remedy}`, options);
     this.reason = reason;
     this.code = reason;
     this.status = statusCodes[info.status];
     this.retryable = info.retryable;
     this.leader = options.leader ?? null;
     this.retryAfterMs = options.retryAfterMs ?? null;
-    this.detail = said;
+    this.detail = detailText;
   }
 
   /**
@@ -103,21 +103,21 @@ function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, co
     return new RpcError(details.reason, details.message, {
       cause: caught,
       leader: details.metadata['leader'] ?? null,
-      retryAfterMs: pauseIn(details.metadata['retryAfterMs']),
+      retryAfterMs: parseRetryAfter(details.metadata['retryAfterMs']),
     });
   }
-  const said = typeof fields['details'] === 'string' ? fields['details'] : '';
+  const detailText = typeof fields['details'] === 'string' ? fields['details'] : '';
   // grpc-js appends this heading even if there is no note.
-  const text = said.replace(/\. Resolution note: *$/, '');
+  const text = detailText.replace(/\. Resolution note: *$/, '');
   const reason = reasonOfStatus(code, text);
   return new RpcError(reason, text === '' ? undefined : text, { cause: caught });
 }
 
 /** Caps the retry delay at a day, so that clients come back whatever a node says. */
-const MAX_PAUSE_MS = 86_400_000;
+const MAX_RETRY_AFTER_MS = 86_400_000;
 
-const pauseIn = (text = ''): number | null =>
-  /^\d{1,9}$/.test(text) ? Math.min(Number(text), MAX_PAUSE_MS) : null;
+const parseRetryAfter = (text = ''): number | null =>
+  /^\d{1,9}$/.test(text) ? Math.min(Number(text), MAX_RETRY_AFTER_MS) : null;
 
 function sentDetails(metadata: unknown): StatusDetails | null {
   if (typeof metadata !== 'object' || metadata === null || !('get' in metadata)) return null;

@@ -22,7 +22,7 @@ const counts = new Set([
 const countEndings = /(Index|Size|Leaf|Term|Sequence|Version|Order|Samples|Rounds|Left|Ppb|PosixS|Seconds)$/;
 
 /** A null duration gets a null companion, so that the set of keys does not depend on the values. */
-function beside(key: string, value: Json): readonly (readonly [string, Json])[] {
+function companionFields(key: string, value: Json): readonly (readonly [string, Json])[] {
   const isNs = key.endsWith('Ns');
   if (isNs && value === null) return [[key.replace(/Ns$/, 'Seconds'), null]];
   if (typeof value !== 'string' || !/^-?\d{1,20}$/.test(value)) return [];
@@ -36,7 +36,7 @@ export function withPlainNumbers(value: Json): Json {
   return Object.fromEntries(
     Object.entries(value).flatMap(([key, item]) => [
       [key, withPlainNumbers(item)],
-      ...beside(key, item).filter(([added]) => !Object.hasOwn(value, added)),
+      ...companionFields(key, item).filter(([added]) => !Object.hasOwn(value, added)),
     ]),
   );
 }

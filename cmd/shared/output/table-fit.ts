@@ -2,7 +2,7 @@
 
 import { widthOf } from './text-width.js';
 
-export interface Measured {
+export interface MeasuredColumn {
   /** The width of the column's widest cell. */
   readonly width: number;
   /** The column's minimum width. */
@@ -14,17 +14,17 @@ export const GAP = 2;
 /** Times and ids stay whole; longer words are broken. */
 const LONGEST_WORD = 32;
 /** A narrower column would hold only one word on each line. */
-const NARROWEST = 24;
+const MIN_COLUMN_WIDTH = 24;
 
-export const leastWidth = (cells: readonly string[]): number =>
+export const minimumWidth = (cells: readonly string[]): number =>
   cells.reduce(
     (least, cell) =>
       cell.split(' ').reduce((most, word) => Math.max(most, Math.min(LONGEST_WORD, widthOf(word))), least),
-    NARROWEST,
+    MIN_COLUMN_WIDTH,
   );
 
 /** @returns the width of each column; null for one that is left out */
-export function fitted(columns: readonly Measured[], limit: number): readonly (number | null)[] {
+export function fitColumns(columns: readonly MeasuredColumn[], limit: number): readonly (number | null)[] {
   const kept = columns.map((column) => ({ ...column, least: Math.min(column.least, column.width) }));
   const all = [...kept];
   const total = (of: 'width' | 'least'): number => kept.reduce((sum, each) => sum + each[of] + GAP, -GAP);
@@ -45,7 +45,7 @@ export function fitted(columns: readonly Measured[], limit: number): readonly (n
 }
 
 /** The longest prefix of the text that fits the width. */
-export function beginningOf(text: string, width: number): string {
+export function truncateToWidth(text: string, width: number): string {
   let end = 0;
   let taken = 0;
   for (const character of text) {
@@ -60,10 +60,10 @@ export function beginningOf(text: string, width: number): string {
  * Wraps at spaces, or anywhere in a text without spaces, such as Japanese.
  * @param width at least 2
  */
-export function linesOf(text: string, width: number): readonly string[] {
+export function wrapText(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   for (let rest = text; ;) {
-    const most = beginningOf(rest, width);
+    const most = truncateToWidth(rest, width);
     if (most === rest) return [...lines, rest];
     const space = rest.lastIndexOf(' ', most.length);
     const line = space > 0 ? rest.slice(0, space) : most;

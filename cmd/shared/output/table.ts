@@ -2,12 +2,12 @@
 
 import { safeText as printable } from '../../../src/base/safe-text.js';
 import type { Json } from './output.js';
-import { beginningOf, fitted, GAP, leastWidth, linesOf } from './table-fit.js';
+import { truncateToWidth, fitColumns, GAP, minimumWidth, wrapText } from './table-fit.js';
 import { widthOf } from './text-width.js';
 
 export { printable, widthOf };
 
-export interface Column<Row> {
+export interface TableColumn<Row> {
   readonly title: string;
   readonly value: (row: Row) => string;
   /** Right-aligns the column. */
@@ -24,7 +24,7 @@ export interface Column<Row> {
 let limit = Infinity;
 
 /** Limits the width of every table that `render` makes, so that the code that defines a table need not know the terminal. */
-export function withinColumns(columns: number, render: () => string): string {
+export function withMaxWidth(columns: number, render: () => string): string {
   const before = limit;
   limit = columns;
   try {
@@ -34,8 +34,8 @@ export function withinColumns(columns: number, render: () => string): string {
   }
 }
 
-export function renderTable<Row>(columns: readonly Column<Row>[], rows: readonly Row[]): string {
-  const fill = (column: Column<Row>, value = column.value) => ({
+export function renderTable<Row>(columns: readonly TableColumn<Row>[], rows: readonly Row[]): string {
+  const fill = (column: TableColumn<Row>, value = column.value) => ({
     ...column,
     cells: [column.title.toUpperCase(), ...rows.map((row) => printable(value(row)))],
   });
@@ -44,10 +44,10 @@ export function renderTable<Row>(columns: readonly Column<Row>[], rows: readonly
   const filled = whole.map((column) =>
     fits || column.short === undefined ? column : fill(column, column.short),
   );
-  const widths = fitted(
+  const widths = fitColumns(
     filled.map(({ cells, detail }) => ({
       width: widest(cells),
-      least: leastWidth(cells),
+      least: minimumWidth(cells),
       isDetail: detail === true,
     })),
     limit,
@@ -59,11 +59,11 @@ export function renderTable<Row>(columns: readonly Column<Row>[], rows: readonly
     ...shown.filter(({ cut, cells, width }) => cut && widest(cells) > width).map(() => 'whole lines'),
   ];
   const hint =
-    missing.length === 0 || rows.length === 0 ? [] : linesOf(`(-o wide: ${missing.join(', ')})`, limit);
+    missing.length === 0 || rows.length === 0 ? [] : wrapText(`(-o wide: ${missing.join(', ')})`, limit);
   return [...lines, ...hint].map((line) => `${line}\n`).join('');
 }
 
-type Shown = Pick<Column<never>, 'right' | 'cut'> & {
+type Shown = Pick<TableColumn<never>, 'right' | 'cut'> & {
   readonly cells: readonly string[];
   readonly width: number;
 };
@@ -72,7 +72,7 @@ function linesOfRow(columns: readonly Shown[], row: number): readonly string[] {
   const parts = columns.map(({ cells, width, cut }) => {
     const cell = cells[row] ?? '';
     if (widthOf(cell) <= width) return [cell];
-    return cut === true ? [`${beginningOf(cell, width - 1)}…`] : linesOf(cell, width);
+    return cut === true ? [`${truncateToWidth(cell, width - 1)}…`] : wrapText(cell, width);
   });
   return Array.from({ length: Math.max(...parts.map(({ length }) => length)) }, (_, line) =>
     columns
@@ -94,13 +94,13 @@ const widest = (texts: readonly string[]): number =>
   texts.reduce((most, text) => Math.max(most, widthOf(text)), 0);
 
 /** Flattens nested values into pairs of path and value. */
-export function fieldsOf(value: Json, path: string): readonly (readonly [string, string])[] {
+export function flattenFields(value: Json, path: string): readonly (readonly [string, string])[] {
   if (Array.isArray(value)) {
-    return value.flatMap((item: Json, i) => fieldsOf(item, `${path}[${i}]`));
+    return value.flatMap((item: Json, i) => flattenFields(item, `${path}[${i}]`));
   }
   if (typeof value === 'object' && value !== null) {
     return Object.entries(value).flatMap(([key, item]) =>
-      fieldsOf(item, path === '' ? key : `${path}.${key}`),
+      flattenFields(item, path === '' ? key : `${path}.${key}`),
     );
   }
   return [[path, String(value)]];

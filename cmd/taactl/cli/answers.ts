@@ -4,7 +4,7 @@
  */
 
 import type { Json } from '../../shared/output/output.js';
-import { word } from '../../../src/operator/answers.js';
+import { enumLabel } from '../../../src/operator/answers.js';
 
 /** Fields that hold enum values; what a person wrote is never rewritten. */
 const enumFields = ['role', 'state', 'clockState', 'leap', 'lastVerdict'];
@@ -23,7 +23,7 @@ export function jsonOf(value: unknown, field = ''): Json {
     );
   }
   if (typeof value === 'bigint') return value.toString();
-  if (typeof value === 'string') return enumFields.includes(field) ? word(value) : value;
+  if (typeof value === 'string') return enumFields.includes(field) ? enumLabel(value) : value;
   return typeof value === 'number' || typeof value === 'boolean' ? value : null;
 }
 

@@ -1,21 +1,22 @@
 /** Parses and formats durations and instants for the command line. */
 
 import { readInstant } from '../../../src/files/written-instant.js';
-import { readLength } from '../../../src/files/written-length.js';
+import { readDuration } from '../../../src/files/written-duration.js';
 import { WrittenValueError } from '../../../src/files/written-value.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import type { DurNs, TaiNs } from '../../../src/time/types.js';
 import { usageError } from '../../../src/operator/errors.js';
 
 /** @param name the flag or key, for the message @throws CliError usage */
-export const parseDuration = (name: string, text: string): DurNs => written(name, () => readLength(text));
+export const parseDuration = (name: string, text: string): DurNs =>
+  parseArgument(name, () => readDuration(text));
 
 /** @param name the flag, for the message @throws CliError usage */
 export const parseInstant = (name: string, text: string): TaiNs =>
-  written(name, () => readInstant(text, builtinLeapTable));
+  parseArgument(name, () => readInstant(text, builtinLeapTable));
 
 /** @param name the flag or key, for the message @throws CliError usage */
-export function written<T>(name: string, read: () => T): T {
+export function parseArgument<T>(name: string, read: () => T): T {
   try {
     return read();
   } catch (cause) {

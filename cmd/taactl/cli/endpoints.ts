@@ -10,22 +10,22 @@ import { parseHostPort } from '../../../src/wire/host-port.js';
  * @returns the endpoints that were given with a name, and the discovered ones
  * @throws RpcError if no node answers
  */
-export async function learnEndpoints(
+export async function discoverEndpoints(
   connect: (endpoints: readonly Endpoint[]) => Connection,
   given: readonly Endpoint[],
   known: readonly Endpoint[] = [],
 ): Promise<readonly Endpoint[]> {
-  const asked = connect([...given, ...known]);
-  const { value } = await asked.call('GetStatus', {});
-  const answered = { node: value.node, address: asked.inTurn()[0]?.endpoint.address ?? '' };
-  const told = value.nodes.map(({ node, administration }) => ({ node, address: administration }));
+  const connection = connect([...given, ...known]);
+  const { value } = await connection.call('GetStatus', {});
+  const answered = { node: value.node, address: connection.inCallOrder()[0]?.endpoint.address ?? '' };
+  const reported = value.nodes.map(({ node, administration }) => ({ node, address: administration }));
   const named = given.filter(({ node }) => node !== ANY_NODE);
-  const ways = [...named, answered, ...told, ...known].filter(
+  const candidates = [...named, answered, ...reported, ...known].filter(
     ({ address }) => parseHostPort(address) !== null,
   );
   // A subscriber's people do not get the list of members.
-  const names = new Set([answered, ...told, ...named].map(({ node }) => node));
-  return [...names].flatMap((name) => ways.find(({ node }) => node === name) ?? []);
+  const names = new Set([answered, ...reported, ...named].map(({ node }) => node));
+  return [...names].flatMap((name) => candidates.find(({ node }) => node === name) ?? []);
 }
 
 /** The node name of an endpoint that was given as an address only. */

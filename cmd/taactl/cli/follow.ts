@@ -16,7 +16,7 @@ export async function followLog(
   take: (record: { readonly index: number; readonly leaf: Uint8Array }) => void,
 ): Promise<void> {
   let hasBegun = false;
-  for (const [i, node] of connection.inTurn().entries()) {
+  for (const [i, node] of connection.inCallOrder().entries()) {
     const call = node.log.Tail({ start });
     const cancel = (): void => call.cancel();
     signal.addEventListener('abort', cancel);

@@ -40,9 +40,9 @@ const meantFor: Readonly<Record<string, string>> = {
  * @param parserMessage the parser's error message
  * @returns that message, or a clearer one if the command does not support the mode
  */
-export function aboutModes(said: string): string {
-  const [, mode] = /^Unknown arguments?: (?:.*, )?(watch|dry-run)(?:,|$)/.exec(said) ?? [];
-  return mode === undefined ? said : `--${mode} is for ${meantFor[mode]}; nothing was done`;
+export function explainModeError(parserMessage: string): string {
+  const [, mode] = /^Unknown arguments?: (?:.*, )?(watch|dry-run)(?:,|$)/.exec(parserMessage) ?? [];
+  return mode === undefined ? parserMessage : `--${mode} is for ${meantFor[mode]}; nothing was done`;
 }
 
 /**

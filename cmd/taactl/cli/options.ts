@@ -2,10 +2,10 @@
 
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import type { GlobalFlags, Session } from './settings.js';
-import { needed } from '../../shared/options.js';
+import { requiredString } from '../../shared/options.js';
 
 /** The --reason option of an order. */
-export const reason = needed('reason for the audit log, at most 256 bytes');
+export const reason = requiredString('reason for the audit log, at most 256 bytes');
 
 /** Adds --dry-run. Use it only on commands whose sole effects are `submitOrder` and `sendDocuments`, which both honour it. */
 export const withDryRun = <Flags>(cli: Argv<Flags>) =>

@@ -2,23 +2,23 @@
 
 import type { Argv } from 'yargs';
 import { readSpan, type WrittenSpan } from '../../../src/files/written-instant.js';
-import { readLength } from '../../../src/files/written-length.js';
+import { readDuration } from '../../../src/files/written-duration.js';
 import { builtinLeapTable, taiFromDate } from '../../../src/time/leap-table.js';
 import { taiNs, type TaiNs } from '../../../src/time/types.js';
-import { written } from './durations.js';
+import { parseArgument } from './durations.js';
 import { usageError } from '../../../src/operator/errors.js';
 import { utc } from '../../../src/operator/time-text.js';
-import { optional } from '../../shared/options.js';
+import { optionalString } from '../../shared/options.js';
 
 export const periodOptions = <T>(sub: Argv<T>) =>
   sub
     .option(
       'since',
-      optional(
+      optionalString(
         'beginning: 2026-12, 2026-12-22, "2026-12-22 09:30 JST", yesterday, or a length up to now, e.g. 24h (UTC without a zone)',
       ),
     )
-    .option('until', optional('end; a day or a month belongs to it as a whole'));
+    .option('until', optionalString('end; a day or a month belongs to it as a whole'));
 
 export interface PeriodFlags {
   readonly since?: string | undefined;
@@ -35,8 +35,8 @@ const LENGTH = /^(\d+(\.\d+)?\s*\p{L}+\s*)+$/u;
 
 /** @throws CliError usage */
 export function periodOf({ since, until }: PeriodFlags, now: TaiNs = taiFromDate(Date.now())): GivenPeriod {
-  const from = since === undefined ? null : written('--since', () => spanOf(since, now)).from;
-  const to = until === undefined ? null : written('--until', () => spanOf(until, now)).to;
+  const from = since === undefined ? null : parseArgument('--since', () => spanOf(since, now)).from;
+  const to = until === undefined ? null : parseArgument('--until', () => spanOf(until, now)).to;
   if (from !== null && to !== null && from >= to)
     throw usageError(
       `the period ends at ${utc(to)}, before it begins at ${utc(from)}; check --since and --until`,
@@ -47,7 +47,7 @@ export function periodOf({ since, until }: PeriodFlags, now: TaiNs = taiFromDate
 function spanOf(text: string, now: TaiNs): WrittenSpan {
   const plain = text.normalize('NFKC').trim();
   if (LENGTH.test(plain)) {
-    const at = taiNs(now - readLength(plain));
+    const at = taiNs(now - readDuration(plain));
     return { from: at, to: at };
   }
   const [, day, zone = 'Z'] = /^(today|yesterday)\s*(\S+)?$/i.exec(plain) ?? [];

@@ -8,10 +8,10 @@ import { dirname, isAbsolute, join } from 'node:path';
 import type { Argv } from 'yargs';
 import { fileKinds, NamedFileError, readNamedText } from '../../../src/files/named-file.js';
 import { readYaml, YamlError } from '../../../src/files/yaml-text.js';
-import type { Connection, Endpoint, Connected } from '../../../src/operator/connection.js';
+import type { Connection, Endpoint, ClusterAccess } from '../../../src/operator/connection.js';
 import type { Credentials } from '../../../src/operator/credentials.js';
 import { hostPortFault, parseHostPort } from '../../../src/wire/host-port.js';
-import { ANY_NODE, learnEndpoints } from './endpoints.js';
+import { ANY_NODE, discoverEndpoints } from './endpoints.js';
 import {
   outputFormats,
   printDocument,
@@ -21,12 +21,12 @@ import {
   type Sink,
 } from '../../shared/output/output.js';
 import { requireForSubscribers } from './subscriber-role.js';
-import { renderFields, withinColumns } from '../../shared/output/table.js';
+import { renderFields, withMaxWidth } from '../../shared/output/table.js';
 import { CliError, exitCodes, usageError } from '../../../src/operator/errors.js';
-import { needed, optional } from '../../shared/options.js';
+import { requiredString, optionalString } from '../../shared/options.js';
 
 /** Positional argument of every command about one device. */
-export const deviceId = needed('name or id of the device, or the beginning of one, e.g. tsa-1');
+export const deviceId = requiredString('name or id of the device, or the beginning of one, e.g. tsa-1');
 
 export interface GlobalFlags {
   /** The words of the command. */
@@ -44,7 +44,7 @@ export interface GlobalFlags {
 }
 
 /** The streams, environment and interrupt signal of the process; tests supply their own. */
-export interface Surroundings {
+export interface ProcessContext {
   /** Defaults to `process.stdin`. */
   readonly stdin?: NodeJS.ReadableStream;
   readonly stdout: Sink;
@@ -55,14 +55,14 @@ export interface Surroundings {
 }
 
 /** The context that every command receives. */
-export interface Session extends Surroundings {
+export interface Session extends ProcessContext {
   /** 0 unless the command sets it to report a finding. */
   exitCode: number;
-  readonly watching?: Watching;
+  readonly watching?: WatchState;
 }
 
 /** State shared by the repeated runs of a command under --watch. */
-export interface Watching {
+export interface WatchState {
   readonly signal: AbortSignal;
   /** Cached, because decrypting a key is slow by design. */
   credentials?: Credentials;
@@ -76,17 +76,20 @@ export function globalOptions(cli: Argv): Argv<GlobalFlags> {
   return cli
     .option(
       'endpoints',
-      optional(
+      optionalString(
         'administration listeners (subscribers: clients): host:port of one node, which names the others; or just these, as name=host:port,…',
       ),
     )
-    .option('ca', optional("PEM file with the cluster's root certificate"))
-    .option('cert', optional('PEM file with your certificate; it names cluster and role'))
-    .option('key', optional('PEM file with your private key, mode 0600'))
-    .option('passphrase-file', optional('file with the passphrase of the private key'))
-    .option('genesis', optional("the cluster's signed genesis file, from which an auditor's trust starts"))
-    .option('context', optional('entry of the configuration file to take these from'))
-    .option('config', optional('configuration file (~/.config/taactl/config.yaml)'))
+    .option('ca', optionalString("PEM file with the cluster's root certificate"))
+    .option('cert', optionalString('PEM file with your certificate; it names cluster and role'))
+    .option('key', optionalString('PEM file with your private key, mode 0600'))
+    .option('passphrase-file', optionalString('file with the passphrase of the private key'))
+    .option(
+      'genesis',
+      optionalString("the cluster's signed genesis file, from which an auditor's trust starts"),
+    )
+    .option('context', optionalString('entry of the configuration file to take these from'))
+    .option('config', optionalString('configuration file (~/.config/taactl/config.yaml)'))
     .option('output', {
       alias: 'o',
       choices: outputFormats,
@@ -101,7 +104,7 @@ export function globalOptions(cli: Argv): Argv<GlobalFlags> {
 
 const COLUMNS = 100;
 
-function columnsFor({ environment }: Surroundings, { output }: GlobalFlags): number {
+function columnsFor({ environment }: ProcessContext, { output }: GlobalFlags): number {
   const asked = Number(environment['TAACTL_COLUMNS']);
   if (output === 'wide') return Infinity;
   return Number.isInteger(asked) && asked >= 40 ? asked : COLUMNS;
@@ -109,7 +112,7 @@ function columnsFor({ environment }: Surroundings, { output }: GlobalFlags): num
 
 export function print(session: Session, flags: GlobalFlags, value: Json, table: () => string): void {
   const { stdout, watching } = session;
-  const fitted = (): string => withinColumns(columnsFor(session, flags), table);
+  const fitted = (): string => withMaxWidth(columnsFor(session, flags), table);
   if (watching === undefined) printDocument(stdout, flags.output, value, fitted);
   else if (flags.output === 'json' || flags.output === 'yaml')
     printStreamed(stdout, flags.output, value, fitted);
@@ -140,7 +143,7 @@ type ContextValues = Partial<Record<ContextKey, string>>;
  * Completes the flags from the environment and the context file.
  * @throws CliError usage
  */
-export function resolveFlags(flags: GlobalFlags, { environment }: Surroundings): GlobalFlags {
+export function resolveFlags(flags: GlobalFlags, { environment }: ProcessContext): GlobalFlags {
   const fromEnvironment = (key: string): string | undefined => {
     const value = environment[`TAACTL_${key.replace(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase()}`];
     return value === '' ? undefined : value;
@@ -236,7 +239,7 @@ export function parseEndpoints(text: string): readonly Endpoint[] {
 }
 
 /** @throws CliError usage naming the flag that is missing */
-export function required(flags: GlobalFlags, key: ContextKey, why: string): string {
+export function requireSetting(flags: GlobalFlags, key: ContextKey, why: string): string {
   const value = flags[key];
   if (value !== undefined) return value;
   const flag = key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
@@ -245,13 +248,13 @@ export function required(flags: GlobalFlags, key: ContextKey, why: string): stri
   );
 }
 
-interface ConnectedToEach extends Connected {
+interface ConnectedToEach extends ClusterAccess {
   /** Connects to a single node. That connection is closed together with `connection`. */
   readonly only: (endpoint: Endpoint) => Connection;
 }
 
 /** Whether the command will connect with a subscriber's certificate, which cannot read the whole log. */
-export async function asksAsSubscriber(
+export async function connectsAsSubscriber(
   flags: GlobalFlags & { readonly dataDir?: string | undefined },
   session: Session,
 ): Promise<boolean> {
@@ -271,11 +274,11 @@ export async function withConnection<T>(
   work: (connected: ConnectedToEach) => Promise<T>,
 ): Promise<T> {
   const flags = resolveFlags(given, session);
-  const endpoints = parseEndpoints(required(flags, 'endpoints', 'it says where the nodes are'));
+  const endpoints = parseEndpoints(requireSetting(flags, 'endpoints', 'it says where the nodes are'));
   const files = {
-    ca: required(flags, 'ca', 'it says whom to trust'),
-    cert: required(flags, 'cert', 'it says who you are'),
-    key: required(flags, 'key', 'it proves who you are'),
+    ca: requireSetting(flags, 'ca', 'it says whom to trust'),
+    cert: requireSetting(flags, 'cert', 'it says who you are'),
+    key: requireSetting(flags, 'key', 'it proves who you are'),
     passphraseFile: flags.passphraseFile ?? null,
   };
   const { notEncrypted, readCredentials } = await import('../../../src/operator/credentials.js');
@@ -301,7 +304,7 @@ export async function withConnection<T>(
   };
   try {
     const learnt = endpoints.some(({ node }) => node === ANY_NODE)
-      ? await learnEndpoints(connect, endpoints, watching?.learnt)
+      ? await discoverEndpoints(connect, endpoints, watching?.learnt)
       : null;
     if (watching !== undefined && learnt !== null) watching.learnt = learnt;
     const connection = connect(learnt ?? endpoints);

@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Session, Surroundings, Watching } from './settings.js';
+import type { Session, ProcessContext, WatchState } from './settings.js';
 import { widthOf } from '../../shared/output/table.js';
 import { exitCodes } from '../../../src/operator/errors.js';
 
@@ -10,7 +10,7 @@ const PAUSE_MS = 2_000;
 const CLEAR_SCREEN = '\x1b[H\x1b[J';
 
 /** Exit codes after which a retry would not help. */
-const final: readonly number[] = [exitCodes.usage, exitCodes.denied];
+const finalExitCodes: readonly number[] = [exitCodes.usage, exitCodes.denied];
 
 interface Frame {
   readonly code: number;
@@ -18,23 +18,23 @@ interface Frame {
   readonly err: string;
 }
 
-type Run = (surroundings: Omit<Session, 'exitCode'>) => Promise<number>;
+type Run = (processContext: Omit<Session, 'exitCode'>) => Promise<number>;
 
 /** @returns the exit code of the last run */
-export async function watch(run: Run, surroundings: Surroundings, pauseMs = PAUSE_MS): Promise<number> {
-  const signal = surroundings.interrupted();
+export async function watch(run: Run, processContext: ProcessContext, pauseMs = PAUSE_MS): Promise<number> {
+  const signal = processContext.interrupted();
   // Every call to every node adds a listener.
   setMaxListeners(0, signal);
-  const watching: Watching = { signal };
-  const { stdout, stderr } = surroundings;
+  const watching: WatchState = { signal };
+  const { stdout, stderr } = processContext;
   let last: Frame | null = null;
   for (;;) {
-    const frame = await frameOf(run, { ...surroundings, watching });
+    const frame = await captureFrame(run, { ...processContext, watching });
     // An interrupted run says nothing about the cluster.
     if (signal.aborted) return last?.code ?? exitCodes.ok;
     // Keep watching unreachable nodes, which may come back. A failure of the first run, such as an unknown name, is a mistake.
-    const isOver = final.includes(frame.code) || (last === null && frame.code === exitCodes.failed);
-    if (stdout.isTTY === true && !isOver) stdout.write(screenOf(frame, stdout));
+    const isOver = finalExitCodes.includes(frame.code) || (last === null && frame.code === exitCodes.failed);
+    if (stdout.isTTY === true && !isOver) stdout.write(renderScreen(frame, stdout));
     else if (frame.out !== last?.out || frame.err !== last.err) {
       stdout.write(frame.out);
       stderr.write(frame.err);
@@ -45,11 +45,11 @@ export async function watch(run: Run, surroundings: Surroundings, pauseMs = PAUS
   }
 }
 
-async function frameOf(run: Run, surroundings: Omit<Session, 'exitCode'>): Promise<Frame> {
+async function captureFrame(run: Run, processContext: Omit<Session, 'exitCode'>): Promise<Frame> {
   let out = '';
   let err = '';
   const code = await run({
-    ...surroundings,
+    ...processContext,
     stdout: { write: (text) => (out += text) },
     stderr: { write: (text) => (err += text) },
   });
@@ -57,10 +57,12 @@ async function frameOf(run: Run, surroundings: Omit<Session, 'exitCode'>): Promi
 }
 
 /** The time in the heading shows that the watch is alive. Lines that do not fit are dropped, or the top would scroll away. */
-function screenOf({ out, err }: Frame, { rows = 0, columns = 0 }: Surroundings['stdout']): string {
+function renderScreen({ out, err }: Frame, { rows = 0, columns = 0 }: ProcessContext['stdout']): string {
   const lines = `${err}${out}`.trimEnd().split('\n');
-  let room = rows === 0 || columns === 0 ? Infinity : rows - 4;
-  const shown = lines.filter((line) => (room -= Math.max(1, Math.ceil(widthOf(line) / (columns || 1)))) >= 0);
+  let rowsLeft = rows === 0 || columns === 0 ? Infinity : rows - 4;
+  const shown = lines.filter(
+    (line) => (rowsLeft -= Math.max(1, Math.ceil(widthOf(line) / (columns || 1)))) >= 0,
+  );
   const more = shown.length < lines.length ? [`… and ${lines.length - shown.length} more lines`] : [];
   const head = `${new Date().toISOString().slice(11, 19)} UTC; Ctrl-C ends`;
   return `${CLEAR_SCREEN}${[head, '', ...shown, ...more].join('\n')}\n`;

@@ -6,7 +6,7 @@ import type { Connection } from '../../../src/operator/connection.js';
 import type { People } from '../../../src/verify/members/people.js';
 import type { PersonOrder } from '../../../src/verify/members/person-orders.js';
 import type { Session } from '../cli/settings.js';
-import { peopleOf, approvalsOf, hasSpareApprover } from '../../../src/operator/orders/approvers.js';
+import { fetchPeople, fetchApprovals, hasSpareApprover } from '../../../src/operator/orders/approvers.js';
 
 export function warnWithoutSpare(session: Session, people: People, approvals: Approvals | undefined): void {
   if (approvals === undefined || hasSpareApprover(people, approvals)) return;
@@ -17,13 +17,19 @@ export function warnWithoutSpare(session: Session, people: People, approvals: Ap
 }
 
 /** The output that asks for confirmation of a suspension that only one person signed. */
-export async function toConfirm(
+export async function unconfirmedFields(
   connection: Connection,
   order: PersonOrder,
   by: string,
 ): Promise<readonly (readonly [string, string])[]> {
   if (order.command !== 'suspendPerson') return [];
-  const isOpen = isUnconfirmed(order, await peopleOf(connection), by, await approvalsOf(connection), false);
+  const isOpen = isUnconfirmed(
+    order,
+    await fetchPeople(connection),
+    by,
+    await fetchApprovals(connection),
+    false,
+  );
   return isOpen
     ? [
         [

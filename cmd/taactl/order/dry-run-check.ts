@@ -2,13 +2,13 @@
 
 import type { Order } from '../../../src/authority/orders/index.js';
 import type { Connection } from '../../../src/operator/connection.js';
-import type { Details } from '../../../src/operator/ordering.js';
+import type { Details } from '../../../src/operator/submit-order.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import type { Session } from '../cli/settings.js';
-import { type Check, checkOrder, refusalText } from '../../../src/operator/orders/acceptance.js';
+import { type OrderCheck, checkOrder, refusalText } from '../../../src/operator/orders/acceptance.js';
 
 /** @throws RpcError COMMAND_REFUSED, the same as if the order had been submitted */
-export function requireAccepted(check: Check | null): void {
+export function requireAccepted(check: OrderCheck | null): void {
   const refusal = refusalText(check);
   if (refusal !== null) throw new RpcError('COMMAND_REFUSED', refusal);
 }

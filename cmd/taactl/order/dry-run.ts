@@ -1,20 +1,25 @@
 /** `--dry-run`: what an order says, what it would change, and whether the cluster would accept it. Nothing is signed. */
 
 import { signaturesNeeded } from '../../../src/authority/approval/approvals.js';
-import { mayOrder, questionOf, statementOf, type Order } from '../../../src/authority/orders/index.js';
-import type { Details } from '../../../src/operator/ordering.js';
+import {
+  mayOrder,
+  approvalRequirementOf,
+  statementOf,
+  type Order,
+} from '../../../src/authority/orders/index.js';
+import type { Details } from '../../../src/operator/submit-order.js';
 import { taiNs } from '../../../src/time/types.js';
 import { requireAccepted } from './dry-run-check.js';
 import { changesOf } from '../../../src/operator/orders/changes.js';
 import { fileFields, statementFields, type Fields } from '../../../src/operator/orders/text.js';
 import { print, type GlobalFlags, type Session } from '../cli/settings.js';
 import { renderFields } from '../../shared/output/table.js';
-import type { Connected } from '../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../src/operator/connection.js';
 import { CliError, exitCodes } from '../../../src/operator/errors.js';
-import { approvalsOf, peopleOf } from '../../../src/operator/orders/approvers.js';
+import { fetchApprovals, fetchPeople } from '../../../src/operator/orders/approvers.js';
 import { checkOrder } from '../../../src/operator/orders/acceptance.js';
 
-export interface Planned {
+export interface PlannedOrder {
   readonly order: Order;
   /** True if the command continues when the key was reported before. */
   readonly isRepeatable?: boolean;
@@ -31,17 +36,17 @@ const UNCHECKED =
 export async function printPlanned(
   flags: GlobalFlags,
   session: Session,
-  connected: Connected,
-  planned: readonly Planned[],
+  connected: ClusterAccess,
+  planned: readonly PlannedOrder[],
 ): Promise<void> {
-  const seen = await Promise.all(planned.map((each) => foreseen(connected, each)));
+  const previews = await Promise.all(planned.map((each) => previewOrder(connected, each)));
   // Later orders may depend on the effect of the first, so only the first can be checked against the present state.
   const [first] = planned;
   const check =
     first === undefined ? null : await checkOrder(connected.connection, first.order, first.details ?? null);
   // `key compromise` can be repeated after an interruption, and then skips what was reported before.
   if (first?.isRepeatable !== true || check?.refusal !== 'KEY_COMPROMISED') requireAccepted(check);
-  const orders = seen.map(({ command, statement, attached, changes, signatures }) => ({
+  const orders = previews.map(({ command, statement, attached, changes, signatures }) => ({
     command,
     statement: Object.fromEntries(statement),
     attached: attached.map(([name, value]) => ({ name, value })),
@@ -49,7 +54,7 @@ export async function printPlanned(
     signatures,
   }));
   print(session, flags, { dryRun: true, checked: check !== null, orders }, () => {
-    const texts = seen.map(({ statement, attached, changes, says, signatures }) =>
+    const texts = previews.map(({ statement, attached, changes, says, signatures }) =>
       renderFields([
         ...statement,
         ...attached,
@@ -62,7 +67,10 @@ export async function printPlanned(
   });
 }
 
-async function foreseen({ connection, credentials }: Connected, { order, details, says = [] }: Planned) {
+async function previewOrder(
+  { connection, credentials }: ClusterAccess,
+  { order, details, says = [] }: PlannedOrder,
+) {
   const { role, name } = credentials.identity;
   if (!mayOrder(role, order.command))
     throw new CliError(
@@ -70,7 +78,7 @@ async function foreseen({ connection, credentials }: Connected, { order, details
       'ROLE_NOT_ALLOWED',
       `the role ${role} cannot order ${order.command}`,
     );
-  const [people, approvals] = await Promise.all([peopleOf(connection), approvalsOf(connection)]);
+  const [people, approvals] = await Promise.all([fetchPeople(connection), fetchApprovals(connection)]);
   const envelope = { cluster: connection.cluster, nonce: new Uint8Array(16), expires: taiNs(0n) };
   return {
     command: order.command,
@@ -81,6 +89,6 @@ async function foreseen({ connection, credentials }: Connected, { order, details
     attached: details == null ? [] : await fileFields(order, details.bytes),
     changes: await changesOf(connection, order),
     says,
-    signatures: signaturesNeeded(questionOf(order, people, approvals, false), people, name),
+    signatures: signaturesNeeded(approvalRequirementOf(order, people, approvals, false), people, name),
   };
 }

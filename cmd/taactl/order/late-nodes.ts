@@ -4,8 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '../../../src/operator/connection.js';
 import { bestView, type StatusAnswer } from '../../../src/operator/answers.js';
 
-const PATIENCE_MS = 3_000;
-const ASK_AGAIN_MS = 200;
+const APPLY_TIMEOUT_MS = 3_000;
+const POLL_INTERVAL_MS = 200;
 
 /** Members that are not among the endpoints. */
 const notAsked = (answers: readonly StatusAnswer[]): readonly string[] =>
@@ -17,15 +17,18 @@ const notAsked = (answers: readonly StatusAnswer[]): readonly string[] =>
  * @param raftIndex the Raft index of the order
  * @returns the lagging nodes, including those that do not answer
  */
-export async function lateNodes(connection: Connection, raftIndex: number): Promise<readonly string[]> {
-  const deadline = performance.now() + PATIENCE_MS;
+export async function findLaggingNodes(
+  connection: Connection,
+  raftIndex: number,
+): Promise<readonly string[]> {
+  const deadline = performance.now() + APPLY_TIMEOUT_MS;
   for (;;) {
-    const answers = await connection.callAll('GetStatus', {}, PATIENCE_MS);
+    const answers = await connection.callAll('GetStatus', {}, APPLY_TIMEOUT_MS);
     const late = answers.filter(
       (answer) => !('value' in answer) || Number(answer.value.appliedIndex) < raftIndex,
     );
     if (late.length === 0 || performance.now() >= deadline)
       return [...late.map(({ node }) => node), ...notAsked(answers)];
-    await delay(ASK_AGAIN_MS);
+    await delay(POLL_INTERVAL_MS);
   }
 }

@@ -1,14 +1,14 @@
 /** Signs and submits a person's order, and prints the result as one document. */
 
 import type { Order } from '../../../src/authority/orders/index.js';
-import type { Details } from '../../../src/operator/ordering.js';
-import type { Connected } from '../../../src/operator/connection.js';
-import { deviceNamed, isDeviceId } from '../../../src/operator/device-lookup.js';
+import type { Details } from '../../../src/operator/submit-order.js';
+import type { ClusterAccess } from '../../../src/operator/connection.js';
+import { lookUpDevice, isDeviceId } from '../../../src/operator/device-lookup.js';
 import type * as Checks from './dry-run-check.js';
 import type { printPlanned } from './dry-run.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../cli/settings.js';
 import { renderFields } from '../../shared/output/table.js';
-import { waitingIn } from './waiting.js';
+import { noteWaiting } from './waiting.js';
 import { requireVersion } from '../../../src/operator/answers.js';
 
 type Fields = readonly (readonly [name: string, value: string])[];
@@ -23,25 +23,25 @@ type Fields = readonly (readonly [name: string, value: string])[];
 export async function submitOrder(
   flags: GlobalFlags,
   session: Session,
-  given: Order | ((connected: Connected) => Promise<Order>),
+  given: Order | ((connected: ClusterAccess) => Promise<Order>),
   details: Details | null | (() => Details | null) = null,
-  says: Fields | ((connected: Connected) => Promise<Fields>) = [],
-  made: (connected: Connected, leaf: number) => Promise<Readonly<Record<string, string>>> = () =>
+  extraFields: Fields | ((connected: ClusterAccess) => Promise<Fields>) = [],
+  fetchResults: (connected: ClusterAccess, leaf: number) => Promise<Readonly<Record<string, string>>> = () =>
     Promise.resolve({}),
 ): Promise<void> {
   await withConnection(flags, session, async (connected) => {
     const { connection, credentials } = connected;
-    const order = await onDevice(connected, typeof given === 'function' ? await given(connected) : given);
+    const order = await withDeviceId(connected, typeof given === 'function' ? await given(connected) : given);
     await requireVersion(connection, order);
-    const said = typeof says === 'function' ? await says(connected) : says;
+    const said = typeof extraFields === 'function' ? await extraFields(connected) : extraFields;
     const body = typeof details === 'function' ? details() : details;
     if (flags.dryRun === true)
-      return rehearse(flags, session, connected, [{ order, details: body, says: said }]);
+      return printDryRun(flags, session, connected, [{ order, details: body, says: said }]);
     await checkBeforeProposing(connection, session, order, body);
-    const { signAndSubmit } = await import('../../../src/operator/ordering.js');
+    const { signAndSubmit } = await import('../../../src/operator/submit-order.js');
     const committed = await signAndSubmit(connection, credentials.person, order, body);
-    const waiting = waitingIn(committed, session);
-    const results = waiting === null ? await made(connected, committed.leaf) : {};
+    const waiting = noteWaiting(committed, session);
+    const results = waiting === null ? await fetchResults(connected, committed.leaf) : {};
     const device = committed.device ?? ('device' in order ? order.device : null);
     const document = {
       command: order.command,
@@ -67,7 +67,7 @@ export async function submitOrder(
 }
 
 /** Runs instead of signing under --dry-run. */
-export const rehearse: typeof printPlanned = async (...given) =>
+export const printDryRun: typeof printPlanned = async (...given) =>
   (await import('./dry-run.js')).printPlanned(...given);
 
 /** Loaded on demand, like the signing itself, so that commands that only read start fast. */
@@ -75,7 +75,7 @@ export const checkBeforeProposing: typeof Checks.checkBeforeProposing = async (.
   (await import('./dry-run-check.js')).checkBeforeProposing(...given);
 
 /** The same order with the device's id in place of a name or prefix. */
-async function onDevice(connected: Connected, order: Order): Promise<Order> {
+async function withDeviceId(connected: ClusterAccess, order: Order): Promise<Order> {
   if (!('device' in order) || isDeviceId(order.device)) return order;
-  return { ...order, device: (await deviceNamed(connected, order.device)).device };
+  return { ...order, device: (await lookUpDevice(connected, order.device)).device };
 }

@@ -1,22 +1,22 @@
 /** The output for an order that still needs signatures. */
 
-import type { Committed } from '../../../src/operator/ordering.js';
+import type { CommittedOrder } from '../../../src/operator/submit-order.js';
 import type { Json } from '../../shared/output/output.js';
 import type { Session } from '../cli/settings.js';
 import { exitCodes } from '../../../src/operator/errors.js';
-import { missingOf, waitsUntilText } from '../../../src/operator/orders/waiting.js';
+import { missingSignatures, waitsUntilText } from '../../../src/operator/orders/waiting.js';
 
-export interface Waiting {
+export interface WaitingOutput {
   readonly json: Readonly<Record<string, Json>>;
   readonly fields: readonly (readonly [string, string])[];
 }
 
 /** Null if the order took effect. Sets the exit code if it waits. */
-export function waitingIn({ waiting }: Committed, session: Session): Waiting | null {
+export function noteWaiting({ waiting }: CommittedOrder, session: Session): WaitingOutput | null {
   if (waiting === null) return null;
   session.exitCode = exitCodes.waiting;
   const { leafIndex, approvers, untilTaiNs } = waiting;
-  const missing = missingOf(waiting);
+  const missing = missingSignatures(waiting);
   const signatures = missing === 1 ? 'signature' : 'signatures';
   return {
     json: { waiting: leafIndex, missingSignatures: missing, approvers, until: untilTaiNs },

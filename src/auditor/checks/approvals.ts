@@ -5,16 +5,16 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import {
-  ALONE,
+  SINGLE_SIGNATURE,
   isUnconfirmed,
   mayApprove,
   signaturesNeeded,
-  type Question,
+  type ApprovalRequirement,
 } from '../../authority/approval/approvals.js';
 import type { Approvals } from '../../authority/model.js';
-import { endedBy, questionOf, type Order } from '../../authority/orders/index.js';
+import { lapseCausedBy, approvalRequirementOf, type Order } from '../../authority/orders/index.js';
 import type { Vote } from '../../authority/orders/kind.js';
-import { WAITS } from '../../authority/approval/waiting-orders.js';
+import { APPROVAL_TIMEOUT } from '../../authority/approval/waiting-orders.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap, CborValue } from '../../base/cbor.js';
 import { sha256 } from '../../base/crypto.js';
@@ -36,7 +36,7 @@ interface Proposal {
 }
 
 /** The people, approval rules and proposal that applied when a record was made. */
-export interface Moment {
+export interface ApprovalContext {
   readonly people: People;
   /** Null before state machine version 6, and while one signature is enough for everything. */
   readonly approvals: Approvals | null;
@@ -47,7 +47,7 @@ export interface Moment {
 export class ApprovalsInLog {
   readonly #proposals = new Map<LeafIndex, Proposal>();
 
-  momentOf(record: CborMap, people: People, approvals: Approvals | null): Moment {
+  contextOf(record: CborMap, people: People, approvals: Approvals | null): ApprovalContext {
     const leaf = commonOf(record).proposal;
     const proposal = leaf !== undefined ? (this.#proposals.get(leaf) ?? null) : null;
     return { people, approvals, proposal };
@@ -61,7 +61,7 @@ export class ApprovalsInLog {
     const { waiting: digest, signer, time, until } = fieldsOf('orderProposed', record);
     if (digest === undefined || signer === undefined || time === undefined || until === undefined)
       return 'the proposed order cannot be read';
-    if (until !== time + WAITS) return 'the proposed order waits for another time than orders do';
+    if (until !== time + APPROVAL_TIMEOUT) return 'the proposed order waits for another time than orders do';
     this.#proposals.set(leaf, {
       digest,
       signer,
@@ -76,8 +76,14 @@ export class ApprovalsInLog {
   }
 
   /** Counts a vote whose signature has been verified. @returns what is wrong with the vote, or null */
-  vote(record: CborMap, by: Person, vote: Vote, waiting: Uint8Array, moment: Moment): string | null {
-    const { proposal, people } = moment;
+  vote(
+    record: CborMap,
+    by: Person,
+    vote: Vote,
+    waiting: Uint8Array,
+    context: ApprovalContext,
+  ): string | null {
+    const { proposal, people } = context;
     const leaf = commonOf(record).proposal;
     const isWaiting = proposal?.ended === null && !proposal.isOvertaken;
     if (!isWaiting || leaf === undefined || !equalBytes(proposal.digest, waiting))
@@ -86,7 +92,7 @@ export class ApprovalsInLog {
     const { time } = commonOf(record);
     if (time === undefined || time >= proposal.until) return `${by.name} voted when the order waited no more`;
     const isOwn = by.name === proposal.signer;
-    const question = questionAbout(proposal.order, moment);
+    const question = questionAbout(proposal.order, context);
     if (vote === 'withdrawn' ? !isOwn : isOwn || !mayApprove(by, question))
       return `${by.name} could not say that the order of ${proposal.signer} is ${vote}`;
     if (vote === 'approved' && proposal.approvedBy.includes(by.name))
@@ -103,7 +109,7 @@ export class ApprovalsInLog {
     for (const [leaf, proposal] of this.#proposals)
       if (
         proposal.ended === null &&
-        endedBy(order, proposal.order, [proposal.signer, ...proposal.approvedBy]) !== null
+        lapseCausedBy(order, proposal.order, [proposal.signer, ...proposal.approvedBy]) !== null
       )
         this.#proposals.set(leaf, { ...proposal, isOvertaken: true });
   }
@@ -115,7 +121,7 @@ export class ApprovalsInLog {
   }
 
   /** Checks the record of a proposal that ended without effect. @returns what is wrong with it, or null */
-  lapse(record: CborMap, { proposal }: Moment): string | null {
+  expire(record: CborMap, { proposal }: ApprovalContext): string | null {
     const leaf = commonOf(record).proposal;
     const { time } = commonOf(record);
     if (proposal?.ended !== null || leaf === undefined || time === undefined)
@@ -133,11 +139,11 @@ export function faultOfSignatures(
   order: Order,
   statement: Uint8Array,
   signer: string,
-  { people, approvals, proposal }: Moment,
+  { people, approvals, proposal }: ApprovalContext,
 ): string | null {
   // A vote also refers to the proposal, but needs no further signature itself.
   const hasWaited = commonOf(record).has('proposal') && !('waiting' in order);
-  const question = questionOf(order, people, approvals ?? {}, hasWaited);
+  const question = approvalRequirementOf(order, people, approvals ?? {}, hasWaited);
   const needed = signaturesNeeded(question, people, signer);
   const isDoubtful =
     question.about !== null && isUnconfirmed(question.about, people, signer, approvals ?? {}, hasWaited);
@@ -155,7 +161,7 @@ export function faultOfSignatures(
 }
 
 /** A null order is a registration: only its statement is a detached body. */
-const questionAbout = (order: Order | null, { people, approvals }: Moment): Question =>
+const questionAbout = (order: Order | null, { people, approvals }: ApprovalContext): ApprovalRequirement =>
   order === null
-    ? { approval: approvals?.routine ?? ALONE, about: null }
-    : questionOf(order, people, approvals ?? {}, true);
+    ? { approval: approvals?.routine ?? SINGLE_SIGNATURE, about: null }
+    : approvalRequirementOf(order, people, approvals ?? {}, true);

@@ -4,7 +4,7 @@ import { parentPort } from 'node:worker_threads';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
 import { verifyCheckpoint } from '../../verify/log/checkpoint.js';
 import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
-import { nameOfQuestion } from '../../base/known-signatures.js';
+import { signatureCacheKey } from '../../base/signature-cache.js';
 
 export interface CheckpointBatch {
   readonly notes: readonly Uint8Array[];
@@ -12,12 +12,12 @@ export interface CheckpointBatch {
 }
 
 /** @returns the names of all valid signatures */
-function validIn({ notes, policy }: CheckpointBatch): readonly string[] {
+function validSignaturesIn({ notes, policy }: CheckpointBatch): readonly string[] {
   const valid: string[] = [];
   const verifier: SignatureVerifier = {
     verify(...question) {
       const isValid = nodeVerifier.verify(...question);
-      if (isValid) valid.push(nameOfQuestion(question));
+      if (isValid) valid.push(signatureCacheKey(question));
       return isValid;
     },
   };
@@ -25,4 +25,4 @@ function validIn({ notes, policy }: CheckpointBatch): readonly string[] {
   return valid;
 }
 
-parentPort?.on('message', (batch: CheckpointBatch) => parentPort?.postMessage(validIn(batch)));
+parentPort?.on('message', (batch: CheckpointBatch) => parentPort?.postMessage(validSignaturesIn(batch)));

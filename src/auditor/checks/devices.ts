@@ -43,7 +43,7 @@ export class DevicesInLog {
         case 'stopAcknowledgement':
           return this.#acknowledgement(reader);
         case 'noticeAcknowledgement':
-          return this.#noticeTaken(reader);
+          return this.#noticeAcknowledgement(reader);
         default:
           return null;
       }
@@ -81,7 +81,7 @@ export class DevicesInLog {
       : `${device} did not sign that it stopped, as ${reader.text('node')} says`;
   }
 
-  #noticeTaken(reader: CborReader): string | null {
+  #noticeAcknowledgement(reader: CborReader): string | null {
     const device = reader.text('device');
     const said = {
       notice: reader.optionalUint('number') ?? reader.uint('notice'),

@@ -8,7 +8,7 @@ import { digestOfDevices } from '../../authority/doubts.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { orNull } from '../../base/cbor-reader.js';
-import { enteredIn, isSameDoubt, type KnownDoubts } from '../../verify/doubts/causes.js';
+import { enteredDoubtsOf, isSameDoubt, type KnownDoubts } from '../../verify/doubts/causes.js';
 import type { Doubt } from '../../verify/doubts/doubt.js';
 import { DoubtsInLog } from '../../verify/doubts/doubts-in-log.js';
 import {
@@ -58,7 +58,7 @@ export class DoubtChecks {
     }
     if (type === 'units' && details !== undefined) this.#units.set(hexOf(details), details);
     if (type === 'doubtsEntered')
-      this.#entered.push(...enteredIn(record).map((doubt) => [leaf, doubt] as const));
+      this.#entered.push(...enteredDoubtsOf(record).map((doubt) => [leaf, doubt] as const));
     return type === 'doubtRoot' ? this.#root(leaf, readDoubtRootRecord(bytes)) : null;
   }
 

@@ -4,24 +4,24 @@
  */
 
 import { join } from 'node:path';
-import { GrowingStretch, STRETCH } from '../../history/stretch.js';
-import { historyIn, StretchFiles } from '../../store/index.js';
+import { SegmentBuilder, SEGMENT_LEAVES } from '../../history/segment.js';
+import { historyDirectoryOf, SegmentFiles } from '../../store/index.js';
 import { damage, type AuditFinding } from '../audit-report.js';
 
 export class HistoryCheck {
-  readonly #files: StretchFiles;
+  readonly #files: SegmentFiles;
   readonly #length: number;
   readonly #numbers: ReadonlySet<number>;
   /** Null if the current segment has no file. */
-  #growing: GrowingStretch | null = null;
+  #builder: SegmentBuilder | null = null;
 
   /**
    * @param length leaves per segment
    * @throws errors of the file system
    */
-  constructor(dataDirectory: string, length = STRETCH) {
+  constructor(dataDirectory: string, length = SEGMENT_LEAVES) {
     this.#length = length;
-    this.#files = new StretchFiles(historyIn(dataDirectory), length);
+    this.#files = new SegmentFiles(historyDirectoryOf(dataDirectory), length);
     this.#numbers = new Set(this.#files.numbers());
   }
 
@@ -29,13 +29,13 @@ export class HistoryCheck {
   take(index: number, leaf: Uint8Array): AuditFinding | null {
     const number = Math.floor(index / this.#length);
     if (index % this.#length === 0)
-      this.#growing = this.#numbers.has(number) ? new GrowingStretch(index) : null;
-    const growing = this.#growing;
+      this.#builder = this.#numbers.has(number) ? new SegmentBuilder(index) : null;
+    const builder = this.#builder;
     // After a missing leaf nothing can be compared.
-    if (growing?.end !== index) return null;
-    growing.add(leaf);
-    if (growing.end % this.#length !== 0) return null;
-    const isRight = this.#files.holds(growing);
+    if (builder?.end !== index) return null;
+    builder.add(leaf);
+    if (builder.end % this.#length !== 0) return null;
+    const isRight = this.#files.matches(builder);
     this.#files.close();
     if (isRight) return null;
     return damage(

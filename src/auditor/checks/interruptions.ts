@@ -7,7 +7,7 @@ import type { LeafIndex } from '../../audit/types.js';
 import type { CborMap } from '../../base/cbor.js';
 import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
-interface Ordered {
+interface OrderedInterruption {
   readonly of: unknown;
   readonly name: unknown;
   readonly from: bigint;
@@ -18,14 +18,14 @@ interface Ordered {
 }
 
 /** The result for a record that follows from an interruption and has no order of its own. */
-interface Judged {
+interface CheckResult {
   readonly fault: string | null;
 }
 
-const following: ReadonlySet<string> = new Set(['stopOrder', 'stopRelease']);
+const derivedRecordTypes: ReadonlySet<string> = new Set(['stopOrder', 'stopRelease']);
 
-export class ServiceInLog {
-  readonly #ordered = new Map<number, Ordered>();
+export class InterruptionsInLog {
+  readonly #ordered = new Map<number, OrderedInterruption>();
   readonly #subscribers = new Map<unknown, unknown>();
   /** Devices that an interruption stopped, and that no person has stopped or released since. */
   readonly #stopped = new Set<unknown>();
@@ -33,13 +33,13 @@ export class ServiceInLog {
   #resumed: unknown = null;
 
   /** @returns null if the record needs a signed order of its own, or is unrelated to interruptions */
-  follow(leaf: LeafIndex, type: string, record: CborMap): Judged | null {
+  follow(leaf: LeafIndex, type: string, record: CborMap): CheckResult | null {
     if (type === 'registration')
       this.#subscribers.set(commonOf(record).raw('device'), fieldsOf(type, record).raw('subscriber'));
     if (type === 'serviceResumed') this.#resumed = fieldsOf(type, record).raw('service');
     if (type === 'serviceSuspended' || type === 'serviceTerminated') this.#order(leaf, record);
     if (type === 'interruption') return { fault: this.#change(record) };
-    if (!following.has(type)) return null;
+    if (!derivedRecordTypes.has(type)) return null;
     if (fieldsOf('stopOrder', record).has('service')) return { fault: this.#judge(type, record) };
     // A record that only backdates a stop does not change the device's state.
     if (!fieldsOf('stopOrder', record).has('extends')) this.#stopped.delete(commonOf(record).raw('device'));
@@ -92,7 +92,7 @@ export class ServiceInLog {
       : `the ${type} rests on an interruption of the service that does not concern its device then`;
   }
 
-  #concerns({ of, name }: Ordered, device: unknown): boolean {
+  #concerns({ of, name }: OrderedInterruption, device: unknown): boolean {
     if (of === 'subscriber') return this.#subscribers.get(device) === name;
     return of === 'all' || (of === 'device' && name === device);
   }

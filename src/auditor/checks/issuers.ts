@@ -3,7 +3,7 @@
  * Nor may a key that was reported as compromised.
  */
 
-import { keyDigest } from '../../authority/members/revoked-keys.js';
+import { keyDigest } from '../../authority/members/retired-keys.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import type { Certificate } from '../../base/x509.js';

@@ -8,7 +8,7 @@ import type { TreeSize } from '../../audit/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { readCheckpoint, verifyCheckpoint } from '../../verify/log/checkpoint.js';
 import { nodeVerifier } from '../../base/crypto.js';
-import { damage, gap, otherRoot, type AuditFinding } from '../audit-report.js';
+import { damage, gap, rootMismatchFinding, type AuditFinding } from '../audit-report.js';
 import type { RecordChecks } from './record-checks.js';
 
 export interface KeptCheckpoint {
@@ -32,7 +32,7 @@ export class KeptCheckpoints {
   }
 
   /** To be called after every leaf of the verified tree. */
-  pass(edge: TreeEdge): void {
+  captureRoot(edge: TreeEdge): void {
     if (this.#kept.some(({ size }) => size === edge.size)) this.#roots.set(edge.size, edge.root());
   }
 
@@ -69,7 +69,7 @@ export class KeptCheckpoints {
       if (isBeyond) return beyond(kept);
       if (root === undefined) return gap('notLookedAt', kept.name, 'leaves that it covers are missing');
       const said = verdict.checkpoint?.root ?? new Uint8Array(0);
-      return equalBytes(said, root) ? [] : otherRoot('earlierMismatch', kept.name, said, root);
+      return equalBytes(said, root) ? [] : rootMismatchFinding('earlierMismatch', kept.name, said, root);
     });
   }
 }

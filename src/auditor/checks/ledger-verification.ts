@@ -12,8 +12,8 @@ import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
 import { readCheckpoint, verifyCheckpoint } from '../../verify/log/checkpoint.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import { HASH_BYTES, leafHash } from '../../verify/log/merkle.js';
-import { imageFault } from '../../audit/ledger.js';
-import type { LedgerImage, LedgerStore, WitnessState } from '../../audit/storage.js';
+import { ledgerSnapshotFault } from '../../audit/ledger.js';
+import type { LedgerSnapshot, LedgerStore, WitnessState } from '../../audit/storage.js';
 import { TILE_WIDTH, entriesPath, tilePath } from '../../audit/tiles.js';
 import { FullTile, TreeEdge } from '../../audit/tree.js';
 import type { LeafIndex, TreeHead, TreeSize } from '../../audit/types.js';
@@ -91,7 +91,7 @@ interface Target extends TreeHead {
   readonly what: string;
 }
 
-interface Believed {
+interface AcceptedLeaves {
   readonly hashes: readonly Uint8Array[];
   /** By position; null or absent where no leaf with that hash was found. */
   readonly leaves: readonly (Uint8Array | null)[];
@@ -107,14 +107,14 @@ class LedgerVerification {
   readonly #store: VerifiedStore;
   readonly #expect: LedgerExpectations;
   readonly #edge = new TreeEdge();
-  #image: LedgerImage | null = null;
+  #image: LedgerSnapshot | null = null;
   /** Sorted by descending size. */
   #targets: Target[] = [];
   /** Checkpoints up to this size have become targets. */
   #checkpointsUpTo: TreeSize = 0;
   #checkpoints = 0;
   #published: TreeSize = 0;
-  #isWhole = true;
+  #hasAllLeaves = true;
   readonly #findings: LedgerFinding[] = [];
   /** Tiles that the appended leaves completed, to be compared with the stored ones. */
   #completed: CompletedTile[] = [];
@@ -123,7 +123,7 @@ class LedgerVerification {
     this.#store = store;
     this.#expect = expectations;
     for (const head of expectations.heads ?? []) {
-      this.#target({
+      this.#addTarget({
         ...head,
         mismatch: 'headMismatch',
         behind: 'behindHead',
@@ -132,7 +132,7 @@ class LedgerVerification {
     }
     const { witness } = expectations;
     if (witness !== null) {
-      this.#target({
+      this.#addTarget({
         ...witness,
         mismatch: 'witnessMismatch',
         behind: 'behindWitness',
@@ -142,9 +142,9 @@ class LedgerVerification {
   }
 
   async run(): Promise<LedgerReport> {
-    const image = await this.#read<LedgerImage>('image', (done) => this.#store.loadImage(done));
-    const fault = image === null ? null : imageFault(image);
-    if (fault !== null) this.#find('imageDamaged', 'image', fault);
+    const image = await this.#read<LedgerSnapshot>('image', (done) => this.#store.loadImage(done));
+    const fault = image === null ? null : ledgerSnapshotFault(image);
+    if (fault !== null) this.#addFinding('imageDamaged', 'image', fault);
     else this.#image = image;
     this.#compareTargets();
     for (let index = 0; await this.#bundle(index); index++);
@@ -160,26 +160,26 @@ class LedgerVerification {
     );
     const stored = await this.#tile(0, index);
     if (leaves === null && (index + 1) * TILE_WIDTH > (this.#image?.size ?? 0)) return false;
-    const believed = this.#believed(index, leaves, stored, await this.#expectedRoot(index));
-    this.#isWhole &&= believed !== null;
-    if (believed === null) return false;
-    believed.hashes.forEach((hash, position) => this.#append(hash, believed.leaves[position] ?? null));
+    const accepted = this.#chooseLeaves(index, leaves, stored, await this.#expectedRoot(index));
+    this.#hasAllLeaves &&= accepted !== null;
+    if (accepted === null) return false;
+    accepted.hashes.forEach((hash, position) => this.#append(hash, accepted.leaves[position] ?? null));
     for (const completed of this.#completed.splice(0)) await this.#compareTile(completed);
     return true;
   }
 
   /** Chooses the hashes to continue with: those of the leaves, or those in the tile if leaves are missing or wrong. */
-  #believed(
+  #chooseLeaves(
     index: number,
     leaves: readonly Uint8Array[] | null,
     stored: Uint8Array | null,
     root: Uint8Array | null,
-  ): Believed | null {
+  ): AcceptedLeaves | null {
     const path = entriesPath(index);
     const computed = leaves?.length === TILE_WIDTH ? leaves.map(leafHash) : null;
     const tile = stored?.length === TILE_WIDTH * HASH_BYTES ? split(stored) : null;
-    if (leaves === null) this.#findMissing('bundleMissing', path);
-    else if (computed === null) this.#find('bundleDamaged', path, `${leaves.length} leaves`);
+    if (leaves === null) this.#reportMissing('bundleMissing', path);
+    else if (computed === null) this.#addFinding('bundleDamaged', path, `${leaves.length} leaves`);
     if (leaves === null || computed === null) return tile === null ? null : { hashes: tile, leaves: [] };
     if (stored === null || tile === null) return { hashes: computed, leaves };
     const isSame = computed.map((hash, i) => equalBytes(hash, tile[i] as Uint8Array));
@@ -187,7 +187,7 @@ class LedgerVerification {
     // Either the bundle or the tile was altered, and the parent tile shows which. A wrong tile is reported later, by `#compareTile`.
     if (wrong === -1 || root === null || !equalBytes(FullTile.build(stored).root, root))
       return { hashes: computed, leaves };
-    this.#find('bundleDamaged', path, `leaf ${index * TILE_WIDTH + wrong} is not the one in the tree`);
+    this.#addFinding('bundleDamaged', path, `leaf ${index * TILE_WIDTH + wrong} is not the one in the tree`);
     return { hashes: tile, leaves: leaves.map((leaf, i) => (isSame[i] === true ? leaf : null)) };
   }
 
@@ -209,9 +209,9 @@ class LedgerVerification {
     this.#edge.append(hash, (level, tileIndex, tile) =>
       this.#completed.push({ level, index: tileIndex, tile }),
     );
-    this.#isWhole &&= leaf !== null;
+    this.#hasAllLeaves &&= leaf !== null;
     const refusal = leaf === null ? null : (this.#expect.inspect?.(index, leaf) ?? null);
-    if (refusal !== null) this.#find('leafRefused', `leaf ${index}`, refusal);
+    if (refusal !== null) this.#addFinding('leafRefused', `leaf ${index}`, refusal);
     if (index + 1 === this.#image?.size) this.#compareImage(this.#image);
     this.#compareTargets();
   }
@@ -219,19 +219,19 @@ class LedgerVerification {
   async #compareTile({ level, index, tile }: CompletedTile): Promise<void> {
     const path = tilePath(level, index);
     const stored = await this.#tile(level, index);
-    if (stored === null) this.#findMissing('tileMissing', path);
+    if (stored === null) this.#reportMissing('tileMissing', path);
     else if (!equalBytes(stored, tile.hashes()))
-      this.#find('tileDamaged', path, 'it is not the tile over these leaves');
+      this.#addFinding('tileDamaged', path, 'it is not the tile over these leaves');
   }
 
-  #compareImage(image: LedgerImage): void {
+  #compareImage(image: LedgerSnapshot): void {
     const own = this.#edge.hashes();
     const same =
       own.length === image.edge.length &&
       own.every((hashes, level) =>
         hashes.every((hash, i) => equalBytes(hash, image.edge[level]?.[i] ?? new Uint8Array())),
       );
-    if (!same) this.#find('imageDamaged', 'image', 'its edge is not the edge of these leaves');
+    if (!same) this.#addFinding('imageDamaged', 'image', 'its edge is not the edge of these leaves');
   }
 
   /** Appends the leaves that only the image holds, and reports the heads that the stored tree does not reach. */
@@ -245,7 +245,7 @@ class LedgerVerification {
     const { size } = this.#edge;
     for (const target of this.#targets) {
       this.#verifyNote(target, true);
-      this.#find(target.behind, target.what, `the stored tree has ${size} leaves`);
+      this.#addFinding(target.behind, target.what, `the stored tree has ${size} leaves`);
     }
   }
 
@@ -260,7 +260,7 @@ class LedgerVerification {
       const checkpoint = note === null ? null : (readCheckpoint(note)?.checkpoint ?? null);
       // The next checkpoint is looked up by the size of this one. If that is unreadable, the search ends.
       const isNext = checkpoint !== null && checkpoint.size >= from;
-      if (note !== null && !isNext) this.#find('checkpointInvalid', where, 'not a checkpoint');
+      if (note !== null && !isNext) this.#addFinding('checkpointInvalid', where, 'not a checkpoint');
       this.#checkpointsUpTo = isNext ? checkpoint.size : Number.MAX_SAFE_INTEGER;
       if (note !== null && isNext) this.#takeCheckpoint(note, checkpoint);
     }
@@ -268,7 +268,7 @@ class LedgerVerification {
 
   #takeCheckpoint(note: Uint8Array, head: TreeHead): void {
     const what = `checkpoint of size ${head.size}`;
-    this.#target({ ...head, note, mismatch: 'checkpointMismatch', behind: 'behindCheckpoint', what });
+    this.#addTarget({ ...head, note, mismatch: 'checkpointMismatch', behind: 'behindCheckpoint', what });
     this.#compareTargets();
   }
 
@@ -285,11 +285,11 @@ class LedgerVerification {
     // A missing leaf may have changed the membership.
     const mayBeOfOthers =
       (isBeyond && reasons.includes('otherMembership')) ||
-      (!this.#isWhole && !reasons.includes('badSignature'));
-    if (!mayBeOfOthers) this.#find('checkpointInvalid', what, reasons.join(', '));
+      (!this.#hasAllLeaves && !reasons.includes('badSignature'));
+    if (!mayBeOfOthers) this.#addFinding('checkpointInvalid', what, reasons.join(', '));
   }
 
-  #target(target: Target): void {
+  #addTarget(target: Target): void {
     this.#targets.push(target);
     this.#targets.sort((a, b) => b.size - a.size);
   }
@@ -303,7 +303,7 @@ class LedgerVerification {
       // A target is found too late if the checkpoint before it was unreadable: the tree has then grown past its size.
       const isHere = target.size === this.#edge.size;
       if (isHere && equalBytes(target.root, this.#edge.root())) continue;
-      this.#find(
+      this.#addFinding(
         target.mismatch,
         target.what,
         isHere ? 'its root is not the root of these leaves' : 'out of order',
@@ -324,17 +324,17 @@ class LedgerVerification {
   ): Promise<T | null> {
     return new Promise((resolve) =>
       read((error, value) => {
-        if (error !== null) this.#find('unreadable', where, error.message);
+        if (error !== null) this.#addFinding('unreadable', where, error.message);
         resolve(value ?? null);
       }),
     );
   }
 
-  #findMissing(code: 'bundleMissing' | 'tileMissing', path: string): void {
-    if (this.#expect.isBeingFilled !== true) this.#find(code, path, 'the store does not hold it');
+  #reportMissing(code: 'bundleMissing' | 'tileMissing', path: string): void {
+    if (this.#expect.isBeingFilled !== true) this.#addFinding(code, path, 'the store does not hold it');
   }
 
-  #find(code: LedgerFindingCode, where: string, detail: string): void {
+  #addFinding(code: LedgerFindingCode, where: string, detail: string): void {
     if (this.#findings.length < MAX_FINDINGS) this.#findings.push({ code, where, detail });
   }
 

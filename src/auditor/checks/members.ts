@@ -12,7 +12,7 @@ import { verifyCheckpoint } from '../../verify/log/checkpoint.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import type { Genesis } from '../../verify/genesis.js';
 import {
-  appointedBy,
+  applyPersonOrder,
   membershipTrust,
   orderedMembership,
   recoveredMembership,
@@ -111,7 +111,7 @@ export class MembersInLog {
     const by = order === null ? undefined : personNamed(this.#people, order.signer);
     if (order === null || by === undefined || by.suspended || !isSignedBy(order, by.spki, nodeVerifier))
       return 'an order about people was not signed by a person who could give it';
-    const made = appointedBy(order, this.#people, by, this.#clusterId);
+    const made = applyPersonOrder(order, this.#people, by, this.#clusterId);
     if (!made.ok) return `an order about people is not valid: ${made.detail}`;
     // ./approvals.ts checks that this flag is correct.
     const fields = fieldsOf('person', record);
@@ -134,7 +134,7 @@ export class MembersInLog {
   }
 
   /** The membership that results from an order, and whether it was a recovery. */
-  #madeBy({ order, allowed, people }: RecordedOrder): ReturnType<typeof recoveredMembership> {
+  #resultOf({ order, allowed, people }: RecordedOrder): ReturnType<typeof recoveredMembership> {
     const membership = this.#membership;
     if (allowed !== null) {
       const before = { membership, policy: this.#policy };
@@ -155,7 +155,7 @@ export class MembersInLog {
     const { order: leaf, hash, version: stated } = fieldsOf('membershipChanged', record);
     const recorded = leaf === undefined ? undefined : this.#orders.get(leaf);
     if (recorded === undefined) return 'members changed without an order before it';
-    const made = this.#madeBy(recorded);
+    const made = this.#resultOf(recorded);
     if (!made.ok) return `members changed by an order that is not valid: ${made.detail}`;
     const { version } = made.membership;
     if (stated !== version || hash === undefined || !equalBytes(hash, membershipHash(made.membership))) {

@@ -8,7 +8,7 @@ import type { LeafIndex } from '../../audit/types.js';
 import type { ClusterPolicy } from '../../authority/model.js';
 import {
   mayOrder,
-  orderIn,
+  decodeOrderStatement,
   orderNames,
   recordOf,
   recordTypeOf,
@@ -16,7 +16,7 @@ import {
   type OrderStatement,
 } from '../../authority/orders/index.js';
 import { changePolicy, encodePolicy, policyOfGenesis, type PolicyChange } from '../../authority/policy.js';
-import { MAX_LIFE } from '../../authority/approval/signed-orders.js';
+import { MAX_STATEMENT_LIFETIME } from '../../authority/approval/signed-orders.js';
 import { OLDEST_VERSION } from '../../authority/state.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { encode, type CborInput, type CborMap } from '../../base/cbor.js';
@@ -25,9 +25,9 @@ import { nodeVerifier, sha256 } from '../../base/crypto.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { isSignedBy, type SignedOrder } from '../../verify/orders.js';
 import { personNamed, type People, type Person } from '../../verify/members/people.js';
-import { ApprovalsInLog, faultOfSignatures, type Moment } from './approvals.js';
-import { isOfHold } from './recoveries.js';
-import { ServiceInLog } from './interruptions.js';
+import { ApprovalsInLog, faultOfSignatures, type ApprovalContext } from './approvals.js';
+import { isHoldRecord } from './recoveries.js';
+import { InterruptionsInLog } from './interruptions.js';
 import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
 const orderTypes: ReadonlySet<string> = new Set(orderNames.map(recordTypeOf));
@@ -37,7 +37,7 @@ interface Registration {
   readonly leaf: LeafIndex;
   readonly type: string;
   readonly record: CborMap;
-  readonly moment: Moment;
+  readonly moment: ApprovalContext;
 }
 
 export class OrdersInLog {
@@ -46,9 +46,9 @@ export class OrdersInLog {
   readonly #registrations = new Map<string, Registration>();
 
   /** Hashes of the statements that were carried out. */
-  readonly #spent = new Set<string>();
+  readonly #executed = new Set<string>();
   readonly #approvals = new ApprovalsInLog();
-  readonly #service = new ServiceInLog();
+  readonly #service = new InterruptionsInLog();
   #policy: ClusterPolicy;
   #version: number;
   #lastKey: { readonly leaf: LeafIndex; readonly record: CborMap } | null = null;
@@ -67,24 +67,24 @@ export class OrdersInLog {
     const isOfService = this.#service.follow(leaf, type, record);
     if (isOfService !== null) return isOfService.fault;
     // Checked in ./recoveries.ts: such a record follows from a recovery, or from the order before it.
-    if (isOfHold(type, record)) return null;
+    if (isHoldRecord(type, record)) return null;
     if (type === 'recovery' && this.#version >= 7) this.#approvals.overtakeAll();
     const approvals = this.#version < 6 ? null : (this.#policy.approvals ?? null);
-    const moment = this.#approvals.momentOf(record, people, approvals);
-    if (type === 'orderLapsed') return this.#approvals.lapse(record, moment);
-    if (type === 'orderProposed') return this.#proposal(leaf, record, moment);
-    if (type === 'registration') return this.#registration({ leaf, type, record, moment });
+    const context = this.#approvals.contextOf(record, people, approvals);
+    if (type === 'orderLapsed') return this.#approvals.expire(record, context);
+    if (type === 'orderProposed') return this.#proposal(leaf, record, context);
+    if (type === 'registration') return this.#registration({ leaf, type, record, moment: context });
     if (type === 'credential' && fieldsOf(type, record).has('extends')) return this.#sameKeyElsewhere(record);
     if (type === 'credential') this.#lastKey = { leaf, record };
-    return orderTypes.has(type) ? this.#judge(type, record, undefined, moment) : null;
+    return orderTypes.has(type) ? this.#checkOrder(type, record, undefined, context) : null;
   }
 
-  #proposal(leaf: LeafIndex, record: CborMap, moment: Moment): string | null {
+  #proposal(leaf: LeafIndex, record: CborMap, context: ApprovalContext): string | null {
     if (fieldsOf('orderProposed', record).has('statementHash')) {
-      const fault = this.#registration({ leaf, type: 'orderProposed', record, moment });
+      const fault = this.#registration({ leaf, type: 'orderProposed', record, moment: context });
       return fault ?? this.#approvals.propose(leaf, record, null);
     }
-    const said = this.#signedIn('orderProposed', record, undefined, moment.people);
+    const said = this.#verifiedOrderIn('orderProposed', record, undefined, context.people);
     if (typeof said === 'string') return said;
     return faultOfProposal(record, said) ?? this.#approvals.propose(leaf, record, said.order);
   }
@@ -121,13 +121,13 @@ export class OrdersInLog {
     const { leaf, type, record, moment } = registration;
     const detail =
       type === 'registration'
-        ? this.#judge(type, record, body, moment)
-        : faultOfProposal(record, this.#signedIn(type, record, body, moment.people));
+        ? this.#checkOrder(type, record, body, moment)
+        : faultOfProposal(record, this.#verifiedOrderIn(type, record, body, moment.people));
     return detail === null ? null : { leaf, detail };
   }
 
   /** Returns the record's order if it was signed by a person who was authorised at the time; otherwise a description of the fault. */
-  #signedIn(
+  #verifiedOrderIn(
     type: string,
     record: CborMap,
     statement: Uint8Array | undefined,
@@ -139,7 +139,7 @@ export class OrdersInLog {
       return `the signer of the ${type} could not give orders at that time`;
     }
     if (!isSignedBy(order, signer.spki, nodeVerifier)) return `${signer.name} did not sign the ${type}`;
-    const read = parse(() => orderIn(order.statement));
+    const read = parse(() => decodeOrderStatement(order.statement));
     if (!read.ok || read.value.cluster !== this.#clusterId)
       return `the order that ${signer.name} signed for the ${type} is not for this cluster`;
     if (!mayOrder(signer.role, read.value.order.command))
@@ -147,8 +147,13 @@ export class OrdersInLog {
     return { ...read.value, signer, statement: order.statement };
   }
 
-  #judge(type: string, record: CborMap, detached: Uint8Array | undefined, moment: Moment): string | null {
-    const read = this.#signedIn(type, record, detached, moment.people);
+  #checkOrder(
+    type: string,
+    record: CborMap,
+    detached: Uint8Array | undefined,
+    context: ApprovalContext,
+  ): string | null {
+    const read = this.#verifiedOrderIn(type, record, detached, context.people);
     if (typeof read === 'string') return read;
     const { order: said, signer, statement } = read;
     const expected = recordOf(said, read.nonce);
@@ -158,11 +163,11 @@ export class OrdersInLog {
     if (said.command === 'setClusterPolicy' && !this.#followsPolicy(record, said.change))
       return `the policy is not the one that ${signer.name} ordered`;
     if (said.command === 'raiseVersion') this.#version = said.version;
-    const expires = moment.proposal === null || 'waiting' in said ? read.expires : moment.proposal.until;
+    const expires = context.proposal === null || 'waiting' in said ? read.expires : context.proposal.until;
     const fault =
-      faultOfSignatures(record, said, statement, signer.name, moment) ??
-      this.#spend(type, statement, expires, record) ??
-      ('waiting' in said ? this.#vote(record, said, signer, moment) : null);
+      faultOfSignatures(record, said, statement, signer.name, context) ??
+      this.#markExecuted(type, statement, expires, record) ??
+      ('waiting' in said ? this.#vote(record, said, signer, context) : null);
     this.#approvals.follow(said);
     return fault;
   }
@@ -171,10 +176,10 @@ export class OrdersInLog {
     record: CborMap,
     { command, waiting }: Order<'approveOrder' | 'rejectOrder' | 'withdrawOrder'>,
     by: Person,
-    moment: Moment,
+    context: ApprovalContext,
   ): string | null {
     const votes = { approveOrder: 'approved', rejectOrder: 'rejected', withdrawOrder: 'withdrawn' } as const;
-    return this.#approvals.vote(record, by, votes[command], waiting, moment);
+    return this.#approvals.vote(record, by, votes[command], waiting, context);
   }
 
   /** The record holds the whole policy, the order only the changes. */
@@ -184,15 +189,15 @@ export class OrdersInLog {
   }
 
   /** An order takes effect once, and before it expires. */
-  #spend(type: string, statement: Uint8Array, expires: bigint, record: CborMap): string | null {
+  #markExecuted(type: string, statement: Uint8Array, expires: bigint, record: CborMap): string | null {
     if (!wasInTime(type, expires, record)) return `the ${type} rests on an order that had expired`;
     const digest = hexOf(sha256(statement));
     // A node may record afterwards that it carried out a stop order before the order was committed.
     const isDatedBack =
       type === 'stopOrder' && fieldsOf(type, record).has('extends') && fieldsOf(type, record).has('happened');
-    if (this.#spent.has(digest) && !isDatedBack)
+    if (this.#executed.has(digest) && !isDatedBack)
       return `the ${type} rests on an order that was carried out before`;
-    this.#spent.add(digest);
+    this.#executed.add(digest);
     return null;
   }
 }
@@ -220,7 +225,7 @@ function wasInTime(type: string, expires: bigint, record: CborMap): boolean {
   if (time === undefined) return false;
   if (stop?.has('happened') !== true) return time < expires;
   const earliest = stop.happened?.earliest;
-  return earliest !== undefined && earliest < expires && time < expires + MAX_LIFE;
+  return earliest !== undefined && earliest < expires && time < expires + MAX_STATEMENT_LIFETIME;
 }
 
 /** A person who was suspended by one signature, where the policy requires more, may still vote. */

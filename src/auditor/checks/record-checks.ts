@@ -11,7 +11,7 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
-import { birthAuthority } from '../../authority/authority.js';
+import { bootstrapAuthority } from '../../authority/authority.js';
 import { statementCodec } from '../../authority/audits/statements.js';
 import {
   readCertificateRecord,
@@ -21,7 +21,7 @@ import {
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { isMap, orNull } from '../../base/cbor-reader.js';
 import { decode, type CborMap, type CborValue } from '../../base/cbor.js';
-import { statesMeasurement } from '../../verify/certificate/bundle.js';
+import { matchesMeasurement } from '../../verify/certificate/bundle.js';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
 import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
 import { DATING_TOLERANCE } from '../../verify/certificate/dating.js';
@@ -38,7 +38,7 @@ import { StandingsInLog } from './standings.js';
 import { OrdersInLog } from './orders.js';
 import { RecoveriesInLog } from './recoveries.js';
 import { RegisterInLog } from './register.js';
-import { rememberingVerifier } from '../../base/known-signatures.js';
+import { cachingVerifier } from '../../base/signature-cache.js';
 import { bodyFields } from '../record-view.js';
 import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
@@ -99,7 +99,7 @@ export class RecordChecks {
   readonly #alarming: AlarmingRecord[] = [];
   readonly #certificateVerifier: SignatureVerifier;
   /** False once a leaf is missing. That leaf may have held a key, order or measurement on which later records depend. */
-  #isWhole = true;
+  #hasAllLeaves = true;
   /** The log entry of the last record, and its cluster time. */
   #entry = { index: 0, time: 0n };
   /** Cluster time of the previous log entry, all of whose records have been seen. */
@@ -116,8 +116,8 @@ export class RecordChecks {
     this.#orders = new OrdersInLog(genesis);
     this.#recoveries = new RecoveriesInLog(genesis);
     this.#doubts = new DoubtChecks(genesis);
-    this.#certificateVerifier = rememberingVerifier(nodeVerifier);
-    const { leaves } = birthAuthority(genesis, { verifier: nodeVerifier, statements: statementCodec });
+    this.#certificateVerifier = cachingVerifier(nodeVerifier);
+    const { leaves } = bootstrapAuthority(genesis, { verifier: nodeVerifier, statements: statementCodec });
     this.#first = leaves[0] as Uint8Array;
   }
 
@@ -146,7 +146,7 @@ export class RecordChecks {
   /** @returns what is wrong with this leaf, or null. Call it in the order of the log, without the missing leaves. */
   inspect(index: LeafIndex, leaf: Uint8Array): string | null {
     this.#records += 1;
-    this.#isWhole = this.#records === index + 1;
+    this.#hasAllLeaves = this.#records === index + 1;
     if (index === 0 && !equalBytes(leaf, this.#first))
       return 'the log does not begin with the trusted genesis';
     const map = recordOf(leaf);
@@ -156,10 +156,10 @@ export class RecordChecks {
     this.#note(index, type, map);
     for (const field of bodyFields) this.#noteBody(index, map.get(field));
     this.#followErasures(type, map);
-    const overdue = this.#isWhole ? this.#overdue(map) : null;
-    const signed = this.#isWhole ? this.#signed(index, type, map) : null;
-    const doubted = this.#isWhole ? this.#doubts.inspect(index, leaf, map) : null;
-    return this.#audited(index, leaf, type, map) ?? signed ?? doubted ?? overdue;
+    const overdue = this.#hasAllLeaves ? this.#overdue(map) : null;
+    const signed = this.#hasAllLeaves ? this.#checkAuthorisation(index, type, map) : null;
+    const doubted = this.#hasAllLeaves ? this.#doubts.inspect(index, leaf, map) : null;
+    return this.#checkAudit(index, leaf, type, map) ?? signed ?? doubted ?? overdue;
   }
 
   /** Reports an audit that has no outcome although its deadline has passed. */
@@ -176,7 +176,7 @@ export class RecordChecks {
     return null;
   }
 
-  #signed(index: LeafIndex, type: string, map: CborMap): string | null {
+  #checkAuthorisation(index: LeafIndex, type: string, map: CborMap): string | null {
     const standing = this.#standings.inspect(type, map);
     const recovery = this.#recoveries.inspect(index, type, map);
     this.#issuers.inspect(type, map);
@@ -196,10 +196,10 @@ export class RecordChecks {
 
   /** The faults that can be found only after all records and bodies have been inspected. */
   finalFaults(): readonly LeafFault[] {
-    return this.#isWhole ? this.#doubts.faults() : [];
+    return this.#hasAllLeaves ? this.#doubts.faults() : [];
   }
 
-  #audited(index: LeafIndex, leaf: Uint8Array, type: string, map: CborMap): string | null {
+  #checkAudit(index: LeafIndex, leaf: Uint8Array, type: string, map: CborMap): string | null {
     switch (type) {
       case 'measurement':
         return this.#measurement(index, leaf, map);
@@ -214,7 +214,7 @@ export class RecordChecks {
 
   #membersChanged(index: LeafIndex, type: string, map: CborMap): string | null {
     const fault = this.#members.inspect(index, type, map);
-    return this.#isWhole ? fault : null;
+    return this.#hasAllLeaves ? fault : null;
   }
 
   /** The signature policy for a checkpoint of this size, according to the leaves inspected so far. */
@@ -258,7 +258,7 @@ export class RecordChecks {
     const last = this.#sequences.get(record.device) ?? 0;
     const expected = this.#recoveries.nextAudit(last);
     this.#sequences.set(record.device, record.sequence);
-    if (record.sequence < expected || (this.#isWhole && record.sequence > expected)) {
+    if (record.sequence < expected || (this.#hasAllLeaves && record.sequence > expected)) {
       return `audit ${record.sequence} of ${record.device} follows audit ${last}`;
     }
     // A failed or inconclusive audit ends with this record.
@@ -275,7 +275,7 @@ export class RecordChecks {
     const key = keyOf(record.device, record.sequence);
     const measured = this.#open.get(key);
     this.#open.delete(key);
-    const isMissing = measured === undefined && !this.#isWhole;
+    const isMissing = measured === undefined && !this.#hasAllLeaves;
     if (!isMissing && measured?.leaf !== record.measurement) {
       return `the certificate of audit ${record.sequence} of ${record.device} has no measurement before it, or the audit had ended already`;
     }
@@ -285,11 +285,11 @@ export class RecordChecks {
     const fault = measured === undefined ? null : contradiction(verified.statement, measured);
     if (fault !== null) return fault;
     const { node } = verified.statement.auditor;
-    const signed = this.#isWhole
+    const signed = this.#hasAllLeaves
       ? this.#issuers.faultOf(node, verified.signer, this.#members.membership)
       : null;
     if (signed !== null) return signed;
-    this.#date(index, verified.statement, measured?.record.time ?? null);
+    this.#checkDating(index, verified.statement, measured?.record.time ?? null);
     this.#certificates += 1;
     return null;
   }
@@ -297,7 +297,7 @@ export class RecordChecks {
   /**
    * Backdating is flagged but is not damage: after a false reference has moved cluster time ahead, honest measurements look backdated too.
    */
-  #date(leaf: LeafIndex, { measuredAt, auditor }: TimeAuditStatement, recorded: bigint | null): void {
+  #checkDating(leaf: LeafIndex, { measuredAt, auditor }: TimeAuditStatement, recorded: bigint | null): void {
     if (recorded !== null && measuredAt.earliest < recorded - DATING_TOLERANCE)
       this.#alarm({ leaf, type: 'certificate dated long before its record', node: auditor.node });
   }
@@ -310,7 +310,7 @@ export class RecordChecks {
     const { device, sequence } = fieldsOf('voided', map);
     if (device === undefined || sequence === undefined) return 'the voiding cannot be read';
     const found = this.#open.delete(keyOf(device, sequence));
-    return found || !this.#isWhole
+    return found || !this.#hasAllLeaves
       ? null
       : `audit ${sequence} of ${device} was voided without being under way`;
   }
@@ -328,7 +328,7 @@ function contradiction(statement: TimeAuditStatement, { leaf, hash, record }: Op
   const { serial, measurementLeafHash } = statement;
   if (serial !== leaf || !equalBytes(measurementLeafHash, hash))
     return 'the certificate was made from another measurement record';
-  return statesMeasurement(statement, record) ? null : 'the certificate contradicts its measurement record';
+  return matchesMeasurement(statement, record) ? null : 'the certificate contradicts its measurement record';
 }
 
 const keyOf = (device: string, sequence: number): string => `${device}/${sequence}`;

@@ -11,7 +11,7 @@ import type { Genesis } from '../../verify/genesis.js';
 import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
 /** Whether this record is the stop that begins a hold, or the release that ends one. Such records are not signed. */
-export const isOfHold = (type: string, record: CborMap): boolean =>
+export const isHoldRecord = (type: string, record: CborMap): boolean =>
   (type === 'stopOrder' || type === 'stopRelease') && fieldsOf(type, record).has('recovery');
 
 type Field = CborValue | undefined;

@@ -10,13 +10,13 @@
  */
 
 import type { RecordedState } from '../../audit/kept-snapshot.js';
-import type { LedgerImage, LedgerStore, WitnessState } from '../../audit/storage.js';
+import type { LedgerSnapshot, LedgerStore, WitnessState } from '../../audit/storage.js';
 import { TreeEdge } from '../../audit/tree.js';
 import type { TreeHead } from '../../audit/types.js';
 import type { Authority } from '../../authority/api.js';
-import { birthAuthority, restoreAuthority } from '../../authority/authority.js';
+import { bootstrapAuthority, restoreAuthority } from '../../authority/authority.js';
 import { statementCodec } from '../../authority/audits/statements.js';
-import { applicable } from '../../raft/configuration.js';
+import { toApplicableEntry } from '../../raft/configuration.js';
 import { readStateDigestRecord } from '../../verify/log/audit-records.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { readCheckpoint } from '../../verify/log/checkpoint.js';
@@ -33,7 +33,7 @@ export interface ReplayOptions {
   /** The tree head computed from the ledger's stored leaves. */
   readonly stored: TreeHead;
   readonly witness: WitnessState | null;
-  readonly image: LedgerImage | null;
+  readonly image: LedgerSnapshot | null;
   /** The snapshot that the node keeps for its peers. */
   readonly kept: RecordedState | null;
   /** Size of the newest verified checkpoint. */
@@ -42,7 +42,7 @@ export interface ReplayOptions {
   readonly leaf: (index: number, leaf: Uint8Array) => void;
 }
 
-export interface Replayed {
+export interface ReplayResult {
   readonly head: TreeHead;
   /** The last entry before the replay, if the log was trimmed; 0 if the replay started from the genesis. */
   readonly beganAfter: number;
@@ -59,11 +59,11 @@ interface Target extends TreeHead {
 }
 
 /** @throws StoreError when the log cannot be read */
-export async function replayLog(options: ReplayOptions): Promise<Replayed> {
+export async function replayLog(options: ReplayOptions): Promise<ReplayResult> {
   const { hardState, firstIndex, lastIndex } = await outlineOf(options.log);
-  const beginning = firstIndex === 1 ? birth(options.genesis) : keptBeginning(options, firstIndex);
-  if ('code' in beginning) return notReplayed(options.stored, firstIndex - 1, lastIndex, beginning);
-  const replay = new Replay(options, beginning, await targetsOf(options));
+  const start = firstIndex === 1 ? startFromGenesis(options.genesis) : startFromSnapshot(options, firstIndex);
+  if ('code' in start) return notReplayed(options.stored, firstIndex - 1, lastIndex, start);
+  const replay = new Replay(options, start, await targetsOf(options));
   const mustApply = Math.max(hardState.commit, options.image?.appliedIndex ?? 0);
   while (replay.appliedIndex < lastIndex && (replay.appliedIndex < mustApply || replay.isShort)) {
     for (const entry of await readEntries(options.log, replay.appliedIndex + 1, lastIndex)) {
@@ -74,7 +74,7 @@ export async function replayLog(options: ReplayOptions): Promise<Replayed> {
   return replay.result(lastIndex);
 }
 
-interface Beginning {
+interface ReplayStart {
   readonly authority: Authority;
   readonly edge: TreeEdge;
   readonly appliedIndex: number;
@@ -87,18 +87,18 @@ interface Beginning {
 
 const deps = { verifier: nodeVerifier, statements: statementCodec };
 
-const birth = (genesis: Genesis): Beginning => ({
-  ...birthAuthority(genesis, deps),
+const startFromGenesis = (genesis: Genesis): ReplayStart => ({
+  ...bootstrapAuthority(genesis, deps),
   edge: new TreeEdge(),
   appliedIndex: 0,
   appliedTime: 0n,
   proof: null,
 });
 
-function keptBeginning(
+function startFromSnapshot(
   { kept, genesis, published, stored }: ReplayOptions,
   firstIndex: number,
-): Beginning | AuditFinding {
+): ReplayStart | AuditFinding {
   const isReached = kept !== null && kept.index + 1 >= firstIndex;
   if (!isReached || kept.leafIndex >= Math.min(published, stored.size)) {
     const detail = `the log was trimmed up to entry ${firstIndex - 1}, and no published snapshot is kept from which it could be replayed; the records themselves are checked by tiles and checkpoints`;
@@ -123,7 +123,7 @@ const notReplayed = (
   beganAfter: number,
   lastIndex: number,
   finding: AuditFinding,
-): Replayed => ({
+): ReplayResult => ({
   head,
   beganAfter,
   appliedIndex: beganAfter,
@@ -136,23 +136,23 @@ class Replay {
   readonly findings: AuditFinding[] = [];
   appliedIndex: number;
   readonly #options: ReplayOptions;
-  readonly #beginning: Beginning;
+  readonly #start: ReplayStart;
   readonly #authority: Authority;
   readonly #edge: TreeEdge;
   /** Sorted by descending size. */
   readonly #targets: Target[];
   readonly #unwrittenBodies = new Set<string>();
 
-  constructor(options: ReplayOptions, beginning: Beginning, targets: readonly Target[]) {
+  constructor(options: ReplayOptions, start: ReplayStart, targets: readonly Target[]) {
     this.#options = options;
-    this.#beginning = beginning;
-    this.#authority = beginning.authority;
-    this.#edge = beginning.edge;
-    this.appliedIndex = beginning.appliedIndex;
+    this.#start = start;
+    this.#authority = start.authority;
+    this.#edge = start.edge;
+    this.appliedIndex = start.appliedIndex;
     // Smaller trees were compared with the stored leaves.
     this.#targets = targets.filter(({ size }) => size > this.#edge.size).sort((a, b) => b.size - a.size);
-    for (const leaf of beginning.leaves) this.#append(leaf);
-    this.#compareImage(beginning.appliedTime);
+    for (const leaf of start.leaves) this.#append(leaf);
+    this.#compareImage(start.appliedTime);
   }
 
   /** True while there is a known tree that the replay has not reached. */
@@ -162,7 +162,7 @@ class Replay {
 
   apply(entry: LogEntry): void {
     this.appliedIndex = entry.index;
-    const given = applicable(entry);
+    const given = toApplicableEntry(entry);
     if (given !== null) {
       const { leaves, bodies } = this.#authority.apply(given, this.#edge.size);
       for (const leaf of leaves) this.#append(leaf);
@@ -173,7 +173,7 @@ class Replay {
     this.#compareImage(entry.time);
   }
 
-  result(lastIndex: number): Replayed {
+  result(lastIndex: number): ReplayResult {
     for (const { what } of this.#targets) {
       const detail = `the log leads to a tree of only ${this.#edge.size} leaves; copy the directory of a stopped node`;
       this.findings.push(gap('behind', what, detail));
@@ -184,7 +184,7 @@ class Replay {
     }
     return {
       head: { size: this.#edge.size, root: this.#edge.root() },
-      beganAfter: this.#beginning.appliedIndex,
+      beganAfter: this.#start.appliedIndex,
       appliedIndex: this.appliedIndex,
       lastIndex,
       findings: this.findings,
@@ -196,7 +196,7 @@ class Replay {
     const index = this.#edge.size;
     this.#edge.append(leafHash(leaf), () => undefined);
     this.#options.leaf(index, leaf);
-    const { proof } = this.#beginning;
+    const { proof } = this.#start;
     if (index === proof?.leafIndex && !equalBytes(leaf, proof.leaf))
       this.findings.push(
         damage('snapshotDamaged', 'kept snapshot', 'replaying the log gives another record of its state'),
@@ -215,12 +215,12 @@ class Replay {
   #compareImage(time: bigint): void {
     const { image } = this.#options;
     if (image === null || image.appliedIndex !== this.appliedIndex) return;
-    const say = (detail: string): unknown => this.findings.push(damage('imageDamaged', 'image', detail));
+    const report = (detail: string): unknown => this.findings.push(damage('imageDamaged', 'image', detail));
     if (image.size !== this.#edge.size)
-      say(`it has ${image.size} leaves, the replayed log ${this.#edge.size}`);
-    if (this.appliedIndex > 0 && image.appliedTime !== time) say('its time is not that of its entry');
+      report(`it has ${image.size} leaves, the replayed log ${this.#edge.size}`);
+    if (this.appliedIndex > 0 && image.appliedTime !== time) report('its time is not that of its entry');
     if (!equalBytes(image.state, this.#authority.snapshot()))
-      say('its state is not that of the replayed log');
+      report('its state is not that of the replayed log');
   }
 }
 

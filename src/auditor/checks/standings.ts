@@ -1,20 +1,20 @@
 /**
  * Tracks each device's standing (last failure, restrictions and units) through the log. From version 6 on each measurement repeats it
- * (src/authority/audits/standing.ts), and evidence about a moment relies on that copy alone.
+ * (src/authority/audits/device-standing.ts), and evidence about a moment relies on that copy alone.
  */
 
-import { readStanding, type RecordedStanding } from '../../verify/log/audit-records.js';
+import { readDeviceHistory, type RecordedDeviceHistory } from '../../verify/log/audit-records.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
-const born: RecordedStanding = { lastFailure: 0, restrictions: 0, units: null };
+const initialStanding: RecordedDeviceHistory = { lastFailure: 0, restrictions: 0, units: null };
 const restrictions: ReadonlySet<string> = new Set(['stopOrder', 'stopRelease']);
 const restrictingChanges: ReadonlySet<unknown> = new Set(['suspended', 'compromised']);
 
 export class StandingsInLog {
-  readonly #standings = new Map<string, RecordedStanding>();
+  readonly #standings = new Map<string, RecordedDeviceHistory>();
   #version: number;
 
   constructor({ stateMachineVersion }: Genesis) {
@@ -26,7 +26,7 @@ export class StandingsInLog {
     if (type === 'versionRaised') this.#version = fieldsOf(type, record).version ?? this.#version;
     const { device } = commonOf(record);
     if (this.#version < 6 || device === undefined) return null;
-    const standing = this.#standings.get(device) ?? born;
+    const standing = this.#standings.get(device) ?? initialStanding;
     if (type === 'measurement') return this.#measured(device, standing, record);
     if (type === 'units') {
       this.#standings.set(device, { ...standing, units: fieldsOf(type, record).details ?? null });
@@ -43,8 +43,8 @@ export class StandingsInLog {
       : `the ${type} is restriction ${next} of ${device}, and says otherwise`;
   }
 
-  #measured(device: string, standing: RecordedStanding, record: CborMap): string | null {
-    const said = readStanding(record);
+  #measured(device: string, standing: RecordedDeviceHistory, record: CborMap): string | null {
+    const said = readDeviceHistory(record);
     const { judgement, sequence } = fieldsOf('measurement', record);
     if (judgement?.verdict === 'fail' && sequence !== undefined)
       this.#standings.set(device, { ...standing, lastFailure: sequence });
@@ -54,7 +54,7 @@ export class StandingsInLog {
   }
 }
 
-const isSame = (a: RecordedStanding, b: RecordedStanding): boolean =>
+const isSame = (a: RecordedDeviceHistory, b: RecordedDeviceHistory): boolean =>
   a.lastFailure === b.lastFailure &&
   a.restrictions === b.restrictions &&
   equalBytes(a.units ?? new Uint8Array(0), b.units ?? new Uint8Array(0));

@@ -3,7 +3,7 @@
  * which nodes are at which sites, and which TSAs are audited. The input comes from the running nodes.
  */
 
-import { box, document, element, fitted, line, text, type Svg } from './svg.js';
+import { box, document, element, truncateToFit, line, text, type Svg } from './svg.js';
 
 export interface DiagramSource {
   readonly name: string;
@@ -129,7 +129,7 @@ function placeSites(nodes: readonly DiagramNode[]): {
     const [x, width] = [NODE.x - SITE_PADDING, NODE.width + 2 * SITE_PADDING];
     boxes.push(
       box(x, y, width, height, { fill: '#f4f4f4', dash: '6 3', round: 6 }),
-      text(x + 10, y + 15, fitted(`site ${site}`, width - 20, 11), { size: 11, grey: true }),
+      text(x + 10, y + 15, truncateToFit(`site ${site}`, width - 20, 11), { size: 11, grey: true }),
     );
     here.forEach(({ node }, i) =>
       placed.set(node, { ...NODE, y: y + SITE_TITLE + i * (NODE.height + NODE.gap) }),
@@ -142,11 +142,11 @@ function placeSites(nodes: readonly DiagramNode[]): {
 function heading({ cluster, laboratory, nodes }: ClockDiagramInput): readonly Svg[] {
   const kind = laboratory ? 'laboratory, not traceable to UTC(NICT)' : 'time assessment authority';
   return [
-    text(30, 34, fitted(`System configuration: ${cluster}`, WIDTH - 60, 20), { size: 20, bold: true }),
+    text(30, 34, truncateToFit(`System configuration: ${cluster}`, WIDTH - 60, 20), { size: 20, bold: true }),
     text(
       30,
       56,
-      fitted(`${kind}; ${nodes.length} nodes; from what the nodes say of themselves`, WIDTH - 60, 12),
+      truncateToFit(`${kind}; ${nodes.length} nodes; from what the nodes say of themselves`, WIDTH - 60, 12),
       { grey: true },
     ),
     text(SOURCE.x, TOP + 16, 'time sources', { bold: true }),
@@ -175,11 +175,16 @@ function origin(
       stroke: '#000',
       'stroke-width': 2,
     }),
-    text(SOURCE.x + SOURCE.width / 2, y + ORIGIN_HEIGHT / 2 + 5, fitted(sourceName, SOURCE.width - 40, 14), {
-      anchor: 'middle',
-      size: 14,
-      bold: true,
-    }),
+    text(
+      SOURCE.x + SOURCE.width / 2,
+      y + ORIGIN_HEIGHT / 2 + 5,
+      truncateToFit(sourceName, SOURCE.width - 40, 14),
+      {
+        anchor: 'middle',
+        size: 14,
+        bold: true,
+      },
+    ),
     ...(first === undefined || sources[0]?.role !== 'reference'
       ? []
       : [
@@ -216,19 +221,19 @@ function sourceBox(source: DiagramSource, placed: Placed | undefined): Svg {
     'g',
     {},
     box(x, y, width, height, isReference ? {} : { dash: '5 3' }),
-    text(x + 10, y + 18, fitted(source.name, inner, 13), { size: 13, bold: true }),
-    text(x + 10, y + 35, fitted(source.address, inner, 11), { size: 11 }),
+    text(x + 10, y + 18, truncateToFit(source.name, inner, 13), { size: 13, bold: true }),
+    text(x + 10, y + 35, truncateToFit(source.address, inner, 11), { size: 11 }),
     text(
       x + 10,
       y + 52,
-      fitted(
+      truncateToFit(
         `${isReference ? 'reference' : 'monitor'}, ${source.authenticated ? 'authenticated' : 'not authenticated'}`,
         inner,
         11,
       ),
       { size: 11 },
     ),
-    text(x + 10, y + 68, fitted(`gives ${source.gives}`, inner, 11), { size: 11, grey: true }),
+    text(x + 10, y + 68, truncateToFit(`gives ${source.gives}`, inner, 11), { size: 11, grey: true }),
   );
 }
 
@@ -241,10 +246,15 @@ function nodeBox(node: DiagramNode, placed: Placed | undefined): Svg {
     'g',
     {},
     element('rect', { x, y, width, height, fill: '#fff', stroke: '#000', 'stroke-width': 2 }),
-    text(x + 10, y + 22, fitted(node.node, width - 20, 14), { size: 14, bold: true }),
-    text(x + 10, y + 42, fitted(node.kind === 'full' ? clock : `${node.kind}; ${clock}`, width - 20, 11), {
-      size: 11,
-    }),
+    text(x + 10, y + 22, truncateToFit(node.node, width - 20, 14), { size: 14, bold: true }),
+    text(
+      x + 10,
+      y + 42,
+      truncateToFit(node.kind === 'full' ? clock : `${node.kind}; ${clock}`, width - 20, 11),
+      {
+        size: 11,
+      },
+    ),
   );
 }
 
@@ -285,8 +295,8 @@ function clientBoxes(clients: readonly DiagramClient[], placed: ReadonlyMap<stri
       'g',
       {},
       box(x, y, width, height, { round: 8 }),
-      text(x + 10, y + 17, fitted(client.device, width - 20, 12), { size: 12, bold: true }),
-      text(x + 10, y + 33, fitted(client.subscriber, width - 20, 11), { size: 11 }),
+      text(x + 10, y + 17, truncateToFit(client.device, width - 20, 12), { size: 12, bold: true }),
+      text(x + 10, y + 33, truncateToFit(client.subscriber, width - 20, 11), { size: 11 }),
       text(x + 10, y + 48, state, { size: 11, grey: true }),
     );
   });

@@ -104,7 +104,7 @@ export function clockFactsOf(leaf: number, bytes: Uint8Array): readonly ClockHis
 }
 
 function factsIn(leaf: number, view: RecordView): readonly ClockHistoryFact[] {
-  const base = { leaf, ...timesOf(view), node: words(view['node']) };
+  const base = { leaf, ...timesOf(view), node: textOf(view['node']) };
   switch (view['type']) {
     case 'clockComparison':
       return [comparison(base, view)];
@@ -113,11 +113,11 @@ function factsIn(leaf: number, view: RecordView): readonly ClockHistoryFact[] {
         {
           ...base,
           kind: 'transition',
-          from: words(view['from']),
-          to: words(view['to']),
+          from: textOf(view['from']),
+          to: textOf(view['to']),
           epoch: Number(integer(map(view['clock'])['epoch'])),
-          reason: words(view['reason']),
-          detail: words(view['detail']),
+          reason: textOf(view['reason']),
+          detail: textOf(view['detail']),
         },
       ];
     case 'clockAnomaly':
@@ -125,13 +125,13 @@ function factsIn(leaf: number, view: RecordView): readonly ClockHistoryFact[] {
         {
           ...base,
           kind: 'anomaly',
-          code: words(view['code']),
-          source: words(view['source']),
-          detail: words(view['detail']),
+          code: textOf(view['code']),
+          source: textOf(view['source']),
+          detail: textOf(view['detail']),
         },
       ];
     case 'nodeStarted':
-      return [{ ...base, kind: 'run', phase: 'started', ended: words(view['ended']) }];
+      return [{ ...base, kind: 'run', phase: 'started', ended: textOf(view['ended']) }];
     case 'nodeStopping':
       return [{ ...base, kind: 'run', phase: 'stopping', ended: '' }];
     case 'leapCheck':
@@ -170,16 +170,16 @@ function comparison(base: ClockFact, view: RecordView): ComparisonFact {
   return {
     ...base,
     kind: 'comparison',
-    source: words(view['source']),
-    address: words(view['address']),
-    role: words(view['role']),
+    source: textOf(view['source']),
+    address: textOf(view['address']),
+    role: textOf(view['role']),
     authenticated: view['authenticated'] === true,
     offsetNs: integer(view['offset']),
     uncertaintyNs: integer(view['uncertainty']),
     delayNs: integer(view['delay']),
     halfWidthNs: view['halfWidth'] === undefined ? null : integer(view['halfWidth']),
-    state: words(view['state']),
-    level: words(view['level']),
+    state: textOf(view['state']),
+    level: textOf(view['level']),
   };
 }
 
@@ -193,7 +193,7 @@ function leapFact(base: ClockFact, view: RecordView): LeapFact {
         phase: 'approved',
         midnight: null,
         change: 0,
-        says: `list ${words(view['hash']).slice(0, 8)} (${words(view['source'])}), TAI - UTC ${words(view['taiMinusUtc'])} s`,
+        says: `list ${textOf(view['hash']).slice(0, 8)} (${textOf(view['source'])}), TAI - UTC ${textOf(view['taiMinusUtc'])} s`,
       };
     case 'leapEntry':
       return {
@@ -202,18 +202,18 @@ function leapFact(base: ClockFact, view: RecordView): LeapFact {
         phase: 'entered',
         midnight: taiFromPosixNs(integer(view['midnight']) * NS_PER_S, builtinLeapTable),
         change,
-        says: words(view['reference']),
+        says: textOf(view['reference']),
       };
     default:
       return {
         ...base,
         kind: 'leap',
-        phase: words(view['phase']),
+        phase: textOf(view['phase']),
         midnight: taiNs(integer(view['midnight'])),
         change: isInDoubt(view) ? null : change,
         says:
-          `list ${words(view['list'])}, indicators ${words(view['indicator'])}, operator ${words(view['operator'])}; ` +
-          `list ${words(view['table']).slice(0, 8)} ends in ${words(view['daysLeft'])} days` +
+          `list ${textOf(view['list'])}, indicators ${textOf(view['indicator'])}, operator ${textOf(view['operator'])}; ` +
+          `list ${textOf(view['table']).slice(0, 8)} ends in ${textOf(view['daysLeft'])} days` +
           (view['approved'] === false ? ', NOT the approved one' : ''),
       };
   }
@@ -235,8 +235,8 @@ function commonViewFact(base: ClockFact, view: RecordView): CorrectionFact {
     ...base,
     kind: 'correction',
     what: 'TAA - UTC(NICT)',
-    from: `common view ${words(map(view['own'])['laboratory'])} to ${words(map(view['nict'])['laboratory'])}`,
-    of: words(view['of']),
+    from: `common view ${textOf(map(view['own'])['laboratory'])} to ${textOf(map(view['nict'])['laboratory'])}`,
+    of: textOf(view['of']),
     fromPosix: integer(view['from']),
     toPosix: integer(view['to']),
     // The record says NICT − own.
@@ -255,7 +255,7 @@ function circularTFacts(base: ClockFact, view: RecordView): readonly CorrectionF
       ...base,
       kind: 'correction',
       what: 'UTC - UTC(NICT)',
-      from: `BIPM Circular T ${words(view['number'])}`,
+      from: `BIPM Circular T ${textOf(view['number'])}`,
       of: null,
       fromPosix: at,
       toPosix: at,
@@ -266,7 +266,7 @@ function circularTFacts(base: ClockFact, view: RecordView): readonly CorrectionF
   });
 }
 
-const words = (value: RecordJson | undefined): string => (typeof value === 'string' ? value : '');
+const textOf = (value: RecordJson | undefined): string => (typeof value === 'string' ? value : '');
 const integer = (value: RecordJson | undefined): bigint =>
   typeof value === 'string' && /^-?\d{1,20}$/.test(value) ? BigInt(value) : 0n;
 const map = (value: RecordJson | undefined): RecordView =>

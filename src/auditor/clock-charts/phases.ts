@@ -23,7 +23,7 @@ export interface Phase {
 /** The initial state of every process. A transition from it implies a restart, unless the clock was already known to be in this state. */
 const AT_START = 'unsynchronised';
 
-const tellsOfState = (
+const showsState = (
   fact: Timed<ClockHistoryFact>,
 ): fact is Timed<ComparisonFact | TransitionFact | RunFact> =>
   fact.kind === 'comparison' || fact.kind === 'transition' || fact.kind === 'run';
@@ -34,8 +34,8 @@ function stateBefore(fact: ComparisonFact | TransitionFact | RunFact | undefined
 }
 
 export function phasesOf(facts: readonly Timed<ClockHistoryFact>[], { from }: Period): readonly Phase[] {
-  const telling = facts.filter(tellsOfState);
-  let state = stateBefore(telling[0]);
+  const stateFacts = facts.filter(showsState);
+  let state = stateBefore(stateFacts[0]);
   const phases: Phase[] = [{ since: from, state }];
   const enter = (since: TaiNs, next: string | null): void => {
     phases.push({ since, state: next });
@@ -44,7 +44,7 @@ export function phasesOf(facts: readonly Timed<ClockHistoryFact>[], { from }: Pe
   let lastSign = from;
   // The clock runs before its node can record the start, so that record may come after the first transitions.
   let awaitsStart = false;
-  for (const fact of telling) {
+  for (const fact of stateFacts) {
     const { time } = fact;
     const isStart = fact.kind === 'run' && fact.phase === 'started';
     const isFirst = fact.kind === 'transition' && fact.from === AT_START && state !== AT_START;
@@ -110,16 +110,16 @@ export function recordedBounds(
   const pause = longestPause(known.map(({ time }) => time));
   const without = withoutBound(facts, period);
   let at = 0;
-  const isWhole = (from: TaiNs, to: TaiNs): boolean => {
+  const isContinuous = (from: TaiNs, to: TaiNs): boolean => {
     while ((without[at] ?? to) < from) at++;
     return to - from <= pause && (without[at] ?? to) >= to;
   };
-  const stretches: Bounded[][] = [];
+  const segments: Bounded[][] = [];
   for (const next of known) {
-    const stretch = stretches.at(-1);
-    const last = stretch?.at(-1);
-    if (stretch !== undefined && last !== undefined && isWhole(last.time, next.time)) stretch.push(next);
-    else stretches.push([next]);
+    const segment = segments.at(-1);
+    const last = segment?.at(-1);
+    if (segment !== undefined && last !== undefined && isContinuous(last.time, next.time)) segment.push(next);
+    else segments.push([next]);
   }
-  return stretches;
+  return segments;
 }

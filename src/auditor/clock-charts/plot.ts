@@ -7,7 +7,7 @@
 import type { AnomalyFact, ClockHistoryFact, ComparisonFact, LeapFact, Period } from './history.js';
 import { isIn, isTimed, longestPause, phasesOf, recordedBounds } from './phases.js';
 import type { Timed } from './phases.js';
-import { box, document, element, fitted, hatch, line, text, type Svg } from './svg.js';
+import { box, document, element, truncateToFit, hatch, line, text, type Svg } from './svg.js';
 import { builtinLeapTable, posixNsFromTai, taiFromPosixNs } from '../../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { formatUtc } from '../../time/utc-label.js';
@@ -150,11 +150,11 @@ const label = (tai: TaiNs): string => formatUtc(tai, builtinLeapTable).slice(0, 
 
 function heading({ cluster, node, sourceName, period }: ClockPlotInput): readonly Svg[] {
   return [
-    text(LEFT, 28, fitted(`Clock of ${node} (${cluster})`, PLOT_WIDTH, 18), { size: 18, bold: true }),
+    text(LEFT, 28, truncateToFit(`Clock of ${node} (${cluster})`, PLOT_WIDTH, 18), { size: 18, bold: true }),
     text(
       LEFT,
       48,
-      fitted(
+      truncateToFit(
         `TAA clock - reference: ${sourceName}.  ${label(period.from)} to ${label(period.to)} UTC`,
         PLOT_WIDTH,
         12,

@@ -96,7 +96,7 @@ export function hatch(id: string, gap: number, ...strokes: readonly string[]): S
 }
 
 /** Truncates a text to a width, estimated from the average width of a character. */
-export function fitted(content: string, width: number, size: number): string {
+export function truncateToFit(content: string, width: number, size: number): string {
   const most = Math.max(1, Math.floor(width / (size * 0.56)));
   const characters = Array.from(content);
   return characters.length <= most ? content : `${characters.slice(0, most - 1).join('')}…`;

@@ -21,7 +21,7 @@ import { decodeStatement, type TimeAuditStatement } from '../../verify/certifica
 import type { SaltedUnits } from '../../verify/moment/units.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { LogReader } from '../../operator/log-reader.js';
-import { checkpointIn, provenLeaf } from './leaf-proof.js';
+import { checkpointIn, fetchProvenLeaf } from './leaf-proof.js';
 import { restrictionsAfter, restrictionsBetween, restrictionsUntil } from './late-restrictions.js';
 import {
   firstAt,
@@ -30,7 +30,7 @@ import {
   witnessedCheckpoint,
   type CertifiedAudit,
   type LogSource,
-  type Placed,
+  type WithLeafIndex,
 } from './receipt.js';
 import { commonOf } from '../../authority/records/index.js';
 
@@ -40,7 +40,7 @@ export type BracketSource = LogSource & Pick<LogReader, 'body'>;
 const PAGE = 256;
 
 /** A relevant record, and the time from which it was in effect. */
-interface Told {
+interface EffectiveRecord {
   readonly index: number;
   readonly from: bigint;
 }
@@ -59,10 +59,10 @@ export async function bracketFromLog(
   lastSequence = Infinity,
 ): Promise<Uint8Array> {
   const size = await reader.size();
-  const around = await locate(reader, device, when, size, lastSequence);
-  const { audits, before, inForce, moment } = around;
+  const found = await locate(reader, device, when, size, lastSequence);
+  const { audits, before, inForce, moment } = found;
   const late = inForce === null ? [] : await laterRecords(reader, inForce, moment, size);
-  const records = bounded(around.failures(), [...around.restrictions(), ...late], moment);
+  const records = limitRecords(found.failures(), [...found.restrictions(), ...late], moment);
   const indexes = records.map(({ index }) => index);
   if (audits.length + records.length === 0)
     throw new RpcError('NOT_FOUND', `the log holds no audit of ${device} around that time`);
@@ -76,14 +76,14 @@ export async function bracketFromLog(
   return encodeBracket({
     checkpoint: published.note,
     members: members.length === 0 ? undefined : decodeMembershipSteps(members),
-    receipts: await inTurn(audits, (audit) => receiptUnder(reader, published, audit)),
-    records: await inTurn(indexes, (index) => provenLeaf(reader, index, checkpoint)),
-    units: await unitsBehind(reader, before?.measured.standing?.units ?? null),
+    receipts: await mapSequentially(audits, (audit) => receiptUnder(reader, published, audit)),
+    records: await mapSequentially(indexes, (index) => fetchProvenLeaf(reader, index, checkpoint)),
+    units: await readUnits(reader, before?.measured.standing?.units ?? null),
   });
 }
 
 /** The first search may show only that a leap second was announced, and the second that it took place. */
-const MOST_SEARCHES = 3;
+const MAX_SEARCHES = 3;
 
 /** The TAI − UTC offset of a moment is known only from the audits around it, so the search is repeated if they shift the moment. */
 async function locate(
@@ -92,37 +92,40 @@ async function locate(
   when: TaiInterval | UtcMoment,
   size: number,
   lastSequence: number,
-): Promise<Around> {
+): Promise<BracketSearch> {
   let moment = 'read' in when ? when.read : when;
   for (let search = 1; ; search++) {
-    const around = new Around(device, moment);
+    const found = new BracketSearch(device, moment);
     const start = await firstAt(reader, moment.earliest, size);
-    await around.readBack(reader, start);
-    await around.readOn(reader, start, size, lastSequence);
-    const stated = 'read' in when ? taiOf(when, around.audits.map(statementOf)) : when;
+    await found.readBackwards(reader, start);
+    await found.readForwards(reader, start, size, lastSequence);
+    const stated = 'read' in when ? taiOf(when, found.audits.map(statementOf)) : when;
     const isSame = stated.earliest === moment.earliest && stated.latest === moment.latest;
-    if (isSame || search === MOST_SEARCHES) return around;
+    if (isSame || search === MAX_SEARCHES) return found;
     moment = stated;
   }
 }
 
 /** Sequential, because a node limits the number of concurrent requests. */
-async function inTurn<T, U>(items: readonly T[], work: (item: T) => Promise<U>): Promise<readonly U[]> {
+async function mapSequentially<T, U>(
+  items: readonly T[],
+  work: (item: T) => Promise<U>,
+): Promise<readonly U[]> {
   const made: U[] = [];
   for (const item of items) made.push(await work(item));
   return made;
 }
 
 /** Collects one device's records around a moment. */
-class Around {
+class BracketSearch {
   readonly #device: string;
   readonly moment: TaiInterval;
   /** Keyed by the leaf of the measurement. */
-  readonly #certificates = new Map<number, Placed<CertificateRecord>>();
-  readonly #passes = new Map<number, Placed<MeasurementRecord>>();
+  readonly #certificates = new Map<number, WithLeafIndex<CertificateRecord>>();
+  readonly #passes = new Map<number, WithLeafIndex<MeasurementRecord>>();
   readonly #certified: CertifiedAudit[] = [];
-  readonly #failures: Placed<MeasurementRecord>[] = [];
-  readonly #restrictions: Told[] = [];
+  readonly #failures: WithLeafIndex<MeasurementRecord>[] = [];
+  readonly #restrictions: EffectiveRecord[] = [];
   /** The highest and the lowest number of an audit so far. */
   #newest = 0;
   #oldest = Infinity;
@@ -153,7 +156,7 @@ class Around {
   }
 
   /** Reads until the first audit passed after the moment has its certificate, or no such certificate can follow any more. */
-  async readOn(reader: LogSource, start: number, size: number, lastSequence: number): Promise<void> {
+  async readForwards(reader: LogSource, start: number, size: number, lastSequence: number): Promise<void> {
     const end = this.moment.latest + CERTIFIED_WITHIN;
     for await (const { index, leaf } of reader.leaves(start, size)) {
       if (this.#read(index, leaf) && this.#after !== null) return;
@@ -162,7 +165,7 @@ class Around {
   }
 
   /** Reads until it finds an audit that was certified before the moment. */
-  async readBack(reader: LogSource, start: number): Promise<void> {
+  async readBackwards(reader: LogSource, start: number): Promise<void> {
     for (let end = start; end > 0 && this.inForce === null && this.#oldest > 1; end -= PAGE) {
       const page: { readonly index: number; readonly leaf: Uint8Array }[] = [];
       for await (const item of reader.leaves(Math.max(0, end - PAGE), end)) page.push(item);
@@ -171,7 +174,7 @@ class Around {
   }
 
   /** The first failed audit after each of `before` and `inForce`. Later failures restrict nothing further. */
-  failures(): readonly Told[] {
+  failures(): readonly EffectiveRecord[] {
     const to = this.#after?.measured.index ?? Infinity;
     const first = [this.before, this.inForce].flatMap((audit) => {
       const from = audit?.measured.index ?? -1;
@@ -181,7 +184,7 @@ class Around {
     return first.map(({ index, time }) => ({ index, from: time ?? 0n }));
   }
 
-  restrictions(): readonly Told[] {
+  restrictions(): readonly EffectiveRecord[] {
     const [from, to] = [this.inForce?.measured.index ?? 0, this.#after?.measured.index ?? Infinity];
     return this.#restrictions.filter(({ index }) => from < index && index < to);
   }
@@ -222,32 +225,37 @@ async function laterRecords(
   { measured }: CertifiedAudit,
   { latest }: TaiInterval,
   size: number,
-): Promise<readonly Told[]> {
+): Promise<readonly EffectiveRecord[]> {
   const { device, standing, index } = measured;
   const end = await firstAt(reader, latest + STOPS_SETTLE_AFTER, size);
-  if (standing === null) return inTurn(await restrictionsUntil(reader, device, index, end), told(reader));
+  if (standing === null)
+    return mapSequentially(await restrictionsUntil(reader, device, index, end), readEffectiveRecord(reader));
   const from = { index, restrictions: standing.restrictions };
   const next = await nextMeasurement(reader, device, end, size);
-  if (next?.standing == null) return inTurn(await restrictionsAfter(reader, device, from, end), told(reader));
+  if (next?.standing == null)
+    return mapSequentially(await restrictionsAfter(reader, device, from, end), readEffectiveRecord(reader));
   const to = { index: next.index, restrictions: next.standing.restrictions };
   const restrictions = await restrictionsBetween(reader, device, from, to);
-  return [...(await inTurn(restrictions, told(reader))), { index: next.index, from: 0n }];
+  return [
+    ...(await mapSequentially(restrictions, readEffectiveRecord(reader))),
+    { index: next.index, from: 0n },
+  ];
 }
 
-const told =
+const readEffectiveRecord =
   (reader: LogSource) =>
-  async (index: number): Promise<Told> => {
+  async (index: number): Promise<EffectiveRecord> => {
     for await (const { leaf } of reader.leaves(index, index + 1))
       return { index, from: readRestriction(leaf, index)?.from ?? 0n };
     return { index, from: 0n };
   };
 
 /** As many records as fit into a bracket, in log order. Those in effect by the moment take priority over later ones. */
-function bounded(
-  failures: readonly Told[],
-  others: readonly Told[],
+function limitRecords(
+  failures: readonly EffectiveRecord[],
+  others: readonly EffectiveRecord[],
   { latest }: TaiInterval,
-): readonly Told[] {
+): readonly EffectiveRecord[] {
   const unique = new Map([...failures, ...others].map((record) => [record.index, record]));
   const all = [...unique.values()].sort((a, b) => a.index - b.index);
   const early = all.filter(({ from }) => from <= latest);
@@ -256,7 +264,7 @@ function bounded(
 }
 
 /** Null if the device has no units, or if their detached body was erased. */
-async function unitsBehind(reader: BracketSource, hash: Uint8Array | null): Promise<SaltedUnits | null> {
+async function readUnits(reader: BracketSource, hash: Uint8Array | null): Promise<SaltedUnits | null> {
   if (hash === null) return null;
   try {
     return await reader.body(hash);

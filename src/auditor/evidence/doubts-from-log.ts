@@ -15,8 +15,8 @@ import { doubtsFileOf } from '../../verify/doubts/file.js';
 import { KeyHistory, keyRecordTypes, type Issuer } from '../../verify/doubts/key-history.js';
 import { decodeDoubtLists, DoubtTree, readDoubtRootRecord } from '../../verify/doubts/lists.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { checkpointIn, ProofError, provenLeaf } from './leaf-proof.js';
-import { pastRecords } from './past.js';
+import { checkpointIn, ProofError, fetchProvenLeaf } from './leaf-proof.js';
+import { pastRecords } from './history-queries.js';
 import type { LogSource } from './receipt.js';
 
 type Log = LogSource & Pick<LogReader, 'body'> & Partial<Pick<LogReader, 'find'>>;
@@ -39,7 +39,7 @@ export async function doubtsFileFromLog(
   const root = last === undefined ? null : readDoubtRootRecord(last.leaf);
   if (last === undefined || root === null) return NO_ROOT;
   const checkpoint = await log.checkpoint(last.index + 1);
-  const record = await provenLeaf(log, last.index, checkpointIn(checkpoint.note));
+  const record = await fetchProvenLeaf(log, last.index, checkpointIn(checkpoint.note));
   const tree = new DoubtTree(decodeDoubtLists(await bodyOf(log, root.lists)));
   const file = doubtsFileOf(checkpoint, record, tree, device);
   return file === null ? NO_ROOT : { ok: true, file };
@@ -62,12 +62,12 @@ export async function doubtsFromLog(
   log: Log,
   size: number,
   first: readonly Issuer[],
-  reading: () => void,
+  onFullScan: () => void,
 ): Promise<DoubtsInLog> {
   const indexed = await doubtsFromIndex(log, size, first);
   if (indexed !== null) return indexed;
-  reading();
-  return follow(log, log.leaves(0, size), first);
+  onFullScan();
+  return collectDoubts(log, log.leaves(0, size), first);
 }
 
 /** Like `doubtsFromLog`, for a caller that cannot wait for a full scan. Returns null if no node has an index ready. */
@@ -77,7 +77,7 @@ export async function doubtsFromIndex(
   first: readonly Issuer[],
 ): Promise<DoubtsInLog | null> {
   const records = await indexedRecords(log, size, doubtRecordTypes);
-  return records === null ? null : follow(log, records, first);
+  return records === null ? null : collectDoubts(log, records, first);
 }
 
 /** How a key was used according to the first `size` leaves; null if no node has an index ready. @throws RpcError; ProofError */
@@ -100,7 +100,7 @@ interface Leaf {
   readonly leaf: Uint8Array;
 }
 
-async function follow(
+async function collectDoubts(
   log: Log,
   leaves: Iterable<Leaf> | AsyncIterable<Leaf>,
   first: readonly Issuer[],

@@ -12,7 +12,7 @@ import type { LogSource } from './receipt.js';
 const PAGE = 256;
 
 /** How often the device had been restricted before this leaf. */
-export interface Counted {
+export interface RestrictionCount {
   readonly index: number;
   readonly restrictions: number;
 }
@@ -21,13 +21,14 @@ export interface Counted {
 export async function restrictionsBetween(
   reader: LogSource,
   device: string,
-  from: Counted,
-  to: Counted,
+  from: RestrictionCount,
+  to: RestrictionCount,
 ): Promise<readonly number[]> {
   if (from.restrictions === to.restrictions) return [];
-  if (to.index - from.index <= PAGE) return (await readOn(reader, device, from.index, to.index)).restrictions;
+  if (to.index - from.index <= PAGE)
+    return (await readToNextMeasurement(reader, device, from.index, to.index)).restrictions;
   const middle = Math.floor((from.index + to.index) / 2);
-  const { restrictions, next } = await readOn(reader, device, middle, to.index);
+  const { restrictions, next } = await readToNextMeasurement(reader, device, middle, to.index);
   const split = next ?? { index: middle, restrictions: to.restrictions - restrictions.length };
   const behind = next === null ? restrictions : await restrictionsBetween(reader, device, next, to);
   return [...(await restrictionsBetween(reader, device, from, split)), ...behind];
@@ -37,7 +38,7 @@ export async function restrictionsBetween(
 export async function restrictionsAfter(
   reader: LogSource,
   device: string,
-  from: Counted,
+  from: RestrictionCount,
   end: number,
 ): Promise<readonly number[]> {
   const found: number[] = [];
@@ -52,7 +53,7 @@ export async function restrictionsAfter(
 
 async function readPage(reader: LogSource, device: string, start: number, end: number) {
   const restrictions: number[] = [];
-  let last: Counted | null = null;
+  let last: RestrictionCount | null = null;
   for await (const { index, leaf } of reader.leaves(start, end)) {
     if (readRestriction(leaf, index)?.device === device) restrictions.push(index);
     const measured = readMeasurementRecord(leaf);
@@ -73,12 +74,12 @@ export async function restrictionsUntil(
 }
 
 /** Restrictions until the next measurement that counts them. */
-async function readOn(
+async function readToNextMeasurement(
   reader: LogSource,
   device: string,
   start: number,
   end: number,
-): Promise<{ readonly restrictions: readonly number[]; readonly next: Counted | null }> {
+): Promise<{ readonly restrictions: readonly number[]; readonly next: RestrictionCount | null }> {
   const restrictions: number[] = [];
   for await (const { index, leaf } of reader.leaves(start, end)) {
     if (readRestriction(leaf, index)?.device === device) restrictions.push(index);

@@ -8,7 +8,7 @@ import { inclusionRoot, leafHash } from '../../verify/log/merkle.js';
 import type { ProvenLeaf } from '../../verify/log/receipt.js';
 import { formatTlogProof } from '../../verify/log/tlog-proof.js';
 import type { LogReader } from '../../operator/log-reader.js';
-import { membersOf } from '../../operator/members-of.js';
+import { membersOf } from '../../operator/checkpoint-members.js';
 
 /** A proof that a node gave does not verify. */
 export class ProofError extends Error {
@@ -47,7 +47,7 @@ export async function proveLeaf(
       );
     }
   }
-  const { leaf, path } = await provenLeaf(reader, index, checkpoint);
+  const { leaf, path } = await fetchProvenLeaf(reader, index, checkpoint);
   const text = Buffer.from(formatTlogProof({ index, path, checkpoint: note })).toString('utf8');
   return { leaf, size: checkpoint.size, text, isQuorumVerified: genesis !== null };
 }
@@ -60,7 +60,7 @@ export function checkpointIn(note: Uint8Array): Checkpoint {
 }
 
 /** Fetches a leaf and its path to the root of this checkpoint. @throws RpcError; ProofError if the path does not verify */
-export async function provenLeaf(
+export async function fetchProvenLeaf(
   reader: ProofSource,
   index: number,
   checkpoint: Checkpoint,

@@ -15,19 +15,19 @@ import { readSignedData } from '../../verify/certificate/cms.js';
 import { decodeMembershipSteps } from '../../verify/members/membership-chain.js';
 import { encodeReceipt } from '../../verify/log/receipt.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { checkpointIn, provenLeaf, type ProofSource } from './leaf-proof.js';
+import { checkpointIn, fetchProvenLeaf, type ProofSource } from './leaf-proof.js';
 import type { LogReader } from '../../operator/log-reader.js';
-import type { OwnLog } from '../../operator/own-log.js';
+import type { SubscriberLogReader } from '../../operator/subscriber-log-reader.js';
 import { viewRecord } from '../record-view.js';
 import { commonOf } from '../../authority/records/index.js';
 
 /** The audit log of a running node, or of a data directory. */
 export type LogSource = ProofSource & Pick<LogReader, 'size' | 'leaves'>;
 
-export type Checkpointed = Awaited<ReturnType<LogSource['checkpoint']>>;
+export type FetchedCheckpoint = Awaited<ReturnType<LogSource['checkpoint']>>;
 
 /** A record with its leaf index. */
-export type Placed<T> = T & { readonly index: number };
+export type WithLeafIndex<T> = T & { readonly index: number };
 
 /** @throws RpcError NOT_FOUND if this audit was never certified; ProofError if the node's answer does not verify */
 export async function receiptOf(
@@ -64,20 +64,20 @@ export async function receiptFromLog(
 
 /** The two records of a certified audit. */
 export interface CertifiedAudit {
-  readonly measured: Placed<MeasurementRecord>;
-  readonly issued: Placed<CertificateRecord>;
+  readonly measured: WithLeafIndex<MeasurementRecord>;
+  readonly issued: WithLeafIndex<CertificateRecord>;
 }
 
 /** Builds the receipt of an audit under this checkpoint. @throws RpcError; ProofError if the node's answer does not verify */
 export async function receiptUnder(
   reader: ProofSource,
-  { note, members }: Pick<Checkpointed, 'note' | 'members'>,
+  { note, members }: Pick<FetchedCheckpoint, 'note' | 'members'>,
   { measured, issued }: CertifiedAudit,
 ): Promise<Uint8Array> {
   const checkpoint = checkpointIn(note);
   return encodeReceipt({
-    issuance: await provenLeaf(reader, issued.index, checkpoint),
-    measurement: await provenLeaf(reader, measured.index, checkpoint),
+    issuance: await fetchProvenLeaf(reader, issued.index, checkpoint),
+    measurement: await fetchProvenLeaf(reader, measured.index, checkpoint),
     checkpoint: note,
     certificate: issued.der,
     chain: [readSignedData(issued.der).signer.der],
@@ -95,7 +95,7 @@ async function findMeasurement(
   device: string,
   sequence: number,
   size: number,
-): Promise<Placed<MeasurementRecord> | null> {
+): Promise<WithLeafIndex<MeasurementRecord> | null> {
   let low = 0;
   let high = size;
   while (low < high) {
@@ -110,7 +110,7 @@ async function findMeasurement(
 
 /** Finds the first leaf recorded at or after this time, by binary search. A reader that omits records must supply its own `firstAt`. */
 export async function firstAt(
-  reader: Pick<LogSource, 'leaves'> & Partial<Pick<OwnLog, 'firstAt'>>,
+  reader: Pick<LogSource, 'leaves'> & Partial<Pick<SubscriberLogReader, 'firstAt'>>,
   time: bigint,
   size: number,
 ): Promise<number> {
@@ -135,7 +135,7 @@ export async function nextMeasurement(
   device: string,
   start: number,
   end: number,
-): Promise<Placed<MeasurementRecord> | null> {
+): Promise<WithLeafIndex<MeasurementRecord> | null> {
   for await (const { index, leaf } of reader.leaves(start, end)) {
     const record = readMeasurementRecord(leaf);
     if (record?.device === device) return { ...record, index };
@@ -148,7 +148,7 @@ async function findCertificate(
   reader: LogSource,
   measurement: number,
   size: number,
-): Promise<Placed<CertificateRecord> | null> {
+): Promise<WithLeafIndex<CertificateRecord> | null> {
   for await (const { index, leaf } of reader.leaves(measurement + 1, size)) {
     const record = readCertificateRecord(leaf);
     if (record?.measurement === measurement) return { ...record, index };
@@ -171,7 +171,7 @@ export async function witnessedCheckpoint(
   reader: LogSource,
   size: number,
   measurers: readonly string[],
-): Promise<Checkpointed> {
+): Promise<FetchedCheckpoint> {
   const first = await reader.checkpoint(size);
   try {
     for (let next = first; ; next = await reader.checkpoint(next.size + 1))

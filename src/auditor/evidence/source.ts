@@ -5,7 +5,7 @@ import { nodeVerifier } from '../../base/crypto.js';
 import type { Connection } from '../../operator/connection.js';
 import { fetchDoubtsFile } from '../../operator/doubts.js';
 import { LogReader } from '../../operator/log-reader.js';
-import { OwnLog } from '../../operator/own-log.js';
+import { SubscriberLogReader } from '../../operator/subscriber-log-reader.js';
 import { decodeBracket, encodeBracket } from '../../verify/moment/bracket.js';
 import { trustOfGenesis, type BundleTrust } from '../../verify/certificate/bundle.js';
 import type { Doubt } from '../../verify/doubts/doubt.js';
@@ -14,7 +14,7 @@ import { decodeDoubtsFile, verifyDoubts } from '../../verify/doubts/file.js';
 import { readDoubtRootRecord } from '../../verify/doubts/lists.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
-import { judgeMoment, type Asked, type Question } from '../../verify/moment/index.js';
+import { judgeMoment, type Asked, type MomentQuery } from '../../verify/moment/index.js';
 import { bracketFromLog } from './bracket.js';
 import type { DirectoryLog } from '../offline/log.js';
 import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
@@ -38,7 +38,7 @@ export interface EvidenceSource {
   /** The registered name of the device. */
   readonly name: string;
   readonly receipt: (sequence: number) => Promise<Uint8Array>;
-  readonly bracket: (when: Question['when']) => Promise<Uint8Array>;
+  readonly bracket: (when: MomentQuery['when']) => Promise<Uint8Array>;
   readonly doubts: () => Promise<FetchedDoubts>;
   /** Null for a subscriber, who cannot read the records that cause doubts. */
   readonly wholeLog: Parameters<typeof doubtsFromLog>[0] | null;
@@ -55,7 +55,9 @@ export function clusterSource(
   client: Device & { readonly lastSequence: string },
 ): EvidenceSource {
   const { device, lastSequence } = client;
-  const reader = connection.isOfSubscriber ? new OwnLog(connection, device) : new LogReader(connection);
+  const reader = connection.isOfSubscriber
+    ? new SubscriberLogReader(connection, device)
+    : new LogReader(connection);
   return {
     name: nameOf(client),
     receipt: (sequence) => receiptOf(reader, device, sequence),
@@ -137,7 +139,7 @@ export interface MomentEvidence extends CurrentDoubts {
 export async function evidenceOfMoment(
   source: EvidenceSource,
   asked: Asked,
-  when: Question['when'],
+  when: MomentQuery['when'],
 ): Promise<MomentEvidence> {
   const genesisFile = await source.genesisFile();
   const { genesis } = verifyGenesis(genesisFile, nodeVerifier);

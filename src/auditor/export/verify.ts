@@ -7,8 +7,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
-import { changeIn, lengthIn, readManifest, type Change } from '../../compliance/core/manifest.js';
-import { membersOf } from '../../operator/members-of.js';
+import { changeIn, lengthIn, readManifest, type FileChange } from '../../compliance/core/manifest.js';
+import { membersOf } from '../../operator/checkpoint-members.js';
 import { MAX_DOCUMENT } from '../../store/documents.js';
 import { verifyCheckpoint, type Checkpoint } from '../../verify/log/checkpoint.js';
 import type { Genesis } from '../../verify/genesis.js';
@@ -32,7 +32,7 @@ export interface VerifiedExport {
 type Read = (path: string) => Uint8Array;
 
 /** Files that file managers create in folders that they display. */
-const LITTER = /(^|\/)(\.DS_Store|Thumbs\.db|desktop\.ini|\._[^/]*)$/;
+const FILE_MANAGER_FILES = /(^|\/)(\.DS_Store|Thumbs\.db|desktop\.ini|\._[^/]*)$/;
 
 /** @throws errors of the file system */
 export function verifyExport(root: string, genesis: Genesis): VerifiedExport {
@@ -56,7 +56,7 @@ export function verifyExport(root: string, genesis: Genesis): VerifiedExport {
     );
   const manifest = read(MANIFEST);
   const [listed, fingerprint] = [readManifest(manifest), hexOf(sha256(manifest))];
-  if ('kind' in listed) return verdict([{ file: MANIFEST, problem: sentenceOf(listed) }], fingerprint);
+  if ('kind' in listed) return verdict([{ file: MANIFEST, problem: describeChange(listed) }], fingerprint);
   const changed = [
     ...[...listed].flatMap(([path, summary]) =>
       faultOf(path, () => changeOf(found.get(path), summary, () => read(path))),
@@ -65,7 +65,7 @@ export function verifyExport(root: string, genesis: Genesis): VerifiedExport {
       .filter((path) => path !== MANIFEST && !listed.has(path))
       .map((file) => ({ file, problem: 'it was added' })),
   ];
-  return verdict(changed.length > 0 ? changed : unproven([...listed.keys()], read, genesis), fingerprint);
+  return verdict(changed.length > 0 ? changed : proofFaults([...listed.keys()], read, genesis), fingerprint);
 }
 
 const filesIn = (root: string, folder: string): readonly string[] =>
@@ -73,7 +73,7 @@ const filesIn = (root: string, folder: string): readonly string[] =>
     const path = `${folder}${entry.name}`;
     return entry.isDirectory()
       ? filesIn(root, `${path}/`)
-      : entry.isFile() && !LITTER.test(path)
+      : entry.isFile() && !FILE_MANAGER_FILES.test(path)
         ? [path]
         : [];
   });
@@ -92,10 +92,10 @@ function changeOf(file: string | undefined, summary: string, read: () => Uint8Ar
   if (file === undefined) return 'it is missing';
   const [was, is] = [lengthIn(summary), statSync(file).size];
   const change = was === is ? changeIn(read(), summary) : ({ kind: 'length', was, is } as const);
-  return change === null ? null : sentenceOf(change);
+  return change === null ? null : describeChange(change);
 }
 
-function sentenceOf(change: Change): string {
+function describeChange(change: FileChange): string {
   const hex = (byte: number): string => `0x${byte.toString(16).padStart(2, '0')}`;
   switch (change.kind) {
     case 'byte':
@@ -107,7 +107,7 @@ function sentenceOf(change: Change): string {
   }
 }
 
-function unproven(paths: readonly string[], read: Read, genesis: Genesis): readonly ExportFault[] {
+function proofFaults(paths: readonly string[], read: Read, genesis: Genesis): readonly ExportFault[] {
   const unsigned = faultOf('checkpoint', () => {
     const followed = membersOf(genesis, read('members'), read('checkpoint'));
     if (!followed.ok) return followed.detail;

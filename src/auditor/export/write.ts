@@ -18,7 +18,7 @@ import { jsonOf } from '../../compliance/core/table-json.js';
 import { decodeTexts } from '../../register/texts.js';
 import { formatTlogProof } from '../../verify/log/tlog-proof.js';
 import { clockDiagram, type ClockDiagramInput } from '../clock-charts/diagram.js';
-import { checkpointIn, provenLeaf, type ProofSource } from '../evidence/leaf-proof.js';
+import { checkpointIn, fetchProvenLeaf, type ProofSource } from '../evidence/leaf-proof.js';
 import { viewRecord } from '../record-view.js';
 import { languages } from '../../base/language.js';
 
@@ -31,7 +31,7 @@ export interface KeptDocument {
   readonly leaf: number;
 }
 
-export interface Evidence extends ProofSource {
+export interface ExportSource extends ProofSource {
   readonly genesis: Uint8Array;
   /** Resolves to null if the document was erased. */
   document(hash: Uint8Array): Promise<KeptDocument | null>;
@@ -67,7 +67,7 @@ class Folder {
  * @param root a directory that is empty or does not exist yet
  * @throws RpcError, ProofError, errors of the file system
  */
-export async function writeExport(root: string, table: Table, evidence: Evidence) {
+export async function writeExport(root: string, table: Table, evidence: ExportSource) {
   const folder = new Folder(root);
   const findings = rowsOf(table).flatMap((row) => row.findings);
   const named = new Set(findings.flatMap((found) => found.entries));
@@ -127,7 +127,7 @@ function diagramOf({ cluster, laboratory, reports, scene: { facts } }: Table): C
 }
 
 /** A name that every file system accepts and that cannot escape the folder. The end is kept, because it holds the extension. */
-const harmless = (name: string): string =>
+const safeFileName = (name: string): string =>
   Array.from(name.normalize('NFC').replace(/[^\p{L}\p{N}._-]+/gu, '_'))
     .slice(-60)
     .join('')
@@ -136,7 +136,7 @@ const harmless = (name: string): string =>
 async function writeEntry(
   folder: Folder,
   entry: EntryFacts,
-  evidence: Evidence,
+  evidence: ExportSource,
   listed: ListedDocument[],
 ): Promise<ExportedEntry> {
   const kept = entry.texts === null ? null : await evidence.document(entry.texts);
@@ -145,7 +145,7 @@ async function writeEntry(
   for (const [place, hash] of entry.documents.entries()) {
     const name = files[place] ?? String(place + 1);
     const document = entry.readers === 'team' ? null : await evidence.document(hash);
-    const path = `documents/${entry.number}/${place + 1}-${harmless(name)}`;
+    const path = `documents/${entry.number}/${place + 1}-${safeFileName(name)}`;
     const size = document?.bytes.length ?? entry.sizes[place] ?? 0;
     documents.push({ name, path: document === null ? null : path, size, hash: hexOf(hash) });
     if (document === null) continue;
@@ -162,7 +162,7 @@ async function writeRecords(folder: Folder, leaves: readonly number[], log: Proo
   folder.write('checkpoint', note);
   folder.write('members', members);
   for (const index of leaves) {
-    const { leaf, path } = await provenLeaf(log, index, checkpoint);
+    const { leaf, path } = await fetchProvenLeaf(log, index, checkpoint);
     folder.write(`records/${index}.cbor`, leaf);
     folder.write(`records/${index}.json`, readableRecord(leaf));
     folder.write(`records/${index}.tlog-proof`, formatTlogProof({ index, path, checkpoint: note }));

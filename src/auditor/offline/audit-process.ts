@@ -1,13 +1,13 @@
 /** The child process in which ./auditor.ts verifies directories. */
 
 import { auditDirectory } from './audit.js';
-import type { AuditorAnswer, AuditorQuestion, Verified } from './auditor.js';
-import { nowAndThen } from '../progress.js';
+import type { AuditorResponse, AuditorRequest, AuditorProgress } from './auditor.js';
+import { throttleProgress } from '../progress.js';
 
-process.on('message', ({ options, scratch }: AuditorQuestion) => {
+process.on('message', ({ options, scratch }: AuditorRequest) => {
   // A storage engine makes copies of its own, in the temporary directory.
   process.env['TMPDIR'] = scratch;
-  const progress = nowAndThen((verified) => answer({ verified }));
+  const progress = throttleProgress((verified) => answer({ verified }));
   auditDirectory(options, progress).then(
     (report) => answer({ report }),
     (error: unknown) => answer({ failure: error instanceof Error ? error.message : String(error) }),
@@ -16,6 +16,6 @@ process.on('message', ({ options, scratch }: AuditorQuestion) => {
 // The parent process has ended: nobody waits for the answer.
 process.on('disconnect', () => process.exit(0));
 
-function answer(message: AuditorAnswer | Verified): void {
+function answer(message: AuditorResponse | AuditorProgress): void {
   process.send?.(message);
 }

@@ -11,11 +11,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Backup, isBackup, openForInspection, StoreError, type DataDirectory } from '../../store/index.js';
 import { gap } from '../audit-report.js';
-import { auditedBackup, auditedDirectory } from './audited.js';
+import { backupTarget, directoryTarget } from './audit-target.js';
 import { DirectoryAudit, type DirectoryAuditOptions } from './checks.js';
 import { copyInto, requireDataDirectory } from './copy.js';
-import { storeFinding, unopened, type DirectoryReport } from './report.js';
-import type { TellProgress } from '../progress.js';
+import { storeFinding, unopenedReport, type DirectoryReport } from './report.js';
+import type { ProgressCallback } from '../progress.js';
 
 /**
  * Runs in this process, which a storage engine may abort when it reads a damaged table; ./auditor.ts uses a child process to survive that.
@@ -26,7 +26,7 @@ import type { TellProgress } from '../progress.js';
  */
 export async function auditDirectory(
   options: DirectoryAuditOptions,
-  progress: TellProgress = () => undefined,
+  progress: ProgressCallback = () => undefined,
 ): Promise<DirectoryReport> {
   requireDataDirectory(options.path);
   if (isBackup(options.path)) return auditBackup(options, progress);
@@ -35,9 +35,9 @@ export async function auditDirectory(
     try {
       copyInto(copy, options.path);
     } catch (error) {
-      if (error instanceof StoreError) return unopened(storeFinding(error, copy, options.path));
+      if (error instanceof StoreError) return unopenedReport(storeFinding(error, copy, options.path));
       const detail = `it cannot be copied for inspection: ${(error as Error).message}; check that TMPDIR has room`;
-      return unopened(gap('DIRECTORY_UNUSABLE', options.path, detail));
+      return unopenedReport(gap('DIRECTORY_UNUSABLE', options.path, detail));
     }
     return await auditCopy(copy, options, progress);
   } finally {
@@ -48,28 +48,31 @@ export async function auditDirectory(
 async function auditCopy(
   copy: string,
   options: DirectoryAuditOptions,
-  progress: TellProgress,
+  progress: ProgressCallback,
 ): Promise<DirectoryReport> {
   let directory: DataDirectory;
   try {
     directory = await openForInspection(copy);
   } catch (error) {
-    return unopened(storeFinding(error, copy, options.path));
+    return unopenedReport(storeFinding(error, copy, options.path));
   }
   try {
-    return await new DirectoryAudit(auditedDirectory(directory), options, progress).run();
+    return await new DirectoryAudit(directoryTarget(directory), options, progress).run();
   } finally {
     // Nothing was written, so nothing is lost if a damaged database does not close cleanly.
     await directory.close().catch(() => undefined);
   }
 }
 
-async function auditBackup(options: DirectoryAuditOptions, progress: TellProgress): Promise<DirectoryReport> {
+async function auditBackup(
+  options: DirectoryAuditOptions,
+  progress: ProgressCallback,
+): Promise<DirectoryReport> {
   let backup: Backup;
   try {
     backup = await Backup.open(options.path);
   } catch (error) {
-    return unopened(storeFinding(error, options.path, options.path));
+    return unopenedReport(storeFinding(error, options.path, options.path));
   }
-  return new DirectoryAudit(auditedBackup(backup), options, progress).run();
+  return new DirectoryAudit(backupTarget(backup), options, progress).run();
 }

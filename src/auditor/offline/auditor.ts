@@ -5,26 +5,26 @@
 
 import { fork, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
-import { endsOfDamage } from '../../store/index.js';
+import { engineAbortSignals } from '../../store/index.js';
 import { damage, gap } from '../audit-report.js';
 import type { DirectoryAuditOptions } from './checks.js';
 import { requireDataDirectory } from './copy.js';
-import { unopened, type DirectoryReport } from './report.js';
-import type { TellProgress } from '../progress.js';
+import { unopenedReport, type DirectoryReport } from './report.js';
+import type { ProgressCallback } from '../progress.js';
 import { withScratch } from './scratch.js';
 
 /** The message to the child process. */
-export interface AuditorQuestion {
+export interface AuditorRequest {
   readonly options: DirectoryAuditOptions;
   /** The directory for all temporary copies. The parent removes it, because an aborted child cannot. */
   readonly scratch: string;
 }
 
 /** The child process's final message. */
-export type AuditorAnswer = { readonly report: DirectoryReport } | { readonly failure: string };
+export type AuditorResponse = { readonly report: DirectoryReport } | { readonly failure: string };
 
 /** Progress: the number of leaves verified so far. */
-export interface Verified {
+export interface AuditorProgress {
   readonly verified: number;
 }
 
@@ -35,12 +35,12 @@ export class AuditorError extends Error {
 }
 
 /** How many characters are kept from the end of the child's stderr. */
-const MAX_LAST_WORDS = 400;
+const MAX_STDERR_TAIL = 400;
 
 /** V8 aborts on a full heap just as an engine does on damage. Its message comes many lines before the end of the output. */
 const OUT_OF_MEMORY = /heap out of memory|Allocation failed/;
 
-interface Ended {
+interface ProcessExit {
   readonly signal: NodeJS.Signals | null;
   readonly code: number | null;
   readonly lastWords: string;
@@ -54,11 +54,11 @@ interface Auditor {
 }
 
 export class DirectoryAuditor {
-  readonly #progress: TellProgress;
+  readonly #progress: ProgressCallback;
   #child: Auditor | null = null;
 
   /** @param progress called at intervals with the number of verified leaves */
-  constructor(progress: TellProgress = () => undefined) {
+  constructor(progress: ProgressCallback = () => undefined) {
     this.#progress = progress;
   }
 
@@ -69,10 +69,10 @@ export class DirectoryAuditor {
   async audit(options: DirectoryAuditOptions): Promise<DirectoryReport> {
     requireDataDirectory(options.path);
     const work = async (scratch: string): Promise<DirectoryReport> => {
-      const answer = await this.#ask({ options, scratch });
+      const answer = await this.#send({ options, scratch });
       if ('report' in answer) return answer.report;
       if ('failure' in answer) throw new AuditorError(answer.failure);
-      return unopened(findingOf(answer, options.path));
+      return unopenedReport(findingOf(answer, options.path));
     };
     return withScratch('taa-audit-', work, () => this.#child?.process.kill('SIGKILL'));
   }
@@ -82,7 +82,7 @@ export class DirectoryAuditor {
     this.#child = null;
   }
 
-  #ask(question: AuditorQuestion): Promise<AuditorAnswer | Ended> {
+  #send(request: AuditorRequest): Promise<AuditorResponse | ProcessExit> {
     const child = (this.#child ??= start());
     return new Promise((resolve, reject) => {
       const settle = (): void => {
@@ -91,7 +91,7 @@ export class DirectoryAuditor {
         child.process.off('error', reject);
       };
       const onMessage = (message: unknown): void => {
-        const answer = message as AuditorAnswer | Verified;
+        const answer = message as AuditorResponse | AuditorProgress;
         if ('verified' in answer) {
           this.#progress(answer.verified);
           return;
@@ -112,7 +112,7 @@ export class DirectoryAuditor {
       child.process.on('message', onMessage);
       child.process.on('exit', onExit);
       child.process.on('error', reject);
-      child.process.send(question);
+      child.process.send(request);
     });
   }
 }
@@ -120,27 +120,27 @@ export class DirectoryAuditor {
 function start(): Auditor {
   const program = join(import.meta.dirname, 'audit-process.js');
   const child = fork(program, { serialization: 'advanced', stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
-  let words = '';
+  let stderr = '';
   let wasOutOfMemory = false;
   child.stderr?.on('data', (chunk: Buffer) => {
-    words += chunk.toString('utf8');
-    wasOutOfMemory ||= OUT_OF_MEMORY.test(words);
-    words = words.slice(-MAX_LAST_WORDS);
+    stderr += chunk.toString('utf8');
+    wasOutOfMemory ||= OUT_OF_MEMORY.test(stderr);
+    stderr = stderr.slice(-MAX_STDERR_TAIL);
   });
   return {
     process: child,
-    lastWords: () => words.trim().replaceAll(/\s+/g, ' '),
+    lastWords: () => stderr.trim().replaceAll(/\s+/g, ' '),
     wasOutOfMemory: () => wasOutOfMemory,
   };
 }
 
-function findingOf({ signal, code, lastWords, wasOutOfMemory }: Ended, path: string) {
+function findingOf({ signal, code, lastWords, wasOutOfMemory }: ProcessExit, path: string) {
   if (wasOutOfMemory) {
     const remedy = 'give it more with NODE_OPTIONS=--max-old-space-size=MEGABYTES';
     return gap('AUDITOR_ENDED', path, `the program ran out of memory; ${remedy}`);
   }
   const detail = `the storage engine ended with ${signal ?? `code ${code ?? '?'}`} while it read the database: ${lastWords}`;
-  return endsOfDamage.includes(signal)
+  return engineAbortSignals.includes(signal)
     ? damage('STORAGE_ENGINE_ENDED', path, detail)
     : gap('AUDITOR_ENDED', path, detail);
 }

@@ -10,11 +10,11 @@
  */
 
 import { checkBody } from '../../audit/fill.js';
-import { decodeKept } from '../../audit/kept-snapshot.js';
-import type { LedgerImage, LedgerOrigin, WitnessState } from '../../audit/storage.js';
+import { decodeKeptSnapshot } from '../../audit/kept-snapshot.js';
+import type { LedgerSnapshot, LedgerOrigin, WitnessState } from '../../audit/storage.js';
 import type { DetachedBody } from '../../audit/types.js';
 import { TreeEdge } from '../../audit/tree.js';
-import { asked, StoreError } from '../../store/index.js';
+import { promisifyCall, StoreError } from '../../store/index.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { decode } from '../../base/cbor.js';
@@ -22,16 +22,23 @@ import { isMap } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { GenesisError, verifyGenesis, type VerifiedGenesis } from '../../verify/genesis.js';
 import { leafHash } from '../../verify/log/merkle.js';
-import { bodiesLeftOut, damage, gap, otherBody, verdictOf, type AuditFinding } from '../audit-report.js';
-import type { Audited } from './audited.js';
-import { CheckpointsAhead } from '../checks/checkpoints-ahead.js';
-import { unopened, type DirectoryReport } from './report.js';
+import {
+  uncheckedBodiesFindings,
+  damage,
+  gap,
+  bodyMismatchFinding,
+  verdictOf,
+  type AuditFinding,
+} from '../audit-report.js';
+import type { AuditTarget } from './audit-target.js';
+import { CheckpointPrefetcher } from '../checks/checkpoint-prefetcher.js';
+import { unopenedReport, type DirectoryReport } from './report.js';
 import { HistoryCheck } from '../checks/history-check.js';
 import { KeptCheckpoints, type KeptCheckpoint } from '../checks/kept-checkpoints.js';
 import { verifyLedger, type LedgerReport } from '../checks/ledger-verification.js';
-import type { TellProgress } from '../progress.js';
+import type { ProgressCallback } from '../progress.js';
 import { RecordChecks } from '../checks/record-checks.js';
-import { replayLog, type Replayed } from '../checks/replay.js';
+import { replayLog, type ReplayResult } from '../checks/replay.js';
 import { commonOf } from '../../authority/records/index.js';
 
 export interface DirectoryAuditOptions {
@@ -51,11 +58,11 @@ function timeIn(leaf: Uint8Array): bigint | null {
 }
 
 export class DirectoryAudit {
-  readonly #directory: Audited;
+  readonly #directory: AuditTarget;
   readonly #trusted: VerifiedGenesis | null;
   readonly #findings: AuditFinding[] = [];
   readonly #earlier: KeptCheckpoints;
-  readonly #progress: TellProgress;
+  readonly #progress: ProgressCallback;
   /** True if the node started from a snapshot and had not yet fetched all earlier records. */
   #isBeingFilled = false;
   /** Cluster time of the last leaf that a published checkpoint covers. */
@@ -64,7 +71,11 @@ export class DirectoryAudit {
   /** The tree edge of the leaves so far, maintained only up to the largest kept checkpoint. */
   readonly #edge = new TreeEdge();
 
-  constructor(directory: Audited, { path, genesis, earlier }: DirectoryAuditOptions, progress: TellProgress) {
+  constructor(
+    directory: AuditTarget,
+    { path, genesis, earlier }: DirectoryAuditOptions,
+    progress: ProgressCallback,
+  ) {
     this.#progress = progress;
     this.#directory = directory;
     this.#trusted = genesis;
@@ -83,24 +94,24 @@ export class DirectoryAudit {
     for (const [where, verify] of Object.entries(seals)) await this.#attempt(where, verify);
     if (genesis === null)
       return {
-        ...unopened(gap('notLookedAt', 'records', 'without a genesis')),
+        ...unopenedReport(gap('notLookedAt', 'records', 'without a genesis')),
         ...this.#verdict(),
         directory: about,
       };
     const checks = new RecordChecks(genesis.genesis);
     const witness = await this.#attempt('witness', this.#directory.witness);
-    await this.#lookAtOrigin();
+    await this.#checkOrigin();
     const report = await this.#ledger(checks, witness ?? null);
     const image = await this.#attempt('image', () =>
-      asked<LedgerImage | null>((done) => ledger.loadImage(done)),
+      promisifyCall<LedgerSnapshot | null>((done) => ledger.loadImage(done)),
     );
     const replayed = await this.#replay(genesis, checks, report, witness ?? null, image ?? null);
     await this.#bodies(checks, replayed);
-    for (const finding of await this.#directory.documents(genesis.genesis)) this.#find(finding);
+    for (const finding of await this.#directory.documents(genesis.genesis)) this.#addFinding(finding);
     const head = replayed?.head ?? report.head;
     this.#comparePublished(report.published, checks.counts.period?.to ?? null);
     this.#compareEarlier(checks, head.size);
-    const checkpoint = await this.#newest(report.published, head.size);
+    const checkpoint = await this.#checkpointToKeep(report.published, head.size);
     return {
       ...this.#verdict(),
       head,
@@ -131,10 +142,10 @@ export class DirectoryAudit {
       const own = verifyGenesis(this.#directory.genesis, nodeVerifier);
       const { cluster } = this.#directory.about;
       if (cluster !== null && own.genesis.clusterId !== cluster) {
-        this.#find(damage('genesisMismatch', 'identity', 'it names another cluster than the genesis'));
+        this.#addFinding(damage('genesisMismatch', 'identity', 'it names another cluster than the genesis'));
       }
       if (this.#trusted !== null && !equalBytes(own.hash, this.#trusted.hash)) {
-        this.#find(
+        this.#addFinding(
           damage(
             'genesisMismatch',
             'genesis',
@@ -145,25 +156,25 @@ export class DirectoryAudit {
       return own;
     } catch (error) {
       if (!(error instanceof GenesisError)) throw error;
-      this.#find(damage(error.code, 'genesis', error.message));
+      this.#addFinding(damage(error.code, 'genesis', error.message));
       return null;
     }
   }
 
-  async #lookAtOrigin(): Promise<void> {
+  async #checkOrigin(): Promise<void> {
     const origin = await this.#attempt('ledger', () =>
-      asked<LedgerOrigin | null>((done) => this.#directory.ledger.loadOrigin(done)),
+      promisifyCall<LedgerOrigin | null>((done) => this.#directory.ledger.loadOrigin(done)),
     );
     this.#isBeingFilled = origin != null && origin.next !== null;
     if (!this.#isBeingFilled) return;
     const detail =
       'this node was still fetching old records from the others: copy another node, or this one later';
-    this.#find(gap('stillFetched', 'ledger', detail));
+    this.#addFinding(gap('stillFetched', 'ledger', detail));
   }
 
   async #ledger(checks: RecordChecks, witness: WitnessState | null): Promise<LedgerReport> {
     const { ledger } = this.#directory;
-    const checkpoints = new CheckpointsAhead(ledger, (size) => checks.policyAt(size));
+    const checkpoints = new CheckpointPrefetcher(ledger, (size) => checks.policyAt(size));
     const store: Parameters<typeof verifyLedger>[0] = {
       loadImage: (done) => ledger.loadImage(done),
       readBundle: (index, done) => ledger.readBundle(index, done),
@@ -179,7 +190,7 @@ export class DirectoryAudit {
     }).finally(() => checkpoints.close());
     for (const { code, where, detail } of report.findings) {
       // Heads beyond the stored tree are checked by the replay.
-      if (!code.startsWith('behind')) this.#find(damage(code, where, detail));
+      if (!code.startsWith('behind')) this.#addFinding(damage(code, where, detail));
     }
     return report;
   }
@@ -188,13 +199,13 @@ export class DirectoryAudit {
     // After a missing leaf no tree can be compared any more.
     if (index < this.#earlier.size && index === this.#edge.size) {
       this.#edge.append(leafHash(leaf), () => undefined);
-      this.#earlier.pass(this.#edge);
+      this.#earlier.captureRoot(this.#edge);
     }
     this.#progress(index + 1);
     const refusal = checks.inspect(index, leaf);
     // A record that cannot be read is a finding already.
     const finding = refusal === null ? this.#history.take(index, leaf) : null;
-    if (finding !== null) this.#find(finding);
+    if (finding !== null) this.#addFinding(finding);
     return refusal;
   }
 
@@ -203,7 +214,7 @@ export class DirectoryAudit {
       const detail = `it covers ${kept.size} leaves, the directory only ${size}: the copy is older, or the log was rolled back. Keep this checkpoint: it is the proof`;
       return gap('beyondLog', kept.name, detail);
     });
-    for (const finding of findings) this.#find(finding);
+    for (const finding of findings) this.#addFinding(finding);
   }
 
   /**
@@ -214,21 +225,21 @@ export class DirectoryAudit {
     if (published === 0) {
       // The record that names the signers may not have been fetched yet.
       if (!this.#isBeingFilled)
-        this.#find(gap('notPublished', 'checkpoint', 'no majority has signed any part of this log'));
+        this.#addFinding(gap('notPublished', 'checkpoint', 'no majority has signed any part of this log'));
       return;
     }
     const time = this.#publishedAt;
     if (time === null || last === null || last - time <= UNPUBLISHED_FOR) return;
     const minutes = (last - time) / (60n * NS_PER_S);
     const detail = `nobody has signed the records of the last ${minutes} minutes; compare them with another node's copy`;
-    this.#find(gap('notPublished', `leaf ${published}`, detail));
+    this.#addFinding(gap('notPublished', `leaf ${published}`, detail));
   }
 
   /** The published checkpoint for the auditor to keep; null if one kept earlier covers more, or if it covers more than was verified. */
-  async #newest(published: number, verified: number): Promise<Uint8Array | null> {
+  async #checkpointToKeep(published: number, verified: number): Promise<Uint8Array | null> {
     if (published === 0 || published > verified || this.#earlier.size > published) return null;
     const note = await this.#attempt('checkpoint', () =>
-      asked<Uint8Array | null>((done) => this.#directory.ledger.readCheckpoint(published, done)),
+      promisifyCall<Uint8Array | null>((done) => this.#directory.ledger.readCheckpoint(published, done)),
     );
     return note ?? null;
   }
@@ -238,10 +249,10 @@ export class DirectoryAudit {
     checks: RecordChecks,
     report: LedgerReport,
     witness: WitnessState | null,
-    image: LedgerImage | null,
-  ): Promise<Replayed | null> {
+    image: LedgerSnapshot | null,
+  ): Promise<ReplayResult | null> {
     const kept = await this.#attempt('kept snapshot', () =>
-      asked<Uint8Array | null>((done) => this.#directory.ledger.loadKept(done)),
+      promisifyCall<Uint8Array | null>((done) => this.#directory.ledger.loadKept(done)),
     );
     const replayed = await this.#attempt('raft', () =>
       replayLog({
@@ -251,41 +262,43 @@ export class DirectoryAudit {
         stored: report.head,
         witness,
         image,
-        kept: kept == null ? null : decodeKept(kept),
+        kept: kept == null ? null : decodeKeptSnapshot(kept),
         published: report.published,
         leaf: (index, leaf) => {
           if (index === report.published - 1) this.#publishedAt = timeIn(leaf);
           if (index >= report.head.size) {
             const refusal = this.#inspect(checks, index, leaf);
-            if (refusal !== null) this.#find(damage('leafRefused', `leaf ${index}`, refusal));
+            if (refusal !== null) this.#addFinding(damage('leafRefused', `leaf ${index}`, refusal));
           }
         },
       }),
     );
-    for (const finding of replayed?.findings ?? []) this.#find(finding);
+    for (const finding of replayed?.findings ?? []) this.#addFinding(finding);
     return replayed ?? null;
   }
 
   /** Every body that a record names must be stored, or come from log entries that the ledger had not written yet. */
-  async #bodies(checks: RecordChecks, replayed: Replayed | null): Promise<void> {
+  async #bodies(checks: RecordChecks, replayed: ReplayResult | null): Promise<void> {
     for (const [hash, leaf] of checks.bodies) {
       if (replayed?.unwrittenBodies.has(hash) === true) continue;
       const body = await this.#attempt(`body of leaf ${leaf}`, () =>
-        asked<DetachedBody | null>((done) => this.#directory.ledger.readBody(Buffer.from(hash, 'hex'), done)),
+        promisifyCall<DetachedBody | null>((done) =>
+          this.#directory.ledger.readBody(Buffer.from(hash, 'hex'), done),
+        ),
       );
       if (body === null && !this.#isBeingFilled)
-        this.#find(damage('bodyMissing', `leaf ${leaf}`, `the body ${hash} is missing`));
+        this.#addFinding(damage('bodyMissing', `leaf ${leaf}`, `the body ${hash} is missing`));
       if (body == null) continue;
       if (!checkBody(body)) {
-        this.#find(otherBody(`leaf ${leaf}`, hash));
+        this.#addFinding(bodyMismatchFinding(`leaf ${leaf}`, hash));
         continue;
       }
       const refused = checks.inspectBody(hash, body.bytes);
-      if (refused !== null) this.#find(damage('leafRefused', `leaf ${refused.leaf}`, refused.detail));
+      if (refused !== null) this.#addFinding(damage('leafRefused', `leaf ${refused.leaf}`, refused.detail));
     }
     for (const { leaf, detail } of checks.finalFaults())
-      this.#find(damage('leafRefused', `leaf ${leaf}`, detail));
-    this.#findings.push(...bodiesLeftOut(checks));
+      this.#addFinding(damage('leafRefused', `leaf ${leaf}`, detail));
+    this.#findings.push(...uncheckedBodiesFindings(checks));
   }
 
   /** Turns a StoreError into a finding and returns undefined. @throws any other error */
@@ -297,12 +310,12 @@ export class DirectoryAudit {
       const known = this.#findings.some(
         ({ code, detail }) => code === error.code && detail === error.message,
       );
-      if (!known) this.#find(damage(error.code, where, error.message));
+      if (!known) this.#addFinding(damage(error.code, where, error.message));
       return undefined;
     }
   }
 
-  #find(finding: AuditFinding): void {
+  #addFinding(finding: AuditFinding): void {
     this.#findings.push(finding);
   }
 }

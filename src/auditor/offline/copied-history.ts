@@ -4,25 +4,25 @@
  */
 
 import { equalBytes } from '../../base/bytes.js';
-import { Picker } from '../../base/cbor-pick.js';
-import type { Question } from '../../compliance/core/past.js';
-import { STRETCH, type Stretch } from '../../history/stretch.js';
+import { CborKeyPicker } from '../../base/cbor-pick.js';
+import type { PastQuery } from '../../compliance/core/past-records.js';
+import { SEGMENT_LEAVES, type Segment } from '../../history/segment.js';
 import { subjectKeys, subjectOf, type RecordFilter } from '../../history/subject.js';
-import { matching, SubjectList } from '../../history/subject-list.js';
-import { historyIn, StretchFiles } from '../../store/index.js';
+import { matchingRecords, SubjectList } from '../../history/subject-list.js';
+import { historyDirectoryOf, SegmentFiles } from '../../store/index.js';
 import { isDamage } from '../../store/history-files/segment-files.js';
 import { leafHash } from '../../verify/log/merkle.js';
 import type { DirectoryLog } from './log.js';
 
-type Index = Pick<Stretch, 'leavesAbout'>;
+type Index = Pick<Segment, 'leavesAbout'>;
 
-const picker = new Picker(subjectKeys);
+const picker = new CborKeyPicker(subjectKeys);
 
 export class CopiedHistory {
   readonly #log: Pick<DirectoryLog, 'leaves' | 'page'>;
   readonly #size: number;
   readonly #length: number;
-  readonly #files: StretchFiles;
+  readonly #files: SegmentFiles;
   /** Keyed by segment number. */
   readonly #indexes = new Map<number, Promise<Index>>();
 
@@ -30,11 +30,16 @@ export class CopiedHistory {
    * @param size the number of leaves to search
    * @param length leaves per segment
    */
-  constructor(directory: string, log: Pick<DirectoryLog, 'leaves' | 'page'>, size: number, length = STRETCH) {
+  constructor(
+    directory: string,
+    log: Pick<DirectoryLog, 'leaves' | 'page'>,
+    size: number,
+    length = SEGMENT_LEAVES,
+  ) {
     this.#log = log;
     this.#size = size;
     this.#length = length;
-    this.#files = new StretchFiles(historyIn(directory), length);
+    this.#files = new SegmentFiles(historyDirectoryOf(directory), length);
   }
 
   /** The results are in ascending order. */
@@ -43,7 +48,7 @@ export class CopiedHistory {
     limit,
     start,
     oldest = false,
-  }: Question): Promise<readonly { index: number; leaf: Uint8Array }[]> {
+  }: PastQuery): Promise<readonly { index: number; leaf: Uint8Array }[]> {
     let found: readonly number[] = [];
     const [first, last] = [Math.floor(start / this.#length), Math.ceil(this.#size / this.#length) - 1];
     for (let read = 0; read <= last - first && found.length < limit; read++) {
@@ -81,7 +86,7 @@ export class CopiedHistory {
     const outline = this.#files.outline(number);
     if (outline === null || outline.end > this.#size) return this.#read(number);
     const isOfThisLog = equalBytes(outline.lastHash, leafHash(await this.#leaf(outline.end - 1)));
-    return isOfThisLog ? this.#files.stretch(outline) : this.#read(number);
+    return isOfThisLog ? this.#files.segment(outline) : this.#read(number);
   }
 
   async #read(number: number): Promise<Index> {
@@ -90,7 +95,7 @@ export class CopiedHistory {
     for await (const { leaf } of this.#log.leaves(first, Math.min(first + this.#length, this.#size)))
       list.add(subjectOf(picker.pick(leaf)));
     const kept = { subjects: list.subjects, places: Uint16Array.from(list.places) };
-    return { leavesAbout: (filter) => matching(kept, filter).map((record) => first + record) };
+    return { leavesAbout: (filter) => matchingRecords(kept, filter).map((record) => first + record) };
   }
 
   async #leaf(index: number): Promise<Uint8Array> {

@@ -7,7 +7,7 @@ import { isBackup, StoreError } from '../../store/index.js';
 /** @throws StoreError DIRECTORY_NOT_FOUND, DIRECTORY_UNUSABLE */
 export function requireDataDirectory(path: string): void {
   // Either file shows that it is, or was, a data directory.
-  if (isThere(join(path, 'VERSION')) || isThere(join(path, 'identity')) || isBackup(path)) return;
+  if (exists(join(path, 'VERSION')) || exists(join(path, 'identity')) || isBackup(path)) return;
   throw new StoreError(
     'DIRECTORY_NOT_FOUND',
     `${path} is not a data directory`,
@@ -16,7 +16,7 @@ export function requireDataDirectory(path: string): void {
 }
 
 /** A directory that this account may not enter must not be reported as missing. @throws StoreError DIRECTORY_UNUSABLE */
-function isThere(file: string): boolean {
+function exists(file: string): boolean {
   try {
     return statSync(file, { throwIfNoEntry: false }) !== undefined;
   } catch (error) {
@@ -46,17 +46,17 @@ const files = ['VERSION', 'identity', 'genesis', 'guard', 'witness'];
  */
 export function copyInto(copy: string, path: string): void {
   for (const name of files) {
-    if (isThere(join(path, name))) copyOne(join(path, name), join(copy, name));
+    if (exists(join(path, name))) copyOne(join(path, name), join(copy, name));
   }
   for (const database of databases) {
     const from = join(path, database);
-    if (!isThere(from)) continue;
+    if (!exists(from)) continue;
     const to = join(copy, database);
     mkdirSync(to, { mode: 0o700, recursive: true });
     for (const name of namesIn(from)) {
       if (name === 'LOCK') continue;
       const [source, target] = [join(from, name), join(to, name)];
-      if (!/\.(ldb|sst)$/.test(name) || !linked(source, target)) copyOne(source, target);
+      if (!/\.(ldb|sst)$/.test(name) || !tryLink(source, target)) copyOne(source, target);
     }
   }
 }
@@ -77,7 +77,7 @@ function copyOne(source: string, target: string): void {
   }
 }
 
-function linked(source: string, target: string): boolean {
+function tryLink(source: string, target: string): boolean {
   try {
     // The owner can link even a file that it may not read.
     closeSync(openSync(source, 'r'));

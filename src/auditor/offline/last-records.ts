@@ -6,8 +6,8 @@
 import type { Ledger } from '../../audit/ledger.js';
 import type { DetachedBody, TreeHead } from '../../audit/types.js';
 import type { Authority } from '../../authority/api.js';
-import { applicable } from '../../raft/configuration.js';
-import { asked } from '../../store/index.js';
+import { toApplicableEntry } from '../../raft/configuration.js';
+import { promisifyCall } from '../../store/index.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { outlineOf, readEntries, type ConsensusLog } from './consensus-log.js';
 
@@ -36,13 +36,13 @@ export async function addLastRecords(
     for (const entry of await readEntries(log, applied + 1, lastIndex)) {
       if (ledger.size >= published.size) break;
       applied = entry.index;
-      const given = applicable(entry);
+      const given = toApplicableEntry(entry);
       const made = given === null ? null : authority.apply(given, ledger.size);
       for (const leaf of made?.leaves ?? []) ledger.append(leaf);
       for (const body of made?.bodies ?? []) bodies.set(hexOf(body.hash), body);
     }
   }
   if (ledger.size < published.size) return null;
-  const { root } = await asked<TreeHead>((done) => ledger.headAt(published.size, done));
+  const { root } = await promisifyCall<TreeHead>((done) => ledger.headAt(published.size, done));
   return equalBytes(root, published.root) ? bodies : null;
 }

@@ -1,12 +1,12 @@
 /** The audit log in a copied data directory, read like that of a running node: evidence may be needed when no node runs any more. */
 
 import { Ledger } from '../../audit/ledger.js';
-import type { LedgerImage } from '../../audit/storage.js';
+import type { LedgerSnapshot } from '../../audit/storage.js';
 import type { DetachedBody } from '../../audit/types.js';
 import type { Authority } from '../../authority/api.js';
 import { restoreAuthority } from '../../authority/authority.js';
 import { statementCodec } from '../../authority/audits/statements.js';
-import { asked, Backup, isBackup, openForInspection } from '../../store/index.js';
+import { promisifyCall, Backup, isBackup, openForInspection } from '../../store/index.js';
 import { hexOf } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
@@ -43,12 +43,12 @@ interface NamedDevice {
 /** Nothing is written into the directory: its databases are opened on a private copy. @throws StoreError */
 export async function withDirectoryLog<T>(path: string, work: (log: CopiedLog) => Promise<T>): Promise<T> {
   requireDataDirectory(path);
-  if (isBackup(path)) return work(await logIn(await Backup.open(path)));
+  if (isBackup(path)) return work(await openCopiedLog(await Backup.open(path)));
   return withScratch('taa-log-', async (copy) => {
     copyInto(copy, path);
     const directory = await openForInspection(copy);
     try {
-      return await work(await logIn(directory));
+      return await work(await openCopiedLog(directory));
     } finally {
       await directory.close();
     }
@@ -61,7 +61,7 @@ type Stored = Pick<Backup, 'ledger' | 'log' | 'genesis'>;
 /** The ledger as the node wrote it, completed with what it had committed after that. */
 async function latestOf(
   { ledger: store, log, genesis }: Stored,
-  image: LedgerImage,
+  image: LedgerSnapshot,
 ): Promise<LedgerState & { readonly bodies: ReadonlyMap<string, DetachedBody> }> {
   const written = (): LedgerState => ({
     ledger: Ledger.restore(image, store),
@@ -72,7 +72,7 @@ async function latestOf(
     appliedIndex: image.appliedIndex,
   });
   const state = written();
-  const newest = await asked<Uint8Array | null>((done) => store.newestCheckpoint(done));
+  const newest = await promisifyCall<Uint8Array | null>((done) => store.newestCheckpoint(done));
   const published = newest === null ? null : checkpointIn(newest);
   if (published === null || published.size <= image.size) return { ...state, bodies: new Map() };
   // `taactl audit verify` reports what is wrong with a log.
@@ -80,15 +80,15 @@ async function latestOf(
   return bodies === null ? { ...written(), bodies: new Map() } : { ...state, bodies };
 }
 
-async function logIn(directory: Stored): Promise<CopiedLog> {
+async function openCopiedLog(directory: Stored): Promise<CopiedLog> {
   const { ledger: store } = directory;
-  const image = await asked<LedgerImage | null>((done) => store.loadImage(done));
+  const image = await promisifyCall<LedgerSnapshot | null>((done) => store.loadImage(done));
   if (image === null) throw new RpcError('NOT_FOUND', 'the ledger of this directory is empty');
   const { ledger, authority, bodies } = await latestOf(directory, image);
   const { size } = ledger;
   const read = (start: number, count: number): Promise<readonly Uint8Array[]> =>
-    asked((done) => ledger.leaves(start, Math.min(count, size - start), done));
-  const newest = await asked<Uint8Array | null>((done) => store.newestCheckpoint(done));
+    promisifyCall((done) => ledger.leaves(start, Math.min(count, size - start), done));
+  const newest = await promisifyCall<Uint8Array | null>((done) => store.newestCheckpoint(done));
   return {
     authority,
     genesis: verifyGenesis(directory.genesis, nodeVerifier).genesis,
@@ -102,7 +102,7 @@ async function logIn(directory: Stored): Promise<CopiedLog> {
         for (const leaf of await read(index, Math.min(PAGE, end - index))) yield { index: index++, leaf };
     },
     checkpoint: async (minSize) => {
-      const note = await asked<Uint8Array | null>((done) => store.readCheckpoint(minSize ?? 0, done));
+      const note = await promisifyCall<Uint8Array | null>((done) => store.readCheckpoint(minSize ?? 0, done));
       const covered = note === null ? Infinity : checkpointIn(note).size;
       if (note === null || covered > size)
         throw new RpcError('NOT_YET_PUBLISHED', 'no checkpoint in this directory covers the record');
@@ -111,12 +111,13 @@ async function logIn(directory: Stored): Promise<CopiedLog> {
       return { note, size: covered, members };
     },
     inclusionProof: async (index, of) => ({
-      leaf: await asked<Uint8Array>((done) => ledger.leaf(index, done)),
-      path: await asked<readonly Uint8Array[]>((done) => ledger.inclusionProof(index, of, done)),
+      leaf: await promisifyCall<Uint8Array>((done) => ledger.leaf(index, done)),
+      path: await promisifyCall<readonly Uint8Array[]>((done) => ledger.inclusionProof(index, of, done)),
     }),
     body: async (hash) => {
       const found =
-        bodies.get(hexOf(hash)) ?? (await asked<DetachedBody | null>((done) => store.readBody(hash, done)));
+        bodies.get(hexOf(hash)) ??
+        (await promisifyCall<DetachedBody | null>((done) => store.readBody(hash, done)));
       if (found === null) throw new RpcError('NOT_FOUND', 'this body is not in the directory');
       return { salt: found.salt, body: found.bytes };
     },

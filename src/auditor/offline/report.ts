@@ -27,7 +27,7 @@ export interface DirectoryReport extends AuditReport {
 }
 
 const emptyHead = { size: 0, root: new Uint8Array(32) };
-const nothing: RecordCounts = {
+const emptyCounts: RecordCounts = {
   records: 0,
   byType: {},
   certificates: 0,
@@ -38,12 +38,12 @@ const nothing: RecordCounts = {
 };
 
 /** The report of a directory that could not be opened. */
-export function unopened(finding: AuditFinding): DirectoryReport {
+export function unopenedReport(finding: AuditFinding): DirectoryReport {
   return {
     verdict: verdictOf([finding]),
     head: emptyHead,
     published: 0,
-    records: nothing,
+    records: emptyCounts,
     findings: [finding],
     directory: null,
     log: null,
@@ -53,7 +53,7 @@ export function unopened(finding: AuditFinding): DirectoryReport {
 }
 
 /** Errors that prevent verification but are not damage. The operator can remove their causes. */
-const cannotSay: readonly StoreErrorCode[] = [
+const inconclusiveCodes: readonly StoreErrorCode[] = [
   'BACKUP_NOT_FOUND',
   'BACKUP_NEWER_VERSION',
   'DIRECTORY_NEWER_VERSION',
@@ -71,5 +71,7 @@ export function storeFinding(error: unknown, copy: string, path: string): AuditF
   const text = error.message.replaceAll(copy, path);
   // It has an identity file, so it is a data directory that has lost its VERSION.
   if (error.code === 'DIRECTORY_NOT_FOUND') return damage('DIRECTORY_DAMAGED', join(path, 'VERSION'), text);
-  return cannotSay.includes(error.code) ? gap(error.code, path, text) : damage(error.code, path, text);
+  return inconclusiveCodes.includes(error.code)
+    ? gap(error.code, path, text)
+    : damage(error.code, path, text);
 }

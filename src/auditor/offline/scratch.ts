@@ -10,9 +10,9 @@ import { openScratch, StoreError, type Scratch } from '../../store/index.js';
 export async function withScratch<T>(
   prefix: string,
   work: (directory: string) => Promise<T>,
-  ending?: () => void,
+  stopWriters?: () => void,
 ): Promise<T> {
-  const { directory, remove } = opened(prefix, ending);
+  const { directory, remove } = createScratch(prefix, stopWriters);
   try {
     return await work(directory);
   } finally {
@@ -20,9 +20,9 @@ export async function withScratch<T>(
   }
 }
 
-function opened(prefix: string, ending?: () => void): Scratch {
+function createScratch(prefix: string, stopWriters?: () => void): Scratch {
   try {
-    return openScratch(prefix, undefined, ending);
+    return openScratch(prefix, undefined, stopWriters);
   } catch (cause) {
     throw new StoreError(
       'DIRECTORY_UNUSABLE',

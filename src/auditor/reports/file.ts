@@ -2,7 +2,7 @@
 
 import type { MonthlyReport } from '../../report/core/format.js';
 import type { DerivedReport } from '../../report/derive.js';
-import { namesInLog } from '../../report/log-names.js';
+import { readReportNames } from '../../report/log-names.js';
 import { csvOf } from '../../report/rendering/csv.js';
 import { madeAt } from '../../report/rendering/figures.js';
 import { fontWarning } from '../../report/rendering/font.js';
@@ -10,38 +10,41 @@ import { htmlOf } from '../../report/rendering/html.js';
 import { textOf } from '../../report/rendering/page.js';
 import { reportPage } from '../../report/rendering/report-page.js';
 import { subjectOf } from '../../operator/units.js';
-import type { Reports } from './log.js';
+import type { ReportSource } from './log.js';
 import type { Language } from '../../base/language.js';
 
-export interface FileWanted {
+export interface ReportFileOptions {
   readonly format: 'pdf' | 'html' | 'csv' | 'cbor';
   readonly language?: Language | undefined;
   readonly issuer?: string | undefined;
 }
 
 /** The present names, which a later record may have changed. */
-export async function namesIn(log: Reports, report: MonthlyReport): ReturnType<typeof namesInLog> {
-  const { names, language } = await namesInLog(log.upTo(log.size), log.body, report, subjectOf);
+export async function fetchReportNames(
+  log: ReportSource,
+  report: MonthlyReport,
+): ReturnType<typeof readReportNames> {
+  const { names, language } = await readReportNames(log.upTo(log.size), log.body, report, subjectOf);
   return { names: { ...names, issuer: (await log.issuer()) || names.issuer }, language };
 }
 
-export interface Rendered {
+export interface RenderedReport {
   readonly contents: Uint8Array | string;
   /** A warning about characters that the file cannot show; null if there are none. */
   readonly warning: string | null;
 }
 
-export async function renderedReport(
+export async function renderReportFile(
   { report, hash, file }: Pick<DerivedReport, 'report' | 'hash' | 'file'>,
-  findNames: () => ReturnType<typeof namesInLog>,
-  { format, language, issuer }: FileWanted,
-): Promise<Rendered> {
+  findNames: () => ReturnType<typeof readReportNames>,
+  { format, language, issuer }: ReportFileOptions,
+): Promise<RenderedReport> {
   if (format === 'cbor') return { contents: file, warning: null };
   const found = await findNames();
   const names = { ...found.names, issuer: issuer ?? found.names.issuer };
-  const spoken = language ?? found.language;
-  if (format === 'csv') return { contents: csvOf(report, hash, names, spoken), warning: null };
-  const page = reportPage(report, hash, names, spoken);
+  const outputLanguage = language ?? found.language;
+  if (format === 'csv') return { contents: csvOf(report, hash, names, outputLanguage), warning: null };
+  const page = reportPage(report, hash, names, outputLanguage);
   if (format === 'html') return { contents: htmlOf(page), warning: null };
   const { pdfOf } = await import('../../report/rendering/pdf.js');
   return { contents: await pdfOf(page, madeAt(report)), warning: fontWarning(textOf(page)) };

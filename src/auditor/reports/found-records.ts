@@ -6,15 +6,15 @@ import { firstAt } from '../../report/scan.js';
 import { RpcError } from '../../wire/rpc-error.js';
 
 /** @param scanned the same log, scanned as a fallback if no node has its history ready */
-export const withFoundRecords = (scanned: ReportLog, reader: Pick<LogReader, 'find'>): ReportLog => ({
+export const withIndexedRecords = (scanned: ReportLog, reader: Pick<LogReader, 'find'>): ReportLog => ({
   ...scanned,
   records: async function* (types, from) {
     const start = 'leaf' in from ? from.leaf : await firstAt(scanned.leaf, from.time, scanned.size);
-    yield* (await found(reader, types, start, scanned.size)) ?? scanned.records(types, { leaf: start });
+    yield* (await findIndexed(reader, types, start, scanned.size)) ?? scanned.records(types, { leaf: start });
   },
 });
 
-async function found(
+async function findIndexed(
   reader: Pick<LogReader, 'find'>,
   types: readonly string[],
   start: number,

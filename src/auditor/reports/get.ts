@@ -5,18 +5,18 @@ import { decodeReport, reportHash } from '../../report/core/format.js';
 import type { DerivedReport } from '../../report/derive.js';
 import { formatMonth } from '../../time/month.js';
 import type { Genesis } from '../../verify/genesis.js';
-import type { FileWanted, Rendered } from './file.js';
-import type { Connected } from '../../operator/connection.js';
+import type { ReportFileOptions, RenderedReport } from './file.js';
+import type { ClusterAccess } from '../../operator/connection.js';
 import { CliError, exitCodes } from '../../operator/errors.js';
-import { reportsIn, type ReportRecord, type Reports } from './log.js';
+import { listReportRecords, type ReportRecord, type ReportSource } from './log.js';
 import { ownNames, ownReport, type WantedReport } from './own-reports.js';
 
 /** @throws CliError if there is no such report */
-export async function recordWanted(
-  log: Reports,
+export async function findReportRecord(
+  log: ReportSource,
   { subscriber: of, month: on, number: wanted }: WantedReport,
 ) {
-  const all = (await reportsIn(log)).filter((each) => each.subscriber === of && each.month === on);
+  const all = (await listReportRecords(log)).filter((each) => each.subscriber === of && each.month === on);
   const found = wanted === null ? all.at(-1) : all.find((each) => each.number === wanted);
   if (found !== undefined) return found;
   const which = wanted === null || all.length === 0 ? 'no report' : `no report of number ${wanted}`;
@@ -28,7 +28,7 @@ export async function recordWanted(
 }
 
 /** Derives the report again from the log, up to the size that the record names. */
-export async function derivedAgain(log: Reports, record: ReportRecord): Promise<DerivedReport> {
+export async function rederiveReport(log: ReportSource, record: ReportRecord): Promise<DerivedReport> {
   const { deriveReport } = await import('../../report/derive.js');
   const derived = await deriveReport(log.upTo(record.size), record);
   if (typeof derived !== 'string') return derived;
@@ -39,7 +39,7 @@ export async function derivedAgain(log: Reports, record: ReportRecord): Promise<
   );
 }
 
-export const differs = (record: ReportRecord, derived: Pick<DerivedReport, 'hash'>): CliError =>
+export const reportDiffersError = (record: ReportRecord, derived: Pick<DerivedReport, 'hash'>): CliError =>
   new CliError(
     exitCodes.verificationFailed,
     'REPORT_DIFFERS',
@@ -50,36 +50,40 @@ export const differs = (record: ReportRecord, derived: Pick<DerivedReport, 'hash
 export const fileNameOf = ({ subscriber, month }: WantedReport, number: number, format: string): string =>
   `report-${subscriber.replace(/[^\w.-]/g, '_')}-${formatMonth(month)}-${number}.${format}`;
 
-interface Obtained extends Rendered {
+interface ReportFile extends RenderedReport {
   readonly record: Pick<ReportRecord, 'number' | 'hash' | 'confirmedBy'>;
   /** The receipt that signs these contents; null if there is none. */
   readonly receipt: Uint8Array | null;
 }
 
-export async function fromLog(log: Reports, wanted: WantedReport, as: FileWanted): Promise<Obtained> {
-  const record = await recordWanted(log, wanted);
+export async function reportFromLog(
+  log: ReportSource,
+  wanted: WantedReport,
+  as: ReportFileOptions,
+): Promise<ReportFile> {
+  const record = await findReportRecord(log, wanted);
   // A report that a second site has confirmed need not be derived a third time, which would read the whole month.
   const file = record.confirmedBy === null ? null : await log.document(record.document);
   const derived =
     file === null
-      ? await derivedAgain(log, record)
+      ? await rederiveReport(log, record)
       : { file, hash: reportHash(file), report: decodeReport(file) };
-  if (!equalBytes(derived.hash, record.hash)) throw differs(record, derived);
-  const { namesIn, renderedReport } = await import('./file.js');
-  const rendered = await renderedReport(derived, () => namesIn(log, derived.report), as);
+  if (!equalBytes(derived.hash, record.hash)) throw reportDiffersError(record, derived);
+  const { fetchReportNames, renderReportFile } = await import('./file.js');
+  const rendered = await renderReportFile(derived, () => fetchReportNames(log, derived.report), as);
   return { record, ...rendered, receipt: null };
 }
 
-export async function fromNode(
-  connected: Connected,
+export async function reportFromNode(
+  connected: ClusterAccess,
   wanted: WantedReport,
-  as: FileWanted,
+  as: ReportFileOptions,
   trusted: () => Promise<Genesis>,
-): Promise<Obtained> {
+): Promise<ReportFile> {
   const record = await ownReport(connected, wanted, trusted);
   const { bytes: file, hash, receipt } = record;
   const report = decodeReport(file);
-  const { renderedReport } = await import('./file.js');
-  const rendered = await renderedReport({ report, hash, file }, () => ownNames(connected, report), as);
+  const { renderReportFile } = await import('./file.js');
+  const rendered = await renderReportFile({ report, hash, file }, () => ownNames(connected, report), as);
   return { record, ...rendered, receipt: as.format === 'cbor' ? receipt : null };
 }

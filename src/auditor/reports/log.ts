@@ -10,7 +10,7 @@ import { RpcError } from '../../wire/rpc-error.js';
 import type { DirectoryLog } from '../offline/log.js';
 import type { Connection } from '../../operator/connection.js';
 
-export interface Reports {
+export interface ReportSource {
   readonly size: number;
   readonly upTo: (size: number) => ReportLog;
   readonly body: ReadBody;
@@ -23,23 +23,25 @@ export interface Reports {
 /** How many leaves a node sends in one response. */
 const PAGE = 256;
 
-export async function reportsAt(connection: Connection): Promise<Reports> {
+export async function clusterReportSource(connection: Connection): Promise<ReportSource> {
   await connection.askNewest();
   const { LogReader } = await import('../../operator/log-reader.js');
   const { fetchDocument } = await import('../../operator/documents.js');
-  const { withFoundRecords } = await import('./found-records.js');
+  const { withIndexedRecords } = await import('./found-records.js');
   const reader = new LogReader(connection);
-  const scanned = await reportsOf(reader);
+  const scanned = await scannedReportSource(reader);
   return {
     ...scanned,
     issuer: async () => (await connection.call('GetStatus', {})).value.reportIssuer,
-    upTo: (size) => withFoundRecords(scanned.upTo(size), reader),
+    upTo: (size) => withIndexedRecords(scanned.upTo(size), reader),
     // Any failure is harmless, because the report can still be derived.
     document: (hash) => fetchDocument(connection, hash).catch(() => null),
   };
 }
 
-export async function reportsOf(log: Pick<DirectoryLog, 'size' | 'page' | 'body'>): Promise<Reports> {
+export async function scannedReportSource(
+  log: Pick<DirectoryLog, 'size' | 'page' | 'body'>,
+): Promise<ReportSource> {
   const { scannedLog } = await import('../../report/scan.js');
   // A search by time reads single leaves; everything else reads whole pages.
   const read = (start: number, count: number) => log.page(start, count === 1 ? 1 : PAGE);
@@ -75,7 +77,7 @@ export interface ReportRecord {
 }
 
 /** All reports on record, oldest first. */
-export async function reportsIn(log: Reports): Promise<readonly ReportRecord[]> {
+export async function listReportRecords(log: ReportSource): Promise<readonly ReportRecord[]> {
   const found = new Map<number, ReportRecord>();
   const types = ['report', 'reportConfirmed', 'reportDisputed'];
   for await (const { index, leaf } of log.upTo(log.size).records(types, { leaf: 0 })) {

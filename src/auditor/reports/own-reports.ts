@@ -14,16 +14,16 @@ import { parseIdentity } from '../../verify/identity.js';
 import { verifyReport, type VerifiedReport } from '../../verify/report-receipt.js';
 import { collectReport } from '../../wire/report-parts.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import type { Connected } from '../../operator/connection.js';
+import type { ClusterAccess } from '../../operator/connection.js';
 import { CliError, exitCodes } from '../../operator/errors.js';
-import { clientsOf } from '../../operator/answers.js';
-import { unitsOf, subjectOf } from '../../operator/units.js';
+import { fetchClients } from '../../operator/answers.js';
+import { fetchUnits, subjectOf } from '../../operator/units.js';
 import type { ReportRecord } from './log.js';
 import type { Language } from '../../base/language.js';
 
 /** @param named the subscriber whom the person asks for, if any @throws CliError if that is not their own */
 export async function ownReports(
-  { connection }: Connected,
+  { connection }: ClusterAccess,
   named: string | undefined,
 ): Promise<readonly Omit<ReportRecord, 'size' | 'document'>[]> {
   await connection.askNewest();
@@ -69,7 +69,7 @@ export function requireSigned(
 
 /** Fetches a report and verifies its receipt. */
 export async function ownReport(
-  connected: Connected,
+  connected: ClusterAccess,
   wanted: WantedReport,
   trusted: () => Promise<Genesis>,
 ): Promise<SignedReport & VerifiedReport> {
@@ -85,12 +85,12 @@ export async function ownReport(
 
 /** The names that the pages of a report show, as they are now. */
 export async function ownNames(
-  connected: Connected,
+  connected: ClusterAccess,
   report: MonthlyReport,
 ): Promise<{ readonly names: ReportNames; readonly language: Language }> {
   const devices = new Map<string, DeviceNames>();
-  for (const { device, identity, units } of await clientsOf(connected, '')) {
-    const certificates = await unitsOf(connected, units);
+  for (const { device, identity, units } of await fetchClients(connected, '')) {
+    const certificates = await fetchUnits(connected, units);
     devices.set(device, { name: parseIdentity(identity).name, units: certificates.map(subjectOf) });
   }
   const notes = new Map<string, string>();
@@ -115,7 +115,7 @@ export async function ownNames(
  * Null if the body is no longer kept.
  * @throws CliError if the body does not match the hash
  */
-async function bodyOf({ connection }: Connected, hash: Uint8Array): Promise<Uint8Array | null> {
+async function bodyOf({ connection }: ClusterAccess, hash: Uint8Array): Promise<Uint8Array | null> {
   try {
     const { value, node } = await connection.call('GetBody', { hash });
     if (equalBytes(sha256(concat([value.salt, value.body])), hash)) return new Uint8Array(value.body);

@@ -15,10 +15,10 @@ import type { PersonOrder } from '../../verify/members/person-orders.js';
 import type { Approval, Approvals } from '../model.js';
 
 /** One signature is enough. Administrators vote on orders that began to wait while more signatures were required. */
-export const ALONE: Approval = { signatures: 1, roles: ['admin'] };
+export const SINGLE_SIGNATURE: Approval = { signatures: 1, roles: ['admin'] };
 
 /** The approval that an order requires. */
-export interface Question {
+export interface ApprovalRequirement {
   readonly approval: Approval;
   /** The order itself if it is about a person; otherwise null. */
   readonly about: PersonOrder | null;
@@ -26,16 +26,20 @@ export interface Question {
 
 const hasRole = ({ role }: Person, { roles }: Approval): boolean => roles.some((allowed) => allowed === role);
 
-export const mayApprove = (person: Person, { approval, about }: Question): boolean =>
+export const mayApprove = (person: Person, { approval, about }: ApprovalRequirement): boolean =>
   hasRole(person, approval) &&
   person.name !== about?.name &&
   (!person.suspended || (person.unconfirmed === true && about !== null));
 
 /** The people who may approve an order that `by` proposes. */
-export const approversOf = (question: Question, people: People, by: string): People =>
-  people.filter((person) => person.name !== by && mayApprove(person, question));
+export const approversOf = (requirement: ApprovalRequirement, people: People, by: string): People =>
+  people.filter((person) => person.name !== by && mayApprove(person, requirement));
 
-export function signaturesNeeded({ approval, about }: Question, people: People, by: string): number {
+export function signaturesNeeded(
+  { approval, about }: ApprovalRequirement,
+  people: People,
+  by: string,
+): number {
   // The person whom the order is about is counted despite having no vote; otherwise one of two people could replace the other. A person who
   // is being restored is not counted, because the last active person must be able to restore the others.
   const isRestored = (name: string): boolean => about?.command === 'restorePerson' && about.name === name;
@@ -50,15 +54,15 @@ export function signaturesNeeded({ approval, about }: Question, people: People, 
 }
 
 /** Whether an administrator can find enough others to sign. */
-export function canApprove(people: People, { permits = ALONE }: Approvals): boolean {
+export function canApprove(people: People, { permits = SINGLE_SIGNATURE }: Approvals): boolean {
   const able = people.filter((person) => !person.suspended && hasRole(person, permits)).length;
   const others = permits.roles.includes('admin') ? able - 1 : able;
   return others >= permits.signatures - 1;
 }
 
 /** Whether a suspension takes as many signatures as a permission does. */
-export function isGraveSuspension(name: string, people: People, approvals: Approvals): boolean {
-  const { permits = ALONE } = approvals;
+export function suspensionNeedsFullApproval(name: string, people: People, approvals: Approvals): boolean {
+  const { permits = SINGLE_SIGNATURE } = approvals;
   const person = personNamed(people, name);
   if (person === undefined || permits.signatures === 1) return false;
   // Suspending the person again confirms the earlier suspension.
@@ -79,7 +83,7 @@ export function isUnconfirmed(
   order: PersonOrder,
   people: People,
   by: string,
-  { permits = ALONE }: Approvals,
+  { permits = SINGLE_SIGNATURE }: Approvals,
   hasWaited: boolean,
 ): boolean {
   const person = personNamed(people, order.name);

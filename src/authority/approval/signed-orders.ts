@@ -14,28 +14,28 @@ import { personNamed, type Person } from '../../verify/members/people.js';
 import type { OrderCommand } from '../commands/commands.js';
 import {
   detailsOf,
-  givenBy,
+  createOrderContext,
   mayOrder,
-  orderIn,
+  decodeOrderStatement,
   type Order,
   type OrderStatement,
-  type Submitted,
+  type SubmittedOrder,
 } from '../orders/index.js';
-import { dateBackStop, isDated } from '../orders/stop-client.js';
+import { backdateStop, isDated } from '../orders/stop-client.js';
 import { isOrderedStop } from '../recovery/hold.js';
 import { refuse, type CommandOutcome } from '../refusals.js';
 import { MAX_STATEMENTS, nonceKey, type State, type StatementMemory } from '../state.js';
-import type { Turn } from '../apply-context.js';
-import { carryOut, endOvertaken, propose, signaturesFor, voteOn } from './waiting-orders.js';
+import type { ApplyContext } from '../apply-context.js';
+import { executeOrder, endSupersededOrders, propose, signaturesFor, voteOn } from './waiting-orders.js';
 
 /** How far ahead a statement may expire. Also how long after its expiry a stop order that was executed in time may still be recorded. */
-export const MAX_LIFE = 86_400n * NS_PER_S;
+export const MAX_STATEMENT_LIFETIME = 86_400n * NS_PER_S;
 /** The latest instant that a snapshot can hold. */
 const LAST_INSTANT = taiNs((1n << 63n) - 1n);
 
-export function applySigned(turn: Turn, signed: OrderCommand): CommandOutcome {
-  const read = readSigned(turn.state, turn.deps.verifier, signed);
-  return read.ok ? applyStatement(turn, signed, read.signer, read.statement) : read.refusal;
+export function applySigned(context: ApplyContext, signed: OrderCommand): CommandOutcome {
+  const read = readSigned(context.state, context.deps.verifier, signed);
+  return read.ok ? applyStatement(context, signed, read.signer, read.statement) : read.refusal;
 }
 
 type ReadSigned =
@@ -43,19 +43,20 @@ type ReadSigned =
   | { readonly ok: false; readonly refusal: CommandOutcome };
 
 function readSigned(state: State, verifier: SignatureVerifier, signed: OrderCommand): ReadSigned {
-  const no = (...why: Parameters<typeof refuse>): ReadSigned => ({ ok: false, refusal: refuse(...why) });
+  const refused = (...why: Parameters<typeof refuse>): ReadSigned => ({ ok: false, refusal: refuse(...why) });
   const signer = personNamed(state.people.known, signed.signer);
-  if (signer === undefined) return no('SIGNER_UNKNOWN');
-  if (!isAllowed(signed.algorithm, 'command')) return no('ALGORITHM_NOT_ALLOWED');
+  if (signer === undefined) return refused('SIGNER_UNKNOWN');
+  if (!isAllowed(signed.algorithm, 'command')) return refused('ALGORITHM_NOT_ALLOWED');
   // isAllowed knows only names of SignatureAlgorithm for this use.
   const algorithm = signed.algorithm as SignatureAlgorithm;
   const message = orderToBeSigned(signed.statement);
-  if (!verifier.verify(algorithm, signer.spki, message, signed.signature)) return no('SIGNATURE_INVALID');
-  const read = parse(() => orderIn(signed.statement, state.version));
+  if (!verifier.verify(algorithm, signer.spki, message, signed.signature))
+    return refused('SIGNATURE_INVALID');
+  const read = parse(() => decodeOrderStatement(signed.statement, state.version));
   // Checked after the signature, so that only the holder of the key learns that the person is suspended.
   const mayVote = signer.unconfirmed === true && read.ok && 'waiting' in read.value.order;
-  if (signer.suspended && !mayVote) return no('SIGNER_SUSPENDED');
-  if (!read.ok) return no('MALFORMED', `the statement cannot be read: ${read.error.code}`);
+  if (signer.suspended && !mayVote) return refused('SIGNER_SUSPENDED');
+  if (!read.ok) return refused('MALFORMED', `the statement cannot be read: ${read.error.code}`);
   return { ok: true, signer, statement: read.value };
 }
 
@@ -75,9 +76,9 @@ export function orderedStop(
   const isNew = !state.statements.has(nonceKey(nonce));
   // Also true for an unknown device, which cannot be stopped either.
   const device = state.devices.get(order.device)?.device;
-  const stands = device === undefined || (device.stop !== null && isOrderedStop(device.stop));
-  if (cluster !== clusterId || !isNew || expires <= now.earliest || stands) return null;
-  if (isTooLong(statement, now, state)) return null;
+  const isAlreadyStopped = device === undefined || (device.stop !== null && isOrderedStop(device.stop));
+  if (cluster !== clusterId || !isNew || expires <= now.earliest || isAlreadyStopped) return null;
+  if (expiresTooLate(statement, now, state)) return null;
   return { device: order.device, reason: order.reason };
 }
 
@@ -88,104 +89,107 @@ export function orderedStop(
  */
 function lastUse({ order, expires }: OrderStatement): TaiNs {
   if (order.command !== 'stopClient') return expires;
-  return expires > LAST_INSTANT - MAX_LIFE ? LAST_INSTANT : taiNs(expires + MAX_LIFE);
+  return expires > LAST_INSTANT - MAX_STATEMENT_LIFETIME
+    ? LAST_INSTANT
+    : taiNs(expires + MAX_STATEMENT_LIFETIME);
 }
 
 /**
  * From version 6 on, a delayed stop order has the same maximum lifetime as any other order. So two days after any moment, every stop that
  * was executed at that moment is either recorded or never will be.
  */
-const isTooLong = ({ expires }: OrderStatement, happened: TaiInterval, { version }: State): boolean =>
-  version >= 6 && expires - happened.latest > MAX_LIFE;
+const expiresTooLate = ({ expires }: OrderStatement, happened: TaiInterval, { version }: State): boolean =>
+  version >= 6 && expires - happened.latest > MAX_STATEMENT_LIFETIME;
 
 /** For a stop order that a node executed before it could be committed, the time of execution counts. */
-function isExpired(statement: OrderStatement, { time, happened }: Turn): boolean {
+function isExpired(statement: OrderStatement, { time, happened }: ApplyContext): boolean {
   if (happened === undefined) return statement.expires <= time;
   return statement.expires <= happened.earliest || lastUse(statement) <= time;
 }
 
 function applyStatement(
-  turn: Turn,
+  context: ApplyContext,
   signed: OrderCommand,
   signer: Person,
   statement: OrderStatement,
 ): CommandOutcome {
-  const { state, genesis } = turn;
+  const { state, genesis } = context;
   if (statement.cluster !== genesis.clusterId) return refuse('WRONG_CLUSTER');
   const digest = sha256(signed.statement);
   const remembered = state.statements.get(nonceKey(statement.nonce));
   if (remembered !== undefined) {
     if (!equalBytes(remembered.digest, digest)) return refuse('NONCE_REUSED');
-    rememberEarlier(turn, signed, signer, statement, remembered);
+    backdateStopIfEarlier(context, signed, signer, statement, remembered);
     return remembered.outcome;
   }
-  if (turn.happened !== undefined && statement.order.command !== 'stopClient')
+  if (context.happened !== undefined && statement.order.command !== 'stopClient')
     return refuse('MALFORMED', 'only a stop order may be recorded later');
-  if (isExpired(statement, turn)) return refuse('EXPIRED');
-  if (turn.happened !== undefined && isTooLong(statement, turn.happened, state))
+  if (isExpired(statement, context)) return refuse('EXPIRED');
+  if (context.happened !== undefined && expiresTooLate(statement, context.happened, state))
     return refuse('EXPIRY_TOO_FAR');
   // The node that submits the statement may have lost or altered its detached body. That must not use up the statement.
   if (!hasDetails(statement.order, signed)) return refuse('DETAILS_MISMATCH');
-  if (rememberedOf(signer, state) >= MAX_STATEMENTS) return refuse('TOO_MANY_STATEMENTS');
-  const outcome = judgeAndObey(turn, signed, signer, statement);
+  if (countStatementsBy(signer, state) >= MAX_STATEMENTS) return refuse('TOO_MANY_STATEMENTS');
+  const outcome = authoriseAndApply(context, signed, signer, statement);
   // A refused statement is used up as well. Otherwise somebody could keep it and submit it again when it would be accepted.
   state.statements.set(nonceKey(statement.nonce), {
     digest,
     expires: lastUse(statement),
     outcome,
     signer: signer.name,
-    ...(state.version >= 6 && statement.order.command === 'stopClient' ? { since: startOf(turn) } : {}),
+    ...(state.version >= 6 && statement.order.command === 'stopClient' ? { since: startOf(context) } : {}),
   });
   return outcome;
 }
 
-const startOf = ({ happened, time }: Turn): TaiNs => happened?.earliest ?? time;
+const startOf = ({ happened, time }: ApplyContext): TaiNs => happened?.earliest ?? time;
 
 /** Backdates a committed stop order if another node had executed it earlier but could not commit it at the time. */
-function rememberEarlier(
-  turn: Turn,
+function backdateStopIfEarlier(
+  context: ApplyContext,
   signed: OrderCommand,
   signer: Person,
   statement: OrderStatement,
   remembered: StatementMemory,
 ): void {
-  const { state, happened } = turn;
+  const { state, happened } = context;
   const { outcome, since } = remembered;
   const { order, nonce } = statement;
   if (order.command !== 'stopClient' || !isDated(happened) || since === undefined) return;
   if (!outcome.ok || outcome.leaf === null || happened.earliest >= since) return;
-  if (isExpired(statement, turn) || isTooLong(statement, happened, state)) return;
-  dateBackStop(
-    turn,
+  if (isExpired(statement, context) || expiresTooLate(statement, happened, state)) return;
+  backdateStop(
+    context,
     order.device,
-    givenBy(turn, order, submittedBy(turn, signer, signed, nonce)),
+    createOrderContext(context, order, toSubmittedOrder(context, signer, signed, nonce)),
     outcome.leaf,
   );
-  endOvertaken(turn, order);
+  endSupersededOrders(context, order);
   state.statements.set(nonceKey(nonce), { ...remembered, since: happened.earliest });
 }
 
 /** The limit on statements is per person, so that nobody can block the orders of others. */
-function rememberedOf({ name }: Person, { statements }: State): number {
+function countStatementsBy({ name }: Person, { statements }: State): number {
   let count = 0;
   for (const { signer } of statements.values()) if (signer === name) count++;
   return count;
 }
 
-function judgeAndObey(
-  turn: Turn,
+function authoriseAndApply(
+  context: ApplyContext,
   signed: OrderCommand,
   signer: Person,
   statement: OrderStatement,
 ): CommandOutcome {
   // Before the first stamp, cluster time is zero, and every expiry would be too far ahead.
-  if (turn.time > 0n && statement.expires - turn.time > MAX_LIFE) return refuse('EXPIRY_TOO_FAR');
+  if (context.time > 0n && statement.expires - context.time > MAX_STATEMENT_LIFETIME)
+    return refuse('EXPIRY_TOO_FAR');
   if (!mayOrder(signer.role, statement.order.command)) return refuse('ROLE_NOT_ALLOWED');
   const { order, nonce } = statement;
-  const submitted = submittedBy(turn, signer, signed, nonce);
-  return signaturesFor(turn.state, order, signer.name) > 1
-    ? propose(turn, statement, submitted)
-    : carryOut(turn, order, submitted);
+  const submitted = toSubmittedOrder(context, signer, signed, nonce);
+  return signaturesFor(context.state, order, signer.name) > 1
+    ? propose(context, statement, submitted)
+    : executeOrder(context, order, submitted);
 }
 
 function hasDetails(order: Order, { body, bodySalt }: OrderCommand): boolean {
@@ -194,7 +198,12 @@ function hasDetails(order: Order, { body, bodySalt }: OrderCommand): boolean {
   return bodySalt.length === 16 && equalBytes(sha256(concat([bodySalt, body])), named);
 }
 
-const submittedBy = (turn: Turn, by: Person, command: OrderCommand, nonce: Uint8Array): Submitted => {
+const toSubmittedOrder = (
+  context: ApplyContext,
+  by: Person,
+  command: OrderCommand,
+  nonce: Uint8Array,
+): SubmittedOrder => {
   const { signer, algorithm, signature, statement, body, bodySalt } = command;
   return {
     by,
@@ -202,7 +211,7 @@ const submittedBy = (turn: Turn, by: Person, command: OrderCommand, nonce: Uint8
     nonce,
     body,
     bodySalt,
-    vote: (waiting, vote, given) => voteOn(turn, waiting, vote, given),
+    vote: (waiting, vote, given) => voteOn(context, waiting, vote, given),
   };
 };
 

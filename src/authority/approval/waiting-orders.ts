@@ -10,71 +10,75 @@ import { taiNs, NS_PER_S } from '../../time/types.js';
 import { hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { personNamed, type Person } from '../../verify/members/people.js';
-import { approversOf, mayApprove, signaturesNeeded, type Question } from './approvals.js';
+import { approversOf, mayApprove, signaturesNeeded, type ApprovalRequirement } from './approvals.js';
 import { MAX_BODY } from '../file-rules.js';
-import { keepNames, noRoomForNames, type KeptNames } from '../subscribers/names.js';
+import {
+  trackPersonalData,
+  checkPersonalDataLimit,
+  type PersonalDataRef,
+} from '../subscribers/personal-data.js';
 import {
   detailsOf,
-  endedBy,
+  lapseCausedBy,
   namesClient,
-  obey,
-  orderIn,
-  questionOf,
+  applyOrder,
+  decodeOrderStatement,
+  approvalRequirementOf,
   type Lapse,
   type Order,
   type OrderStatement,
-  type Submitted,
+  type SubmittedOrder,
 } from '../orders/index.js';
 import type { Vote, GivenFor } from '../orders/kind.js';
 import { decodeDetails } from '../subscribers/details.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { MAX_WAITING, MAX_WAITING_EACH, type State, type WaitingOrder } from '../state.js';
-import { RecordTooLong, type Turn } from '../apply-context.js';
+import { RecordTooLong, type ApplyContext } from '../apply-context.js';
 
 /** How long an order waits for approval: long enough to outlast a long weekend. */
-export const WAITS = 7n * 86_400n * NS_PER_S;
+export const APPROVAL_TIMEOUT = 7n * 86_400n * NS_PER_S;
 
 /** The total size of the files attached to one person's waiting orders, in bytes. */
 export const MAX_ATTACHED_EACH = MAX_BODY / 4;
 
-const ask = ({ policy, people }: State, order: Order, hasWaited: boolean): Question =>
-  questionOf(order, people.known, policy.approvals ?? {}, hasWaited);
+const requirementFor = ({ policy, people }: State, order: Order, hasWaited: boolean): ApprovalRequirement =>
+  approvalRequirementOf(order, people.known, policy.approvals ?? {}, hasWaited);
 
 /** How many people must sign this order, if `by` proposes it now. */
 export const signaturesFor = (state: State, order: Order, by: string): number =>
-  signaturesNeeded(ask(state, order, false), state.people.known, by);
+  signaturesNeeded(requirementFor(state, order, false), state.people.known, by);
 
 export function propose(
-  turn: Turn,
+  context: ApplyContext,
   { order }: OrderStatement,
-  { by, signed, body, bodySalt }: Submitted,
+  { by, signed, body, bodySalt }: SubmittedOrder,
 ): CommandOutcome {
-  const { state } = turn;
+  const { state } = context;
   const { known } = state.people;
-  const question = ask(state, order, false);
-  const signatures = signaturesNeeded(question, known, by.name);
-  if (approversOf(question, known, by.name).length < signatures - 1) return refuse('TOO_FEW_APPROVERS');
-  const names = namesIn(order, body);
+  const requirement = requirementFor(state, order, false);
+  const signatures = signaturesNeeded(requirement, known, by.name);
+  if (approversOf(requirement, known, by.name).length < signatures - 1) return refuse('TOO_FEW_APPROVERS');
+  const names = personalDataIn(order, body);
   const full =
-    noRoomFor(body, by.name, [...state.people.waiting.values()]) ??
-    (names === null ? null : noRoomForNames(state.register.names, names.hash));
+    checkWaitingLimits(body, by.name, [...state.people.waiting.values()]) ??
+    (names === null ? null : checkPersonalDataLimit(state.register.names, names.hash));
   if (full !== null) return full;
   const digest = sha256(signed.statement);
-  const until = taiNs(turn.time + WAITS);
-  const beside = namesClient(order.command) ? turn.detached(signed.statement) : null;
-  const leaf = turn.record('orderProposed', {
+  const until = taiNs(context.time + APPROVAL_TIMEOUT);
+  const detachedStatement = namesClient(order.command) ? context.detached(signed.statement) : null;
+  const leaf = context.record('orderProposed', {
     command: order.command,
     waiting: digest,
     signatures,
     until,
     ...signed,
-    ...(beside === null ? {} : { statement: undefined, statementHash: beside.hash }),
+    ...(detachedStatement === null ? {} : { statement: undefined, statementHash: detachedStatement.hash }),
   });
-  if (beside !== null) turn.bodies.push(beside);
+  if (detachedStatement !== null) context.bodies.push(detachedStatement);
   // The body is stored now, because the approvers must be able to read it.
   const hash = detailsOf(order);
-  if (hash !== null) turn.bodies.push({ hash, salt: bodySalt, bytes: body });
-  if (names !== null) keepNames(state.register.names, names);
+  if (hash !== null) context.bodies.push({ hash, salt: bodySalt, bytes: body });
+  if (names !== null) trackPersonalData(state.register.names, names);
   state.people.waiting.set(hexOf(digest), { signed, body, bodySalt, leaf, until, approvedBy: [] });
   return accept(leaf);
 }
@@ -83,12 +87,16 @@ export function propose(
  * The personal data in the body, which is stored even if the order is rejected. The body has not been validated yet, so it is decoded here:
  * otherwise such an order could make evidence erasable.
  */
-const namesIn = (order: Order, body: Uint8Array): KeptNames | null =>
+const personalDataIn = (order: Order, body: Uint8Array): PersonalDataRef | null =>
   order.command === 'setSubscriber' && order.details !== null && decodeDetails(body) !== null
     ? { hash: order.details, subscriber: order.subscriber }
     : null;
 
-function noRoomFor(body: Uint8Array, by: string, waiting: readonly WaitingOrder[]): CommandOutcome | null {
+function checkWaitingLimits(
+  body: Uint8Array,
+  by: string,
+  waiting: readonly WaitingOrder[],
+): CommandOutcome | null {
   if (body.length > MAX_ATTACHED_EACH)
     return refuse(
       'TOO_MANY_WAITING',
@@ -105,21 +113,21 @@ function noRoomFor(body: Uint8Array, by: string, waiting: readonly WaitingOrder[
 
 /** See `OrderContext.vote`. */
 export function voteOn(
-  turn: Turn,
+  context: ApplyContext,
   digest: Uint8Array,
   vote: Vote,
   { by, record }: GivenFor<'orderVote'>,
 ): CommandOutcome {
-  const { state } = turn;
+  const { state } = context;
   const key = hexOf(digest);
   const waiting = state.people.waiting.get(key);
-  if (waiting === undefined || waiting.until <= turn.time) return refuse('ORDER_NOT_WAITING');
-  const { order, nonce } = orderIn(waiting.signed.statement, state.version);
-  const question = ask(state, order, true);
-  const fault = faultOfVote(question, waiting, vote, by);
+  if (waiting === undefined || waiting.until <= context.time) return refuse('ORDER_NOT_WAITING');
+  const { order, nonce } = decodeOrderStatement(waiting.signed.statement, state.version);
+  const requirement = requirementFor(state, order, true);
+  const fault = checkVote(requirement, waiting, vote, by);
   if (fault !== null) return fault;
   const approvedBy = [...waiting.approvedBy, by.name];
-  const needed = signaturesNeeded(question, state.people.known, waiting.signed.signer);
+  const needed = signaturesNeeded(requirement, state.people.known, waiting.signed.signer);
   const missing = vote === 'approved' ? Math.max(0, needed - 1 - approvedBy.length) : 0;
   const leaf = record({ proposal: waiting.leaf, missing: missing === 0 ? undefined : missing });
   if (missing > 0) {
@@ -127,11 +135,11 @@ export function voteOn(
     return accept(leaf);
   }
   state.people.waiting.delete(key);
-  return vote === 'approved' ? carryOutWaiting(turn, order, nonce, waiting) : accept(leaf);
+  return vote === 'approved' ? executeWaitingOrder(context, order, nonce, waiting) : accept(leaf);
 }
 
-function faultOfVote(
-  question: Question,
+function checkVote(
+  requirement: ApprovalRequirement,
   { signed, approvedBy }: WaitingOrder,
   vote: Vote,
   by: Person,
@@ -142,21 +150,26 @@ function faultOfVote(
       ? null
       : refuse('ROLE_NOT_ALLOWED', `only ${signed.signer}, who proposed it, withdraws it; others reject it`);
   if (isOwn) return refuse('SIGNED_ALREADY', 'nobody approves or rejects an order of their own; withdraw it');
-  if (question.about?.name === by.name)
+  if (requirement.about?.name === by.name)
     return refuse('OWN_AFFAIRS', 'nobody votes on an order about themselves');
-  if (by.suspended && question.about === null) return refuse('SIGNER_SUSPENDED');
-  if (!mayApprove(by, question)) return refuse('ROLE_NOT_ALLOWED');
+  if (by.suspended && requirement.about === null) return refuse('SIGNER_SUSPENDED');
+  if (!mayApprove(by, requirement)) return refuse('ROLE_NOT_ALLOWED');
   return vote === 'approved' && approvedBy.includes(by.name) ? refuse('SIGNED_ALREADY') : null;
 }
 
 /** Executes the order as if it had been given now. If it is refused, the last approver gets the refusal and the order is dropped. */
-function carryOutWaiting(turn: Turn, order: Order, nonce: Uint8Array, waiting: WaitingOrder): CommandOutcome {
+function executeWaitingOrder(
+  context: ApplyContext,
+  order: Order,
+  nonce: Uint8Array,
+  waiting: WaitingOrder,
+): CommandOutcome {
   const { signed, body, bodySalt, leaf } = waiting;
-  const by = personNamed(turn.state.people.known, signed.signer);
+  const by = personNamed(context.state.people.known, signed.signer);
   if (by === undefined) return refuse('SIGNER_UNKNOWN');
   const vote = (): CommandOutcome => refuse('ORDER_NOT_WAITING', 'a vote never waits');
   try {
-    return carryOut(turn, order, { by, signed, nonce, body, bodySalt, proposal: leaf, vote });
+    return executeOrder(context, order, { by, signed, nonce, body, bodySalt, proposal: leaf, vote });
   } catch (error) {
     if (error instanceof RecordTooLong) return refuse('MALFORMED', error.message);
     throw error;
@@ -164,29 +177,30 @@ function carryOutWaiting(turn: Turn, order: Order, nonce: Uint8Array, waiting: W
 }
 
 /** Executes an order that has all its signatures. */
-export function carryOut(turn: Turn, order: Order, submitted: Submitted): CommandOutcome {
-  const outcome = obey(turn, order, submitted);
-  if (outcome.ok) endOvertaken(turn, order);
+export function executeOrder(context: ApplyContext, order: Order, submitted: SubmittedOrder): CommandOutcome {
+  const outcome = applyOrder(context, order, submitted);
+  if (outcome.ok) endSupersededOrders(context, order);
   return outcome;
 }
 
 /** Ends the waiting orders that `order` supersedes. */
-export const endOvertaken = (turn: Turn, order: Order): void =>
-  end(turn, ({ signed, approvedBy }) =>
-    endedBy(order, orderIn(signed.statement).order, [signed.signer, ...approvedBy]),
+export const endSupersededOrders = (context: ApplyContext, order: Order): void =>
+  endWaitingOrders(context, ({ signed, approvedBy }) =>
+    lapseCausedBy(order, decodeOrderStatement(signed.statement).order, [signed.signer, ...approvedBy]),
   );
 
-export const lapseWaiting = (turn: Turn): void =>
-  end(turn, ({ until }) => (until <= turn.time ? 'EXPIRED' : null));
+export const expireWaitingOrders = (context: ApplyContext): void =>
+  endWaitingOrders(context, ({ until }) => (until <= context.time ? 'EXPIRED' : null));
 
-export const endAllWaiting = (turn: Turn, why: Lapse): void => end(turn, () => why);
+export const endAllWaiting = (context: ApplyContext, why: Lapse): void =>
+  endWaitingOrders(context, () => why);
 
-function end(turn: Turn, why: (waiting: WaitingOrder) => Lapse | null): void {
-  const { waiting } = turn.state.people;
+function endWaitingOrders(context: ApplyContext, why: (waiting: WaitingOrder) => Lapse | null): void {
+  const { waiting } = context.state.people;
   for (const [key, order] of [...waiting].sort(([, a], [, b]) => a.leaf - b.leaf)) {
     const reason = why(order);
     if (reason === null) continue;
-    turn.record('orderLapsed', { proposal: order.leaf, reason });
+    context.record('orderLapsed', { proposal: order.leaf, reason });
     waiting.delete(key);
   }
 }

@@ -5,12 +5,12 @@ import { orNull } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
 import type { WaitingView } from '../api.js';
 import { approversOf, signaturesNeeded } from './approvals.js';
-import { orderIn, questionOf } from '../orders/index.js';
+import { decodeOrderStatement, approvalRequirementOf } from '../orders/index.js';
 import { unenforcedRecovery } from '../recovery/history.js';
 import type { State, WaitingOrder } from '../state.js';
 
 /** See `Authority.waitingOrders`. */
-export const waitingIn = (state: State): readonly WaitingView[] =>
+export const listWaitingOrders = (state: State): readonly WaitingView[] =>
   [...state.people.waiting.values()]
     .filter((order) => !hasEnded(state, order))
     .sort((a, b) => a.leaf - b.leaf)
@@ -22,7 +22,7 @@ const hasEnded = (state: State, { leaf }: WaitingOrder): boolean => leaf < (unen
 /** See `Authority.approvesEndedOrder`. */
 export function approvesEndedOrder(state: State, statement: Uint8Array): boolean {
   if (unenforcedRecovery(state) === null) return false;
-  const order = orNull(() => orderIn(statement, state.version))?.order;
+  const order = orNull(() => decodeOrderStatement(statement, state.version))?.order;
   const waiting =
     order?.command === 'approveOrder' ? state.people.waiting.get(hexOf(order.waiting)) : undefined;
   return waiting !== undefined && hasEnded(state, waiting);
@@ -30,7 +30,7 @@ export function approvesEndedOrder(state: State, statement: Uint8Array): boolean
 
 /** See `Authority.waitingAfter`. */
 export function waitingAfter(state: State, statement: Uint8Array): WaitingView | null {
-  const { order } = orderIn(statement, state.version);
+  const { order } = decodeOrderStatement(statement, state.version);
   const digest = order.command === 'approveOrder' ? order.waiting : sha256(statement);
   const found = state.people.waiting.get(hexOf(digest));
   return found === undefined ? null : viewOf(state, found);
@@ -40,15 +40,15 @@ function viewOf(
   { version, people: { known }, policy }: State,
   { signed: { statement, signer }, leaf, until, approvedBy }: WaitingOrder,
 ): WaitingView {
-  const { order } = orderIn(statement, version);
-  const question = questionOf(order, known, policy.approvals ?? {}, true);
+  const { order } = decodeOrderStatement(statement, version);
+  const requirement = approvalRequirementOf(order, known, policy.approvals ?? {}, true);
   return {
     leaf,
     command: order.command,
     signer,
     approvedBy,
-    signatures: signaturesNeeded(question, known, signer),
-    approvers: approversOf(question, known, signer)
+    signatures: signaturesNeeded(requirement, known, signer),
+    approvers: approversOf(requirement, known, signer)
       .map(({ name }) => name)
       .filter((name) => !approvedBy.includes(name)),
     until,

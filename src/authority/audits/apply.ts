@@ -13,7 +13,7 @@ import type { Member } from '../../verify/members/membership.js';
 import { leafHash } from '../../verify/log/merkle.js';
 import { confirmedBy } from './issuance.js';
 import { memberInForce } from '../members/members.js';
-import { isSpent } from '../members/revoked-keys.js';
+import { isKeyRetired } from '../members/retired-keys.js';
 import type { Audit, AuditOutcome, Device, Judgement, MeasurementFacts, PolicyTerms } from '../model.js';
 import { encodeAuditPolicy } from '../policy.js';
 import { nextAudit } from '../recovery/numbers.js';
@@ -31,23 +31,23 @@ import {
   type SessionState,
   type State,
 } from '../state.js';
-import { audited, standingFields } from './standing.js';
+import { withAudit, standingFields } from './device-standing.js';
 import { contentOf, wasSignerValid, type StatementCodec } from './statements.js';
 import { factsBody } from './measurement-facts.js';
-import type { Testimony } from '../commands/node-commands.js';
+import type { NodeCommand } from '../commands/node-commands.js';
 import { deviceFailed, devicePassed } from '../subscribers/alerts.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 import { bestSample, clockReason, judge, measuredAt, type InconclusiveReason } from './verdict.js';
 import { interruptionAt } from '../subscribers/interruption-state.js';
 import type { RecordFields } from '../records.js';
 
-type Of<K extends Testimony['kind']> = Extract<Testimony, { kind: K }>;
+type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
 
 // ---- measured ------------------------------------------------------------------------------------------------------
 
-export function applyMeasure(turn: Turn, { facts }: Of<'measure'>): CommandOutcome {
-  const { state } = turn;
-  const member = memberOf(turn);
+export function applyMeasure(context: ApplyContext, { facts }: Of<'measure'>): CommandOutcome {
+  const { state } = context;
+  const member = memberOf(context);
   if (member?.kind !== 'full') return refuse('NODE_IS_WITNESS');
   if (interruptionAt(state, member.site) !== undefined) return refuse('SERVICE_SUSPENDED');
   const entry = state.devices.get(facts.device);
@@ -55,23 +55,23 @@ export function applyMeasure(turn: Turn, { facts }: Of<'measure'>): CommandOutco
   const known = auditOfRequest(state, facts.device, facts.session, facts.request);
   if (known !== undefined) {
     const same =
-      known.node === turn.node && equalBytes(encode(factsBody(known.facts)), encode(factsBody(facts)));
+      known.node === context.node && equalBytes(encode(factsBody(known.facts)), encode(factsBody(facts)));
     return same ? accept(known.leaf) : refuse('REQUEST_REUSED');
   }
-  const session = sessionOf(turn, entry, facts);
+  const session = sessionOf(context, entry, facts);
   if (facts.request <= session.lastRequest) return refuse('REQUEST_FORGOTTEN');
   if (pendingOf(state, ({ device }) => device === facts.device).length >= MAX_PENDING) {
     return refuse('TOO_MANY_PENDING');
   }
-  if (!isVouchedFor(turn, entry, facts)) return refuse('NOT_SIGNED_BY_DEVICE');
-  if (isAhead(turn, facts)) return refuse('DATED_AHEAD');
-  const audit = recordMeasurement(turn, entry, facts);
-  entry.device = audited(state, entry.device, audit);
+  if (!isSignedByDevice(context, entry, facts)) return refuse('NOT_SIGNED_BY_DEVICE');
+  if (isAhead(context, facts)) return refuse('DATED_AHEAD');
+  const audit = recordMeasurement(context, entry, facts);
+  entry.device = withAudit(state, entry.device, audit);
   entry.sessions = sessionsWith(entry, session, facts.request);
   if (audit.outcome === null) addPending(state, audit);
-  else remember(entry, audit);
-  turn.events.push({ kind: 'measured', audit });
-  if (audit.judgement.verdict === 'fail') deviceFailed(turn, audit);
+  else rememberFinishedAudit(entry, audit);
+  context.events.push({ kind: 'measured', audit });
+  if (audit.judgement.verdict === 'fail') deviceFailed(context, audit);
   return accept(audit.leaf);
 }
 
@@ -79,7 +79,7 @@ export function applyMeasure(turn: Turn, { facts }: Of<'measure'>): CommandOutco
  * A session begins with its first request signed by the device, not when a node reports that it was opened. Otherwise one node could report
  * so many sessions that the real ones are evicted.
  */
-function sessionOf({ node }: Turn, { sessions }: DeviceState, facts: MeasurementFacts): SessionState {
+function sessionOf({ node }: ApplyContext, { sessions }: DeviceState, facts: MeasurementFacts): SessionState {
   const known = sessions.find(({ id }) => equalBytes(id, facts.session));
   return known ?? { id: facts.session, node, lastRequest: -1 };
 }
@@ -94,11 +94,11 @@ function sessionsWith(
 }
 
 /** Whether the device signed its readings. Otherwise whoever has the keys of one node could certify devices that it never measured. */
-const isVouchedFor = (turn: Turn, { device }: DeviceState, facts: MeasurementFacts): boolean =>
-  isSigned(turn, { node: turn.node, facts }, keysInUse(device));
+const isSignedByDevice = (context: ApplyContext, { device }: DeviceState, facts: MeasurementFacts): boolean =>
+  isSigned(context, { node: context.node, facts }, keysInUse(device));
 
 function isSigned(
-  { genesis, deps }: Turn,
+  { genesis, deps }: ApplyContext,
   { node, facts }: Pick<Audit, 'node' | 'facts'>,
   keys: readonly Uint8Array[],
 ): boolean {
@@ -114,20 +114,20 @@ function isSigned(
  * false reference may once have taken cluster time years ahead, and every honest measurement would then look too old.
  * Verifiers check those dates, because they also have the time-stamps of other nodes (src/verify/certificate/dating.ts).
  */
-function isAhead({ time }: Turn, facts: MeasurementFacts): boolean {
+function isAhead({ time }: ApplyContext, facts: MeasurementFacts): boolean {
   const best = bestSample(facts.samples);
   // Before the first stamp, cluster time is zero.
   if (time === 0n || best === null) return false;
   return isDatedAhead(measuredAt(facts, best), time);
 }
 
-function recordMeasurement(turn: Turn, entry: DeviceState, facts: MeasurementFacts): Audit {
-  const { state } = turn;
+function recordMeasurement(context: ApplyContext, entry: DeviceState, facts: MeasurementFacts): Audit {
+  const { state } = context;
   const { device } = entry;
   const policy = policyFor(state.policy, device);
   const judgement = judgeFor(state, entry, facts);
   const sequence = nextAudit(state.recoveries, device.lastSequence);
-  const leaf = turn.record('measurement', {
+  const leaf = context.record('measurement', {
     ...factsBody(facts),
     sequence,
     policy: encodeAuditPolicy(policy),
@@ -139,15 +139,15 @@ function recordMeasurement(turn: Turn, entry: DeviceState, facts: MeasurementFac
   return {
     device: device.id,
     sequence,
-    node: turn.node,
+    node: context.node,
     leaf,
-    leafHash: leafHash(turn.leaves.at(-1) as Uint8Array),
+    leafHash: leafHash(context.leaves.at(-1) as Uint8Array),
     facts,
     judgement,
     policy,
     policyVersion: state.policy.version,
     terms: termsOf(state),
-    deadline: taiNs(turn.time + policy.voidAfter),
+    deadline: taiNs(context.time + policy.voidAfter),
     stage: 'measured',
     confirmedBy: null,
     outcome: outcomeOf(judgement),
@@ -177,11 +177,11 @@ export function judgeFor(state: State, entry: DeviceState, facts: MeasurementFac
   return judge(facts, {
     policy: policyFor(state.policy, entry.device),
     taaStop: state.policy.taaStop,
-    barred: barOf(entry),
+    barred: blockingReasonOf(entry),
   });
 }
 
-function barOf({ device }: DeviceState): InconclusiveReason | null {
+function blockingReasonOf({ device }: DeviceState): InconclusiveReason | null {
   if (device.stop !== null) return 'CLIENT_STOPPED';
   return device.credentials.every(({ suspended }) => suspended) ? 'CREDENTIAL_SUSPENDED' : null;
 }
@@ -203,16 +203,16 @@ export function auditOfRequest(
 
 // ---- confirmed, issued ---------------------------------------------------------------------------------------------
 
-export function applyConfirm(turn: Turn, command: Of<'confirm'>): CommandOutcome {
-  const found = ownAudit(turn, command);
+export function applyConfirm(context: ApplyContext, command: Of<'confirm'>): CommandOutcome {
+  const found = ownAudit(context, command);
   if (!found.ok) return found.refusal;
   const { audit } = found;
   if (audit.outcome !== null) return refuse('AUDIT_FINISHED');
   if (audit.stage === 'confirmed') return accept(null);
   const { facts } = audit;
-  const by = confirmedBy(turn.state.policy.confirmBy, facts, command);
+  const by = confirmedBy(context.state.policy.confirmBy, facts, command);
   if (!equalBytes(command.run, facts.run) || by === null) return refuse('NOT_CONFIRMED');
-  const leaf = turn.record('confirmation', {
+  const leaf = context.record('confirmation', {
     device: audit.device,
     sequence: audit.sequence,
     measurement: audit.leaf,
@@ -223,13 +223,13 @@ export function applyConfirm(turn: Turn, command: Of<'confirm'>): CommandOutcome
     by,
   });
   const confirmed: Audit = { ...audit, stage: 'confirmed', confirmedBy: by };
-  turn.state.pending.set(auditKey(audit.device, audit.sequence), confirmed);
-  turn.events.push({ kind: 'confirmed', audit: confirmed });
+  context.state.pending.set(auditKey(audit.device, audit.sequence), confirmed);
+  context.events.push({ kind: 'confirmed', audit: confirmed });
   return accept(leaf);
 }
 
-export function applyIssue(turn: Turn, command: Of<'issue'>): CommandOutcome {
-  const found = ownAudit(turn, command);
+export function applyIssue(context: ApplyContext, command: Of<'issue'>): CommandOutcome {
+  const found = ownAudit(context, command);
   if (!found.ok) return found.refusal;
   const { audit } = found;
   if (
@@ -240,8 +240,8 @@ export function applyIssue(turn: Turn, command: Of<'issue'>): CommandOutcome {
   }
   if (audit.outcome !== null) return refuse('AUDIT_FINISHED');
   if (audit.stage !== 'confirmed') return refuse('NOT_CONFIRMED');
-  if (!isCertificateOf(turn, audit, command.der)) return refuse('CERTIFICATE_WRONG');
-  const leaf = turn.record('certificate', {
+  if (!isCertificateOf(context, audit, command.der)) return refuse('CERTIFICATE_WRONG');
+  const leaf = context.record('certificate', {
     device: audit.device,
     sequence: audit.sequence,
     measurement: audit.leaf,
@@ -253,15 +253,15 @@ export function applyIssue(turn: Turn, command: Of<'issue'>): CommandOutcome {
     outcome: { kind: 'certified', leaf },
     certificate: command.der,
   };
-  finish(turn.state, issued);
-  turn.events.push({ kind: 'issued', audit: issued, leaf });
-  devicePassed(turn, issued, leaf);
+  finish(context.state, issued);
+  context.events.push({ kind: 'issued', audit: issued, leaf });
+  devicePassed(context, issued, leaf);
   return accept(leaf);
 }
 
-function isCertificateOf(turn: Turn, audit: Audit, der: Uint8Array): boolean {
-  const { genesis, deps, state } = turn;
-  const member = memberOf(turn);
+function isCertificateOf(context: ApplyContext, audit: Audit, der: Uint8Array): boolean {
+  const { genesis, deps, state } = context;
+  const member = memberOf(context);
   const content = contentToCertify(state, genesis, audit, deps.statements);
   if (member === undefined || content === null) return false;
   return deps.statements.check(der, content, member.issuingCertificate, deps.verifier);
@@ -277,81 +277,81 @@ export function contentToCertify(
   const device = state.devices.get(audit.device)?.device;
   const member = memberInForce(state, audit.node);
   if (device === undefined || member === undefined) return null;
-  if (isSpent(state, member.issuingKey)) return null;
+  if (isKeyRetired(state, member.issuingKey)) return null;
   if (!wasSignerValid(audit, codec.validity(member.issuingCertificate))) return null;
   return contentOf(audit, { clusterId, site: member.site, device }, codec);
 }
 
 // ---- voided --------------------------------------------------------------------------------------------------------
 
-export function applyVoid(turn: Turn, command: Of<'void'>): CommandOutcome {
-  const found = ownAudit(turn, command);
+export function applyVoid(context: ApplyContext, command: Of<'void'>): CommandOutcome {
+  const found = ownAudit(context, command);
   if (!found.ok) return found.refusal;
   const { audit } = found;
   if (audit.outcome?.kind === 'voided' && audit.outcome.reason === command.reason) {
     return accept(audit.outcome.leaf);
   }
   if (audit.outcome !== null) return refuse('AUDIT_FINISHED');
-  return accept(voidAudit(turn, audit, command.reason));
+  return accept(voidAudit(context, audit, command.reason));
 }
 
 /** Voids the audits whose deadline has passed. Runs before the entry's command, which is too late to save them. */
-export function expireAudits(turn: Turn): void {
-  const { state, time } = turn;
+export function expireAudits(context: ApplyContext): void {
+  const { state, time } = context;
   if (state.nextDeadline === null || time < state.nextDeadline) return;
   for (const audit of pendingOf(state, ({ deadline }) => deadline <= time)) {
-    voidAudit(turn, audit, audit.stage === 'measured' ? 'NOT_CONFIRMED' : 'NOT_ISSUED_IN_TIME');
+    voidAudit(context, audit, audit.stage === 'measured' ? 'NOT_CONFIRMED' : 'NOT_ISSUED_IN_TIME');
   }
 }
 
 /** Voids a node's uncertified measurements when its clock can no longer be trusted. */
-export function voidForClock(turn: Turn, to: ClockState): void {
+export function voidForClock(context: ApplyContext, to: ClockState): void {
   const reason = to === 'acquiring' ? null : clockReason(to);
   if (reason === null) return;
-  const lost = ({ node, facts }: Audit): boolean => node === turn.node && !isLater(turn, facts);
-  for (const audit of pendingOf(turn.state, lost)) voidAudit(turn, audit, reason);
+  const lost = ({ node, facts }: Audit): boolean => node === context.node && !isLater(context, facts);
+  for (const audit of pendingOf(context.state, lost)) voidAudit(context, audit, reason);
 }
 
 /**
  * A delayed record of a clock's failure may come when the clock has long recovered. Measurements made since then stay
  * valid.
  */
-function isLater({ happened }: Turn, facts: MeasurementFacts): boolean {
+function isLater({ happened }: ApplyContext, facts: MeasurementFacts): boolean {
   const best = bestSample(facts.samples);
   if (happened === undefined || best === null) return false;
   return measuredAt(facts, best).earliest > happened.latest;
 }
 
 /** A restarted process has another monotonic clock, so what the old one measured can no longer be confirmed. */
-export function voidForRun(turn: Turn, run: Uint8Array): void {
+export function voidForRun(context: ApplyContext, run: Uint8Array): void {
   const lost = ({ node, stage, facts }: Audit): boolean =>
-    node === turn.node && stage === 'measured' && !equalBytes(facts.run, run);
-  for (const audit of pendingOf(turn.state, lost)) voidAudit(turn, audit, 'NOT_CONFIRMED');
+    node === context.node && stage === 'measured' && !equalBytes(facts.run, run);
+  for (const audit of pendingOf(context.state, lost)) voidAudit(context, audit, 'NOT_CONFIRMED');
 }
 
 /** Devices that were stopped get no certificate for earlier measurements either. */
-export function voidForStop(turn: Turn, devices: ReadonlySet<string>): void {
-  for (const audit of pendingOf(turn.state, ({ device }) => devices.has(device)))
-    voidAudit(turn, audit, 'CLIENT_STOPPED');
+export function voidForStop(context: ApplyContext, devices: ReadonlySet<string>): void {
+  for (const audit of pendingOf(context.state, ({ device }) => devices.has(device)))
+    voidAudit(context, audit, 'CLIENT_STOPPED');
 }
 
 /** Voids the audits that were signed with a suspended key of the device, because somebody else may have that key. */
-export function voidForKey(turn: Turn, device: Device): void {
+export function voidForKey(context: ApplyContext, device: Device): void {
   const keys = keysInUse(device);
-  const isSafe = (audit: Audit): boolean => keys.length > 0 && isSigned(turn, audit, keys);
-  for (const audit of pendingOf(turn.state, (pending) => pending.device === device.id && !isSafe(pending)))
-    voidAudit(turn, audit, 'CREDENTIAL_SUSPENDED');
+  const isSafe = (audit: Audit): boolean => keys.length > 0 && isSigned(context, audit, keys);
+  for (const audit of pendingOf(context.state, (pending) => pending.device === device.id && !isSafe(pending)))
+    voidAudit(context, audit, 'CREDENTIAL_SUSPENDED');
 }
 
 /** A node that is no longer a member issues nothing more. */
-export function voidForNode(turn: Turn, node: string): void {
-  for (const audit of pendingOf(turn.state, (pending) => pending.node === node)) {
-    voidAudit(turn, audit, 'NODE_REMOVED');
+export function voidForNode(context: ApplyContext, node: string): void {
+  for (const audit of pendingOf(context.state, (pending) => pending.node === node)) {
+    voidAudit(context, audit, 'NODE_REMOVED');
   }
 }
 
-function voidAudit(turn: Turn, audit: Audit, reason: string): number {
-  const leaf = turn.record('voided', {
+function voidAudit(context: ApplyContext, audit: Audit, reason: string): number {
+  const leaf = context.record('voided', {
     device: audit.device,
     sequence: audit.sequence,
     measurement: audit.leaf,
@@ -360,22 +360,25 @@ function voidAudit(turn: Turn, audit: Audit, reason: string): number {
     reason,
   });
   const voided: Audit = { ...audit, outcome: { kind: 'voided', leaf, reason } };
-  finish(turn.state, voided);
-  turn.events.push({ kind: 'voided', audit: voided });
+  finish(context.state, voided);
+  context.events.push({ kind: 'voided', audit: voided });
   return leaf;
 }
 
 // ---- shared --------------------------------------------------------------------------------------------------------
 
-const memberOf = (turn: Turn): Member | undefined => memberInForce(turn.state, turn.node);
+const memberOf = (context: ApplyContext): Member | undefined => memberInForce(context.state, context.node);
 
 type OwnAudit =
   { readonly ok: true; readonly audit: Audit } | { readonly ok: false; readonly refusal: CommandOutcome };
 
-function ownAudit(turn: Turn, name: { readonly device: string; readonly sequence: number }): OwnAudit {
-  const audit = findAudit(turn.state, name.device, name.sequence);
+function ownAudit(
+  context: ApplyContext,
+  name: { readonly device: string; readonly sequence: number },
+): OwnAudit {
+  const audit = findAudit(context.state, name.device, name.sequence);
   if (audit === undefined) return { ok: false, refusal: refuse('AUDIT_UNKNOWN') };
-  if (audit.node !== turn.node) return { ok: false, refusal: refuse('NOT_THE_MEASURING_NODE') };
+  if (audit.node !== context.node) return { ok: false, refusal: refuse('NOT_THE_MEASURING_NODE') };
   return { ok: true, audit };
 }
 
@@ -388,7 +391,7 @@ function finish(state: State, audit: Audit): void {
   state.pending.delete(auditKey(audit.device, audit.sequence));
   state.nextDeadline = earliestDeadline(state);
   const entry = state.devices.get(audit.device);
-  if (entry !== undefined) remember(entry, audit);
+  if (entry !== undefined) rememberFinishedAudit(entry, audit);
 }
 
 export function earliestDeadline(state: State): State['nextDeadline'] {
@@ -400,7 +403,7 @@ export function earliestDeadline(state: State): State['nextDeadline'] {
 }
 
 /** Audits may finish out of order. The list stays sorted by sequence number, and the lowest are dropped. */
-function remember(entry: DeviceState, audit: Audit): void {
+function rememberFinishedAudit(entry: DeviceState, audit: Audit): void {
   const { recent } = entry;
   const at = recent.findLastIndex(({ sequence }) => sequence < audit.sequence) + 1;
   const all = [...recent.slice(0, at), audit, ...recent.slice(at)];

@@ -6,19 +6,19 @@ import { voidForKey } from './apply.js';
 import { changeDevice } from './sessions.js';
 import type { Credential } from '../model.js';
 import type { GivenFor } from '../orders/kind.js';
-import { tell } from '../subscribers/outbox.js';
+import { notify } from '../subscribers/outbox.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
-import { restricted, restrictionFields } from './standing.js';
-import type { Turn } from '../apply-context.js';
+import { withRestriction, restrictionFields } from './device-standing.js';
+import type { ApplyContext } from '../apply-context.js';
 
 /** Changes the status of a key. A suspended key can still become compromised; a compromised key is never restored. */
-export function judgeCredential(
-  turn: Turn,
+export function setCredentialStatus(
+  context: ApplyContext,
   { device, spki }: { readonly device: string; readonly spki: Uint8Array },
   verdict: 'suspended' | 'restored' | 'compromised',
   record: GivenFor<'credential'>['record'],
 ): CommandOutcome {
-  const { state } = turn;
+  const { state } = context;
   const entry = state.devices.get(device);
   if (entry === undefined) return refuse('DEVICE_UNKNOWN');
   const { credentials } = entry.device;
@@ -30,14 +30,14 @@ export function judgeCredential(
   if (!compromised && concerned.suspended === suspended) return refuse('CREDENTIAL_UNKNOWN');
   const leaf = record(suspended ? restrictionFields(state, entry.device) : {});
   const judged = { ...concerned, suspended, ...(compromised ? { compromised: true as const } : {}) };
-  if (suspended) entry.device = restricted(state, entry.device);
-  changeDevice(turn, entry, {
+  if (suspended) entry.device = withRestriction(state, entry.device);
+  changeDevice(context, entry, {
     credentials: credentials.map((credential) => (credential === concerned ? judged : credential)),
   });
-  if (suspended) voidForKey(turn, entry.device);
+  if (suspended) voidForKey(context, entry.device);
   if (!compromised) {
     const kind = suspended ? 'keySuspended' : 'keyRestored';
-    tell(turn, { kind, leaf, subscribers: [entry.device.subscriber], facts: { device } });
+    notify(context, { kind, leaf, subscribers: [entry.device.subscriber], facts: { device } });
   }
   return accept(leaf);
 }
@@ -46,17 +46,17 @@ export function judgeCredential(
  * Revokes a compromised key on all other devices that use it.
  * @param order the leaf of the order's record
  */
-export function refuseElsewhere(
-  turn: Turn,
+export function revokeOnOtherDevices(
+  context: ApplyContext,
   { spki, reason }: { readonly spki: Uint8Array; readonly reason: string },
   order: number,
 ): void {
-  const { state } = turn;
+  const { state } = context;
   const isMeant = (key: Credential): boolean => !key.compromised && equalBytes(key.spki, spki);
   const concerned = [...state.devices].filter(([, { device }]) => device.credentials.some(isMeant));
   // Sorted, because a state restored from a snapshot iterates in a different order.
   for (const [device, entry] of concerned.sort(([a], [b]) => compareKeys(a, b))) {
-    turn.record('credential', {
+    context.record('credential', {
       device,
       spki,
       change: 'compromised',
@@ -64,12 +64,12 @@ export function refuseElsewhere(
       extends: order,
       ...restrictionFields(state, entry.device),
     });
-    entry.device = restricted(state, entry.device);
-    changeDevice(turn, entry, {
+    entry.device = withRestriction(state, entry.device);
+    changeDevice(context, entry, {
       credentials: entry.device.credentials.map((key) =>
         isMeant(key) ? { ...key, suspended: true, compromised: true as const } : key,
       ),
     });
-    voidForKey(turn, entry.device);
+    voidForKey(context, entry.device);
   }
 }

@@ -42,12 +42,12 @@ export function nextSteps(
   authority: Authority,
   node: string,
   clock: IssuingClock,
-  alreadyAsked: (audit: Audit, kind: IssuanceStep['kind']) => boolean,
+  isInFlight: (audit: Audit, kind: IssuanceStep['kind']) => boolean,
 ): IssuanceStep[] {
   const steps: IssuanceStep[] = [];
   for (const audit of authority.pending(node)) {
-    const step = stepOf(authority, audit, clock, alreadyAsked);
-    if (step !== null && !alreadyAsked(audit, step.kind)) steps.push(step);
+    const step = stepOf(authority, audit, clock, isInFlight);
+    if (step !== null && !isInFlight(audit, step.kind)) steps.push(step);
   }
   return steps;
 }
@@ -56,7 +56,7 @@ function stepOf(
   authority: Authority,
   audit: Audit,
   clock: IssuingClock,
-  alreadyAsked: (audit: Audit, kind: IssuanceStep['kind']) => boolean,
+  isInFlight: (audit: Audit, kind: IssuanceStep['kind']) => boolean,
 ): IssuanceStep | null {
   switch (audit.stage) {
     case 'measured': {
@@ -67,7 +67,7 @@ function stepOf(
       return clock.mayIssue && by !== null ? { kind: 'confirm', audit } : null;
     }
     case 'confirmed': {
-      if (!clock.mayIssue || alreadyAsked(audit, 'sign')) return null;
+      if (!clock.mayIssue || isInFlight(audit, 'sign')) return null;
       const toBeSigned = authority.toBeSigned(audit);
       return toBeSigned === null
         ? { kind: 'void', audit, reason: 'NOT_ISSUED_IN_TIME' }

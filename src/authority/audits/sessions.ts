@@ -5,22 +5,22 @@ import { isStopSigned } from '../../verify/device-statements.js';
 import type { Device } from '../model.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { keysInUse, type DeviceState } from '../state.js';
-import type { Testimony } from '../commands/node-commands.js';
-import type { Turn } from '../apply-context.js';
+import type { NodeCommand } from '../commands/node-commands.js';
+import type { ApplyContext } from '../apply-context.js';
 
-type Of<K extends Testimony['kind']> = Extract<Testimony, { kind: K }>;
+type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
 
-export function changeDevice(turn: Turn, entry: DeviceState, changes: Partial<Device>): void {
+export function changeDevice(context: ApplyContext, entry: DeviceState, changes: Partial<Device>): void {
   entry.device = { ...entry.device, ...changes };
-  turn.events.push({ kind: 'deviceChanged', device: entry.device });
+  context.events.push({ kind: 'deviceChanged', device: entry.device });
 }
 
 /** A device may continue a session at another node; request numbers keep counting up. */
-export function openSession(turn: Turn, command: Of<'sessionOpen'>): CommandOutcome {
-  const entry = turn.state.devices.get(command.device);
+export function openSession(context: ApplyContext, command: Of<'sessionOpen'>): CommandOutcome {
+  const entry = context.state.devices.get(command.device);
   if (entry === undefined) return refuse('DEVICE_UNKNOWN');
   const known = entry.sessions.find(({ id }) => equalBytes(id, command.session));
-  const leaf = turn.record('sessionOpened', {
+  const leaf = context.record('sessionOpened', {
     device: command.device,
     session: command.session,
     software: command.software,
@@ -28,29 +28,29 @@ export function openSession(turn: Turn, command: Of<'sessionOpen'>): CommandOutc
     resumed: known !== undefined,
   });
   const { device } = entry;
-  turn.events.push({ kind: 'sessionOpened', device, session: command.session, node: turn.node });
+  context.events.push({ kind: 'sessionOpened', device, session: command.session, node: context.node });
   return accept(leaf);
 }
 
 /** Only records the closing. The session stays in the state, so that its requests still take effect only once. */
-export function closeSession(turn: Turn, command: Of<'sessionClose'>): CommandOutcome {
+export function closeSession(context: ApplyContext, command: Of<'sessionClose'>): CommandOutcome {
   const { device, session, reason } = command;
-  return accept(turn.record('sessionClosed', { device, session, reason }));
+  return accept(context.record('sessionClosed', { device, session, reason }));
 }
 
-export function acknowledgeStop(turn: Turn, command: Of<'stopAcknowledged'>): CommandOutcome {
-  const entry = turn.state.devices.get(command.device);
+export function acknowledgeStop(context: ApplyContext, command: Of<'stopAcknowledged'>): CommandOutcome {
+  const entry = context.state.devices.get(command.device);
   if (entry === undefined) return refuse('DEVICE_UNKNOWN');
   const { stop: standing } = entry.device;
   if (standing?.leaf !== command.order) return refuse('STOP_UNKNOWN');
   if (standing.acknowledgedLeaf !== null) return accept(standing.acknowledgedLeaf);
-  const { genesis, deps } = turn;
+  const { genesis, deps } = context;
   if (!isStopSigned(genesis.clusterId, command, keysInUse(entry.device), deps.verifier)) {
     return refuse('NOT_SIGNED_BY_DEVICE');
   }
   const { device, order, statement, signature } = command;
-  const leaf = turn.record('stopAcknowledgement', { device, order, statement, signature });
+  const leaf = context.record('stopAcknowledgement', { device, order, statement, signature });
   entry.device = { ...entry.device, stop: { ...standing, acknowledgedLeaf: leaf } };
-  turn.events.push({ kind: 'stopAcknowledged', device: entry.device });
+  context.events.push({ kind: 'stopAcknowledged', device: entry.device });
   return accept(leaf);
 }

@@ -24,7 +24,7 @@ import {
 import {
   assembleStatement,
   isStatementBy,
-  keptCertificate,
+  parseCertificateCached,
   statementToBeSigned,
 } from '../../verify/certificate/signed-statement.js';
 import { parseCertificate, type Certificate } from '../../base/x509.js';
@@ -76,7 +76,7 @@ export const statementCodec: StatementCodec = {
     assembleStatement(content, signerCertificate, signature),
   signerOf: (der) => readSignedData(der).signer.der,
   check: isStatementBy,
-  validity: keptCertificate,
+  validity: parseCertificateCached,
   keyOf: (der) => readUnitCertificate(der)?.spki ?? null,
   memberFault: (member, { clusterId, trustAnchors, createdAt, taiMinusUtc }, time, verifier) => {
     // Before the first stamp, cluster time is zero. The TAI − UTC of the genesis is precise enough here.

@@ -35,7 +35,7 @@ export type InconclusiveReason =
 export const DRIFT_ALLOWANCE: DurNs = durNs(NS_PER_MS);
 
 /** The limits and conditions by which a measurement is judged. */
-export interface Standard {
+export interface VerdictCriteria {
   readonly policy: Pick<AuditPolicy, 'limit' | 'maxDelay'>;
   /** Bound of TAA − UTC(NICT) beyond which the auditor's own clock is too uncertain for any verdict. */
   readonly taaStop: DurNs;
@@ -43,7 +43,7 @@ export interface Standard {
   readonly barred: InconclusiveReason | null;
 }
 
-export function judge(facts: MeasurementFacts, standard: Standard): Judgement {
+export function judge(facts: MeasurementFacts, criteria: VerdictCriteria): Judgement {
   const best = bestSample(facts.samples);
   if (best === null) {
     const zero: DurNs = durNs(0n);
@@ -64,13 +64,13 @@ export function judge(facts: MeasurementFacts, standard: Standard): Judgement {
     low: durNs(tsaLow + facts.taaLow),
     high: durNs(tsaHigh + facts.taaHigh),
   };
-  const doubt = clockDoubt(facts, standard) ?? readingsDoubt(facts) ?? leapDoubt(facts, best);
+  const doubt = clockDoubt(facts, criteria) ?? readingsDoubt(facts) ?? leapDoubt(facts, best);
   if (doubt !== null) return inconclusive(doubt, bounds);
-  if (bounds.delay > standard.policy.maxDelay) return inconclusive('DELAY_TOO_LONG', bounds);
-  const verdict = decide(bounds.low, bounds.high, standard.policy.limit);
+  if (bounds.delay > criteria.policy.maxDelay) return inconclusive('DELAY_TOO_LONG', bounds);
+  const verdict = decide(bounds.low, bounds.high, criteria.policy.limit);
   if (verdict === 'inconclusive') return inconclusive('OFFSET_NOT_DECIDED', bounds);
   // Checked last, because a certain failure is worth recording even for a stopped device.
-  if (verdict === 'pass' && standard.barred !== null) return inconclusive(standard.barred, bounds);
+  if (verdict === 'pass' && criteria.barred !== null) return inconclusive(criteria.barred, bounds);
   return { verdict, reason: '', ...bounds };
 }
 
@@ -100,7 +100,7 @@ const inconclusive = (reason: InconclusiveReason, bounds: Bounds): Judgement => 
   ...bounds,
 });
 
-function clockDoubt(facts: MeasurementFacts, { taaStop }: Standard): InconclusiveReason | null {
+function clockDoubt(facts: MeasurementFacts, { taaStop }: VerdictCriteria): InconclusiveReason | null {
   const reason = clockReason(facts.clockState);
   if (reason !== null) return reason;
   if (facts.peers === 'disagree') return 'CLOCK_DISPUTED';

@@ -11,10 +11,15 @@ import { CborError, encode, type CborValue } from '../../base/cbor.js';
 import { decodeMap, parse, readMap, type CborReader } from '../../base/cbor-reader.js';
 import type { TaiNs } from '../../time/types.js';
 import { maxBodyOf } from '../file-rules.js';
-import { needsSeal, openSeal, type Opened } from './seal.js';
-import { testimonyKinds, testimonySince6, testimonySince7, type Testimony } from './node-commands.js';
-import { testimonyBody } from './encode.js';
-import { readTestimony } from './decode.js';
+import { needsNodeSignature, decodeSignedCommand, type SignedPayload } from './node-signature.js';
+import {
+  nodeCommandKinds,
+  nodeCommandsSince6,
+  nodeCommandsSince7,
+  type NodeCommand,
+} from './node-commands.js';
+import { nodeCommandBody } from './encode.js';
+import { readNodeCommand } from './decode.js';
 import { readInstant } from './values.js';
 
 /** A person's signed order, as a node submits it. */
@@ -31,7 +36,7 @@ export interface OrderCommand {
   readonly bodySalt: Uint8Array;
 }
 
-export type Command = Testimony | OrderCommand;
+export type Command = NodeCommand | OrderCommand;
 
 /** The TAI interval in which an event happened that could not be committed at the time. */
 export interface Happened {
@@ -46,13 +51,13 @@ export const delayableKinds = [
   'accessDenied',
   'diverged',
   'forkEvidence',
-] as const satisfies readonly Testimony['kind'][];
+] as const satisfies readonly NodeCommand['kind'][];
 
 export const isDelayable = (kind: Command['kind']): boolean =>
   (delayableKinds as readonly string[]).includes(kind);
 
 /** Whether such a command may be part of a signed batch: it must be one that the node signs and that is never recorded late. */
-export const mayStandTogether = (kind: Command['kind']): boolean => needsSeal(kind) && !isDelayable(kind);
+export const isBatchable = (kind: Command['kind']): boolean => needsNodeSignature(kind) && !isDelayable(kind);
 
 export interface CommandEnvelope {
   /** The proposing node. */
@@ -63,7 +68,7 @@ export interface CommandEnvelope {
   /** Only if the command was delayed: one of the delayable kinds or a person's stop order. */
   readonly happened?: Happened | undefined;
   /** The payload and the node's signature, separated. */
-  readonly opened: Opened;
+  readonly opened: SignedPayload;
 }
 
 /** What could be read of a payload that is not a valid command. */
@@ -80,9 +85,9 @@ export type DecodedCommand =
   | { readonly ok: false; readonly unreadable: UnreadableCommand };
 
 const envelopeVersion = 1;
-const kinds = [...testimonyKinds, 'signed'] as const;
-const kindsOf6 = kinds.filter((kind) => !(testimonySince7 as readonly string[]).includes(kind));
-const kindsOf5 = kindsOf6.filter((kind) => !(testimonySince6 as readonly string[]).includes(kind));
+const kinds = [...nodeCommandKinds, 'signed'] as const;
+const kindsOf6 = kinds.filter((kind) => !(nodeCommandsSince7 as readonly string[]).includes(kind));
+const kindsOf5 = kindsOf6.filter((kind) => !(nodeCommandsSince6 as readonly string[]).includes(kind));
 const LIMITS = { maxBytes: 1 << 24, maxDepth: 6 };
 
 /** @throws CborError for a value that CBOR cannot carry, such as a lone surrogate */
@@ -99,7 +104,7 @@ export function encodeCommand(
       kind,
       node,
       nonce,
-      body: testimonyBody(command),
+      body: nodeCommandBody(command),
       happened: happened && { ...happened },
     });
   }
@@ -117,7 +122,7 @@ export function encodeCommand(
 
 /** @param version the state machine version in force: it limits detached bodies */
 export function decodeCommand(bytes: Uint8Array, version: number): DecodedCommand {
-  const opened = openSeal(bytes);
+  const opened = decodeSignedCommand(bytes);
   let seen: Omit<UnreadableCommand, 'error'> = { node: '', nonce: new Uint8Array(0), kind: '' };
   const read = parse(() =>
     decodeMap(
@@ -136,7 +141,7 @@ export function decodeCommand(bytes: Uint8Array, version: number): DecodedComman
         const command =
           kind === 'signed'
             ? readSigned(reader, version)
-            : readTestimonyBody(kind, reader.value('body'), version);
+            : readNodeCommandBody(kind, reader.value('body'), version);
         return { node, nonce, command, happened: readHappened(reader, kind), opened };
       },
       LIMITS,
@@ -160,8 +165,8 @@ function readHappened(reader: CborReader, kind: Command['kind']): Happened | und
   return happened;
 }
 
-const readTestimonyBody = (kind: Testimony['kind'], body: CborValue, version: number): Testimony =>
-  readMap(body, 'body', (reader) => readTestimony(kind, reader, version));
+const readNodeCommandBody = (kind: NodeCommand['kind'], body: CborValue, version: number): NodeCommand =>
+  readMap(body, 'body', (reader) => readNodeCommand(kind, reader, version));
 
 function readSigned(reader: CborReader, version: number): OrderCommand {
   return {

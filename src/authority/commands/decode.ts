@@ -20,25 +20,25 @@ import {
   MAX_NOTICES_SENT,
   noticeOutcomes,
   textLimits,
-  type ClockWitness,
+  type ReportedClockReading,
   type NoticeSent,
-  type ReportFound,
-  type Testimony,
-  type TestimonyKind,
+  type DerivedReportSummary,
+  type NodeCommand,
+  type NodeCommandKind,
 } from './node-commands.js';
 import { readDevice, readInstant, readLength, readMonth, readOffset } from './values.js';
 
 const REASON = /^[A-Z][A-Z0-9_]{0,63}$/;
 
 /** @param version of the state machine in force @throws CborError */
-export const readTestimony = (kind: TestimonyKind, reader: CborReader, version: number): Testimony =>
+export const readNodeCommand = (kind: NodeCommandKind, reader: CborReader, version: number): NodeCommand =>
   readers[kind](reader, version);
 
 const readers: {
-  readonly [Kind in TestimonyKind]: (
+  readonly [Kind in NodeCommandKind]: (
     reader: CborReader,
     version: number,
-  ) => Extract<Testimony, { kind: Kind }>;
+  ) => Extract<NodeCommand, { kind: Kind }>;
 } = {
   measure: (reader) => ({ kind: 'measure', facts: readFacts(reader) }),
   confirm: (reader) => ({
@@ -78,7 +78,7 @@ const readers: {
     from: reader.oneOf('from', clockStates),
     to: reader.oneOf('to', clockStates),
     ...readWhy(reader),
-    clock: reader.map('clock', readClockWitness),
+    clock: reader.map('clock', readClockReading),
   }),
   clockComparison: (reader) => ({
     kind: 'clockComparison',
@@ -109,7 +109,7 @@ const readers: {
     operator: reader.text('operator', { max: 16 }),
     table: reader.text('table', { max: 64 }),
     daysLeft: reader.int('daysLeft'),
-    clock: reader.map('clock', readClockWitness),
+    clock: reader.map('clock', readClockReading),
   }),
   accessDenied: (reader) => ({
     kind: 'accessDenied',
@@ -176,7 +176,7 @@ const readers: {
   labAppend: (reader) => ({ kind: 'labAppend', items: reader.array('items', readLabItem, MAX_LAB_ITEMS) }),
 };
 
-function readClockWitness(reader: CborReader): ClockWitness {
+function readClockReading(reader: CborReader): ReportedClockReading {
   return {
     earliest: readInstant(reader, 'earliest'),
     best: readInstant(reader, 'best'),
@@ -193,7 +193,7 @@ function readClockWitness(reader: CborReader): ClockWitness {
 
 const readReportName = (
   reader: CborReader,
-): Pick<ReportFound, 'subscriber' | 'month' | 'number' | 'hash'> => ({
+): Pick<DerivedReportSummary, 'subscriber' | 'month' | 'number' | 'hash'> => ({
   subscriber: reader.text('subscriber', { min: 1, max: 64 }),
   month: readMonth(reader, 'month'),
   number: reader.uint('number'),

@@ -4,20 +4,20 @@ import { taiNs, MINUTE } from '../../time/types.js';
 import { compareKeys } from '../../base/cbor.js';
 import { recordDailyDoubtRoot } from '../doubts.js';
 import { accept, type CommandOutcome } from '../refusals.js';
-import { recordLapsed } from '../subscribers/lapsed-notices.js';
-import { lapseNotices } from '../subscribers/outbox.js';
+import { recordExpiredNotices } from '../subscribers/expired-notices.js';
+import { expireNotices } from '../subscribers/outbox.js';
 import { forgetExpired } from '../approval/signed-orders.js';
 import { MAX_DENIALS } from '../state.js';
-import type { Testimony } from './node-commands.js';
-import type { Turn } from '../apply-context.js';
-import { lookAfterTroubles } from '../subscribers/alerts.js';
-import { lapseWaiting } from '../approval/waiting-orders.js';
+import type { NodeCommand } from './node-commands.js';
+import type { ApplyContext } from '../apply-context.js';
+import { evaluateAlerts } from '../subscribers/alerts.js';
+import { expireWaitingOrders } from '../approval/waiting-orders.js';
 
 export function applyDenied(
-  turn: Turn,
-  { identity, reason, count, address }: Extract<Testimony, { kind: 'accessDenied' }>,
+  context: ApplyContext,
+  { identity, reason, count, address }: Extract<NodeCommand, { kind: 'accessDenied' }>,
 ): CommandOutcome {
-  const { denials } = turn.state;
+  const { denials } = context.state;
   const key = JSON.stringify([identity, reason]);
   const known = denials.get(key);
   if (known !== undefined) {
@@ -31,7 +31,7 @@ export function applyDenied(
   }
   denials.set(key, { identity, reason, suppressed: 0 });
   return accept(
-    turn.record('accessDenied', { identity, reason, count, address, summary: false, ...turn.delay }),
+    context.record('accessDenied', { identity, reason, count, address, summary: false, ...context.delay }),
   );
 }
 
@@ -39,21 +39,21 @@ export function applyDenied(
 const sumOf = (a: number, b: number): number => Math.min(Number.MAX_SAFE_INTEGER, a + b);
 
 /** Runs once per minute of cluster time: records the counted denials, expires statements, orders and notices, and evaluates alerts. */
-export function closeMinute(turn: Turn): void {
-  const { state, time } = turn;
+export function runMinutelyTasks(context: ApplyContext): void {
+  const { state, time } = context;
   const minute = time / MINUTE;
   if (minute <= state.minute) return;
   const counted = [...state.denials].filter(([, { suppressed }]) => suppressed > 0);
   counted.sort(([a], [b]) => compareKeys(a, b));
   for (const [, { identity, reason, suppressed }] of counted) {
     const since = taiNs(state.minute * MINUTE);
-    turn.record('accessDenied', { identity, reason, count: suppressed, summary: true, since });
+    context.record('accessDenied', { identity, reason, count: suppressed, summary: true, since });
   }
   state.denials.clear();
-  recordDailyDoubtRoot(turn, state.minute * MINUTE);
+  recordDailyDoubtRoot(context, state.minute * MINUTE);
   state.minute = minute;
   forgetExpired(state.statements, time);
-  if (state.people.waiting.size > 0) lapseWaiting(turn);
-  recordLapsed(turn, lapseNotices(state.outbox, time));
-  lookAfterTroubles(turn);
+  if (state.people.waiting.size > 0) expireWaitingOrders(context);
+  recordExpiredNotices(context, expireNotices(state.outbox, time));
+  evaluateAlerts(context);
 }

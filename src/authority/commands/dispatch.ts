@@ -26,74 +26,74 @@ import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { applyReport, applyReportDerived } from '../subscribers/reports.js';
 import { applySigned } from '../approval/signed-orders.js';
 import { acknowledgeNotice, noticesSent } from '../subscribers/subscribers.js';
-import { keyDestroyed } from '../members/revoked-keys.js';
-import type { Turn } from '../apply-context.js';
+import { keyDestroyed } from '../members/retired-keys.js';
+import type { ApplyContext } from '../apply-context.js';
 
-export const isMember = ({ state, node }: Turn): boolean => knownMember(state, node) !== undefined;
+export const isMember = ({ state, node }: ApplyContext): boolean => knownMember(state, node) !== undefined;
 
-export function dispatch(turn: Turn, command: Command): CommandOutcome {
-  if (!isMember(turn)) return refuse('NODE_UNKNOWN');
+export function dispatch(context: ApplyContext, command: Command): CommandOutcome {
+  if (!isMember(context)) return refuse('NODE_UNKNOWN');
   switch (command.kind) {
     case 'signed':
-      return applySigned(turn, command);
+      return applySigned(context, command);
     case 'measure':
-      return applyMeasure(turn, command);
+      return applyMeasure(context, command);
     case 'confirm':
-      return applyConfirm(turn, command);
+      return applyConfirm(context, command);
     case 'issue':
-      return applyIssue(turn, command);
+      return applyIssue(context, command);
     case 'void':
-      return applyVoid(turn, command);
+      return applyVoid(context, command);
     case 'sessionOpen':
-      return openSession(turn, command);
+      return openSession(context, command);
     case 'sessionClose':
-      return closeSession(turn, command);
+      return closeSession(context, command);
     case 'stopAcknowledged':
-      return acknowledgeStop(turn, command);
+      return acknowledgeStop(context, command);
     case 'clockTransition':
-      return clockTransition(turn, command);
+      return clockTransition(context, command);
     case 'clockComparison':
-      return clockComparison(turn, command);
+      return clockComparison(context, command);
     case 'clockAnomaly':
-      return clockAnomaly(turn, command);
+      return clockAnomaly(context, command);
     case 'leapCheck':
-      return leapCheck(turn, command);
+      return leapCheck(context, command);
     case 'accessDenied':
-      return applyDenied(turn, command);
+      return applyDenied(context, command);
     case 'nodeStarted':
-      return nodeStarted(turn, command);
+      return nodeStarted(context, command);
     case 'logRead':
-      return logRead(turn, command);
+      return logRead(context, command);
     case 'nodeStopping':
-      return nodeStopping(turn, command);
+      return nodeStopping(context, command);
     case 'nodeReport':
-      return nodeReport(turn, command);
+      return nodeReport(context, command);
     case 'backupMade':
-      return backupMade(turn, command);
+      return backupMade(context, command);
     case 'keyDestroyed':
-      return keyDestroyed(turn, command);
+      return keyDestroyed(context, command);
     case 'diverged':
-      return diverged(turn, command);
+      return diverged(context, command);
     case 'forkEvidence':
-      return forkEvidence(turn, command);
+      return forkEvidence(context, command);
     case 'recovery':
-      return applyRecovery(turn, command);
+      return applyRecovery(context, command);
     case 'noticesSent':
-      return noticesSent(turn, command);
+      return noticesSent(context, command);
     case 'noticeAcknowledged':
-      return acknowledgeNotice(turn, command);
+      return acknowledgeNotice(context, command);
     case 'report':
-      return applyReport(turn, command);
+      return applyReport(context, command);
     case 'reportDerived':
-      return applyReportDerived(turn, command);
+      return applyReportDerived(context, command);
     case 'membershipAttested':
-      return attestMembership(turn, command);
+      return attestMembership(context, command);
     case 'doubtRoot':
-      return renewDoubtRoot(turn);
+      return renewDoubtRoot(context);
     case 'checkpoint':
     case 'stateDigest': // the state was taken before: see authority.ts
       return accept(null);
     case 'labAppend':
-      return labAppend(turn, command);
+      return labAppend(context, command);
   }
 }

@@ -4,29 +4,29 @@ import { formatMonth } from '../../time/month.js';
 import type { CborInput, CborObject } from '../../base/cbor.js';
 import { factsBody } from '../audits/measurement-facts.js';
 import { nodeReportBody } from '../members/node-report.js';
-import { textLimits, type Testimony } from './node-commands.js';
+import { textLimits, type NodeCommand } from './node-commands.js';
 
 /**
  * The body to be encoded: the command without its kind. Free texts come from outside. They are truncated and made well-formed here, so that
  * an observation is not lost because its text would be refused.
  */
-export function testimonyBody(testimony: Testimony): CborObject {
-  switch (testimony.kind) {
+export function nodeCommandBody(command: NodeCommand): CborObject {
+  switch (command.kind) {
     case 'measure':
-      return factsBody(testimony.facts);
+      return factsBody(command.facts);
     case 'clockTransition':
-      return clipTexts({ ...testimony, kind: undefined, clock: { ...testimony.clock } });
+      return clipTexts({ ...command, kind: undefined, clock: { ...command.clock } });
     case 'leapCheck':
-      return { ...testimony, kind: undefined, clock: { ...testimony.clock } };
+      return { ...command, kind: undefined, clock: { ...command.clock } };
     case 'nodeReport':
-      return nodeReportBody(testimony.report);
+      return nodeReportBody(command.report);
     case 'noticesSent':
-      return { results: testimony.results.map((result) => ({ ...result })) };
+      return { results: command.results.map((result) => ({ ...result })) };
     case 'report':
     case 'reportDerived':
-      return { ...testimony, kind: undefined, month: formatMonth(testimony.month) };
+      return { ...command, kind: undefined, month: formatMonth(command.month) };
     default:
-      return clipTexts({ ...testimony, kind: undefined });
+      return clipTexts({ ...command, kind: undefined });
   }
 }
 

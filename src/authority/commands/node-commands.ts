@@ -9,7 +9,7 @@ import type { NodeReport } from '../members/node-report.js';
 export type { BackupMade };
 
 /** A reading of the node's own clock: the true time lies in [earliest, latest]. */
-export interface ClockWitness {
+export interface ReportedClockReading {
   readonly earliest: TaiNs;
   readonly best: TaiNs;
   readonly latest: TaiNs;
@@ -22,7 +22,7 @@ export interface ClockWitness {
   readonly peers: PeerVerdict;
 }
 
-export type Testimony =
+export type NodeCommand =
   | { readonly kind: 'measure'; readonly facts: MeasurementFacts }
   /** A later sample of the reference, or later rounds among the nodes, agreed with the clock in the same run and epoch. */
   | {
@@ -65,7 +65,7 @@ export type Testimony =
       /** The cause and its evidence; present only if the clock itself reported the change. */
       readonly reason?: string | undefined;
       readonly detail?: string | undefined;
-      readonly clock: ClockWitness;
+      readonly clock: ReportedClockReading;
     }
   /** A measurement of TAA − source, which lies within offset ± uncertainty. */
   | {
@@ -107,7 +107,7 @@ export type Testimony =
       /** Days until that list expires; negative afterwards. */
       readonly daysLeft: number;
       /** The node's clock reading at the time of the check. */
-      readonly clock: ClockWitness;
+      readonly clock: ReportedClockReading;
     }
   | {
       readonly kind: 'accessDenied';
@@ -155,9 +155,12 @@ export type Testimony =
       readonly signature: Uint8Array;
     }
   /** The report of a subscriber on one month, derived from the log (src/report). */
-  | ({ readonly kind: 'report' } & ReportFound)
+  | ({ readonly kind: 'report' } & DerivedReportSummary)
   /** The hash of the same report as another node derived it. */
-  | ({ readonly kind: 'reportDerived' } & Pick<ReportFound, 'subscriber' | 'month' | 'number' | 'hash'>)
+  | ({ readonly kind: 'reportDerived' } & Pick<
+      DerivedReportSummary,
+      'subscriber' | 'month' | 'number' | 'hash'
+    >)
   /** A published checkpoint that names membership `version`. */
   | { readonly kind: 'membershipAttested'; readonly version: number; readonly note: Uint8Array }
   /** The file of `taad recover`, see src/verify/members/recovery.ts. From version 7 on, `at` says when it was carried out. */
@@ -187,7 +190,7 @@ export interface NoticeSent {
 /** `deferred`: the notice has not been delivered yet and stays queued. */
 export const noticeOutcomes = ['delivered', 'refused', 'deferred'] as const;
 
-export interface ReportFound {
+export interface DerivedReportSummary {
   readonly subscriber: string;
   readonly month: Month;
   /** Starts at 1, and increases with each correction. */
@@ -202,9 +205,9 @@ export interface ReportFound {
   readonly document: Uint8Array;
 }
 
-export type TestimonyKind = Testimony['kind'];
+export type NodeCommandKind = NodeCommand['kind'];
 
-export const testimonyKinds = [
+export const nodeCommandKinds = [
   'measure',
   'confirm',
   'issue',
@@ -235,10 +238,10 @@ export const testimonyKinds = [
   'stateDigest',
   'labAppend',
   'doubtRoot',
-] as const satisfies readonly TestimonyKind[];
+] as const satisfies readonly NodeCommandKind[];
 
 /** The kinds that were added in state machine version 6. */
-export const testimonySince6: readonly TestimonyKind[] = [
+export const nodeCommandsSince6: readonly NodeCommandKind[] = [
   'logRead',
   'nodeReport',
   'backupMade',
@@ -250,7 +253,7 @@ export const testimonySince6: readonly TestimonyKind[] = [
 ];
 
 /** The kinds that were added in state machine version 7. */
-export const testimonySince7: readonly TestimonyKind[] = ['doubtRoot'];
+export const nodeCommandsSince7: readonly NodeCommandKind[] = ['doubtRoot'];
 
 export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;
 

@@ -2,10 +2,10 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import type { TaiNs } from '../../time/types.js';
-import { tell } from '../subscribers/outbox.js';
-import { bearsOnReportsSince } from '../subscribers/reports.js';
-import type { Turn } from '../apply-context.js';
-import type { doubtWords } from './titles.js';
+import { notify } from '../subscribers/outbox.js';
+import { markReportsAffectedSince } from '../subscribers/reports.js';
+import type { ApplyContext } from '../apply-context.js';
+import type { doubtCauseTitles } from './titles.js';
 
 interface Period {
   /** Null: from the first certificate on. */
@@ -18,7 +18,7 @@ export interface DoubtChange extends Period {
   readonly change: 'raised' | 'corrected' | 'withdrawn';
   /** The number by which people name the doubt. */
   readonly doubt: number;
-  readonly cause: keyof typeof doubtWords;
+  readonly cause: keyof typeof doubtCauseTitles;
   readonly devices: readonly string[] | 'all';
   readonly node?: string | undefined;
   /** The period before a correction. */
@@ -28,18 +28,19 @@ export interface DoubtChange extends Period {
 const kinds = { raised: 'doubtRaised', corrected: 'doubtCorrected', withdrawn: 'doubtWithdrawn' } as const;
 
 /** @param leaf the record that raises, corrects or withdraws the doubt */
-export function tellOfDoubt(turn: Turn, leaf: LeafIndex, doubt: DoubtChange): void {
-  if (turn.state.version < 7) return;
+export function notifyDoubtChange(context: ApplyContext, leaf: LeafIndex, doubt: DoubtChange): void {
+  if (context.state.version < 7) return;
   const { change, cause, node, was = doubt } = doubt;
   const [since, until] = [doubt.since ?? undefined, doubt.until ?? undefined];
-  for (const { device, subscriber } of addresseesOf(turn, doubt.devices)) {
+  for (const { device, subscriber } of addresseesOf(context, doubt.devices)) {
     const subscribers = subscriber === null ? 'all' : [subscriber];
     // The orders that revoke a device key or a node key send this notice themselves. No order revokes a unit's key for a device.
     if (change === 'raised' && cause === 'unitKey')
-      tell(turn, { kind: 'keyCompromised', leaf, subscribers, facts: { device, key: cause, since } });
+      notify(context, { kind: 'keyCompromised', leaf, subscribers, facts: { device, key: cause, since } });
     const facts = { doubt: doubt.doubt, cause, device, node, since, until };
-    tell(turn, { kind: kinds[change], leaf, subscribers, facts });
-    for (const period of [doubt, was]) bearsOnReportsSince(turn, leaf, subscribers, period.since ?? 0n);
+    notify(context, { kind: kinds[change], leaf, subscribers, facts });
+    for (const period of [doubt, was])
+      markReportsAffectedSince(context, leaf, subscribers, period.since ?? 0n);
   }
 }
 
@@ -49,7 +50,7 @@ interface Addressee {
   readonly subscriber: string | null;
 }
 
-function addresseesOf({ state }: Turn, devices: DoubtChange['devices']): readonly Addressee[] {
+function addresseesOf({ state }: ApplyContext, devices: DoubtChange['devices']): readonly Addressee[] {
   if (devices === 'all') return [{ subscriber: null }];
   return [...new Set(devices)].sort().flatMap((device) => {
     const subscriber = state.devices.get(device)?.device.subscriber;

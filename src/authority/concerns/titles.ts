@@ -4,17 +4,17 @@ import { incidentCauses } from '../../register/incidents.js';
 import { concerns } from './table.js';
 import type { Language } from '../../base/language.js';
 
-type Words = Readonly<Record<Language, string>>;
+type Translations = Readonly<Record<Language, string>>;
 
 /** Which key was stolen. */
-export const keyWords = {
+export const stolenKeyTitles = {
   deviceKey: { en: 'key of the device', ja: '機器の鍵' },
   unitKey: { en: 'key of a time-stamping unit', ja: 'タイムスタンプユニットの鍵' },
   nodeKey: { en: 'issuing key of a node', ja: 'ノードの発行鍵' },
-} as const satisfies Record<string, Words>;
+} as const satisfies Record<string, Translations>;
 
 /** Why certificates are in doubt. */
-export const doubtWords = {
+export const doubtCauseTitles = {
   deviceKey: { en: 'the key of the device was reported as stolen', ja: '機器の鍵の危殆化' },
   unitKey: {
     en: 'the key of a time-stamping unit was reported as stolen',
@@ -23,11 +23,11 @@ export const doubtWords = {
   nodeKey: { en: 'the issuing key of a node was reported as stolen', ja: 'ノードの発行鍵の危殆化' },
   clockFault: { en: 'a node reported a fault of its clock', ja: 'ノードの時計の異常' },
   recovery: { en: 'records were lost before a recovery', ja: '復旧に伴う記録の消失' },
-} as const satisfies Record<string, Words>;
+} as const satisfies Record<string, Translations>;
 
-const causes: Readonly<Record<string, Readonly<Record<string, Words>>>> = {
-  keyCompromised: keyWords,
-  doubt: doubtWords,
+const causes: Readonly<Record<string, Readonly<Record<string, Translations>>>> = {
+  keyCompromised: stolenKeyTitles,
+  doubt: doubtCauseTitles,
   incident: incidentCauses,
 };
 
@@ -36,7 +36,7 @@ const lookUp = <T>(table: Readonly<Record<string, T>> | undefined, key: string):
 
 /** A kind that only a later program knows is shown by its code. */
 export const kindTitle = (kind: string, language: Language): string =>
-  lookUp<{ readonly title: Words }>(concerns, kind)?.title[language] ?? kind;
+  lookUp<{ readonly title: Translations }>(concerns, kind)?.title[language] ?? kind;
 
 /** Empty if the concern has no cause. A cause that only a later program knows is shown by its code. */
 export const causeTitle = (kind: string, cause: string, language: Language): string =>

@@ -5,7 +5,13 @@
 
 import type { LeafIndex } from '../../audit/types.js';
 import { hexOf } from '../../base/bytes.js';
-import { ELSEWHERE, EVERYBODY, MAX_SUBSCRIBERS, type Entry, type EntryFields } from '../../register/entry.js';
+import {
+  UNREGISTERED_PERSON,
+  EVERYBODY,
+  MAX_SUBSCRIBERS,
+  type Entry,
+  type EntryFields,
+} from '../../register/entry.js';
 import type { IncidentCause } from '../../register/incidents.js';
 import { entryKinds, firstStage, type EntryKind } from '../../register/kinds.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
@@ -14,12 +20,12 @@ import { MAX_ENTRIES } from './entry-rows.js';
 import { refuse, type CommandRefusal } from '../refusals.js';
 import { MAX_DOCUMENTS, MAX_ERASED, type NamedDocument, type RegisterState } from './register-state.js';
 import type { State } from '../state.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 
 /** Orders cannot use these last places, so that an incident can always be opened. */
-const FOR_INCIDENTS = 256;
+const RESERVED_FOR_INCIDENTS = 256;
 /** How long a closed entry stays in the state: long enough for a yearly task to be visible until it is repeated. */
-const REMEMBERED = 400n * 86_400n * NS_PER_S;
+const CLOSED_ENTRY_RETENTION = 400n * 86_400n * NS_PER_S;
 
 // ---- entries -------------------------------------------------------------------------------------------------------
 
@@ -33,34 +39,34 @@ export const practiceEntry = ({ entries }: RegisterState): Entry | undefined =>
   [...entries.values()].find(({ kind, closed }) => kind === 'taa-policy' && closed === null);
 
 /** The reason why these entries cannot be opened now, or null. */
-export function faultOfOpening(state: State, entries: readonly NewEntry[]): CommandRefusal | null {
+export function checkNewEntries(state: State, entries: readonly NewEntry[]): CommandRefusal | null {
   const { register } = state;
   // Closed entries do not count, because they are evicted when space is needed.
   const open = [...register.entries.values()].filter(({ closed }) => closed === null).length;
-  if (open + entries.length > MAX_ENTRIES - FOR_INCIDENTS)
+  if (open + entries.length > MAX_ENTRIES - RESERVED_FOR_INCIDENTS)
     return refuse('REGISTER_FULL', 'as many entries are open as are allowed; close some');
   const policies = entries.filter(({ kind }) => kind === 'taa-policy').length;
   if (policies > (practiceEntry(register) === undefined ? 1 : 0))
     return refuse('ENTRY_NOT_ALLOWED', 'there is one TAA policy; publish a new version of it');
   for (const { fields } of entries) {
-    const fault = faultOfFields(state, fields);
+    const fault = checkEntryFields(state, fields);
     if (fault !== null) return fault;
   }
-  return noRoomFor(
+  return checkDocumentLimit(
     register,
     entries.flatMap(({ fields }) => documentsOf(fields)),
   );
 }
 
 /** @param before the entry that is changed */
-export function faultOfFields(
+export function checkEntryFields(
   state: State,
   fields: Partial<EntryFields>,
   before: Entry | null = null,
 ): CommandRefusal | null {
   const { register, people } = state;
   const { responsible, of, from, until } = { ...before, ...fields };
-  const named = fields.responsible === ELSEWHERE ? null : (fields.responsible ?? null);
+  const named = fields.responsible === UNREGISTERED_PERSON ? null : (fields.responsible ?? null);
   const person = named === null ? null : personNamed(people.known, named);
   if (person === undefined || person?.suspended === true)
     return refuse('ENTRY_NOT_ALLOWED', `${responsible} is not registered, or suspended; name somebody else`);
@@ -73,7 +79,7 @@ export function faultOfFields(
   return null;
 }
 
-export function noRoomFor(
+export function checkDocumentLimit(
   { documents }: RegisterState,
   hashes: readonly Uint8Array[],
 ): CommandRefusal | null {
@@ -91,21 +97,21 @@ type Found =
   { readonly ok: true; readonly entry: Entry } | { readonly ok: false; readonly refusal: CommandRefusal };
 
 /** Finds the open entry that an order names. Refuses if the entry has changed since the signer saw it. */
-export function openEntryOf(
+export function findOpenEntry(
   { entries }: RegisterState,
   named: { readonly entry: number; readonly kind: EntryKind; readonly after: LeafIndex },
 ): Found {
   const entry = entries.get(named.entry);
-  const no = (...why: Parameters<typeof refuse>): Found => ({ ok: false, refusal: refuse(...why) });
-  if (entry?.kind !== named.kind) return no('ENTRY_UNKNOWN', `there is no ${named.kind} ${named.entry}`);
-  if (entry.closed !== null) return no('ENTRY_CLOSED');
-  return entry.changed === named.after ? { ok: true, entry } : no('ENTRY_CHANGED');
+  const refused = (...why: Parameters<typeof refuse>): Found => ({ ok: false, refusal: refuse(...why) });
+  if (entry?.kind !== named.kind) return refused('ENTRY_UNKNOWN', `there is no ${named.kind} ${named.entry}`);
+  if (entry.closed !== null) return refused('ENTRY_CLOSED');
+  return entry.changed === named.after ? { ok: true, entry } : refused('ENTRY_CHANGED');
 }
 
 /** @param leaf the record that opens it */
-export function addEntry(turn: Turn, { kind, fields }: NewEntry, leaf: LeafIndex): Entry {
-  const { register } = turn.state;
-  forget(register, turn.time);
+export function addEntry(context: ApplyContext, { kind, fields }: NewEntry, leaf: LeafIndex): Entry {
+  const { register } = context.state;
+  evictClosedEntries(register, context.time);
   register.last += 1;
   const entry: Entry = {
     of: null,
@@ -115,7 +121,7 @@ export function addEntry(turn: Turn, { kind, fields }: NewEntry, leaf: LeafIndex
     from: null,
     until: null,
     due: null,
-    since: kind === 'incident' ? turn.time : null,
+    since: kind === 'incident' ? context.time : null,
     expected: null,
     readers: entryKinds[kind].readers,
     documents: [],
@@ -130,14 +136,14 @@ export function addEntry(turn: Turn, { kind, fields }: NewEntry, leaf: LeafIndex
     outcome: null,
   };
   register.entries.set(register.last, entry);
-  for (const hash of documentsOf(fields)) nameDocument(turn, { hash, leaf });
+  for (const hash of documentsOf(fields)) registerDocument(context, { hash, leaf });
   return entry;
 }
 
 const isForgotten = ({ closed }: Entry, time: TaiNs): boolean =>
-  closed !== null && closed + REMEMBERED <= time;
+  closed !== null && closed + CLOSED_ENTRY_RETENTION <= time;
 
-function forget({ entries }: RegisterState, time: TaiNs): void {
+function evictClosedEntries({ entries }: RegisterState, time: TaiNs): void {
   for (const [number, entry] of entries) if (isForgotten(entry, time)) entries.delete(number);
   if (entries.size < MAX_ENTRIES) return;
   const oldest = [...entries.values()].find(({ closed }) => closed !== null);
@@ -160,15 +166,15 @@ export interface Incident {
  * Opens an incident because of an order or a node command. Call it after `ApplyContext.record`.
  * @returns the incident's number in the register; null before version 6, and when too many entries are open
  */
-export function openIncident(turn: Turn, incident: Incident): number | null {
-  const { version, register } = turn.state;
+export function openIncident(context: ApplyContext, incident: Incident): number | null {
+  const { version, register } = context.state;
   if (version < 6) return null;
-  forget(register, turn.time);
+  evictClosedEntries(register, context.time);
   if (register.entries.size >= MAX_ENTRIES) return null;
   const { cause, leaf: because, sites = [], subscribers: named = [] } = incident;
   const subscribers = named.length > MAX_SUBSCRIBERS ? [EVERYBODY] : named;
-  const leaf = turn.record('incident', { entry: register.last + 1, cause, because, sites, subscribers });
-  return addEntry(turn, { kind: 'incident', fields: { sites, subscribers } }, leaf).number;
+  const leaf = context.record('incident', { entry: register.last + 1, cause, because, sites, subscribers });
+  return addEntry(context, { kind: 'incident', fields: { sites, subscribers } }, leaf).number;
 }
 
 // ---- documents -----------------------------------------------------------------------------------------------------
@@ -178,7 +184,7 @@ export function openIncident(turn: Turn, incident: Incident): number | null {
  * has it on disk (src/node/catch-up/documents.ts). An erased document may be added again.
  * @returns false if the list is full
  */
-export function nameDocument({ state }: Turn, document: NamedDocument): boolean {
+export function registerDocument({ state }: ApplyContext, document: NamedDocument): boolean {
   const { documents, erased } = state.register;
   const name = hexOf(document.hash);
   if (documents.has(name)) return true;
@@ -189,7 +195,7 @@ export function nameDocument({ state }: Turn, document: NamedDocument): boolean 
 }
 
 /** Makes every node remove the file, even if an entry still names it. */
-export function eraseDocument({ state }: Turn, document: NamedDocument): void {
+export function eraseDocument({ state }: ApplyContext, document: NamedDocument): void {
   const { documents, erased } = state.register;
   const name = hexOf(document.hash);
   documents.delete(name);

@@ -4,11 +4,11 @@ import type { LeafIndex } from '../../audit/types.js';
 import type { CborObject, CborValue } from '../../base/cbor.js';
 import { readMap, type CborReader } from '../../base/cbor-reader.js';
 import type { TaiNs } from '../../time/types.js';
-import { asMap } from '../image-reading.js';
+import { asMap } from '../snapshot-readers.js';
 import { SAFEGUARDS_SINCE } from './node-report.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { readInstant } from '../commands/values.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 
 export interface BackupMade {
   /** The size and root of the published tree with which the backup ends. */
@@ -52,12 +52,13 @@ export const readBackupMade = (reader: CborReader, version = SAFEGUARDS_SINCE): 
     : {}),
 });
 
-export function backupMade(turn: Turn, made: BackupMade): CommandOutcome {
+export function backupMade(context: ApplyContext, made: BackupMade): CommandOutcome {
   const { size, root, until, documents, head, keys, sharesVolume } = made;
-  if (size > turn.nextLeaf || until > turn.time) return refuse('MALFORMED', 'the backup is ahead of the log');
-  const { backups } = turn.state;
-  const keysCopied = keys || backups.get(turn.node)?.keysCopied === true;
-  const leaf = turn.record('backupMade', {
+  if (size > context.nextLeaf || until > context.time)
+    return refuse('MALFORMED', 'the backup is ahead of the log');
+  const { backups } = context.state;
+  const keysCopied = keys || backups.get(context.node)?.keysCopied === true;
+  const leaf = context.record('backupMade', {
     size,
     root,
     until,
@@ -67,7 +68,7 @@ export function backupMade(turn: Turn, made: BackupMade): CommandOutcome {
     keysCopied,
     sharesVolume,
   });
-  backups.set(turn.node, { leaf, size, until, keysCopied });
+  backups.set(context.node, { leaf, size, until, keysCopied });
   return accept(leaf);
 }
 

@@ -4,7 +4,7 @@
  */
 
 import {
-  holdsOnly,
+  hasOnlySignatures,
   possibleMeasurers,
   readCheckpoint,
   verifyCheckpoint,
@@ -28,37 +28,37 @@ import {
 } from './members.js';
 import type { RecordFields } from '../records.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
-import type { Testimony } from '../commands/node-commands.js';
-import type { Turn } from '../apply-context.js';
+import type { NodeCommand } from '../commands/node-commands.js';
+import type { ApplyContext } from '../apply-context.js';
 
 /** Records a committed configuration. If it completes the ordered change, the new membership is in force from here on. */
 export function applyConfiguration(
-  turn: Turn,
+  context: ApplyContext,
   index: number,
   payload: Uint8Array,
   configuration: Configuration,
 ): void {
-  const { members } = turn.state;
+  const { members } = context.state;
   const participants = [...configuration.voters, ...configuration.learners];
-  const takenIn = [...(members.configuration?.incarnations.keys() ?? [])];
+  const previousParticipants = [...(members.configuration?.incarnations.keys() ?? [])];
   members.configuration = {
     index,
     payload,
     incarnations: new Map(participants.map(({ id, incarnation }) => [id, incarnation])),
   };
-  const fault = uncovered(members, configuration, takenIn);
+  const fault = unorderedChangeIn(members, configuration, previousParticipants);
   const facts = {
     voters: configuration.voters.map(nodeBody),
     outgoing: configuration.outgoing === null ? null : [...configuration.outgoing],
     learners: configuration.learners.map((learner) => ({ ...nodeBody(learner), kind: learner.kind })),
   };
   if (fault !== null) {
-    turn.record('membershipAnomaly', facts);
-    turn.events.push({ kind: 'membershipAnomaly', detail: fault });
+    context.record('membershipAnomaly', facts);
+    context.events.push({ kind: 'membershipAnomaly', detail: fault });
   } else if (members.pending !== null && completes(members.pending.target, configuration)) {
-    bringIntoForce(turn, members.pending, facts);
+    bringIntoForce(context, members.pending, facts);
   } else
-    turn.record('membershipChanged', {
+    context.record('membershipChanged', {
       ...facts,
       inForce: false,
       version: currentMembership(members).version,
@@ -68,7 +68,7 @@ export function applyConfiguration(
   members.withdrawn = members.withdrawn.filter(
     ({ id }) => taken.has(id) && memberOf(targetMembership(members), id) === undefined,
   );
-  turn.events.push({ kind: 'membershipChanged' });
+  context.events.push({ kind: 'membershipChanged' });
 }
 
 const nodeBody = ({
@@ -80,14 +80,14 @@ const nodeBody = ({
 });
 
 function bringIntoForce(
-  turn: Turn,
+  context: ApplyContext,
   pending: PendingMembership,
   facts: RecordFields<'membershipAnomaly'>,
 ): void {
   const { order, leaf, target, people, allowed } = pending;
-  const { members } = turn.state;
+  const { members } = context.state;
   const before = currentMembership(members);
-  const inForce = turn.record('membershipChanged', {
+  const inForce = context.record('membershipChanged', {
     ...facts,
     inForce: true,
     version: target.version,
@@ -102,11 +102,11 @@ function bringIntoForce(
     { order, membership: target, inForce, attested: null, people, allowed },
   ];
   members.pending = null;
-  turn.state.people = {
-    ...turn.state.people,
-    appointments: turn.state.people.appointments.slice(people.length),
+  context.state.people = {
+    ...context.state.people,
+    appointments: context.state.people.appointments.slice(people.length),
   };
-  for (const { id } of before.members) if (memberOf(target, id) === undefined) voidForNode(turn, id);
+  for (const { id } of before.members) if (memberOf(target, id) === undefined) voidForNode(context, id);
 }
 
 /**
@@ -114,10 +114,10 @@ function bringIntoForce(
  * @param previousParticipants Consensus completes a change that it has begun even if the order is withdrawn, so a node that the order added
  * may still become a voter until the leader removes it again
  */
-function uncovered(
+function unorderedChangeIn(
   members: MembersState,
   { voters, outgoing, learners }: Configuration,
-  takenIn: readonly string[],
+  previousParticipants: readonly string[],
 ): string | null {
   const current = currentMembership(members);
   const target = targetMembership(members);
@@ -125,15 +125,17 @@ function uncovered(
     sameNames(names, votersOf(current)) || sameNames(names, votersOf(target)) || isWithdrawn(names);
   const isWithdrawn = (names: readonly string[]): boolean =>
     votersOf(current).every(({ id }) => names.includes(id)) &&
-    names.every((id) => takenIn.includes(id) || memberOf(current, id) !== undefined);
+    names.every((id) => previousParticipants.includes(id) || memberOf(current, id) !== undefined);
   const names = voters.map(({ id }) => id);
   if (!isOrdered(names)) return `consensus took the voters ${names.join(', ')} without an order`;
   if (outgoing !== null && !isOrdered(outgoing))
     return `consensus left the voters ${outgoing.join(', ')} without an order`;
-  const stranger = learners.find(
-    ({ id }) => !memberOf(current, id) && !memberOf(target, id) && !takenIn.includes(id),
+  const unknownLearner = learners.find(
+    ({ id }) => !memberOf(current, id) && !memberOf(target, id) && !previousParticipants.includes(id),
   );
-  return stranger === undefined ? null : `consensus took the learner ${stranger.id} without an order`;
+  return unknownLearner === undefined
+    ? null
+    : `consensus took the learner ${unknownLearner.id} without an order`;
 }
 
 function completes(target: Membership, { voters, outgoing, learners }: Configuration): boolean {
@@ -157,23 +159,23 @@ const sameNames = (names: readonly string[], members: readonly Member[]): boolea
 
 /** Records a published checkpoint that names the newest membership. From here on, the new members' cosignatures alone are enough. */
 export function attestMembership(
-  turn: Turn,
-  { version, note }: Extract<Testimony, { kind: 'membershipAttested' }>,
+  context: ApplyContext,
+  { version, note }: Extract<NodeCommand, { kind: 'membershipAttested' }>,
 ): CommandOutcome {
-  const { members } = turn.state;
+  const { members } = context.state;
   const last = members.changes.at(-1);
   if (last?.membership.version !== version) return refuse('ATTESTATION_WRONG');
   if (last.attested !== null) return accept(last.attested.leaf);
-  const policy = policyAt(members, turn.nextLeaf);
+  const policy = policyAt(members, context.nextLeaf);
   const size = readCheckpoint(note)?.checkpoint.size ?? 0;
   const previousNote = members.changes.at(-2)?.attested?.note;
   const previous = previousNote === undefined ? 0 : (readCheckpoint(previousNote)?.checkpoint.size ?? 0);
-  const verdict = verifyCheckpoint(note, policy, turn.deps.verifier, possibleMeasurers(policy));
+  const verdict = verifyCheckpoint(note, policy, context.deps.verifier, possibleMeasurers(policy));
   if (!verdict.ok || size <= last.inForce || size <= previous) return refuse('ATTESTATION_WRONG');
   // The note becomes part of every later receipt, so it must not contain anything else.
-  if (!holdsOnly(note, verdict.lines)) return refuse('ATTESTATION_WRONG');
-  const leaf = turn.record('membershipAttested', { version, size, note });
+  if (!hasOnlySignatures(note, verdict.lines)) return refuse('ATTESTATION_WRONG');
+  const leaf = context.record('membershipAttested', { version, size, note });
   members.changes = [...members.changes.slice(0, -1), { ...last, attested: { leaf, note } }];
-  turn.events.push({ kind: 'membershipChanged' });
+  context.events.push({ kind: 'membershipChanged' });
   return accept(leaf);
 }

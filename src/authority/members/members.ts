@@ -66,7 +66,7 @@ export interface MembersState {
 
 export type Issuer = Pick<Member, 'issuingKey' | 'issuingCertificate'>;
 
-export const bornMembers = (first: Membership): MembersState => ({
+export const initialMembers = (first: Membership): MembersState => ({
   first,
   changes: [],
   pending: null,
@@ -113,7 +113,7 @@ export function issuerWith({ members }: State, issuingKey: Uint8Array): string |
 }
 
 /** Finds former members as well, because certificates outlive the nodes that signed them. */
-export const everMember = (state: State, id: string): Member | FormerMember | undefined =>
+export const currentOrFormerMember = (state: State, id: string): Member | FormerMember | undefined =>
   knownMember(state, id) ?? currentMembership(state.members).former.find((former) => former.id === id);
 
 export function viewOf(members: MembersState): MembershipView {
@@ -138,19 +138,19 @@ export function viewOf(members: MembersState): MembershipView {
 export function policyAt(members: MembersState, size: number): CheckpointPolicy {
   const n = members.changes.findLastIndex(({ inForce }) => inForce < size);
   const change = members.changes[n];
-  if (change === undefined) return known(policies, members.first);
+  if (change === undefined) return cachedPolicy(policies, members.first);
   // After a recovery the lost members no longer sign. The signatures on the recovery replace their cosignatures.
   const isAlone = change.allowed !== null || (change.attested !== null && change.attested.leaf < size);
-  if (isAlone) return known(policies, change.membership);
+  if (isAlone) return cachedPolicy(policies, change.membership);
   const before = members.changes[n - 1]?.membership ?? members.first;
-  return known(jointPolicies, change.membership, known(policies, before));
+  return cachedPolicy(jointPolicies, change.membership, cachedPolicy(policies, before));
 }
 
 // Cached, because a policy is needed for every cosignature of every peer and depends only on the membership.
 const policies = new WeakMap<Membership, CheckpointPolicy>();
 const jointPolicies = new WeakMap<Membership, CheckpointPolicy>();
 
-function known(
+function cachedPolicy(
   made: WeakMap<Membership, CheckpointPolicy>,
   membership: Membership,
   previous: CheckpointPolicy | null = null,

@@ -18,7 +18,7 @@ import type { MembershipOrder } from '../../verify/members/membership-orders.js'
 import { currentMembership, issuerWith, targetMembership, type MembersState } from './members.js';
 import type { GivenFor } from '../orders/kind.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 
 export const keysOfMember = ({ issuingKey, logKey, tlsKey }: Member): readonly Uint8Array[] => [
   issuingKey,
@@ -26,26 +26,26 @@ export const keysOfMember = ({ issuingKey, logKey, tlsKey }: Member): readonly U
   ...(tlsKey === null ? [] : [tlsKey]),
 ];
 
-export function orderMembership(
-  turn: Turn,
+export function applyMembershipOrder(
+  context: ApplyContext,
   order: MembershipOrder,
   { signed, record, proposal }: GivenFor<'membershipOrder'>,
 ): CommandOutcome {
-  const { members } = turn.state;
+  const { members } = context.state;
   if (order.command === 'removeNode' && isPendingAddition(members, order.node)) {
-    return withdraw(turn, order, record);
+    return withdraw(context, order, record);
   }
   // The node joined while this order waited, and the proposer may only have meant to withdraw its addition.
   if (order.command === 'removeNode' && joinedAt(members, order.node) > (proposal ?? Infinity))
     return refuse('ORDER_OVERTAKEN');
   const endsPromotion = order.command === 'removeNode' && isPendingPromotion(members, order.node);
   if ((members.pending !== null && !endsPromotion) || members.changes.at(-1)?.attested === null)
-    return refuse('CHANGE_IN_PROGRESS', waitingFor(members));
+    return refuse('CHANGE_IN_PROGRESS', describePendingChange(members));
   const changed = changeMembership(currentMembership(members), order);
   if (!changed.ok) return refuse(changed.fault, changed.detail);
   // The membership lists only the original issuing keys, so the renewed ones are checked here.
   if ('member' in order && members.issuers.size > 0) {
-    const owner = issuerWith(turn.state, order.member.issuingKey);
+    const owner = issuerWith(context.state, order.member.issuingKey);
     if (owner !== undefined)
       return refuse('NAME_OR_KEY_USED', `the issuing key is, or was, that of ${owner}`);
   }
@@ -63,19 +63,19 @@ export function orderMembership(
       'only witnesses would vote, and none of them may lead; add a full member first',
     );
   }
-  const refusal = cannotAttest(currentMembership(members), changed.membership);
+  const refusal = checkAttestable(currentMembership(members), changed.membership);
   if (refusal !== null) return refusal;
   if ('member' in order) {
-    const { genesis, deps } = turn;
+    const { genesis, deps } = context;
     // The chain is not checked at cluster time, which never goes back: if a false reference had once moved it years ahead, no member could
     // be added for as long. The certificate's validity is checked for each measurement.
     const fault = deps.statements.memberFault(order.member, genesis, null, deps.verifier);
     if (fault !== null) return refuse('MEMBER_NOT_ALLOWED', fault);
   }
   const leaf = record({ withdraws: members.pending?.leaf });
-  const { appointments: people } = turn.state.people;
+  const { appointments: people } = context.state.people;
   members.pending = { order: signed, leaf, target: changed.membership, people, allowed: null };
-  turn.events.push({ kind: 'membershipChanged' });
+  context.events.push({ kind: 'membershipChanged' });
   return accept(leaf);
 }
 
@@ -83,7 +83,7 @@ export function orderMembership(
  * Says what the pending change waits for, and the remedy; undefined if it adds no member. Only an addition can safely be withdrawn
  * (docs/operator.md).
  */
-function waitingFor(members: MembersState): string | undefined {
+function describePendingChange(members: MembersState): string | undefined {
   const target = targetMembership(members);
   const newcomer = target.members.find(({ id }) => isPendingAddition(members, id));
   if (newcomer === undefined) return undefined;
@@ -99,7 +99,7 @@ function waitingFor(members: MembersState): string | undefined {
  * The checkpoint that attests a change must also satisfy the previous members' policy, and members that have left do not sign. Without that
  * checkpoint, no other would ever be published.
  */
-function cannotAttest(before: Membership, after: Membership): CommandOutcome | null {
+function checkAttestable(before: Membership, after: Membership): CommandOutcome | null {
   const staying = votersOf(before).filter(({ id }) => memberOf(after, id) !== undefined);
   if (staying.length < before.quorum) return refuse('TOO_FEW_REMAIN');
   if (canPublish(before, staying)) return null;
@@ -134,16 +134,16 @@ function isPendingPromotion(members: MembersState, node: string): boolean {
 
 /** Withdraws an addition that never came into force. The membership stays as it is. */
 function withdraw(
-  turn: Turn,
+  context: ApplyContext,
   order: Extract<MembershipOrder, { command: 'removeNode' }>,
   record: GivenFor<'membershipOrder'>['record'],
 ): CommandOutcome {
-  const { members } = turn.state;
+  const { members } = context.state;
   const leaf = record({ withdraws: members.pending?.leaf });
   const added = memberOf(targetMembership(members), order.node);
   const others = members.withdrawn.filter(({ id }) => id !== order.node);
   members.withdrawn = [...others, ...(added === undefined ? [] : [added])].slice(-MAX_MEMBERS);
   members.pending = null;
-  turn.events.push({ kind: 'membershipChanged' });
+  context.events.push({ kind: 'membershipChanged' });
   return accept(leaf);
 }

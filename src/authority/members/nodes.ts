@@ -3,49 +3,49 @@
 import { sha256 } from '../../base/crypto.js';
 import { personNamed } from '../../verify/members/people.js';
 import { voidForClock, voidForRun } from '../audits/apply.js';
-import { noteDoubts } from '../doubts.js';
+import { updateDoubts } from '../doubts.js';
 import { nodeReportBody } from './node-report.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
-import type { Testimony } from '../commands/node-commands.js';
-import { clockBecame } from '../subscribers/alerts.js';
-import type { Turn } from '../apply-context.js';
+import type { NodeCommand } from '../commands/node-commands.js';
+import { clockStateChanged } from '../subscribers/alerts.js';
+import type { ApplyContext } from '../apply-context.js';
 
-type Of<K extends Testimony['kind']> = Extract<Testimony, { kind: K }>;
+type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
 
-export function nodeStarted(turn: Turn, command: Of<'nodeStarted'>): CommandOutcome {
+export function nodeStarted(context: ApplyContext, command: Of<'nodeStarted'>): CommandOutcome {
   const { run, version, supports, ended } = command;
-  const leaf = turn.record('nodeStarted', { run, version, supports, ended });
-  turn.state.nodes.set(turn.node, { run, version, supports });
-  voidForRun(turn, run);
+  const leaf = context.record('nodeStarted', { run, version, supports, ended });
+  context.state.nodes.set(context.node, { run, version, supports });
+  voidForRun(context, run);
   return accept(leaf);
 }
 
 /** Anybody with a certificate of the cluster may read the log; `registered` says whether the reader is a registered person. */
-export function logRead(turn: Turn, { identity, count, address }: Of<'logRead'>): CommandOutcome {
+export function logRead(context: ApplyContext, { identity, count, address }: Of<'logRead'>): CommandOutcome {
   const name = identity.slice(identity.lastIndexOf('/') + 1);
-  const registered = personNamed(turn.state.people.known, name) !== undefined;
-  return accept(turn.record('logRead', { identity, registered, count, address }));
+  const registered = personNamed(context.state.people.known, name) !== undefined;
+  return accept(context.record('logRead', { identity, registered, count, address }));
 }
 
-export const nodeStopping = (turn: Turn, { run }: Of<'nodeStopping'>): CommandOutcome =>
-  accept(turn.record('nodeStopping', { run }));
+export const nodeStopping = (context: ApplyContext, { run }: Of<'nodeStopping'>): CommandOutcome =>
+  accept(context.record('nodeStopping', { run }));
 
-export const nodeReport = (turn: Turn, { report }: Of<'nodeReport'>): CommandOutcome =>
-  accept(turn.record('nodeReport', nodeReportBody(report)));
+export const nodeReport = (context: ApplyContext, { report }: Of<'nodeReport'>): CommandOutcome =>
+  accept(context.record('nodeReport', nodeReportBody(report)));
 
-export function clockTransition(turn: Turn, command: Of<'clockTransition'>): CommandOutcome {
+export function clockTransition(context: ApplyContext, command: Of<'clockTransition'>): CommandOutcome {
   const { from, to, reason, detail, clock } = command;
-  const leaf = turn.record('clockTransition', {
+  const leaf = context.record('clockTransition', {
     from,
     to,
     reason,
     detail,
     clock: { ...clock },
-    ...turn.delay,
+    ...context.delay,
   });
-  voidForClock(turn, to);
-  clockBecame(turn, to, leaf);
-  noteDoubts(turn, leaf);
+  voidForClock(context, to);
+  clockStateChanged(context, to, leaf);
+  updateDoubts(context, leaf);
   return accept(leaf);
 }
 
@@ -54,37 +54,47 @@ export function clockTransition(turn: Turn, command: Of<'clockTransition'>): Com
  * is exceeded: by the uncertainty of the clock if that is stated, otherwise by the largest difference that this
  * comparison allows.
  */
-export function clockComparison(turn: Turn, command: Of<'clockComparison'>): CommandOutcome {
-  const { taaAlarm, taaStop } = turn.state.policy;
+export function clockComparison(context: ApplyContext, command: Of<'clockComparison'>): CommandOutcome {
+  const { taaAlarm, taaStop } = context.state.policy;
   const { offset, uncertainty, role, halfWidth } = command;
   const compared = (offset < 0n ? 0n - offset : offset) + uncertainty;
   const size = role === 'reference' ? (halfWidth ?? compared) : compared;
   const level = size > taaStop ? 'stop' : size > taaAlarm ? 'alarm' : 'ok';
-  return accept(turn.record('clockComparison', { ...command, kind: undefined, level }));
+  return accept(context.record('clockComparison', { ...command, kind: undefined, level }));
 }
 
-export const clockAnomaly = (turn: Turn, { code, source, detail }: Of<'clockAnomaly'>): CommandOutcome =>
-  accept(turn.record('clockAnomaly', { code, source, detail, ...turn.delay }));
+export const clockAnomaly = (
+  context: ApplyContext,
+  { code, source, detail }: Of<'clockAnomaly'>,
+): CommandOutcome => accept(context.record('clockAnomaly', { code, source, detail, ...context.delay }));
 
-export const diverged = (turn: Turn, { detail }: Of<'diverged'>): CommandOutcome =>
-  accept(turn.record('diverged', { detail, ...turn.delay }));
+export const diverged = (context: ApplyContext, { detail }: Of<'diverged'>): CommandOutcome =>
+  accept(context.record('diverged', { detail, ...context.delay }));
 
 /** @param state the encoded state from before this entry, when the tree had `size` leaves */
-export function stateDigest(turn: Turn, state: Uint8Array, size: number): CommandOutcome {
-  const { version } = turn.state;
+export function stateDigest(context: ApplyContext, state: Uint8Array, size: number): CommandOutcome {
+  const { version } = context.state;
   return accept(
-    turn.record('stateDigest', { size, state: sha256(state), stateMachineVersion: version, term: turn.term }),
+    context.record('stateDigest', {
+      size,
+      state: sha256(state),
+      stateMachineVersion: version,
+      term: context.term,
+    }),
   );
 }
 
-export function forkEvidence(turn: Turn, { detail, evidence }: Of<'forkEvidence'>): CommandOutcome {
-  const body = turn.detached(evidence);
-  const leaf = turn.record('forkEvidence', { detail, evidence: body.hash, ...turn.delay });
-  turn.bodies.push(body);
+export function forkEvidence(
+  context: ApplyContext,
+  { detail, evidence }: Of<'forkEvidence'>,
+): CommandOutcome {
+  const body = context.detached(evidence);
+  const leaf = context.record('forkEvidence', { detail, evidence: body.hash, ...context.delay });
+  context.bodies.push(body);
   return accept(leaf);
 }
 
-export function labAppend(turn: Turn, { items }: Of<'labAppend'>): CommandOutcome {
-  if (!turn.genesis.lab) return refuse('NOT_LABORATORY');
-  return accept(items.length === 0 ? null : turn.recordLabItems(items));
+export function labAppend(context: ApplyContext, { items }: Of<'labAppend'>): CommandOutcome {
+  if (!context.genesis.lab) return refuse('NOT_LABORATORY');
+  return accept(items.length === 0 ? null : context.recordLabItems(items));
 }

@@ -18,9 +18,9 @@ import type { PersonOrder } from '../../verify/members/person-orders.js';
 import { isUnconfirmed } from '../approval/approvals.js';
 import type { GivenFor } from '../orders/kind.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
-import { isSpent } from './revoked-keys.js';
+import { isKeyRetired } from './retired-keys.js';
 import type { State, WaitingOrder } from '../state.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 
 /** The most appointments between two membership changes: as many as one step of the membership chain can carry. */
 export const MAX_APPOINTMENTS = MAX_STEP_PEOPLE;
@@ -38,19 +38,23 @@ export interface PeopleState {
   readonly waiting: Map<string, WaitingOrder>;
 }
 
-export const bornPeople = (genesis: Genesis): PeopleState => ({
+export const initialPeople = (genesis: Genesis): PeopleState => ({
   changed: false,
   known: peopleOfGenesis(genesis),
   appointments: [],
   waiting: new Map(),
 });
 
-export function orderPeople(turn: Turn, order: PersonOrder, given: GivenFor<'person'>): CommandOutcome {
+export function applyPersonOrder(
+  context: ApplyContext,
+  order: PersonOrder,
+  given: GivenFor<'person'>,
+): CommandOutcome {
   const { by, signed, record, proposal } = given;
-  const { people, policy } = turn.state;
+  const { people, policy } = context.state;
   const changed = changePeople(people.known, order, by);
   if (!changed.ok) return refuse(changed.fault, changed.detail);
-  if (order.command === 'restorePerson' && hasLostKey(turn.state, order.name))
+  if (order.command === 'restorePerson' && hasLostKey(context.state, order.name))
     return refuse('KEY_COMPROMISED', `give ${order.name} a new key first: taactl person rotate`);
   const appoints = isAppointment(order, changed.people);
   if (appoints && people.appointments.length >= MAX_APPOINTMENTS) {
@@ -68,19 +72,19 @@ export function orderPeople(turn: Turn, order: PersonOrder, given: GivenFor<'per
     proposal !== undefined,
   );
   const leaf = record({ unconfirmed: isDoubtful ? true : undefined });
-  turn.state.people = {
+  context.state.people = {
     ...people,
     changed: true,
     known: isDoubtful ? unconfirmed(changed.people, order.name) : changed.people,
     appointments: appoints ? [...people.appointments, signed] : people.appointments,
   };
-  turn.events.push({ kind: 'peopleChanged' });
+  context.events.push({ kind: 'peopleChanged' });
   return accept(leaf);
 }
 
 function hasLostKey(state: State, name: string): boolean {
   const person = personNamed(state.people.known, name);
-  return person !== undefined && isSpent(state, person.spki);
+  return person !== undefined && isKeyRetired(state, person.spki);
 }
 
 /** Whether the order makes a key an administrator's. Such a key can order changes of the members. */

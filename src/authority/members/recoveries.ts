@@ -9,17 +9,17 @@ import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { recoveredMembership } from '../../verify/members/membership-chain.js';
 import { personNamed } from '../../verify/members/people.js';
 import { decodeRecovery, decodeRecoveryOrder, signaturesBody } from '../../verify/members/recovery.js';
-import { noteDoubts } from '../doubts.js';
+import { updateDoubts } from '../doubts.js';
 import { currentMembership, policyAt } from './members.js';
-import { tell } from '../subscribers/outbox.js';
+import { notify } from '../subscribers/outbox.js';
 import type { Recovery } from '../recovery/history.js';
 import { holdAll } from '../recovery/hold.js';
 import { firstAuditAt, firstNoticeAt, noticeNumber } from '../recovery/numbers.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { openIncident } from '../entries/register.js';
-import { bearsOnReports } from '../subscribers/reports.js';
-import type { Testimony } from '../commands/node-commands.js';
-import type { Turn } from '../apply-context.js';
+import { markReportsAffected } from '../subscribers/reports.js';
+import type { NodeCommand } from '../commands/node-commands.js';
+import type { ApplyContext } from '../apply-context.js';
 import { endAllWaiting } from '../approval/waiting-orders.js';
 
 /**
@@ -28,32 +28,32 @@ import { endAllWaiting } from '../approval/waiting-orders.js';
  * with the survivor as the only voter, brings it into force.
  */
 export function applyRecovery(
-  turn: Turn,
-  { file, at }: Extract<Testimony, { kind: 'recovery' }>,
+  context: ApplyContext,
+  { file, at }: Extract<NodeCommand, { kind: 'recovery' }>,
 ): CommandOutcome {
-  const { members, people } = turn.state;
+  const { members, people } = context.state;
   const read = parse(() => decodeRecovery(file));
   if (!read.ok) return refuse('MALFORMED', `the recovery cannot be read: ${read.error.code}`);
   const { order, signatures } = read.value;
   const before = currentMembership(members);
-  const policy = policyAt(members, turn.nextLeaf);
+  const policy = policyAt(members, context.nextLeaf);
   const standing = { membership: before, policy };
-  const made = recoveredMembership(read.value, standing, people.known, turn.deps.verifier);
+  const made = recoveredMembership(read.value, standing, people.known, context.deps.verifier);
   if (!made.ok) return refuse('RECOVERY_NOT_ALLOWED', made.detail);
   const signer = personNamed(people.known, order.signer);
   if (signer?.suspended === true) return refuse('SIGNER_SUSPENDED');
   const { act, expires } = decodeRecoveryOrder(order.statement);
-  if (act.node !== turn.node || act.lastIndex !== turn.index - 1) {
+  if (act.node !== context.node || act.lastIndex !== context.index - 1) {
     return refuse(
       'RECOVERY_NOT_ALLOWED',
-      `it is for ${act.node} with a log that ends at entry ${act.lastIndex}, not for ${turn.node} at ${turn.index - 1}`,
+      `it is for ${act.node} with a log that ends at entry ${act.lastIndex}, not for ${context.node} at ${context.index - 1}`,
     );
   }
-  if (turn.state.version >= 7 && at === undefined)
+  if (context.state.version >= 7 && at === undefined)
     return refuse('MALFORMED', 'the recovery does not state its time');
   if (at !== undefined && at >= expires) return refuse('EXPIRED');
-  const restart = at === undefined ? null : restartAt(turn, at);
-  const leaf = turn.record('recovery', {
+  const restart = at === undefined ? null : restartAt(context, at);
+  const leaf = context.record('recovery', {
     survivor: act.node,
     directory: act.incarnation,
     lastIndex: act.lastIndex,
@@ -72,16 +72,16 @@ export function applyRecovery(
     people: people.appointments,
     allowed: signatures,
   };
-  turn.events.push({ kind: 'membershipChanged' });
-  if (restart !== null) restrictAfter(turn, { ...restart, leaf, lostFrom: turn.time });
-  noteDoubts(turn, leaf);
+  context.events.push({ kind: 'membershipChanged' });
+  if (restart !== null) restrictAfterRecovery(context, { ...restart, leaf, lostFrom: context.time });
+  updateDoubts(context, leaf);
   return accept(leaf);
 }
 
 type Restart = Pick<Recovery, 'at' | 'firstAudit' | 'firstNotice'>;
 
 /** @param at the time on the survivor's host. Cluster time cannot be used, because it stands still at the last surviving entry */
-function restartAt({ state: { recoveries }, genesis, time, nextLeaf }: Turn, at: TaiNs): Restart {
+function restartAt({ state: { recoveries }, genesis, time, nextLeaf }: ApplyContext, at: TaiNs): Restart {
   const age = at - genesis.createdAt;
   return {
     at: at > time ? at : time,
@@ -90,16 +90,19 @@ function restartAt({ state: { recoveries }, genesis, time, nextLeaf }: Turn, at:
   };
 }
 
-function restrictAfter(turn: Turn, recovery: Omit<Recovery, 'incident' | 'isConfirmed'>): void {
+function restrictAfterRecovery(
+  context: ApplyContext,
+  recovery: Omit<Recovery, 'incident' | 'isConfirmed'>,
+): void {
   const { leaf, lostFrom: since, at: until } = recovery;
   // The lost records may contain rejections of the waiting orders.
-  endAllWaiting(turn, 'RECOVERY');
-  holdAll(turn, recovery);
-  const incident = openIncident(turn, { cause: 'recovery', leaf, subscribers: [EVERYBODY] });
-  turn.state.recoveries = [...turn.state.recoveries, { ...recovery, incident, isConfirmed: false }];
+  endAllWaiting(context, 'RECOVERY');
+  holdAll(context, recovery);
+  const incident = openIncident(context, { cause: 'recovery', leaf, subscribers: [EVERYBODY] });
+  context.state.recoveries = [...context.state.recoveries, { ...recovery, incident, isConfirmed: false }];
   const facts = { incident: incident === null ? undefined : String(incident), since, until };
-  tell(turn, { kind: 'recordsLost', leaf, subscribers: 'all', facts });
+  notify(context, { kind: 'recordsLost', leaf, subscribers: 'all', facts });
   // Cluster time is zero until the first clock has synchronised, and no month is reported before that.
   if (since > 0n)
-    bearsOnReports(turn, leaf, { subscriber: '', from: since / NS_PER_S, to: until / NS_PER_S });
+    markReportsAffected(context, leaf, { subscriber: '', from: since / NS_PER_S, to: until / NS_PER_S });
 }

@@ -11,16 +11,16 @@ export const addCredential = orderKind(orderFormat('addCredential', { device, sp
   roles: ['admin', 'security-officer'],
   approval: 'permits',
   record: 'credential',
-  repeats: (order) => ({ device: order.device, spki: order.spki, change: 'added' }),
-  brings: ({ spki }) => [spki],
-  obey: (turn, order, { record }) => {
-    const entry = turn.state.devices.get(order.device);
+  recordFields: (order) => ({ device: order.device, spki: order.spki, change: 'added' }),
+  introducedKeys: ({ spki }) => [spki],
+  apply: (context, order, { record }) => {
+    const entry = context.state.devices.get(order.device);
     if (entry === undefined) return refuse('DEVICE_UNKNOWN');
     const { credentials } = entry.device;
     if (credentials.some((known) => equalBytes(known.spki, order.spki))) return refuse('CREDENTIAL_EXISTS');
     if (credentials.length >= MAX_CREDENTIALS) return refuse('TOO_MANY_CREDENTIALS');
     const leaf = record();
-    changeDevice(turn, entry, { credentials: [...credentials, { spki: order.spki, suspended: false }] });
+    changeDevice(context, entry, { credentials: [...credentials, { spki: order.spki, suspended: false }] });
     return accept(leaf);
   },
 });

@@ -17,12 +17,12 @@ export const approveLeapTable = orderKind(
     roles: ['admin'],
     approval: 'permits',
     record: 'leapTable',
-    repeats: (order) => ({ details: order.details, source: order.source }),
+    recordFields: (order) => ({ details: order.details, source: order.source }),
     details: (order) => order.details,
-    obey: (turn, { source }, { body, record }) => {
-      const read = readTable(body, source, turn.state.version);
+    apply: (context, { source }, { body, record }) => {
+      const read = readTable(body, source, context.state.version);
       if (typeof read === 'string') return refuse('LEAP_TABLE_INVALID', read);
-      const { table: approved, entries } = turn.state.leap;
+      const { table: approved, entries } = context.state.leap;
       if (approved !== null && read.updatedPosix < approved.updated) return refuse('LEAP_TABLE_OLDER');
       const table = {
         hash: read.hash,
@@ -31,8 +31,8 @@ export const approveLeapTable = orderKind(
         taiMinusUtc: (read.entries.at(-1) ?? read.entries[0]).taiMinusUtc,
       };
       const leaf = record(table);
-      turn.state.leap = { table: { ...table, source, leaf }, entries };
-      turn.events.push({ kind: 'leapChanged' });
+      context.state.leap = { table: { ...table, source, leaf }, entries };
+      context.events.push({ kind: 'leapChanged' });
       return accept(leaf);
     },
   },

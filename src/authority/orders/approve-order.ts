@@ -15,7 +15,7 @@ export const approveOrder = orderKind(
     roles: ['admin', 'operator', 'security-officer', 'auditor'],
     approval: 'atOnce',
     record: 'orderVote',
-    repeats: (order) => ({ vote: 'approved', waiting: order.waiting }),
-    obey: (_turn, order, given) => given.vote(order.waiting, 'approved', given),
+    recordFields: (order) => ({ vote: 'approved', waiting: order.waiting }),
+    apply: (_context, order, given) => given.vote(order.waiting, 'approved', given),
   },
 );

@@ -1,9 +1,15 @@
 import { oneOf, orderFormat, orNull, text, uint, type Field } from '../../verify/order-fields.js';
 import { readFields, writeFields, type EntryFields } from '../../register/entry.js';
 import { entryKindNames, entryKinds, firstStage, stagesOf } from '../../register/kinds.js';
-import { faultOfNarrowing, tellOfEntry } from '../subscribers/entry-notices.js';
+import { checkAudienceKept, notifyEntryChange } from '../subscribers/entry-notices.js';
 import { accept, refuse } from '../refusals.js';
-import { documentsOf, faultOfFields, nameDocument, noRoomFor, openEntryOf } from '../entries/register.js';
+import {
+  documentsOf,
+  checkEntryFields,
+  registerDocument,
+  checkDocumentLimit,
+  findOpenEntry,
+} from '../entries/register.js';
 import { orderKind } from './kind.js';
 
 const change: Field<Partial<EntryFields>> = {
@@ -28,16 +34,16 @@ export const changeEntry = orderKind(
     approval: 'routine',
     approvalOf: ({ kind, stage }) => entryKinds[kind].stages[stage ?? firstStage(kind)] ?? 'routine',
     record: 'entryChanged',
-    repeats: ({ entry, after, stage, change: fields }) => ({
+    recordFields: ({ entry, after, stage, change: fields }) => ({
       entry,
       after,
       stage,
       change: writeFields(fields),
     }),
     documents: (order) => documentsOf(order.change),
-    obey: (turn, order, { record }) => {
-      const { register } = turn.state;
-      const found = openEntryOf(register, order);
+    apply: (context, order, { record }) => {
+      const { register } = context.state;
+      const found = findOpenEntry(register, order);
       if (!found.ok) return found.refusal;
       const { entry } = found;
       // An order without a stage has only collected the approvals that the first stage requires.
@@ -48,15 +54,15 @@ export const changeEntry = orderKind(
         return refuse('ENTRY_NOT_ALLOWED', `its stages are ${stagesOf(entry.kind).join(', ')}`);
       const named = documentsOf(order.change);
       const fault =
-        faultOfFields(turn.state, order.change, entry) ??
-        faultOfNarrowing(entry, order.change.subscribers) ??
-        noRoomFor(register, named);
+        checkEntryFields(context.state, order.change, entry) ??
+        checkAudienceKept(entry, order.change.subscribers) ??
+        checkDocumentLimit(register, named);
       if (fault !== null) return fault;
       const leaf = record();
       const changed = { ...entry, ...order.change, stage, changed: leaf };
       register.entries.set(entry.number, changed);
-      for (const hash of named) nameDocument(turn, { hash, leaf });
-      tellOfEntry(turn, entry, changed, leaf);
+      for (const hash of named) registerDocument(context, { hash, leaf });
+      notifyEntryChange(context, entry, changed, leaf);
       return accept(leaf);
     },
   },

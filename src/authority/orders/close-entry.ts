@@ -1,9 +1,9 @@
 import { oneOf, orderFormat, reason, uint } from '../../verify/order-fields.js';
 import { outcomes } from '../../register/entry.js';
 import { entryKindNames, entryKinds } from '../../register/kinds.js';
-import { tellOfEntry } from '../subscribers/entry-notices.js';
+import { notifyEntryChange } from '../subscribers/entry-notices.js';
 import { accept } from '../refusals.js';
-import { openEntryOf } from '../entries/register.js';
+import { findOpenEntry } from '../entries/register.js';
 import { orderKind } from './kind.js';
 
 /** Closes an entry of the register. It stays in the log, and for a year in the state. */
@@ -23,20 +23,20 @@ export const closeEntry = orderKind(
     approval: 'routine',
     approvalOf: ({ kind }) => entryKinds[kind].closing,
     record: 'entryClosed',
-    repeats: (order) => ({
+    recordFields: (order) => ({
       entry: order.entry,
       after: order.after,
       outcome: order.outcome,
       reason: order.reason,
     }),
-    obey: (turn, order, { record }) => {
-      const { register } = turn.state;
-      const found = openEntryOf(register, order);
+    apply: (context, order, { record }) => {
+      const { register } = context.state;
+      const found = findOpenEntry(register, order);
       if (!found.ok) return found.refusal;
       const leaf = record();
-      const closed = { ...found.entry, changed: leaf, closed: turn.time, outcome: order.outcome };
+      const closed = { ...found.entry, changed: leaf, closed: context.time, outcome: order.outcome };
       register.entries.set(order.entry, closed);
-      tellOfEntry(turn, found.entry, closed, leaf);
+      notifyEntryChange(context, found.entry, closed, leaf);
       return accept(leaf);
     },
   },

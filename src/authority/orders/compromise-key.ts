@@ -12,13 +12,13 @@ import {
   type Member,
   type Membership,
 } from '../../verify/members/membership.js';
-import { personWith } from '../../verify/members/people.js';
-import { noteDoubts } from '../doubts.js';
+import { personWithKey } from '../../verify/members/people.js';
+import { updateDoubts } from '../doubts.js';
 import { viewOf } from '../members/members.js';
-import { tell } from '../subscribers/outbox.js';
+import { notify } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
 import { openIncident } from '../entries/register.js';
-import { isSpent, keyDigest, MAX_SPENT_KEYS, spendKey } from '../members/revoked-keys.js';
+import { isKeyRetired, keyDigest, MAX_RETIRED_KEYS, retireKey } from '../members/retired-keys.js';
 import type { State } from '../state.js';
 import { instant } from './fields.js';
 import { orderKind } from './kind.js';
@@ -72,7 +72,7 @@ export const compromiseKey = orderKind(
   }),
   {
     since: 6,
-    needs: ({ uses }) => (uses === undefined ? 6 : DOUBTS_VERSION),
+    requiredVersion: ({ uses }) => (uses === undefined ? 6 : DOUBTS_VERSION),
     notes: {
       spki: 'refused for ever, in every role',
       since: 'TAI ns, or `null`',
@@ -81,14 +81,14 @@ export const compromiseKey = orderKind(
     roles: ['admin', 'security-officer'],
     approval: 'atOnce',
     record: 'keyCompromised',
-    repeats: ({ spki, since, uses, reason }) => ({
+    recordFields: ({ spki, since, uses, reason }) => ({
       spki,
       since: since ?? undefined,
       uses: uses && usesBody(uses),
       reason,
     }),
-    obey: (turn, { spki, since, uses }, { record }) => {
-      const { state } = turn;
+    apply: (context, { spki, since, uses }, { record }) => {
+      const { state } = context;
       const digest = keyDigest(spki);
       const known = state.spentKeys.get(digest);
       if (known?.why === 'compromised') return refuse('KEY_COMPROMISED');
@@ -98,21 +98,21 @@ export const compromiseKey = orderKind(
           'a device still uses this key; taactl key compromise refuses it there first',
         );
       const { current } = viewOf(state.members);
-      const logger = current.members.find(({ logKey }) => equalBytes(ed25519Spki(logKey), spki));
-      if (logger !== undefined)
+      const logKeyOwner = current.members.find(({ logKey }) => equalBytes(ed25519Spki(logKey), spki));
+      if (logKeyOwner !== undefined)
         return refuse(
           'NAME_OR_KEY_USED',
-          `it is the log key of ${logger.id}, by which the others know it: replace that node (taactl node replace)`,
+          `it is the log key of ${logKeyOwner.id}, by which the others know it: replace that node (taactl node replace)`,
         );
       const holder = current.members.find((member) => hasKey(member, spki));
       const subscribers = ownersOf(state, spki, uses?.units ?? []);
       const isInUse =
-        (holder ?? personWith(state.people.known, spki) ?? ownersOf(state, spki, [])[0]) !== undefined;
+        (holder ?? personWithKey(state.people.known, spki) ?? ownersOf(state, spki, [])[0]) !== undefined;
       // Otherwise a thief could report invented keys until the stolen one cannot be reported any more.
       const isKnown = known !== undefined || isInUse;
-      if (state.spentKeys.size >= MAX_SPENT_KEYS && !isKnown)
-        return refuse('TOO_MANY_CREDENTIALS', `${MAX_SPENT_KEYS} keys were reported, which is the most`);
-      if (holder !== undefined && !canDoWithout(state, current, spki))
+      if (state.spentKeys.size >= MAX_RETIRED_KEYS && !isKnown)
+        return refuse('TOO_MANY_CREDENTIALS', `${MAX_RETIRED_KEYS} keys were reported, which is the most`);
+      if (holder !== undefined && !keepsQuorumWithout(state, current, spki))
         return refuse(
           'TOO_FEW_REMAIN',
           'the others refuse a node with a compromised TLS key, and without this one too few would remain; replace a node first',
@@ -123,27 +123,27 @@ export const compromiseKey = orderKind(
       const unattributed =
         keepsDoubts && (uses === undefined ? !isInUse : uses.partial === true) ? true : undefined;
       const leaf = record({ holder: holder?.id, issuing: signs ? true : undefined, unattributed });
-      spendKey(state, digest, {
+      retireKey(state, digest, {
         why: 'compromised',
         heldBy: known?.heldBy ?? (signs ? holder.id : undefined),
       });
-      turn.events.push({ kind: 'membershipChanged' });
+      context.events.push({ kind: 'membershipChanged' });
       const sites = holder === undefined ? [] : [holder.site];
       const concernsAll = keepsDoubts && (signs || typeof uses?.node === 'string');
-      openIncident(turn, {
+      openIncident(context, {
         cause: 'keyCompromised',
         leaf,
         sites,
         subscribers: concernsAll ? [EVERYBODY] : subscribers,
       });
       if (signs || concernsAll)
-        tell(turn, {
+        notify(context, {
           kind: 'keyCompromised',
           leaf,
           subscribers: 'all',
           facts: { node: signs ? holder.id : (uses?.node ?? undefined), since: since ?? undefined },
         });
-      noteDoubts(turn, leaf);
+      updateDoubts(context, leaf);
       return accept(leaf);
     },
   },
@@ -153,9 +153,9 @@ const hasKey = ({ issuingKey, tlsKey }: Member, spki: Uint8Array): boolean =>
   equalBytes(issuingKey, spki) || (tlsKey !== null && equalBytes(tlsKey, spki));
 
 /** A member that joined by an order cannot change its TLS key. If too few members remained, no order could ever be committed again. */
-function canDoWithout(state: State, membership: Membership, spki: Uint8Array): boolean {
+function keepsQuorumWithout(state: State, membership: Membership, spki: Uint8Array): boolean {
   const isOut = ({ tlsKey }: Member): boolean =>
-    tlsKey !== null && (equalBytes(tlsKey, spki) || isSpent(state, tlsKey));
+    tlsKey !== null && (equalBytes(tlsKey, spki) || isKeyRetired(state, tlsKey));
   const voters = votersOf(membership);
   if (!voters.some(({ tlsKey }) => tlsKey !== null && equalBytes(tlsKey, spki))) return true;
   const rest = voters.filter((member) => !isOut(member));

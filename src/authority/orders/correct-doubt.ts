@@ -1,5 +1,5 @@
 import { orderFormat, orNull, reason, uint } from '../../verify/order-fields.js';
-import { noteDoubts } from '../doubts.js';
+import { updateDoubts } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import { instant } from './fields.js';
 import { orderKind } from './kind.js';
@@ -13,22 +13,22 @@ export const correctDoubt = orderKind(
     roles: ['admin', 'security-officer'],
     approval: 'permits',
     record: 'doubtCorrected',
-    repeats: (order) => ({
+    recordFields: (order) => ({
       doubt: order.doubt,
       since: order.since ?? undefined,
       until: order.until,
       reason: order.reason,
     }),
-    obey: (turn, { doubt, since, until }, { record }) => {
-      const known = turn.state.doubts.doubts.filter(({ id }) => id === doubt);
+    apply: (context, { doubt, since, until }, { record }) => {
+      const known = context.state.doubts.doubts.filter(({ id }) => id === doubt);
       if (known.length === 0) return refuse('DOUBT_UNKNOWN');
       if (since !== null && since > until)
         return refuse('DOUBT_NOT_ALLOWED', 'the period ends before it begins');
       // Otherwise a mistyped year would put all future certificates in doubt.
-      if (until > turn.time && known.every((one) => until > one.until))
+      if (until > context.time && known.every((one) => until > one.until))
         return refuse('DOUBT_NOT_ALLOWED', 'the period ends in the future');
       const leaf = record();
-      noteDoubts(turn, leaf);
+      updateDoubts(context, leaf);
       return accept(leaf);
     },
   },

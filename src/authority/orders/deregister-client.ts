@@ -1,6 +1,6 @@
 import { orderFormat, reason } from '../../verify/order-fields.js';
 import { accept, refuse } from '../refusals.js';
-import { farewell } from '../subscribers/subscribers.js';
+import { removeSubscriberIfUnused } from '../subscribers/subscribers.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -13,9 +13,9 @@ export const deregisterClient = orderKind(orderFormat('deregisterClient', { devi
   roles: ['admin'],
   approval: 'routine',
   record: 'deregistration',
-  repeats: (order) => ({ device: order.device, reason: order.reason }),
-  obey: (turn, order, { record }) => {
-    const { devices, identities } = turn.state;
+  recordFields: (order) => ({ device: order.device, reason: order.reason }),
+  apply: (context, order, { record }) => {
+    const { devices, identities } = context.state;
     const known = devices.get(order.device)?.device;
     if (known === undefined) return refuse('DEVICE_UNKNOWN');
     if (known.lastSequence > 0) return refuse('DEVICE_MEASURED');
@@ -26,8 +26,8 @@ export const deregisterClient = orderKind(orderFormat('deregisterClient', { devi
     const leaf = record();
     devices.delete(known.id);
     identities.delete(known.identity);
-    farewell(turn.state, known.subscriber);
-    turn.events.push({ kind: 'deviceRemoved', device: known });
+    removeSubscriberIfUnused(context.state, known.subscriber);
+    context.events.push({ kind: 'deviceRemoved', device: known });
     return accept(leaf);
   },
 });

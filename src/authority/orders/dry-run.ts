@@ -10,10 +10,10 @@ import type { Genesis } from '../../verify/genesis.js';
 import { personNamed } from '../../verify/members/people.js';
 import { refuse, type CommandOutcome, type CommandRefusal } from '../refusals.js';
 import type { State } from '../state.js';
-import { Turn, type AuthorityDeps } from '../apply-context.js';
+import { ApplyContext, type AuthorityDeps } from '../apply-context.js';
 import { propose, signaturesFor, voteOn } from '../approval/waiting-orders.js';
 import type { TaiNs } from '../../time/types.js';
-import { mayOrder, obey, orderIn, type Submitted } from './index.js';
+import { mayOrder, applyOrder, decodeOrderStatement, type SubmittedOrder } from './index.js';
 
 export interface UnsignedOrder {
   readonly statement: Uint8Array;
@@ -36,7 +36,7 @@ export interface OrderCheck {
 
 class ChecksPassed extends Error {}
 
-class DryTurn extends Turn {
+class DryRunContext extends ApplyContext {
   override record(): never {
     throw new ChecksPassed();
   }
@@ -54,7 +54,7 @@ export function checkOrder(
   const waiting = state.people.waiting.get(hexOf(digest));
   const signed = waiting?.signed ?? { statement, signer, algorithm: '', signature: NONE };
   const by = personNamed(state.people.known, signed.signer);
-  const read = parse(() => orderIn(statement, state.version));
+  const read = parse(() => decodeOrderStatement(statement, state.version));
   const refused = (refusal: CommandRefusal): OrderCheck => ({
     refusal,
     needsApproval: waiting !== undefined,
@@ -64,20 +64,27 @@ export function checkOrder(
   const { order, nonce } = read.value;
   if (!mayOrder(by.role, order.command)) return refused(refuse('ROLE_NOT_ALLOWED'));
 
-  const turn = new DryTurn(state, genesis, deps, { index: 0, term: 0, time, payload: NONE }, digest, logSize);
-  const submitted: Submitted = {
+  const context = new DryRunContext(
+    state,
+    genesis,
+    deps,
+    { index: 0, term: 0, time, payload: NONE },
+    digest,
+    logSize,
+  );
+  const submitted: SubmittedOrder = {
     by,
     signed,
     nonce,
     body: waiting?.body ?? body,
     bodySalt: NONE,
-    vote: (...vote) => voteOn(turn, ...vote),
+    vote: (...vote) => voteOn(context, ...vote),
     ...(waiting && { proposal: waiting.leaf }),
   };
   const isProposal = waiting === undefined && signaturesFor(state, order, by.name) > 1;
   const refusal =
-    refusalOf(() => obey(turn, order, submitted)) ??
-    (isProposal ? refusalOf(() => propose(turn, read.value, submitted)) : null);
+    refusalOf(() => applyOrder(context, order, submitted)) ??
+    (isProposal ? refusalOf(() => propose(context, read.value, submitted)) : null);
   return { refusal, needsApproval: isProposal || waiting !== undefined };
 }
 

@@ -2,9 +2,9 @@ import { countOf } from '../../verify/doubts/causes.js';
 import { doubtBody, readDoubt, type Doubt } from '../../verify/doubts/doubt.js';
 import { MAX_DOUBTS } from '../../verify/doubts/lists.js';
 import { orderFormat, orNull, uint, type Field } from '../../verify/order-fields.js';
-import { noteDoubts } from '../doubts.js';
+import { updateDoubts } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 import { orderKind } from './kind.js';
 
 /** The most doubts in one order, whose statement is limited to 16 KiB. */
@@ -28,23 +28,26 @@ export const enterDoubts = orderKind(orderFormat('enterDoubts', { doubts, logSiz
   roles: ['admin', 'security-officer'],
   approval: 'permits',
   record: 'doubtsEntered',
-  repeats: (order) => ({ doubts: order.doubts.map(doubtBody), logSize: order.logSize ?? undefined }),
-  obey: (turn, order, { record }) => {
-    const known = turn.state.doubts.doubts;
-    const fault = order.doubts.map((doubt) => faultOf(turn, doubt)).find((one) => one !== null);
+  recordFields: (order) => ({ doubts: order.doubts.map(doubtBody), logSize: order.logSize ?? undefined }),
+  apply: (context, order, { record }) => {
+    const known = context.state.doubts.doubts;
+    const fault = order.doubts.map((doubt) => faultOf(context, doubt)).find((one) => one !== null);
     if (fault !== undefined) return refuse('DOUBT_NOT_ALLOWED', fault);
-    if (order.logSize !== null && order.logSize > turn.nextLeaf)
+    if (order.logSize !== null && order.logSize > context.nextLeaf)
       return refuse('DOUBT_NOT_ALLOWED', `the log has fewer than ${order.logSize} leaves`);
     if (countOf(known) + countOf(order.doubts) > MAX_DOUBTS)
       return refuse('DOUBT_NOT_ALLOWED', `a cluster keeps at most ${MAX_DOUBTS} doubts`);
     const leaf = record();
-    noteDoubts(turn, leaf);
+    updateDoubts(context, leaf);
     return accept(leaf);
   },
 });
 
 /** Why no record can have caused this doubt, or null. */
-function faultOf({ nextLeaf }: Turn, { id, cause, devices, node, key, amendment }: Doubt): string | null {
+function faultOf(
+  { nextLeaf }: ApplyContext,
+  { id, cause, devices, node, key, amendment }: Doubt,
+): string | null {
   if (id >= nextLeaf) return `the log has no record ${id}`;
   if (amendment !== null) return `doubt ${id} is entered as it was reported, and can then be corrected`;
   const isOfDevices = cause === 'deviceKey' || cause === 'unitKey';

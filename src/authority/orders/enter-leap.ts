@@ -49,10 +49,10 @@ export const enterLeap = orderKind(
     roles: ['admin', 'operator'],
     approval: 'permits',
     record: 'leapEntry',
-    repeats: (order) => ({ midnight: order.midnight, change: order.change, reference: order.reference }),
-    obey: (turn, order, { record }) => {
+    recordFields: (order) => ({ midnight: order.midnight, change: order.change, reference: order.reference }),
+    apply: (context, order, { record }) => {
       const leaf = record();
-      const { table, entries } = turn.state.leap;
+      const { table, entries } = context.state.leap;
       const others = entries.filter((entry) => entry.midnight !== order.midnight);
       const entry: LeapEntry = {
         midnight: order.midnight,
@@ -61,8 +61,8 @@ export const enterLeap = orderKind(
         leaf,
       };
       const kept = [...others, entry].sort((a, b) => (a.midnight < b.midnight ? -1 : 1));
-      turn.state.leap = { table, entries: kept.slice(-MAX_LEAP_ENTRIES) };
-      turn.events.push({ kind: 'leapChanged' });
+      context.state.leap = { table, entries: kept.slice(-MAX_LEAP_ENTRIES) };
+      context.events.push({ kind: 'leapChanged' });
       return accept(leaf);
     },
   },

@@ -13,13 +13,13 @@ export const eraseDocument = orderKind(
     roles: ['admin', 'security-officer'],
     approval: 'permits',
     record: 'documentErased',
-    repeats: (order) => ({ document: order.document, reason: order.reason }),
-    obey: (turn, { document: hash }, { record }) => {
-      const { register } = turn.state;
+    recordFields: (order) => ({ document: order.document, reason: order.reason }),
+    apply: (context, { document: hash }, { record }) => {
+      const { register } = context.state;
       if (!register.documents.has(hexOf(hash)))
         return refuse('DOCUMENT_UNKNOWN', `no record names the document ${hexOf(hash)}, or it was erased`);
       const leaf = record();
-      erase(turn, { hash, leaf });
+      erase(context, { hash, leaf });
       return accept(leaf);
     },
   },

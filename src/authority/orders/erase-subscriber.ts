@@ -1,13 +1,13 @@
 import { concat, hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { orderFormat, reason, text } from '../../verify/order-fields.js';
-import { eraseNames } from '../subscribers/names.js';
+import { erasePersonalData } from '../subscribers/personal-data.js';
 import { accept, refuse } from '../refusals.js';
 import type { State } from '../state.js';
 import { orderKind } from './kind.js';
 
 /** The number of hashes that fit into one record. */
-const AT_ONCE = 1_024;
+const MAX_ERASED_PER_ORDER = 1_024;
 
 /** Permanently erases a subscriber's former names and contacts on every node. The log keeps their salted hashes. */
 export const eraseSubscriber = orderKind(
@@ -17,16 +17,16 @@ export const eraseSubscriber = orderKind(
     roles: ['admin', 'security-officer'],
     approval: 'permits',
     record: 'subscriberErased',
-    repeats: (order) => ({ subscriber: order.subscriber, reason: order.reason }),
-    obey: (turn, { subscriber }, { record }) => {
-      const { names } = turn.state.register;
-      const needed = inUse(turn.state);
+    recordFields: (order) => ({ subscriber: order.subscriber, reason: order.reason }),
+    apply: (context, { subscriber }, { record }) => {
+      const { names } = context.state.register;
+      const needed = inUse(context.state);
       const bodies = [...names.kept]
         .flatMap(([name, kept]) => (kept.subscriber === subscriber && !needed.has(name) ? [kept.hash] : []))
-        .slice(0, AT_ONCE);
+        .slice(0, MAX_ERASED_PER_ORDER);
       if (bodies.length === 0) return refuse('NOTHING_TO_ERASE');
       const leaf = record({ bodies });
-      eraseNames(names, bodies, { leaf, index: turn.index });
+      erasePersonalData(names, bodies, { leaf, index: context.index });
       return accept(leaf);
     },
   },

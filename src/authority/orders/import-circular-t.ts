@@ -4,7 +4,7 @@ import { orderFormat } from '../../verify/order-fields.js';
 import { posixOfMjd } from '../../time/transfer-text.js';
 import { fileRulesOf, latin1, refuseUnreadable } from '../file-rules.js';
 import { accept } from '../refusals.js';
-import { bearsOnReports } from '../subscribers/reports.js';
+import { markReportsAffected } from '../subscribers/reports.js';
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -14,11 +14,11 @@ export const importCircularT = orderKind(orderFormat('importCircularT', { detail
   roles: ['admin', 'operator'],
   approval: 'routine',
   record: 'circularT',
-  repeats: (order) => ({ details: order.details }),
+  recordFields: (order) => ({ details: order.details }),
   details: (order) => order.details,
-  obey: (turn, _order, { body, record }) =>
+  apply: (context, _order, { body, record }) =>
     refuseUnreadable(() => {
-      const rules = fileRulesOf(turn.state.version);
+      const rules = fileRulesOf(context.state.version);
       const { number, values, uA, uB, u, taiMinusUtc } = parseCircularT(latin1(body), 'NICT', rules);
       const leaf = record({
         number,
@@ -29,7 +29,7 @@ export const importCircularT = orderKind(orderFormat('importCircularT', { detail
         digest: sha256(body),
       });
       for (const { mjd } of values)
-        bearsOnReports(turn, leaf, { subscriber: '', from: posixOfMjd(mjd), to: posixOfMjd(mjd) });
+        markReportsAffected(context, leaf, { subscriber: '', from: posixOfMjd(mjd), to: posixOfMjd(mjd) });
       return accept(leaf);
     }),
 });

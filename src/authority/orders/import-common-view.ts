@@ -4,9 +4,9 @@ import { commonView } from '../../time/common-view.js';
 import { orderFormat } from '../../verify/order-fields.js';
 import { CommonViewFiles } from '../common-view-files.js';
 import { fileRulesOf, latin1, refuseUnreadable } from '../file-rules.js';
-import { everMember } from '../members/members.js';
+import { currentOrFormerMember } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
-import { bearsOnReports } from '../subscribers/reports.js';
+import { markReportsAffected } from '../subscribers/reports.js';
 import { details, node } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -19,12 +19,12 @@ export const importCommonView = orderKind(orderFormat('importCommonView', { of: 
   roles: ['admin', 'operator'],
   approval: 'routine',
   record: 'commonView',
-  repeats: (order) => ({ of: order.of, details: order.details }),
+  recordFields: (order) => ({ of: order.of, details: order.details }),
   details: (order) => order.details,
-  obey: (turn, { of }, { body, record }) => {
+  apply: (context, { of }, { body, record }) => {
     // The member may have left before the files were published.
-    if (everMember(turn.state, of) === undefined) return refuse('MEMBER_UNKNOWN');
-    const { version } = turn.state;
+    if (currentOrFormerMember(context.state, of) === undefined) return refuse('MEMBER_UNKNOWN');
+    const { version } = context.state;
     const files = CommonViewFiles.decode(body, version);
     if (files === null) return refuse('IMPORT_INVALID', 'the body is not {own, nict}: two CGGTTS files');
     return refuseUnreadable(() => {
@@ -39,7 +39,7 @@ export const importCommonView = orderKind(orderFormat('importCommonView', { of: 
         own: receiverOf(own, files.own, version),
         nict: receiverOf(nict, files.nict, version),
       });
-      bearsOnReports(turn, leaf, { subscriber: '', from: view.from, to: view.to });
+      markReportsAffected(context, leaf, { subscriber: '', from: view.from, to: view.to });
       return accept(leaf);
     });
   },

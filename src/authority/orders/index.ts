@@ -12,13 +12,13 @@ import type { Role } from '../../verify/identity.js';
 import { decodeOrder, encodeOrder, type OrderHead, type SignedOrder } from '../../verify/orders.js';
 import type { People, Person } from '../../verify/members/people.js';
 import { personOrders, type PersonOrder } from '../../verify/members/person-orders.js';
-import { ALONE, type Question } from '../approval/approvals.js';
+import { SINGLE_SIGNATURE, type ApprovalRequirement } from '../approval/approvals.js';
 import type { Approvals } from '../model.js';
 import type { RecordType } from '../records.js';
 import type { CommandOutcome } from '../refusals.js';
-import { refusalOfKey } from '../members/revoked-keys.js';
+import { refusalOfKey } from '../members/retired-keys.js';
 import { OLDEST_VERSION, SUPPORTED_VERSION } from '../state.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 import { addCredential } from './add-credential.js';
 import { addNode } from './add-node.js';
 import { approveLeapTable } from './approve-leap-table.js';
@@ -34,7 +34,7 @@ import { eraseDocument } from './erase-document.js';
 import { eraseSubscriber } from './erase-subscriber.js';
 import { importCircularT } from './import-circular-t.js';
 import { importCommonView } from './import-common-view.js';
-import type { Given, OrderKind } from './kind.js';
+import type { OrderContext, OrderKind } from './kind.js';
 import { openEntry } from './open-entry.js';
 import { noteForReport } from './note-for-report.js';
 import { preferSite } from './prefer-site.js';
@@ -139,7 +139,7 @@ const knownSince = (name: OrderName): number => byName[name].since ?? OLDEST_VER
 
 /** The state machine version that this order needs with these particular values. */
 export const versionFor = <N extends OrderName>(order: Order<N>): number =>
-  Math.max(knownSince(order.command), byName[order.command].needs?.(order) ?? 0);
+  Math.max(knownSince(order.command), byName[order.command].requiredVersion?.(order) ?? 0);
 
 const isAboutPerson = (order: { readonly command: string }): order is PersonOrder =>
   order.command in personOrders;
@@ -148,20 +148,20 @@ const isAboutPerson = (order: { readonly command: string }): order is PersonOrde
  * How many people must sign the order, and who may.
  * @param hasWaited an order that has had to wait never needs fewer signatures later
  */
-export function questionOf<N extends OrderName>(
+export function approvalRequirementOf<N extends OrderName>(
   order: Order<N>,
   people: People,
   approvals: Approvals,
   hasWaited: boolean,
-): Question {
-  const { approval: usual, approvalOf, isGrave } = byName[order.command];
+): ApprovalRequirement {
+  const { approval: usual, approvalOf, needsFullApproval } = byName[order.command];
   const approval = approvalOf?.(order) ?? usual;
-  const asked =
-    approval === 'atOnce' && (hasWaited || isGrave?.(order, people, approvals) === true)
+  const approvalClass =
+    approval === 'atOnce' && (hasWaited || needsFullApproval?.(order, people, approvals) === true)
       ? 'permits'
       : approval;
   return {
-    approval: asked === 'atOnce' ? ALONE : (approvals[asked] ?? ALONE),
+    approval: approvalClass === 'atOnce' ? SINGLE_SIGNATURE : (approvals[approvalClass] ?? SINGLE_SIGNATURE),
     about: isAboutPerson(order) ? order : null,
   };
 }
@@ -174,7 +174,7 @@ export type Lapse = 'EXPIRED' | 'SIGNER_SUSPENDED' | 'SIGNER_KEY_REPLACED' | 'OV
  * the key may be in other hands and the other signers may have been misled.
  * @param waiting null if its statement is unknown, which means that it is a registration
  */
-export function endedBy<N extends OrderName>(
+export function lapseCausedBy<N extends OrderName>(
   order: Order<N>,
   waiting: Order | null,
   signers: readonly string[],
@@ -183,7 +183,7 @@ export function endedBy<N extends OrderName>(
     if (order.command === 'suspendPerson') return 'SIGNER_SUSPENDED';
     if (order.command === 'rotatePerson') return 'SIGNER_KEY_REPLACED';
   }
-  const ended = byName[order.command].ends?.(order);
+  const ended = byName[order.command].supersedes?.(order);
   if (ended === undefined || waiting === null) return null;
   const fields = new Map<string, unknown>(Object.entries(waiting));
   const isMeant = Object.entries(ended).every(([field, value]) => isSame(fields.get(field), value));
@@ -224,7 +224,7 @@ export const statementOf = ({ order, ...head }: OrderStatement): Uint8Array =>
  * cannot read them and all nodes must record the same refusal
  * @throws CborError
  */
-export function orderIn(statement: Uint8Array, version = SUPPORTED_VERSION): OrderStatement {
+export function decodeOrderStatement(statement: Uint8Array, version = SUPPORTED_VERSION): OrderStatement {
   const known = orderNames.filter((name) => knownSince(name) <= version);
   const read = decodeOrder(
     statement,
@@ -237,7 +237,7 @@ export function orderIn(statement: Uint8Array, version = SUPPORTED_VERSION): Ord
 // ---- effect and record ---------------------------------------------------------------------------------------------
 
 /** An order as it was signed and submitted. */
-export interface Submitted {
+export interface SubmittedOrder {
   readonly by: Person;
   readonly signed: SignedOrder;
   readonly nonce: Uint8Array;
@@ -246,7 +246,7 @@ export interface Submitted {
   readonly bodySalt: Uint8Array;
   /** See `OrderContext`. */
   readonly proposal?: LeafIndex;
-  readonly vote: Given['vote'];
+  readonly vote: OrderContext['vote'];
 }
 
 /** The hash of the detached body that an order names, or null. */
@@ -258,26 +258,34 @@ export const documentsNamedBy = <N extends OrderName>(order: Order<N>): readonly
   byName[order.command].documents?.(order) ?? [];
 
 /** Applies an order and, if it is accepted, stores its detached body. The body of an order that waited is already stored. */
-export function obey<N extends OrderName>(turn: Turn, order: Order<N>, submitted: Submitted): CommandOutcome {
+export function applyOrder<N extends OrderName>(
+  context: ApplyContext,
+  order: Order<N>,
+  submitted: SubmittedOrder,
+): CommandOutcome {
   const { body, bodySalt, proposal } = submitted;
-  for (const spki of byName[order.command].brings?.(order, body) ?? []) {
-    const refusal = refusalOfKey(turn.state, spki);
+  for (const spki of byName[order.command].introducedKeys?.(order, body) ?? []) {
+    const refusal = refusalOfKey(context.state, spki);
     if (refusal !== null) return refusal;
   }
-  const outcome = byName[order.command].obey(turn, order, givenBy(turn, order, submitted));
+  const outcome = byName[order.command].apply(context, order, createOrderContext(context, order, submitted));
   const hash = detailsOf(order);
   if (outcome.ok && hash !== null && proposal === undefined)
-    turn.bodies.push({ hash, salt: bodySalt, bytes: body });
+    context.bodies.push({ hash, salt: bodySalt, bytes: body });
   return outcome;
 }
 
-export function givenBy<N extends OrderName>(turn: Turn, order: Order<N>, submitted: Submitted): Given {
+export function createOrderContext<N extends OrderName>(
+  context: ApplyContext,
+  order: Order<N>,
+  submitted: SubmittedOrder,
+): OrderContext {
   const { signed, nonce, proposal } = submitted;
   const { type, fields } = recordOf(order, nonce);
   // `orderKind` has checked these fields against the declaration of the record.
   return {
     ...submitted,
-    record: (more) => turn.record(type, { ...fields, ...signed, proposal, ...more } as never),
+    record: (more) => context.record(type, { ...fields, ...signed, proposal, ...more } as never),
   };
 }
 
@@ -289,6 +297,6 @@ export function recordOf<N extends OrderName>(
   order: Order<N>,
   nonce: Uint8Array,
 ): { readonly type: RecordType; readonly fields: CborObject } {
-  const { record, repeats } = byName[order.command];
-  return { type: record, fields: repeats(order, nonce) };
+  const { record, recordFields } = byName[order.command];
+  return { type: record, fields: recordFields(order, nonce) };
 }

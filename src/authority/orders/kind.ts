@@ -8,7 +8,7 @@ import type { PersonRole } from '../../verify/members/person-orders.js';
 import type { Approvals } from '../model.js';
 import type { RecordFields, RecordType } from '../records.js';
 import type { CommandOutcome } from '../refusals.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 import type { Exact } from '../records/fields.js';
 import type { CborObject } from '../../base/cbor.js';
 
@@ -21,7 +21,7 @@ export type ApprovalClass = 'atOnce' | keyof Approvals;
 export type Vote = 'approved' | 'rejected' | 'withdrawn';
 
 /** What an order's `apply` gets besides its values. The signature, role and expiry have already been checked. */
-export interface Given<More = object> {
+export interface OrderContext<More = object> {
   readonly by: Person;
   readonly signed: SignedOrder;
   readonly nonce: Uint8Array;
@@ -42,7 +42,7 @@ export interface Given<More = object> {
 }
 
 /** For an effect that several orders share. */
-export type GivenFor<T extends RecordType> = Given<Partial<RecordFields<T>>>;
+export type GivenFor<T extends RecordType> = OrderContext<Partial<RecordFields<T>>>;
 
 /** The fields of the record that neither repeat the order nor come from its signature. */
 type Remaining<T extends RecordType, Repeated> = Omit<RecordFields<T>, keyof Repeated | keyof SignedOrder>;
@@ -51,13 +51,13 @@ type Remaining<T extends RecordType, Repeated> = Omit<RecordFields<T>, keyof Rep
 type GivenWith<T extends RecordType, Repeated> =
   Partial<Remaining<T, Repeated>> extends Remaining<T, Repeated>
     ? GivenFor<T>
-    : Omit<Given, 'record'> & { readonly record: (more: Remaining<T, Repeated>) => LeafIndex };
+    : Omit<OrderContext, 'record'> & { readonly record: (more: Remaining<T, Repeated>) => LeafIndex };
 
-interface Rules<N extends string, V, T = RecordType, Repeated = CborObject, G = Given> {
+interface Rules<N extends string, V, T = RecordType, Repeated = CborObject, G = OrderContext> {
   /** The state machine version that introduced the order; absent if all supported versions know it. */
   readonly since?: number;
   /** The state machine version that these values need, if it is later than `since`. */
-  readonly needs?: (order: V) => number;
+  readonly requiredVersion?: (order: V) => number;
   /** Markdown notes on fields whose names do not explain them, for the order's row in docs/access.md. */
   readonly notes?: { readonly [K in keyof V]?: string };
   /** The roles that may give the order. */
@@ -66,17 +66,17 @@ interface Rules<N extends string, V, T = RecordType, Repeated = CborObject, G = 
   /** Overrides `approval` if the class depends on the order's values. */
   readonly approvalOf?: (order: V) => ApprovalClass;
   /** Whether an order of the class `atOnce` takes as many signatures as a permission does. */
-  readonly isGrave?: (order: V, people: People, approvals: Approvals) => boolean;
+  readonly needsFullApproval?: (order: V, people: People, approvals: Approvals) => boolean;
   /**
    * The fields of the waiting orders that this order ends, because they would lift its restriction. They must be proposed again, so that
    * the approvers know of the restriction.
    */
-  readonly ends?: (order: V) => Readonly<Record<string, string | Uint8Array>>;
+  readonly supersedes?: (order: V) => Readonly<Record<string, string | Uint8Array>>;
   /** The public keys that the order introduces. None of them may be compromised or retired. */
-  readonly brings?: (order: V, body: Uint8Array) => readonly Uint8Array[];
+  readonly introducedKeys?: (order: V, body: Uint8Array) => readonly Uint8Array[];
   readonly record: T;
   /** The fields that the record copies from the order. Auditors compare them with what was signed. */
-  readonly repeats: (order: { readonly command: N } & V, nonce: Uint8Array) => Repeated;
+  readonly recordFields: (order: { readonly command: N } & V, nonce: Uint8Array) => Repeated;
   /** Set if the statement names a client, and is therefore stored outside the log. */
   readonly namesClient?: true;
   /** The detached body that the order names: SHA-256(salt ‖ body), or null. */
@@ -86,7 +86,7 @@ interface Rules<N extends string, V, T = RecordType, Repeated = CborObject, G = 
    */
   readonly documents?: (order: V) => readonly Uint8Array[];
   /** Makes every check, then appends the record, then changes the state. ./dry-run.ts relies on this sequence. */
-  readonly obey: (turn: Turn, order: { readonly command: N } & V, given: G) => CommandOutcome;
+  readonly apply: (context: ApplyContext, order: { readonly command: N } & V, given: G) => CommandOutcome;
 }
 
 export interface OrderKind<N extends string, V> extends OrderFormat<N, V>, Rules<N, V> {}

@@ -1,7 +1,7 @@
 import { orderFormat, text, type Field } from '../../verify/order-fields.js';
 import { beginningOf, formatMonth, type Month } from '../../time/month.js';
 import { accept, refuse } from '../refusals.js';
-import { bearsOnReports, isSubscriber } from '../subscribers/reports.js';
+import { markReportsAffected, isSubscriber } from '../subscribers/reports.js';
 import { readMonth } from '../commands/values.js';
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
@@ -27,18 +27,18 @@ export const noteForReport = orderKind(
     roles: ['admin', 'operator'],
     approval: 'routine',
     record: 'reportNote',
-    repeats: (order) => ({
+    recordFields: (order) => ({
       subscriber: order.subscriber,
       month: formatMonth(order.month),
       details: order.details,
     }),
     details: (order) => order.details,
-    obey: (turn, { subscriber, month: of }, { body, record }) => {
+    apply: (context, { subscriber, month: of }, { body, record }) => {
       if (body.length === 0 || body.length > MAX_NOTE)
         return refuse('REPORT_NOTE_TOO_LONG', `a note has 1 to ${MAX_NOTE} bytes, and not ${body.length}`);
-      if (subscriber !== '' && !isSubscriber(turn.state, subscriber)) return refuse('SUBSCRIBER_UNKNOWN');
+      if (subscriber !== '' && !isSubscriber(context.state, subscriber)) return refuse('SUBSCRIBER_UNKNOWN');
       const leaf = record();
-      bearsOnReports(turn, leaf, { subscriber, from: beginningOf(of), to: beginningOf(of) });
+      markReportsAffected(context, leaf, { subscriber, from: beginningOf(of), to: beginningOf(of) });
       return accept(leaf);
     },
   },

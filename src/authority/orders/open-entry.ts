@@ -1,9 +1,9 @@
 import { orderFormat, type Field } from '../../verify/order-fields.js';
 import { readFields, writeFields } from '../../register/entry.js';
 import { entryKindNames, entryKinds, firstStage, strictest } from '../../register/kinds.js';
-import { tellOfEntry } from '../subscribers/entry-notices.js';
+import { notifyEntryChange } from '../subscribers/entry-notices.js';
 import { accept, refuse } from '../refusals.js';
-import { addEntry, documentsOf, faultOfOpening, type NewEntry } from '../entries/register.js';
+import { addEntry, documentsOf, checkNewEntries, type NewEntry } from '../entries/register.js';
 import { orderKind } from './kind.js';
 import type { RecordFields } from '../records.js';
 
@@ -32,15 +32,15 @@ export const openEntry = orderKind(orderFormat('openEntry', { entries: newEntrie
   approvalOf: ({ entries }) =>
     strictest(entries.map(({ kind }) => entryKinds[kind].stages[firstStage(kind)] ?? 'routine')),
   record: 'entryOpened',
-  repeats: ({ entries }) => ({ entries: entriesBody(entries) }),
+  recordFields: ({ entries }) => ({ entries: entriesBody(entries) }),
   documents: ({ entries }) => entries.flatMap(({ fields }) => documentsOf(fields)),
-  obey: (turn, { entries }, { record }) => {
+  apply: (context, { entries }, { record }) => {
     if (entries.length === 0) return refuse('ENTRY_NOT_ALLOWED', 'the order names no entry');
-    const fault = faultOfOpening(turn.state, entries);
+    const fault = checkNewEntries(context.state, entries);
     if (fault !== null) return fault;
-    const leaf = record({ first: turn.state.register.last + 1 });
-    const opened = entries.map((entry) => addEntry(turn, entry, leaf));
-    for (const entry of opened) tellOfEntry(turn, null, entry, leaf);
+    const leaf = record({ first: context.state.register.last + 1 });
+    const opened = entries.map((entry) => addEntry(context, entry, leaf));
+    for (const entry of opened) notifyEntryChange(context, null, entry, leaf);
     return accept(leaf);
   },
 });

@@ -9,9 +9,9 @@ export const preferSite = orderKind(orderFormat('preferSite', { site: orNull(tex
   roles: ['admin'],
   approval: 'routine',
   record: 'sitePreference',
-  repeats: ({ site }) => ({ site }),
-  obey: (turn, { site }, { record }) => {
-    const { members } = turn.state;
+  recordFields: ({ site }) => ({ site }),
+  apply: (context, { site }, { record }) => {
+    const { members } = context.state;
     const able = viewOf(members).current.members.filter(({ kind }) => kind === 'full');
     const sites = [...new Set(able.map((member) => member.site))];
     if (site !== null && !sites.includes(site)) {
@@ -22,7 +22,7 @@ export const preferSite = orderKind(orderFormat('preferSite', { site: orNull(tex
     }
     const leaf = record();
     members.preferredSite = site;
-    turn.events.push({ kind: 'membershipChanged' });
+    context.events.push({ kind: 'membershipChanged' });
     return accept(leaf);
   },
 });

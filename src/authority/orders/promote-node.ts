@@ -1,11 +1,11 @@
 import { membershipOrders } from '../../verify/members/membership-orders.js';
-import { orderMembership } from '../members/membership-order.js';
+import { applyMembershipOrder } from '../members/membership-order.js';
 import { orderKind } from './kind.js';
 
 export const promoteNode = orderKind(membershipOrders.promoteNode, {
   roles: ['admin'],
   approval: 'permits',
   record: 'membershipOrder',
-  repeats: ({ command, node }) => ({ order: command, promoted: node }),
-  obey: orderMembership,
+  recordFields: ({ command, node }) => ({ order: command, promoted: node }),
+  apply: applyMembershipOrder,
 });

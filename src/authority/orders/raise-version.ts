@@ -11,9 +11,9 @@ export const raiseVersion = orderKind(orderFormat('raiseVersion', { version: uin
   roles: ['admin'],
   approval: 'permits',
   record: 'versionRaised',
-  repeats: ({ version }) => ({ version }),
-  obey: (turn, { version }, { record }) => {
-    const { state } = turn;
+  recordFields: ({ version }) => ({ version }),
+  apply: (context, { version }, { record }) => {
+    const { state } = context;
     if (version !== state.version + 1) {
       return refuse(
         'VERSION_NOT_ALLOWED',
@@ -35,7 +35,7 @@ export const raiseVersion = orderKind(orderFormat('raiseVersion', { version: uin
     if (version > SUPPORTED_VERSION) throw newerVersion(version);
     const leaf = record();
     state.version = version;
-    beginDoubts(turn, leaf);
+    beginDoubts(context, leaf);
     return accept(leaf);
   },
 });

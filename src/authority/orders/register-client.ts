@@ -9,7 +9,7 @@ import { holdIfUnconfirmed } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';
 import { stopIfInterrupted } from '../subscribers/interruptions.js';
 import { MAX_DEVICES } from '../state.js';
-import { welcome } from '../subscribers/subscribers.js';
+import { skipEarlierNotices } from '../subscribers/subscribers.js';
 import { auditPolicy, details } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -33,7 +33,7 @@ export const registerClient = orderKind(
     approval: 'routine',
     record: 'registration',
     namesClient: true,
-    repeats: (order, nonce) => ({
+    recordFields: (order, nonce) => ({
       device: deviceIdOf(nonce),
       subscriber: order.subscriber,
       spki: order.spki,
@@ -41,9 +41,9 @@ export const registerClient = orderKind(
       details: order.details ?? undefined,
     }),
     details: (order) => order.details,
-    brings: ({ spki }) => [spki],
-    obey: (turn, order, { signed, nonce, record }) => {
-      const { state, genesis } = turn;
+    introducedKeys: ({ spki }) => [spki],
+    apply: (context, order, { signed, nonce, record }) => {
+      const { state, genesis } = context;
       const id = deviceIdOf(nonce);
       if (!isClientOf(order.identity, genesis.clusterId)) return refuse('IDENTITY_NOT_ALLOWED');
       if (state.identities.has(order.identity) || state.devices.has(id)) return refuse('ALREADY_REGISTERED');
@@ -51,9 +51,9 @@ export const registerClient = orderKind(
       // Otherwise one person could grant policy overrides at registration that need several signatures afterwards.
       if (Object.keys(order.policy).length > 0 && (state.policy.approvals?.permits?.signatures ?? 1) > 1)
         return refuse('POLICY_NOT_ALLOWED', 'register it without exceptions, then order them by themselves');
-      const statement = turn.detached(signed.statement);
+      const statement = context.detached(signed.statement);
       const leaf = record({ statement: undefined, statementHash: statement.hash });
-      turn.bodies.push(statement);
+      context.bodies.push(statement);
       const device: Device = {
         id,
         subscriber: order.subscriber,
@@ -64,11 +64,11 @@ export const registerClient = orderKind(
         lastSequence: 0,
       };
       const entry = { device, sessions: [], recent: [] };
-      welcome(turn, order.subscriber);
+      skipEarlierNotices(context, order.subscriber);
       state.devices.set(id, entry);
       state.identities.set(order.identity, id);
-      turn.events.push({ kind: 'deviceChanged', device });
-      if (!holdIfUnconfirmed(turn, entry)) stopIfInterrupted(turn, entry);
+      context.events.push({ kind: 'deviceChanged', device });
+      if (!holdIfUnconfirmed(context, entry)) stopIfInterrupted(context, entry);
       return accept(leaf);
     },
   },

@@ -1,5 +1,5 @@
 import { personOrders } from '../../verify/members/person-orders.js';
-import { orderPeople } from '../members/people.js';
+import { applyPersonOrder } from '../members/people.js';
 import { refuse } from '../refusals.js';
 import type { State } from '../state.js';
 import { orderKind } from './kind.js';
@@ -10,18 +10,18 @@ export const registerSubscriberPerson = orderKind(personOrders.registerSubscribe
   roles: ['admin'],
   approval: 'permits',
   record: 'person',
-  repeats: ({ name, subscriber, spki }) => ({
+  recordFields: ({ name, subscriber, spki }) => ({
     act: 'registered',
     name,
     role: 'subscriber',
     subscriber,
     spki,
   }),
-  brings: ({ spki }) => [spki],
+  introducedKeys: ({ spki }) => [spki],
   // A mistyped id would use up the person's name, and expose the data of whoever gets that id later.
-  obey: (turn, order, given) =>
-    isKnown(turn.state, order.subscriber)
-      ? orderPeople(turn, order, given)
+  apply: (context, order, given) =>
+    isKnown(context.state, order.subscriber)
+      ? applyPersonOrder(context, order, given)
       : refuse(
           'SUBSCRIBER_UNKNOWN',
           'it has neither devices nor contacts; taactl subscriber list shows the ids',

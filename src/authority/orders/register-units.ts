@@ -3,7 +3,7 @@ import { orderFormat, orNull } from '../../verify/order-fields.js';
 import { readUnitCertificate } from '../../verify/time-stamp-token.js';
 import { decodeUnits } from '../../verify/moment/units.js';
 import { accept, refuse } from '../refusals.js';
-import { standingOf } from '../audits/standing.js';
+import { standingOf } from '../audits/device-standing.js';
 import { details, device } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -28,23 +28,23 @@ export const registerUnits = orderKind(
     roles: ['admin', 'operator'],
     approval: 'routine',
     record: 'units',
-    repeats: (order) => ({
+    recordFields: (order) => ({
       device: order.device,
       replaces: order.replaces ?? undefined,
       details: order.details ?? undefined,
     }),
     details: (order) => order.details,
-    brings: (_order, body) =>
+    introducedKeys: (_order, body) =>
       (decodeUnits(body) ?? []).flatMap((der) => readUnitCertificate(der)?.spki ?? []),
-    obey: (turn, order, { body, record }) => {
-      const entry = turn.state.devices.get(order.device);
+    apply: (context, order, { body, record }) => {
+      const entry = context.state.devices.get(order.device);
       if (entry === undefined) return refuse('DEVICE_UNKNOWN');
       const standing = standingOf(entry.device);
       if (!isSame(order.replaces, standing.units)) return refuse('UNITS_CHANGED');
       if (order.details !== null && decodeUnits(body) === null) return refuse('UNITS_INVALID');
       const leaf = record();
       entry.device = { ...entry.device, standing: { ...standing, units: order.details } };
-      turn.events.push({ kind: 'deviceChanged', device: entry.device });
+      context.events.push({ kind: 'deviceChanged', device: entry.device });
       return accept(leaf);
     },
   },

@@ -7,6 +7,6 @@ export const rejectOrder = orderKind(orderFormat('rejectOrder', { waiting: bytes
   roles: ['admin', 'operator', 'security-officer', 'auditor'],
   approval: 'atOnce',
   record: 'orderVote',
-  repeats: (order) => ({ vote: 'rejected', waiting: order.waiting, reason: order.reason }),
-  obey: (_turn, order, given) => given.vote(order.waiting, 'rejected', given),
+  recordFields: (order) => ({ vote: 'rejected', waiting: order.waiting, reason: order.reason }),
+  apply: (_context, order, given) => given.vote(order.waiting, 'rejected', given),
 });

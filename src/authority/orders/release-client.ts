@@ -1,8 +1,8 @@
 import { orderFormat, reason } from '../../verify/order-fields.js';
-import { tell } from '../subscribers/outbox.js';
+import { notify } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
 import { stopIfInterrupted } from '../subscribers/interruptions.js';
-import { restricted, restrictionFields } from '../audits/standing.js';
+import { withRestriction, restrictionFields } from '../audits/device-standing.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -11,22 +11,22 @@ export const releaseClient = orderKind(orderFormat('releaseClient', { device, re
   roles: ['admin'],
   approval: 'permits',
   record: 'stopRelease',
-  repeats: (order) => ({ device: order.device, reason: order.reason }),
-  obey: (turn, order, { record }) => {
-    const entry = turn.state.devices.get(order.device);
+  recordFields: (order) => ({ device: order.device, reason: order.reason }),
+  apply: (context, order, { record }) => {
+    const entry = context.state.devices.get(order.device);
     if (entry === undefined) return refuse('DEVICE_UNKNOWN');
     if (entry.device.stop === null) return refuse('NOT_STOPPED');
     if (entry.device.held === true) return refuse('DEVICE_HELD');
     if (entry.device.stop.service !== undefined)
       return refuse('NOT_STOPPED', 'its service is interrupted: taactl service list shows until when');
     const stop = entry.device.stop.leaf;
-    const leaf = record({ order: stop, ...restrictionFields(turn.state, entry.device) });
-    entry.device = { ...restricted(turn.state, entry.device), stop: null };
-    turn.events.push({ kind: 'stopReleased', device: entry.device, order: stop });
+    const leaf = record({ order: stop, ...restrictionFields(context.state, entry.device) });
+    entry.device = { ...withRestriction(context.state, entry.device), stop: null };
+    context.events.push({ kind: 'stopReleased', device: entry.device, order: stop });
     const subscribers = [entry.device.subscriber];
-    tell(turn, { kind: 'deviceReleased', leaf, subscribers, facts: { device: order.device } });
+    notify(context, { kind: 'deviceReleased', leaf, subscribers, facts: { device: order.device } });
     // The service may have been interrupted while the device was stopped for a reason of its own.
-    stopIfInterrupted(turn, entry);
+    stopIfInterrupted(context, entry);
     return accept(leaf);
   },
 });

@@ -13,16 +13,16 @@ export const releaseClock = orderKind(
     roles: ['admin'],
     approval: 'permits',
     // Other waiting releases end, because they must not clear a latch that the clock sets after this release.
-    ends: ({ clock, what }) => ({ command: 'releaseClock', clock, what }),
+    supersedes: ({ clock, what }) => ({ command: 'releaseClock', clock, what }),
     record: 'clockRelease',
-    repeats: (order) => ({ clock: order.clock, what: order.what, reason: order.reason }),
-    obey: (turn, { clock, what }, { record }) => {
-      const { state } = turn;
+    recordFields: (order) => ({ clock: order.clock, what: order.what, reason: order.reason }),
+    apply: (context, { clock, what }, { record }) => {
+      const { state } = context;
       if (memberInForce(state, clock) === undefined) return refuse('NODE_UNKNOWN');
       const leaf = record();
       const earlier = state.releases.get(clock) ?? [];
       state.releases.set(clock, [...earlier.filter((release) => release.what !== what), { what, leaf }]);
-      turn.events.push({ kind: 'clockReleased', node: clock, what, leaf });
+      context.events.push({ kind: 'clockReleased', node: clock, what, leaf });
       return accept(leaf);
     },
   },

@@ -1,7 +1,7 @@
 import { asText } from '../../base/cbor-reader.js';
 import { orderFormat, reason, type Field } from '../../verify/order-fields.js';
 import { MAX_PEOPLE, type People } from '../../verify/members/people.js';
-import { tellOfRelease } from '../concerns/notices.js';
+import { notifyHoldRelease } from '../concerns/notices.js';
 import { endHold } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';
 import { instant } from './fields.js';
@@ -39,9 +39,9 @@ export const releaseHeld = orderKind(
     roles: ['admin'],
     approval: 'permits',
     record: 'holdRelease',
-    repeats: ({ recoveredAt, devices, staff, reason }) => ({ recoveredAt, devices, staff, reason }),
-    obey: (turn, order, { record }) => {
-      const { recoveries, devices, people } = turn.state;
+    recordFields: ({ recoveredAt, devices, staff, reason }) => ({ recoveredAt, devices, staff, reason }),
+    apply: (context, order, { record }) => {
+      const { recoveries, devices, people } = context.state;
       const recovery = recoveries.at(-1);
       if (recovery?.at !== order.recoveredAt)
         return refuse('NOT_HELD', 'the order is not about the newest recovery; run taactl recovery review');
@@ -55,10 +55,11 @@ export const releaseHeld = orderKind(
       });
       if (held.length === 0) return refuse('NOT_HELD');
       const leaf = record();
-      turn.state.recoveries = recoveries.with(-1, { ...recovery, isConfirmed: true });
+      context.state.recoveries = recoveries.with(-1, { ...recovery, isConfirmed: true });
       const released: string[] = [];
-      for (const entry of held) if (endHold(turn, entry, leaf, order.reason)) released.push(entry.device.id);
-      tellOfRelease(turn, leaf, released);
+      for (const entry of held)
+        if (endHold(context, entry, leaf, order.reason)) released.push(entry.device.id);
+      notifyHoldRelease(context, leaf, released);
       return accept(leaf);
     },
   },

@@ -1,11 +1,11 @@
 import { membershipOrders } from '../../verify/members/membership-orders.js';
-import { orderMembership } from '../members/membership-order.js';
+import { applyMembershipOrder } from '../members/membership-order.js';
 import { orderKind } from './kind.js';
 
 export const removeNode = orderKind(membershipOrders.removeNode, {
   roles: ['admin'],
   approval: 'permits',
   record: 'membershipOrder',
-  repeats: ({ command, node, reason }) => ({ order: command, removed: node, reason }),
-  obey: orderMembership,
+  recordFields: ({ command, node, reason }) => ({ order: command, removed: node, reason }),
+  apply: applyMembershipOrder,
 });

@@ -1,10 +1,10 @@
 import { equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { bytes, orderFormat } from '../../verify/order-fields.js';
-import { personWith } from '../../verify/members/people.js';
+import { personWithKey } from '../../verify/members/people.js';
 import { issuerWith, memberInForce } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
-import { isSpent, keyDigest, refusalOfKey, spendKey } from '../members/revoked-keys.js';
+import { isKeyRetired, keyDigest, refusalOfKey, retireKey } from '../members/retired-keys.js';
 import type { State } from '../state.js';
 import { node } from './fields.js';
 import { orderKind } from './kind.js';
@@ -22,9 +22,9 @@ export const renewIssuer = orderKind(
     roles: ['admin'],
     approval: 'permits',
     record: 'issuerRenewed',
-    repeats: (order) => ({ renewed: order.node, certificate: order.certificate }),
-    obey: (turn, order, { record }) => {
-      const { genesis, deps, state } = turn;
+    recordFields: (order) => ({ renewed: order.node, certificate: order.certificate }),
+    apply: (context, order, { record }) => {
+      const { genesis, deps, state } = context;
       const member = memberInForce(state, order.node);
       if (member === undefined) return refuse('MEMBER_UNKNOWN');
       const issuingKey = deps.statements.keyOf(order.certificate);
@@ -32,8 +32,8 @@ export const renewIssuer = orderKind(
       const issuer = { issuingKey, issuingCertificate: order.certificate };
       const fault = deps.statements.memberFault({ ...member, ...issuer }, genesis, null, deps.verifier);
       if (fault !== null) return refuse('MEMBER_NOT_ALLOWED', fault);
-      const spent = refusalOfKey(state, issuingKey);
-      if (spent !== null) return spent;
+      const refusal = refusalOfKey(state, issuingKey);
+      if (refusal !== null) return refusal;
       const isNew = !equalBytes(issuingKey, member.issuingKey);
       const owner = isNew ? ownerOf(state, issuingKey) : undefined;
       if (owner !== undefined)
@@ -41,9 +41,9 @@ export const renewIssuer = orderKind(
       const leaf = record({ replaces: isNew ? sha256(member.issuingKey) : undefined });
       const { members } = state;
       members.issuers = new Map([...members.issuers, [order.node, issuer]]);
-      if (isNew && !isSpent(state, member.issuingKey))
-        spendKey(state, keyDigest(member.issuingKey), { why: 'replaced', heldBy: order.node });
-      turn.events.push({ kind: 'membershipChanged' });
+      if (isNew && !isKeyRetired(state, member.issuingKey))
+        retireKey(state, keyDigest(member.issuingKey), { why: 'replaced', heldBy: order.node });
+      context.events.push({ kind: 'membershipChanged' });
       return accept(leaf);
     },
   },
@@ -53,5 +53,5 @@ export const renewIssuer = orderKind(
 function ownerOf(state: State, spki: Uint8Array): string | undefined {
   for (const { device } of state.devices.values())
     if (device.credentials.some((key) => equalBytes(key.spki, spki))) return device.id;
-  return issuerWith(state, spki) ?? personWith(state.people.known, spki)?.name;
+  return issuerWith(state, spki) ?? personWithKey(state.people.known, spki)?.name;
 }

@@ -1,12 +1,12 @@
 import { membershipOrders } from '../../verify/members/membership-orders.js';
-import { keysOfMember, orderMembership } from '../members/membership-order.js';
+import { keysOfMember, applyMembershipOrder } from '../members/membership-order.js';
 import { orderKind } from './kind.js';
 
 export const replaceNode = orderKind(membershipOrders.replaceNode, {
   roles: ['admin'],
   approval: 'permits',
   record: 'membershipOrder',
-  repeats: ({ command, node, member: { id, site, kind }, reason }) => ({
+  recordFields: ({ command, node, member: { id, site, kind }, reason }) => ({
     order: command,
     removed: node,
     reason,
@@ -14,6 +14,6 @@ export const replaceNode = orderKind(membershipOrders.replaceNode, {
     site,
     kind,
   }),
-  brings: ({ member }) => keysOfMember(member),
-  obey: orderMembership,
+  introducedKeys: ({ member }) => keysOfMember(member),
+  apply: applyMembershipOrder,
 });

@@ -1,5 +1,5 @@
 import { orderFormat, reason, spki } from '../../verify/order-fields.js';
-import { judgeCredential } from '../audits/device-keys.js';
+import { setCredentialStatus } from '../audits/device-keys.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -8,7 +8,12 @@ export const restoreCredential = orderKind(orderFormat('restoreCredential', { de
   roles: ['admin', 'security-officer'],
   approval: 'permits',
   record: 'credential',
-  repeats: (order) => ({ device: order.device, spki: order.spki, reason: order.reason, change: 'restored' }),
-  brings: ({ spki }) => [spki],
-  obey: (turn, order, { record }) => judgeCredential(turn, order, 'restored', record),
+  recordFields: (order) => ({
+    device: order.device,
+    spki: order.spki,
+    reason: order.reason,
+    change: 'restored',
+  }),
+  introducedKeys: ({ spki }) => [spki],
+  apply: (context, order, { record }) => setCredentialStatus(context, order, 'restored', record),
 });

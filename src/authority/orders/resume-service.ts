@@ -1,7 +1,12 @@
 import { orderFormat, reason, uint } from '../../verify/order-fields.js';
-import { tell } from '../subscribers/outbox.js';
+import { notify } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
-import { end, narrowed, subscribersIn, withdraw } from '../subscribers/interruptions.js';
+import {
+  endInterruption,
+  noticeScopeOf,
+  subscribersIn,
+  removeInterruption,
+} from '../subscribers/interruptions.js';
 import { orderKind } from './kind.js';
 
 /** Ends an interruption, or cancels one that has not begun. */
@@ -17,18 +22,18 @@ export const resumeService = orderKind(
     roles: ['admin'],
     approval: 'permits',
     record: 'serviceResumed',
-    repeats: ({ service, reason }) => ({ service, reason }),
-    obey: (turn, { service }, { record }) => {
-      const { state, time } = turn;
+    recordFields: ({ service, reason }) => ({ service, reason }),
+    apply: (context, { service }, { record }) => {
+      const { state, time } = context;
       const interruption = state.interruptions.find(({ leaf }) => leaf === service);
       if (interruption === undefined) return refuse('NOT_INTERRUPTED');
       const { scope, hasBegun, isFinal } = interruption;
       if (isFinal && hasBegun) return refuse('SERVICE_TERMINATED');
       const leaf = record();
-      if (hasBegun) end(turn, interruption);
-      else withdraw(state, interruption);
-      const facts = { ...narrowed(scope), from: time };
-      tell(turn, { kind: 'serviceResumed', leaf, subscribers: subscribersIn(state, scope), facts });
+      if (hasBegun) endInterruption(context, interruption);
+      else removeInterruption(state, interruption);
+      const facts = { ...noticeScopeOf(scope), from: time };
+      notify(context, { kind: 'serviceResumed', leaf, subscribers: subscribersIn(state, scope), facts });
       return accept(leaf);
     },
   },

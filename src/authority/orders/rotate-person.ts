@@ -1,5 +1,5 @@
 import { personOrders, personRoles } from '../../verify/members/person-orders.js';
-import { orderPeople } from '../members/people.js';
+import { applyPersonOrder } from '../members/people.js';
 import { orderKind } from './kind.js';
 
 /** Everybody may replace their own key; `changePeople` decides who may replace another person's. */
@@ -7,7 +7,7 @@ export const rotatePerson = orderKind(personOrders.rotatePerson, {
   roles: personRoles,
   approval: 'permits',
   record: 'person',
-  repeats: ({ name, spki, reason }) => ({ act: 'rotated', name, spki, reason }),
-  brings: ({ spki }) => [spki],
-  obey: orderPeople,
+  recordFields: ({ name, spki, reason }) => ({ act: 'rotated', name, spki, reason }),
+  introducedKeys: ({ spki }) => [spki],
+  apply: applyPersonOrder,
 });

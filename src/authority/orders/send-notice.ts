@@ -1,9 +1,9 @@
 import { orderFormat, oneOf, orNull, text, type Field, type OrderOf } from '../../verify/order-fields.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
 import { currentMembership } from '../members/members.js';
-import { tell } from '../subscribers/outbox.js';
+import { notify } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -43,7 +43,7 @@ export const sendNotice = orderKind(format, {
   roles: ['admin', 'operator'],
   approval: 'routine',
   record: 'noticeOrder',
-  repeats: ({ about, subscriber, site, from, until, details }) => ({
+  recordFields: ({ about, subscriber, site, from, until, details }) => ({
     about,
     subscriber: subscriber ?? undefined,
     site: site ?? undefined,
@@ -52,24 +52,24 @@ export const sendNotice = orderKind(format, {
     details: details ?? undefined,
   }),
   details: (order) => order.details,
-  obey: (turn, order, { body, record }) => {
-    const { members } = turn.state;
+  apply: (context, order, { body, record }) => {
+    const { members } = context.state;
     const { site } = order;
     if (site !== null && !currentMembership(members).members.some((member) => member.site === site))
       return refuse('SITE_UNKNOWN', 'no member of the cluster is at this site');
-    if (!isPeriodOf(order, turn.time)) return refuse('PERIOD_NOT_ALLOWED');
+    if (!hasValidPeriod(order, context.time)) return refuse('PERIOD_NOT_ALLOWED');
     if (body.length > MAX_MESSAGE_BYTES)
       return refuse('DETAILS_MISMATCH', `a message to subscribers has at most ${MAX_MESSAGE_BYTES} bytes`);
     const leaf = record();
-    tellOf(turn, order, leaf);
+    notifySubscribers(context, order, leaf);
     return accept(leaf);
   },
 });
 
-type Given = OrderOf<typeof format>;
+type NoticeOrder = OrderOf<typeof format>;
 
 /** An interruption that has already begun may still be announced. */
-function isPeriodOf({ about, from, until }: Given, now: TaiNs): boolean {
+function hasValidPeriod({ about, from, until }: NoticeOrder, now: TaiNs): boolean {
   switch (about) {
     case 'interruption':
       return from !== null && until !== null && from < until && until > now;
@@ -80,12 +80,16 @@ function isPeriodOf({ about, from, until }: Given, now: TaiNs): boolean {
   }
 }
 
-function tellOf(turn: Turn, { about, subscriber, site, from, until }: Given, leaf: number): void {
+function notifySubscribers(
+  context: ApplyContext,
+  { about, subscriber, site, from, until }: NoticeOrder,
+  leaf: number,
+): void {
   const to = { leaf, subscribers: subscriber === null ? ('all' as const) : [subscriber] };
   const scope = { site: site ?? undefined };
   if (about === 'interruption' && from !== null && until !== null)
-    tell(turn, { kind: 'interruptionPlanned', ...to, facts: { ...scope, from, until } });
+    notify(context, { kind: 'interruptionPlanned', ...to, facts: { ...scope, from, until } });
   else if (about === 'recovery' && until !== null)
-    tell(turn, { kind: 'recoveryExpected', ...to, facts: { ...scope, until } });
-  else if (from !== null) tell(turn, { kind: 'disclosureChanged', ...to, facts: { from } });
+    notify(context, { kind: 'recoveryExpected', ...to, facts: { ...scope, until } });
+  else if (from !== null) notify(context, { kind: 'disclosureChanged', ...to, facts: { from } });
 }

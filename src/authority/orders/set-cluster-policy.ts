@@ -10,7 +10,7 @@ import {
   type PolicyChange,
 } from '../policy.js';
 import { accept, refuse } from '../refusals.js';
-import { tellNewPolicy } from '../subscribers/terms.js';
+import { notifyClusterPolicyChange } from '../subscribers/policy-change-notices.js';
 import { orderKind } from './kind.js';
 
 const change: Field<PolicyChange> = {
@@ -28,14 +28,14 @@ export const setClusterPolicy = orderKind(
   {
     notes: { basedOn: 'version seen' },
     roles: ['admin'],
-    needs: ({ change }) => (partSince6(change) === undefined ? 0 : 6),
+    requiredVersion: ({ change }) => (partSince6(change) === undefined ? 0 : 6),
     approval: 'permits',
     record: 'clusterPolicy',
     // The record holds the whole new policy instead; auditors check it by applying the change to the previous one
     // (src/auditor/checks/orders.ts).
-    repeats: () => ({}),
-    obey: (turn, order, { record }) => {
-      const { state, genesis } = turn;
+    recordFields: () => ({}),
+    apply: (context, order, { record }) => {
+      const { state, genesis } = context;
       if (order.basedOn !== state.policy.version) return refuse('POLICY_CHANGED');
       const policy = changePolicy(state.policy, order.change);
       const fault = policyFault(policy, genesis.lab);
@@ -45,8 +45,8 @@ export const setClusterPolicy = orderKind(
       const leaf = record({ policy: encodePolicy(policy) });
       const before = state.policy;
       state.policy = policy;
-      turn.events.push({ kind: 'policyChanged', policy });
-      tellNewPolicy(turn, leaf, before.audit, policy.audit);
+      context.events.push({ kind: 'policyChanged', policy });
+      notifyClusterPolicyChange(context, leaf, before.audit, policy.audit);
       return accept(leaf);
     },
   },

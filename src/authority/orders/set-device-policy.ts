@@ -3,7 +3,7 @@ import { changeDevice } from '../audits/sessions.js';
 import { encodeAuditPolicy } from '../policy.js';
 import { accept, refuse } from '../refusals.js';
 import { policyFor } from '../state.js';
-import { tellNewTerms } from '../subscribers/terms.js';
+import { notifyDevicePolicyChange } from '../subscribers/policy-change-notices.js';
 import { auditPolicy, device } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -13,14 +13,20 @@ export const setDevicePolicy = orderKind(orderFormat('setDevicePolicy', { device
   roles: ['admin', 'operator'],
   approval: 'permits',
   record: 'devicePolicy',
-  repeats: (order) => ({ device: order.device, policy: encodeAuditPolicy(order.policy) }),
-  obey: (turn, order, { record }) => {
-    const entry = turn.state.devices.get(order.device);
+  recordFields: (order) => ({ device: order.device, policy: encodeAuditPolicy(order.policy) }),
+  apply: (context, order, { record }) => {
+    const entry = context.state.devices.get(order.device);
     if (entry === undefined) return refuse('DEVICE_UNKNOWN');
     const leaf = record();
-    const before = policyFor(turn.state.policy, entry.device);
-    changeDevice(turn, entry, { policy: order.policy });
-    tellNewTerms(turn, leaf, entry.device, before, policyFor(turn.state.policy, entry.device));
+    const before = policyFor(context.state.policy, entry.device);
+    changeDevice(context, entry, { policy: order.policy });
+    notifyDevicePolicyChange(
+      context,
+      leaf,
+      entry.device,
+      before,
+      policyFor(context.state.policy, entry.device),
+    );
     return accept(leaf);
   },
 });

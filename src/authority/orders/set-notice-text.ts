@@ -21,18 +21,18 @@ export const setNoticeText = orderKind(
   }),
   {
     since: 6,
-    needs: ({ kind }) => versionOfNotice(kind),
+    requiredVersion: ({ kind }) => versionOfNotice(kind),
     notes: { details: 'the [text](formats.md#notices) as UTF-8; `null`: the built-in one' },
     roles: ['admin', 'operator'],
     approval: 'routine',
     record: 'noticeText',
-    repeats: ({ kind, language, details }) => ({ kind, language, details: details ?? undefined }),
+    recordFields: ({ kind, language, details }) => ({ kind, language, details: details ?? undefined }),
     details: (order) => order.details,
-    obey: (turn, { kind, language, details }, { body, record }) => {
+    apply: (context, { kind, language, details }, { body, record }) => {
       if (body.length > MAX_TEXT_BYTES)
         return refuse('DETAILS_MISMATCH', `the text of a notice has at most ${MAX_TEXT_BYTES} bytes`);
       const leaf = record();
-      const { texts } = turn.state.outbox;
+      const { texts } = context.state.outbox;
       if (details === null) texts.delete(textKey(kind, language));
       else texts.set(textKey(kind, language), details);
       return accept(leaf);

@@ -1,9 +1,9 @@
 import { equalBytes } from '../../base/bytes.js';
 import { orderFormat, orNull, text, uint } from '../../verify/order-fields.js';
-import { keepNames, noRoomForNames } from '../subscribers/names.js';
+import { trackPersonalData, checkPersonalDataLimit } from '../subscribers/personal-data.js';
 import { accept, refuse } from '../refusals.js';
 import { contactFault, decodeDetails, type SubscriberDetails } from '../subscribers/details.js';
-import { MAX_SUBSCRIBERS, farewell, subscriberIn } from '../subscribers/subscribers.js';
+import { MAX_SUBSCRIBERS, removeSubscriberIfUnused, subscriberIn } from '../subscribers/subscribers.js';
 import { details } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -29,33 +29,34 @@ export const setSubscriber = orderKind(
     roles: ['admin', 'operator'],
     approval: 'routine',
     record: 'subscriber',
-    repeats: (order) => ({
+    recordFields: (order) => ({
       subscriber: order.subscriber,
       replaces: order.replaces ?? undefined,
       details: order.details ?? undefined,
       again: order.again ?? undefined,
     }),
     details: (order) => order.details,
-    obey: (turn, order, { body, record }) => {
-      const { subscribers } = turn.state.outbox;
-      const known = subscriberIn(turn.state.outbox, order.subscriber);
+    apply: (context, order, { body, record }) => {
+      const { subscribers } = context.state.outbox;
+      const known = subscriberIn(context.state.outbox, order.subscriber);
       if (!isSame(order.replaces, known.details)) return refuse('SUBSCRIBER_CHANGED');
-      const said = order.details === null ? null : decodeDetails(body);
-      const fault = order.details === null ? null : faultOf(said, turn.genesis.lab);
+      const decoded = order.details === null ? null : decodeDetails(body);
+      const fault = order.details === null ? null : faultOf(decoded, context.genesis.lab);
       if (fault !== null) return refuse('SUBSCRIBER_INVALID', fault);
       if (!subscribers.has(order.subscriber) && subscribers.size >= MAX_SUBSCRIBERS)
         return refuse('TOO_MANY_SUBSCRIBERS');
-      const { names } = turn.state.register;
-      const full = order.details === null ? null : noRoomForNames(names, order.details);
+      const { names } = context.state.register;
+      const full = order.details === null ? null : checkPersonalDataLimit(names, order.details);
       if (full !== null) return full;
       const leaf = record();
-      if (order.details !== null) keepNames(names, { hash: order.details, subscriber: order.subscriber });
+      if (order.details !== null)
+        trackPersonalData(names, { hash: order.details, subscriber: order.subscriber });
       // The state does not know which contact is new, so each gets every notice that any contact lacked. A duplicate is better than a loss.
       const from = order.again ?? (known.contacts.length === 0 ? leaf : Math.min(...known.contacts));
-      const contacts = (said?.contacts ?? []).map(() => from);
+      const contacts = (decoded?.contacts ?? []).map(() => from);
       subscribers.set(order.subscriber, { ...known, details: order.details, contacts });
-      farewell(turn.state, order.subscriber);
-      turn.events.push({ kind: 'subscriberChanged', subscriber: order.subscriber });
+      removeSubscriberIfUnused(context.state, order.subscriber);
+      context.events.push({ kind: 'subscriberChanged', subscriber: order.subscriber });
       return accept(leaf);
     },
   },

@@ -2,15 +2,15 @@ import type { LeafIndex } from '../../audit/types.js';
 import { orderFormat, reason } from '../../verify/order-fields.js';
 import { voidForStop } from '../audits/apply.js';
 import type { Happened } from '../commands/commands.js';
-import { tell } from '../subscribers/outbox.js';
+import { notify } from '../subscribers/outbox.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { isOrderedStop } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';
-import { bearsOnReports } from '../subscribers/reports.js';
+import { markReportsAffected } from '../subscribers/reports.js';
 import { openIncident } from '../entries/register.js';
-import { restricted, restrictionFields } from '../audits/standing.js';
+import { withRestriction, restrictionFields } from '../audits/device-standing.js';
 import type { DeviceState } from '../state.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 import { device } from './fields.js';
 import { orderKind, type GivenFor } from './kind.js';
 
@@ -21,28 +21,29 @@ import { orderKind, type GivenFor } from './kind.js';
 export const stopClient = orderKind(orderFormat('stopClient', { device, reason }), {
   roles: ['admin', 'operator', 'security-officer'],
   approval: 'atOnce',
-  ends: ({ device }) => ({ command: 'releaseClient', device }),
+  supersedes: ({ device }) => ({ command: 'releaseClient', device }),
   record: 'stopOrder',
-  repeats: (order) => ({ device: order.device, reason: order.reason }),
-  obey: (turn, order, given) => {
-    const entry = turn.state.devices.get(order.device);
+  recordFields: (order) => ({ device: order.device, reason: order.reason }),
+  apply: (context, order, given) => {
+    const entry = context.state.devices.get(order.device);
     if (entry === undefined) return refuse('DEVICE_UNKNOWN');
     const { stop } = entry.device;
     // A stop that only comes from an interruption or a hold is replaced, because the device would issue again when that ends.
     if (stop !== null && isOrderedStop(stop)) {
-      return turn.state.version >= 6 && isDated(turn.happened)
-        ? accept(recordStop(turn, entry, given, stop.leaf))
+      return context.state.version >= 6 && isDated(context.happened)
+        ? accept(recordStop(context, entry, given, stop.leaf))
         : refuse('ALREADY_STOPPED');
     }
-    const wasWell = entry.recent.at(-1)?.outcome?.kind === 'certified';
-    const leaf = recordStop(turn, entry, given);
+    const lastAuditPassed = entry.recent.at(-1)?.outcome?.kind === 'certified';
+    const leaf = recordStop(context, entry, given);
     entry.device = { ...entry.device, stop: { leaf, reason: order.reason, acknowledgedLeaf: null } };
-    turn.events.push({ kind: 'stopOrdered', device: entry.device });
-    voidForStop(turn, new Set([order.device]));
+    context.events.push({ kind: 'stopOrdered', device: entry.device });
+    voidForStop(context, new Set([order.device]));
     const subscribers = [entry.device.subscriber];
-    tell(turn, { kind: 'deviceStopped', leaf, subscribers, facts: { device: order.device } });
+    notify(context, { kind: 'deviceStopped', leaf, subscribers, facts: { device: order.device } });
     // A device that was passing its audits is stopped without notice, so its subscriber is due an explanation.
-    if (wasWell && stop === null) openIncident(turn, { cause: 'emergencyStop', leaf, subscribers });
+    if (lastAuditPassed && stop === null)
+      openIncident(context, { cause: 'emergencyStop', leaf, subscribers });
     return accept(leaf);
   },
 });
@@ -56,25 +57,34 @@ export const isDated = (happened: Happened | undefined): happened is Happened =>
  * this; the stop in force does not change.
  * @param known the leaf of the existing record
  */
-export function dateBackStop(turn: Turn, id: string, given: GivenFor<'stopOrder'>, known: LeafIndex): void {
-  const entry = turn.state.devices.get(id);
-  if (entry !== undefined) recordStop(turn, entry, given, known);
+export function backdateStop(
+  context: ApplyContext,
+  id: string,
+  given: GivenFor<'stopOrder'>,
+  known: LeafIndex,
+): void {
+  const entry = context.state.devices.get(id);
+  if (entry !== undefined) recordStop(context, entry, given, known);
 }
 
 function recordStop(
-  turn: Turn,
+  context: ApplyContext,
   entry: DeviceState,
   { record }: GivenFor<'stopOrder'>,
   known?: LeafIndex,
 ): LeafIndex {
-  const leaf = record({ extends: known, ...restrictionFields(turn.state, entry.device), ...turn.delay });
-  entry.device = restricted(turn.state, entry.device);
-  if (isDated(turn.happened)) {
+  const leaf = record({
+    extends: known,
+    ...restrictionFields(context.state, entry.device),
+    ...context.delay,
+  });
+  entry.device = withRestriction(context.state, entry.device);
+  if (isDated(context.happened)) {
     // Existing reports may assume that the device was not stopped in this period.
     const seconds = (time: TaiNs): bigint => time / NS_PER_S;
     const { subscriber } = entry.device;
-    bearsOnReports(turn, leaf, {
-      ...{ subscriber, from: seconds(turn.happened.latest), to: seconds(turn.time) },
+    markReportsAffected(context, leaf, {
+      ...{ subscriber, from: seconds(context.happened.latest), to: seconds(context.time) },
     });
   }
   return leaf;

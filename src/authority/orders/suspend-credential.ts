@@ -1,5 +1,5 @@
 import { orderFormat, reason, spki } from '../../verify/order-fields.js';
-import { judgeCredential } from '../audits/device-keys.js';
+import { setCredentialStatus } from '../audits/device-keys.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -7,13 +7,13 @@ import { orderKind } from './kind.js';
 export const suspendCredential = orderKind(orderFormat('suspendCredential', { device, spki, reason }), {
   roles: ['admin', 'security-officer'],
   approval: 'atOnce',
-  ends: ({ device, spki }) => ({ command: 'restoreCredential', device, spki }),
+  supersedes: ({ device, spki }) => ({ command: 'restoreCredential', device, spki }),
   record: 'credential',
-  repeats: (order) => ({
+  recordFields: (order) => ({
     device: order.device,
     spki: order.spki,
     reason: order.reason,
     change: 'suspended',
   }),
-  obey: (turn, order, { record }) => judgeCredential(turn, order, 'suspended', record),
+  apply: (context, order, { record }) => setCredentialStatus(context, order, 'suspended', record),
 });

@@ -1,6 +1,6 @@
 import { personOrders, personRoles } from '../../verify/members/person-orders.js';
-import { isGraveSuspension } from '../approval/approvals.js';
-import { orderPeople } from '../members/people.js';
+import { suspensionNeedsFullApproval } from '../approval/approvals.js';
+import { applyPersonOrder } from '../members/people.js';
 import { orderKind } from './kind.js';
 
 /** Everybody may suspend themselves; `changePeople` decides who may suspend another person. */
@@ -8,9 +8,9 @@ export const suspendPerson = orderKind(personOrders.suspendPerson, {
   roles: personRoles,
   approval: 'atOnce',
   // Otherwise the holder of one key could suspend all other approvers.
-  isGrave: ({ name }, people, approvals) => isGraveSuspension(name, people, approvals),
-  ends: ({ name }) => ({ command: 'restorePerson', name }),
+  needsFullApproval: ({ name }, people, approvals) => suspensionNeedsFullApproval(name, people, approvals),
+  supersedes: ({ name }) => ({ command: 'restorePerson', name }),
   record: 'person',
-  repeats: ({ name, reason }) => ({ act: 'suspended', name, reason }),
-  obey: orderPeople,
+  recordFields: ({ name, reason }) => ({ act: 'suspended', name, reason }),
+  apply: applyPersonOrder,
 });

@@ -1,10 +1,16 @@
 import { orNull, orderFormat, reason } from '../../verify/order-fields.js';
-import { everybody } from '../subscribers/entry-notices.js';
+import { allSubscribers } from '../subscribers/entry-notices.js';
 import { openIncident } from '../entries/register.js';
 import { noticePeriods } from '../policy.js';
 import { accept, refuse } from '../refusals.js';
-import { begin, faultOfScope, narrowed, plan, subscribersIn } from '../subscribers/interruptions.js';
-import { tell } from '../subscribers/outbox.js';
+import {
+  beginInterruption,
+  checkScope,
+  noticeScopeOf,
+  planInterruption,
+  subscribersIn,
+} from '../subscribers/interruptions.js';
+import { notify } from '../subscribers/outbox.js';
 import { instant, serviceScope } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -27,40 +33,47 @@ export const suspendService = orderKind(
     },
     roles: ['admin', 'operator', 'security-officer'],
     approval: 'atOnce',
-    isGrave: ({ from }) => from !== null,
+    needsFullApproval: ({ from }) => from !== null,
     record: 'serviceSuspended',
-    repeats: ({ scope, from, until, reason }) => ({
+    recordFields: ({ scope, from, until, reason }) => ({
       scope: { ...scope },
       from: from ?? undefined,
       until: until ?? undefined,
       reason,
     }),
-    obey: (turn, { scope, from, until, reason }, { record }) => {
-      const { state, time } = turn;
+    apply: (context, { scope, from, until, reason }, { record }) => {
+      const { state, time } = context;
       const { suspension } = noticePeriods(state.policy);
       if (from !== null && from < time + suspension) return refuse('NOTICE_TOO_SHORT');
       if (until !== null && until <= (from ?? time))
         return refuse('SCOPE_NOT_ALLOWED', 'it would end before it begins');
-      const fault = faultOfScope(state, scope);
+      const fault = checkScope(state, scope);
       if (fault !== null) return fault;
       const leaf = record();
       const subscribers = subscribersIn(state, scope);
-      const planned = plan(state, { leaf, scope, from: from ?? time, until, isFinal: false, reason });
+      const planned = planInterruption(state, {
+        leaf,
+        scope,
+        from: from ?? time,
+        until,
+        isFinal: false,
+        reason,
+      });
       if (from === null) {
-        begin(turn, planned);
-        openIncident(turn, {
+        beginInterruption(context, planned);
+        openIncident(context, {
           cause: 'emergencyStop',
           leaf,
           sites: scope.of === 'site' ? [scope.name] : [],
-          subscribers: subscribers === 'all' ? everybody(state) : subscribers,
+          subscribers: subscribers === 'all' ? allSubscribers(state) : subscribers,
         });
       }
-      tell(turn, {
+      notify(context, {
         kind: 'serviceSuspended',
         leaf,
         subscribers,
         facts: {
-          ...narrowed(scope),
+          ...noticeScopeOf(scope),
           from: planned.from,
           until: until ?? undefined,
           emergency: from === null,

@@ -1,8 +1,8 @@
 import { orderFormat, reason } from '../../verify/order-fields.js';
-import { tell } from '../subscribers/outbox.js';
+import { notify } from '../subscribers/outbox.js';
 import { noticePeriods } from '../policy.js';
 import { accept, refuse } from '../refusals.js';
-import { faultOfScope, narrowed, plan, subscribersIn } from '../subscribers/interruptions.js';
+import { checkScope, noticeScopeOf, planInterruption, subscribersIn } from '../subscribers/interruptions.js';
 import { instant, serviceScope } from './fields.js';
 import { orderKind } from './kind.js';
 
@@ -14,18 +14,23 @@ export const terminateService = orderKind(
     roles: ['admin'],
     approval: 'permits',
     record: 'serviceTerminated',
-    repeats: ({ scope, from, reason }) => ({ scope: { ...scope }, from, reason }),
-    obey: (turn, { scope, from, reason }, { record }) => {
-      const { state, time } = turn;
+    recordFields: ({ scope, from, reason }) => ({ scope: { ...scope }, from, reason }),
+    apply: (context, { scope, from, reason }, { record }) => {
+      const { state, time } = context;
       if (from < time + noticePeriods(state.policy).termination) return refuse('NOTICE_TOO_SHORT');
       if (scope.of === 'site')
         return refuse('SCOPE_NOT_ALLOWED', 'a site ends with its nodes: take them out of the cluster');
-      const fault = faultOfScope(state, scope);
+      const fault = checkScope(state, scope);
       if (fault !== null) return fault;
       const leaf = record();
-      plan(state, { leaf, scope, from, until: null, isFinal: true, reason });
+      planInterruption(state, { leaf, scope, from, until: null, isFinal: true, reason });
       const subscribers = subscribersIn(state, scope);
-      tell(turn, { kind: 'serviceTerminated', leaf, subscribers, facts: { ...narrowed(scope), from } });
+      notify(context, {
+        kind: 'serviceTerminated',
+        leaf,
+        subscribers,
+        facts: { ...noticeScopeOf(scope), from },
+      });
       return accept(leaf);
     },
   },

@@ -1,6 +1,6 @@
 import { isWithdrawn } from '../../verify/doubts/doubt.js';
 import { orderFormat, reason, uint } from '../../verify/order-fields.js';
-import { noteDoubts } from '../doubts.js';
+import { updateDoubts } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import { orderKind } from './kind.js';
 
@@ -11,13 +11,13 @@ export const withdrawDoubt = orderKind(orderFormat('withdrawDoubt', { doubt: uin
   roles: ['admin', 'security-officer'],
   approval: 'permits',
   record: 'doubtWithdrawn',
-  repeats: (order) => ({ doubt: order.doubt, reason: order.reason }),
-  obey: (turn, { doubt }, { record }) => {
-    const known = turn.state.doubts.doubts.filter(({ id }) => id === doubt);
+  recordFields: (order) => ({ doubt: order.doubt, reason: order.reason }),
+  apply: (context, { doubt }, { record }) => {
+    const known = context.state.doubts.doubts.filter(({ id }) => id === doubt);
     if (known.length === 0) return refuse('DOUBT_UNKNOWN');
     if (known.every(isWithdrawn)) return refuse('DOUBT_NOT_ALLOWED', `doubt ${doubt} is already withdrawn`);
     const leaf = record();
-    noteDoubts(turn, leaf);
+    updateDoubts(context, leaf);
     return accept(leaf);
   },
 });

@@ -9,7 +9,7 @@ export const withdrawOrder = orderKind(
     roles: ['admin', 'operator', 'security-officer', 'auditor'],
     approval: 'atOnce',
     record: 'orderVote',
-    repeats: (order) => ({ vote: 'withdrawn', waiting: order.waiting, reason: order.reason }),
-    obey: (_turn, order, given) => given.vote(order.waiting, 'withdrawn', given),
+    recordFields: (order) => ({ vote: 'withdrawn', waiting: order.waiting, reason: order.reason }),
+    apply: (_context, order, given) => given.vote(order.waiting, 'withdrawn', given),
   },
 );

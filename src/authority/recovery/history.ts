@@ -6,7 +6,7 @@ import type { CborReader } from '../../base/cbor-reader.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
 import { MAX_MEMBERSHIP_VERSION } from '../../verify/members/membership.js';
 import { decodeRecoveryOrder, orderedAt } from '../../verify/members/recovery.js';
-import { leafOrNull } from '../image-reading.js';
+import { leafOrNull } from '../snapshot-readers.js';
 import type { State } from '../state.js';
 
 /** A recovery under state machine version 7 or later. */
@@ -40,7 +40,7 @@ export interface RecoveryView {
 }
 
 /** Splits a grid into slices of one call each, oldest first. */
-export function recoveriesIn({ members, recoveries }: State): readonly RecoveryView[] {
+export function listRecoveries({ members, recoveries }: State): readonly RecoveryView[] {
   const firstEnforced = recoveries[0]?.leaf ?? Infinity;
   const earlier = members.changes.filter(
     ({ allowed, inForce }) => allowed !== null && inForce < firstEnforced,

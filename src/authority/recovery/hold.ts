@@ -10,9 +10,9 @@ import type { LeafIndex } from '../../audit/types.js';
 import { voidForStop } from '../audits/apply.js';
 import type { Stop } from '../model.js';
 import { stopIfInterrupted } from '../subscribers/interruptions.js';
-import { restricted, restrictionFields } from '../audits/standing.js';
+import { withRestriction, restrictionFields } from '../audits/device-standing.js';
 import type { DeviceState } from '../state.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 import type { Recovery } from './history.js';
 import type { DelayFields } from '../records/declaration.js';
 
@@ -23,14 +23,14 @@ export const HOLD_REASON = 'held after a recovery';
 export const isOrderedStop = ({ service, recovery }: Stop): boolean =>
   service === undefined && recovery === undefined;
 
-export function holdAll(turn: Turn, { leaf: recovery, at }: Pick<Recovery, 'leaf' | 'at'>): void {
-  const { state } = turn;
+export function holdAll(context: ApplyContext, { leaf: recovery, at }: Pick<Recovery, 'leaf' | 'at'>): void {
+  const { state } = context;
   // A state that was restored from a snapshot has the devices in another order.
   const entries = [...state.devices.values()].sort((a, b) => (a.device.id < b.device.id ? -1 : 1));
   // This entry has the time of the last surviving one, so the stops are marked with the real time of the recovery.
   const delay = { delayed: true, happened: { earliest: at, latest: at } };
-  for (const entry of entries) hold(turn, entry, recovery, delay);
-  voidForStop(turn, new Set(state.devices.keys()));
+  for (const entry of entries) hold(context, entry, recovery, delay);
+  voidForStop(context, new Set(state.devices.keys()));
 }
 
 /**
@@ -38,30 +38,30 @@ export function holdAll(turn: Turn, { leaf: recovery, at }: Pick<Recovery, 'leaf
  * registration needs only the signatures of a routine order.
  * @returns whether the device is held
  */
-export function holdIfUnconfirmed(turn: Turn, entry: DeviceState): boolean {
-  const recovery = turn.state.recoveries.at(-1);
+export function holdIfUnconfirmed(context: ApplyContext, entry: DeviceState): boolean {
+  const recovery = context.state.recoveries.at(-1);
   if (recovery === undefined || recovery.isConfirmed) return false;
-  hold(turn, entry, recovery.leaf, {});
+  hold(context, entry, recovery.leaf, {});
   return true;
 }
 
-function hold(turn: Turn, entry: DeviceState, recovery: LeafIndex, delay: DelayFields): void {
+function hold(context: ApplyContext, entry: DeviceState, recovery: LeafIndex, delay: DelayFields): void {
   const { device } = entry;
   entry.device = { ...device, held: true };
   if (device.stop !== null && isOrderedStop(device.stop)) {
-    turn.events.push({ kind: 'deviceChanged', device: entry.device });
+    context.events.push({ kind: 'deviceChanged', device: entry.device });
     return;
   }
-  const leaf = turn.record('stopOrder', {
+  const leaf = context.record('stopOrder', {
     device: device.id,
     reason: HOLD_REASON,
     recovery,
-    ...restrictionFields(turn.state, device),
+    ...restrictionFields(context.state, device),
     ...delay,
   });
   const stop = { leaf, reason: HOLD_REASON, acknowledgedLeaf: null, recovery };
-  entry.device = { ...restricted(turn.state, entry.device), stop };
-  turn.events.push({ kind: 'stopOrdered', device: entry.device });
+  entry.device = { ...withRestriction(context.state, entry.device), stop };
+  context.events.push({ kind: 'stopOrdered', device: entry.device });
 }
 
 /**
@@ -69,23 +69,28 @@ function hold(turn: Turn, entry: DeviceState, recovery: LeafIndex, delay: DelayF
  * @param because the record of the order
  * @returns whether the device may be certified again
  */
-export function endHold(turn: Turn, entry: DeviceState, because: LeafIndex, reason: string): boolean {
+export function endHold(
+  context: ApplyContext,
+  entry: DeviceState,
+  because: LeafIndex,
+  reason: string,
+): boolean {
   const { stop, id } = entry.device;
   entry.device = { ...entry.device, held: undefined };
   if (stop?.recovery === undefined) {
-    turn.events.push({ kind: 'deviceChanged', device: entry.device });
+    context.events.push({ kind: 'deviceChanged', device: entry.device });
     return false;
   }
-  turn.record('stopRelease', {
+  context.record('stopRelease', {
     device: id,
     reason,
     recovery: stop.recovery,
     because,
     order: stop.leaf,
-    ...restrictionFields(turn.state, entry.device),
+    ...restrictionFields(context.state, entry.device),
   });
-  entry.device = { ...restricted(turn.state, entry.device), stop: null };
-  turn.events.push({ kind: 'stopReleased', device: entry.device, order: stop.leaf });
-  stopIfInterrupted(turn, entry);
+  entry.device = { ...withRestriction(context.state, entry.device), stop: null };
+  context.events.push({ kind: 'stopReleased', device: entry.device, order: stop.leaf });
+  stopIfInterrupted(context, entry);
   return entry.device.stop === null;
 }

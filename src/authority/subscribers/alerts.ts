@@ -7,19 +7,19 @@
 import type { LeafIndex } from '../../audit/types.js';
 import { clockReason, NS_PER_S, taiNs, type ClockState, type TaiNs, HOUR, DAY } from '../../time/types.js';
 import { compareKeys } from '../../base/cbor.js';
-import { everybody } from './entry-notices.js';
+import { allSubscribers } from './entry-notices.js';
 import { memberInForce } from '../members/members.js';
 import type { Audit } from '../model.js';
-import { tell } from './outbox.js';
+import { notify } from './outbox.js';
 import { openIncident } from '../entries/register.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 
 /** A disrupted clock that recovers within this time causes no notice. */
-const BRIEF = 300n * NS_PER_S;
+const CLOCK_GRACE_PERIOD = 300n * NS_PER_S;
 /** How many ends of an alert are notified at once within one day. */
-const PROMPT_ENDS = 3;
+const MAX_IMMEDIATE_END_NOTICES = 3;
 
-export interface Trouble {
+export interface SubscriberAlert {
   readonly of: 'device' | 'clock';
   /** The id of the device or the node. */
   readonly id: string;
@@ -40,50 +40,51 @@ export interface Trouble {
   readonly ends: number;
 }
 
-const keyOf = (of: Trouble['of'], id: string): string => `${of}/${id}`;
+const keyOf = (of: SubscriberAlert['of'], id: string): string => `${of}/${id}`;
 
 // ---- devices -------------------------------------------------------------------------------------------------------
 
-export function deviceFailed(turn: Turn, { device, leaf }: Audit): void {
-  const known = turn.state.outbox.troubles.get(keyOf('device', device));
-  if (known === undefined || known.isOver) begin(turn, 'device', device, leaf, known, 1);
-  else put(turn, { ...known, failures: known.failures + 1, well: null });
+export function deviceFailed(context: ApplyContext, { device, leaf }: Audit): void {
+  const known = context.state.outbox.troubles.get(keyOf('device', device));
+  if (known === undefined || known.isOver) raiseAlert(context, 'device', device, leaf, known, 1);
+  else storeAlert(context, { ...known, failures: known.failures + 1, well: null });
 }
 
-export const devicePassed = (turn: Turn, { device }: Audit, leaf: LeafIndex): void =>
-  becameWell(turn, keyOf('device', device), leaf);
+export const devicePassed = (context: ApplyContext, { device }: Audit, leaf: LeafIndex): void =>
+  resolveAlert(context, keyOf('device', device), leaf);
 
 // ---- clocks --------------------------------------------------------------------------------------------------------
 
-export function clockBecame(turn: Turn, state: ClockState, leaf: LeafIndex): void {
+export function clockStateChanged(context: ApplyContext, state: ClockState, leaf: LeafIndex): void {
   // A node that is still joining measures nobody.
-  if (memberInForce(turn.state, turn.node) === undefined) return;
-  const key = keyOf('clock', turn.node);
-  const known = turn.state.outbox.troubles.get(key);
-  if (clockReason(state) === null) becameWell(turn, key, leaf);
+  if (memberInForce(context.state, context.node) === undefined) return;
+  const key = keyOf('clock', context.node);
+  const known = context.state.outbox.troubles.get(key);
+  if (clockReason(state) === null) resolveAlert(context, key, leaf);
   else if (state === 'unsynchronised' || state === 'acquiring') return;
-  else if (known === undefined || known.isOver) begin(turn, 'clock', turn.node, leaf, known, 0, state);
+  else if (known === undefined || known.isOver)
+    raiseAlert(context, 'clock', context.node, leaf, known, 0, state);
   else {
-    put(turn, { ...known, well: null });
-    if (known.told === null && state !== 'disrupted') tellBegin(turn, { ...known, well: null });
+    storeAlert(context, { ...known, well: null });
+    if (known.told === null && state !== 'disrupted') notifyAlertRaised(context, { ...known, well: null });
   }
 }
 
 // ---- both ----------------------------------------------------------------------------------------------------------
 
-function begin(
-  turn: Turn,
-  of: Trouble['of'],
+function raiseAlert(
+  context: ApplyContext,
+  of: SubscriberAlert['of'],
   id: string,
   leaf: LeafIndex,
-  before: Trouble | undefined,
+  before: SubscriberAlert | undefined,
   failures: number,
   state?: ClockState,
 ): void {
-  if (turn.state.version < 6) return;
-  const { happened, time } = turn;
+  if (context.state.version < 6) return;
+  const { happened, time } = context;
   const since = happened !== undefined && happened.earliest > 0n ? happened.earliest : time;
-  const trouble: Trouble = {
+  const alert: SubscriberAlert = {
     of,
     id,
     since,
@@ -95,84 +96,87 @@ function begin(
     isOver: false,
     ends: before?.ends ?? 0,
   };
-  put(turn, trouble);
-  if (state !== 'disrupted') tellBegin(turn, trouble);
+  storeAlert(context, alert);
+  if (state !== 'disrupted') notifyAlertRaised(context, alert);
 }
 
-const put = ({ state }: Turn, trouble: Trouble): void =>
-  void state.outbox.troubles.set(keyOf(trouble.of, trouble.id), trouble);
+const storeAlert = ({ state }: ApplyContext, alert: SubscriberAlert): void =>
+  void state.outbox.troubles.set(keyOf(alert.of, alert.id), alert);
 
-function becameWell(turn: Turn, key: string, leaf: LeafIndex): void {
-  const { troubles } = turn.state.outbox;
+function resolveAlert(context: ApplyContext, key: string, leaf: LeafIndex): void {
+  const { troubles } = context.state.outbox;
   const known = troubles.get(key);
   if (known === undefined || known.well !== null) return;
-  const well = { ...known, well: turn.time };
+  const well = { ...known, well: context.time };
   if (known.told === null) troubles.delete(key);
-  else if (known.ends < PROMPT_ENDS) tellEnd(turn, well, leaf);
-  else put(turn, well);
+  else if (known.ends < MAX_IMMEDIATE_END_NOTICES) notifyAlertEnded(context, well, leaf);
+  else storeAlert(context, well);
 }
 
 /** Sends the notices that are due and drops old alerts. Runs once per minute of cluster time. */
-export function lookAfterTroubles(turn: Turn): void {
-  const { troubles } = turn.state.outbox;
+export function evaluateAlerts(context: ApplyContext): void {
+  const { troubles } = context.state.outbox;
   if (troubles.size === 0) return;
   // Sorted, because a state restored from a snapshot iterates in a different order.
-  for (const [key, trouble] of [...troubles].sort(([a], [b]) => compareKeys(a, b))) {
-    const { well, isOver, told, since, next, leaf } = trouble;
-    const isGone = trouble.of === 'clock' && memberInForce(turn.state, trouble.id) === undefined;
-    if (isGone || (isOver && turn.time - (well ?? since) >= DAY)) troubles.delete(key);
+  for (const [key, alert] of [...troubles].sort(([a], [b]) => compareKeys(a, b))) {
+    const { well, isOver, told, since, next, leaf } = alert;
+    const isGone = alert.of === 'clock' && memberInForce(context.state, alert.id) === undefined;
+    if (isGone || (isOver && context.time - (well ?? since) >= DAY)) troubles.delete(key);
     else if (isOver) continue;
-    else if (well !== null && turn.time - well >= HOUR) tellEnd(turn, trouble, leaf);
-    else if (told === null && turn.time - since >= BRIEF) tellBegin(turn, trouble);
-    else if (trouble.of === 'device' && next <= turn.time) tellCourse(turn, trouble);
+    else if (well !== null && context.time - well >= HOUR) notifyAlertEnded(context, alert, leaf);
+    else if (told === null && context.time - since >= CLOCK_GRACE_PERIOD) notifyAlertRaised(context, alert);
+    else if (alert.of === 'device' && next <= context.time) notifyStillFailing(context, alert);
   }
 }
 
-function tellBegin(turn: Turn, trouble: Trouble): void {
-  const { of, id, since, leaf, failures } = trouble;
-  put(turn, { ...trouble, told: failures });
+function notifyAlertRaised(context: ApplyContext, alert: SubscriberAlert): void {
+  const { of, id, since, leaf, failures } = alert;
+  storeAlert(context, { ...alert, told: failures });
   if (of === 'device') {
-    tell(turn, { kind: 'deviceFailing', leaf, ...toOwner(turn, id), facts: { device: id, since } });
+    notify(context, { kind: 'deviceFailing', leaf, ...toOwner(context, id), facts: { device: id, since } });
   } else {
-    const clock = clockOf(turn, id);
-    tell(turn, { kind: 'clockOut', leaf, subscribers: 'all', facts: { ...clock, since } });
-    openIncident(turn, {
+    const clock = clockOf(context, id);
+    notify(context, { kind: 'clockOut', leaf, subscribers: 'all', facts: { ...clock, since } });
+    openIncident(context, {
       cause: 'clockOutOfTolerance',
       leaf,
       sites: [clock.site],
-      subscribers: everybody(turn.state),
+      subscribers: allSubscribers(context.state),
     });
   }
 }
 
 /** Sends the daily summary, but only if audits have failed since the last one: a subscriber who switched the device off needs none. */
-function tellCourse(turn: Turn, trouble: Trouble): void {
-  const { id, since, leaf, failures, told } = trouble;
-  put(turn, { ...trouble, told: failures, next: taiNs(trouble.next + DAY) });
+function notifyStillFailing(context: ApplyContext, alert: SubscriberAlert): void {
+  const { id, since, leaf, failures, told } = alert;
+  storeAlert(context, { ...alert, told: failures, next: taiNs(alert.next + DAY) });
   if (failures === told) return;
   const facts = { device: id, since, failures };
-  tell(turn, { kind: 'deviceStillFailing', leaf, ...toOwner(turn, id), facts });
+  notify(context, { kind: 'deviceStillFailing', leaf, ...toOwner(context, id), facts });
 }
 
-function tellEnd(turn: Turn, trouble: Trouble, leaf: LeafIndex): void {
-  const { of, id, since, failures, ends } = trouble;
-  const until = trouble.well ?? turn.time;
-  put(turn, { ...trouble, isOver: true, ends: ends + 1 });
+function notifyAlertEnded(context: ApplyContext, alert: SubscriberAlert, leaf: LeafIndex): void {
+  const { of, id, since, failures, ends } = alert;
+  const until = alert.well ?? context.time;
+  storeAlert(context, { ...alert, isOver: true, ends: ends + 1 });
   if (of === 'device') {
     const facts = { device: id, since, until, failures };
-    tell(turn, { kind: 'deviceRecovered', leaf, ...toOwner(turn, id), facts });
+    notify(context, { kind: 'deviceRecovered', leaf, ...toOwner(context, id), facts });
   } else {
-    const facts = { ...clockOf(turn, id), since, until };
-    tell(turn, { kind: 'clockBack', leaf, subscribers: 'all', facts });
+    const facts = { ...clockOf(context, id), since, until };
+    notify(context, { kind: 'clockBack', leaf, subscribers: 'all', facts });
   }
 }
 
-function toOwner({ state }: Turn, device: string): { readonly subscribers: readonly string[] } {
+function toOwner({ state }: ApplyContext, device: string): { readonly subscribers: readonly string[] } {
   const owner = state.devices.get(device)?.device.subscriber;
   return { subscribers: owner === undefined ? [] : [owner] };
 }
 
-const clockOf = ({ state }: Turn, node: string): { readonly node: string; readonly site: string } => ({
+const clockOf = (
+  { state }: ApplyContext,
+  node: string,
+): { readonly node: string; readonly site: string } => ({
   node,
   site: memberInForce(state, node)?.site ?? '',
 });

@@ -13,10 +13,10 @@ const LIMITS = { maxBytes: 16_384, maxDepth: 3 };
 export const languages = ['ja', 'en'] as const;
 
 /** The delivery channels: e-mail, or a signed request to a server of the subscriber. */
-export const contactWays = ['email', 'webhook'] as const;
+export const contactChannels = ['email', 'webhook'] as const;
 
 export interface Contact {
-  readonly way: (typeof contactWays)[number];
+  readonly way: (typeof contactChannels)[number];
   readonly address: string;
 }
 
@@ -66,6 +66,6 @@ function readDetails(reader: CborReader): SubscriberDetails {
 
 const readContact = (value: CborValue, path: string): Contact =>
   readMap(value, path, (reader) => ({
-    way: reader.oneOf('way', contactWays),
+    way: reader.oneOf('way', contactChannels),
     address: reader.text('address', { min: 1, max: 1400 }),
   }));

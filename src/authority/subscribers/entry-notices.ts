@@ -7,22 +7,22 @@ import type { LeafIndex } from '../../audit/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { EVERYBODY, type Entry } from '../../register/entry.js';
 import { taiNs } from '../../time/types.js';
-import { tell } from './outbox.js';
+import { notify } from './outbox.js';
 import { refuse, type CommandRefusal } from '../refusals.js';
-import { bearsOnReportsSince } from './reports.js';
+import { markReportsAffectedSince } from './reports.js';
 import type { State } from '../state.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 
 type Audience = readonly string[] | 'all';
 
-const concerned = ({ kind, subscribers }: Pick<Entry, 'kind' | 'subscribers'>): Audience =>
+const audienceOf = ({ kind, subscribers }: Pick<Entry, 'kind' | 'subscribers'>): Audience =>
   kind !== 'incident' ? [] : subscribers.includes(EVERYBODY) ? 'all' : subscribers;
 
 /**
  * The subscribers of an incident whose cause is announced to all of them, so that all of them hear of its end. Before version 7 of the
  * state machine such an incident named nobody.
  */
-export const everybody = ({ version }: State): readonly string[] => (version < 7 ? [] : [EVERYBODY]);
+export const allSubscribers = ({ version }: State): readonly string[] => (version < 7 ? [] : [EVERYBODY]);
 
 function without({ devices, outbox }: State, these: Audience, those: Audience): Audience {
   if (those === 'all') return [];
@@ -38,10 +38,10 @@ function without({ devices, outbox }: State, these: Audience, those: Audience): 
 /**
  * Refuses a change that removes subscribers from an incident, because those who were notified of its beginning must be notified of its end.
  */
-export function faultOfNarrowing(entry: Entry, subscribers = entry.subscribers): CommandRefusal | null {
-  const [told, now] = [concerned(entry), concerned({ kind: entry.kind, subscribers })];
+export function checkAudienceKept(entry: Entry, subscribers = entry.subscribers): CommandRefusal | null {
+  const [notified, now] = [audienceOf(entry), audienceOf({ kind: entry.kind, subscribers })];
   const dropped =
-    now === 'all' ? [] : told === 'all' ? [EVERYBODY] : told.filter((one) => !now.includes(one));
+    now === 'all' ? [] : notified === 'all' ? [EVERYBODY] : notified.filter((one) => !now.includes(one));
   return dropped.length === 0
     ? null
     : refuse(
@@ -52,46 +52,66 @@ export function faultOfNarrowing(entry: Entry, subscribers = entry.subscribers):
 
 const instantOrNone = (value: bigint | null) => (value === null ? undefined : taiNs(value));
 
-const sinceOf = ({ since }: Entry, turn: Turn) => taiNs(since ?? turn.time);
+const sinceOf = ({ since }: Entry, context: ApplyContext) => taiNs(since ?? context.time);
 
 /** @param before null for a new entry */
-export function tellOfEntry(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
-  if (now.kind === 'taa-policy') tellOfPractice(turn, before, now, leaf);
-  else tellOfIncident(turn, before, now, leaf);
+export function notifyEntryChange(
+  context: ApplyContext,
+  before: Entry | null,
+  now: Entry,
+  leaf: LeafIndex,
+): void {
+  if (now.kind === 'taa-policy') notifyPracticeChange(context, before, now, leaf);
+  else notifyIncidentChange(context, before, now, leaf);
 }
 
 /** The entry's first document is the newest version; `since` is when that version comes into force. */
-function tellOfPractice(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
+function notifyPracticeChange(
+  context: ApplyContext,
+  before: Entry | null,
+  now: Entry,
+  leaf: LeafIndex,
+): void {
   const [was, is] = [before?.documents[0], now.documents[0]];
   if (is === undefined || (was !== undefined && equalBytes(was, is))) return;
-  tell(turn, { kind: 'disclosureChanged', leaf, subscribers: 'all', facts: { from: sinceOf(now, turn) } });
+  notify(context, {
+    kind: 'disclosureChanged',
+    leaf,
+    subscribers: 'all',
+    facts: { from: sinceOf(now, context) },
+  });
 }
 
-function tellOfIncident(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
-  const told = before === null ? [] : concerned(before);
+function notifyIncidentChange(
+  context: ApplyContext,
+  before: Entry | null,
+  now: Entry,
+  leaf: LeafIndex,
+): void {
+  const notified = before === null ? [] : audienceOf(before);
   const incident = String(now.number);
   const expected = instantOrNone(now.expected);
-  const since = sinceOf(now, turn);
-  correctReports(turn, before, now, leaf);
+  const since = sinceOf(now, context);
+  correctReports(context, before, now, leaf);
   if (now.closed !== null) {
-    tell(turn, {
+    notify(context, {
       kind: 'incidentClosed',
       leaf,
-      subscribers: told,
-      facts: { incident, since, until: turn.time },
+      subscribers: notified,
+      facts: { incident, since, until: context.time },
     });
     return;
   }
-  const added = without(turn.state, concerned(now), told);
-  tell(turn, { kind: 'incidentOpened', leaf, subscribers: added, facts: { incident, since, expected } });
+  const added = without(context.state, audienceOf(now), notified);
+  notify(context, { kind: 'incidentOpened', leaf, subscribers: added, facts: { incident, since, expected } });
   if (now.expected !== before?.expected)
-    tell(turn, { kind: 'incidentChanged', leaf, subscribers: told, facts: { incident, expected } });
+    notify(context, { kind: 'incidentChanged', leaf, subscribers: notified, facts: { incident, expected } });
 }
 
 /** An incident can be dated back, be extended to other subscribers, or turn out to be a mistake after its month was reported. */
-function correctReports(turn: Turn, before: Entry | null, now: Entry, leaf: LeafIndex): void {
+function correctReports(context: ApplyContext, before: Entry | null, now: Entry, leaf: LeafIndex): void {
   const isAsBefore = before?.since === now.since && before.subscribers === now.subscribers;
   if (isAsBefore && now.outcome !== 'mistaken') return;
   for (const entry of [before ?? now, now])
-    bearsOnReportsSince(turn, leaf, concerned(now), sinceOf(entry, turn));
+    markReportsAffectedSince(context, leaf, audienceOf(now), sinceOf(entry, context));
 }

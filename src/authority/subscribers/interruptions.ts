@@ -10,11 +10,11 @@ import type { Member } from '../../verify/members/membership.js';
 import { voidForStop } from '../audits/apply.js';
 import { viewOf } from '../members/members.js';
 import type { Device } from '../model.js';
-import { tell } from './outbox.js';
+import { notify } from './outbox.js';
 import { refuse, type CommandRefusal } from '../refusals.js';
-import { restricted, restrictionFields } from '../audits/standing.js';
+import { withRestriction, restrictionFields } from '../audits/device-standing.js';
 import { MAX_DEVICES, type DeviceState, type State } from '../state.js';
-import type { Turn } from '../apply-context.js';
+import type { ApplyContext } from '../apply-context.js';
 import type { ServiceScope, Interruption } from './interruption-state.js';
 
 /** The most interruptions with the same scope. Several are only useful one after another. */
@@ -37,11 +37,14 @@ export function subscribersIn({ devices }: State, { of, name }: ServiceScope): r
 }
 
 /** The scope as the facts of a notice; an absent field means all sites or all devices. */
-export const narrowed = ({ of, name }: ServiceScope): { readonly site?: string; readonly device?: string } =>
+export const noticeScopeOf = ({
+  of,
+  name,
+}: ServiceScope): { readonly site?: string; readonly device?: string } =>
   of === 'site' || of === 'device' ? { [of]: name } : {};
 
 /** The reason why this scope cannot be interrupted, or null. */
-export function faultOfScope(state: State, { of, name }: ServiceScope): CommandRefusal | null {
+export function checkScope(state: State, { of, name }: ServiceScope): CommandRefusal | null {
   const unknown = (detail: string): CommandRefusal => refuse('SCOPE_NOT_ALLOWED', detail);
   const same = state.interruptions.filter(({ scope }) => scope.of === of && scope.name === name);
   // The total can still be reached, because interruptions of deregistered devices stay until they are ended.
@@ -57,12 +60,12 @@ export function faultOfScope(state: State, { of, name }: ServiceScope): CommandR
         ? null
         : unknown('the subscriber has no device');
     case 'site':
-      return faultOfSite(state, name);
+      return checkSiteScope(state, name);
   }
 }
 
 /** A site can be interrupted only if another site can take over. */
-function faultOfSite(state: State, name: string): CommandRefusal | null {
+function checkSiteScope(state: State, name: string): CommandRefusal | null {
   const measuring = viewOf(state.members).current.members.filter(({ kind }) => kind === 'full');
   const isServed = ({ site }: Member): boolean =>
     site !== name && !state.interruptions.some(({ scope }) => scope.of === 'site' && scope.name === site);
@@ -74,13 +77,13 @@ function faultOfSite(state: State, name: string): CommandRefusal | null {
 }
 
 /** Adds an interruption to the list. It begins when it is due. */
-export function plan(state: State, ordered: Omit<Interruption, 'hasBegun'>): Interruption {
+export function planInterruption(state: State, ordered: Omit<Interruption, 'hasBegun'>): Interruption {
   const planned = { ...ordered, hasBegun: false };
   state.interruptions = [...state.interruptions, planned];
   return planned;
 }
 
-export function withdraw(state: State, interruption: Interruption): void {
+export function removeInterruption(state: State, interruption: Interruption): void {
   state.interruptions = state.interruptions.filter((each) => each !== interruption);
 }
 
@@ -95,93 +98,93 @@ export function nextInterruption({ interruptions }: State): TaiNs | null {
 }
 
 /** Begins and ends the interruptions that are due. Runs before the command of an entry. */
-export function followInterruptions(turn: Turn): void {
-  const { state, time } = turn;
+export function advanceInterruptions(context: ApplyContext): void {
+  const { state, time } = context;
   const next = nextInterruption(state);
   if (next === null || time < next) return;
   for (const each of state.interruptions) {
-    if (!each.hasBegun && each.from <= time) begin(turn, each);
+    if (!each.hasBegun && each.from <= time) beginInterruption(context, each);
   }
   for (const each of state.interruptions) {
     if (!each.hasBegun || each.until === null || each.until > time) continue;
-    const leaf = end(turn, each);
+    const leaf = endInterruption(context, each);
     if (state.version < 7) continue;
-    const facts = { ...narrowed(each.scope), from: time };
-    tell(turn, { kind: 'serviceResumed', leaf, subscribers: subscribersIn(state, each.scope), facts });
+    const facts = { ...noticeScopeOf(each.scope), from: time };
+    notify(context, { kind: 'serviceResumed', leaf, subscribers: subscribersIn(state, each.scope), facts });
   }
 }
 
 /** Puts an interruption in force: stops the affected devices and voids their uncertified audits. */
-export function begin(turn: Turn, planned: Interruption): void {
-  const { state } = turn;
+export function beginInterruption(context: ApplyContext, planned: Interruption): void {
+  const { state } = context;
   const interruption = { ...planned, hasBegun: true };
   state.interruptions = [...state.interruptions.filter((each) => each !== planned), interruption];
-  turn.record('interruption', { service: planned.leaf, change: 'began' });
+  context.record('interruption', { service: planned.leaf, change: 'began' });
   const stopped = new Set<string>();
-  for (const entry of inOrder(state)) {
+  for (const entry of sortedDevices(state)) {
     if (entry.device.stop !== null || !concerns(interruption.scope, entry.device)) continue;
-    stop(turn, entry, interruption);
+    stop(context, entry, interruption);
     stopped.add(entry.device.id);
   }
-  if (stopped.size > 0) voidForStop(turn, stopped);
-  if (interruption.scope.of === 'site') turn.events.push({ kind: 'membershipChanged' });
+  if (stopped.size > 0) voidForStop(context, stopped);
+  if (interruption.scope.of === 'site') context.events.push({ kind: 'membershipChanged' });
 }
 
 /**
  * Ends an interruption. A device that another interruption also affects stays stopped.
  * @returns the leaf of the record
  */
-export function end(turn: Turn, interruption: Interruption): LeafIndex {
-  const { state } = turn;
-  withdraw(state, interruption);
-  const leaf = turn.record('interruption', { service: interruption.leaf, change: 'ended' });
-  for (const entry of inOrder(state)) {
+export function endInterruption(context: ApplyContext, interruption: Interruption): LeafIndex {
+  const { state } = context;
+  removeInterruption(state, interruption);
+  const leaf = context.record('interruption', { service: interruption.leaf, change: 'ended' });
+  for (const entry of sortedDevices(state)) {
     const { device } = entry;
     if (device.stop?.service !== interruption.leaf) continue;
     const other = interruptionOf(state, device);
-    if (other === undefined) release(turn, entry);
+    if (other === undefined) release(context, entry);
     else entry.device = { ...device, stop: { ...device.stop, service: other.leaf } };
   }
-  if (interruption.scope.of === 'site') turn.events.push({ kind: 'membershipChanged' });
+  if (interruption.scope.of === 'site') context.events.push({ kind: 'membershipChanged' });
   return leaf;
 }
 
 /** Sorted, because a state restored from a snapshot iterates in a different order. */
-const inOrder = ({ devices }: State): readonly DeviceState[] =>
+const sortedDevices = ({ devices }: State): readonly DeviceState[] =>
   [...devices.values()].sort((a, b) => (a.device.id < b.device.id ? -1 : 1));
 
 /** A device that is registered while its service is interrupted begins stopped. */
-export function stopIfInterrupted(turn: Turn, entry: DeviceState): void {
-  const interruption = interruptionOf(turn.state, entry.device);
-  if (interruption !== undefined) stop(turn, entry, interruption);
+export function stopIfInterrupted(context: ApplyContext, entry: DeviceState): void {
+  const interruption = interruptionOf(context.state, entry.device);
+  if (interruption !== undefined) stop(context, entry, interruption);
 }
 
-function stop(turn: Turn, entry: DeviceState, { leaf: service, reason }: Interruption): void {
+function stop(context: ApplyContext, entry: DeviceState, { leaf: service, reason }: Interruption): void {
   const { device } = entry;
-  const leaf = turn.record('stopOrder', {
+  const leaf = context.record('stopOrder', {
     device: device.id,
     reason,
     service,
-    ...restrictionFields(turn.state, device),
+    ...restrictionFields(context.state, device),
   });
   entry.device = {
-    ...restricted(turn.state, device),
+    ...withRestriction(context.state, device),
     stop: { leaf, reason, acknowledgedLeaf: null, service },
   };
-  turn.events.push({ kind: 'stopOrdered', device: entry.device });
+  context.events.push({ kind: 'stopOrdered', device: entry.device });
 }
 
-function release(turn: Turn, entry: DeviceState): void {
+function release(context: ApplyContext, entry: DeviceState): void {
   const { device } = entry;
   if (device.stop === null) return;
   const { leaf: order, reason, service } = device.stop;
-  turn.record('stopRelease', {
+  context.record('stopRelease', {
     device: device.id,
     reason,
     service,
     order,
-    ...restrictionFields(turn.state, device),
+    ...restrictionFields(context.state, device),
   });
-  entry.device = { ...restricted(turn.state, device), stop: null };
-  turn.events.push({ kind: 'stopReleased', device: entry.device, order });
+  entry.device = { ...withRestriction(context.state, device), stop: null };
+  context.events.push({ kind: 'stopReleased', device: entry.device, order });
 }

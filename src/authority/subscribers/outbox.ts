@@ -6,15 +6,15 @@
 import type { LeafIndex } from '../../audit/types.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
 import { versionOfNotice, type NoticeFacts, type NoticeKind } from './notice-kinds.js';
-import { recordLapsed } from './lapsed-notices.js';
+import { recordExpiredNotices } from './expired-notices.js';
 import type { SubscriberState } from './subscribers.js';
-import type { Trouble } from './alerts.js';
-import type { Turn } from '../apply-context.js';
+import type { SubscriberAlert } from './alerts.js';
+import type { ApplyContext } from '../apply-context.js';
 import type { Language } from '../../base/language.js';
 import type { RecordFields } from '../records.js';
 
 /** How long an undelivered notice stays queued. */
-export const OWED_FOR = 30n * 86_400n * NS_PER_S;
+export const NOTICE_LIFETIME = 30n * 86_400n * NS_PER_S;
 /** The limits on queued notices and on the subscribers that they name. The oldest notices are dropped first; all stay in the log. */
 export const MAX_NOTICES = 16_384;
 export const MAX_ADDRESSED = 65_536;
@@ -30,7 +30,7 @@ export interface Notice {
 }
 
 /** The cluster time of its record. */
-export const noticeTime = ({ until }: Notice): TaiNs => taiNs(until - OWED_FOR);
+export const noticeTime = ({ until }: Notice): TaiNs => taiNs(until - NOTICE_LIFETIME);
 
 export interface Outbox {
   /** In the order of their leaves. */
@@ -44,7 +44,7 @@ export interface Outbox {
   /** By kind and language: SHA-256(salt ‖ text) of the texts that operators have given. */
   readonly texts: Map<string, Uint8Array>;
   /** The alerts that are active or ended recently. */
-  readonly troubles: Map<string, Trouble>;
+  readonly troubles: Map<string, SubscriberAlert>;
 }
 
 export const emptyOutbox = (): Outbox => ({
@@ -58,7 +58,7 @@ export const emptyOutbox = (): Outbox => ({
 
 export const textKey = (kind: NoticeKind, language: Language): string => `${kind}/${language}`;
 
-export interface Telling<K extends NoticeKind> {
+export interface NoticeRequest<K extends NoticeKind> {
   readonly kind: K;
   /** The leaf of the record that caused the notice. */
   readonly leaf: LeafIndex;
@@ -71,24 +71,30 @@ export interface Telling<K extends NoticeKind> {
  * Records and enqueues a notice, if the state machine version knows its kind. Call it after the record that the notice is about, when the
  * command can no longer be refused. It never fails.
  */
-export function tell<K extends NoticeKind>(turn: Turn, { kind, leaf, subscribers, facts }: Telling<K>): void {
+export function notify<K extends NoticeKind>(
+  context: ApplyContext,
+  { kind, leaf, subscribers, facts }: NoticeRequest<K>,
+): void {
   const noticeKind: NoticeKind = kind;
-  if (turn.state.version < versionOfNotice(kind)) return;
-  for (const named of subscribers === 'all' ? [null] : portions(subscribers)) {
-    const notice = turn.record('notice', {
+  if (context.state.version < versionOfNotice(kind)) return;
+  for (const named of subscribers === 'all' ? [null] : splitAddressees(subscribers)) {
+    const notice = context.record('notice', {
       kind: noticeKind,
       about: leaf,
       subscribers: named ?? undefined,
       facts: factsBody(facts),
     });
-    const until = taiNs(turn.time + OWED_FOR);
-    recordLapsed(turn, owe(turn.state.outbox, { leaf: notice, subscribers: named, until }));
-    turn.events.push({ kind: 'noticed', notice, subscribers: named });
+    const until = taiNs(context.time + NOTICE_LIFETIME);
+    recordExpiredNotices(
+      context,
+      enqueueNotice(context.state.outbox, { leaf: notice, subscribers: named, until }),
+    );
+    context.events.push({ kind: 'noticed', notice, subscribers: named });
   }
 }
 
 /** Sorts and deduplicates the names, and splits them into lists that each fit into a leaf. */
-function portions(subscribers: readonly string[]): readonly (readonly string[])[] {
+function splitAddressees(subscribers: readonly string[]): readonly (readonly string[])[] {
   const names = [...new Set(subscribers)].sort();
   const count = Math.ceil(names.length / MAX_NAMED);
   return Array.from({ length: count }, (_, i) => names.slice(i * MAX_NAMED, (i + 1) * MAX_NAMED));
@@ -97,7 +103,7 @@ function portions(subscribers: readonly string[]): readonly (readonly string[])[
 const addressees = ({ subscribers }: Notice): number => subscribers?.length ?? 1;
 
 /** @returns the oldest notices, if they had to be dropped to stay within the limits */
-export function owe(outbox: Outbox, notice: Notice): readonly Notice[] {
+export function enqueueNotice(outbox: Outbox, notice: Notice): readonly Notice[] {
   outbox.notices.push(notice);
   for (const addressee of notice.subscribers ?? [null]) {
     const own = outbox.byAddressee.get(addressee);
@@ -109,7 +115,7 @@ export function owe(outbox: Outbox, notice: Notice): readonly Notice[] {
 }
 
 /** Removes and returns the notices that have expired. */
-export const lapseNotices = (outbox: Outbox, time: TaiNs): readonly Notice[] =>
+export const expireNotices = (outbox: Outbox, time: TaiNs): readonly Notice[] =>
   dropWhile(outbox, ({ until }) => until <= time);
 
 function dropWhile(outbox: Outbox, isOver: (oldest: Notice) => boolean): readonly Notice[] {

@@ -8,21 +8,21 @@ import { equalBytes } from '../../base/bytes.js';
 import { beginningOf, formatMonth, monthAt, type Month } from '../../time/month.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { currentMembership, knownMember } from '../members/members.js';
-import { tell } from './outbox.js';
+import { notify } from './outbox.js';
 import { MAX_DOCUMENTS } from '../entries/register-state.js';
-import { nameDocument } from '../entries/register.js';
+import { registerDocument } from '../entries/register.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import type { State } from '../state.js';
-import type { Testimony } from '../commands/node-commands.js';
-import type { Turn } from '../apply-context.js';
+import type { NodeCommand } from '../commands/node-commands.js';
+import type { ApplyContext } from '../apply-context.js';
 
-type Of<K extends Testimony['kind']> = Extract<Testimony, { kind: K }>;
+type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
 
 /** For how many months back reports are still made and corrected. Older reports stay as they are. */
 export const MONTHS_OPEN = 24;
 
 /** Document slots that reports leave free for people's documents. Unlike those, a report's file can be derived again. */
-const FOR_PEOPLE = 16_384;
+const RESERVED_FOR_UPLOADS = 16_384;
 
 /** The newest report of one subscriber on one month. */
 export interface ReportOnRecord {
@@ -61,7 +61,7 @@ export interface ReportsState {
   readonly later: Map<string, LaterFact>;
 }
 
-export const bornReports = (): ReportsState => ({ made: new Map(), later: new Map() });
+export const initialReports = (): ReportsState => ({ made: new Map(), later: new Map() });
 
 export const reportKey = ({
   subscriber,
@@ -75,44 +75,45 @@ export const reportKey = ({
 const monthOfTai = (time: TaiNs): Month => monthAt(time / NS_PER_S);
 
 /** An upper bound of TAI − UTC in seconds: a UTC month ends at most this much later in TAI. */
-const MOST_AHEAD = 60n;
+const MAX_TAI_MINUS_UTC = 60n;
 
-const isOver = (month: Month, time: TaiNs): boolean => time / NS_PER_S > beginningOf(month + 1) + MOST_AHEAD;
+const isOver = (month: Month, time: TaiNs): boolean =>
+  time / NS_PER_S > beginningOf(month + 1) + MAX_TAI_MINUS_UTC;
 
 export const isOpen = (month: Month, time: TaiNs): boolean => month >= monthOfTai(time) - MONTHS_OPEN;
 
 // ---- made ----------------------------------------------------------------------------------------------------------
 
-export function applyReport(turn: Turn, command: Of<'report'>): CommandOutcome {
-  const { state, time } = turn;
+export function applyReport(context: ApplyContext, command: Of<'report'>): CommandOutcome {
+  const { state, time } = context;
   const { subscriber, month, number, hash, says, size, document } = command;
   if (!isOver(month, time) || !isOpen(month, time)) return refuse('REPORT_NOT_DUE');
   if (!isSubscriber(state, subscriber)) return refuse('SUBSCRIBER_UNKNOWN');
   const before = state.reports.made.get(reportKey(command));
-  if (before !== undefined && !mayFollow(before, turn, says)) return refuse('REPORT_MADE');
+  if (before !== undefined && !mayFollow(before, context, says)) return refuse('REPORT_MADE');
   if (number !== (before?.number ?? 0) + 1) return refuse('REPORT_MADE');
-  if (size > turn.nextLeaf || size <= (before?.leaf ?? 0)) return refuse('REPORT_OUTDATED');
-  const leaf = turn.record('report', {
+  if (size > context.nextLeaf || size <= (before?.leaf ?? 0)) return refuse('REPORT_OUTDATED');
+  const leaf = context.record('report', {
     ...{ subscriber, month: formatMonth(month), number, hash, says, size, document },
     replaces: before?.leaf,
   });
   // If no other node could confirm the report, its own record counts as the confirmation.
-  const confirmed = othersThan(turn, turn.node).length === 0 ? leaf : null;
+  const confirmed = confirmersFor(context, context.node).length === 0 ? leaf : null;
   const report: ReportOnRecord = {
-    ...{ subscriber, month, number, leaf, hash, says, size, node: turn.node, recorded: time },
+    ...{ subscriber, month, number, leaf, hash, says, size, node: context.node, recorded: time },
     confirmed,
     disputed: null,
   };
   state.reports.made.set(reportKey(command), report);
-  if (state.register.documents.size < MAX_DOCUMENTS - FOR_PEOPLE)
-    nameDocument(turn, { hash: document, leaf });
+  if (state.register.documents.size < MAX_DOCUMENTS - RESERVED_FOR_UPLOADS)
+    registerDocument(context, { hash: document, leaf });
   forgetOld(state.reports, time);
-  if (confirmed !== null) tellOf(turn, report, leaf);
+  if (confirmed !== null) notifyReportMade(context, report, leaf);
   return accept(leaf);
 }
 
 /** A confirmed report can be replaced only by one with different content. A disputed report is made again, but by another node. */
-const mayFollow = (before: ReportOnRecord, { node }: Turn, says: Uint8Array): boolean =>
+const mayFollow = (before: ReportOnRecord, { node }: ApplyContext, says: Uint8Array): boolean =>
   before.confirmed !== null
     ? !equalBytes(before.says, says)
     : before.disputed !== null && before.node !== node;
@@ -125,23 +126,23 @@ export function isSubscriber({ devices }: State, subscriber: string): boolean {
 // ---- confirmed -----------------------------------------------------------------------------------------------------
 
 /** Compares the hash that another node derived with the recorded one, and confirms or disputes the report. */
-export function applyReportDerived(turn: Turn, command: Of<'reportDerived'>): CommandOutcome {
-  const { made } = turn.state.reports;
+export function applyReportDerived(context: ApplyContext, command: Of<'reportDerived'>): CommandOutcome {
+  const { made } = context.state.reports;
   const { subscriber, month, number, hash } = command;
   const report = made.get(reportKey(command));
   if (report?.number !== number) return refuse('REPORT_UNKNOWN');
   if (report.confirmed !== null) return accept(report.confirmed);
-  if (!othersThan(turn, report.node).includes(turn.node)) return refuse('REPORT_SAME_SITE');
+  if (!confirmersFor(context, report.node).includes(context.node)) return refuse('REPORT_SAME_SITE');
   const name = { subscriber, month: formatMonth(month), number, report: report.leaf };
   if (equalBytes(hash, report.hash)) {
-    const confirmed = turn.record('reportConfirmed', { ...name, hash });
+    const confirmed = context.record('reportConfirmed', { ...name, hash });
     made.set(reportKey(command), { ...report, confirmed });
-    tellOf(turn, report, confirmed);
+    notifyReportMade(context, report, confirmed);
     return accept(confirmed);
   }
   if (report.disputed !== null) return accept(null);
-  const leaf = turn.record('reportDisputed', { ...name, hash });
-  made.set(reportKey(command), { ...report, disputed: turn.time });
+  const leaf = context.record('reportDisputed', { ...name, hash });
+  made.set(reportKey(command), { ...report, disputed: context.time });
   return accept(leaf);
 }
 
@@ -154,14 +155,18 @@ export function confirmersOf(
   return (elsewhere.length > 0 ? elsewhere : members.filter(({ id }) => id !== maker.id)).map(({ id }) => id);
 }
 
-function othersThan({ state }: Turn, maker: string): readonly string[] {
+function confirmersFor({ state }: ApplyContext, maker: string): readonly string[] {
   const site = knownMember(state, maker)?.site ?? '';
   return confirmersOf(currentMembership(state.members).members, { id: maker, site });
 }
 
-function tellOf(turn: Turn, { subscriber, month, number }: ReportOnRecord, leaf: LeafIndex): void {
+function notifyReportMade(
+  context: ApplyContext,
+  { subscriber, month, number }: ReportOnRecord,
+  leaf: LeafIndex,
+): void {
   const facts = { month: formatMonth(month), number, correction: number > 1 ? number - 1 : undefined };
-  tell(turn, { kind: 'reportMade', leaf, subscribers: [subscriber], facts });
+  notify(context, { kind: 'reportMade', leaf, subscribers: [subscriber], facts });
 }
 
 // ---- corrected -----------------------------------------------------------------------------------------------------
@@ -170,8 +175,8 @@ function tellOf(turn: Turn, { subscriber, month, number }: ReportOnRecord, leaf:
  * Notes that the record at `leaf` affects the period `from` … `to` (POSIX seconds). Months that are already reported get a correction if
  * their content changes. An empty `subscriber` means all subscribers.
  */
-export function bearsOnReports(
-  { state, time }: Turn,
+export function markReportsAffected(
+  { state, time }: ApplyContext,
   leaf: LeafIndex,
   about: { readonly subscriber: string; readonly from: bigint; readonly to: bigint },
 ): void {
@@ -189,19 +194,19 @@ export function bearsOnReports(
  * Reports show concerns from version 7 of the state machine on.
  * @param since TAI ns
  */
-export function bearsOnReportsSince(
-  turn: Turn,
+export function markReportsAffectedSince(
+  context: ApplyContext,
   leaf: LeafIndex,
   subscribers: readonly string[] | 'all',
   since: bigint,
 ): void {
   // Cluster time is zero until a clock has synchronised. No month is reported by then, and the state cannot name a month of 1970.
-  if (turn.state.version < 7 || turn.time === 0n) return;
+  if (context.state.version < 7 || context.time === 0n) return;
   // The last seconds of a month in UTC already belong to the next one in TAI.
-  const [from, to] = [since / NS_PER_S - MOST_AHEAD, turn.time / NS_PER_S];
-  const oldest = beginningOf(monthOfTai(turn.time) - MONTHS_OPEN);
+  const [from, to] = [since / NS_PER_S - MAX_TAI_MINUS_UTC, context.time / NS_PER_S];
+  const oldest = beginningOf(monthOfTai(context.time) - MONTHS_OPEN);
   for (const subscriber of subscribers === 'all' ? [''] : subscribers)
-    bearsOnReports(turn, leaf, { subscriber, from: from > oldest ? from : oldest, to });
+    markReportsAffected(context, leaf, { subscriber, from: from > oldest ? from : oldest, to });
 }
 
 function forgetOld({ made, later }: ReportsState, time: TaiNs): void {

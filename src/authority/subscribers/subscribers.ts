@@ -7,10 +7,10 @@ import { noticesTo, type Notice, type Outbox } from './outbox.js';
 import { noticeLeaf } from '../recovery/numbers.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { keysInUse, type State } from '../state.js';
-import type { Testimony } from '../commands/node-commands.js';
-import type { Turn } from '../apply-context.js';
+import type { NodeCommand } from '../commands/node-commands.js';
+import type { ApplyContext } from '../apply-context.js';
 
-type Of<K extends Testimony['kind']> = Extract<Testimony, { kind: K }>;
+type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
 
 export interface SubscriberState {
   /** SHA-256(salt ‖ body) of name, language and contacts; null if the subscriber is reached only through the SDK. */
@@ -35,7 +35,7 @@ export const subscriberIn = ({ subscribers }: Outbox, name: string): SubscriberS
   subscriberStateOf(subscribers, name);
 
 /** Keeps a subscriber's first device from receiving notices that predate it. Call this before the device is added. */
-export function welcome({ state, nextLeaf }: Turn, subscriber: string): void {
+export function skipEarlierNotices({ state, nextLeaf }: ApplyContext, subscriber: string): void {
   const { subscribers, notices } = state.outbox;
   if (hasDevice(state, subscriber)) return;
   if (subscribers.has(subscriber) || notices.length > 0)
@@ -43,7 +43,7 @@ export function welcome({ state, nextLeaf }: Turn, subscriber: string): void {
 }
 
 /** Removes a subscriber that has neither contacts nor a device. Otherwise invented names would fill the list permanently. */
-export function farewell(state: State, subscriber: string): void {
+export function removeSubscriberIfUnused(state: State, subscriber: string): void {
   const { subscribers } = state.outbox;
   if (subscribers.get(subscriber)?.details === null && !hasDevice(state, subscriber))
     subscribers.delete(subscriber);
@@ -62,11 +62,11 @@ export interface Mailbox {
 }
 
 /** The most notices in each list of a mailbox. */
-const A_MAILFUL = 100;
+const MAILBOX_PAGE_SIZE = 100;
 
 export function mailboxOf(outbox: Outbox, subscriber: string): Mailbox {
   const { details, contacts, acknowledged } = subscriberIn(outbox, subscriber);
-  const from = (leaf: LeafIndex): readonly Notice[] => noticesTo(outbox, subscriber, leaf, A_MAILFUL);
+  const from = (leaf: LeafIndex): readonly Notice[] => noticesTo(outbox, subscriber, leaf, MAILBOX_PAGE_SIZE);
   return { details, contacts: contacts.map(from), devices: from(acknowledged) };
 }
 
@@ -74,15 +74,15 @@ export function mailboxOf(outbox: Outbox, subscriber: string): Mailbox {
  * Records the delivery results that a node reports, except duplicates and results for contacts that have changed since. A server that
  * accepts messages and then drops them cannot be detected here.
  */
-export function noticesSent(turn: Turn, { results }: Of<'noticesSent'>): CommandOutcome {
-  const { outbox } = turn.state;
-  const news = results.filter((result) => {
+export function noticesSent(context: ApplyContext, { results }: Of<'noticesSent'>): CommandOutcome {
+  const { outbox } = context.state;
+  const newResults = results.filter((result) => {
     const { details, contacts } = subscriberIn(outbox, result.subscriber);
     const settled = contacts[result.contact];
     if (details === null || !equalBytes(details, result.details)) return false;
     if (settled === undefined || result.notice < settled) return false;
-    const [owed] = noticesTo(outbox, result.subscriber, result.notice, 1);
-    if (owed?.leaf !== result.notice) return false;
+    const [queued] = noticesTo(outbox, result.subscriber, result.notice, 1);
+    if (queued?.leaf !== result.notice) return false;
     if (result.outcome === 'deferred') return true;
     outbox.subscribers.set(result.subscriber, {
       ...subscriberIn(outbox, result.subscriber),
@@ -90,27 +90,27 @@ export function noticesSent(turn: Turn, { results }: Of<'noticesSent'>): Command
     });
     return true;
   });
-  if (news.length === 0) return accept(null);
-  return accept(turn.record('noticesSent', { results: news.map((result) => ({ ...result })) }));
+  if (newResults.length === 0) return accept(null);
+  return accept(context.record('noticesSent', { results: newResults.map((result) => ({ ...result })) }));
 }
 
 /** An acknowledgement covers all earlier notices as well, because a device receives them in order. */
-export function acknowledgeNotice(turn: Turn, command: Of<'noticeAcknowledged'>): CommandOutcome {
-  const { state, genesis, deps } = turn;
+export function acknowledgeNotice(context: ApplyContext, command: Of<'noticeAcknowledged'>): CommandOutcome {
+  const { state, genesis, deps } = context;
   const device = state.devices.get(command.device)?.device;
   if (device === undefined) return refuse('DEVICE_UNKNOWN');
   const known = subscriberIn(state.outbox, device.subscriber);
   const notice = noticeLeaf(state.recoveries, command.notice);
   if (notice === null) return refuse('NOTICE_UNKNOWN');
   if (notice < known.acknowledged) return accept(null);
-  const [owed] = noticesTo(state.outbox, device.subscriber, notice, 1);
-  if (owed?.leaf !== notice) return refuse('NOTICE_UNKNOWN');
+  const [queued] = noticesTo(state.outbox, device.subscriber, notice, 1);
+  if (queued?.leaf !== notice) return refuse('NOTICE_UNKNOWN');
   if (!isNoticeSigned(genesis.clusterId, command, keysInUse(device), deps.verifier))
     return refuse('NOT_SIGNED_BY_DEVICE');
   const { statement, signature } = command;
   // The device signed the number, which differs from the leaf after a recovery.
   const number = command.notice === notice ? undefined : command.notice;
-  const leaf = turn.record('noticeAcknowledgement', {
+  const leaf = context.record('noticeAcknowledgement', {
     device: device.id,
     notice,
     number,

@@ -18,14 +18,14 @@ const MAX_DEPTH = 10;
 const MAX_FILES = 256;
 
 /** How chronyd may move the host's clock. */
-export interface ClockMoves {
+export interface ClockAdjustments {
   /** The fastest slew, parts per million. */
   readonly maxSlewPpm: number;
   readonly atLeapSecond: LeapSecondMode;
 }
 
 /** @throws Error if a part of the configuration cannot be read or followed */
-export function movesIn(configuration: string): ClockMoves {
+export function readClockAdjustments(configuration: string): ClockAdjustments {
   let files = 0;
   let maxSlewPpm = DEFAULT_MAX_SLEW_PPM;
   let atLeapSecond: LeapSecondMode = 'system';
@@ -43,21 +43,21 @@ export function movesIn(configuration: string): ClockMoves {
 }
 
 function filesOf(line: Extract<ChronyLine, { kind: 'include' | 'confdir' }>): readonly string[] {
-  if (line.kind === 'confdir') return inFolders(line.folders);
+  if (line.kind === 'confdir') return listConfFiles(line.folders);
   const { pattern } = line;
   const name = basename(pattern);
-  return /[*?[\\]/.test(name) ? matching(dirname(pattern), name) : [pattern];
+  return /[*?[\\]/.test(name) ? listMatchingFiles(dirname(pattern), name) : [pattern];
 }
 
 /** Lists the `*.conf` files by name. If several folders have a file of the same name, only the first counts. */
-function inFolders(folders: readonly string[]): readonly string[] {
+function listConfFiles(folders: readonly string[]): readonly string[] {
   const found = new Map<string, string>();
-  for (const path of folders.flatMap((folder) => matching(folder, '*.conf')))
+  for (const path of folders.flatMap((folder) => listMatchingFiles(folder, '*.conf')))
     if (!found.has(basename(path))) found.set(basename(path), path);
   return [...found.keys()].sort().flatMap((name) => found.get(name) ?? []);
 }
 
-function matching(folder: string, pattern: string): readonly string[] {
+function listMatchingFiles(folder: string, pattern: string): readonly string[] {
   // Bracket patterns and wildcards in folder names are not supported, because nobody uses them. Relative paths are refused, because they
   // depend on where chronyd was started.
   if (!isAbsolute(folder) || /[*?[\\]/.test(folder) || /[[\\]/.test(pattern))

@@ -4,16 +4,16 @@
  * changes nothing.
  */
 
-import { slewThatFits } from '../core/host-clock/chrony-conf.js';
+import { maxCoveredSlewPpm } from '../core/host-clock/chrony-conf.js';
 import {
-  judgeStanding,
-  standingTests,
+  checkHostSync,
+  hostSyncTests,
   updateAge,
   type HostView,
-  type StandingTest,
-} from '../core/host-clock/host-standing.js';
+  type HostSyncTest,
+} from '../core/host-clock/host-sync.js';
 import { readWall } from '../monotonic.js';
-import { movesIn } from './configuration.js';
+import { readClockAdjustments } from './configuration.js';
 import { queryChronyd, type ChronydView } from './query.js';
 
 export interface HostClockOptions {
@@ -45,14 +45,14 @@ const WINDOW_MS = 1000;
 const ATTEMPTS = 3;
 
 /** Names the source that chronyd last followed, for the remedy in a message. */
-const followed = ({ tracking, selected }: HostView): string =>
+const followedSourceName = ({ tracking, selected }: HostView): string =>
   selected?.refid ?? selected?.address ?? tracking.address ?? 'its source';
 
-const runsFree = (view: HostView, why: string): string =>
+const freeRunningMessage = (view: HostView, why: string): string =>
   `chronyd calls itself synchronised, but ${why}: the clock has run free since its last correction, ` +
-  `${(updateAge(view) / 60_000_000_000n).toString()} minutes ago. See "chronyc sources", and bring ${followed(view)} back`;
+  `${(updateAge(view) / 60_000_000_000n).toString()} minutes ago. See "chronyc sources", and bring ${followedSourceName(view)} back`;
 
-const wrongs: Readonly<Record<StandingTest, (view: HostView) => string>> = {
+const failureMessages: Readonly<Record<HostSyncTest, (view: HostView) => string>> = {
   hostSynchronised: () =>
     'chronyd runs, but has no source that it trusts. With deploy/chrony.conf that takes 70 minutes after its start; ' +
     'on a host that was never disciplined stop taad until "chronyc waitsync 0 0 1" returns. ' +
@@ -60,33 +60,34 @@ const wrongs: Readonly<Record<StandingTest, (view: HostView) => string>> = {
   hostFollowsSource: () =>
     'chronyd calls itself synchronised, but follows only the clock of this host, which nothing disciplines: "local" in its ' +
     'configuration has it do so while no source is good enough. See "chronyc sources", and bring a source back',
-  hostSourceSelected: (view) => runsFree(view, 'has selected no source'),
-  hostSourceReachable: (view) => runsFree(view, 'its source has not answered its last eight questions'),
-  hostUpdatedLately: (view) => runsFree(view, 'does not correct the clock any more'),
+  hostSourceSelected: (view) => freeRunningMessage(view, 'has selected no source'),
+  hostSourceReachable: (view) =>
+    freeRunningMessage(view, 'its source has not answered its last eight questions'),
+  hostUpdatedLately: (view) => freeRunningMessage(view, 'does not correct the clock any more'),
 };
 
 function configurationFindings({
   configuration,
   rhoFloorPpb,
 }: HostClockOptions): readonly HostClockFinding[] {
-  const fits = slewThatFits(rhoFloorPpb);
+  const fits = maxCoveredSlewPpm(rhoFloorPpb);
   const remedy = `set "maxslewrate ${fits}" there (deploy/chrony.conf) or raise clock.rhoFloorPpb`;
   try {
-    const moves = movesIn(configuration);
+    const adjustments = readClockAdjustments(configuration);
     const findings: HostClockFinding[] = [];
-    if (moves.maxSlewPpm > fits)
+    if (adjustments.maxSlewPpm > fits)
       findings.push({
         code: 'hostSlewUnbounded',
         detail:
-          `${configuration} lets chronyd slew the clock by ${moves.maxSlewPpm} ppm, more than the ${fits} ppm ` +
+          `${configuration} lets chronyd slew the clock by ${adjustments.maxSlewPpm} ppm, more than the ${fits} ppm ` +
           `that the assumed rate error of ${rhoFloorPpb / 1000} ppm covers; ${remedy}`,
       });
-    if (moves.atLeapSecond === 'slew' || moves.atLeapSecond === 'ignore')
+    if (adjustments.atLeapSecond === 'slew' || adjustments.atLeapSecond === 'ignore')
       findings.push({
         code: 'hostLeapSmeared',
         detail:
-          `${configuration} says "leapsecmode ${moves.atLeapSecond}": after a leap second the clock of this host is off by up to a ` +
-          `second, at ${moves.maxSlewPpm} ppm for ${lengthOfSecond(moves.maxSlewPpm)}; set "leapsecmode system" there`,
+          `${configuration} says "leapsecmode ${adjustments.atLeapSecond}": after a leap second the clock of this host is off by up to a ` +
+          `second, at ${adjustments.maxSlewPpm} ppm for ${formatTimeToSlewOneSecond(adjustments.maxSlewPpm)}; set "leapsecmode system" there`,
       });
     return findings;
   } catch (error) {
@@ -102,7 +103,7 @@ function configurationFindings({
 }
 
 /** Formats the time needed to slew the clock by one second. */
-function lengthOfSecond(ppm: number): string {
+function formatTimeToSlewOneSecond(ppm: number): string {
   const seconds = 1e6 / ppm;
   if (seconds > 1e7) return 'months';
   return seconds < 7_200 ? `${Math.ceil(seconds)} seconds` : `${Math.ceil(seconds / 3_600)} hours`;
@@ -121,12 +122,14 @@ function trackingFinding(
     };
   }
   const host: HostView = { ...view, wallNs: readWall() };
-  const standing = judgeStanding(host);
-  const failed = standingTests.find((name) => !standing[name]);
-  return failed === undefined ? null : { code: 'hostClockUnsynchronised', detail: wrongs[failed](host) };
+  const syncResults = checkHostSync(host);
+  const failed = hostSyncTests.find((name) => !syncResults[name]);
+  return failed === undefined
+    ? null
+    : { code: 'hostClockUnsynchronised', detail: failureMessages[failed](host) };
 }
 
-async function viewOf({ address, port }: HostClockOptions): Promise<ChronydView | Error> {
+async function queryWithRetries({ address, port }: HostClockOptions): Promise<ChronydView | Error> {
   let failure = new Error('not asked');
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     try {
@@ -140,6 +143,6 @@ async function viewOf({ address, port }: HostClockOptions): Promise<ChronydView 
 
 /** @returns all current problems; an empty list if there are none. Never rejects */
 export async function checkHostClock(options: HostClockOptions): Promise<readonly HostClockFinding[]> {
-  const tracking = trackingFinding(options, await viewOf(options));
+  const tracking = trackingFinding(options, await queryWithRetries(options));
   return [...(tracking === null ? [] : [tracking]), ...configurationFindings(options)];
 }

@@ -1,7 +1,7 @@
 /** The link to the host's chronyd, whose tracking reports become samples (../core/host-clock/host-report.ts). */
 
 import type { ClockProfile } from '../core/profile.js';
-import { wallMinusMonoSharply } from '../monotonic.js';
+import { measureWallOffsetRange } from '../monotonic.js';
 import type { LinkHost, SourceLink } from '../source-link.js';
 import { queryChronyd, type ChronydQuery } from './query.js';
 
@@ -39,7 +39,7 @@ export class ChronydLink implements SourceLink {
       (view) => {
         if (this.#closed) return;
         // The offset can be read at any instant: slewing moves both clocks alike, so it changes only when the wall clock is stepped.
-        const report = { ...view, wallMinusMono: wallMinusMonoSharply() };
+        const report = { ...view, wallMinusMono: measureWallOffsetRange() };
         this.#host.handle({ kind: 'hostReport', source: this.#source, address, report });
       },
       () => {

@@ -35,7 +35,7 @@ interface Timed<T> {
 
 type ReplyTo<K extends ChronydRequest['kind']> = Extract<ChronydReply, { kind: K }>;
 
-class Conversation {
+class ChronydConnection {
   readonly #socket = createSocket('udp4');
   readonly #deadline: NodeJS.Timeout;
   #waiting: {
@@ -105,12 +105,12 @@ class Conversation {
 }
 
 async function followedSources(
-  conversation: Conversation,
+  connection: ChronydConnection,
 ): Promise<Pick<ChronydView, 'selected' | 'combined'>> {
-  const { reply } = await conversation.ask({ kind: 'sourceCount' });
+  const { reply } = await connection.ask({ kind: 'sourceCount' });
   const sources: ChronydSource[] = [];
   for (let index = 0; index < Math.min(reply.count, MAX_SOURCES); index++)
-    sources.push((await conversation.ask({ kind: 'sourceData', index })).reply);
+    sources.push((await connection.ask({ kind: 'sourceData', index })).reply);
   return {
     selected: sources.find(({ selected }) => selected) ?? null,
     combined: sources.filter(({ combined }) => combined),
@@ -125,12 +125,12 @@ export interface ChronydQuery {
 
 /** Queries a chronyd once. @param address IPv4; chronyd listens for commands on 127.0.0.1 by default */
 export function queryChronyd(address: string, port: number, windowMs: number): ChronydQuery {
-  const conversation = new Conversation(windowMs);
-  const look = async (): Promise<ChronydView> => {
-    await conversation.open(address, port);
-    const { reply: tracking, m1, m4 } = await conversation.ask({ kind: 'tracking' });
-    return { tracking, m1, m4, ...(await followedSources(conversation)) };
+  const connection = new ChronydConnection(windowMs);
+  const fetchView = async (): Promise<ChronydView> => {
+    await connection.open(address, port);
+    const { reply: tracking, m1, m4 } = await connection.ask({ kind: 'tracking' });
+    return { tracking, m1, m4, ...(await followedSources(connection)) };
   };
-  const view = look().finally(() => conversation.end(new Error('done')));
-  return { view, abandon: () => conversation.end(new Error('abandoned')) };
+  const view = fetchView().finally(() => connection.end(new Error('done')));
+  return { view, abandon: () => connection.end(new Error('abandoned')) };
 }

@@ -68,18 +68,18 @@ export function withRate(bound: Bound, mono: MonoNs, ratePpb: bigint, rhoPpb: bi
  * because the assumptions may have changed while the response was in transit. 200 ppm widen the sample by a five-thousandth of
  * the round trip.
  */
-function stretchPpb(ratePpb: bigint, rhoPpb: bigint): bigint {
+function exchangeRateBoundPpb(ratePpb: bigint, rhoPpb: bigint): bigint {
   const widest = (ratePpb < 0n ? -ratePpb : ratePpb) + rhoPpb;
   return widest > MAX_RATE_PPB ? widest : MAX_RATE_PPB;
 }
 
 /** The bound at `mono` (not before the sample's m4) that follows from one sample alone. From there on (f, ρ) apply. */
 export function boundFromSample(sample: Sample, mono: MonoNs, ratePpb: bigint, rhoPpb: bigint): Bound {
-  const stretch = stretchPpb(ratePpb, rhoPpb);
+  const rateBound = exchangeRateBoundPpb(ratePpb, rhoPpb);
   return {
     mono,
-    lo: sample.lo + scaleDown(mono - sample.m4, -stretch),
-    hi: sample.hi + scaleUp(mono - sample.m1, stretch),
+    lo: sample.lo + scaleDown(mono - sample.m4, -rateBound),
+    hi: sample.hi + scaleUp(mono - sample.m1, rateBound),
     ratePpb,
     rhoPpb,
   };

@@ -48,8 +48,8 @@ export function hasToSpare(budget: Budget, profile: ClockProfile): boolean {
 }
 
 /** Time until the budget allows `questions` requests, nanoseconds of wall clock. */
-export function waitFor(budget: Budget, profile: ClockProfile, questions: number): bigint {
-  const missing = BigInt(questions) * ONE - budget.milliTokens;
+export function waitFor(budget: Budget, profile: ClockProfile, requests: number): bigint {
+  const missing = BigInt(requests) * ONE - budget.milliTokens;
   if (missing <= 0n) return 0n;
   const perHour = BigInt(profile.budgetPerHour) * ONE;
   return (missing * HOUR + perHour - 1n) / perHour;
@@ -73,7 +73,7 @@ export const noBackOff: BackOff = { pollFactor: 1, notBefore: {} };
 /**
  * Limits the poll factor to what this profile allows, since a stored one may come from another profile. A factor of 2 is always allowed.
  */
-export function withinPace(backOff: BackOff, profile: ClockProfile): BackOff {
+export function limitBackOff(backOff: BackOff, profile: ClockProfile): BackOff {
   let { pollFactor } = backOff;
   while (pollFactor > 2 && BigInt(pollFactor) * profile.pollNs > tuning.maxPollNs) pollFactor /= 2;
   return { ...backOff, pollFactor };
@@ -92,25 +92,25 @@ export function afterKiss(
 ): BackOff {
   switch (code) {
     case 'RATE': {
-      return withinPace({ ...backOff, pollFactor: backOff.pollFactor * 2 }, profile);
+      return limitBackOff({ ...backOff, pollFactor: backOff.pollFactor * 2 }, profile);
     }
     case 'DENY':
     case 'RSTR':
-      return leftAlone(backOff, address, wallNs);
+      return excludeAddress(backOff, address, wallNs);
     default:
       return backOff;
   }
 }
 
 /** Excludes an address from polling for a day. */
-export function leftAlone(backOff: BackOff, address: string, wallNs: bigint): BackOff {
+export function excludeAddress(backOff: BackOff, address: string, wallNs: bigint): BackOff {
   return { ...backOff, notBefore: { ...backOff.notBefore, [address]: wallNs + tuning.denyBackOffNs } };
 }
 
 /**
  * Halves the factor, after many responses without a RATE. From a factor of 2 the normal interval returns within three hours.
  */
-export function easedOff(backOff: BackOff): BackOff {
+export function relaxBackOff(backOff: BackOff): BackOff {
   return backOff.pollFactor > 1 ? { ...backOff, pollFactor: backOff.pollFactor / 2 } : backOff;
 }
 

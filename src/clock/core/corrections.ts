@@ -16,7 +16,7 @@ export class Corrections {
   /** Sum of the corrections in each 15-minute slice of monotonic time. */
   readonly #sums = new Map<bigint, bigint>();
   /** The last overlay of the epoch that has ended; null once time is served again. */
-  #left: Overlay | null = null;
+  #lastPieceOfEpoch: Overlay | null = null;
 
   /** A piece of served time was replaced by another at `mono`. */
   slewed(piece: Overlay, mono: MonoNs): void {
@@ -26,13 +26,13 @@ export class Corrections {
   /** The epoch in which `piece` was served has ended. */
   epochEnded(piece: Overlay, mono: MonoNs): void {
     this.slewed(piece, mono);
-    this.#left = piece;
+    this.#lastPieceOfEpoch = piece;
   }
 
   /** Time is served again. */
   servingBegan(piece: Overlay, mono: MonoNs): void {
-    const before = this.#left;
-    this.#left = null;
+    const before = this.#lastPieceOfEpoch;
+    this.#lastPieceOfEpoch = null;
     if (before !== null) this.#add(mono, overlayAt(piece, mono) - overlayAt(before, mono));
   }
 

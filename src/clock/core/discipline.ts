@@ -11,26 +11,26 @@
 
 import { taiMinusUtcAt, type LeapTable } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs, type MonoNs } from '../../time/types.js';
-import { Answers } from './sources/answers.js';
+import { ResponseHandler } from './sources/response-handler.js';
 import { LEASE_NS } from './high-water.js';
-import type { ClockEffect, ClockInput, ClockReleaseOrder, DisciplineConfig, Moment } from './inputs.js';
-import { LeapKeeper, type PossibleLeap } from './leap/leap-keeper.js';
-import { withEarlier, type LeapKnowledge } from './leap/leap-policy.js';
+import type { ClockEffect, ClockInput, ClockReleaseOrder, DisciplineConfig, InputTime } from './inputs.js';
+import { LeapTracker, type PossibleLeap } from './leap/leap-tracker.js';
+import { mergeEarlierEntries, type LeapKnowledge } from './leap/leap-policy.js';
 import type { MachineLimits } from './machine.js';
 import type { ClockMemory } from './memory.js';
-import { ownStamp, ownStanding, ownView, type Standing } from './own-view.js';
+import { ownStamp, toPeerClockState, ownView, type PeerClockState } from './own-view.js';
 import type { PeerStamp } from './packets/peer-packet.js';
-import { PeerWatch, type PeerStatus, type RoundOutcome } from './peers.js';
+import { PeerMonitor, type PeerStatus, type RoundOutcome } from './peers.js';
 import { tuning } from './profile.js';
-import { Questions } from './sources/questions.js';
-import type { Published } from './reading.js';
+import { SourcePoller } from './sources/poller.js';
+import type { PublishedClockState } from './reading.js';
 import type { SourceStatus } from './sources/source.js';
 import { SourceSet } from './sources/source-set.js';
 import { Timekeeper } from './timekeeper.js';
 import type { Tracker } from './tracker.js';
 
 /** While time is served the memory is written at least this often: twice per lease of the high-water mark. */
-const REMEMBER_EVERY_NS = LEASE_NS / 2n;
+const PERSIST_EVERY_NS = LEASE_NS / 2n;
 
 export interface DisciplineStatus {
   readonly sources: readonly SourceStatus[];
@@ -54,30 +54,36 @@ export class Discipline {
   readonly #rhoColdPpb: bigint;
   readonly #time: Timekeeper;
   readonly #sources: SourceSet;
-  readonly #leap: LeapKeeper;
-  readonly #answers: Answers;
-  readonly #questions: Questions;
-  readonly #peers: PeerWatch | null;
+  readonly #leap: LeapTracker;
+  readonly #responses: ResponseHandler;
+  readonly #poller: SourcePoller;
+  readonly #peers: PeerMonitor | null;
   #peerRounds = 0;
   /** True if the memory does not say which releases earlier runs have carried out. */
   readonly #forgotReleases: boolean;
   /** Number of the last release that was carried out, or is assumed to have been; null if there is none. */
   #released: number | null;
-  #rememberedMono: bigint;
+  #persistedMono: bigint;
 
-  constructor(config: DisciplineConfig, memory: ClockMemory, now: Moment) {
+  constructor(config: DisciplineConfig, memory: ClockMemory, now: InputTime) {
     const { profile } = config;
     this.#rhoColdPpb = profile.rhoColdPpb;
     this.#time = new Timekeeper(config, memory, now, () => this.#epochEnded());
     this.#sources = new SourceSet(config.sources, memory.sources, config.seed, now.mono, now.wallNs);
-    const leap = withEarlier(config.leap, memory.leapEntries);
-    this.#leap = new LeapKeeper(leap, memory.leapDoubt, taiNs(memory.highWaterTai));
-    this.#answers = new Answers(this.#time, this.#sources, this.#leap, profile.rhoColdPpb, memory.driftPpb);
-    this.#questions = new Questions(this.#time, this.#sources, profile, () => this.#answers.lacksOthers);
-    this.#peers = config.peers === undefined ? null : new PeerWatch(config.peers, now.mono);
+    const leap = mergeEarlierEntries(config.leap, memory.leapEntries);
+    this.#leap = new LeapTracker(leap, memory.leapDoubt, taiNs(memory.highWaterTai));
+    this.#responses = new ResponseHandler(
+      this.#time,
+      this.#sources,
+      this.#leap,
+      profile.rhoColdPpb,
+      memory.driftPpb,
+    );
+    this.#poller = new SourcePoller(this.#time, this.#sources, profile, () => this.#responses.lacksOthers);
+    this.#peers = config.peers === undefined ? null : new PeerMonitor(config.peers, now.mono);
     this.#forgotReleases = memory.released === null;
     this.#released = memory.released;
-    this.#rememberedMono = now.mono;
+    this.#persistedMono = now.mono;
   }
 
   get limits(): MachineLimits {
@@ -87,52 +93,52 @@ export class Discipline {
   /** Processes one input and returns its effects. Inputs must not go back in time. */
   handle(input: ClockInput): readonly ClockEffect[] {
     this.#time.advance(input);
-    this.#take(input);
-    this.#watchPeers();
-    this.#questions.watchAddresses();
+    this.#dispatch(input);
+    this.#compareWithPeers();
+    this.#poller.checkAddresses();
     this.#time.assess();
-    this.#watchLeap();
-    this.#questions.ask();
-    this.#rememberInTime();
+    this.#recordLeapFindings();
+    this.#poller.pollDueSources();
+    this.#persistIfDue();
     return this.#time.out.take();
   }
 
-  #take(input: ClockInput): void {
+  #dispatch(input: ClockInput): void {
     const { out, now } = this.#time;
     switch (input.kind) {
       case 'tick':
         return;
       case 'addresses':
-        this.#questions.resolved(input.source, input.addresses);
+        this.#poller.onAddresses(input.source, input.addresses);
         return;
       case 'trouble':
-        this.#questions.troubled(input.source, input.code, input.detail);
+        this.#poller.onSourceFault(input.source, input.code, input.detail);
         return;
       case 'hostReport':
-        this.#answers.hostReported(input.source, input.address, input.report);
+        this.#responses.onHostReport(input.source, input.address, input.report);
         return;
       case 'answer':
-        this.#answers.answered(input.source, input.address, input.exchange);
+        this.#responses.onResponse(input.source, input.address, input.exchange);
         return;
       case 'noAnswer':
-        this.#answers.unanswered(input.source, input.address);
+        this.#responses.onTimeout(input.source, input.address);
         return;
       case 'peerAnswer':
-        this.#peers?.answered(input.peer, input.round, input.exchange, now.mono);
+        this.#peers?.onResponse(input.peer, input.round, input.exchange, now.mono);
         return;
       case 'peerSocketFailed':
         out.anomaly('peerSocketFailed', null, input.detail);
         return;
       case 'peers':
-        this.#peers?.watch(input.peers, now.mono);
+        this.#peers?.setPeers(input.peers, now.mono);
         return;
       case 'peerRounds':
-        this.#peers?.want(input.rounds);
+        this.#peers?.requestRounds(input.rounds);
         return;
       case 'machineDisrupted':
         // The virtual machine may have moved to another host with another oscillator.
         this.#time.forgetDrift();
-        this.#answers.oscillatorChanged();
+        this.#responses.oscillatorChanged();
         this.#time.disrupt('machineDisrupted', input.detail);
         return;
       case 'paused':
@@ -160,14 +166,14 @@ export class Discipline {
 
   /** Measurements of peers and sources from before a new epoch cannot be compared with later ones. */
   #epochEnded(): void {
-    this.#peers?.forget();
-    this.#answers.epochEnded();
+    this.#peers?.reset();
+    this.#responses.epochEnded();
   }
 
-  #rememberInTime(): void {
+  #persistIfDue(): void {
     const { out, now, isServing } = this.#time;
-    if (isServing && now.mono - this.#rememberedMono >= REMEMBER_EVERY_NS) out.remember();
-    if (out.mustRemember) this.#rememberedMono = now.mono;
+    if (isServing && now.mono - this.#persistedMono >= PERSIST_EVERY_NS) out.requestPersist();
+    if (out.mustPersist) this.#persistedMono = now.mono;
   }
 
   // ── published state ────────────────────────────────────────────────────────────────────────────────────────────
@@ -180,7 +186,7 @@ export class Discipline {
     return next ?? this.#time.now.mono + NS_PER_S;
   }
 
-  published(): Published {
+  published(): PublishedClockState {
     const { machine, accepted, tracker, instant } = this.#time;
     return {
       state: machine.state,
@@ -188,8 +194,8 @@ export class Discipline {
       samples: accepted,
       known: tracker.known,
       leap: this.#leap.stateAt(instant),
-      unmonitored: this.#answers.isUnmonitored,
-      anomaly: this.#answers.anomaly,
+      unmonitored: this.#responses.isUnmonitored,
+      anomaly: this.#responses.anomaly,
       peers: this.#peers?.verdict ?? 'unknown',
       peerRounds: this.#peerRounds,
     };
@@ -206,8 +212,8 @@ export class Discipline {
   }
 
   /** State and assumptions of this clock, which are sent to peers with the time stamps. */
-  standing(): Standing {
-    return ownStanding(this.#time.machine, this.#time.tracker.bound, this.#rhoColdPpb);
+  ownClockState(): PeerClockState {
+    return toPeerClockState(this.#time.machine, this.#time.tracker.bound, this.#rhoColdPpb);
   }
 
   sourceStatus(): readonly SourceStatus[] {
@@ -218,10 +224,10 @@ export class Discipline {
     return {
       sources: this.sourceStatus(),
       peers: this.#peers?.status() ?? [],
-      leap: this.#leap.coming(this.#time.instant),
+      leap: this.#leap.nextMidnight(this.#time.instant),
       rate: this.rate,
-      toSynchronisationNs: this.#questions.timeToSynchronisation(),
-      delayOfRestartNs: this.#questions.delayOfRestart(),
+      toSynchronisationNs: this.#poller.timeToSynchronisation(),
+      delayOfRestartNs: this.#poller.delayOfRestart(),
       correctionsNs: this.#time.corrections(),
     };
   }
@@ -248,11 +254,13 @@ export class Discipline {
 
   // ── peers ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  #watchPeers(): void {
+  #compareWithPeers(): void {
     const peers = this.#peers;
     if (peers === null) return;
     const { now, out, tracker } = this.#time;
-    const outcome = peers.close(now.mono, (at) => ownView(this.standing(), tracker.bound, at));
+    const outcome = peers.finishRoundIfOver(now.mono, (at) =>
+      ownView(this.ownClockState(), tracker.bound, at),
+    );
     if (outcome !== null) {
       this.#time.inDoubt = outcome.inDoubt;
       if (outcome.verdict === 'agree') this.#peerRounds++;
@@ -260,7 +268,7 @@ export class Discipline {
       this.#onRound(outcome);
       if (outcome.wanted) out.push({ kind: 'peerRound' });
     }
-    const due = peers.due(now.mono);
+    const due = peers.beginRoundIfDue(now.mono);
     if (due !== null) out.push({ kind: 'askPeers', round: due.number, peers: due.peers });
   }
 
@@ -300,18 +308,18 @@ export class Discipline {
     const read = taiNs(instant - since + tuning.leapGuardNs + NS_PER_S);
     const before = taiMinusUtcAt(read, this.#leap.table);
     this.#leap.learn(knowledge);
-    out.remember();
+    out.requestPersist();
     const after = taiMinusUtcAt(read, this.#leap.table);
     if (before === after || tracker.bound === null) return;
     this.#time.step({ kind: 'leapLearnt' }, `TAI − UTC is ${after} s, and time was read with ${before} s`);
   }
 
-  #watchLeap(): void {
+  #recordLeapFindings(): void {
     // While no time is served there is no instant to record.
     const { isServing, instant, machine, out } = this.#time;
     if (!isServing) return;
-    for (const finding of this.#leap.look(instant, machine.epoch)) {
-      if (finding.kind === 'leap') out.tell({ ...finding, ...this.#time.eventTime() });
+    for (const finding of this.#leap.collectFindings(instant, machine.epoch)) {
+      if (finding.kind === 'leap') out.emit({ ...finding, ...this.#time.eventTime() });
       else out.anomaly(finding.code, finding.source, finding.detail);
     }
   }
@@ -321,7 +329,7 @@ export class Discipline {
   #onReleasesOnRecord(releases: readonly ClockReleaseOrder[]): void {
     if (this.#forgotReleases) {
       this.#released = Math.max(this.#released ?? -1, ...releases.map(({ number }) => number));
-      this.#time.out.remember();
+      this.#time.out.requestPersist();
       return;
     }
     for (const release of [...releases].sort((a, b) => a.number - b.number)) this.#onRelease(release);
@@ -333,7 +341,7 @@ export class Discipline {
     this.#time.out.anomaly('released', null, `an operator released: ${what}`);
     switch (what) {
       case 'latch':
-        this.#answers.released();
+        this.#responses.released();
         this.#time.step({ kind: 'released', inDoubt: this.#time.inDoubt }, 'released by an operator');
         break;
       case 'highWater':
@@ -343,6 +351,6 @@ export class Discipline {
         this.#leap.release();
         break;
     }
-    this.#time.out.remember();
+    this.#time.out.requestPersist();
   }
 }

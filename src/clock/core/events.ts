@@ -13,7 +13,7 @@ export type SourceRole = 'reference' | 'monitor';
 export type RejectionTest = PacketTest | HostTest | 'innovation' | 'answered';
 
 /** Why a source cannot be polled at all. */
-export type TroubleCode = 'sourceUnresolved' | 'keysNotEstablished';
+export type SourceFaultCode = 'sourceUnresolved' | 'keysNotEstablished';
 
 /** The time of an event: on the monotonic clock, and in TAI if that was known. */
 export interface EventTime {
@@ -75,7 +75,7 @@ export type AnomalyCode =
   /** `sourceRefused`: no response of the source was usable for at least 30 s. `sourceUsable`: a response is usable again. */
   | 'sourceRefused'
   | 'sourceUsable'
-  | TroubleCode
+  | SourceFaultCode
   /** This node's threads were paused while the oscillator ran on. */
   | 'processPaused'
   | 'released'

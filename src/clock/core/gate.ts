@@ -28,7 +28,7 @@ export function innovation(estimate: Estimate, sample: Sample): bigint {
 }
 
 /** Distance between the fitted line and its newest sample. After a rate change it can be milliseconds; later drift adds to it. */
-export function missedNewest(estimate: Estimate, window: readonly Sample[]): bigint {
+export function newestResidual(estimate: Estimate, window: readonly Sample[]): bigint {
   const newest = window.at(-1);
   return newest === undefined ? 0n : magnitude(innovation(estimate, newest));
 }

@@ -15,7 +15,7 @@ const SUSPECT_NS = LEASE_NS + 1_000_000_000n;
 
 export class HighWater {
   #mark: bigint;
-  #told = false;
+  #reported = false;
 
   /** @param mark TAI nanoseconds; 0 if nothing was ever served */
   constructor(mark: bigint) {
@@ -33,25 +33,25 @@ export class HighWater {
   }
 
   served(tai: bigint): void {
-    this.#told = false;
+    this.#reported = false;
     if (tai > this.#mark) this.#mark = tai;
   }
 
   /** Returns how far the mark is ahead of `tai` if that is too far to wait for, once per occurrence; otherwise null. */
-  poisoned(tai: bigint): bigint | null {
+  takeExcessLead(tai: bigint): bigint | null {
     const ahead = this.#mark - tai;
-    if (this.#told || ahead <= SUSPECT_NS) return null;
-    this.#told = true;
+    if (this.#reported || ahead <= SUSPECT_NS) return null;
+    this.#reported = true;
     return ahead;
   }
 
   /** True if the mark is so far ahead that only an operator's release can clear it. */
   get waitsForRelease(): boolean {
-    return this.#told;
+    return this.#reported;
   }
 
   release(): void {
     this.#mark = 0n;
-    this.#told = false;
+    this.#reported = false;
   }
 }

@@ -1,7 +1,7 @@
 /** The inputs and effects of the clock's pure core (./discipline.ts). */
 
 import type { MonoNs } from '../../time/types.js';
-import type { ClockEvent, TroubleCode } from './events.js';
+import type { ClockEvent, SourceFaultCode } from './events.js';
 import type { HostReport } from './host-clock/host-report.js';
 import type { PeerExchange } from './peer-relation.js';
 import type { PeersConfig } from './peers.js';
@@ -24,7 +24,7 @@ export interface DisciplineConfig {
 }
 
 /** The time at which an input happened. */
-export interface Moment {
+export interface InputTime {
   readonly mono: MonoNs;
   /** Host's wall clock, POSIX ns: for budgets and back-off only. */
   readonly wallNs: bigint;
@@ -38,7 +38,7 @@ export interface ClockReleaseOrder {
   readonly number: number;
 }
 
-export type ClockInput = Moment &
+export type ClockInput = InputTime &
   (
     | { readonly kind: 'tick' }
     | { readonly kind: 'addresses'; readonly source: string; readonly addresses: readonly string[] }
@@ -60,7 +60,7 @@ export type ClockInput = Moment &
     | {
         readonly kind: 'trouble';
         readonly source: string;
-        readonly code: TroubleCode;
+        readonly code: SourceFaultCode;
         readonly detail: string;
       }
     | {
@@ -92,7 +92,7 @@ export type ClockInput = Moment &
   );
 
 /** An input without its time stamp, which is added when the input is handled. */
-export type WithoutMoment<T> = T extends unknown ? Omit<T, keyof Moment> : never;
+export type WithoutInputTime<T> = T extends unknown ? Omit<T, keyof InputTime> : never;
 
 export type ClockEffect =
   | { readonly kind: 'ask'; readonly source: string; readonly address: string }

@@ -40,7 +40,7 @@ export type TransitionReason =
   | 'referenceAnomaly'
   | 'released';
 
-export interface Machine {
+export interface ClockMachine {
   readonly state: ClockState;
   readonly epoch: number;
   /** Wall-clock instants of the disruptions within the last hour; kept over restarts. */
@@ -95,20 +95,20 @@ export type MachineEvent =
   | { readonly kind: 'released'; readonly inDoubt: boolean };
 
 export interface MachineStep {
-  readonly machine: Machine;
+  readonly machine: ClockMachine;
   /** The reason for the transition; null if nothing changed. */
   readonly reason: TransitionReason | null;
 }
 
-const stay = (machine: Machine): MachineStep => ({ machine, reason: null });
-const go = (machine: Machine, state: ClockState, reason: TransitionReason): MachineStep => ({
+const stay = (machine: ClockMachine): MachineStep => ({ machine, reason: null });
+const go = (machine: ClockMachine, state: ClockState, reason: TransitionReason): MachineStep => ({
   machine: { ...machine, state },
   reason,
 });
-const goNewEpoch = (machine: Machine, state: ClockState, reason: TransitionReason): MachineStep =>
+const goNewEpoch = (machine: ClockMachine, state: ClockState, reason: TransitionReason): MachineStep =>
   go({ ...machine, epoch: machine.epoch + 1 }, state, reason);
 
-function onSample(machine: Machine): MachineStep {
+function onSample(machine: ClockMachine): MachineStep {
   switch (machine.state) {
     case 'unsynchronised':
       return go(machine, 'acquiring', 'firstSample');
@@ -137,7 +137,7 @@ export function servingState(
   return { state: 'synchronised', reason: 'recovered' };
 }
 
-function onAssess(machine: Machine, facts: Assessment, limits: MachineLimits): MachineStep {
+function onAssess(machine: ClockMachine, facts: Assessment, limits: MachineLimits): MachineStep {
   switch (machine.state) {
     case 'acquiring': {
       const enough = facts.samples >= limits.samplesNeeded && facts.addresses >= limits.addressesNeeded;
@@ -160,7 +160,7 @@ function onAssess(machine: Machine, facts: Assessment, limits: MachineLimits): M
   }
 }
 
-function onDisruption(machine: Machine, reason: DisruptionReason, wallNs: bigint): MachineStep {
+function onDisruption(machine: ClockMachine, reason: DisruptionReason, wallNs: bigint): MachineStep {
   const recent = machine.disruptions.filter((at) => wallNs - at < tuning.disruptionWindowNs && at <= wallNs);
   const disputed = machine.disputed || reason === 'disputed';
   const next = { ...machine, disruptions: [...recent, wallNs], disputed };
@@ -169,7 +169,7 @@ function onDisruption(machine: Machine, reason: DisruptionReason, wallNs: bigint
   return goNewEpoch(next, 'disrupted', reason);
 }
 
-export function machineStep(machine: Machine, event: MachineEvent, limits: MachineLimits): MachineStep {
+export function machineStep(machine: ClockMachine, event: MachineEvent, limits: MachineLimits): MachineStep {
   if (event.kind === 'moved') return goNewEpoch(machine, machine.state, 'oscillatorDoubted');
   if (machine.state === 'quarantined' && event.kind !== 'released') return stay(machine);
   switch (event.kind) {

@@ -7,7 +7,7 @@
  */
 
 import type { BackOff, Budget } from './budget.js';
-import type { LeapDoubt } from './leap/leap-keeper.js';
+import type { LeapDoubt } from './leap/leap-tracker.js';
 import { isFirstOfMonth, type OperatorLeap } from './leap/leap-policy.js';
 import { leapDoubtReasons, operatorVotes } from '../../time/leap-votes.js';
 

@@ -24,18 +24,21 @@ export interface Overlay {
 /** Served TAI at `mono`. An instant before the overlay's start, which another thread may have read, counts as that start. */
 export function overlayAt(overlay: Overlay, mono: MonoNs): TaiNs {
   const age = mono > overlay.mono ? mono - overlay.mono : 0n;
-  const bent = overlay.untilMono - overlay.mono;
-  if (age <= bent) return taiNs(overlay.tai + age + scaleDown(age, overlay.ratePpb));
+  const slewDuration = overlay.untilMono - overlay.mono;
+  if (age <= slewDuration) return taiNs(overlay.tai + age + scaleDown(age, overlay.ratePpb));
   return taiNs(
-    overlay.tai + age + scaleDown(bent, overlay.ratePpb) + scaleDown(age - bent, overlay.afterPpb),
+    overlay.tai +
+      age +
+      scaleDown(slewDuration, overlay.ratePpb) +
+      scaleDown(age - slewDuration, overlay.afterPpb),
   );
 }
 
 /** The part of its correction that an overlay has applied by `mono`. */
 export function slewedBy(overlay: Overlay, mono: MonoNs): bigint {
   const age = mono > overlay.mono ? mono - overlay.mono : 0n;
-  const bent = overlay.untilMono - overlay.mono;
-  return scaleDown(age < bent ? age : bent, overlay.ratePpb - overlay.afterPpb);
+  const slewDuration = overlay.untilMono - overlay.mono;
+  return scaleDown(age < slewDuration ? age : slewDuration, overlay.ratePpb - overlay.afterPpb);
 }
 
 /** A new overlay that starts at `tai`, discontinuous with the previous one. Allowed only while no time is served. */

@@ -2,12 +2,12 @@
 
 import { taiNs, type MonoNs } from '../../time/types.js';
 import { boundAt, type Bound } from './bound.js';
-import type { Machine } from './machine.js';
+import type { ClockMachine } from './machine.js';
 import { NOTHING_KNOWN, type PeerStamp } from './packets/peer-packet.js';
 import { isServing, type NodeView, type PeerExchange, type Range } from './peer-relation.js';
 
 /** The fields of a peer response other than its time stamps. */
-export type Standing = Pick<PeerExchange, 'state' | 'disputed' | 'epoch' | 'ratePpb' | 'rhoPpb'>;
+export type PeerClockState = Pick<PeerExchange, 'state' | 'disputed' | 'epoch' | 'ratePpb' | 'rhoPpb'>;
 
 /** Range of TAI − own oscillator. If `mono` was read just before the bound began, the beginning of the bound counts. */
 const claimAt = (bound: Bound, mono: MonoNs): Range => boundAt(bound, mono > bound.mono ? mono : bound.mono);
@@ -20,11 +20,11 @@ export function ownStamp(bound: Bound | null, mono: MonoNs): PeerStamp {
 }
 
 /** @param rhoPpb bound of the rate error while nothing is known about the oscillator */
-export function ownStanding(
-  { state, disputed, epoch }: Machine,
+export function toPeerClockState(
+  { state, disputed, epoch }: ClockMachine,
   bound: Bound | null,
   rhoPpb: bigint,
-): Standing {
+): PeerClockState {
   return { state, disputed, epoch, ratePpb: bound?.ratePpb ?? 0n, rhoPpb: bound?.rhoPpb ?? rhoPpb };
 }
 
@@ -32,7 +32,7 @@ export function ownStanding(
 export const THIS_NODE = 'this node';
 
 export function ownView(
-  { state, epoch, ratePpb, rhoPpb }: Standing,
+  { state, epoch, ratePpb, rhoPpb }: PeerClockState,
   bound: Bound | null,
   at: MonoNs,
 ): NodeView {

@@ -57,7 +57,7 @@ export const isServing = (state: ClockState): boolean => state === 'synchronised
  * The peer's clock at `at`, which is not before the exchange's m4. The request left after m1 and arrived before `received` was
  * read; the response left after `sent` was read and arrived before m4. So any delay on the path only makes the ranges wider.
  */
-export function viewOf(name: string, exchange: PeerExchange, at: MonoNs): NodeView {
+export function peerViewAt(name: string, exchange: PeerExchange, at: MonoNs): NodeView {
   const { m1, m4, received, sent, state, epoch, ratePpb, rhoPpb } = exchange;
   const [sinceAsked, sinceAnswered] = [at - m1, at - m4];
   const known =
@@ -86,7 +86,7 @@ export function viewOf(name: string, exchange: PeerExchange, at: MonoNs): NodeVi
 const excludes = (a: Range, b: Range): boolean => a.lo > b.hi || b.lo > a.hi;
 
 /** The intersection; null if it is empty. */
-function common(a: Range, b: Range): Range | null {
+function intersect(a: Range, b: Range): Range | null {
   return excludes(a, b) ? null : { lo: a.lo > b.lo ? a.lo : b.lo, hi: a.hi < b.hi ? a.hi : b.hi };
 }
 
@@ -108,14 +108,14 @@ export class OscillatorTrack {
     null;
 
   /** @returns by how much the difference has moved beyond what both assumptions allow; null if it has not */
-  look(a: NodeView, b: NodeView, at: MonoNs): Range | null {
+  update(a: NodeView, b: NodeView, at: MonoNs): Range | null {
     const measured = { lo: b.oscillator.lo - a.oscillator.hi, hi: b.oscillator.hi - a.oscillator.lo };
     // The assumptions of a new epoch do not extend to the time before it.
     if (this.#last?.epochs[0] !== a.epoch || this.#last.epochs[1] !== b.epoch) this.#last = null;
     const rates = ratesOf(a, b);
-    const [expected, moved] = [this.#later(this.#expected, at, rates), this.#later(this.#moved, at, rates)];
+    const [expected, moved] = [this.#extend(this.#expected, at, rates), this.#extend(this.#moved, at, rates)];
     this.#last = { at, rates, epochs: [a.epoch, b.epoch] };
-    const seen = common(moved ?? expected ?? measured, measured) ?? measured;
+    const seen = intersect(moved ?? expected ?? measured, measured) ?? measured;
     if (expected === null || !excludes(expected, seen)) {
       this.#expected = seen;
       this.#moved = null;
@@ -130,7 +130,7 @@ export class OscillatorTrack {
    * Extends a range to `at`. The assumed rates may have changed since the last measurement, so both the old and the new ones
    * are allowed.
    */
-  #later(range: Range | null, at: MonoNs, rates: Range): Range | null {
+  #extend(range: Range | null, at: MonoNs, rates: Range): Range | null {
     if (range === null || this.#last === null) return null;
     const age = at - this.#last.at;
     const { lo, hi } = this.#last.rates;

@@ -16,19 +16,19 @@
  * `doubted` take effect at once. One or two lost datagrams do not end `agree`.
  */
 
-import { apart } from '../../time/interval.js';
+import { describeGap } from '../../time/interval.js';
 import { NS_PER_MS, type MonoNs, type PeerVerdict } from '../../time/types.js';
 import { THIS_NODE } from './own-view.js';
 import {
   OscillatorTrack,
   claimsExclude,
-  viewOf,
+  peerViewAt,
   type NodeView,
   type PeerExchange,
   type Range,
 } from './peer-relation.js';
 
-export interface WatchedPeer {
+export interface MonitoredPeer {
   readonly name: string;
   /** Majorities are counted among voters. The clocks of all other members are compared but have no vote. */
   readonly votes: boolean;
@@ -36,7 +36,7 @@ export interface WatchedPeer {
 
 export interface PeersConfig {
   /** The other nodes. */
-  readonly peers: readonly WatchedPeer[];
+  readonly peers: readonly MonitoredPeer[];
   /** Whether this node is a voter. */
   readonly votes: boolean;
 }
@@ -144,7 +144,7 @@ interface Conflict {
   readonly detail: string;
 }
 
-export class PeerWatch {
+export class PeerMonitor {
   #votes: boolean;
   #peers: readonly Peer[];
   readonly #tracks = new Map<string, OscillatorTrack>();
@@ -160,7 +160,7 @@ export class PeerWatch {
   /** Nothing in the last round was suspicious. */
   #isCalm = false;
   /** Result of `#findDisputedPeer` in the last round. */
-  #leftBefore: string | null = null;
+  #previousDispute: string | null = null;
 
   constructor(config: PeersConfig, now: MonoNs) {
     this.#votes = config.votes;
@@ -173,7 +173,7 @@ export class PeerWatch {
    * The members have changed. What is known about members that stay is kept. Majorities are counted among the new members from
    * now on; a different verdict takes the usual number of rounds. A round in progress is abandoned.
    */
-  watch({ peers, votes }: PeersConfig, now: MonoNs): void {
+  setPeers({ peers, votes }: PeersConfig, now: MonoNs): void {
     this.#votes = votes;
     this.#peers = peers.map((watched) => {
       const known = this.#peers.find(({ name }) => name === watched.name);
@@ -197,7 +197,7 @@ export class PeerWatch {
   }
 
   /** Requests this many rounds without the usual pause, because a caller waits for their outcome. */
-  want(rounds: number): void {
+  requestRounds(rounds: number): void {
     this.#wanted = Math.max(this.#wanted, rounds);
     this.#schedule();
   }
@@ -206,11 +206,11 @@ export class PeerWatch {
    * Resets the verdict and abandons the current round, because this node has begun a new epoch. A suspended host's oscillator has not
    * counted that time, so an earlier response would become a false baseline for all later comparisons.
    */
-  forget(): void {
+  reset(): void {
     this.#verdict = 'unknown';
     this.#agreedInARow = 0;
     this.#disputedInARow = 0;
-    this.#leftBefore = null;
+    this.#previousDispute = null;
     for (const peer of this.#peers) peer.atOdds = null;
     this.#startAfresh();
   }
@@ -222,7 +222,7 @@ export class PeerWatch {
   }
 
   /** Begins a round if one is due. @returns its number and the peers to ask, or null */
-  due(now: MonoNs): { readonly number: number; readonly peers: readonly string[] } | null {
+  beginRoundIfDue(now: MonoNs): { readonly number: number; readonly peers: readonly string[] } | null {
     if (this.#round !== null || now < this.#nextMono || this.#peers.length === 0) return null;
     this.#number++;
     this.#round = { number: this.#number, begun: now, wanted: this.#wanted > 0, answers: new Map() };
@@ -252,7 +252,7 @@ export class PeerWatch {
   }
 
   /** Takes an authentic response in that round. After the end of the round it only shows that the peer is alive. */
-  answered(name: string, round: number, exchange: PeerExchange, now: MonoNs): void {
+  onResponse(name: string, round: number, exchange: PeerExchange, now: MonoNs): void {
     const peer = this.#peers.find((candidate) => candidate.name === name);
     if (peer === undefined) return;
     peer.heardMono = now;
@@ -264,7 +264,7 @@ export class PeerWatch {
   }
 
   /** The outcome of the round once it is over, otherwise null. @param self gives this node's own view at an instant */
-  close(now: MonoNs, self: (at: MonoNs) => NodeView): RoundOutcome | null {
+  finishRoundIfOver(now: MonoNs, self: (at: MonoNs) => NodeView): RoundOutcome | null {
     const round = this.#round;
     if (round === null) return null;
     const complete = this.#peers.every(
@@ -272,7 +272,7 @@ export class PeerWatch {
     );
     if (!complete && now - round.begun < peerTuning.windowNs) return null;
     this.#round = null;
-    const outcome = this.#judge(round, now, self(now));
+    const outcome = this.#evaluateRound(round, now, self(now));
     this.#schedule();
     return outcome;
   }
@@ -304,27 +304,27 @@ export class PeerWatch {
     return Math.floor(voters / 2) + 1;
   }
 
-  #judge(round: Round, now: MonoNs, self: NodeView): RoundOutcome {
+  #evaluateRound(round: Round, now: MonoNs, self: NodeView): RoundOutcome {
     const views = [self];
     const voters = new Set(this.#votes ? [0] : []);
     for (const { name, votes } of this.#peers) {
       const exchange = round.answers.get(name);
       if (exchange === undefined) continue;
       if (votes) voters.add(views.length);
-      views.push(viewOf(name, exchange, now));
+      views.push(peerViewAt(name, exchange, now));
     }
     const conflicts = this.#conflicts(views, now);
-    const standing = standingOf(views.length, conflicts, voters, this.#majority);
+    const analysis = analyseConflicts(views.length, conflicts, voters, this.#majority);
     const agrees = (view: NodeView, i: number): boolean =>
-      i === 0 || (self.claim !== null && view.serving && view.claim !== null && !standing.against(0, i));
+      i === 0 || (self.claim !== null && view.serving && view.claim !== null && !analysis.against(0, i));
     const hasMajority = views.filter((view, i) => voters.has(i) && agrees(view, i)).length >= this.#majority;
     const accused = conflicts.filter(({ a }) => a === 0);
     const own = accused.filter(({ oscillators, promises }) => oscillators || promises);
-    const open = own.filter(({ b }) => !standing.outvoted.has(b));
-    const leftNow = this.#leftInDispute(round);
-    const left = leftNow ?? this.#leftBefore;
-    this.#leftBefore = leftNow;
-    const verdict = standing.outvoted.has(0)
+    const open = own.filter(({ b }) => !analysis.outvoted.has(b));
+    const leftNow = this.#findDisputedPeer(round);
+    const left = leftNow ?? this.#previousDispute;
+    this.#previousDispute = leftNow;
+    const verdict = analysis.outvoted.has(0)
       ? 'outvoted'
       : !hasMajority && (open.some(({ promises }) => promises) || left !== null)
         ? 'disputed'
@@ -334,9 +334,9 @@ export class PeerWatch {
             ? 'agree'
             : 'unknown';
     const undecided = verdict === 'doubted' && !hasMajority ? open.map(({ b }) => views[b]?.name) : [];
-    const deadlock = this.#deadlock(round, now, undecided);
-    const notes = this.#peers.flatMap((peer) => this.#note(peer, round, now, views, own));
-    const settled = this.#settle(verdict);
+    const deadlock = this.#findDeadlock(round, now, undecided);
+    const notes = this.#peers.flatMap((peer) => this.#updatePeer(peer, round, now, views, own));
+    const settled = this.#applyHysteresis(verdict);
     this.#isCalm =
       conflicts.length === 0 &&
       left === null &&
@@ -362,7 +362,7 @@ export class PeerWatch {
    * Each stop is returned once, so that a peer still waiting for its release does not undo this node's. It counts for two rounds: a peer
    * can claim a dispute at will, and one lost datagram from the others must not be enough to confirm it.
    */
-  #leftInDispute(round: Round): string | null {
+  #findDisputedPeer(round: Round): string | null {
     let left: string | null = null;
     for (const peer of this.#peers) {
       const exchange = round.answers.get(peer.name);
@@ -381,7 +381,7 @@ export class PeerWatch {
    *
    * @param undecided the peers in conflict with this node in this round, without a majority for either
    */
-  #deadlock(round: Round, now: MonoNs, undecided: readonly (string | undefined)[]): string | null {
+  #findDeadlock(round: Round, now: MonoNs, undecided: readonly (string | undefined)[]): string | null {
     let found: string | null = null;
     for (const peer of this.#peers) {
       const epoch = round.answers.get(peer.name)?.epoch;
@@ -397,7 +397,7 @@ export class PeerWatch {
   }
 
   /** Hysteresis: updates the lasting verdict from that of a single round. */
-  #settle(verdict: RoundVerdict): RoundVerdict {
+  #applyHysteresis(verdict: RoundVerdict): RoundVerdict {
     this.#agreedInARow = verdict === 'agree' ? this.#agreedInARow + 1 : 0;
     this.#disputedInARow = verdict === 'disputed' ? this.#disputedInARow + 1 : 0;
     this.#otherInARow = verdict === 'agree' ? 0 : this.#otherInARow + 1;
@@ -434,7 +434,7 @@ export class PeerWatch {
 
   /** @param own whether `a` is this node. Its claim counts even before it serves time, so that a wrong one is never served */
   #conflict(a: NodeView, b: NodeView, at: MonoNs, own: boolean): Omit<Conflict, 'a' | 'b'> | null {
-    const moved = this.#track(a.name, b.name).look(a, b, at);
+    const moved = this.#track(a.name, b.name).update(a, b, at);
     const excluded = claimsExclude(a, b);
     const promises = b.serving && (own || a.serving) && excluded;
     if (moved !== null) {
@@ -448,7 +448,7 @@ export class PeerWatch {
     if (!excluded || a.claim === null || b.claim === null) return null;
     const say = ({ name, claim }: NodeView): string =>
       `${name} says [${(claim?.lo ?? 0n).toString()}, ${(claim?.hi ?? 0n).toString()}] ns`;
-    const detail = `${b.name} is ${apart(b.claim, a.claim)} ${a.name} (TAI − own oscillator: ${say(a)}, ${say(b)})`;
+    const detail = `${b.name} is ${describeGap(b.claim, a.claim)} ${a.name} (TAI − own oscillator: ${say(a)}, ${say(b)})`;
     return { oscillators: false, promises, detail };
   }
 
@@ -459,7 +459,7 @@ export class PeerWatch {
     return known;
   }
 
-  #note(
+  #updatePeer(
     peer: Peer,
     round: Round,
     now: MonoNs,
@@ -502,7 +502,7 @@ export class PeerWatch {
   }
 }
 
-const newPeer = ({ name, votes }: WatchedPeer, now: MonoNs): Peer => ({
+const newPeer = ({ name, votes }: MonitoredPeer, now: MonoNs): Peer => ({
   name,
   votes,
   watchedSince: now,
@@ -521,7 +521,7 @@ const newPeer = ({ name, votes }: WatchedPeer, now: MonoNs): Peer => ({
 });
 
 /** Which nodes contradict each other, and which are contradicted by a majority of the voters that agree among themselves. */
-function standingOf(
+function analyseConflicts(
   size: number,
   conflicts: readonly Conflict[],
   voters: ReadonlySet<number>,

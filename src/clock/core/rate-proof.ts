@@ -17,12 +17,12 @@ const PERIODS = 4;
 
 interface Period {
   readonly begun: MonoNs;
-  readonly narrowest: Statement;
+  readonly narrowest: OffsetInterval;
 }
 
-type Statement = Pick<Bound, 'mono' | 'lo' | 'hi'>;
+type OffsetInterval = Pick<Bound, 'mono' | 'lo' | 'hi'>;
 
-const width = ({ lo, hi }: Statement): bigint => hi - lo;
+const width = ({ lo, hi }: OffsetInterval): bigint => hi - lo;
 
 /** ⌊a / b⌋ and ⌈a / b⌉ for b > 0. */
 const floorOf = (a: bigint, b: bigint): bigint => (a >= 0n ? a / b : -((b - 1n - a) / b));
@@ -31,34 +31,34 @@ const ceilOf = (a: bigint, b: bigint): bigint => -floorOf(-a, b);
 export class RateProof {
   readonly #periodNs: bigint;
   #periods: readonly Period[] = [];
-  #newest: Statement | null = null;
+  #newest: OffsetInterval | null = null;
 
   constructor(periodNs: bigint) {
     this.#periodNs = periodNs;
   }
 
-  take(sample: Sample): void {
-    const said = boundFromSample(sample, sample.m4, 0n, 0n);
-    this.#newest = said;
+  add(sample: Sample): void {
+    const interval = boundFromSample(sample, sample.m4, 0n, 0n);
+    this.#newest = interval;
     const last = this.#periods.at(-1);
-    if (last === undefined || said.mono - last.begun >= this.#periodNs) {
-      this.#periods = [...this.#periods, { begun: said.mono, narrowest: said }].slice(-PERIODS);
-    } else if (width(said) < width(last.narrowest)) {
-      this.#periods = [...this.#periods.slice(0, -1), { ...last, narrowest: said }];
+    if (last === undefined || interval.mono - last.begun >= this.#periodNs) {
+      this.#periods = [...this.#periods, { begun: interval.mono, narrowest: interval }].slice(-PERIODS);
+    } else if (width(interval) < width(last.narrowest)) {
+      this.#periods = [...this.#periods.slice(0, -1), { ...last, narrowest: interval }];
     }
   }
 
   /** Whether the rate of TAI against mono, minus one, is proven to lie within `ratePpb` ± `rhoPpb`, including later wander. */
-  shows(ratePpb: bigint, rhoPpb: bigint): boolean {
+  proves(ratePpb: bigint, rhoPpb: bigint): boolean {
     const now = this.#newest;
     if (now === null) return false;
-    const room = rhoPpb - tuning.rhoWanderPpb;
+    const tolerance = rhoPpb - tuning.rhoWanderPpb;
     return this.#periods.some(({ narrowest: then }) => {
       const lasted = now.mono - then.mono;
       if (lasted <= 0n) return false;
       const least = floorOf((now.lo - then.hi) * PPB, lasted);
       const most = ceilOf((now.hi - then.lo) * PPB, lasted);
-      return least >= ratePpb - room && most <= ratePpb + room;
+      return least >= ratePpb - tolerance && most <= ratePpb + tolerance;
     });
   }
 }

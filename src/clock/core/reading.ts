@@ -18,7 +18,7 @@ import { boundAt, type Bound } from './bound.js';
 import { servingState, type MachineLimits } from './machine.js';
 import { overlayAt, type Overlay } from './overlay.js';
 
-export interface Published {
+export interface PublishedClockState {
   readonly state: ClockState;
   readonly epoch: number;
   readonly samples: number;
@@ -45,7 +45,12 @@ export const WORKER_STALL_NS = 700_000_000n;
 const EARLIEST_UNKNOWN = taiNs(-(2n ** 63n));
 const LATEST_UNKNOWN = taiNs(2n ** 63n - 1n);
 
-function unknownReading(published: Published, mono: MonoNs, table: LeapTable, rhoPpb: number): ClockReading {
+function unknownReading(
+  published: PublishedClockState,
+  mono: MonoNs,
+  table: LeapTable,
+  rhoPpb: number,
+): ClockReading {
   return {
     earliest: EARLIEST_UNKNOWN,
     best: taiNs(0n),
@@ -69,7 +74,7 @@ function unknownReading(published: Published, mono: MonoNs, table: LeapTable, rh
  * never moved.
  */
 export function knownAt(
-  known: NonNullable<Published['known']>,
+  known: NonNullable<PublishedClockState['known']>,
   mono: MonoNs,
 ): { earliest: TaiNs; best: TaiNs; latest: TaiNs } {
   // Another thread may have read its clock just before the worker published. Then the instant of the bound counts.
@@ -95,7 +100,7 @@ export function halfWidthOf(reading: { earliest: TaiNs; best: TaiNs; latest: Tai
  * @param floor the last time served in this epoch, a lower limit for the reading; null if none
  */
 export function readingAt(
-  published: Published,
+  published: PublishedClockState,
   mono: MonoNs,
   heartbeat: MonoNs,
   limits: MachineLimits,

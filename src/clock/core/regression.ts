@@ -108,14 +108,14 @@ export function countRuns(residuals: readonly number[]): number {
 }
 
 /** Curvature in units of its own standard error. One window in twenty exceeds this by chance. */
-const BEND = 2;
+const CURVATURE_THRESHOLD = 2;
 
 /**
  * Whether the samples follow a curve rather than the line, which means that the oscillator's rate has changed within the
  * window. This shows long before the runs test fails. Fits the quadratic term that the line lacks, and compares it with its
  * standard error.
  */
-export function isBent(points: readonly Point[], { residuals }: Line): boolean {
+export function isCurved(points: readonly Point[], { residuals }: Line): boolean {
   let [sw, st] = [0, 0];
   for (const { t, w } of points) {
     sw += 1 / w;
@@ -137,19 +137,19 @@ export function isBent(points: readonly Point[], { residuals }: Line): boolean {
     rr += residual ** 2 / w;
   });
   const variance = (rr - qr ** 2 / qq) / Math.max(points.length - 3, 1);
-  return qr ** 2 / qq > BEND ** 2 * variance;
+  return qr ** 2 / qq > CURVATURE_THRESHOLD ** 2 * variance;
 }
 
 const isStraight = (points: readonly Point[], line: Line): boolean =>
   countRuns(line.residuals) > (criticalRuns[points.length] ?? 0) &&
-  (points.length < tuning.minBendSamples || !isBent(points, line));
+  (points.length < tuning.minBendSamples || !isCurved(points, line));
 
 function median(sorted: readonly number[]): number {
   return sorted[sorted.length >> 1] ?? 0;
 }
 
 /** The direction in which delay varies: 1 for requests, −1 for responses, 0 for both. */
-type Lateness = -1 | 0 | 1;
+type DelayDirection = -1 | 0 | 1;
 
 /** A direction is accepted only if attributing all excess delay to it reduces the residuals to this fraction. */
 const CLEARLY_BETTER = 0.5;
@@ -160,9 +160,9 @@ const CLEARLY_BETTER = 0.5;
  * constant part of the asymmetry remains unknown. Jitter in both directions is not corrected, because that would only add
  * noise.
  */
-function latenessOf(samples: readonly Sample[], newest: Sample): Lateness {
-  const spread = (lateness: Lateness): number => {
-    const { residuals } = fitLine(toPoints(samples, newest, lateness));
+function delayDirectionOf(samples: readonly Sample[], newest: Sample): DelayDirection {
+  const spread = (direction: DelayDirection): number => {
+    const { residuals } = fitLine(toPoints(samples, newest, direction));
     return median(residuals.map(Math.abs).sort((a, b) => a - b));
   };
   const [there, back, plain] = [spread(1), spread(-1), spread(0)];
@@ -171,7 +171,7 @@ function latenessOf(samples: readonly Sample[], newest: Sample): Lateness {
 }
 
 /** Converts samples to points weighted by their distance: a sample one spread worse than the best has a quarter of its weight. */
-function toPoints(samples: readonly Sample[], newest: Sample, lateness: Lateness): Point[] {
+function toPoints(samples: readonly Sample[], newest: Sample, direction: DelayDirection): Point[] {
   const distances = samples.map((sample) => Number(sampleDistance(sample)));
   const sorted = [...distances].sort((a, b) => a - b);
   const least = sorted[0] ?? 0;
@@ -179,7 +179,7 @@ function toPoints(samples: readonly Sample[], newest: Sample, lateness: Lateness
   const leastDelay = Math.min(...samples.map(({ delay }) => Number(delay)));
   return samples.map((sample, i) => ({
     t: Number(sample.mid - newest.mid) / 1e9,
-    y: Number(sample.theta - newest.theta) - (lateness * (Number(sample.delay) - leastDelay)) / 2,
+    y: Number(sample.theta - newest.theta) - (direction * (Number(sample.delay) - leastDelay)) / 2,
     w: (1 + ((distances[i] ?? 0) - least) / spread) ** 2,
   }));
 }
@@ -213,9 +213,9 @@ export function estimate(
   if (newest === undefined) throw new RangeError('an estimate needs a sample');
   let window = samples;
   let line: Line | null = null;
-  const lateness = samples.length < tuning.minDirectionSamples ? 0 : latenessOf(samples, newest);
+  const direction = samples.length < tuning.minDirectionSamples ? 0 : delayDirectionOf(samples, newest);
   while (window.length >= tuning.minRegressionSamples) {
-    const points = toPoints(window, newest, lateness);
+    const points = toPoints(window, newest, direction);
     line = fitLine(points);
     if (isStraight(points, line)) break;
     if (window.length === tuning.minRegressionSamples) break;

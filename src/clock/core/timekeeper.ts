@@ -10,17 +10,17 @@ import type { Bound } from './bound.js';
 import { Corrections } from './corrections.js';
 import type { EventTime } from './events.js';
 import { HighWater } from './high-water.js';
-import type { DisciplineConfig, Moment } from './inputs.js';
+import type { DisciplineConfig, InputTime } from './inputs.js';
 import { isFirmRate } from './leap/leap-policy.js';
 import {
   machineStep,
   type DisruptionReason,
-  type Machine,
+  type ClockMachine,
   type MachineEvent,
   type MachineLimits,
 } from './machine.js';
 import type { ClockMemory } from './memory.js';
-import { Outbox } from './outbox.js';
+import { EffectQueue } from './effect-queue.js';
 import { overlayAt } from './overlay.js';
 import { isServing } from './peer-relation.js';
 import type { ClockProfile } from './profile.js';
@@ -36,13 +36,13 @@ type TimeMemory = Pick<
 
 export class Timekeeper {
   readonly limits: MachineLimits;
-  readonly out = new Outbox(() => this.eventTime());
+  readonly out = new EffectQueue(() => this.eventTime());
   readonly #profile: ClockProfile;
   readonly #epochEnded: () => void;
   readonly #highWater: HighWater;
   readonly #corrections = new Corrections();
-  #now: Moment;
-  #machine: Machine;
+  #now: InputTime;
+  #machine: ClockMachine;
   #tracker: Tracker;
   #driftPpb: number | null;
   #accepted = 0;
@@ -54,7 +54,7 @@ export class Timekeeper {
   constructor(
     { profile, limits }: Pick<DisciplineConfig, 'profile' | 'limits'>,
     memory: TimeMemory,
-    now: Moment,
+    now: InputTime,
     epochEnded: () => void,
   ) {
     const { samplesNeeded, addressesNeeded, staleAfterNs } = profile;
@@ -76,16 +76,16 @@ export class Timekeeper {
     this.#now = now;
   }
 
-  get now(): Moment {
+  get now(): InputTime {
     return this.#now;
   }
 
   /** Sets the current time. A monotonic instant earlier than the previous one is ignored. */
-  advance({ mono, wallNs }: Moment): void {
+  advance({ mono, wallNs }: InputTime): void {
     this.#now = { mono: mono >= this.#now.mono ? mono : this.#now.mono, wallNs };
   }
 
-  get machine(): Machine {
+  get machine(): ClockMachine {
     return this.#machine;
   }
 
@@ -187,18 +187,18 @@ export class Timekeeper {
     // Take the event's time before the tracker of this epoch is dropped.
     const time = this.eventTime();
     // Readers have served time since the high-water mark was last raised.
-    if (isServing(before.state)) this.#served();
+    if (isServing(before.state)) this.#raiseHighWater();
     this.#countCorrection(isServing(before.state), machine.epoch !== before.epoch);
     if (machine.epoch !== before.epoch) {
       this.#tracker = new Tracker(this.#profile, this.#driftPpb);
       this.inDoubt = false;
       this.#epochEnded();
     }
-    this.out.tell({ kind: 'transition', ...time, from: before.state, to: machine.state, reason, detail });
-    this.out.remember();
+    this.out.emit({ kind: 'transition', ...time, from: before.state, to: machine.state, reason, detail });
+    this.out.requestPersist();
   }
 
-  #served(): void {
+  #raiseHighWater(): void {
     const { known } = this.#tracker;
     if (known !== null) this.#highWater.served(knownAt(known, this.#now.mono).best);
   }
@@ -225,11 +225,11 @@ export class Timekeeper {
     };
     this.step({ kind: 'assess', facts }, '');
     if (this.isServing) this.#highWater.served(instants.best);
-    else if (this.#machine.state === 'acquiring') this.#lookAtHighWater(instants.best);
+    else if (this.#machine.state === 'acquiring') this.#checkHighWater(instants.best);
   }
 
-  #lookAtHighWater(best: TaiNs): void {
-    const ahead = this.#highWater.poisoned(best);
+  #checkHighWater(best: TaiNs): void {
+    const ahead = this.#highWater.takeExcessLead(best);
     if (ahead === null) return;
     this.out.anomaly(
       'highWaterAhead',
@@ -243,7 +243,7 @@ export class Timekeeper {
   }
 
   /** Whether the bound would still be narrow enough to serve this long after the last sample. */
-  keepsFor(afterLastSampleNs: bigint): boolean {
+  canServeFor(afterLastSampleNs: bigint): boolean {
     const { known } = this.#tracker;
     if (known === null) return true;
     return (

@@ -5,14 +5,14 @@
  * Invariant: a sample enters the bound only after `judgeSample` has found that it does not contradict any earlier one.
  */
 
-import { apart } from '../../time/interval.js';
+import { describeGap } from '../../time/interval.js';
 import { clamp, taiNs, type MonoNs } from '../../time/types.js';
 import { boundAt, boundFromSample, intersectSample, rhoFor, scaleUp, withRate, type Bound } from './bound.js';
-import { delaysExplain, innovation, isSuspicious, isTooSlow, leastDelay, missedNewest } from './gate.js';
+import { delaysExplain, innovation, isSuspicious, isTooSlow, leastDelay, newestResidual } from './gate.js';
 import { overlayAt, seedOverlay, steer, type Overlay } from './overlay.js';
 import { tuning, type ClockProfile } from './profile.js';
 import { RateProof } from './rate-proof.js';
-import { RateWatch } from './rate-watch.js';
+import { RateMonitor } from './rate-monitor.js';
 import { estimate, predict, type Estimate } from './regression.js';
 import type { Sample } from './sample.js';
 
@@ -27,9 +27,9 @@ export type SampleVerdict =
  * `displaced`: the sample is so far off that it would take much of a polling interval's possible drift to explain it. `late`: its delay is
  * long enough to hide such a displacement.
  */
-export type Doubt = { readonly kind: 'displaced'; readonly offNs: bigint } | { readonly kind: 'late' };
+export type SampleDoubt = { readonly kind: 'displaced'; readonly offNs: bigint } | { readonly kind: 'late' };
 
-export type Lesson =
+export type FitOutcome =
   /** `driftPpb` is null while no rate is known; `skewPpb` is then infinite. */
   | { readonly kind: 'learned'; readonly driftPpb: number | null; readonly skewPpb: number }
   | { readonly kind: 'absurdRate'; readonly ratePpb: number };
@@ -45,14 +45,14 @@ export interface Comparison {
  * How fast the oscillator may depart from the line, parts per billion. This is ρ, unless the line itself is less certain: a
  * bound can be carried over into a new epoch with the ρ of a known oscillator, while the new line has only a few samples.
  */
-function leavesLineBy(fit: Estimate, { rhoPpb }: Bound): bigint {
+function maxDriftRate(fit: Estimate, { rhoPpb }: Bound): bigint {
   const skewPpb = BigInt(Math.ceil(fit.skewPpb));
   return skewPpb > rhoPpb ? skewPpb : rhoPpb;
 }
 
 /** How far the oscillator may have drifted from the line since the line's newest sample. */
 function driftSince(fit: Estimate, sample: Sample, bound: Bound): bigint {
-  return scaleUp(sample.m4 > fit.mono ? sample.m4 - fit.mono : 0n, leavesLineBy(fit, bound));
+  return scaleUp(sample.m4 > fit.mono ? sample.m4 - fit.mono : 0n, maxDriftRate(fit, bound));
 }
 
 export class Tracker {
@@ -64,7 +64,7 @@ export class Tracker {
   #overlay: Overlay | null = null;
   #estimate: Estimate | null = null;
   #window: readonly Sample[] = [];
-  readonly #rateWatch = new RateWatch();
+  readonly #rateMonitor = new RateMonitor();
   readonly #rateProof: RateProof;
   #suspects = 0;
   #slowInARow = 0;
@@ -118,10 +118,10 @@ export class Tracker {
     if (joined === null) return { kind: 'excluded', detail: this.#contradiction(this.#bound, sample) };
     const fit = this.#fitted();
     if (fit === null) return { kind: 'fits', bound: joined };
-    const offLine = missedNewest(fit, this.#window) + driftSince(fit, sample, this.#bound);
+    const offLine = newestResidual(fit, this.#window) + driftSince(fit, sample, this.#bound);
     if (
       isSuspicious(fit, this.#window, sample, innovationFloorNs, offLine) ||
-      !this.#rateWatch.keeps(sample, address, this.#bound, innovationFloorNs)
+      !this.#rateMonitor.checkSample(sample, address, this.#bound, innovationFloorNs)
     ) {
       this.#suspects++;
       return { kind: 'suspect', offNs: innovation(fit, sample), inARow: this.#suspects };
@@ -131,25 +131,35 @@ export class Tracker {
   }
 
   /** Whether an accepted sample is doubtful in a way that another sample would resolve; null if not. */
-  doubtAbout(sample: Sample): Doubt | null {
+  doubtAbout(sample: Sample): SampleDoubt | null {
     const fit = this.#fitted();
     if (this.#bound === null || fit === null) return null;
     const { pollNs, innovationFloorNs } = this.#profile;
-    const goodPart = scaleUp(pollNs, leavesLineBy(fit, this.#bound)) / 2n;
+    const halfPollDrift = scaleUp(pollNs, maxDriftRate(fit, this.#bound)) / 2n;
     const since = driftSince(fit, sample, this.#bound);
     const offNs = innovation(fit, sample);
     // Make no allowance here for the newest sample's residual, because a small step looks like a change of rate.
-    if (isSuspicious(fit, this.#window, sample, innovationFloorNs, since < goodPart ? since : goodPart))
+    if (
+      isSuspicious(
+        fit,
+        this.#window,
+        sample,
+        innovationFloorNs,
+        since < halfPollDrift ? since : halfPollDrift,
+      )
+    )
       return { kind: 'displaced', offNs };
     // The largest step that the delay may hide.
     const hidden = (offNs < 0n ? -offNs : offNs) + (sample.delay - leastDelay(this.#window)) / 2n;
-    return hidden > (goodPart > innovationFloorNs ? goodPart : innovationFloorNs) ? { kind: 'late' } : null;
+    return hidden > (halfPollDrift > innovationFloorNs ? halfPollDrift : innovationFloorNs)
+      ? { kind: 'late' }
+      : null;
   }
 
   /** Takes an accepted sample with the new bound. */
   accept(sample: Sample, address: string, bound: Bound): void {
     this.#bound = bound;
-    this.#rateProof.take(sample);
+    this.#rateProof.add(sample);
     this.#samples++;
     this.#addresses.add(address);
     this.#firstMono ??= sample.mid;
@@ -157,7 +167,7 @@ export class Tracker {
   }
 
   /** Refits the line and, from it, the assumptions about the oscillator's rate. */
-  learn(sample: Sample, now: MonoNs): Lesson {
+  refit(sample: Sample, now: MonoNs): FitOutcome {
     const previous = this.#fitted();
     if (previous !== null && isTooSlow(previous, this.#window, sample)) {
       this.#slowInARow++;
@@ -223,7 +233,7 @@ export class Tracker {
   #contradiction(bound: Bound, sample: Sample): string {
     const known = boundAt(bound, sample.m4 > bound.mono ? sample.m4 : bound.mono);
     return (
-      `is ${apart(sample, known)} what this clock knows: ` +
+      `is ${describeGap(sample, known)} what this clock knows: ` +
       `by it, TAI − mono is in [${sample.lo.toString()}, ${sample.hi.toString()}] ns, ` +
       `but it must be in [${known.lo.toString()}, ${known.hi.toString()}] ns`
     );
@@ -265,19 +275,19 @@ export class Tracker {
     const at = now > bound.mono ? now : bound.mono;
     const assume = (ratePpb: bigint, rhoPpb: bigint): void => {
       this.#bound = withRate(bound, at, ratePpb, rhoPpb);
-      this.#rateWatch.assume(this.#bound);
+      this.#rateMonitor.assume(this.#bound);
     };
     const cold = bound.rhoPpb === rhoColdPpb;
     const moved = rhoFor(rhoFloorPpb, skew, 0n);
     // The assumed rate changes only if the measured one has moved far enough and is well known.
     const mayFollow = (cold || excess * 3n > rhoFloorPpb) && skew * 3n <= rhoFloorPpb;
-    if (mayFollow && this.#rateProof.shows(measured, moved)) {
+    if (mayFollow && this.#rateProof.proves(measured, moved)) {
       assume(measured, moved);
       return;
     }
     const admitted = rhoFor(rhoFloorPpb, skew, excess);
     const rho = admitted < rhoColdPpb ? admitted : rhoColdPpb;
-    if (rho > bound.rhoPpb || (rho < bound.rhoPpb && this.#rateProof.shows(bound.ratePpb, rho)))
+    if (rho > bound.rhoPpb || (rho < bound.rhoPpb && this.#rateProof.proves(bound.ratePpb, rho)))
       assume(bound.ratePpb, rho);
   }
 }

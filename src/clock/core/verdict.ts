@@ -17,7 +17,7 @@ import {
   type NtpPacket,
 } from './packets/ntp-packet.js';
 import { tuning, type ClockProfile } from './profile.js';
-import { followsNothing, isSmeared } from './packets/refid-marks.js';
+import { isFreeRunning, isSmeared } from './packets/refid-marks.js';
 
 /** All tests. The first one in this order that fails is reported. */
 export const packetTests = [
@@ -67,7 +67,7 @@ export interface ExchangeTimes {
   readonly delay: bigint;
 }
 
-export type Judgement =
+export type ResponseValidation =
   | {
       readonly kind: 'accepted';
       readonly verdict: PacketVerdict;
@@ -88,11 +88,11 @@ function isKiss({ stratum, refid }: NtpPacket): boolean {
   return stratum === 0 && /^[A-Z][A-Z0-9]{2,3}$/.test(code) && !notYetSynchronised.includes(code);
 }
 
-function tests(
+function runPacketTests(
   exchange: Exchange,
   decoded: DecodedNtp,
   times: ExchangeTimes,
-  limits: JudgeLimits,
+  limits: ResponseLimits,
 ): PacketVerdict {
   const { packet } = decoded;
   const { profile } = limits;
@@ -107,7 +107,7 @@ function tests(
     authentic: exchange.authentication !== 'bad',
     notKissOfDeath: !isKiss(packet),
     synchronised: packet.leap !== 3 && packet.stratum !== 0,
-    followsReference: profile.mayFollowNothing || !followsNothing(packet),
+    followsReference: profile.mayFollowNothing || !isFreeRunning(packet),
     notSmeared: !isSmeared(packet, times.t3),
     stratumAllowed: packet.stratum <= profile.maxStratum,
     refidPlausible: limits.refid === null || refidText(packet.refid) === limits.refid,
@@ -124,7 +124,7 @@ function tests(
   };
 }
 
-export interface JudgeLimits {
+export interface ResponseLimits {
   readonly profile: ClockProfile;
   /** Expected refid letters of the source, or null if any will do. */
   readonly refid: string | null;
@@ -132,13 +132,13 @@ export interface JudgeLimits {
   readonly nearLeap: (posixNs: bigint) => boolean;
 }
 
-export function judge(exchange: Exchange, limits: JudgeLimits): Judgement {
+export function validateResponse(exchange: Exchange, limits: ResponseLimits): ResponseValidation {
   const decoded = decodeNtp(exchange.bytes);
   if (!decoded.ok) return { kind: 'rejected', verdict: rejectedAll, failed: 'wellFormed' };
   const t2 = posixNsFromNtp(decoded.packet.receive);
   const t3 = posixNsFromNtp(decoded.packet.transmit);
   const times = { t2, t3, delay: exchange.m4 - exchange.m1 - (t3 - t2) };
-  const verdict = tests(exchange, decoded, times, limits);
+  const verdict = runPacketTests(exchange, decoded, times, limits);
   const failed = packetTests.find((name) => !verdict[name]);
   if (failed === undefined) return { kind: 'accepted', verdict, decoded, times };
   if (failed === 'notKissOfDeath') {

@@ -124,7 +124,7 @@ const addressesOf = async (name: string): Promise<readonly string[]> =>
  */
 export async function establishKeys(
   server: NtsServer,
-  turn = 0,
+  attempt = 0,
   resolve = addressesOf,
 ): Promise<EstablishmentResult> {
   const found = await resolve(server.server).catch((error: unknown) => String(error));
@@ -133,7 +133,7 @@ export async function establishKeys(
       ok: false,
       detail: `${server.server} has no address (${typeof found === 'string' ? found : 'none is known'})`,
     };
-  const first = turn % found.length;
+  const first = attempt % found.length;
   const failures = new Set<string>();
   for (const address of [...found.slice(first), ...found.slice(0, first)].slice(0, MAX_ADDRESSES)) {
     const result = await establishAt(server, address);

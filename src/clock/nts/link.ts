@@ -4,7 +4,7 @@
  */
 
 import type { ClockProfile } from '../core/profile.js';
-import { AddressBook, Questions, type LinkHost, type SourceLink } from '../source-link.js';
+import { AddressResolver, PendingRequests, type LinkHost, type SourceLink } from '../source-link.js';
 import type { EstablishmentResult, NtsServer } from './key-establishment.js';
 import { NtsSession } from './session.js';
 
@@ -16,16 +16,16 @@ export class NtsLink implements SourceLink {
   readonly #source: string;
   readonly #host: LinkHost;
   readonly #session = new NtsSession();
-  readonly #questions: Questions;
-  readonly #addresses: AddressBook;
+  readonly #requests: PendingRequests;
+  readonly #addresses: AddressResolver;
   #port = 123;
   #establishing = false;
 
   constructor(source: string, profile: ClockProfile, host: LinkHost) {
     this.#source = source;
     this.#host = host;
-    this.#questions = new Questions(source, profile, host);
-    this.#addresses = new AddressBook(source, host);
+    this.#requests = new PendingRequests(source, profile, host);
+    this.#addresses = new AddressResolver(source, host);
   }
 
   start(): void {
@@ -37,13 +37,13 @@ export class NtsLink implements SourceLink {
       this.#establish();
       return;
     }
-    this.#questions.ask(address, this.#port, this.#session.protect, () => {
+    this.#requests.ask(address, this.#port, this.#session.protect, () => {
       if (this.#session.unanswered()) this.#establish();
     });
   }
 
   close(): void {
-    this.#questions.close();
+    this.#requests.close();
   }
 
   /** Takes the result of `host.establish`. */
@@ -58,7 +58,7 @@ export class NtsLink implements SourceLink {
     const { keys, host, port, establishedWith } = result.established;
     this.#session.establish(keys);
     this.#port = port;
-    this.#addresses.stayWith(host, establishedWith);
+    this.#addresses.pin(host, establishedWith);
   }
 
   #establish(): void {

@@ -14,13 +14,13 @@ import {
   UNIQUE_IDENTIFIER_BYTES,
   appendAuthenticator,
   carriesIdentifier,
-  cookiesIn,
+  parseCookies,
   placeholdersFor,
-  questionBody,
-  sealedAnswer,
+  encodeRequestBody,
+  parseEncryptedResponse,
 } from '../core/packets/nts-fields.js';
 import { MAX_COOKIES } from '../core/packets/nts-records.js';
-import type { Protect, ProtectedQuestion } from '../protection.js';
+import type { Protect, ProtectedRequest } from '../protection.js';
 import { open, seal } from './aead.js';
 
 export interface NtsKeys {
@@ -74,14 +74,14 @@ export class NtsSession {
   }
 
   /** Protects a request, using up one cookie. Call only while `ready`. */
-  readonly protect: Protect = (request): ProtectedQuestion => {
+  readonly protect: Protect = (request): ProtectedRequest => {
     const keys = this.#keys;
     const cookie = this.#cookies.shift();
     if (keys === null || cookie === undefined) throw new Error('an NTS question without a cookie');
     const identifier = new Uint8Array(randomBytes(UNIQUE_IDENTIFIER_BYTES));
     const nonce = new Uint8Array(randomBytes(NONCE_BYTES));
     const placeholders = placeholdersFor(this.#cookies.length, cookie.length);
-    const message = questionBody(request, identifier, cookie, placeholders);
+    const message = encodeRequestBody(request, identifier, cookie, placeholders);
     const sealed = seal(keys.clientToServer, nonce, message, new Uint8Array(0));
     return {
       packet: appendAuthenticator(message, nonce, sealed),
@@ -93,13 +93,13 @@ export class NtsSession {
     const decoded = decodeNtp(datagram);
     // A response with NTS has no MAC, so `covered` is the whole datagram.
     if (!decoded.ok || decoded.mac !== null) return false;
-    const answer = sealedAnswer(decoded.covered, identifier);
+    const answer = parseEncryptedResponse(decoded.covered, identifier);
     if (answer === null) {
       this.#noteRefusal(decoded.covered, identifier, decoded.packet.stratum, decoded.packet.refid);
       return false;
     }
     const plaintext = open(keys.serverToClient, answer.nonce, answer.associated, answer.ciphertext);
-    const cookies = plaintext === null ? null : cookiesIn(plaintext);
+    const cookies = plaintext === null ? null : parseCookies(plaintext);
     if (cookies === null) return false;
     this.#attempts = 0;
     this.#refused = false;

@@ -8,7 +8,7 @@ import type { PosixSeconds } from '../../base/calendar.js';
 import { outcomes, readFields, type Day, type EntryFields, type Outcome } from '../../register/entry.js';
 import { entryKindNames, firstStage, type EntryKind } from '../../register/kinds.js';
 import type { EntryFacts } from './cluster-facts.js';
-import type { Past, PastRecord } from './past.js';
+import type { PastRecords, PastRecord } from './past-records.js';
 import { DAY_S } from '../../time/types.js';
 
 interface Signatures {
@@ -42,7 +42,7 @@ export type Histories = ReadonlyMap<number, EntryHistory>;
 const RECORDS = 8_192;
 
 /** @returns a function that says who signed the record of an order */
-export function signaturesIn(past: Past): (record: PastRecord) => Signatures {
+export function signaturesIn(past: PastRecords): (record: PastRecord) => Signatures {
   const votes = new Map<number, PastRecord[]>();
   for (const vote of past.records({ type: 'orderVote' }, RECORDS).toReversed())
     if (vote.fields('orderVote').vote === 'approved') {
@@ -58,7 +58,7 @@ export function signaturesIn(past: Past): (record: PastRecord) => Signatures {
   };
 }
 
-export function historiesIn(past: Past): Histories {
+export function historiesIn(past: PastRecords): Histories {
   const signaturesOf = signaturesIn(past);
   const histories = new Map<number, EntryHistory & { readonly steps: [Step, ...Step[]] }>();
   const records = (['entryOpened', 'incident', 'entryChanged', 'entryClosed'] as const)

@@ -5,7 +5,7 @@ import type { EntryKind } from '../../register/kinds.js';
 import { civilFromDays } from '../../time/utc-label.js';
 import type { ClusterFacts, MemberFacts } from './cluster-facts.js';
 import type { Histories } from './entry-history.js';
-import type { Past, PastRecord } from './past.js';
+import type { PastRecords, PastRecord } from './past-records.js';
 import { DAY_S } from '../../time/types.js';
 import type { Language } from '../../base/language.js';
 
@@ -13,7 +13,7 @@ import type { Language } from '../../base/language.js';
 export const colours = ['green', 'amber', 'red'] as const;
 export type Colour = (typeof colours)[number];
 
-export type Words = Readonly<Record<Language, string>>;
+export type LocalisedText = Readonly<Record<Language, string>>;
 
 /**
  * The kinds of evidence, from the strongest to the weakest: the software saw it itself; several people signed it; one person says so.
@@ -21,7 +21,9 @@ export type Words = Readonly<Record<Language, string>>;
 export const bases = ['observed', 'signed', 'declared'] as const;
 export type Basis = (typeof bases)[number];
 
-export const basisWords: Readonly<Record<Basis, { readonly name: Words; readonly meaning: Words }>> = {
+export const basisMessages: Readonly<
+  Record<Basis, { readonly name: LocalisedText; readonly meaning: LocalisedText }>
+> = {
   observed: {
     name: { en: 'observed', ja: '観測' },
     meaning: { en: 'observed by the software', ja: 'ソフトウェアが観測' },
@@ -40,7 +42,7 @@ export interface Finding {
   readonly colour: Colour;
   /** Null if the finding concerns the whole TAA. */
   readonly site: string | null;
-  readonly says: Words;
+  readonly says: LocalisedText;
   /** The kind of its evidence; null if it has none. */
   readonly basis: Basis | null;
   /** The people who vouch for the finding; empty if it was observed. */
@@ -51,19 +53,19 @@ export interface Finding {
   /** Command lines that fix the problem, with placeholders in capitals. Empty if no command does. */
   readonly remedy: readonly string[];
   /** Set if the only problem is a missing paper. Missing papers can be imported together. */
-  readonly paper?: Wanted;
+  readonly paper?: RequiredEntry;
 }
 
 /** One entry that the register must have. */
-export interface Wanted {
+export interface RequiredEntry {
   readonly kind: EntryKind;
   readonly site: string | null;
   readonly subscriber: string | null;
 }
 
-export interface Scene {
+export interface CheckContext {
   readonly facts: ClusterFacts;
-  readonly past: Past;
+  readonly past: PastRecords;
   readonly histories: Histories;
   /** Maps a document's hexadecimal hash to the entry kinds that use it. */
   readonly kindsByDocument: ReadonlyMap<string, ReadonlySet<EntryKind>>;
@@ -71,9 +73,9 @@ export interface Scene {
   readonly now: PosixSeconds;
 }
 
-export type Check = (scene: Scene) => readonly Finding[];
+export type Check = (context: CheckContext) => readonly Finding[];
 
-interface More {
+interface FindingOptions {
   /** Defaults to `observed` if there are records. */
   readonly basis?: Basis;
   readonly signers?: readonly string[];
@@ -83,7 +85,7 @@ interface More {
   readonly remedy?: readonly string[];
 }
 
-export function finding(colour: Colour, en: string, ja: string, more: More = {}): Finding {
+export function finding(colour: Colour, en: string, ja: string, more: FindingOptions = {}): Finding {
   const records = (more.records ?? []).flatMap((record) => (record === undefined ? [] : [record.leaf]));
   return {
     colour,
@@ -98,7 +100,9 @@ export function finding(colour: Colour, en: string, ja: string, more: More = {})
 }
 
 /** The evidence kind and signers of a finding that rests on people's declarations. */
-export const signedBy = (signers: readonly string[]): Required<Pick<More, 'basis' | 'signers'>> => ({
+export const signedBy = (
+  signers: readonly string[],
+): Required<Pick<FindingOptions, 'basis' | 'signers'>> => ({
   basis: signers.length > 1 ? 'signed' : 'declared',
   signers,
 });
@@ -107,19 +111,21 @@ export const signedBy = (signers: readonly string[]): Required<Pick<More, 'basis
 export const weakestOf = (findings: readonly Pick<Finding, 'basis'>[]): Basis | null =>
   bases.findLast((basis) => findings.some((one) => one.basis === basis)) ?? null;
 
-export const green = (en: string, ja: string, more: More): Finding => finding('green', en, ja, more);
-export const amber = (en: string, ja: string, more?: More): Finding => finding('amber', en, ja, more);
-export const red = (en: string, ja: string, more: More): Finding => finding('red', en, ja, more);
+export const green = (en: string, ja: string, more: FindingOptions): Finding =>
+  finding('green', en, ja, more);
+export const amber = (en: string, ja: string, more?: FindingOptions): Finding =>
+  finding('amber', en, ja, more);
+export const red = (en: string, ja: string, more: FindingOptions): Finding => finding('red', en, ja, more);
 
 export const worstOf = (findings: readonly { readonly colour: Colour }[]): Colour =>
   colours.findLast((colour) => findings.some((one) => one.colour === colour)) ?? 'green';
 
 /** Runs a check for every member, and labels each finding with that node and its site. */
-export const ofEachNode =
-  (check: (scene: Scene, member: MemberFacts) => readonly Finding[]): Check =>
-  (scene) =>
-    scene.facts.members.flatMap((member) =>
-      check(scene, member).map(({ says: { en, ja }, ...found }) => ({
+export const perNodeCheck =
+  (check: (context: CheckContext, member: MemberFacts) => readonly Finding[]): Check =>
+  (context) =>
+    context.facts.members.flatMap((member) =>
+      check(context, member).map(({ says: { en, ja }, ...found }) => ({
         ...found,
         site: member.site,
         says: { en: `${member.id}: ${en}`, ja: `${member.id}：${ja}` },
@@ -134,14 +140,14 @@ export const needsVersion6: Finding = red(
 
 export const sinceVersion6 =
   (check: Check): Check =>
-  (scene) =>
-    scene.facts.version < 6 ? [needsVersion6] : check(scene);
+  (context) =>
+    context.facts.version < 6 ? [needsVersion6] : check(context);
 
 /** The record of the policy in force. */
-export const policyRecord = ({ past }: Scene): Pick<PastRecord, 'leaf'> =>
+export const policyRecord = ({ past }: CheckContext): Pick<PastRecord, 'leaf'> =>
   past.newest({ type: 'clusterPolicy' }) ?? { leaf: 0 };
 
-export const policyChange = ({ facts }: Scene): string =>
+export const policyChange = ({ facts }: CheckContext): string =>
   `taactl policy change POLICY_FILE --based-on ${facts.policy.version}`;
 
 // ---- lengths and values in sentences -------------------------------------------------------------------------------
@@ -160,11 +166,11 @@ export const dayText = (day: number): string => dateOf(day * DAY_S);
 export const millisecondsOf = (ns: bigint): string => `${Number((Number(ns) / 1e6).toFixed(3))} ms`;
 
 /** The most items that one finding names or cites as evidence. */
-export const FEW = 5;
+export const MAX_NAMED_ITEMS = 5;
 
-export const someOf = (names: readonly string[]): string =>
-  names.slice(0, FEW).join(', ') + (names.length > FEW ? ` … (${names.length})` : '');
+export const abbreviatedList = (names: readonly string[]): string =>
+  names.slice(0, MAX_NAMED_ITEMS).join(', ') + (names.length > MAX_NAMED_ITEMS ? ` … (${names.length})` : '');
 
 /** Quotes a name for the shell where necessary. */
-export const word = (text: string): string =>
+export const shellQuote = (text: string): string =>
   /^[\p{L}\p{N}._:@/-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;

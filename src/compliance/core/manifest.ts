@@ -38,7 +38,7 @@ export function encodeManifest(summaries: ReadonlyMap<string, string>): Uint8Arr
   return concat([lines, bytesOf(`${summaryOf(lines)}\n`)]);
 }
 
-export type Change =
+export type FileChange =
   /** `at` counts from 0, `line` from 1. */
   | {
       readonly kind: 'byte';
@@ -50,7 +50,7 @@ export type Change =
   | { readonly kind: 'length'; readonly was: number; readonly is: number }
   | { readonly kind: 'more' };
 
-const byteAt = (bytes: Uint8Array, at: number, was: number): Change => ({
+const byteAt = (bytes: Uint8Array, at: number, was: number): FileChange => ({
   kind: 'byte',
   at,
   line: bytes.subarray(0, at).reduce((lines, byte) => lines + Number(byte === 0x0a), 1),
@@ -61,7 +61,7 @@ const byteAt = (bytes: Uint8Array, at: number, was: number): Change => ({
 export const lengthIn = (summary: string): number => parseInt(LINE.exec(summary)?.[2] ?? '', 16);
 
 /** Returns null if the bytes match the summary. */
-export function changeIn(bytes: Uint8Array, summary: string): Change | null {
+export function changeIn(bytes: Uint8Array, summary: string): FileChange | null {
   if (summaryOf(bytes) === summary) return null;
   const [, hash, ...numbers] = LINE.exec(summary) ?? [];
   const [length, sum = 0, weighted = 0] = numbers.map((digits) => parseInt(digits, 16));
@@ -77,7 +77,7 @@ export function changeIn(bytes: Uint8Array, summary: string): Change | null {
 }
 
 /** The summaries by path, or what has changed in the manifest itself. */
-export function readManifest(bytes: Uint8Array): ReadonlyMap<string, string> | Change {
+export function readManifest(bytes: Uint8Array): ReadonlyMap<string, string> | FileChange {
   const end = Math.max(0, bytes.length - SUMMARY_LENGTH - 1);
   const [lines, last] = [bytes.subarray(0, end), bytes.subarray(end)];
   const expected = bytesOf(`${summaryOf(lines)}\n`);

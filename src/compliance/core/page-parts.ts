@@ -1,12 +1,12 @@
 /** Parts of the index page of an export: documents, the configuration of the nodes, and the entries of the register with their steps. */
 
 import { isDrill } from '../../register/drills.js';
-import { LEAST_DOCUMENT, MOST_KINDS_A_FILE } from '../../register/doubtful-files.js';
+import { MIN_DOCUMENT_BYTES, MAX_KINDS_PER_FILE } from '../../register/implausible-files.js';
 import { entryKinds } from '../../register/kinds.js';
 import { attemptsIn } from './checks/drills.js';
 import type { EntryFacts } from './cluster-facts.js';
 import type { EntryHistory } from './entry-history.js';
-import { basisWords, dateOf, signedBy, type Basis } from './finding.js';
+import { basisMessages, dateOf, signedBy, type Basis } from './finding.js';
 import type { Table } from './table.js';
 import type { Language } from '../../base/language.js';
 import { escapeHtml } from '../../base/safe-text.js';
@@ -30,9 +30,9 @@ export interface ExportedEntry {
 }
 
 /** Keyed by entry number. */
-export type Entries = ReadonlyMap<number, ExportedEntry>;
+export type ExportedEntries = ReadonlyMap<number, ExportedEntry>;
 
-const words = {
+const messages = {
   en: {
     withheld: 'not included',
     bytes: (size: string) => `${size} ${size === '1' ? 'byte' : 'bytes'}`,
@@ -93,12 +93,12 @@ const japaneseStages: Readonly<Record<string, string>> = {
 export const link = (path: string, text: string): string =>
   `<a href="${escapeHtml(path.split('/').map(encodeURIComponent).join('/'))}">${escapeHtml(text)}</a>`;
 
-const theirs = (text: string): string => `<bdi>${escapeHtml(text)}</bdi>`;
+const isolatedHtml = (text: string): string => `<bdi>${escapeHtml(text)}</bdi>`;
 
 export function basisHtml(basis: Basis | null, language: Language, signers: readonly string[] = []): string {
   if (basis === null) return '';
-  const label = `<em class="basis ${basis}">${basisWords[basis].name[language]}</em>`;
-  return signers.length === 0 ? label : `${label} ${signers.map(theirs).join(', ')}`;
+  const label = `<em class="basis ${basis}">${basisMessages[basis].name[language]}</em>`;
+  return signers.length === 0 ? label : `${label} ${signers.map(isolatedHtml).join(', ')}`;
 }
 
 export function documentHtml(
@@ -106,17 +106,17 @@ export function documentHtml(
   { scene }: Table,
   language: Language,
 ): string {
-  const say = words[language];
+  const say = messages[language];
   const kinds = scene.kindsByDocument.get(hash)?.size ?? 1;
   const marked = (text: string, isWeak: boolean): string => (isWeak ? `<b class="amber">${text}</b>` : text);
   const notes = [
     ...(size === 0
       ? []
-      : [marked(say.bytes(String(size).replace(/\B(?=(\d{3})+$)/g, ',')), size < LEAST_DOCUMENT)]),
-    ...(kinds < 2 ? [] : [marked(say.kinds(kinds), kinds > MOST_KINDS_A_FILE)]),
+      : [marked(say.bytes(String(size).replace(/\B(?=(\d{3})+$)/g, ',')), size < MIN_DOCUMENT_BYTES)]),
+    ...(kinds < 2 ? [] : [marked(say.kinds(kinds), kinds > MAX_KINDS_PER_FILE)]),
     ...(path === null ? [say.withheld] : []),
   ];
-  return `${path === null ? theirs(name) : `<bdi>${link(path, name)}</bdi>`} (${notes.join(', ')})`;
+  return `${path === null ? isolatedHtml(name) : `<bdi>${link(path, name)}</bdi>`} (${notes.join(', ')})`;
 }
 
 const tableHtml = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
@@ -127,24 +127,24 @@ const tableHtml = (head: readonly string[], rows: readonly (readonly string[])[]
   ].join('\n');
 
 export function configurationHtml({ reports }: Table, language: Language): string {
-  const say = words[language];
+  const say = messages[language];
   const urls = [...new Set(reports.flatMap(({ report }) => report.safeguards?.policyUrl ?? []))];
   const rows = reports.map(({ member, record, report: { sources, listeners } }) => [
-    theirs(`${member.id} (${member.site})`),
+    isolatedHtml(`${member.id} (${member.site})`),
     sources
       .map(
         ({ name, role, address, authentication }) =>
-          `${theirs(name)}: ${theirs(address)} <small>${say.roles[role]}, ${say.authentication[authentication]}</small>`,
+          `${isolatedHtml(name)}: ${isolatedHtml(address)} <small>${say.roles[role]}, ${say.authentication[authentication]}</small>`,
       )
       .join('<br>'),
-    listeners.map((listener) => theirs(`${listener.function} ${listener.address}`)).join('<br>'),
+    listeners.map((listener) => isolatedHtml(`${listener.function} ${listener.address}`)).join('<br>'),
     link(`records/${record.leaf}.json`, dateOf(record.time)),
   ]);
   return [
     `<h2 id="configuration">${say.configuration}</h2>`,
     `<p><a href="${DIAGRAM}"><img src="${DIAGRAM}" alt="${say.configuration}"></a></p>`,
     tableHtml(say.nodeHead, rows),
-    `<p>${say.policyUrl} ${urls.map(theirs).join(', ') || say.unknown}</p>`,
+    `<p>${say.policyUrl} ${urls.map(isolatedHtml).join(', ') || say.unknown}</p>`,
   ].join('\n');
 }
 
@@ -159,22 +159,26 @@ function stepsHtml(history: EntryHistory, language: Language): string {
       const what =
         outcome === undefined
           ? escapeHtml((language === 'ja' && japaneseStages[stage]) || stage)
-          : words[language].steps[outcome];
+          : messages[language].steps[outcome];
       return [
         link(`records/${leaf}.json`, dateOf(time)),
         outcome === 'failed' ? `<b class="red">${what}</b>` : what,
         basisHtml(isObserved ? 'observed' : signedBy(signers).basis, language, signers),
-        ...(closing === undefined ? [] : [`<small>${theirs(closing.reason)}</small>`]),
+        ...(closing === undefined ? [] : [`<small>${isolatedHtml(closing.reason)}</small>`]),
       ].join(' ');
     })
     .join('<br>');
 }
 
-export function registerHtml(table: Table, entries: Entries, language: Language): string {
-  const say = words[language];
+export function registerHtml(table: Table, entries: ExportedEntries, language: Language): string {
+  const say = messages[language];
   const rows = [...entries.values()].map(({ entry: { number, kind, sites }, title, documents }) => {
     const history = table.scene.histories.get(number);
-    const heading = [`<b>${entryKinds[kind][language]}</b>`, ...sites.map(theirs), theirs(title)].join(' ');
+    const heading = [
+      `<b>${entryKinds[kind][language]}</b>`,
+      ...sites.map(isolatedHtml),
+      isolatedHtml(title),
+    ].join(' ');
     return [
       String(number),
       [

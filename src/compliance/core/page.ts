@@ -2,14 +2,14 @@
 
 import { posixLabel } from '../../base/calendar.js';
 import { colours as inks } from '../../report/rendering/colours.js';
-import { bases, basisWords, colours, type Colour, type Finding } from './finding.js';
+import { bases, basisMessages, colours, type Colour, type Finding } from './finding.js';
 import {
   basisHtml,
   configurationHtml,
   documentHtml,
   link,
   registerHtml,
-  type Entries,
+  type ExportedEntries,
 } from './page-parts.js';
 import { colourAt, countOf, greenBy, type JudgedRow, type Table } from './table.js';
 import type { Language } from '../../base/language.js';
@@ -17,7 +17,7 @@ import { escapeHtml } from '../../base/safe-text.js';
 
 export const pageNames: Readonly<Record<Language, string>> = { ja: 'index.html', en: 'index.en.html' };
 
-const words = {
+const messages = {
   en: {
     other: '日本語',
     asOf: (time: string, size: number) => `As of ${time}, from ${size} records of the audit log`,
@@ -101,8 +101,8 @@ img { width: 100%; }
 .red { background: #fadcd9; color: #8c1d18; }
 `;
 
-export function pageOf(table: Table, entries: Entries, language: Language): string {
-  const say = words[language];
+export function pageOf(table: Table, entries: ExportedEntries, language: Language): string {
+  const say = messages[language];
   const title = escapeHtml(table.title[language]);
   const [id, criterion, basis, whole] = say.head;
   const sites = [whole, ...table.sites].map((site) => `<th class="site">${escapeHtml(site)}</th>`).join('');
@@ -122,7 +122,7 @@ export function pageOf(table: Table, entries: Entries, language: Language): stri
     `<p><b>${escapeHtml(table.cluster)}</b> · ${table.time > 0 ? say.asOf(posixLabel(table.time), table.size) : say.timeless} · <a href="#verify">${say.verify}</a></p>`,
     ...(table.laboratory ? [`<p class="notice">${say.laboratory}</p>`] : []),
     `<div class="counts">${counts.join('')}</div>`,
-    `<p>${say.greenBy} ${bases.map((one) => `${basisHtml(one, language)} ${basisWords[one].meaning[language]} <b>${greenBy(table, one)}</b>`).join(' · ')}</p>`,
+    `<p>${say.greenBy} ${bases.map((one) => `${basisHtml(one, language)} ${basisMessages[one].meaning[language]} <b>${greenBy(table, one)}</b>`).join(' · ')}</p>`,
     `<p>${say.caution}</p>`,
     ...table.sections.flatMap((section) => [
       `<h2>${escapeHtml(section.title[language])}</h2>`,
@@ -140,7 +140,7 @@ export function pageOf(table: Table, entries: Entries, language: Language): stri
   ].join('\n');
 }
 
-function rowHtml(row: JudgedRow, table: Table, entries: Entries, language: Language): string {
+function rowHtml(row: JudgedRow, table: Table, entries: ExportedEntries, language: Language): string {
   const cells = [null, ...table.sites].map((site) => {
     const colour = colourAt(row, site);
     return colour === null ? '<td class="site"></td>' : `<td class="site ${colour}">${signs[colour]}</td>`;
@@ -152,8 +152,8 @@ function rowHtml(row: JudgedRow, table: Table, entries: Entries, language: Langu
   ].join('\n');
 }
 
-function findingHtml(found: Finding, table: Table, entries: Entries, language: Language): string {
-  const say = words[language];
+function findingHtml(found: Finding, table: Table, entries: ExportedEntries, language: Language): string {
+  const say = messages[language];
   const evidence = [
     ...(found.basis === null ? [] : [basisHtml(found.basis, language, found.signers)]),
     ...found.entries.flatMap((number) => {

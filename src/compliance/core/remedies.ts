@@ -1,7 +1,7 @@
 /** Remedy commands shared by several findings, and the order in which to run them. Words in capitals are placeholders. */
 
 import { entryKinds, stagesOf, type EntryKind } from '../../register/kinds.js';
-import { word, type Wanted } from './finding.js';
+import { shellQuote, type RequiredEntry } from './finding.js';
 
 export const REPORT_NOW = 'sudo systemctl reload taad';
 /** Needed after a change to taad.yaml. */
@@ -18,10 +18,15 @@ export const isPaper = (kind: EntryKind): boolean => stagesOf(kind).length === 1
 export const needsSeveral = (kind: EntryKind): boolean =>
   kind === 'business-audit' || kind === 'key-ceremony' || kind === 'key-destruction';
 
-export const closing = (number: string | number): string => `taactl register close ${number} --reason TEXT`;
+export const closeCommand = (number: string | number): string =>
+  `taactl register close ${number} --reason TEXT`;
 
 /** The commands that take a work entry from `stage` to completion. */
-export function completing(kind: EntryKind, number: string | number, stage: string): readonly string[] {
+export function completionCommands(
+  kind: EntryKind,
+  number: string | number,
+  stage: string,
+): readonly string[] {
   const stages = stagesOf(kind);
   const steps = stages
     .slice(stages.indexOf(stage) + 1)
@@ -29,15 +34,15 @@ export function completing(kind: EntryKind, number: string | number, stage: stri
       (next) =>
         `taactl register change ${number} --stage ${next}${next === 'held' ? ' --from DAY' : ''} --file FILE`,
     );
-  return needsSeveral(kind) ? [...steps, closing(number)] : steps;
+  return needsSeveral(kind) ? [...steps, closeCommand(number)] : steps;
 }
 
 /** The commands that open a required entry and complete it. */
-export function opening({
+export function openingCommands({
   kind,
   site = null,
   subscriber = null,
-}: Partial<Wanted> & Pick<Wanted, 'kind'>): readonly string[] {
+}: Partial<RequiredEntry> & Pick<RequiredEntry, 'kind'>): readonly string[] {
   if (kind === 'taa-policy')
     return [
       'taactl practice draft --out POLICY_DIR',
@@ -46,13 +51,13 @@ export function opening({
     ];
   const open = [
     `taactl register open ${kind} --title TITLE`,
-    ...(site === null ? [] : [`--site ${word(site)}`]),
-    ...(subscriber === null ? [] : [`--subscriber ${word(subscriber)}`]),
+    ...(site === null ? [] : [`--site ${shellQuote(site)}`]),
+    ...(subscriber === null ? [] : [`--subscriber ${shellQuote(subscriber)}`]),
     `--responsible ${kind === 'business-audit' ? 'AUDITOR' : 'NAME'}`,
     ...(entryKinds[kind].demands.includes('due') ? ['--due DAY'] : []),
     ...(isPaper(kind) ? ['--from DAY --file FILE'] : []),
   ].join(' ');
-  return [open, ...completing(kind, 'NUMBER', stagesOf(kind)[0] ?? '')];
+  return [open, ...completionCommands(kind, 'NUMBER', stagesOf(kind)[0] ?? '')];
 }
 
 /**

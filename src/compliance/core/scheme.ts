@@ -2,23 +2,23 @@
 
 import type { EntryKind } from '../../register/kinds.js';
 import type { CheckName } from './checks/index.js';
-import type { Words } from './finding.js';
+import type { LocalisedText } from './finding.js';
 
 /** The software's role in meeting a criterion. For matters of people and buildings it only files documents (`files` in Row). */
-export type Part = 'enforces' | 'performs' | 'proves';
+export type SoftwareRole = 'enforces' | 'performs' | 'proves';
 
 /** One criterion. If the software has a role in it, the type requires a check, so that documents alone cannot turn it green. */
 export type Row = {
   readonly id: string;
-  readonly title: Words;
+  readonly title: LocalisedText;
   /** The register entries that the criterion requires. */
   readonly entries: readonly { readonly kind: EntryKind; readonly stage?: string }[];
 } & (
   | { readonly software: 'files'; readonly checks: readonly CheckName[] }
-  | { readonly software: Part; readonly checks: readonly [CheckName, ...CheckName[]] }
+  | { readonly software: SoftwareRole; readonly checks: readonly [CheckName, ...CheckName[]] }
 );
 
 export interface Scheme {
-  readonly title: Words;
-  readonly sections: readonly { readonly title: Words; readonly rows: readonly Row[] }[];
+  readonly title: LocalisedText;
+  readonly sections: readonly { readonly title: LocalisedText; readonly rows: readonly Row[] }[];
 }

@@ -1,9 +1,9 @@
 /** Evaluates a scheme into the compliance table (row × site), as a pure function of the replicated state and the log. */
 
 import type { PosixSeconds } from '../../base/calendar.js';
-import { kindsByDocument } from '../../register/doubtful-files.js';
+import { kindsByDocument } from '../../register/implausible-files.js';
 import { checks } from './checks/index.js';
-import { newestReports, type Reported } from './checks/node-reports.js';
+import { newestReports, type MemberReport } from './checks/node-reports.js';
 import { entryFindings } from './checks/register.js';
 import { sitesOf, type ClusterFacts } from './cluster-facts.js';
 import { forgottenCeremonies, historiesIn, withFilingDays } from './entry-history.js';
@@ -15,26 +15,26 @@ import {
   type Basis,
   type Colour,
   type Finding,
-  type Scene,
-  type Words,
+  type CheckContext,
+  type LocalisedText,
 } from './finding.js';
-import type { Past } from './past.js';
+import type { PastRecords } from './past-records.js';
 import { rankOf } from './remedies.js';
 import type { Row, Scheme } from './scheme.js';
 import { DAY_S } from '../../time/types.js';
 
 export interface Table {
-  readonly title: Words;
+  readonly title: LocalisedText;
   readonly cluster: string;
   readonly laboratory: boolean;
   /** The time of the last record (0 until a clock has synchronised), and the number of records. */
   readonly time: PosixSeconds;
   readonly size: number;
   readonly sites: readonly string[];
-  readonly sections: readonly { readonly title: Words; readonly rows: readonly JudgedRow[] }[];
+  readonly sections: readonly { readonly title: LocalisedText; readonly rows: readonly JudgedRow[] }[];
   /** The inputs of the evaluation, for the examiner's pages. */
-  readonly scene: Omit<Scene, 'past'>;
-  readonly reports: readonly Reported[];
+  readonly scene: Omit<CheckContext, 'past'>;
+  readonly reports: readonly MemberReport[];
 }
 
 export interface JudgedRow extends Pick<Row, 'id' | 'title' | 'software'> {
@@ -50,7 +50,7 @@ export interface JudgedRow extends Pick<Row, 'id' | 'title' | 'software'> {
  * The result is valid only if `past` has no unanswered queries afterwards.
  * @throws CborError for a record that does not match its type
  */
-export function tableOf(scheme: Scheme, given: ClusterFacts, past: Past): Table {
+export function tableOf(scheme: Scheme, given: ClusterFacts, past: PastRecords): Table {
   const last = past.newest({});
   const now = Math.max(0, last?.time ?? 0);
   const histories = historiesIn(past);
@@ -85,7 +85,7 @@ function inService({
   facts: { devices },
   past,
   now,
-}: Pick<Scene, 'facts' | 'past' | 'now'>): ClusterFacts['devices'] {
+}: Pick<CheckContext, 'facts' | 'past' | 'now'>): ClusterFacts['devices'] {
   if (!devices.some(({ stopped }) => stopped)) return devices;
   const recent = past.records({ type: 'stopOrder' }, STOPS).filter(({ time }) => now - time < RETIRED_AFTER);
   const lately = new Set(recent.map(({ fields }) => fields('measurement').device));
@@ -99,7 +99,7 @@ function inService({
 const byId = <T extends { readonly id: string }>(items: readonly T[]): readonly T[] =>
   items.toSorted((a, b) => (a.id < b.id ? -1 : 1));
 
-function rowJudge(scene: Scene): (row: Row) => JudgedRow {
+function rowJudge(scene: CheckContext): (row: Row) => JudgedRow {
   const known = new Map<string, readonly Finding[]>();
   const once = (key: string, find: () => readonly Finding[]): readonly Finding[] => {
     const found = known.get(key) ?? find();

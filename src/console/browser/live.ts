@@ -4,11 +4,11 @@ import { failureOf, type Failure } from '../view/api.js';
 import { labelOfMs, timeText } from '../view/format.js';
 import type { Child } from '../view/html.js';
 import type { Language } from '../view/language.js';
-import { banner } from '../view/parts.js';
-import { shellWords } from '../view/shell-words.js';
+import { banner } from '../view/components.js';
+import { shellMessages } from '../view/shell-messages.js';
 import { failureBanner } from '../view/shell.js';
 import type { Live } from '../view/visit.js';
-import { places } from './places.js';
+import { elements } from './elements.js';
 import { render } from './render.js';
 
 const RETRY_MS = 3_000;
@@ -22,7 +22,7 @@ export const pausing = {
   },
 };
 
-export interface Loading<Value> {
+export interface LiveOptions<Value> {
   readonly load: () => Promise<Value>;
   readonly view: (value: Value) => Child;
   readonly everyMs: number | null;
@@ -31,29 +31,29 @@ export interface Loading<Value> {
   readonly signal: AbortSignal;
 }
 
-export function keepLive<Value>({ load, view, everyMs, language, signal }: Loading<Value>): Live {
+export function keepLive<Value>({ load, view, everyMs, language, signal }: LiveOptions<Value>): Live {
   let last: { readonly value: Value; readonly at: number } | null = null;
   let round = 0;
   let timer: number | undefined;
 
   const redraw = (): void => {
-    if (last !== null && !signal.aborted) render(places.page, view(last.value));
+    if (last !== null && !signal.aborted) render(elements.page, view(last.value));
   };
   const show = (failure: Failure | null): void => {
     const asOf = last && timeText(labelOfMs(last.at));
-    const say = shellWords[language];
+    const say = shellMessages[language];
     const paused =
       pausing.isOn && everyMs !== null && asOf !== null && banner('quiet', say.paused, say.asOf(asOf));
-    render(places.trouble, failure === null ? paused : failureBanner(failure, language, asOf, refresh));
-    if (last === null) render(places.page, null);
-    places.page.classList.toggle('old', failure !== null);
-    places.main.ariaBusy = 'false';
+    render(elements.trouble, failure === null ? paused : failureBanner(failure, language, asOf, refresh));
+    if (last === null) render(elements.page, null);
+    elements.page.classList.toggle('old', failure !== null);
+    elements.main.ariaBusy = 'false';
     const pause = failure?.kind === 'unreachable' ? RETRY_MS : everyMs;
     const isOver = failure?.kind === 'closed' || failure?.kind === 'stranger';
     // Polling ends once the console has closed, so that nothing is sent to the next program that listens on its port.
-    if (pause !== null && !isOver && !pausing.isOn) timer = setTimeout(whenSeen, pause);
+    if (pause !== null && !isOver && !pausing.isOn) timer = setTimeout(refreshWhenVisible, pause);
   };
-  const whenSeen = (): void => {
+  const refreshWhenVisible = (): void => {
     if (document.hidden) document.addEventListener('visibilitychange', refresh, { once: true, signal });
     else refresh();
   };

@@ -3,14 +3,14 @@
 import { failureOf, session as sessionRoute, type PageEntry, type Session } from '../view/api.js';
 import { h } from '../view/html.js';
 import { languages, type Language } from '../view/language.js';
-import { shellWords } from '../view/shell-words.js';
+import { shellMessages } from '../view/shell-messages.js';
 import { failureBanner, masthead } from '../view/shell.js';
 import type { Visit } from '../view/visit.js';
-import { ask, takeToken } from './ask.js';
+import { callApi, takeToken } from './api-client.js';
 import { pausing } from './live.js';
-import { places } from './places.js';
+import { elements } from './elements.js';
 import { render } from './render.js';
-import { visitOf } from './visit.js';
+import { createVisit } from './visit.js';
 
 const systemIsDark = matchMedia('(prefers-color-scheme: dark)');
 let session: Session | null = null;
@@ -23,19 +23,19 @@ function language(): Language {
 
 const isDark = (): boolean => (localStorage.getItem('dark') ?? String(systemIsDark.matches)) === 'true';
 
-function addressed(): { readonly entry: PageEntry | undefined; readonly params: Visit['params'] } {
+function currentRoute(): { readonly entry: PageEntry | undefined; readonly params: Visit['params'] } {
   const [, id, query] = /^#\/([^?]*)\??(.*)$/s.exec(location.hash) ?? [];
   const entry = session?.pages.find((each) => each.id === id) ?? session?.pages[0];
   return { entry, params: Object.fromEntries(new URLSearchParams(query)) };
 }
 
 function drawFrame(): void {
-  const { entry } = addressed();
+  const { entry } = currentRoute();
   document.documentElement.lang = language();
   document.documentElement.classList.toggle('dark', isDark());
   document.title = [entry?.title[language()], session?.cluster, 'TAA'].filter(Boolean).join(' · ');
   render(
-    places.header,
+    elements.header,
     masthead({
       language: language(),
       isDark: isDark(),
@@ -44,7 +44,7 @@ function drawFrame(): void {
       page: entry?.id ?? '',
       onLanguage: (chosen) => {
         localStorage.setItem('language', chosen);
-        void arrive();
+        void navigate();
       },
       onDark: () => {
         localStorage.setItem('dark', String(!isDark()));
@@ -54,7 +54,7 @@ function drawFrame(): void {
         pausing.toggle();
         drawFrame();
       },
-      onSkip: () => places.main.focus(),
+      onSkip: () => elements.main.focus(),
     }),
   );
 }
@@ -65,7 +65,7 @@ function recolour(): void {
 }
 
 async function signIn(): Promise<Session> {
-  const answer = await ask(sessionRoute, {});
+  const answer = await callApi(sessionRoute, {});
   for (const { style } of answer.pages)
     if (style !== undefined)
       document.head.append(
@@ -74,39 +74,39 @@ async function signIn(): Promise<Session> {
   return answer;
 }
 
-async function arrive(): Promise<void> {
+async function navigate(): Promise<void> {
   visiting.abort();
   const { signal } = (visiting = new AbortController());
   if (takeToken()) session = null;
-  places.dialog.close();
-  places.main.ariaBusy = 'true';
-  places.page.classList.remove('old');
-  render(places.trouble, null);
-  render(places.page, h('p', { class: 'loading', key: 'loading' }, shellWords[language()].loading));
+  elements.dialog.close();
+  elements.main.ariaBusy = 'true';
+  elements.page.classList.remove('old');
+  render(elements.trouble, null);
+  render(elements.page, h('p', { class: 'loading', key: 'loading' }, shellMessages[language()].loading));
   drawFrame();
   try {
     session ??= await signIn();
     drawFrame();
-    const { entry, params } = addressed();
+    const { entry, params } = currentRoute();
     if (entry === undefined) return;
     const { open } = (await import(`/${entry.module}`).catch(async (error: unknown) => {
       // This call distinguishes a closed console from a broken page.
-      await ask(sessionRoute, {});
+      await callApi(sessionRoute, {});
       throw error;
     })) as { readonly open: (visit: Visit) => void };
-    if (!signal.aborted) open(visitOf({ page: entry.id, params, language: language(), session, signal }));
+    if (!signal.aborted) open(createVisit({ page: entry.id, params, language: language(), session, signal }));
   } catch (error) {
     if (signal.aborted) return;
-    render(places.page, null);
-    render(places.trouble, failureBanner(failureOf(error), language()));
-    places.main.ariaBusy = 'false';
+    render(elements.page, null);
+    render(elements.trouble, failureBanner(failureOf(error), language()));
+    elements.main.ariaBusy = 'false';
   }
 }
 
 systemIsDark.addEventListener('change', recolour);
 addEventListener('hashchange', () => {
-  places.main.focus({ preventScroll: true });
+  elements.main.focus({ preventScroll: true });
   scrollTo(0, 0);
-  void arrive();
+  void navigate();
 });
-await arrive();
+await navigate();

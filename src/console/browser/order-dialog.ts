@@ -3,17 +3,17 @@
 import { failureOf } from '../view/api.js';
 import { h, type Child } from '../view/html.js';
 import type { Language } from '../view/language.js';
-import { banner, button, field, note } from '../view/parts.js';
-import { shellWords } from '../view/shell-words.js';
+import { banner, button, field, note } from '../view/components.js';
+import { shellMessages } from '../view/shell-messages.js';
 import { failureBanner } from '../view/shell.js';
 import type { OrderDialog } from '../view/visit.js';
-import { places } from './places.js';
+import { elements } from './elements.js';
 import { render } from './render.js';
 
 /** Resolves when the dialog is closed. */
 export function showOrder(order: OrderDialog, language: Language): Promise<void> {
-  const say = shellWords[language];
-  const { dialog } = places;
+  const say = shellMessages[language];
+  const { dialog } = elements;
   let isOpen = true;
   const close = (text: string): Child => button(text, () => dialog.close());
   const show = (content: Child, ...actions: readonly Child[]): void => {

@@ -74,7 +74,7 @@ function optionsOf(now: () => Plot, element: HTMLElement): UPlot.Options {
     cursor: { y: false, points: { show: false }, drag: { x: true, setScale: false, dist: 6 } },
     scales: {
       x: { range: () => [now().period.from, now().period.to] },
-      y: { range: (_chart, low, high) => around(low, high) },
+      y: { range: (_chart, low, high) => symmetricRange(low, high) },
     },
     axes: [
       { ...axis, space: 80, values: timeLabels },
@@ -92,7 +92,7 @@ function optionsOf(now: () => Plot, element: HTMLElement): UPlot.Options {
 }
 
 /** An axis range centred on zero, so that positive and negative offsets look alike. */
-function around(low: number | null, high: number | null): [number, number] {
+function symmetricRange(low: number | null, high: number | null): [number, number] {
   const most = 1.15 * Math.max(Math.abs(low ?? 0), Math.abs(high ?? 0)) || 1e6;
   return [-most, most];
 }
@@ -120,7 +120,7 @@ function seriesOf({ bands, lines }: Plot): Pick<UPlot.Options, 'series' | 'bands
       fill: colour(ink),
       show: (chart) => dots ?? chart.data[0].length <= MOST_DOTS,
       // A value between two gaps has no line, so it gets a dot.
-      filter: (chart, index, isShown) => (isShown ? null : lonely(chart.data[index] ?? [])),
+      filter: (chart, index, isShown) => (isShown ? null : isolatedIndexes(chart.data[index] ?? [])),
     },
   });
   return {
@@ -129,7 +129,7 @@ function seriesOf({ bands, lines }: Plot): Pick<UPlot.Options, 'series' | 'bands
   };
 }
 
-const lonely = (values: ArrayLike<number | null | undefined>): number[] =>
+const isolatedIndexes = (values: ArrayLike<number | null | undefined>): number[] =>
   Array.from(values).flatMap((value, i) =>
     value != null && (values[i - 1] ?? values[i + 1]) == null ? [i] : [],
   );

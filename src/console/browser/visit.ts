@@ -3,18 +3,18 @@
 import { failureOf, type EncodedFile, type Session } from '../view/api.js';
 import { address, h, type Child } from '../view/html.js';
 import type { Language } from '../view/language.js';
-import { shellWords } from '../view/shell-words.js';
+import { shellMessages } from '../view/shell-messages.js';
 import { failureBanner } from '../view/shell.js';
 import type { Visit } from '../view/visit.js';
-import { ask } from './ask.js';
+import { callApi } from './api-client.js';
 import { keepLive } from './live.js';
 import { showOrder } from './order-dialog.js';
-import { places } from './places.js';
+import { elements } from './elements.js';
 import { render } from './render.js';
 
 const TOAST_MS = 10_000;
 
-export interface Arrival {
+export interface VisitOptions {
   readonly page: string;
   readonly params: Visit['params'];
   readonly language: Language;
@@ -23,9 +23,9 @@ export interface Arrival {
   readonly signal: AbortSignal;
 }
 
-export function visitOf({ page, params, language, session, signal }: Arrival): Visit {
+export function createVisit({ page, params, language, session, signal }: VisitOptions): Visit {
   /** Set while a dialog sends its order, so that closing the dialog withdraws the prompt in the terminal. */
-  let ofOrder: AbortSignal | null = null;
+  let orderSignal: AbortSignal | null = null;
   const attempt = (work: Promise<unknown>): void => {
     work.catch((error: unknown) => {
       if (!signal.aborted) toast(failureBanner(failureOf(error), language));
@@ -38,39 +38,39 @@ export function visitOf({ page, params, language, session, signal }: Arrival): V
     params,
     attempt,
     announce,
-    ask: (route, asked) => ask(route, asked, ofOrder ?? signal),
+    request: (route, query) => callApi(route, query, orderSignal ?? signal),
     live: (load, view, everyMs) => keepLive({ load, view, everyMs, language, signal }),
-    save: (route, asked) =>
+    save: (route, query) =>
       attempt(
-        ask(route, asked).then((file) => {
+        callApi(route, query).then((file) => {
           download(file);
-          announce(shellWords[language].saved(file.name));
+          announce(shellMessages[language].saved(file.name));
         }),
       ),
     order: async (dialog) => {
       const closed = new AbortController();
       const send = (reason: string) => {
-        ofOrder = closed.signal;
+        orderSignal = closed.signal;
         try {
           return dialog.send(reason);
         } finally {
-          ofOrder = null;
+          orderSignal = null;
         }
       };
       await showOrder({ ...dialog, send }, language);
       closed.abort();
     },
     go: (to, withParams) => location.assign(address(to, withParams)),
-    remember: (newParams) => history.replaceState(null, '', address(page, newParams)),
+    replaceParams: (newParams) => history.replaceState(null, '', address(page, newParams)),
   };
 }
 
 let toastTimer: number | undefined;
 
 function toast(content: Child): void {
-  render(places.toast, content);
+  render(elements.toast, content);
   clearTimeout(toastTimer);
-  toastTimer = setTimeout(() => render(places.toast, null), TOAST_MS);
+  toastTimer = setTimeout(() => render(elements.toast, null), TOAST_MS);
 }
 
 /** Files are always downloaded, because an HTML report must not run in the console's origin. */

@@ -2,15 +2,15 @@
 
 import { isErrorReason, reasonInfo } from '../../wire/reasons.js';
 import type { ClockLimits } from '../view/clock-state.js';
-import { troubledStates, type Device } from '../view/devices.js';
+import { alertStates, type Device } from '../view/devices.js';
 import type { Matter } from '../view/matters.js';
-import type { Concern, Link, Member, NodeSaying, Overview, Verdict } from '../view/overview/api.js';
+import type { Concern, Link, Member, NodeMessage, Overview, Verdict } from '../view/overview/api.js';
 import { clockNowOf } from './clock-state.js';
 import { label } from './instants.js';
-import { nodeNames, servesTime, type Seen, type Survey } from './survey.js';
+import { nodeNames, servesTime, type SurveyedNode, type Survey } from './survey.js';
 
 /** The facts that only TAA staff can see. */
-export interface Inside {
+export interface StaffOverviewFacts {
   readonly limits: ClockLimits | null;
   readonly waitingOrders: number;
   /** Those in force. */
@@ -36,7 +36,7 @@ export interface Disruption {
 }
 
 /** The facts that are shown to a subscriber instead. */
-export interface Own {
+export interface SubscriberOverviewFacts {
   /** Everything that concerns the subscriber, newest first; null if the node cannot list it. */
   readonly matters: readonly Matter[] | null;
   /** True if every open matter is a doubt. */
@@ -46,21 +46,25 @@ export interface Own {
 /** The most devices, incidents or doubts that one concern names. */
 export const MOST_NAMED = 5;
 
-export function assess(survey: Survey, devices: readonly Device[], known: Inside | Own): Overview {
-  const [inside, own] = 'matters' in known ? [null, known] : [known, null];
+export function assess(
+  survey: Survey,
+  devices: readonly Device[],
+  known: StaffOverviewFacts | SubscriberOverviewFacts,
+): Overview {
+  const [staff, own] = 'matters' in known ? [null, known] : [known, null];
   const { best, now } = survey;
   const members = membersOf(survey);
   const leader =
     [best, ...survey.seen.map(({ status }) => status)].find((view) => view.leader !== '')?.leader ?? null;
-  const links = inside && linksOf(members, survey.seen);
+  const links = staff && linksOf(members, survey.seen);
   const concerns: readonly Concern[] = [
-    ...(inside !== null && leader === null ? [{ kind: 'noLeader' } as const] : []),
+    ...(staff !== null && leader === null ? [{ kind: 'noLeader' } as const] : []),
     ...survey.silent.map(({ node }) => ({ kind: 'silent', node }) as const),
-    ...(inside === null ? [] : clusterConcerns(survey, links ?? [], inside, leader !== null)),
+    ...(staff === null ? [] : clusterConcerns(survey, links ?? [], staff, leader !== null)),
     ...deviceConcerns(devices),
-    ...(inside === null || inside.waitingOrders === 0
+    ...(staff === null || staff.waitingOrders === 0
       ? []
-      : [{ kind: 'orders', count: inside.waitingOrders } as const]),
+      : [{ kind: 'orders', count: staff.waitingOrders } as const]),
     ...('matters' in known ? ownConcerns(known) : recordedConcerns(known)),
   ];
   return {
@@ -69,23 +73,23 @@ export function assess(survey: Survey, devices: readonly Device[], known: Inside
     laboratory: best.laboratory,
     verdict: 'matters' in known ? ownVerdictOf(concerns, known) : verdictOf(survey, concerns, known),
     otherMatters: own?.matters?.filter(({ status }) => status !== 'open') ?? [],
-    limits: inside?.limits ?? null,
+    limits: staff?.limits ?? null,
     devices: { all: devices.length, issuing: devices.filter(({ state }) => state === 'certified').length },
     records: Number(best.logSize),
   };
 }
 
-function ownVerdictOf(concerns: readonly Concern[], { onlyDoubts }: Own): Verdict {
+function ownVerdictOf(concerns: readonly Concern[], { onlyDoubts }: SubscriberOverviewFacts): Verdict {
   if (concerns.length === 0) return 'ownWell';
   if (concerns.every(({ kind }) => kind === 'untold')) return 'ownUnknown';
   return onlyDoubts && concerns.every(({ kind }) => kind === 'matter') ? 'ownDoubts' : 'ownAttention';
 }
 
-function verdictOf({ seen }: Survey, concerns: readonly Concern[], inside: Inside): Verdict {
+function verdictOf({ seen }: Survey, concerns: readonly Concern[], staff: StaffOverviewFacts): Verdict {
   const has = (kind: Concern['kind']): boolean => concerns.some((concern) => concern.kind === kind);
   if (has('noLeader')) return 'noMajority';
   if (!seen.some(({ clock }) => servesTime(clock))) return 'noTime';
-  if (inside.interruptions.some(({ scope }) => scope === 'all')) return 'interrupted';
+  if (staff.interruptions.some(({ scope }) => scope === 'all')) return 'interrupted';
   if (has('fragile')) return 'fragile';
   if (concerns.length === 0) return 'well';
   // A doubt can stay for years, and must not hide that something new needs a person.
@@ -101,7 +105,7 @@ function membersOf(survey: Survey): readonly Member[] {
   });
 }
 
-function linksOf(members: readonly Member[], seen: readonly Seen[]): readonly Link[] {
+function linksOf(members: readonly Member[], seen: readonly SurveyedNode[]): readonly Link[] {
   return members.flatMap(({ name: a }, i) =>
     members.slice(i + 1).map(({ name: b }): Link => {
       const heard = seen.flatMap((own) =>
@@ -113,7 +117,7 @@ function linksOf(members: readonly Member[], seen: readonly Seen[]): readonly Li
 }
 
 /** Evidence of whether a node hears `other`. Raft links only the leader to its followers; clock comparisons link all pairs. */
-function hears({ status, clock }: Seen, other: string): readonly boolean[] {
+function hears({ status, clock }: SurveyedNode, other: string): readonly boolean[] {
   const followers = status.role === 'RAFT_ROLE_LEADER' ? status.nodes : [];
   return [
     ...followers.filter(({ node }) => node === other).map(({ recentlyActive }) => recentlyActive),
@@ -127,7 +131,7 @@ function hears({ status, clock }: Seen, other: string): readonly boolean[] {
 function clusterConcerns(
   survey: Survey,
   links: readonly Link[],
-  inside: Inside,
+  staff: StaffOverviewFacts,
   isLed: boolean,
 ): readonly Concern[] {
   const { seen, silent, best } = survey;
@@ -141,19 +145,19 @@ function clusterConcerns(
     ...(isLed && best.criticalSites.length > 0
       ? [{ kind: 'fragile', sites: best.criticalSites } as const]
       : []),
-    ...clockConcerns(seen, inside.limits),
-    ...alike(
+    ...clockConcerns(seen, staff.limits),
+    ...groupSimilarMessages(
       'impaired',
       seen.flatMap((own) => impairmentsOf(own, isLed)),
     ),
-    ...alike(
+    ...groupSimilarMessages(
       'warning',
       seen.flatMap(({ node, status }) => status.warnings.map((says) => ({ node, says }))),
     ),
     ...best.nodes
       .filter(({ node }) => !isAsked(node))
       .map(({ node }) => ({ kind: 'notAsked', node }) as const),
-    ...inside.interruptions.map(({ reason }) => ({ kind: 'interrupted', reason }) as const),
+    ...staff.interruptions.map(({ reason }) => ({ kind: 'interrupted', reason }) as const),
   ];
 }
 
@@ -166,7 +170,7 @@ function groupsOf<T>(
   return [...groups];
 }
 
-function clockConcerns(seen: readonly Seen[], limits: ClockLimits | null): readonly Concern[] {
+function clockConcerns(seen: readonly SurveyedNode[], limits: ClockLimits | null): readonly Concern[] {
   const clocks = seen.map(({ node, clock }) => ({ node, ...clockNowOf(clock) }));
   const uncertain = clocks
     .filter(
@@ -183,8 +187,8 @@ function clockConcerns(seen: readonly Seen[], limits: ClockLimits | null): reado
 }
 
 /** A node's impairments, except those that another concern already reports. */
-function impairmentsOf({ node, status, clock }: Seen, isLed: boolean): readonly NodeSaying[] {
-  const isTold = (reason: string): boolean =>
+function impairmentsOf({ node, status, clock }: SurveyedNode, isLed: boolean): readonly NodeMessage[] {
+  const isReported = (reason: string): boolean =>
     (!isLed && reason === 'NO_QUORUM') || (clockNowOf(clock).bound === null && reason.startsWith('CLOCK_'));
   const explained = (reason: string): string =>
     status.impairmentDetails.find((detail) => detail.startsWith(reason)) ??
@@ -192,23 +196,26 @@ function impairmentsOf({ node, status, clock }: Seen, isLed: boolean): readonly 
       ? `${reason}: ${reasonInfo(reason).meaning} ${reasonInfo(reason).remedy}`
       : reason);
   return status.impairments
-    .filter((reason) => !isTold(reason))
+    .filter((reason) => !isReported(reason))
     .map((reason) => ({ node, says: explained(reason) }));
 }
 
 /** Makes one concern for all nodes whose messages differ only in the node name and in numbers. */
-const alike = (kind: 'impaired' | 'warning', sayings: readonly NodeSaying[]): readonly Concern[] =>
+const groupSimilarMessages = (
+  kind: 'impaired' | 'warning',
+  sayings: readonly NodeMessage[],
+): readonly Concern[] =>
   groupsOf(sayings, ({ node, says }) =>
     (node === '' ? says : says.replaceAll(node, '')).replace(/[-+]?\d[\d.,]*( ?[mun]?s\b)?/g, ''),
   ).map(([, group]) => ({ kind, sayings: group }));
 
 const asConcern = (matter: Matter): Concern => ({ kind: 'matter', matter });
 
-const ownConcerns = ({ matters }: Own): readonly Concern[] =>
+const ownConcerns = ({ matters }: SubscriberOverviewFacts): readonly Concern[] =>
   matters?.filter(({ status }) => status === 'open').map(asConcern) ?? [{ kind: 'untold', what: 'own' }];
 
 /** Concerns that come from the log and the register rather than from a node's status. */
-function recordedConcerns({ incidents, doubts, disruptions }: Inside): readonly Concern[] {
+function recordedConcerns({ incidents, doubts, disruptions }: StaffOverviewFacts): readonly Concern[] {
   const listed = (kind: 'incidents' | 'doubts', { count, newest }: Matters): readonly Concern[] =>
     count === 0 ? [] : [{ kind, count, newest }];
   return [
@@ -239,7 +246,7 @@ function disruptionConcerns(disruptions: readonly Disruption[]): readonly Concer
 }
 
 const deviceConcerns = (devices: readonly Device[]): readonly Concern[] =>
-  troubledStates.flatMap((state) => {
+  alertStates.flatMap((state) => {
     const found = devices.filter((device) => device.state === state);
     const first = found.slice(0, MOST_NAMED).map(({ id, name }) => ({ id, name }));
     return found.length === 0 ? [] : [{ kind: 'devices', state, count: found.length, first } as const];

@@ -1,8 +1,8 @@
 /** The server side of the Clocks page. */
 
-import { answering, type ConsolePage } from '../route.js';
-import { clockPast, clocks, type NodeClock, type Source } from '../view/clocks/api.js';
-import { pastOfClocks } from './clock-past.js';
+import { jsonHandler, type ConsolePage } from '../route.js';
+import { clockHistory, clocks, type NodeClock, type ClockSourceView } from '../view/clocks/api.js';
+import { readClockHistory } from './clock-history.js';
 import { clockNowOf, limitsOf } from './clock-state.js';
 import { survey, type Clock } from './survey.js';
 
@@ -11,7 +11,7 @@ export const clocksPage: ConsolePage = {
   title: { en: 'Clocks', ja: '時計' },
   module: 'view/clocks/page.js',
   routes: [
-    answering(clocks, async (_asked, { connection }) => {
+    jsonHandler(clocks, async (_query, { connection }) => {
       const { seen, silent } = await survey(connection);
       const nodes = [
         ...seen.map(({ node, clock }) => ({ name: node, clock: clockOf(clock, connection.isOfSubscriber) })),
@@ -19,7 +19,7 @@ export const clocksPage: ConsolePage = {
       ];
       return { nodes: nodes.sort((a, b) => (a.name < b.name ? -1 : 1)), limits: await limitsOf(connection) };
     }),
-    answering(clockPast, (asked, { connection }) => pastOfClocks(asked, connection)),
+    jsonHandler(clockHistory, (query, { connection }) => readClockHistory(query, connection)),
   ],
 };
 
@@ -29,7 +29,7 @@ const clockOf = (clock: Clock, isOfSubscriber: boolean): NodeClock => ({
   sources: clock.sources.map((source) => sourceOf(source, isOfSubscriber)),
 });
 
-function sourceOf(source: Clock['sources'][number], isOfSubscriber: boolean): Source {
+function sourceOf(source: Clock['sources'][number], isOfSubscriber: boolean): ClockSourceView {
   const { name, role, address, authenticated, reach } = source;
   const ageS = Number(source.lastAgeNs) / 1e9;
   const used = reach.toString(2).replaceAll('0', '').length;

@@ -66,13 +66,13 @@ function stateOf(client: Client__Output, { now, isCurrent }: Present): DeviceSta
  * Lists devices at the most up-to-date node.
  * @param device a device id, or empty for all
  */
-export async function clientsAt(
+export async function listClients(
   connection: Connection,
   { bestNode }: Survey,
   device = '',
 ): Promise<readonly Client__Output[]> {
   // A call that was in flight during the survey may have changed the preferred node since.
-  connection.askFirst(bestNode);
+  connection.preferNode(bestNode);
   return (await connection.call('ListClients', { device })).value.clients;
 }
 

@@ -5,34 +5,34 @@ import { nodeVerifier } from '../../base/crypto.js';
 import { readInstant } from '../../files/written-instant.js';
 import type { Connection } from '../../operator/connection.js';
 import { builtinLeapTable } from '../../time/leap-table.js';
-import { labelOf, typedMoment, utcMomentOf } from '../../verify/answer/leap-seconds.js';
-import { describeMoment } from '../../verify/answer/words.js';
+import { labelOf, parseTypedMoment, utcMomentOf } from '../../verify/answer/leap-seconds.js';
+import { describeMoment } from '../../verify/answer/messages.js';
 import { trustOfGenesis, type VerifiedBundle } from '../../verify/certificate/bundle.js';
 import { verifyGenesis } from '../../verify/genesis.js';
 import { judgeMoment } from '../../verify/moment/index.js';
-import { answering, Refusal, serving, type Given, type Handler } from '../route.js';
+import { jsonHandler, Refusal, fileHandler, type RequestFields, type Handler } from '../route.js';
 import * as api from '../view/tsas/evidence-api.js';
 import { clientOf } from './devices.js';
 
 /** @param genesis the genesis that the user trusts; null to use a node's */
 export const evidenceRoutes = (genesis: Uint8Array | null): readonly Handler[] => [
-  answering(api.evidence, (asked, { connection }) => evidenceOf(asked, connection, genesis)),
-  serving(api.evidenceFile, async (asked, { connection }) => {
-    const { source, question, when, fileName } = await readQuestion(asked, connection);
+  jsonHandler(api.evidence, (query, { connection }) => evidenceOf(query, connection, genesis)),
+  fileHandler(api.evidenceFile, async (query, { connection }) => {
+    const { source, question, when, fileName } = await readMomentQuery(query, connection);
     return { name: `${fileName}.bracket`, bytes: (await evidenceOfMoment(source, question, when)).bracket };
   }),
-  serving(api.doubtsFile, async (asked, { connection }) => {
-    const { source, fileName } = await readQuestion(asked, connection);
+  fileHandler(api.doubtsFile, async (query, { connection }) => {
+    const { source, fileName } = await readMomentQuery(query, connection);
     const doubts = await source.doubts();
     if (!doubts.ok) throw new Refusal('NOT_FOUND', doubts.message);
     return { name: `${fileName}.doubts`, bytes: doubts.file };
   }),
 ];
 
-async function readQuestion(asked: Given<api.Moment>, connection: Connection) {
-  const question = typedMoment(asked.text('at'), (text) => readInstant(text, builtinLeapTable));
+async function readMomentQuery(query: RequestFields<api.Moment>, connection: Connection) {
+  const question = parseTypedMoment(query.text('at'), (text) => readInstant(text, builtinLeapTable));
   const when = utcMomentOf(question.atUtc, question.isLeapSecond);
-  const source = clusterSource(connection, await clientOf(connection, asked.text('device')));
+  const source = clusterSource(connection, await clientOf(connection, query.text('device')));
   const label = labelOf(when);
   // Both files have one name, so that `taactl cert verify` finds the doubts beside the bracket.
   return {
@@ -48,11 +48,11 @@ const tones = { good: 'good', doubt: 'warn', bad: 'bad', plain: 'quiet' } as con
 
 /** @throws Refusal if what the node gave does not verify */
 async function evidenceOf(
-  asked: Given<api.Moment>,
+  query: RequestFields<api.Moment>,
   connection: Connection,
   own: Uint8Array | null,
 ): Promise<api.Evidence> {
-  const { source, question, when, label } = await readQuestion(asked, connection);
+  const { source, question, when, label } = await readMomentQuery(query, connection);
   const { name, files, fetched, inLog, genesisFile } = await evidenceOfMoment(source, question, when);
   const { genesis } = verifyGenesis(own ?? genesisFile, nodeVerifier);
   const judged = judgeMoment(files, question, trustOfGenesis(genesis), nodeVerifier, inLog);
@@ -79,7 +79,7 @@ async function evidenceOf(
 
 const auditIn = ({
   statement: { sequence, measuredAt, auditor, result },
-}: VerifiedBundle): api.EvidentAudit => ({
+}: VerifiedBundle): api.EvidenceAudit => ({
   sequence,
   label: measuredAt.utc,
   node: auditor.node,

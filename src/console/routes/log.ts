@@ -13,15 +13,15 @@ import { firstAt } from '../../report/scan.js';
 import { builtinLeapTable } from '../../time/leap-table.js';
 import type { TaiNs } from '../../time/types.js';
 import { parseIdentity } from '../../verify/identity.js';
-import { answering, Refusal, serving, type ConsolePage, type Given } from '../route.js';
+import { jsonHandler, Refusal, fileHandler, type ConsolePage, type RequestFields } from '../route.js';
 import {
   findRecords,
-  known,
+  filterOptions,
   oneRecord,
   proofFile,
   proofOf,
   type Filter,
-  type Known,
+  type FilterOptions,
   type LogRecord,
 } from '../view/log/api.js';
 import { label } from './instants.js';
@@ -32,36 +32,36 @@ const PAGE = 25;
 const MAX_HEX = 64;
 
 /** Matches the end of a catalogue description that lists a record's contents rather than what happened. */
-const HOLDS = /; (the signed order|its signed statement|[^;]*detached body)\.$/;
+const CONTENTS_SUFFIX = /; (the signed order|its signed statement|[^;]*detached body)\.$/;
 
 const catalogue = new Map<string, (typeof recordCatalogue)[number]>(
   recordCatalogue.map((entry) => [entry.type, entry]),
 );
 
-function flattened(value: RecordJson, path: readonly string[]): readonly (readonly [string, string])[] {
+function flatten(value: RecordJson, path: readonly string[]): readonly (readonly [string, string])[] {
   if (typeof value === 'object' && value !== null)
-    return Object.entries(value).flatMap(([key, inner]) => flattened(inner, [...path, key]));
+    return Object.entries(value).flatMap(([key, inner]) => flatten(inner, [...path, key]));
   const text = String(value);
   const isHex = text.length > MAX_HEX && /^([0-9a-f]{2})+$/.test(text);
   // A signed order is nested CBOR.
   const order = isHex && path.join() === 'statement' ? viewRecord(Buffer.from(text, 'hex')) : null;
-  if (order !== null) return flattened(order, path);
+  if (order !== null) return flatten(order, path);
   return [[path.join('.'), isHex ? `${text.slice(0, 32)}… (${text.length / 2} B)` : text]];
 }
 
 export function recordOf(leaf: number, bytes: Uint8Array): LogRecord {
-  const fields = Object.fromEntries(flattened(viewRecord(bytes) ?? {}, []));
+  const fields = Object.fromEntries(flatten(viewRecord(bytes) ?? {}, []));
   const { type = '', time = '0' } = fields;
   return {
     leaf,
     type,
-    says: catalogue.get(type)?.says.replace(HOLDS, '.') ?? '',
+    says: catalogue.get(type)?.says.replace(CONTENTS_SUFFIX, '.') ?? '',
     time: /^[1-9]\d*$/.test(time) ? label(BigInt(time)) : null,
     fields,
   };
 }
 
-async function knownAt(connection: Connection): Promise<Known> {
+async function readFilterOptions(connection: Connection): Promise<FilterOptions> {
   const { clients } = (await connection.call('ListClients', {})).value;
   const devices = clients
     .map(({ device, identity }) => ({ id: device, name: parseIdentity(identity).name }))
@@ -99,21 +99,21 @@ function endOf(text: string): TaiNs | 'unreadable' {
   }
 }
 
-async function find(connection: Connection, asked: Given<Filter & { end: number }>) {
+async function find(connection: Connection, query: RequestFields<Filter & { end: number }>) {
   const log = new LogReader(connection);
   const size = await log.size();
-  const until = asked.text('until') === '' ? null : endOf(asked.text('until'));
+  const until = query.text('until') === '' ? null : endOf(query.text('until'));
   if (until === 'unreadable') return { records: [], older: 0, size, fault: true } as const;
   const last = async (): Promise<number> =>
     until === null ? size : firstAt((leaf) => leafAt(connection, leaf), until, size);
-  const end = Math.min(size, asked.number('end') || (await last()));
+  const end = Math.min(size, query.number('end') || (await last()));
   // A node would read 0 as the end of the log.
   if (end === 0) return { records: [], older: 0, size };
   const filter = {
-    type: asked.text('type'),
-    device: asked.text('device'),
-    node: asked.text('node'),
-    person: asked.text('person'),
+    type: query.text('type'),
+    device: query.text('device'),
+    node: query.text('node'),
+    person: query.text('person'),
   };
   if (Object.values(filter).some((value) => value !== '')) {
     const { entries, next } = (
@@ -139,17 +139,17 @@ export const logPage = (genesis: Uint8Array | null): ConsolePage => ({
   module: 'view/log/page.js',
   style: 'browser/records.css',
   routes: [
-    answering(known, (_asked, { connection }) => knownAt(connection)),
-    answering(findRecords, (asked, { connection }) => find(connection, asked)),
-    answering(oneRecord, async (asked, { connection }) => {
-      const bytes = await leafAt(connection, asked.number('leaf'));
-      const record = recordOf(asked.number('leaf'), bytes);
+    jsonHandler(filterOptions, (_query, { connection }) => readFilterOptions(connection)),
+    jsonHandler(findRecords, (query, { connection }) => find(connection, query)),
+    jsonHandler(oneRecord, async (query, { connection }) => {
+      const bytes = await leafAt(connection, query.number('leaf'));
+      const record = recordOf(query.number('leaf'), bytes);
       return { ...record, bytes: toBase64(bytes), years: catalogue.get(record.type)?.minimumYears ?? null };
     }),
-    answering(proofOf, async (asked, { connection }) => {
+    jsonHandler(proofOf, async (query, { connection }) => {
       const log = new LogReader(connection);
-      const { note, size, members } = await log.checkpoint(asked.number('leaf') + 1);
-      const { path } = await log.inclusionProof(asked.number('leaf'), size);
+      const { note, size, members } = await log.checkpoint(query.number('leaf') + 1);
+      const { path } = await log.inclusionProof(query.number('leaf'), size);
       return {
         genesis: toBase64(genesis ?? (await connection.call('GetGenesis', {})).value.genesis),
         isOwnGenesis: genesis !== null,
@@ -158,9 +158,9 @@ export const logPage = (genesis: Uint8Array | null): ConsolePage => ({
         path: path.map(toBase64),
       };
     }),
-    serving(proofFile, async (asked, { connection }) => {
-      const { text } = await proveLeaf(new LogReader(connection), asked.number('leaf'), null);
-      return { name: `leaf-${asked.number('leaf')}.proof`, bytes: bytesOf(text) };
+    fileHandler(proofFile, async (query, { connection }) => {
+      const { text } = await proveLeaf(new LogReader(connection), query.number('leaf'), null);
+      return { name: `leaf-${query.number('leaf')}.proof`, bytes: bytesOf(text) };
     }),
   ],
 });

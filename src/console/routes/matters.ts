@@ -8,7 +8,7 @@ import { EVERYBODY } from '../../register/entry.js';
 import type { Doubt } from '../../verify/doubts/doubt.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import type { Concern__Output } from '../../wire/gen/taa/v1/Concern.js';
-import type { InBoth } from '../view/language.js';
+import type { Bilingual } from '../view/language.js';
 import type { Matter } from '../view/matters.js';
 import { label } from './instants.js';
 import { nameOf } from '../../operator/device-lookup.js';
@@ -19,7 +19,7 @@ export type DeviceNames = ReadonlyMap<string, string>;
 export const deviceNames = (clients: readonly Client__Output[]): DeviceNames =>
   new Map(clients.map((client) => [client.device, nameOf(client)]));
 
-export const titleOf = (kind: string, cause: string): InBoth<string> => ({
+export const titleOf = (kind: string, cause: string): Bilingual<string> => ({
   en: concernTitle({ kind, cause }, 'en'),
   ja: concernTitle({ kind, cause }, 'ja'),
 });

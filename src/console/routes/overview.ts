@@ -7,13 +7,19 @@ import { LogReader } from '../../operator/log-reader.js';
 import { isWithdrawn } from '../../verify/doubts/doubt.js';
 import type { RegisterEntry__Output } from '../../wire/gen/taa/v1/RegisterEntry.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { answering, type ConsolePage } from '../route.js';
+import { jsonHandler, type ConsolePage } from '../route.js';
 import { jumpIn } from '../view/clocks/events.js';
 import type { Matter } from '../view/matters.js';
 import { overview } from '../view/overview/api.js';
-import { assess, MOST_NAMED, type Disruption, type Inside, type Own } from './assessment.js';
+import {
+  assess,
+  MOST_NAMED,
+  type Disruption,
+  type StaffOverviewFacts,
+  type SubscriberOverviewFacts,
+} from './assessment.js';
 import { limitsOf } from './clock-state.js';
-import { clientsAt, deviceOf } from './devices.js';
+import { listClients, deviceOf } from './devices.js';
 import {
   deviceNames,
   mattersOfConcerns,
@@ -33,10 +39,10 @@ export const overviewPage: ConsolePage = {
   title: { en: 'Overview', ja: '概要' },
   module: 'view/overview/page.js',
   routes: [
-    answering(overview, async (_asked, { connection }) => {
+    jsonHandler(overview, async (_query, { connection }) => {
       const found = await survey(connection);
-      const clients = await clientsAt(connection, found);
-      const read = connection.isOfSubscriber ? ownOf : insideOf;
+      const clients = await listClients(connection, found);
+      const read = connection.isOfSubscriber ? readSubscriberFacts : readStaffFacts;
       const known = await read(connection, deviceNames(clients), found.now, Number(found.best.logSize));
       return assess(
         found,
@@ -47,7 +53,11 @@ export const overviewPage: ConsolePage = {
   ],
 };
 
-async function ownOf(connection: Connection, names: DeviceNames, now: bigint): Promise<Own> {
+async function readSubscriberFacts(
+  connection: Connection,
+  names: DeviceNames,
+  now: bigint,
+): Promise<SubscriberOverviewFacts> {
   const listed = await connection.call('ListConcerns', {}).catch(nullIfUnable);
   const concerns = listed?.value.concerns.toReversed();
   return {
@@ -56,12 +66,12 @@ async function ownOf(connection: Connection, names: DeviceNames, now: bigint): P
   };
 }
 
-async function insideOf(
+async function readStaffFacts(
   connection: Connection,
   names: DeviceNames,
   now: bigint,
   logSize: number,
-): Promise<Inside> {
+): Promise<StaffOverviewFacts> {
   const [limits, orders, interruptions, doubts] = await Promise.all([
     limitsOf(connection),
     connection.call('ListWaitingOrders', {}).catch(nullIfUnable),
@@ -86,7 +96,10 @@ async function insideOf(
   };
 }
 
-async function incidentsOf(connection: Connection, names: DeviceNames): Promise<Inside['incidents']> {
+async function incidentsOf(
+  connection: Connection,
+  names: DeviceNames,
+): Promise<StaffOverviewFacts['incidents']> {
   const open: RegisterEntry__Output[] = [];
   for (let start = 1; start > 0;) {
     const { entries, next } = (await connection.call('ListEntries', { withoutTexts: true, start })).value;

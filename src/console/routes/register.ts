@@ -7,10 +7,10 @@ import { schemes } from '../../compliance/core/schemes/index.js';
 import { rowsOf, tasksOf } from '../../compliance/core/table.js';
 import { gatherTable } from '../../compliance/gather.js';
 import {
-  answering,
-  ordering,
+  jsonHandler,
+  orderHandler,
   Refusal,
-  serving,
+  fileHandler,
   type ConsolePage,
   type Proposal,
   type Reach,
@@ -20,15 +20,20 @@ import { deviceNames, matterOfIncident } from './matters.js';
 import * as api from '../view/register/api.js';
 import { dayText } from '../../files/written-day.js';
 import { fetchDocument } from '../../operator/documents.js';
-import { ELSEWHERE } from '../../register/entry.js';
+import { UNREGISTERED_PERSON } from '../../register/entry.js';
 import { entryKinds } from '../../register/kinds.js';
-import { lacksOf, lastDay, standingOf } from '../../register/standing.js';
-import { drillDaysAt, entriesIn, today, type KnownEntry } from '../../operator/register/entries.js';
-import { approvalOf, endingOf, seen, withoutExpiry } from '../../operator/orders/votes.js';
-import { sourceAt } from '../../auditor/compliance-source.js';
-import { isBeforeFirstTime, missingOf } from '../../operator/orders/waiting.js';
+import { unmetDemandsOf, lastDay, entryStatusOf } from '../../register/entry-status.js';
+import { fetchDrillDays, fetchEntries, today, type EntryWithTexts } from '../../operator/register/entries.js';
+import {
+  prepareApproval,
+  prepareCancellation,
+  inspectOrder,
+  withoutExpiry,
+} from '../../operator/orders/votes.js';
+import { clusterComplianceSource } from '../../auditor/compliance-source.js';
+import { isBeforeFirstTime, missingSignatures } from '../../operator/orders/waiting.js';
 
-async function waitingAt({ connection }: Reach): Promise<readonly api.Waiting[]> {
+async function fetchWaitingOrders({ connection }: Reach): Promise<readonly api.WaitingOrderView[]> {
   return (await connection.call('ListWaitingOrders', {})).value.orders.map((waiting) => {
     const { leafIndex, command, signer, approvedBy, approvers, untilTaiNs } = waiting;
     return {
@@ -37,35 +42,35 @@ async function waitingAt({ connection }: Reach): Promise<readonly api.Waiting[]>
       signer,
       approvedBy,
       approvers,
-      missing: missingOf(waiting),
+      missing: missingSignatures(waiting),
       until: isBeforeFirstTime(BigInt(untilTaiNs)) ? null : label(BigInt(untilTaiNs)),
     };
   });
 }
 
-async function entriesAt(
+async function fetchOpenEntries(
   reach: Reach,
 ): Promise<{ readonly entries: readonly api.Entry[]; readonly laboratory: boolean }> {
   const { connection } = reach;
   const [entries, drillDays, status] = await Promise.all([
-    entriesIn(connection),
-    drillDaysAt(reach),
+    fetchEntries(connection),
+    fetchDrillDays(reach),
     connection.call('GetStatus', {}),
   ]);
   // The criteria on the same page use cluster time, which may be ahead in a laboratory.
   const day = Math.max(today(), Math.floor(posixMs(BigInt(status.value.clusterTimeTaiNs)) / 86_400_000));
-  const incidents = await incidentsAmong(reach, entries);
+  const incidents = await fetchOpenIncidents(reach, entries);
   const open = entries.flatMap((entry): readonly api.Entry[] => {
-    const standing = standingOf(entry, day, drillDays);
+    const standing = entryStatusOf(entry, day, drillDays);
     if (standing === 'closed') return [];
     const { number, title, changed, responsible, people, files, erased } = entry;
     const days = [entry.due, lastDay(entry, drillDays)].filter((day) => day !== null);
     const { en, ja } = entryKinds[entry.kind];
     return [
       {
-        ...{ number, title, changed, standing, kind: { en, ja }, lacks: lacksOf(entry) },
+        ...{ number, title, changed, standing, kind: { en, ja }, lacks: unmetDemandsOf(entry) },
         incident: incidents.get(number) ?? null,
-        responsible: responsible === ELSEWHERE ? people : (responsible ?? ''),
+        responsible: responsible === UNREGISTERED_PERSON ? people : (responsible ?? ''),
         next: days.length === 0 ? null : dayText(Math.min(...days)),
         documents: entry.documents
           .map(hexOf)
@@ -79,9 +84,9 @@ async function entriesAt(
 }
 
 /** The open incidents, by entry number. */
-async function incidentsAmong(
+async function fetchOpenIncidents(
   { connection }: Reach,
-  entries: readonly KnownEntry[],
+  entries: readonly EntryWithTexts[],
 ): Promise<ReadonlyMap<number, api.Entry['incident']>> {
   const open = entries.filter(({ kind, closed }) => kind === 'incident' && closed === null);
   const names = deviceNames(
@@ -96,8 +101,8 @@ async function incidentsAmong(
   return incidents;
 }
 
-async function criteriaAt({ connection }: Reach): Promise<api.Criteria> {
-  const { facts, find } = await sourceAt(connection);
+async function fetchCriteria({ connection }: Reach): Promise<api.Criteria> {
+  const { facts, find } = await clusterComplianceSource(connection);
   const table = await gatherTable(schemes['japan-taa'], facts, find);
   const shown = ({ colour, says, remedy, records, entries, basis, signers }: Finding): api.Finding => ({
     basis,
@@ -133,13 +138,13 @@ async function criteriaAt({ connection }: Reach): Promise<api.Criteria> {
 async function approval(reach: Reach, order: number, sha256: string): Promise<Proposal> {
   const warnings: (readonly [string, string])[] = [];
   const warn = (text: string): void => void warnings.push(['WARNING', text]);
-  const vote = await approvalOf(reach, warn, { order, sha256, force: false });
+  const vote = await prepareApproval(reach, warn, { order, sha256, force: false });
   return { order: vote.order, notes: [...vote.notes, ...warnings] };
 }
 
 const ending = (route: typeof api.reject, command: 'rejectOrder' | 'withdrawOrder') =>
-  ordering(route, (asked, reach) =>
-    endingOf(reach, command, { order: asked.number('order'), reason: asked.text('reason') }),
+  orderHandler(route, (asked, reach) =>
+    prepareCancellation(reach, command, { order: asked.number('order'), reason: asked.text('reason') }),
   );
 
 export const registerPage: ConsolePage = {
@@ -149,9 +154,12 @@ export const registerPage: ConsolePage = {
   style: 'browser/records.css',
   isFor: (role) => role !== 'subscriber',
   routes: [
-    answering(api.waitingOrders, (_asked, reach) => waitingAt(reach)),
-    answering(api.seenOrder, async (asked, reach) => {
-      const { proposal, statement, attached, changes, refusal } = await seen(reach, asked.number('order'));
+    jsonHandler(api.waitingOrders, (_asked, reach) => fetchWaitingOrders(reach)),
+    jsonHandler(api.orderContent, async (asked, reach) => {
+      const { proposal, statement, attached, changes, refusal } = await inspectOrder(
+        reach,
+        asked.number('order'),
+      );
       return {
         sha256: proposal.sha256,
         fields: [...withoutExpiry(statement), ...attached],
@@ -159,9 +167,9 @@ export const registerPage: ConsolePage = {
         refusal,
       };
     }),
-    answering(api.openEntries, (_asked, reach) => entriesAt(reach)),
-    answering(api.criteria, (_asked, reach) => criteriaAt(reach)),
-    serving(api.documentFile, async (asked, { connection }) => {
+    jsonHandler(api.openEntries, (_asked, reach) => fetchOpenEntries(reach)),
+    jsonHandler(api.criteria, (_asked, reach) => fetchCriteria(reach)),
+    fileHandler(api.documentFile, async (asked, { connection }) => {
       if (!/^[0-9a-f]{64}$/.test(asked.text('hash')))
         throw new Refusal('MALFORMED_MESSAGE', 'hash has 64 hexadecimal digits');
       // The file name comes from another person, so it is sanitised.
@@ -171,7 +179,7 @@ export const registerPage: ConsolePage = {
         bytes: await fetchDocument(connection, new Uint8Array(Buffer.from(asked.text('hash'), 'hex'))),
       };
     }),
-    ordering(api.approve, (asked, reach) => approval(reach, asked.number('order'), asked.text('sha256'))),
+    orderHandler(api.approve, (asked, reach) => approval(reach, asked.number('order'), asked.text('sha256'))),
     ending(api.reject, 'rejectOrder'),
     ending(api.withdraw, 'withdrawOrder'),
   ],

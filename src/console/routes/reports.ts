@@ -1,10 +1,10 @@
 /** The console's page of monthly reports and notices. Its files are those of `taactl report get`. */
 
-import { checkpointIn, provenLeaf } from '../../auditor/evidence/leaf-proof.js';
+import { checkpointIn, fetchProvenLeaf } from '../../auditor/evidence/leaf-proof.js';
 import { languages } from '../../authority/subscribers/details.js';
 import { bytesOf } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
-import { answering, Refusal, serving, type ConsolePage, type Reach } from '../route.js';
+import { jsonHandler, Refusal, fileHandler, type ConsolePage, type Reach } from '../route.js';
 import { label } from './instants.js';
 import { deviceNames } from './matters.js';
 import {
@@ -20,8 +20,8 @@ import { formatMonth, parseMonth } from '../../time/month.js';
 import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
 import { decodeMembershipSteps } from '../../verify/members/membership-chain.js';
 import { encodeReportReceipt } from '../../verify/report-receipt.js';
-import { fileNameOf, fromLog, fromNode, recordWanted } from '../../auditor/reports/get.js';
-import { reportsAt, reportsIn } from '../../auditor/reports/log.js';
+import { fileNameOf, reportFromLog, reportFromNode, findReportRecord } from '../../auditor/reports/get.js';
+import { clusterReportSource, listReportRecords } from '../../auditor/reports/log.js';
 import {
   ownReport,
   ownReports,
@@ -35,7 +35,7 @@ async function reportsFor(reach: Reach): Promise<readonly Report[]> {
   const { connection } = reach;
   const all = connection.isOfSubscriber
     ? await ownReports(reach, undefined)
-    : await reportsIn(await reportsAt(connection));
+    : await listReportRecords(await clusterReportSource(connection));
   return all
     .toSorted((a, b) => b.month - a.month || a.subscriber.localeCompare(b.subscriber) || b.number - a.number)
     .map(({ subscriber, month, number, confirmedBy, disputedBy }) => ({
@@ -64,8 +64,8 @@ async function noticesFor({ connection }: Reach, subscriber: string) {
 
 /** Staff do not call the subscribers' service, so their receipt is assembled from the log. It is verified like a subscriber's. */
 async function receiptFromLog({ connection }: Reach, wanted: WantedReport, genesis: Genesis) {
-  const reports = await reportsAt(connection);
-  const { leaf, confirmedLeaf, number } = await recordWanted(reports, wanted);
+  const reports = await clusterReportSource(connection);
+  const { leaf, confirmedLeaf, number } = await findReportRecord(reports, wanted);
   if (confirmedLeaf === null)
     throw new Refusal('NOT_FOUND', 'a report has a receipt once a second site has confirmed it');
   const log = new LogReader(connection);
@@ -73,10 +73,10 @@ async function receiptFromLog({ connection }: Reach, wanted: WantedReport, genes
   const receipt = encodeReportReceipt({
     checkpoint: note,
     members: members.length === 0 ? undefined : decodeMembershipSteps(members),
-    report: await provenLeaf(log, leaf, checkpointIn(note)),
-    confirmation: await provenLeaf(log, confirmedLeaf, checkpointIn(note)),
+    report: await fetchProvenLeaf(log, leaf, checkpointIn(note)),
+    confirmation: await fetchProvenLeaf(log, confirmedLeaf, checkpointIn(note)),
   });
-  const { contents } = await fromLog(reports, wanted, { format: 'cbor' });
+  const { contents } = await reportFromLog(reports, wanted, { format: 'cbor' });
   requireSigned({ bytes: bytesIn(contents), receipt }, wanted, genesis);
   return { number, receipt };
 }
@@ -91,9 +91,9 @@ export const reportsPage = (genesis: Uint8Array | null): ConsolePage => ({
   module: 'view/reports/page.js',
   style: 'browser/records.css',
   routes: [
-    answering(listReports, (_asked, reach) => reportsFor(reach)),
-    answering(listNotices, (asked, reach) => noticesFor(reach, asked.text('subscriber'))),
-    serving(reportFile, async (asked, reach) => {
+    jsonHandler(listReports, (_asked, reach) => reportsFor(reach)),
+    jsonHandler(listNotices, (asked, reach) => noticesFor(reach, asked.text('subscriber'))),
+    fileHandler(reportFile, async (asked, reach) => {
       const { connection } = reach;
       const month = parseMonth(asked.text('month'));
       const format = formats.find((name) => name === asked.text('format'));
@@ -114,8 +114,8 @@ export const reportsPage = (genesis: Uint8Array | null): ConsolePage => ({
         return { name: `${fileNameOf(wanted, number, 'cbor')}.receipt`, bytes: receipt };
       }
       const { record, contents } = connection.isOfSubscriber
-        ? await fromNode(reach, wanted, { format, language }, trusted)
-        : await fromLog(await reportsAt(connection), wanted, { format, language });
+        ? await reportFromNode(reach, wanted, { format, language }, trusted)
+        : await reportFromLog(await clusterReportSource(connection), wanted, { format, language });
       return {
         name: fileNameOf(wanted, record.number, format),
         bytes: bytesIn(contents),

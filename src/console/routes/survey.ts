@@ -6,19 +6,19 @@ import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusR
 import { RpcError } from '../../wire/rpc-error.js';
 
 /** An unresponsive node delays every page by this long. */
-export const GLANCE_MS = 3_000;
+export const SURVEY_TIMEOUT_MS = 3_000;
 
 export type Status = GetStatusResponse__Output;
 export type Clock = GetClockResponse__Output;
 
-export interface Seen {
+export interface SurveyedNode {
   readonly node: string;
   readonly status: Status;
   readonly clock: Clock;
 }
 
 export interface Survey {
-  readonly seen: readonly Seen[];
+  readonly seen: readonly SurveyedNode[];
   readonly silent: readonly { readonly node: string; readonly error: RpcError }[];
   /** The leader's status, or else that of the node with the longest log. */
   readonly best: Status;
@@ -36,10 +36,10 @@ export const servesTime = ({ state }: Clock): boolean =>
 /** @throws RpcError if no node answers */
 export async function survey(connection: Connection): Promise<Survey> {
   const [statuses, clocks] = await Promise.all([
-    connection.callAll('GetStatus', {}, GLANCE_MS),
-    connection.callAll('GetClock', {}, GLANCE_MS),
+    connection.callAll('GetStatus', {}, SURVEY_TIMEOUT_MS),
+    connection.callAll('GetClock', {}, SURVEY_TIMEOUT_MS),
   ]);
-  const seen: Seen[] = [];
+  const seen: SurveyedNode[] = [];
   const silent: Survey['silent'][number][] = [];
   for (const [i, status] of statuses.entries()) {
     const clock = clocks[i];
@@ -49,7 +49,7 @@ export async function survey(connection: Connection): Promise<Survey> {
   }
   const found = surveyOf(seen, silent);
   // By default, calls go to the node that answered last. If that node is cut off, a renewed lease would seem to have ended.
-  connection.askFirst(found.bestNode);
+  connection.preferNode(found.bestNode);
   return found;
 }
 
@@ -57,7 +57,7 @@ export async function survey(connection: Connection): Promise<Survey> {
 export function surveyOf(seen: Survey['seen'], silent: Survey['silent']): Survey {
   const views = seen.toSorted((a, b) => Number(b.status.logSize) - Number(a.status.logSize));
   const newestTerm = Math.max(...views.map(({ status }) => Number(status.term)));
-  const leads = ({ status }: Seen): boolean =>
+  const leads = ({ status }: SurveyedNode): boolean =>
     status.role === 'RAFT_ROLE_LEADER' && Number(status.term) === newestTerm;
   const newest = views.find(leads) ?? views[0];
   if (newest === undefined)

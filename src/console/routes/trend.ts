@@ -2,7 +2,7 @@
 
 import type { Connection } from '../../operator/connection.js';
 import type { TrendStep__Output } from '../../wire/gen/taa/v1/TrendStep.js';
-import type { Given } from '../route.js';
+import type { RequestFields } from '../route.js';
 import type { Period } from '../view/plot.js';
 import { boundedSpan, DAY, MINUTE, type Window } from '../view/window.js';
 import { posixMs, taiOfMs } from './instants.js';
@@ -17,10 +17,13 @@ export const SLICE_DEADLINE_MS = 30_000;
 /** No cluster is older, and UTC has had whole leap seconds since long before. */
 const EARLIEST = Date.UTC(2001, 0, 1);
 
-export function periodOf(asked: Given<Window>, { now: tai, best }: Survey): { period: Period; now: number } {
+export function periodOf(
+  query: RequestFields<Window>,
+  { now: tai, best }: Survey,
+): { period: Period; now: number } {
   const now = tai === 0n ? Date.now() : posixMs(tai);
-  const span = boundedSpan(asked.number('span') || (best.laboratory ? 5 * MINUTE : DAY));
-  const to = Math.max(EARLIEST, Math.min(now, asked.number('end') || now));
+  const span = boundedSpan(query.number('span') || (best.laboratory ? 5 * MINUTE : DAY));
+  const to = Math.max(EARLIEST, Math.min(now, query.number('end') || now));
   return { period: { from: to - span, to }, now };
 }
 

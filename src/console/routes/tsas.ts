@@ -1,27 +1,27 @@
 /** The server side of the TSAs page. */
 
 import type { Connection } from '../../operator/connection.js';
-import { answering, ordering, Refusal, type ConsolePage, type Handler } from '../route.js';
+import { jsonHandler, orderHandler, Refusal, type ConsolePage, type Handler } from '../route.js';
 import * as api from '../view/tsas/api.js';
-import { pastOfDevice } from './device-past.js';
+import { readDeviceHistory } from './device-history.js';
 import { evidenceRoutes } from './evidence.js';
-import { clientOf, clientsAt, deviceOf } from './devices.js';
+import { clientOf, listClients, deviceOf } from './devices.js';
 import { label } from './instants.js';
-import { GLANCE_MS, survey } from './survey.js';
+import { SURVEY_TIMEOUT_MS, survey } from './survey.js';
 import { nameOf } from '../../operator/device-lookup.js';
 
 /** Unit: bytes. */
-const MOST_REASON = 256;
+const MAX_REASON_BYTES = 256;
 
-const orderOn = (route: typeof api.stop, command: 'stopClient' | 'releaseClient'): Handler =>
-  ordering(route, async (asked, { connection }) => {
-    const reason = asked.text('reason').trim();
-    if (reason === '' || Buffer.byteLength(reason) > MOST_REASON)
+const deviceOrderHandler = (route: typeof api.stop, command: 'stopClient' | 'releaseClient'): Handler =>
+  orderHandler(route, async (query, { connection }) => {
+    const reason = query.text('reason').trim();
+    if (reason === '' || Buffer.byteLength(reason) > MAX_REASON_BYTES)
       throw new Refusal(
         'MALFORMED_MESSAGE',
-        `a reason has 1 to ${MOST_REASON} bytes; a Japanese character takes 3`,
+        `a reason has 1 to ${MAX_REASON_BYTES} bytes; a Japanese character takes 3`,
       );
-    const client = await clientOf(connection, asked.text('device'));
+    const client = await clientOf(connection, query.text('device'));
     return {
       order: { command, device: client.device, reason },
       notes: [['this device is', `${nameOf(client)}, of subscriber ${client.subscriber}`]],
@@ -33,15 +33,15 @@ export const tsasPage = (genesis: Uint8Array | null): ConsolePage => ({
   title: { en: 'TSAs', ja: 'TSA' },
   module: 'view/tsas/page.js',
   routes: [
-    answering(api.devices, async (_asked, { connection }) => {
+    jsonHandler(api.devices, async (_query, { connection }) => {
       const found = await survey(connection);
-      return (await clientsAt(connection, found)).map((client) => deviceOf(client, found));
+      return (await listClients(connection, found)).map((client) => deviceOf(client, found));
     }),
-    answering(api.device, (asked, { connection }) => detailsOf(connection, asked.text('device'))),
-    answering(api.devicePast, (asked, { connection }) => pastOfDevice(asked, connection)),
+    jsonHandler(api.device, (query, { connection }) => detailsOf(connection, query.text('device'))),
+    jsonHandler(api.deviceHistory, (query, { connection }) => readDeviceHistory(query, connection)),
     ...evidenceRoutes(genesis),
-    orderOn(api.stop, 'stopClient'),
-    orderOn(api.release, 'releaseClient'),
+    deviceOrderHandler(api.stop, 'stopClient'),
+    deviceOrderHandler(api.release, 'releaseClient'),
   ],
 });
 
@@ -49,9 +49,9 @@ async function detailsOf(connection: Connection, device: string): Promise<api.De
   // Each node knows only its own sessions.
   const [found, sessions] = await Promise.all([
     survey(connection),
-    connection.callAll('ListClients', { device }, GLANCE_MS),
+    connection.callAll('ListClients', { device }, SURVEY_TIMEOUT_MS),
   ]);
-  connection.askFirst(found.bestNode);
+  connection.preferNode(found.bestNode);
   const client = await clientOf(connection, device);
   const { policy, stopReason, stopOrder, stopAcknowledged } = client;
   return {

@@ -1,35 +1,35 @@
 /** The API types shared by browser and server. Every request is a POST of flat JSON to /api/ plus the route's name. */
 
-import type { InBoth } from './language.js';
+import type { Bilingual } from './language.js';
 
 export const TOKEN_HEADER = 'x-console-token';
 
-export type Flat = Readonly<Record<string, string | number | boolean>>;
-export type Nothing = Readonly<Record<string, never>>;
+export type FlatJson = Readonly<Record<string, string | number | boolean>>;
+export type EmptyQuery = Readonly<Record<string, never>>;
 
-export interface Route<Asked extends Flat, Answer> {
+export interface Route<Asked extends FlatJson, Answer> {
   readonly name: string;
   /** Never set at run time; it only carries the request and answer types. */
-  readonly types?: (asked: Asked) => Answer;
+  readonly types?: (query: Asked) => Answer;
 }
 
-export const route = <Asked extends Flat, Answer>(name: string): Route<Asked, Answer> => ({ name });
+export const route = <Asked extends FlatJson, Answer>(name: string): Route<Asked, Answer> => ({ name });
 
 export interface EncodedFile {
   readonly name: string;
   readonly base64: string;
 }
 
-export const fileRoute = <Asked extends Flat>(name: string): Route<Asked, EncodedFile> => ({ name });
+export const fileRoute = <Asked extends FlatJson>(name: string): Route<Asked, EncodedFile> => ({ name });
 
-export interface Ordered {
+export interface OrderResult {
   /** The leaf of the order's record. */
   readonly leaf: number;
   /** The number of signatures still needed; 0 if the order took effect. */
   readonly missing: number;
 }
 
-export const orderRoute = <Asked extends Flat>(name: string): Route<Asked, Ordered> => ({ name });
+export const orderRoute = <Asked extends FlatJson>(name: string): Route<Asked, OrderResult> => ({ name });
 
 /** `closed` means that the console is no longer running; `stranger` means that it rejected the token. */
 export type FailureKind = 'unreachable' | 'denied' | 'failed' | 'closed' | 'stranger';
@@ -41,7 +41,7 @@ export interface Failure {
 }
 
 /** The error with which a failed API request rejects. */
-export class Failed extends Error {
+export class RequestFailed extends Error {
   readonly failure: Failure;
 
   constructor(failure: Failure) {
@@ -51,12 +51,14 @@ export class Failed extends Error {
 }
 
 export const failureOf = (error: unknown): Failure =>
-  error instanceof Failed ? error.failure : { kind: 'failed', code: 'INTERNAL', message: String(error) };
+  error instanceof RequestFailed
+    ? error.failure
+    : { kind: 'failed', code: 'INTERNAL', message: String(error) };
 
 export interface PageEntry {
   /** As in the address: #/overview. */
   readonly id: string;
-  readonly title: InBoth<string>;
+  readonly title: Bilingual<string>;
   /** The page's module, relative to src/console. It exports `open(visit)`. */
   readonly module: string;
   readonly style?: string;
@@ -71,4 +73,4 @@ export interface Session {
   readonly pages: readonly PageEntry[];
 }
 
-export const session = route<Nothing, Session>('session');
+export const session = route<EmptyQuery, Session>('session');

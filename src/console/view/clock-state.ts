@@ -1,8 +1,8 @@
 /** A node's clock as several pages show it. */
 
 import type { Tag } from './html.js';
-import { inBoth, translated, type Language } from './language.js';
-import { badge } from './parts.js';
+import { bilingual, translate, type Language } from './language.js';
+import { badge } from './components.js';
 
 export interface ClockNow {
   /** As in docs/internals/clock.md: synchronised, holdover, … */
@@ -17,7 +17,7 @@ export interface ClockLimits {
   readonly stop: number;
 }
 
-const states = inBoth({
+const states = bilingual({
   en: {
     unsynchronised: 'Unsynchronised',
     acquiring: 'Acquiring',
@@ -38,7 +38,7 @@ const states = inBoth({
   },
 });
 
-export const stateText = (state: string, language: Language): string => translated(states[language], state);
+export const stateText = (state: string, language: Language): string => translate(states[language], state);
 
 export const stateBadge = (state: string, language: Language): Tag =>
   badge(

@@ -2,11 +2,11 @@
 
 import { length, signed } from './format.js';
 import type { Child, Tag } from './html.js';
-import { inBoth, type Language } from './language.js';
-import { badge, code, type Tone } from './parts.js';
+import { bilingual, type Language } from './language.js';
+import { badge, code, type Tone } from './components.js';
 
 /** States in which a TSA cannot issue, or may not be able to, and somebody has to act. The worst first. */
-export const troubledStates = [
+export const alertStates = [
   /** All of the TSA's keys were reported as stolen. */
   'compromised',
   'failed',
@@ -22,14 +22,14 @@ export const troubledStates = [
   /** The last known lease has ended, but the nodes that answer may have missed a newer one. */
   'outdated',
 ] as const;
-export type TroubledState = (typeof troubledStates)[number];
+export type AlertState = (typeof alertStates)[number];
 
 /** The worst first. `unknown`: the node is too old to tell of leases. */
-export const deviceStates = [...troubledStates, 'new', 'unknown', 'certified', 'audited'] as const;
+export const deviceStates = [...alertStates, 'new', 'unknown', 'certified', 'audited'] as const;
 export type DeviceState = (typeof deviceStates)[number];
 
-export const isTroubled = (state: DeviceState): state is TroubledState =>
-  troubledStates.some((troubled) => troubled === state);
+export const isAlertState = (state: DeviceState): state is AlertState =>
+  alertStates.some((troubled) => troubled === state);
 
 export interface Device {
   readonly id: string;
@@ -60,7 +60,7 @@ export const deviceTones: Readonly<Record<DeviceState, Tone>> = {
   audited: 'good',
 };
 
-export const deviceWords = inBoth<Readonly<Record<DeviceState, string>>>({
+export const deviceMessages = bilingual<Readonly<Record<DeviceState, string>>>({
   en: {
     compromised: 'Key stolen',
     failed: 'Failed',
@@ -92,7 +92,7 @@ export const deviceWords = inBoth<Readonly<Record<DeviceState, string>>>({
 });
 
 /** For each state, what happened and who must act. Subscribers are not shown the commands, which are for TAA staff. */
-const advice = inBoth<Readonly<Record<TroubledState, readonly [text: string, ...commands: string[]]>>>({
+const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...commands: string[]]>>>({
   en: {
     compromised: [
       'Every key of the TSA was reported as stolen and is refused for ever, so a release does not help. Its owner makes a new key, and the TAA registers it.',
@@ -159,13 +159,13 @@ const advice = inBoth<Readonly<Record<TroubledState, readonly [text: string, ...
   },
 });
 
-export function deviceAdvice(state: TroubledState, language: Language, isOfSubscriber: boolean): Child {
+export function deviceAdvice(state: AlertState, language: Language, isOfSubscriber: boolean): Child {
   const [text, ...commands] = advice[language][state];
   return [text, !isOfSubscriber && commands.map((command, i) => [i === 0 ? ' ' : ' → ', code(command)])];
 }
 
 export const deviceBadge = (state: DeviceState, language: Language): Tag =>
-  badge(deviceTones[state], deviceWords[language][state]);
+  badge(deviceTones[state], deviceMessages[language][state]);
 
 export const foundText = (found: Device['found']): string =>
   found === null ? '–' : `${signed((found.low + found.high) / 2)} ±${length((found.high - found.low) / 2)}`;

@@ -44,7 +44,7 @@ export function h(name: string, attributes: Attributes = {}, ...children: readon
 }
 
 /** Wraps untrusted text, so that its writing direction cannot affect the surrounding text. */
-export const theirs = (text: string): Tag => h('bdi', {}, text);
+export const untrustedText = (text: string): Tag => h('bdi', {}, text);
 
 export const textOf = (child: Child): string =>
   flat(child)

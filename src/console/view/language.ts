@@ -5,12 +5,14 @@ import type { Language } from '../../base/language.js';
 export const languages = ['en', 'ja'] as const;
 export type { Language };
 
-export type InBoth<Words> = Readonly<Record<Language, Words>>;
+export type Bilingual<Words> = Readonly<Record<Language, Words>>;
 
 /** Makes the compiler report a message that only one language has. */
-export const inBoth = <Words>(words: { readonly en: Words; readonly ja: NoInfer<Words> }): InBoth<Words> =>
-  words;
+export const bilingual = <Words>(messages: {
+  readonly en: Words;
+  readonly ja: NoInfer<Words>;
+}): Bilingual<Words> => messages;
 
 /** Translates a code from a node. An unknown code is shown unchanged. */
-export const translated = (words: Readonly<Record<string, string>>, word: string): string =>
-  (Object.hasOwn(words, word) ? words[word] : undefined) ?? word;
+export const translate = (messages: Readonly<Record<string, string>>, word: string): string =>
+  (Object.hasOwn(messages, word) ? messages[word] : undefined) ?? word;

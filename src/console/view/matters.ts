@@ -1,13 +1,13 @@
 /** Restrictions, compromises, doubts and incidents, as the overview, a TSA's page and the register list them. */
 
 import { time } from './format.js';
-import { h, theirs, type Child, type Tag } from './html.js';
-import { inBoth, type InBoth, type Language } from './language.js';
-import { badge, link, type Tone } from './parts.js';
+import { h, untrustedText, type Child, type Tag } from './html.js';
+import { bilingual, type Bilingual, type Language } from './language.js';
+import { badge, link, type Tone } from './components.js';
 
 /** Nothing here depends on the kind, so a kind that is added to src/authority/concerns appears by itself. */
 export interface Matter {
-  readonly title: InBoth<string>;
+  readonly title: Bilingual<string>;
   /** The number of an incident or a doubt. */
   readonly number: number | null;
   readonly devices: readonly { readonly id: string; readonly name: string }[];
@@ -22,7 +22,7 @@ export interface Matter {
   readonly status: 'open' | 'planned' | 'ended' | 'withdrawn';
 }
 
-const words = inBoth({
+const messages = bilingual({
   en: {
     number: (number: number) => ` (no. ${number})`,
     period: (since: Child, until: Child): Child => ['From ', since, ' to ', until],
@@ -48,15 +48,15 @@ const words = inBoth({
 const MOST_NAMED = 5;
 
 export function matterTitle({ title, number }: Matter, language: Language): Child {
-  return [theirs(title[language]), number !== null && words[language].number(number)];
+  return [untrustedText(title[language]), number !== null && messages[language].number(number)];
 }
 
 /** Whom it concerns, when, and why. */
 export function matterFacts({ devices, about, reason, since, until }: Matter, language: Language): Child {
-  const say = words[language];
+  const say = messages[language];
   const names = [
-    ...devices.map(({ id, name }) => link(theirs(name), 'tsas', { device: id })),
-    ...about.map(theirs),
+    ...devices.map(({ id, name }) => link(untrustedText(name), 'tsas', { device: id })),
+    ...about.map(untrustedText),
   ];
   const from = since === null ? say.unknown : time(since);
   return [
@@ -66,7 +66,7 @@ export function matterFacts({ devices, about, reason, since, until }: Matter, la
       ' · ',
     ],
     until === null ? say.since(from) : say.period(from, time(until)),
-    reason !== '' && [' · ', say.reason, theirs(reason)],
+    reason !== '' && [' · ', say.reason, untrustedText(reason)],
   ];
 }
 
@@ -83,7 +83,7 @@ export function matterItem(matter: Matter, language: Language): Tag {
         {},
         matterTitle(matter, language),
         (status === 'planned' || status === 'withdrawn') &&
-          h('span', { class: 'aside' }, words[language].statuses[status]),
+          h('span', { class: 'aside' }, messages[language].statuses[status]),
       ),
     ),
     h('p', {}, matterFacts(matter, language)),

@@ -33,13 +33,13 @@ export interface Plot {
   readonly onZoom: (period: Period) => void;
 }
 
-export type Key = readonly [
+export type LegendKey = readonly [
   ink: Ink,
   shape: 'band' | 'line' | 'dot' | 'rule' | 'dashes' | 'mark',
   text: string,
 ];
 
-export const legend = (keys: readonly Key[]): Tag =>
+export const legend = (keys: readonly LegendKey[]): Tag =>
   h(
     'p',
     { class: 'legend' },

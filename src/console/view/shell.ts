@@ -1,10 +1,10 @@
 /** The shell around every page: the masthead, and the banner for failed requests. */
 
 import type { Failure, Session } from './api.js';
-import { address, h, theirs, type Child, type Tag } from './html.js';
-import { languages, translated, type Language } from './language.js';
-import { banner, button } from './parts.js';
-import { shellWords } from './shell-words.js';
+import { address, h, untrustedText, type Child, type Tag } from './html.js';
+import { languages, translate, type Language } from './language.js';
+import { banner, button } from './components.js';
+import { shellMessages } from './shell-messages.js';
 
 export interface Masthead {
   readonly language: Language;
@@ -26,14 +26,14 @@ const icon = (...shapes: readonly Child[]): Tag =>
 
 export function masthead(shown: Masthead): Child {
   const { language, session } = shown;
-  const say = shellWords[language];
+  const say = shellMessages[language];
   return [
     h('button', { type: 'button', class: 'skip', onClick: shown.onSkip }, say.skip),
     h(
       'div',
       { class: 'brand' },
       icon(h('circle', { cx: 12, cy: 12, r: 9.5 }), h('path', { d: 'M12 6.5V12l3.5 2.5' })),
-      h('div', {}, h('strong', {}, say.product), session && h('span', {}, theirs(session.cluster))),
+      h('div', {}, h('strong', {}, say.product), session && h('span', {}, untrustedText(session.cluster))),
     ),
     session &&
       h(
@@ -47,8 +47,8 @@ export function masthead(shown: Masthead): Child {
       h(
         'div',
         { class: 'person' },
-        theirs(session.person),
-        h('span', {}, translated(say.roles, session.role)),
+        untrustedText(session.person),
+        h('span', {}, translate(say.roles, session.role)),
       ),
     preferences(shown),
   ];
@@ -62,7 +62,7 @@ const toggle = (label: string, isOn: boolean, onClick: () => void, path: string)
   );
 
 function preferences({ language, isDark, isPaused, onLanguage, onDark, onPause }: Masthead): Tag {
-  const say = shellWords[language];
+  const say = shellMessages[language];
   const choice = (lang: Language): Tag =>
     h(
       'button',
@@ -85,14 +85,14 @@ export function failureBanner(
   asOf: string | null = null,
   onRetry: (() => void) | null = null,
 ): Tag {
-  const say = shellWords[language];
+  const say = shellMessages[language];
   const { title, remedy } = say.failures[kind];
   const sentences = [remedy, asOf === null ? '' : say.asOf(asOf)].join(' ').trim();
   return banner(
     kind === 'unreachable' || kind === 'failed' ? 'bad' : 'warn',
     title,
     sentences !== '' && h('p', {}, sentences),
-    message !== '' && h('p', { class: 'note', lang: 'en' }, theirs(message)),
+    message !== '' && h('p', { class: 'note', lang: 'en' }, untrustedText(message)),
     onRetry !== null && kind === 'failed' && button(say.retry, onRetry),
   );
 }

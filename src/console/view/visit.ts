@@ -1,6 +1,6 @@
 /** The services that the shell offers a page. A visit ends when the URL or the language changes, which aborts its requests. */
 
-import type { EncodedFile, Flat, Ordered, Route, Session } from './api.js';
+import type { EncodedFile, FlatJson, OrderResult, Route, Session } from './api.js';
 import type { Child, Params } from './html.js';
 import type { Language } from './language.js';
 
@@ -18,26 +18,29 @@ export interface OrderDialog {
   readonly action: string;
   /** Label of the field for a reason, if the order has one. */
   readonly reason?: string;
-  readonly send: (reason: string) => Promise<Ordered>;
+  readonly send: (reason: string) => Promise<OrderResult>;
 }
 
 export interface Visit {
   readonly language: Language;
   readonly session: Session;
   readonly params: Readonly<Record<string, string | undefined>>;
-  ask<Asked extends Flat, Answer>(route: Route<Asked, Answer>, asked: NoInfer<Asked>): Promise<Answer>;
+  request<Asked extends FlatJson, Answer>(
+    route: Route<Asked, Answer>,
+    query: NoInfer<Asked>,
+  ): Promise<Answer>;
   /**
    * Loads and renders the page. If loading fails, the last view stays and is marked as stale.
    * @param everyMs the pause between loads while the page is visible; null to load once
    */
   live<Value>(load: () => Promise<Value>, view: (value: Value) => Child, everyMs: number | null): Live;
   /** Downloads a file, or says why not. */
-  save<Asked extends Flat>(route: Route<Asked, EncodedFile>, asked: NoInfer<Asked>): void;
+  save<Asked extends FlatJson>(route: Route<Asked, EncodedFile>, query: NoInfer<Asked>): void;
   /** Resolves when the dialog is closed, whatever became of the order. */
   order(dialog: OrderDialog): Promise<void>;
   go(page: string, params?: Params): void;
   /** Updates the URL without navigating, so that a reload restores the same view. */
-  remember(params: Params): void;
+  replaceParams(params: Params): void;
   /** Shows a toast for a few seconds, which screen readers also announce. */
   announce(text: Child): void;
   /** Shows a toast if the promise rejects. */

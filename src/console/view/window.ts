@@ -19,7 +19,7 @@ export type Window = {
 export const boundedSpan = (ms: number): number => Math.min(YEAR, Math.max(SECOND, Math.round(ms)));
 
 /** Parses a window from untrusted URL parameters. */
-export function windowIn(params: Readonly<Record<string, string | undefined>>): Window {
+export function parseWindow(params: Readonly<Record<string, string | undefined>>): Window {
   const whole = (name: string): number => (/^\d{1,13}$/.test(params[name] ?? '') ? Number(params[name]) : 0);
   return { span: whole('span') && boundedSpan(whole('span')), end: whole('end') };
 }
@@ -38,7 +38,7 @@ export function windowOf({ from, to }: Period, now: number): Window {
  * A window that ends now still does so after zooming.
  * @param factor above 1 zooms out
  */
-export function zoomed({ from, to }: Period, factor: number, now: number): Window {
+export function zoomWindow({ from, to }: Period, factor: number, now: number): Window {
   const more = ((to - from) * (factor - 1)) / 2;
   return to >= now
     ? { span: boundedSpan((to - from) * factor), end: 0 }
@@ -46,5 +46,5 @@ export function zoomed({ from, to }: Period, factor: number, now: number): Windo
 }
 
 /** @param part the distance as a fraction of the window's length; positive is later */
-export const moved = ({ from, to }: Period, part: number, now: number): Window =>
+export const moveWindow = ({ from, to }: Period, part: number, now: number): Window =>
   windowOf({ from: from + (to - from) * part, to: to + (to - from) * part }, now);

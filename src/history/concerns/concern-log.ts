@@ -4,7 +4,7 @@ import { concernKinds, concernsOfRecord, type ConcernKind } from '../../authorit
 import type { RecordType } from '../../authority/records.js';
 import type { CborMap } from '../../base/cbor.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
-import type { Concern, ConcernReader, Tracked } from './concern.js';
+import type { Concern, ConcernReader, TrackedConcern } from './concern.js';
 import { Stops, SuspendedKeys } from './devices.js';
 import { Doubts, StolenKeys, type DoubtScope } from './evidence.js';
 import { Incidents } from './incidents.js';
@@ -64,7 +64,7 @@ export class ConcernLog {
     return found.sort((a, b) => a.leaf - b.leaf);
   }
 
-  #isOf(subscriber: string, { device, audience, until }: Tracked): boolean {
+  #isOf(subscriber: string, { device, audience, until }: TrackedConcern): boolean {
     if (device !== '') return this.#owners.get(device) === subscriber;
     if (audience !== 'all') return audience.includes(subscriber);
     // A concern that ended before a subscriber's first device was registered does not apply to that subscriber.

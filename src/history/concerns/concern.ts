@@ -36,7 +36,7 @@ export interface Concern {
  * The mutable form of a concern, used while the log is read. A concern that names a device belongs to that device's subscriber, whatever
  * `audience` says.
  */
-export type Tracked = { -readonly [K in Exclude<keyof Concern, 'kind'>]: Concern[K] } & {
+export type TrackedConcern = { -readonly [K in Exclude<keyof Concern, 'kind'>]: Concern[K] } & {
   audience: readonly string[] | 'all';
 };
 
@@ -50,14 +50,14 @@ export interface LogRecord {
 /** Follows the concerns of one kind. It is given the records that the table lists for that kind, in the order of the log. */
 export interface ConcernReader {
   add(record: LogRecord): void;
-  all(): Iterable<Tracked>;
+  all(): Iterable<TrackedConcern>;
 }
 
 /** An open concern that begins with this record. */
-export const begunBy = (
+export const beginConcern = (
   { leaf, time }: Pick<LogRecord, 'leaf' | 'time'>,
-  more: Partial<Tracked>,
-): Tracked => ({
+  more: Partial<TrackedConcern>,
+): TrackedConcern => ({
   leaf,
   audience: 'all',
   device: '',
@@ -75,7 +75,7 @@ export const begunBy = (
   ...more,
 });
 
-export function end(concern: Tracked | undefined, time: TaiNs): void {
+export function endConcern(concern: TrackedConcern | undefined, time: TaiNs): void {
   if (concern === undefined || concern.until !== null) return;
   concern.until = time;
   concern.open = false;

@@ -3,11 +3,17 @@
 import { hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
-import { begunBy, end, type ConcernReader, type LogRecord, type Tracked } from './concern.js';
+import {
+  beginConcern,
+  endConcern,
+  type ConcernReader,
+  type LogRecord,
+  type TrackedConcern,
+} from './concern.js';
 import { fieldsOf, strictFieldsOf } from '../../authority/records/index.js';
 
 /** The time from which a delayed stop was certainly in force; null if it was recorded at once or the time is unknown. */
-export function carriedOut(stop: CborMap): TaiNs | null {
+export function stopEffectiveTime(stop: CborMap): TaiNs | null {
   const { happened } = fieldsOf('stopOrder', stop);
   const [earliest, latest] = [happened?.earliest, happened?.latest];
   return earliest === undefined || latest === undefined || earliest <= 0n ? null : taiNs(latest);
@@ -16,8 +22,8 @@ export function carriedOut(stop: CborMap): TaiNs | null {
 /** Stops and holds are both recorded as `stopOrder`. A stop caused by a service interruption counts as part of that interruption. */
 export class Stops implements ConcernReader {
   readonly #wanted: 'stop' | 'hold';
-  readonly #byLeaf = new Map<number, Tracked>();
-  readonly #standing = new Map<string, Tracked>();
+  readonly #byLeaf = new Map<number, TrackedConcern>();
+  readonly #standing = new Map<string, TrackedConcern>();
 
   constructor(wanted: 'stop' | 'hold') {
     this.#wanted = wanted;
@@ -33,7 +39,7 @@ export class Stops implements ConcernReader {
       type === 'holdRelease'
         ? strictFieldsOf(type, map, leaf).devices
         : [strictFieldsOf('stopRelease', map, leaf).device];
-    for (const device of devices) end(this.#standing.get(device), time);
+    for (const device of devices) endConcern(this.#standing.get(device), time);
   }
 
   #ordered(record: LogRecord): void {
@@ -41,7 +47,7 @@ export class Stops implements ConcernReader {
     const fields = strictFieldsOf('stopOrder', map, leaf);
     const kind = fields.has('recovery') ? 'hold' : fields.has('service') ? null : 'stop';
     if (kind !== this.#wanted) return;
-    const since = carriedOut(map) ?? time;
+    const since = stopEffectiveTime(map) ?? time;
     const known = this.#byLeaf.get(fields.extends ?? -1);
     if (known !== undefined) {
       // Some node had carried out the order before it could be recorded.
@@ -50,43 +56,43 @@ export class Stops implements ConcernReader {
     }
     const device = fields.device;
     // A second recovery may hold a device that is still held by the first.
-    end(this.#standing.get(device), since);
-    const stop = begunBy(record, { device, since, reason: kind === 'stop' ? fields.reason : '' });
+    endConcern(this.#standing.get(device), since);
+    const stop = beginConcern(record, { device, since, reason: kind === 'stop' ? fields.reason : '' });
     this.#byLeaf.set(leaf, stop);
     this.#standing.set(device, stop);
   }
 
-  all(): Iterable<Tracked> {
+  all(): Iterable<TrackedConcern> {
     return this.#byLeaf.values();
   }
 }
 
 /** A suspension ends when the key is restored, or reported as stolen. */
 export class SuspendedKeys implements ConcernReader {
-  readonly #all: Tracked[] = [];
+  readonly #all: TrackedConcern[] = [];
   /** By device, then by key. */
-  readonly #standing = new Map<string, Map<string, Tracked>>();
+  readonly #standing = new Map<string, Map<string, TrackedConcern>>();
 
   add(record: LogRecord): void {
     const { type, time, leaf, map } = record;
     const fields = strictFieldsOf('credential', map, leaf);
     const { device } = fields;
-    const keys = this.#standing.get(device) ?? new Map<string, Tracked>();
+    const keys = this.#standing.get(device) ?? new Map<string, TrackedConcern>();
     if (type === 'deregistration') {
-      for (const suspension of keys.values()) end(suspension, time);
+      for (const suspension of keys.values()) endConcern(suspension, time);
       return;
     }
     const key = hexOf(fields.spki);
     if (fields.change !== 'suspended') {
-      end(keys.get(key), time);
+      endConcern(keys.get(key), time);
       return;
     }
-    const suspension = begunBy(record, { device, reason: fields.reason ?? '' });
+    const suspension = beginConcern(record, { device, reason: fields.reason ?? '' });
     this.#all.push(suspension);
     this.#standing.set(device, keys.set(key, suspension));
   }
 
-  all(): Iterable<Tracked> {
+  all(): Iterable<TrackedConcern> {
     return this.#all;
   }
 }

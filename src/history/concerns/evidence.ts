@@ -4,7 +4,7 @@ import { hexOf } from '../../base/bytes.js';
 import { taiNs } from '../../time/types.js';
 import { isWithdrawn, type Doubt } from '../../verify/doubts/doubt.js';
 import { DoubtsInLog } from '../../verify/doubts/doubts-in-log.js';
-import { begunBy, type ConcernReader, type LogRecord, type Tracked } from './concern.js';
+import { beginConcern, type ConcernReader, type LogRecord, type TrackedConcern } from './concern.js';
 import { recordAs, strictFieldsOf } from '../../authority/records/index.js';
 
 /**
@@ -42,7 +42,7 @@ export class Doubts implements ConcernReader {
   }
 
   /** Returns one concern for each device that a doubt names, so that no subscriber learns of another's devices. */
-  all(): readonly Tracked[] {
+  all(): readonly TrackedConcern[] {
     return this.list
       .filter(({ node }) => !this.#witnesses.has(node))
       .flatMap((doubt) => {
@@ -54,7 +54,7 @@ export class Doubts implements ConcernReader {
         ];
         const said = { number: id, cause, node, since, until, open: !withdrawn, withdrawn, revised };
         return (devices.length === 0 ? [''] : devices).map((device) =>
-          begunBy({ leaf: id, time: reported }, { ...said, device }),
+          beginConcern({ leaf: id, time: reported }, { ...said, device }),
         );
       });
   }
@@ -64,7 +64,7 @@ export class Doubts implements ConcernReader {
 export class StolenKeys implements ConcernReader {
   readonly #doubts: Doubts;
   /** Stolen keys that devices and nodes were using. Only a doubt says which unit had a key, or which node had it earlier. */
-  readonly #refused: { readonly key: string; readonly concern: Tracked }[] = [];
+  readonly #refused: { readonly key: string; readonly concern: TrackedConcern }[] = [];
   /** By the leaf of the report. */
   readonly #reasons = new Map<number, string>();
 
@@ -80,8 +80,8 @@ export class StolenKeys implements ConcernReader {
     const key = hexOf(fields.spki);
     const since = fields.since === undefined ? null : taiNs(fields.since);
     const first = { leaf: credential?.extends ?? leaf, time };
-    const refuse = (whose: Partial<Tracked>): void =>
-      void this.#refused.push({ key, concern: begunBy(first, { since, ...whose }) });
+    const refuse = (whose: Partial<TrackedConcern>): void =>
+      void this.#refused.push({ key, concern: beginConcern(first, { since, ...whose }) });
     this.#reasons.set(leaf, fields.reason);
     if (credential !== null) {
       refuse({ cause: 'deviceKey', device: credential.device });
@@ -92,7 +92,7 @@ export class StolenKeys implements ConcernReader {
     if (fields.issuing === true) refuse({ cause: 'nodeKey', node: fields.holder ?? '' });
   }
 
-  all(): readonly Tracked[] {
+  all(): readonly TrackedConcern[] {
     const ofDoubts = this.#doubts.all().filter(({ cause }) => cause.endsWith('Key'));
     const byReport = new Map(
       [...this.#refused.map(({ concern }) => concern), ...ofDoubts].map((concern) => [

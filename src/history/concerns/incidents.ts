@@ -3,7 +3,13 @@
 import { EVERYBODY } from '../../register/entry.js';
 import type { IncidentCause } from '../../register/incidents.js';
 import { taiNs } from '../../time/types.js';
-import { begunBy, end, type ConcernReader, type LogRecord, type Tracked } from './concern.js';
+import {
+  beginConcern,
+  endConcern,
+  type ConcernReader,
+  type LogRecord,
+  type TrackedConcern,
+} from './concern.js';
 import { strictFieldsOf, type StrictRecord } from '../../authority/records/index.js';
 
 type Extent = Partial<Pick<StrictRecord<'entryChanged'>['change'], 'since' | 'subscribers' | 'sites'>>;
@@ -12,7 +18,7 @@ type Extent = Partial<Pick<StrictRecord<'entryChanged'>['change'], 'since' | 'su
 const announcedToAll: readonly string[] = ['emergencyStop', 'clockOutOfTolerance'] satisfies IncidentCause[];
 
 export class Incidents implements ConcernReader {
-  readonly #byNumber = new Map<number, Tracked>();
+  readonly #byNumber = new Map<number, TrackedConcern>();
 
   add(record: LogRecord): void {
     const { type, leaf, time, map } = record;
@@ -34,23 +40,23 @@ export class Incidents implements ConcernReader {
         change(known, strictFieldsOf(type, map, leaf).change, leaf);
         return;
       }
-      end(known, time);
+      endConcern(known, time);
       if (fields.outcome === 'mistaken') [known.withdrawn, known.revised] = [true, leaf];
     }
   }
 
   #open(record: LogRecord, number: number, cause: string, named: Extent): void {
-    const incident = begunBy(record, { number, cause, audience: [] });
+    const incident = beginConcern(record, { number, cause, audience: [] });
     change(incident, named, record.leaf);
     this.#byNumber.set(number, incident);
   }
 
-  all(): Iterable<Tracked> {
+  all(): Iterable<TrackedConcern> {
     return this.#byNumber.values();
   }
 }
 
-function change(incident: Tracked, { since, subscribers, sites }: Extent, leaf: number): void {
+function change(incident: TrackedConcern, { since, subscribers, sites }: Extent, leaf: number): void {
   if (since !== undefined) incident.since = taiNs(since ?? incident.reported);
   // A subscriber that was named cannot be removed again, so an empty list changes nothing.
   if (subscribers !== undefined && subscribers.length > 0)

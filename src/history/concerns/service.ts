@@ -1,7 +1,13 @@
 /** Concerns about the service as a whole: interruptions, termination, and the loss of records. */
 
 import { taiNs } from '../../time/types.js';
-import { begunBy, end, type ConcernReader, type LogRecord, type Tracked } from './concern.js';
+import {
+  beginConcern,
+  endConcern,
+  type ConcernReader,
+  type LogRecord,
+  type TrackedConcern,
+} from './concern.js';
 import { strictFieldsOf } from '../../authority/records/index.js';
 
 type ServiceKind = 'emergency' | 'interruption' | 'termination';
@@ -9,7 +15,7 @@ type ServiceKind = 'emergency' | 'interruption' | 'termination';
 export class Interruptions implements ConcernReader {
   readonly #wanted: ServiceKind;
   /** By the leaf of the order. */
-  readonly #all = new Map<number, Tracked>();
+  readonly #all = new Map<number, TrackedConcern>();
 
   constructor(wanted: ServiceKind) {
     this.#wanted = wanted;
@@ -25,7 +31,7 @@ export class Interruptions implements ConcernReader {
     if (known === undefined) return;
     if (type === 'interruption') {
       if (strictFieldsOf(type, map, leaf).change === 'began') known.open = true;
-      else end(known, time);
+      else endConcern(known, time);
     } else if (!known.open) {
       // It was called off before it began.
       [known.until, known.withdrawn, known.revised] = [known.since, true, leaf];
@@ -39,7 +45,7 @@ export class Interruptions implements ConcernReader {
     const kind = type === 'serviceTerminated' ? 'termination' : from === null ? 'emergency' : 'interruption';
     if (kind !== this.#wanted) return;
     const { of, name } = fields.scope;
-    const concern = begunBy(record, {
+    const concern = beginConcern(record, {
       audience: of === 'subscriber' ? [name] : 'all',
       device: of === 'device' ? name : '',
       site: of === 'site' ? name : '',
@@ -50,23 +56,23 @@ export class Interruptions implements ConcernReader {
     this.#all.set(leaf, concern);
   }
 
-  all(): Iterable<Tracked> {
+  all(): Iterable<TrackedConcern> {
     return this.#all.values();
   }
 }
 
 /** The period between the last surviving record and a recovery. Before version 7 of the state machine the record does not say it. */
 export class LostRecords implements ConcernReader {
-  readonly #all: Tracked[] = [];
+  readonly #all: TrackedConcern[] = [];
 
   add(record: LogRecord): void {
     const fields = strictFieldsOf('recovery', record.map, record.leaf);
     if (fields.at === undefined) return;
     const at = taiNs(fields.at);
-    this.#all.push(begunBy(record, { until: at, reported: at, open: false }));
+    this.#all.push(beginConcern(record, { until: at, reported: at, open: false }));
   }
 
-  all(): Iterable<Tracked> {
+  all(): Iterable<TrackedConcern> {
     return this.#all;
   }
 }

@@ -3,8 +3,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Authority } from '../../authority/api.js';
 import { equalBytes } from '../../base/bytes.js';
-import type { LogDoor } from '../../rpc/backend.js';
-import type { DoubtSource } from '../../rpc/doubts.js';
+import type { LogBackend } from '../../rpc/backend.js';
+import type { DoubtsBackend } from '../../rpc/doubts.js';
 import { DOUBTS_VERSION, type KnownDoubts } from '../../verify/doubts/causes.js';
 import { doubtsFileOf } from '../../verify/doubts/file.js';
 import { decodeDoubtLists, DoubtTree } from '../../verify/doubts/lists.js';
@@ -27,12 +27,12 @@ interface Outcome {
 
 interface Node {
   readonly authority: Pick<Authority, 'doubts' | 'device' | 'stateMachineVersion'>;
-  readonly testimony: { doubtRoot(done: (outcome: Outcome) => void): void };
+  readonly nodeCommands: { doubtRoot(done: (outcome: Outcome) => void): void };
 }
 
-export class ServedDoubts implements DoubtSource {
+export class NodeDoubtsBackend implements DoubtsBackend {
   readonly #node: Node;
-  readonly #log: Pick<LogDoor, 'checkpoint' | 'inclusionProof' | 'body'>;
+  readonly #log: Pick<LogBackend, 'checkpoint' | 'inclusionProof' | 'body'>;
   /** Building the tree for thousands of devices takes tens of milliseconds, and most roots repeat the one before. */
   #cached: { readonly lists: Uint8Array; readonly tree: DoubtTree } | null = null;
   readonly #monotonicMs: () => number;
@@ -43,7 +43,7 @@ export class ServedDoubts implements DoubtSource {
 
   constructor(
     node: Node,
-    log: Pick<LogDoor, 'checkpoint' | 'inclusionProof' | 'body'>,
+    log: Pick<LogBackend, 'checkpoint' | 'inclusionProof' | 'body'>,
     monotonicMs = (): number => performance.now(),
   ) {
     this.#node = node;
@@ -82,7 +82,7 @@ export class ServedDoubts implements DoubtSource {
 
   /** Never rejects. Without a quorum the last root is served, and the file says how old it is. */
   async #renew(): Promise<void> {
-    const { status } = await new Promise<Outcome>((resolve) => this.#node.testimony.doubtRoot(resolve));
+    const { status } = await new Promise<Outcome>((resolve) => this.#node.nodeCommands.doubtRoot(resolve));
     if (status === 'accepted') this.#renewedMs = this.#monotonicMs();
   }
 

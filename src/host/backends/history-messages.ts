@@ -1,24 +1,24 @@
 /** The messages between a node and the worker thread that maintains its history index. */
 
 import type { ClockSum } from '../../history/clock-sums.js';
-import type { AuditAnswer, AuditQuestion } from '../../history/past-audits.js';
-import type { ClockQuestion } from '../../history/past-clocks.js';
-import type { RecordAnswer, RecordQuestion } from '../../history/past-records.js';
-import type { TrendQuestion, TrendStep } from '../../history/trend.js';
+import type { AuditAnswer, AuditQuery } from '../../history/past-audits.js';
+import type { ClockQuery } from '../../history/past-clocks.js';
+import type { RecordAnswer, RecordQuery } from '../../history/past-records.js';
+import type { TrendQuery, TrendStep } from '../../history/trend.js';
 
-export type HistoryQuestion =
-  | { readonly kind: 'audits'; readonly audits: AuditQuestion; readonly size: number }
+export type HistoryQuery =
+  | { readonly kind: 'audits'; readonly audits: AuditQuery; readonly size: number }
   /** Audits as decoded rows, for use inside this node. */
-  | { readonly kind: 'rows'; readonly audits: AuditQuestion }
-  | { readonly kind: 'records'; readonly records: RecordQuestion }
-  | { readonly kind: 'clocks'; readonly clocks: ClockQuestion }
-  | { readonly kind: 'trend'; readonly trend: TrendQuestion };
+  | { readonly kind: 'rows'; readonly audits: AuditQuery }
+  | { readonly kind: 'records'; readonly records: RecordQuery }
+  | { readonly kind: 'clocks'; readonly clocks: ClockQuery }
+  | { readonly kind: 'trend'; readonly trend: TrendQuery };
 
 /** Null if the worker needs more bundles first. An `audits` query is answered with an encoded ListAuditsResponse. */
 export type HistoryAnswer =
   Uint8Array | AuditAnswer | RecordAnswer | readonly ClockSum[] | readonly TrendStep[] | null;
 
-export type ToHistory =
+export type ToHistoryWorker =
   /** The requested bundle: encoded, or in the form that the ledger's database stores. */
   | { readonly kind: 'bundle'; readonly index: number; readonly bytes: Uint8Array; readonly stored: boolean }
   /** Discard the index files, because they belong to another log. */
@@ -26,7 +26,7 @@ export type ToHistory =
   | {
       readonly kind: 'ask';
       readonly id: number;
-      readonly question: HistoryQuestion;
+      readonly question: HistoryQuery;
       /** The leaves after the last bundle that the worker received, encoded as a bundle. */
       readonly rest: Uint8Array;
       /** Index of the first leaf in `rest`. */
@@ -34,7 +34,7 @@ export type ToHistory =
     };
 
 /** The worker's request for the next bundle, sent at its start, after each bundle and after `forget`. */
-export interface Wanted {
+export interface BundleRequest {
   readonly kind: 'wants';
   readonly leaf: number;
   /** The last leaf in the index files, and its hash; null if there are no files. */
@@ -43,7 +43,7 @@ export interface Wanted {
   readonly problem: string | null;
 }
 
-export type FromHistory =
-  | Wanted
+export type FromHistoryWorker =
+  | BundleRequest
   | { readonly kind: 'answer'; readonly id: number; readonly answer: HistoryAnswer }
   | { readonly kind: 'failed'; readonly id: number; readonly problem: string };

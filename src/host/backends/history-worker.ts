@@ -5,76 +5,76 @@
 
 import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
-import { auditsIn, eachAuditIn } from '../../history/past-audits.js';
-import { clocksIn } from '../../history/past-clocks.js';
-import { recordsIn } from '../../history/past-records.js';
-import type { Stretch } from '../../history/stretch.js';
-import { trendIn } from '../../history/trend.js';
+import { queryAudits, forEachAudit } from '../../history/past-audits.js';
+import { queryClocks } from '../../history/past-clocks.js';
+import { queryRecords } from '../../history/past-records.js';
+import type { Segment } from '../../history/segment.js';
+import { queryTrend } from '../../history/trend.js';
 import { decodeBundle } from '../../audit/tiles.js';
 import { History } from '../../store/history-files/history.js';
 import { storedBundle } from '../../store/ledger/values.js';
 import { encodePastAudits } from '../../wire/past-audits.js';
-import type { FromHistory, HistoryQuestion, ToHistory } from './history-messages.js';
+import type { FromHistoryWorker, HistoryQuery, ToHistoryWorker } from './history-messages.js';
 
 /** A lower priority than the node's other threads, but not so low that queries starve under load. */
 const NICE = 5;
 
 const history = new History(workerData as string);
 
-const say = (message: FromHistory, given: ArrayBuffer[] = []): void =>
-  parentPort?.postMessage(message, given);
+const post = (message: FromHistoryWorker, transfer: ArrayBuffer[] = []): void =>
+  parentPort?.postMessage(message, transfer);
 
-function want(problem: string | null = null): void {
+function requestNextBundle(problem: string | null = null): void {
   const { wanted, newest } = history;
   const kept = newest === null ? null : { leaf: newest.end - 1, hash: newest.lastHash };
-  say({ kind: 'wants', leaf: wanted, kept, problem });
+  post({ kind: 'wants', leaf: wanted, kept, problem });
 }
 
-function take({ index, bytes, stored }: Extract<ToHistory, { kind: 'bundle' }>): void {
+function indexBundle({ index, bytes, stored }: Extract<ToHistoryWorker, { kind: 'bundle' }>): void {
   const leaves = stored ? storedBundle(index, bytes) : decodeBundle(bytes);
   if (leaves === null) throw new Error(`bundle ${index} of the ledger is damaged`);
   history.add(leaves);
 }
 
-function answer({ rest, from, question }: Extract<ToHistory, { kind: 'ask' }>) {
+function answer({ rest, from, question }: Extract<ToHistoryWorker, { kind: 'ask' }>) {
   return from === history.wanted
-    ? history.ask(decodeBundle(rest) ?? [], (stretches) => answerOf(stretches, question))
+    ? history.query(decodeBundle(rest) ?? [], (segments) => answerOf(segments, question))
     : null;
 }
 
-function answerOf(stretches: readonly Stretch[], question: HistoryQuestion) {
-  switch (question.kind) {
+function answerOf(segments: readonly Segment[], query: HistoryQuery) {
+  switch (query.kind) {
     case 'audits':
-      return encodePastAudits(question.size, (found) => eachAuditIn(stretches, question.audits, found));
+      return encodePastAudits(query.size, (found) => forEachAudit(segments, query.audits, found));
     case 'rows':
-      return auditsIn(stretches, question.audits);
+      return queryAudits(segments, query.audits);
     case 'records':
-      return recordsIn(stretches, question.records);
+      return queryRecords(segments, query.records);
     case 'clocks':
-      return clocksIn(stretches, question.clocks);
+      return queryClocks(segments, query.clocks);
     case 'trend':
-      return trendIn(stretches, question.trend);
+      return queryTrend(segments, query.trend);
   }
 }
 
-function receive(message: ToHistory): void {
+function receive(message: ToHistoryWorker): void {
   switch (message.kind) {
     case 'bundle':
-      take(message);
-      want();
+      indexBundle(message);
+      requestNextBundle();
       return;
     case 'forget':
-      history.forget();
-      want();
+      history.reset();
+      requestNextBundle();
       return;
     case 'ask': {
       const found = answer(message);
-      say(
+      post(
         { kind: 'answer', id: message.id, answer: found },
         found instanceof Uint8Array ? [found.buffer as ArrayBuffer] : [],
       );
       // The query found a damaged file, whose bundles must be indexed again.
-      if (found === null) want();
+      if (found === null) requestNextBundle();
     }
   }
 }
@@ -84,13 +84,13 @@ try {
 } catch {
   // Not permitted: the thread keeps its normal priority.
 }
-parentPort?.on('message', (message: ToHistory) => {
+parentPort?.on('message', (message: ToHistoryWorker) => {
   try {
     receive(message);
   } catch (error) {
     const problem = error instanceof Error ? error.message : String(error);
-    if (message.kind === 'ask') say({ kind: 'failed', id: message.id, problem });
-    else want(problem);
+    if (message.kind === 'ask') post({ kind: 'failed', id: message.id, problem });
+    else requestNextBundle(problem);
   }
 });
-want();
+requestNextBundle();

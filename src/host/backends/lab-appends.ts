@@ -4,21 +4,21 @@
  */
 
 import { MAX_LAB_ITEMS } from '../../authority/commands/node-commands.js';
-import type { LabDoor } from '../../rpc/backend.js';
+import type { LabBackend } from '../../rpc/backend.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import { isErrorReason } from '../../wire/reasons.js';
 
 /** A batch takes no further request beyond this many bytes of records. */
 const MAX_COMMAND_BYTES = 1 << 20;
 
-type Answer = Parameters<Parameters<LabDoor['append']>[1]>[0];
+type Answer = Parameters<Parameters<LabBackend['append']>[1]>[0];
 
 interface Request {
   readonly records: readonly Uint8Array[];
   readonly done: (answer: Answer) => void;
 }
 
-export class LabAppends implements LabDoor {
+export class LabAppendBatcher implements LabBackend {
   readonly #submit: (items: readonly Uint8Array[], done: (result: CommandResult) => void) => void;
   readonly #atEndOfTurn: (task: () => void) => void;
   #requests: Request[] = [];

@@ -9,19 +9,19 @@ import type { Ledger } from '../../audit/ledger.js';
 import { encodeBundle, TILE_WIDTH } from '../../audit/tiles.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { ClockSum } from '../../history/clock-sums.js';
-import type { AuditAnswer, AuditQuestion } from '../../history/past-audits.js';
-import type { ClockQuestion } from '../../history/past-clocks.js';
-import type { RecordAnswer, RecordQuestion } from '../../history/past-records.js';
-import type { TrendQuestion, TrendStep } from '../../history/trend.js';
-import type { Notifier } from '../../node/environment.js';
-import { asked, type DataDirectory } from '../../store/index.js';
+import type { AuditAnswer, AuditQuery } from '../../history/past-audits.js';
+import type { ClockQuery } from '../../history/past-clocks.js';
+import type { RecordAnswer, RecordQuery } from '../../history/past-records.js';
+import type { TrendQuery, TrendStep } from '../../history/trend.js';
+import type { Logger } from '../../node/environment.js';
+import { promisifyCall, type DataDirectory } from '../../store/index.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type {
-  FromHistory,
+  FromHistoryWorker,
   HistoryAnswer as Answer,
-  HistoryQuestion,
-  ToHistory,
-  Wanted,
+  HistoryQuery,
+  ToHistoryWorker,
+  BundleRequest,
 } from './history-messages.js';
 
 export interface NodeHistoryDeps {
@@ -30,19 +30,19 @@ export interface NodeHistoryDeps {
   readonly ledger: () => Ledger;
   readonly store: Pick<DataDirectory['ledger'], 'storedBundle'>;
   readonly onGrowth: (listener: () => void) => () => void;
-  readonly notifier: Notifier;
+  readonly notifier: Logger;
 }
 
 /** The newest bundles are still in memory. */
 const IN_MEMORY = 16 * TILE_WIDTH;
 /** At most this many leaves that are not indexed yet are sent along with a query. */
-const MOST_WITH_QUESTION = IN_MEMORY;
+const MAX_LEAVES_PER_QUERY = IN_MEMORY;
 /** How long a query waits for the index to catch up. Beyond MAX_BACKLOG_LEAVES it fails at once. */
-const PATIENCE_MS = 3_000;
-const HOPELESS = 1 << 18;
-const LOOK_AGAIN_MS = 25;
+const QUERY_TIMEOUT_MS = 3_000;
+const MAX_BACKLOG_LEAVES = 1 << 18;
+const POLL_MS = 25;
 const RETRY_MS = 60_000;
-const MISSING_MS = 1_000;
+const MISSING_RETRY_MS = 1_000;
 /** The worker's heap holds one answer, and the leaves that are not in a file yet (at most 65,535). */
 const HEAP_MIB = 256;
 
@@ -51,13 +51,13 @@ export class NodeHistory {
   readonly #stopListening: () => void;
   #worker: Worker;
   /** Null before the worker's first message, and while it indexes a bundle. */
-  #wanted: Wanted | null = null;
+  #wanted: BundleRequest | null = null;
   /** The leaf up to which the worker has indexed, according to its last message. */
   #read = 0;
   /** Whether the index files have been checked against the ledger. */
   #isChecked = false;
   /** Queries in progress. No bundle is sent meanwhile, because it would overtake their leaves. */
-  #asking = 0;
+  #activeQueries = 0;
   #retry: NodeJS.Timeout | null = null;
   #lastProblem = '';
   #isClosed = false;
@@ -74,34 +74,34 @@ export class NodeHistory {
   }
 
   /** @returns a ListAuditsResponse @throws RpcError */
-  audits(question: AuditQuestion): Promise<Uint8Array> {
-    return this.#ask((size) => ({ kind: 'audits', audits: question, size })) as Promise<Uint8Array>;
+  audits(query: AuditQuery): Promise<Uint8Array> {
+    return this.#query((size) => ({ kind: 'audits', audits: query, size })) as Promise<Uint8Array>;
   }
 
   /** Like `audits`, but as decoded rows for use inside this node. @throws RpcError */
-  rows(question: AuditQuestion): Promise<AuditAnswer> {
-    return this.#ask(() => ({ kind: 'rows', audits: question })) as Promise<AuditAnswer>;
+  rows(query: AuditQuery): Promise<AuditAnswer> {
+    return this.#query(() => ({ kind: 'rows', audits: query })) as Promise<AuditAnswer>;
   }
 
   /** @throws RpcError */
-  clocks(question: ClockQuestion): Promise<readonly ClockSum[]> {
-    return this.#ask(() => ({ kind: 'clocks', clocks: question })) as Promise<readonly ClockSum[]>;
+  clocks(query: ClockQuery): Promise<readonly ClockSum[]> {
+    return this.#query(() => ({ kind: 'clocks', clocks: query })) as Promise<readonly ClockSum[]>;
   }
 
   /** @throws RpcError */
-  trend(question: TrendQuestion): Promise<readonly TrendStep[]> {
-    return this.#ask(() => ({ kind: 'trend', trend: question })) as Promise<readonly TrendStep[]>;
+  trend(query: TrendQuery): Promise<readonly TrendStep[]> {
+    return this.#query(() => ({ kind: 'trend', trend: query })) as Promise<readonly TrendStep[]>;
   }
 
   /**
    * @param query an `end` of null means the end of the log
    * @throws RpcError
    */
-  async records(question: Omit<RecordQuestion, 'end'> & { readonly end: number | null }) {
+  async records(query: Omit<RecordQuery, 'end'> & { readonly end: number | null }) {
     let size = 0;
-    const answer = await this.#ask((now) => {
+    const answer = await this.#query((now) => {
       size = now;
-      return { kind: 'records', records: { ...question, end: Math.min(question.end ?? now, now) } };
+      return { kind: 'records', records: { ...query, end: Math.min(query.end ?? now, now) } };
     });
     return { ...(answer as RecordAnswer), size };
   }
@@ -121,20 +121,20 @@ export class NodeHistory {
       name: 'taa-history',
       resourceLimits: { maxOldGenerationSizeMb: HEAP_MIB },
     });
-    worker.on('message', (message: FromHistory) => this.#receive(message));
-    worker.on('error', (error) => this.#failed(error.message));
-    worker.on('exit', () => this.#ended());
+    worker.on('message', (message: FromHistoryWorker) => this.#receive(message));
+    worker.on('error', (error) => this.#reportFailure(error.message));
+    worker.on('exit', () => this.#onExit());
     return worker;
   }
 
-  #ended(): void {
+  #onExit(): void {
     this.#wanted = null;
     for (const { reject } of this.#waiting.values()) reject(new Error('the thread of the history ended'));
     this.#waiting.clear();
-    if (!this.#isClosed) this.#later(RETRY_MS, () => (this.#worker = this.#start()));
+    if (!this.#isClosed) this.#scheduleRetry(RETRY_MS, () => (this.#worker = this.#start()));
   }
 
-  #receive(message: FromHistory): void {
+  #receive(message: FromHistoryWorker): void {
     if (message.kind === 'wants') {
       this.#wanted = message;
       this.#read = message.leaf;
@@ -142,8 +142,8 @@ export class NodeHistory {
         this.#lastProblem = '';
         this.#feed();
       } else {
-        this.#failed(message.problem);
-        this.#later(RETRY_MS, () => this.#feed());
+        this.#reportFailure(message.problem);
+        this.#scheduleRetry(RETRY_MS, () => this.#feed());
       }
       return;
     }
@@ -154,14 +154,14 @@ export class NodeHistory {
   }
 
   /** Logs the failure; the node keeps running without a history. */
-  #failed(problem: string): void {
+  #reportFailure(problem: string): void {
     if (this.#isClosed || problem === this.#lastProblem) return;
     this.#lastProblem = problem;
     const message = `the history of past audits cannot be written: ${problem}; questions about them go to the other nodes. It is tried again every minute`;
     this.#deps.notifier.notify({ severity: 'warning', code: 'HISTORY_FAILED', message });
   }
 
-  #later(ms: number, work: () => void): void {
+  #scheduleRetry(ms: number, work: () => void): void {
     if (this.#retry !== null || this.#isClosed) return;
     this.#retry = setTimeout(() => {
       this.#retry = null;
@@ -172,31 +172,34 @@ export class NodeHistory {
   /** Sends the requested bundle to the worker once it is full. */
   #feed(): void {
     const wanted = this.#wanted;
-    if (wanted === null || this.#asking > 0 || this.#retry !== null || this.#isClosed) return;
+    if (wanted === null || this.#activeQueries > 0 || this.#retry !== null || this.#isClosed) return;
     const { size } = this.#deps.ledger();
     const isDue = this.#isChecked ? wanted.leaf + TILE_WIDTH <= size : (wanted.kept?.leaf ?? 0) < size;
     if (!isDue) return;
     this.#wanted = null;
-    const work = this.#isChecked ? this.#handOver(wanted.leaf / TILE_WIDTH, size) : this.#check(wanted);
+    const work = this.#isChecked ? this.#sendBundle(wanted.leaf / TILE_WIDTH, size) : this.#check(wanted);
     // The bundle is not available yet: this node is still fetching old records.
     work.catch(() => {
       this.#wanted = wanted;
-      this.#later(MISSING_MS, () => this.#feed());
+      this.#scheduleRetry(MISSING_RETRY_MS, () => this.#feed());
     });
   }
 
   /** Checks that the index belongs to this log: a data directory may have been assembled from several. */
-  async #check(wanted: Wanted): Promise<void> {
+  async #check(wanted: BundleRequest): Promise<void> {
     const { kept } = wanted;
     const isOfThisLog =
       kept === null ||
-      equalBytes(kept.hash, await asked<Uint8Array>((done) => this.#deps.ledger().leafHash(kept.leaf, done)));
+      equalBytes(
+        kept.hash,
+        await promisifyCall<Uint8Array>((done) => this.#deps.ledger().leafHash(kept.leaf, done)),
+      );
     this.#isChecked = true;
     if (isOfThisLog) this.#receive(wanted);
-    else this.#say({ kind: 'forget' });
+    else this.#post({ kind: 'forget' });
   }
 
-  async #handOver(index: number, size: number): Promise<void> {
+  async #sendBundle(index: number, size: number): Promise<void> {
     const first = index * TILE_WIDTH;
     const stored = size - first > IN_MEMORY;
     const bytes = stored
@@ -205,30 +208,30 @@ export class NodeHistory {
     if (bytes === null) throw new Error('it is not there yet');
     // Copied, because memory that the database returns cannot be transferred to a thread.
     const own = stored ? new Uint8Array(bytes) : bytes;
-    this.#say({ kind: 'bundle', index, bytes: own, stored }, own);
+    this.#post({ kind: 'bundle', index, bytes: own, stored }, own);
   }
 
   async #leaves(start: number, end: number): Promise<Uint8Array> {
     const read = (done: Parameters<Ledger['leaves']>[2]): void =>
       this.#deps.ledger().leaves(start, end - start, done);
-    return encodeBundle(await asked<readonly Uint8Array[]>(read));
+    return encodeBundle(await promisifyCall<readonly Uint8Array[]>(read));
   }
 
-  #say(message: ToHistory, given?: Uint8Array): void {
-    this.#worker.postMessage(message, given === undefined ? [] : [given.buffer as ArrayBuffer]);
+  #post(message: ToHistoryWorker, transfer?: Uint8Array): void {
+    this.#worker.postMessage(message, transfer === undefined ? [] : [transfer.buffer as ArrayBuffer]);
   }
 
   // ---- queries ----
 
-  async #ask(question: (size: number) => HistoryQuestion): Promise<NonNullable<Answer>> {
-    const end = performance.now() + PATIENCE_MS;
+  async #query(query: (size: number) => HistoryQuery): Promise<NonNullable<Answer>> {
+    const end = performance.now() + QUERY_TIMEOUT_MS;
     for (;;) {
       const { size } = this.#deps.ledger();
       const left = size - this.#read;
-      const answer = this.#isChecked && left <= MOST_WITH_QUESTION ? await this.#attempt(question) : null;
+      const answer = this.#isChecked && left <= MAX_LEAVES_PER_QUERY ? await this.#attempt(query) : null;
       if (answer !== null) return answer;
-      if (performance.now() > end || left > HOPELESS) throw this.#notReady(size);
-      await delay(LOOK_AGAIN_MS);
+      if (performance.now() > end || left > MAX_BACKLOG_LEAVES) throw this.#notReady(size);
+      await delay(POLL_MS);
     }
   }
 
@@ -241,11 +244,11 @@ export class NodeHistory {
   }
 
   /** Resolves with null if the worker is busy or needs more bundles. */
-  async #attempt(question: (size: number) => HistoryQuestion): Promise<Answer> {
-    this.#asking += 1;
+  async #attempt(query: (size: number) => HistoryQuery): Promise<Answer> {
+    this.#activeQueries += 1;
     try {
       // Under constant load the worker is often busy with a bundle, so wait for it briefly.
-      if (this.#wanted === null) await delay(LOOK_AGAIN_MS);
+      if (this.#wanted === null) await delay(POLL_MS);
       const { size } = this.#deps.ledger();
       if (this.#wanted === null || size < this.#read) return null;
       const from = this.#read;
@@ -253,12 +256,12 @@ export class NodeHistory {
       const id = (this.#lastId += 1);
       return await new Promise<Answer>((resolve, reject) => {
         this.#waiting.set(id, { resolve, reject });
-        this.#say({ kind: 'ask', id, question: question(size), rest, from }, rest);
+        this.#post({ kind: 'ask', id, question: query(size), rest, from }, rest);
       });
     } catch (error) {
       throw RpcError.from(error);
     } finally {
-      this.#asking -= 1;
+      this.#activeQueries -= 1;
       this.#feed();
     }
   }

@@ -53,7 +53,7 @@ export function nodeStatus(
     membershipAttested: view.attested,
     membershipAwaits: core.members.awaited ?? '',
     membershipProblem: core.members.problem ?? '',
-    criticalSites: sitesToKeep(core),
+    criticalSites: currentCriticalSites(core),
     preferredSite: view.preferredSite ?? '',
     stateMachineVersion: core.authority.stateMachineVersion(),
     supportsVersion: SUPPORTED_VERSION,
@@ -63,7 +63,7 @@ export function nodeStatus(
 }
 
 /** Sites whose loss now would stop the service. */
-export function sitesToKeep({ raft, authority }: Pick<NodeCore, 'raft' | 'authority'>): string[] {
+export function currentCriticalSites({ raft, authority }: Pick<NodeCore, 'raft' | 'authority'>): string[] {
   const status = raft.status();
   return criticalSites(authority.membership().current, (id) => isUp(status, id));
 }

@@ -2,88 +2,88 @@
 
 import type { ClockService, ClockStatus } from '../../clock/index.js';
 import type {
-  AdminDoor,
+  AdminBackend,
   ClockMessage,
-  HistoryDoor,
-  LogDoor,
-  NodeDoors,
+  HistoryBackend,
+  LogBackend,
+  NodeBackend,
   StatusMessage,
 } from '../../rpc/backend.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { LedgerError } from '../../audit/errors.js';
-import { asked } from '../../store/index.js';
+import { promisifyCall } from '../../store/index.js';
 import type { LeapTable } from '../../time/leap-table.js';
 import { nodeId } from '../../raft/types.js';
 import { encodeMembershipSteps } from '../../verify/members/membership-chain.js';
-import { READ_PATIENCE, readWhenCurrent } from '../../node/proposing/linearizable-read.js';
+import { READ_TIMEOUT, readWhenCurrent } from '../../node/proposing/linearizable-read.js';
 import type { NodeCore } from '../../node/node.js';
-import { suspicions } from '../../node/membership/participant-watch.js';
+import { suspicions } from '../../node/membership/participant-monitor.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
-import { endWarnings, type CertificateEnd } from '../keys/certificate-expiry.js';
+import { expiryWarnings, type CertificateExpiry } from '../keys/certificate-expiry.js';
 import { clockStatus } from '../timekeeping/status.js';
 import type { Delivery } from '../delivery/index.js';
 import { lastResultsOf } from '../metrics/device-counts.js';
-import type { DiskWatch } from '../monitors/disk-space.js';
-import { Holdings } from './subscriber-index.js';
-import { LabAppends } from './lab-appends.js';
-import { ServedDoubts } from './doubts.js';
-import { noticesOf } from './notices.js';
+import type { DiskMonitor } from '../monitors/disk-space.js';
+import { SubscriberIndex } from './subscriber-index.js';
+import { LabAppendBatcher } from './lab-appends.js';
+import { NodeDoubtsBackend } from './doubts.js';
+import { createNoticeBackend } from './notices.js';
 import { nodeStatus } from './node-status.js';
-import type { PeerWatch } from '../monitors/peers.js';
-import { ServedRegister } from './register.js';
-import type { ServingWatch } from '../monitors/replication.js';
+import type { PeerMonitor } from '../monitors/peers.js';
+import { NodeRegisterBackend } from './register.js';
+import type { ReplicationMonitor } from '../monitors/replication.js';
 
 const SOURCES_REFRESH_MS = 1000;
 
-export interface ServedNodeOptions {
+export interface NodeBackendOptions {
   readonly genesisFile: Uint8Array;
   readonly storageEngine: string;
   readonly sourceName: string;
   readonly reportIssuer: string | null;
   /** The node's own leap-seconds.list as it is used now. */
   readonly leapList: () => LeapTable;
-  readonly certificateEnds: () => readonly CertificateEnd[];
-  readonly disk: DiskWatch;
-  readonly peers: Pick<PeerWatch, 'warnings'>;
+  readonly certificateEnds: () => readonly CertificateExpiry[];
+  readonly disk: DiskMonitor;
+  readonly peers: Pick<PeerMonitor, 'warnings'>;
   readonly administrationOf: (peer: string) => string | null;
   /** Warnings for the operator about this node's clocks. */
   readonly clocks: { readonly warnings: readonly string[] };
   readonly notices: Pick<Delivery, 'warnings' | 'testMail'>;
-  readonly serving: Pick<ServingWatch, 'impairment'>;
-  readonly history: HistoryDoor;
+  readonly serving: Pick<ReplicationMonitor, 'impairment'>;
+  readonly history: HistoryBackend;
 }
 
-export class ServedNode {
-  readonly doors: NodeDoors;
+export class NodeBackendAdapter {
+  readonly backend: NodeBackend;
   readonly #core: NodeCore;
   readonly #clock: ClockService;
-  readonly #options: ServedNodeOptions;
-  readonly #register: ServedRegister;
-  readonly #doubts: ServedDoubts;
+  readonly #options: NodeBackendOptions;
+  readonly #register: NodeRegisterBackend;
+  readonly #doubts: NodeDoubtsBackend;
   readonly #refresh: NodeJS.Timeout;
   #status: ClockStatus | null = null;
 
-  constructor(core: NodeCore, clock: ClockService, options: ServedNodeOptions) {
+  constructor(core: NodeCore, clock: ClockService, options: NodeBackendOptions) {
     this.#core = core;
     this.#clock = clock;
     this.#options = options;
-    this.#register = new ServedRegister(core);
+    this.#register = new NodeRegisterBackend(core);
     this.#refresh = setInterval(() => this.#refreshSources(), SOURCES_REFRESH_MS);
     this.#refreshSources();
     const log = this.#log();
-    this.#doubts = new ServedDoubts(core, log);
-    this.doors = {
+    this.#doubts = new NodeDoubtsBackend(core, log);
+    this.backend = {
       clockReading: () => clock.reading(),
       certified: () => core.canCertify() && options.serving.impairment === null,
       sessions: { open: (caller, send, end) => core.openSession(caller, send, end) },
       log,
       history: options.history,
-      holdings: new Holdings(log, options.history),
+      holdings: new SubscriberIndex(log, options.history),
       doubts: this.#doubts,
       admin: this.#admin(),
       register: this.#register,
       lab: core.options.genesis.lab
-        ? new LabAppends((items, done) => core.testimony.labAppend(items, done))
+        ? new LabAppendBatcher((items, done) => core.nodeCommands.labAppend(items, done))
         : null,
       admission: (caller, acts) => core.admission(caller, acts),
       read: ({ identity, address }) => core.logRead({ identity, address }),
@@ -123,7 +123,7 @@ export class ServedNode {
     );
   }
 
-  #log(): LogDoor {
+  #log(): LogBackend {
     const core = this.#core;
     return {
       size: () => core.ledger.size,
@@ -139,7 +139,7 @@ export class ServedNode {
             reject(new RpcError('NOT_YET_PUBLISHED', `no published checkpoint covers ${minSize} leaves yet`));
           });
         }),
-      current: () => current(core),
+      current: () => waitUntilCurrent(core),
       entries: (start, count) => readLedger(core, (done) => core.ledger.leaves(start, count, done)),
       inclusionProof: async (leaf, size) => {
         const tree = size === 0 ? core.publication.publishedSize : size;
@@ -162,7 +162,7 @@ export class ServedNode {
         }
       },
       body: async (hash) => {
-        const body = await asked<{ salt: Uint8Array; bytes: Uint8Array } | null>((done) =>
+        const body = await promisifyCall<{ salt: Uint8Array; bytes: Uint8Array } | null>((done) =>
           core.options.environment.storage.ledger.readBody(hash, done),
         );
         if (body === null && !core.catchUp.ledgerComplete) throw stillFetching();
@@ -188,7 +188,7 @@ export class ServedNode {
     };
   }
 
-  #admin(): AdminDoor {
+  #admin(): AdminBackend {
     const core = this.#core;
     return {
       status: () => this.#nodeStatus(),
@@ -223,7 +223,7 @@ export class ServedNode {
       policy: () => core.authority.policy(),
       people: () => core.authority.people(),
       waitingOrders: () => core.authority.waitingOrders(),
-      ...noticesOf(core),
+      ...createNoticeBackend(core),
       testMail: (to) => this.#options.notices.testMail(to),
       interruptions: () => core.authority.interruptions(),
       clock: () => this.#clockMessage(),
@@ -264,7 +264,7 @@ export class ServedNode {
         reportIssuer: this.#options.reportIssuer ?? '',
         warnings: [
           ...suspicions(this.#core.raft.status()),
-          ...endWarnings(certificateEnds()),
+          ...expiryWarnings(certificateEnds()),
           ...disk.warnings,
           ...peers.warnings,
           ...clocks.warnings,
@@ -282,20 +282,20 @@ const stillFetching = (): RpcError =>
   new RpcError('CATCHING_UP', 'this node is still fetching old records from the others');
 
 /** Reads from the ledger, and reports missing data as CATCHING_UP while the node fetches old records, which can take hours. */
-async function readLedger<T>(core: NodeCore, read: Parameters<typeof asked<T>>[0]): Promise<T> {
+async function readLedger<T>(core: NodeCore, read: Parameters<typeof promisifyCall<T>>[0]): Promise<T> {
   try {
-    return await asked(read);
+    return await promisifyCall(read);
   } catch (error) {
     const isMissing = error instanceof LedgerError && error.code === 'missing';
     throw isMissing && !core.catchUp.ledgerComplete ? stillFetching() : error;
   }
 }
 
-function current(core: NodeCore): Promise<void> {
+function waitUntilCurrent(core: NodeCore): Promise<void> {
   const { mono, timers } = core.options.environment;
   const raft = () => (core.impairments().includes('SHUTTING_DOWN') ? null : core.raft);
   return new Promise((resolve, reject) => {
-    readWhenCurrent({ raft, timers, mono }, READ_PATIENCE, (status) => {
+    readWhenCurrent({ raft, timers, mono }, READ_TIMEOUT, (status) => {
       switch (status) {
         case 'ready':
           resolve();

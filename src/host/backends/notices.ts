@@ -2,22 +2,24 @@
 
 import { subscriberStateOf } from '../../authority/subscribers/subscribers.js';
 import type { NodeCore } from '../../node/node.js';
-import type { AdminDoor, SubscriberView } from '../../rpc/backend.js';
+import type { AdminBackend, SubscriberView } from '../../rpc/backend.js';
 import { RpcError } from '../../wire/rpc-error.js';
 
-export const noticesOf = (core: NodeCore): Pick<AdminDoor, 'subscribers' | 'notices' | 'notice'> => ({
+export const createNoticeBackend = (
+  core: NodeCore,
+): Pick<AdminBackend, 'subscribers' | 'notices' | 'notice'> => ({
   subscribers: () => subscribersOf(core),
   notices: (subscriber, count) => core.authority.notices(subscriber, count),
   notice: async (leaf, subscriber) => {
-    const { authority, letters } = core;
+    const { authority, noticeRenderer } = core;
     const hash = subscriber === null ? null : (authority.subscribers().get(subscriber)?.details ?? null);
-    const to = await new Promise<Parameters<typeof letters.write>[1]>((resolve) =>
-      letters.details(hash, resolve),
+    const to = await new Promise<Parameters<typeof noticeRenderer.write>[1]>((resolve) =>
+      noticeRenderer.details(hash, resolve),
     );
-    const letter = await new Promise<Parameters<Parameters<typeof letters.write>[2]>[0]>((resolve) =>
-      letters.write(leaf, to, resolve),
+    const rendered = await new Promise<Parameters<Parameters<typeof noticeRenderer.write>[2]>[0]>((resolve) =>
+      noticeRenderer.write(leaf, to, resolve),
     );
-    if (letter !== null) return letter;
+    if (rendered !== null) return rendered;
     throw new RpcError('NOT_FOUND', `the record at leaf ${leaf} is no notice; taactl notice list shows them`);
   },
 });

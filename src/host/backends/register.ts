@@ -1,31 +1,35 @@
 /** The register backend of the gRPC services: entries with their texts, and the documents on this node's disk. */
 
-import { documentsNamedBy, orderIn } from '../../authority/orders/index.js';
+import { documentsNamedBy, decodeOrderStatement } from '../../authority/orders/index.js';
 import type { RegisterState } from '../../authority/entries/register-state.js';
 import { hexOf } from '../../base/bytes.js';
 import { parse } from '../../base/cbor-reader.js';
 import type { NodeCore } from '../../node/node.js';
-import { isSpread, type Documents, type Spread } from '../../node/catch-up/documents.js';
+import {
+  isReplicated,
+  type DocumentReplicator,
+  type ReplicationProgress,
+} from '../../node/catch-up/documents.js';
 import type { Document, DocumentPiece, DocumentStore } from '../../node/environment.js';
 import type { Entry } from '../../register/entry.js';
 import { decodeTexts, type EntryTexts } from '../../register/texts.js';
-import type { RegisterDoor } from '../../rpc/backend.js';
-import { asked } from '../../store/index.js';
+import type { RegisterBackend } from '../../rpc/backend.js';
+import { promisifyCall } from '../../store/index.js';
 import { durNs, NS_PER_S } from '../../time/types.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { DocumentSizes } from '../monitors/document-sizes.js';
 
 /** How long the upload of a document's last piece waits for replication; after that the caller retries. */
-const UNTIL_TAKEN = durNs(3n * NS_PER_S);
+const UPLOAD_REPLICATION_TIMEOUT = durNs(3n * NS_PER_S);
 /** How long an order waits until a majority has the documents that it names. */
-const UNTIL_SPREAD = durNs(10n * NS_PER_S);
-const PIECE = 1 << 18;
+const ORDER_REPLICATION_TIMEOUT = durNs(10n * NS_PER_S);
+const PIECE_BYTES = 1 << 18;
 /** Size of the cache of texts. They are keyed by hash, so they never go stale. */
 const MAX_TEXTS = 8_192;
 
 const NO_TEXTS: EntryTexts = { title: '', people: '', note: '', files: [] };
 
-export class ServedRegister implements RegisterDoor {
+export class NodeRegisterBackend implements RegisterBackend {
   readonly #core: NodeCore;
   readonly #texts = new Map<string, EntryTexts>();
   readonly #sizes: DocumentSizes;
@@ -36,7 +40,7 @@ export class ServedRegister implements RegisterDoor {
   }
 
   async entries({ withoutTexts = false, start = 0, count = Infinity } = {}): ReturnType<
-    RegisterDoor['entries']
+    RegisterBackend['entries']
   > {
     const { entries, erased } = this.#state;
     const wanted = [...entries.values()].filter(({ number }) => number >= start).slice(0, count);
@@ -49,8 +53,8 @@ export class ServedRegister implements RegisterDoor {
     );
   }
 
-  async documents(): ReturnType<RegisterDoor['documents']> {
-    const { store } = this.#parts;
+  async documents(): ReturnType<RegisterBackend['documents']> {
+    const { store } = this.#storage;
     const named = await this.#names();
     return [...this.#state.documents.values()].map(({ hash, leaf }) => ({
       hash,
@@ -64,16 +68,16 @@ export class ServedRegister implements RegisterDoor {
   async read(
     hash: Uint8Array,
     at: number,
-    { role }: Parameters<RegisterDoor['read']>[2],
+    { role }: Parameters<RegisterBackend['read']>[2],
   ): Promise<DocumentPiece> {
     if (role === 'auditor' && !this.#isForAuditors(hash))
       throw new RpcError('ROLE_NOT_ALLOWED', 'this document is only for those who run the TAA');
-    const { store } = this.#parts;
+    const { store } = this.#storage;
     // The file of an erased document may remain on disk for some seconds.
     const isErased = this.#state.erased.has(hexOf(hash));
     const piece = isErased
       ? null
-      : await asked<DocumentPiece | null>((done) => store.read(hash, at, PIECE, done));
+      : await promisifyCall<DocumentPiece | null>((done) => store.read(hash, at, PIECE_BYTES, done));
     if (piece !== null) return piece;
     const isNamed = this.#state.documents.has(hexOf(hash));
     throw isNamed
@@ -81,13 +85,19 @@ export class ServedRegister implements RegisterDoor {
       : new RpcError('NOT_FOUND', 'there is no document with this hash, or it was erased');
   }
 
-  async write(hash: Uint8Array, piece: DocumentPiece): ReturnType<RegisterDoor['write']> {
-    const { store, documents } = this.#parts;
-    const have = await asked<number>((done) => store.add(hash, piece, done)).catch((cause: unknown) => {
-      throw new RpcError('DOCUMENT_NOT_TAKEN', cause instanceof Error ? cause.message : undefined, { cause });
-    });
+  async write(hash: Uint8Array, piece: DocumentPiece): ReturnType<RegisterBackend['write']> {
+    const { store, documents } = this.#storage;
+    const have = await promisifyCall<number>((done) => store.add(hash, piece, done)).catch(
+      (cause: unknown) => {
+        throw new RpcError('DOCUMENT_NOT_TAKEN', cause instanceof Error ? cause.message : undefined, {
+          cause,
+        });
+      },
+    );
     const spread =
-      have < piece.size ? { holders: [], needed: 0 } : await spreadOf(documents, [hash], UNTIL_TAKEN);
+      have < piece.size
+        ? { holders: [], needed: 0 }
+        : await awaitReplication(documents, [hash], UPLOAD_REPLICATION_TIMEOUT);
     return { have, ...spread };
   }
 
@@ -105,11 +115,11 @@ export class ServedRegister implements RegisterDoor {
    */
   async requireDocuments(statement: Uint8Array): Promise<void> {
     // An unreadable order is passed on, so that apply refuses it and records the refusal.
-    const read = parse(() => orderIn(statement));
+    const read = parse(() => decodeOrderStatement(statement));
     const hashes = read.ok ? documentsNamedBy(read.value.order) : [];
     if (hashes.length === 0) return;
-    const spread = await spreadOf(this.#parts.documents, hashes, UNTIL_SPREAD);
-    if (isSpread(spread)) return;
+    const spread = await awaitReplication(this.#storage.documents, hashes, ORDER_REPLICATION_TIMEOUT);
+    if (isReplicated(spread)) return;
     const who = spread.holders.length === 0 ? 'no node has' : `only ${spread.holders.join(' and ')} has`;
     throw new RpcError(
       'DOCUMENT_NOT_SPREAD',
@@ -121,7 +131,7 @@ export class ServedRegister implements RegisterDoor {
     return this.#core.authority.register();
   }
 
-  get #parts(): { readonly store: DocumentStore; readonly documents: Documents } {
+  get #storage(): { readonly store: DocumentStore; readonly documents: DocumentReplicator } {
     const { documents } = this.#core;
     const store = this.#core.options.environment.documents;
     if (documents === null || store === undefined)
@@ -143,10 +153,10 @@ export class ServedRegister implements RegisterDoor {
   async #textsOf(hash: Uint8Array): Promise<EntryTexts | null> {
     const name = hexOf(hash);
     const known = this.#texts.get(name);
-    const { store } = this.#parts;
+    const { store } = this.#storage;
     if (!store.has(hash)) this.#texts.delete(name);
     else if (known !== undefined) return known;
-    const document = await asked<Document | null>((done) => store.get(hash, done));
+    const document = await promisifyCall<Document | null>((done) => store.get(hash, done));
     const texts = document === null ? null : decodeTexts(document.bytes);
     const [oldest] = this.#texts.keys();
     if (this.#texts.size >= MAX_TEXTS && oldest !== undefined) this.#texts.delete(oldest);
@@ -172,7 +182,7 @@ function messageOf(
   texts: EntryTexts | null,
   erased: RegisterState['erased'],
   sizes: readonly number[],
-): Awaited<ReturnType<RegisterDoor['entries']>>[number] {
+): Awaited<ReturnType<RegisterBackend['entries']>>[number] {
   const { title, people, note, files } = texts ?? NO_TEXTS;
   return {
     number: String(entry.number),
@@ -206,8 +216,8 @@ function messageOf(
   };
 }
 
-const spreadOf = (
-  documents: Documents,
+const awaitReplication = (
+  documents: DocumentReplicator,
   hashes: readonly Uint8Array[],
-  patience: typeof UNTIL_SPREAD,
-): Promise<Spread> => new Promise((resolve) => documents.spread(hashes, patience, resolve));
+  timeout: typeof ORDER_REPLICATION_TIMEOUT,
+): Promise<ReplicationProgress> => new Promise((resolve) => documents.replicate(hashes, timeout, resolve));

@@ -10,8 +10,13 @@ import { CborReader } from '../../base/cbor-reader.js';
 import type { Concern } from '../../history/concerns/concern.js';
 import { ConcernLog, concernRecordTypes } from '../../history/concerns/concern-log.js';
 import { Deliveries, readDeliveryResult, type SubscriberDeliveries } from '../../history/deliveries.js';
-import type { ConfirmedReport, HistoryDoor, HoldingsDoor, LogDoor } from '../../rpc/backend.js';
-import { SEARCHED } from '../../rpc/services/own-evidence.js';
+import type {
+  ConfirmedReport,
+  HistoryBackend,
+  SubscriberIndexBackend,
+  LogBackend,
+} from '../../rpc/backend.js';
+import { MAX_SEARCH_LEAVES } from '../../rpc/services/own-evidence.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { readReportRecord, reportConfirmedBy } from '../../verify/report-receipt.js';
 import { RpcError } from '../../wire/rpc-error.js';
@@ -20,13 +25,13 @@ import { commonOf, fieldsOf, recordAs } from '../../authority/records/index.js';
 const types = [
   ...new Set(['report', 'reportConfirmed', 'reportNote', 'units', 'noticesSent', ...concernRecordTypes]),
 ];
-const POSITIONS = 10_000;
+const PAGE_SIZE = 10_000;
 /** How long a query waits for the search, which continues after the timeout. */
-const PATIENCE_MS = 3_000;
+const QUERY_TIMEOUT_MS = 3_000;
 
-export class Holdings implements HoldingsDoor {
-  readonly #log: Pick<LogDoor, 'size' | 'entries' | 'body'>;
-  readonly #history: Pick<HistoryDoor, 'records'>;
+export class SubscriberIndex implements SubscriberIndexBackend {
+  readonly #log: Pick<LogBackend, 'size' | 'entries' | 'body'>;
+  readonly #history: Pick<HistoryBackend, 'records'>;
   /** By the leaf of their record. */
   readonly #unconfirmed = new Map<number, Omit<ConfirmedReport, 'confirmedBy' | 'confirmedLeaf'>>();
   /** By subscriber. Notes for all subscribers are under the empty string. */
@@ -40,18 +45,18 @@ export class Holdings implements HoldingsDoor {
   #read = 0;
   #searching: Promise<void> | null = null;
 
-  constructor(log: Pick<LogDoor, 'size' | 'entries' | 'body'>, history: Pick<HistoryDoor, 'records'>) {
+  constructor(log: Pick<LogBackend, 'size' | 'entries' | 'body'>, history: Pick<HistoryBackend, 'records'>) {
     this.#log = log;
     this.#history = history;
   }
 
   async reports(subscriber: string): Promise<readonly ConfirmedReport[]> {
-    await this.#current();
+    await this.#catchUp();
     return [...(this.#reports.get(subscriber) ?? [])].sort((a, b) => a.leaf - b.leaf);
   }
 
   async concerns(subscriber: string): Promise<readonly Concern[]> {
-    await this.#current();
+    await this.#catchUp();
     // Before state machine version 7, only the lists of units show which subscriber owned a unit with a stolen key.
     const { log: doubts } = this.#concerns.doubts;
     for (const hash of doubts.unreadUnits()) doubts.keys.learnUnits(hash, await this.#bodyOrEmpty(hash));
@@ -68,7 +73,7 @@ export class Holdings implements HoldingsDoor {
   }
 
   async bodies(subscriber: string, devices: readonly string[]): Promise<readonly Uint8Array[]> {
-    await this.#current();
+    await this.#catchUp();
     return [
       ...['', subscriber].flatMap((id) => this.#notes.get(id) ?? []),
       ...devices.flatMap((id) => this.#units.get(id) ?? []),
@@ -76,14 +81,14 @@ export class Holdings implements HoldingsDoor {
   }
 
   async deliveries(subscriber: string, details: string): Promise<SubscriberDeliveries> {
-    await this.#current();
+    await this.#catchUp();
     return this.#deliveries.of(subscriber, details);
   }
 
   /** @throws RpcError CATCHING_UP */
-  async #current(): Promise<void> {
+  async #catchUp(): Promise<void> {
     const size = this.#log.size();
-    const late = delay(PATIENCE_MS, 'late', { ref: false });
+    const late = delay(QUERY_TIMEOUT_MS, 'late', { ref: false });
     while (this.#read < size) {
       this.#searching ??= this.#search(size).finally(() => (this.#searching = null));
       if ((await Promise.race([this.#searching, late])) === 'late')
@@ -96,9 +101,9 @@ export class Holdings implements HoldingsDoor {
 
   async #search(size: number): Promise<void> {
     while (this.#read < size) {
-      const end = Math.min(size, this.#read + SEARCHED);
-      for (const index of await this.#placesUntil(end)) {
-        await this.#takeAt(index);
+      const end = Math.min(size, this.#read + MAX_SEARCH_LEAVES);
+      for (const index of await this.#findLeavesUntil(end)) {
+        await this.#indexLeaf(index);
         this.#read = index + 1;
       }
       this.#read = end;
@@ -106,32 +111,32 @@ export class Holdings implements HoldingsDoor {
   }
 
   /** The results are in ascending order. */
-  async #placesUntil(end: number): Promise<readonly number[]> {
+  async #findLeavesUntil(end: number): Promise<readonly number[]> {
     const pages: (readonly number[])[] = [];
     for (let start: number | null = this.#read; start !== null;) {
-      const question = { filter: { types }, start, end, limit: POSITIONS, newest: false };
-      const page: Awaited<ReturnType<HistoryDoor['records']>> = await this.#history.records(question);
+      const query = { filter: { types }, start, end, limit: PAGE_SIZE, newest: false };
+      const page: Awaited<ReturnType<HistoryBackend['records']>> = await this.#history.records(query);
       pages.push(page.leaves);
       start = page.next;
     }
     return pages.flat();
   }
 
-  async #takeAt(index: number): Promise<void> {
+  async #indexLeaf(index: number): Promise<void> {
     const record = await this.#recordAt(index);
     // In a one-node cluster, the notice in the next leaf (of the same entry) is the report's only confirmation.
     const isLast = index + 1 === this.#log.size();
     const next = commonOf(record).type === 'report' && !isLast ? await this.#recordAt(index + 1) : null;
-    this.#take(index, record);
+    this.#indexRecord(index, record);
     if (next !== null) this.#confirm(index + 1, next);
   }
 
   async #recordAt(index: number): Promise<CborMap> {
     const [leaf = new Uint8Array(0)] = await this.#log.entries(index, 1);
-    return recordOf(kept(leaf)) ?? new Map();
+    return recordOf(copyOf(leaf)) ?? new Map();
   }
 
-  #take(leaf: number, record: CborMap): void {
+  #indexRecord(leaf: number, record: CborMap): void {
     const { type, details, device } = commonOf(record);
     const document = recordAs('report', record)?.document;
     const report = readReportRecord(record);
@@ -147,16 +152,16 @@ export class Holdings implements HoldingsDoor {
   }
 
   #confirm(confirmedLeaf: number, record: CborMap): void {
-    const said = reportConfirmedBy(record);
-    const report = said === null ? undefined : this.#unconfirmed.get(said.report);
-    if (said === null || report === undefined) return;
+    const confirmation = reportConfirmedBy(record);
+    const report = confirmation === null ? undefined : this.#unconfirmed.get(confirmation.report);
+    if (confirmation === null || report === undefined) return;
     this.#unconfirmed.delete(report.leaf);
-    add(this.#reports, report.subscriber, { ...report, confirmedBy: said.node, confirmedLeaf });
+    add(this.#reports, report.subscriber, { ...report, confirmedBy: confirmation.node, confirmedLeaf });
   }
 }
 
 /** Copies the bytes, because a view would keep the leaf's whole bundle in memory. */
-const kept = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes);
+const copyOf = (bytes: Uint8Array): Uint8Array => new Uint8Array(bytes);
 
 function add<T>(lists: Map<string, T[]>, key: unknown, item: T): void {
   if (typeof key === 'string') lists.set(key, [...(lists.get(key) ?? []), item]);

@@ -18,20 +18,20 @@ import {
 import type { DetachedBody } from '../../audit/types.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import {
-  contentsOf,
+  readFileIfPresent,
   decodePack,
   encodePack,
   isContentOf,
   PACK_SIZES,
   packOf,
   packPath,
-  saltedIn,
+  listSaltedFiles,
   saltedPath,
   type SizedNote,
 } from '../../store/backup/files.js';
 import { fileNameOf, type SaltedName } from '../../store/backup/head.js';
 import { LedgerDamagedError } from '../../store/errors.js';
-import { asked, type BackupWriter } from '../../store/index.js';
+import { promisifyCall, type BackupWriter } from '../../store/index.js';
 import { readCheckpoint } from '../../verify/log/checkpoint.js';
 import type { BackupSource } from './source.js';
 
@@ -45,13 +45,14 @@ export async function copyTree(
   progress: (records: number) => void,
 ): Promise<void> {
   const tile = (level: number, index: number): Promise<Uint8Array> =>
-    asked((done) => ledger.tile(level, index, done));
+    promisifyCall((done) => ledger.tile(level, index, done));
   for (let index = 0; (index + 1) * TILE_WIDTH <= ledger.size; index++) {
     const hashes = await tile(0, index);
     await writer.ensure(
       entriesPath(index),
       (bytes) => wrongLeaf(decodeBundle(bytes) ?? [], hashes) === null,
-      async () => encodeBundle(await asked((done) => ledger.leaves(index * TILE_WIDTH, TILE_WIDTH, done))),
+      async () =>
+        encodeBundle(await promisifyCall((done) => ledger.leaves(index * TILE_WIDTH, TILE_WIDTH, done))),
     );
     for (const full of tilesWith(index))
       await writer.put(tilePath(full.level, full.index), await tile(full.level, full.index));
@@ -78,7 +79,7 @@ export async function copyCheckpoints(source: BackupSource, writer: BackupWriter
 async function notesBetween({ store }: BackupSource, after: number, end: number): Promise<SizedNote[]> {
   const notes: SizedNote[] = [];
   for (let last = after; last < end;) {
-    const note = await asked<Uint8Array | null>((done) => store.readCheckpoint(last + 1, done));
+    const note = await promisifyCall<Uint8Array | null>((done) => store.readCheckpoint(last + 1, done));
     if (note === null) break;
     const size = readCheckpoint(note)?.checkpoint.size ?? 0;
     if (size <= last) throw new LedgerDamagedError(`the checkpoint after size ${last} cannot be read`);
@@ -103,7 +104,9 @@ export async function copyBodies(
   };
   for (let after: Uint8Array | undefined = new Uint8Array(32); after !== undefined;) {
     const from: Uint8Array = after;
-    const page = await asked<readonly DetachedBody[]>((done) => store.readBodies(from, PAGE_BYTES, done));
+    const page = await promisifyCall<readonly DetachedBody[]>((done) =>
+      store.readBodies(from, PAGE_BYTES, done),
+    );
     for (const body of page) await take(body);
     after = page.at(-1)?.hash;
   }
@@ -121,13 +124,13 @@ export async function copyDocuments(
   directory: string,
   writer: BackupWriter,
 ): Promise<{ readonly documents: readonly SaltedName[]; readonly lacking: readonly string[] }> {
-  const there = await saltedIn(join(writer.path, 'documents'));
+  const there = await listSaltedFiles(join(writer.path, 'documents'));
   const copy = (name: SaltedName): Promise<boolean> =>
     writer.ensure(
       saltedPath('documents', name),
       (bytes) => isContentOf(name, bytes),
       async () => {
-        const bytes = await contentsOf(join(directory, fileNameOf(name)));
+        const bytes = await readFileIfPresent(join(directory, fileNameOf(name)));
         return bytes !== null && isContentOf(name, bytes) ? bytes : null;
       },
     );

@@ -14,10 +14,10 @@ import { equalBytes, hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
 import type { PublishedState } from '../../node/catch-up/published-state.js';
 import { readPassphrase } from '../../pki/key-store.js';
-import { weaknessOf } from '../../pki/passphrase.js';
+import { passphraseWeakness } from '../../pki/passphrase.js';
 import { COPY_KEYS_AGAIN, keyDamageText, verifyKeyFiles } from '../../store/backup-key-files.js';
 import { LedgerDamagedError } from '../../store/errors.js';
-import { asked, BackupWriter, RunningNode } from '../../store/index.js';
+import { promisifyCall, BackupWriter, RunningNode } from '../../store/index.js';
 import { builtinLeapTable, taiFromDate } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../../time/types.js';
 import { formatUtc } from '../../time/utc-label.js';
@@ -26,19 +26,19 @@ import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
 import { copyBodies, copyCheckpoints, copyDocuments, copyTree } from './copy.js';
 import {
   copyKeys,
-  encryptedKeys,
+  encryptKeyCopies,
   nodesWithKeys,
-  removeSpentKeys,
-  tooFewCopies,
+  removeRetiredKeys,
+  tooFewCopiesWarning,
   type KeyCopies,
 } from './keys.js';
-import { leaveForRecord, RECORDED_SINCE } from './records.js';
-import { BackupError, provenState, withSource, type BackupSource } from './source.js';
+import { writeBackupMarker, RECORDED_SINCE } from './records.js';
+import { BackupError, verifyBackupState, withBackupSource, type BackupSource } from './source.js';
 import { readConfig } from '../config/index.js';
 
 /** A node that has a majority records clock comparisons far more often than this. */
-const STALE = 3_600n * NS_PER_S;
-const RECORD_PATIENCE_MS = 10_000;
+const STALE_AFTER_NS = 3_600n * NS_PER_S;
+const RECORD_TIMEOUT_MS = 10_000;
 const MIB = 2 ** 20;
 
 export interface BackupOptions {
@@ -47,69 +47,70 @@ export interface BackupOptions {
   /** Null if no keys are to be copied. */
   readonly keysPassphraseFile: string | null;
   /** How long to wait until the node has recorded the backup. It affects only the final message. */
-  readonly recordPatienceMs?: number;
+  readonly recordTimeoutMs?: number;
 }
 
 /** Progress output for the user. */
-export interface Telling {
+export interface BackupOutput {
   readonly say: (line: string) => void;
   readonly warn: (line: string) => void;
   readonly progress: (records: number, of: number) => void;
 }
 
 /** "up to 2027-03-01T02:00:07Z" */
-export const upTo = ({ image }: PublishedState): string =>
+export const formatUpTo = ({ image }: PublishedState): string =>
   `up to ${formatUtc(taiNs(image.appliedTime), builtinLeapTable).replace(/\.\d+/, '')}`;
 
 /** @throws ConfigError, StoreError, BackupError, and errors of key files */
-export async function backUp(options: BackupOptions, tell: Telling): Promise<void> {
+export async function backUp(options: BackupOptions, output: BackupOutput): Promise<void> {
   const config = readConfig(options.configFile);
-  const { keysPassphraseFile, recordPatienceMs = RECORD_PATIENCE_MS } = options;
+  const { keysPassphraseFile, recordTimeoutMs = RECORD_TIMEOUT_MS } = options;
   // Open the keys first, so that an error shows before a run that may take an hour.
-  const keys = keysPassphraseFile === null ? null : encryptedKeys(config, keysPassphraseFile);
+  const keys = keysPassphraseFile === null ? null : encryptKeyCopies(config, keysPassphraseFile);
   // Only a warning: a nightly job that has always used this passphrase must keep making backups.
-  const weakness = keysPassphraseFile === null ? null : weaknessOf(readPassphrase(keysPassphraseFile));
+  const weakness =
+    keysPassphraseFile === null ? null : passphraseWeakness(readPassphrase(keysPassphraseFile));
   if (weakness !== null)
-    tell.warn(`the passphrase in ${keysPassphraseFile} is weak: ${weakness}; use a random one`);
+    output.warn(`the passphrase in ${keysPassphraseFile} is weak: ${weakness}; use a random one`);
   const { dataDirectory } = config;
-  const waiting = await RunningNode.reading(dataDirectory, (node) => {
+  const waiting = await RunningNode.withReader(dataDirectory, (node) => {
     const { genesis } = verifyGenesis(node.genesis, nodeVerifier);
     const place = { path: resolve(options.to), dataDirectory, genesis: node.genesis };
-    return BackupWriter.writing(place, (writer) =>
-      withSource(node, genesis, (source) =>
-        run({ node, genesis, source, writer, keys, tell }).catch(ofLedger),
+    return BackupWriter.withWriter(place, (writer) =>
+      withBackupSource(node, genesis, (source) =>
+        run({ node, genesis, source, writer, keys, tell: output }).catch(rethrowAsLedgerDamage),
       ),
     );
   });
-  tell.say(await recordText(waiting, recordPatienceMs));
+  output.say(await awaitRecord(waiting, recordTimeoutMs));
 }
 
-interface Run {
+interface BackupRun {
   readonly node: RunningNode;
   readonly genesis: Genesis;
   readonly source: BackupSource;
   readonly writer: BackupWriter;
   readonly keys: KeyCopies | null;
-  readonly tell: Telling;
+  readonly tell: BackupOutput;
 }
 
 /** @returns the marker file that asks the node to record the backup; null if the state machine version has no such record */
-async function run(parts: Run): Promise<string | null> {
-  const { node, genesis, source, writer, keys, tell } = parts;
+async function run(context: BackupRun): Promise<string | null> {
+  const { node, genesis, source, writer, keys, tell } = context;
   const { state } = source;
   const { checkpoint, image, entries, ledger, authority } = state;
   const { nodeId } = node.identity;
-  await requireContinued(writer, state);
+  await requireExtendsBackup(writer, state);
   await copyTree(ledger, writer, (records) => tell.progress(records, image.size));
   await copyCheckpoints(source, writer);
   const bodies = await copyBodies(source, writer);
   const { documents, lacking } = await copyDocuments(source, node.directory.documents, writer);
   if (keys !== null) await copyKeys(writer, nodeId, keys);
   const head = { node: nodeId, checkpoint, image, kept: source.kept, entries, bodies, documents };
-  const { bytes, removed } = await writer.finish(head, (backup) => provenState(backup, genesis));
-  const spent = await removeSpentKeys(writer, authority);
+  const { bytes, removed } = await writer.finish(head, (backup) => verifyBackupState(backup, genesis));
+  const retired = await removeRetiredKeys(writer, authority);
   const withKeys = await nodesWithKeys(writer.path);
-  for (const warning of warnings(parts, spent, withKeys)) tell.warn(warning);
+  for (const warning of warnings(context, retired, withKeys)) tell.warn(warning);
   if (lacking.length > 0) throw incomplete(writer.path, nodeId, lacking);
   const keyFiles = await verifyKeyFiles(writer.path);
   const keyDamage = keyDamageText(writer.path, keyFiles);
@@ -119,7 +120,9 @@ async function run(parts: Run): Promise<string | null> {
   if (unverified !== '')
     tell.warn(`${unverified} has no checksums, and was NOT verified; ${COPY_KEYS_AGAIN}`);
   const { files, bytes: written } = writer.written;
-  tell.say(`${writer.path} holds ${image.size} records ${upTo(state)} and ${documents.length} documents`);
+  tell.say(
+    `${writer.path} holds ${image.size} records ${formatUpTo(state)} and ${documents.length} documents`,
+  );
   tell.say(
     `${files} files (${(written / MIB).toFixed(1)} MiB) written, ${removed} erased ones removed; ` +
       `all of it${unverified === '' ? '' : ` except ${unverified}`} was read back, and verified against the published root ${hexOf(ledger.head().root)}`,
@@ -127,7 +130,7 @@ async function run(parts: Run): Promise<string | null> {
   if (keys !== null)
     tell.say(`keys/${nodeId} in it holds the keys of this node; keep the passphrase elsewhere`);
   if (authority.stateMachineVersion() < RECORDED_SINCE) return null;
-  return leaveForRecord(node.directory.path, {
+  return writeBackupMarker(node.directory.path, {
     ...ledger.head(),
     until: taiNs(image.appliedTime),
     documents: documents.length,
@@ -138,7 +141,10 @@ async function run(parts: Run): Promise<string | null> {
 }
 
 /** A backup is only replaced by one that contains it, because it may be the last evidence of what a recovery has lost. */
-async function requireContinued({ before, path }: BackupWriter, { ledger }: PublishedState): Promise<void> {
+async function requireExtendsBackup(
+  { before, path }: BackupWriter,
+  { ledger }: PublishedState,
+): Promise<void> {
   const old = before === null ? undefined : readCheckpoint(before.checkpoint)?.checkpoint;
   if (old === undefined) return;
   if (old.size > ledger.size) {
@@ -147,7 +153,7 @@ async function requireContinued({ before, path }: BackupWriter, { ledger }: Publ
       `${path} holds ${old.size} records, this node only ${ledger.size}; wait until it has caught up, or name another directory`,
     );
   }
-  const { root } = await asked<TreeHead>((done) => ledger.headAt(old.size, done));
+  const { root } = await promisifyCall<TreeHead>((done) => ledger.headAt(old.size, done));
   if (equalBytes(root, old.root)) return;
   throw new BackupError(
     'BACKUP_OTHER_HISTORY',
@@ -156,23 +162,23 @@ async function requireContinued({ before, path }: BackupWriter, { ledger }: Publ
 }
 
 function warnings(
-  { source: { state }, writer, node }: Run,
-  spent: readonly string[],
+  { source: { state }, writer, node }: BackupRun,
+  retired: readonly string[],
   withKeys: readonly string[],
 ): readonly string[] {
   const { authority, image } = state;
   const { mended, path, sharesVolume } = writer;
   const onRecord = [...authority.backups()].flatMap(([name, { keysCopied }]) => (keysCopied ? [name] : []));
-  const tooFew = tooFewCopies(authority.membership().current, [...withKeys, ...onRecord]);
-  const isStale = taiFromDate(Date.now()) - image.appliedTime > STALE;
+  const tooFew = tooFewCopiesWarning(authority.membership().current, [...withKeys, ...onRecord]);
+  const isStale = taiFromDate(Date.now()) - image.appliedTime > STALE_AFTER_NS;
   return [
     mended.length > 0 &&
       `${mended.length} files were damaged, and were written again (${mended.slice(0, 3).join(', ')}); check the volume of ${path}`,
     sharesVolume && `${path} is on the volume of the node; copy it to another one, at another site`,
     isStale &&
       `${node.identity.nodeId} has no published records of the last hour; is it stopped, or cut off from the others?`,
-    spent.length > 0 &&
-      `removed, because they may not be used any more: ${spent.join(', ')}; destroy their other copies, and copy their successors with --keys-passphrase-file FILE`,
+    retired.length > 0 &&
+      `removed, because they may not be used any more: ${retired.join(', ')}; destroy their other copies, and copy their successors with --keys-passphrase-file FILE`,
     tooFew !== null &&
       (authority.stateMachineVersion() < RECORDED_SINCE
         ? `${tooFew}; copies at other sites are known from version ${RECORDED_SINCE} of the state machine on`
@@ -188,16 +194,16 @@ const incomplete = (path: string, node: string, lacking: readonly string[]): Bac
   );
 
 /** A ledger error at this point concerns the node's tree, not the backup's. */
-function ofLedger(error: unknown): never {
+function rethrowAsLedgerDamage(error: unknown): never {
   throw error instanceof LedgerError
     ? new LedgerDamagedError(error.message.split(';')[0] ?? '', error)
     : error;
 }
 
-async function recordText(waiting: string | null, patienceMs: number): Promise<string> {
+async function awaitRecord(waiting: string | null, timeoutMs: number): Promise<string> {
   if (waiting === null)
     return `backups are put on record from version ${RECORDED_SINCE} of the state machine on`;
-  const end = performance.now() + patienceMs;
+  const end = performance.now() + timeoutMs;
   while (existsSync(waiting) && performance.now() < end) await delay(100);
   return existsSync(waiting)
     ? 'the node puts this backup on record when it runs and has a majority'

@@ -16,7 +16,7 @@ import { openKey, protectKey } from '../../pki/key-protection.js';
 import { readPassphrase } from '../../pki/key-store.js';
 import { encodePem, pemContents } from '../../pki/pem.js';
 import { spkiOf } from '../../pki/signer.js';
-import { namesIn } from '../../store/backup/files.js';
+import { listDirectory } from '../../store/backup/files.js';
 import { keyDirectoriesIn } from '../../store/backup-key-files.js';
 import type { BackupWriter } from '../../store/index.js';
 import type { Member, Membership } from '../../verify/members/membership.js';
@@ -30,7 +30,7 @@ const KEYS = ['tls', 'issuing', 'log'] as const;
 export type KeyCopies = ReadonlyMap<string, Uint8Array>;
 
 /** Encrypts a copy of each key, and verifies it by decrypting it again. @throws KeyFileError, KeyProtectionError, NamedFileError */
-export function encryptedKeys(config: NodeConfig, passphraseFile: string): KeyCopies {
+export function encryptKeyCopies(config: NodeConfig, passphraseFile: string): KeyCopies {
   const passphrase = readPassphrase(passphraseFile);
   const keys = openKeys(config);
   const files = new Map<string, Uint8Array>();
@@ -60,7 +60,7 @@ export async function copyKeys(writer: BackupWriter, node: string, copies: KeyCo
 }
 
 /** Removes keys that were replaced or reported as stolen, and those of former members. @returns the removed files */
-export async function removeSpentKeys(writer: BackupWriter, authority: Authority): Promise<string[]> {
+export async function removeRetiredKeys(writer: BackupWriter, authority: Authority): Promise<string[]> {
   const { current, attested } = authority.membership();
   const removed: string[] = [];
   for (const node of await keyDirectoriesIn(writer.path)) {
@@ -70,7 +70,7 @@ export async function removeSpentKeys(writer: BackupWriter, authority: Authority
       const file = `keys/${node}/${name}`;
       const pem = await writer.read(`${file}.pub`);
       const [spki] = pemContents(Buffer.from(pem ?? []).toString('latin1'), 'PUBLIC KEY');
-      if (spki === undefined || !(hasLeft || authority.isSpent(spki))) continue;
+      if (spki === undefined || !(hasLeft || authority.isKeyRetired(spki))) continue;
       await removeFiles(writer, `keys/${node}`, [`${name}.key`, `${name}.pub`]);
       removed.push(`${file}.key`);
     }
@@ -91,7 +91,7 @@ async function removeFiles(writer: BackupWriter, directory: string, names: reado
 export async function nodesWithKeys(path: string): Promise<readonly string[]> {
   const nodes: string[] = [];
   for (const node of await keyDirectoriesIn(path))
-    if ((await namesIn(join(path, 'keys', node))).includes('log.key')) nodes.push(node);
+    if ((await listDirectory(join(path, 'keys', node))).includes('log.key')) nodes.push(node);
   return nodes;
 }
 
@@ -106,7 +106,7 @@ export function allowsRecovery(membership: Membership, nodes: readonly string[])
 }
 
 /** A warning if the copied log keys would not allow a recovery; otherwise null. */
-export function tooFewCopies(membership: Membership, copied: readonly string[]): string | null {
+export function tooFewCopiesWarning(membership: Membership, copied: readonly string[]): string | null {
   if (allowsRecovery(membership, copied)) return null;
   const { quorum, distinctSites } = membership;
   const voters = votersAmong(membership, copied);

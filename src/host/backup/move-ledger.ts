@@ -3,7 +3,7 @@
 import { moveLedger, type MoveProgress } from '../../store/index.js';
 import { readConfig } from '../config/index.js';
 
-const TELL_MS = 5_000;
+const PROGRESS_INTERVAL_MS = 5_000;
 const MIB = 2 ** 20;
 
 /**
@@ -12,11 +12,11 @@ const MIB = 2 ** 20;
  * @returns a summary for the user
  * @throws ConfigError, StoreError
  */
-export async function moveNodeLedger(configFile: string, tell: (line: string) => void): Promise<string> {
+export async function moveNodeLedger(configFile: string, print: (line: string) => void): Promise<string> {
   const { node, dataDirectory, storeEngine } = readConfig(configFile);
   const to = storeEngine ?? 'leveldb';
   const begun = performance.now();
-  const moved = await moveLedger(dataDirectory, to, paced(begun, tell));
+  const moved = await moveLedger(dataDirectory, to, createProgressReporter(begun, print));
   if (moved.how === 'not') return `the ledger of ${node} is in ${to} already\n`;
   if (moved.how === 'returned')
     return (
@@ -32,14 +32,17 @@ export async function moveNodeLedger(configFile: string, tell: (line: string) =>
 }
 
 /** Prints the progress every few seconds, with an estimate of the remaining time. */
-function paced(begun: number, tell: (line: string) => void): (progress: MoveProgress) => void {
-  let told = begun;
+function createProgressReporter(
+  begun: number,
+  print: (line: string) => void,
+): (progress: MoveProgress) => void {
+  let printedAt = begun;
   return ({ done, total }) => {
     const now = performance.now();
-    if (now - told < TELL_MS) return;
-    told = now;
+    if (now - printedAt < PROGRESS_INTERVAL_MS) return;
+    printedAt = now;
     const left = Math.ceil((((now - begun) / done) * (total - done)) / 1000);
-    tell(
+    print(
       `${Math.floor((100 * done) / total)} % of ${Math.ceil(total / MIB)} MiB read, about ${left} s left\n`,
     );
   };

@@ -12,25 +12,25 @@ import { decodeMap, orNull } from '../../base/cbor-reader.js';
 import { encode } from '../../base/cbor.js';
 import { writeFileAtomically } from '../../files/atomic-file.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
-import { contentsOf, namesIn } from '../../store/backup/files.js';
-import { backupWorkIn } from '../../store/index.js';
+import { readFileIfPresent, listDirectory } from '../../store/backup/files.js';
+import { backupWorkDirectoryOf } from '../../store/index.js';
 import { taiNs } from '../../time/types.js';
 
 /** The first version of the state machine that knows the record. */
 export const RECORDED_SINCE = 6;
-const LOOK_MS = 1_000;
+const POLL_MS = 1_000;
 /** Marker names sort by the size of the backup, so they are proposed in the order in which the backups were made. */
 const NAME = /^made-\d{16}-[0-9a-f]{16}(-keys)?$/;
 
 /** @returns the marker file, which the node deletes once the backup is recorded */
-export async function leaveForRecord(dataDirectory: string, made: BackupMade): Promise<string> {
+export async function writeBackupMarker(dataDirectory: string, made: BackupMade): Promise<string> {
   const name = `made-${String(made.size).padStart(16, '0')}-${hexOf(made.head).slice(0, 16)}`;
-  const file = join(backupWorkIn(dataDirectory), made.keys ? `${name}-keys` : name);
+  const file = join(backupWorkDirectoryOf(dataDirectory), made.keys ? `${name}-keys` : name);
   await writeFileAtomically(file, encode({ v: 1, ...made }));
   return file;
 }
 
-const madeIn = (bytes: Uint8Array): BackupMade | null =>
+const decodeMarker = (bytes: Uint8Array): BackupMade | null =>
   orNull(() =>
     decodeMap(bytes, 'made', (reader) => {
       reader.version(1);
@@ -48,19 +48,19 @@ const madeIn = (bytes: Uint8Array): BackupMade | null =>
 
 export interface RecordingNode {
   readonly authority: { stateMachineVersion(): number };
-  readonly testimony: { backupMade(made: BackupMade, done: (result: CommandResult) => void): void };
+  readonly nodeCommands: { backupMade(made: BackupMade, done: (result: CommandResult) => void): void };
 }
 
-export class BackupRecords {
+export class BackupRecorder {
   readonly #directory: string;
   readonly #node: RecordingNode;
   #timer: NodeJS.Timeout | null = null;
   #isClosed = false;
 
   constructor(dataDirectory: string, node: RecordingNode) {
-    this.#directory = backupWorkIn(dataDirectory);
+    this.#directory = backupWorkDirectoryOf(dataDirectory);
     this.#node = node;
-    this.#later();
+    this.#schedule();
   }
 
   close(): void {
@@ -68,28 +68,28 @@ export class BackupRecords {
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
-  #later(): void {
+  #schedule(): void {
     if (this.#isClosed) return;
     // After an error the next poll retries; meanwhile `taad backup` reports that the backup is not recorded.
-    const again = (): void => this.#later();
-    this.#timer = setTimeout(() => void this.#look().then(again, again), LOOK_MS).unref();
+    const again = (): void => this.#schedule();
+    this.#timer = setTimeout(() => void this.#poll().then(again, again), POLL_MS).unref();
   }
 
-  async #look(): Promise<void> {
-    const names = (await namesIn(this.#directory)).filter((name) => NAME.test(name)).sort();
+  async #poll(): Promise<void> {
+    const names = (await listDirectory(this.#directory)).filter((name) => NAME.test(name)).sort();
     for (const name of names) {
       const file = join(this.#directory, name);
-      const made = madeIn((await contentsOf(file)) ?? new Uint8Array(0));
+      const made = decodeMarker((await readFileIfPresent(file)) ?? new Uint8Array(0));
       if (this.#isClosed || this.#node.authority.stateMachineVersion() < RECORDED_SINCE) return;
-      if (made !== null && !(await this.#isAnswered(made))) return;
+      if (made !== null && !(await this.#submit(made))) return;
       await rm(file, { force: true });
     }
   }
 
   /** Resolves with true once the command is accepted or refused, because a refusal is recorded too. */
-  #isAnswered(made: BackupMade): Promise<boolean> {
+  #submit(made: BackupMade): Promise<boolean> {
     return new Promise((resolve) =>
-      this.#node.testimony.backupMade(made, ({ status }) =>
+      this.#node.nodeCommands.backupMade(made, ({ status }) =>
         resolve(status === 'accepted' || status === 'refused'),
       ),
     );

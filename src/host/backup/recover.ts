@@ -10,15 +10,15 @@
 import { randomBytes } from 'node:crypto';
 import { stringify } from 'yaml';
 import { fileKinds, readNamedFile } from '../../files/named-file.js';
-import { birthAuthority, restoreAuthority } from '../../authority/authority.js';
+import { bootstrapAuthority, restoreAuthority } from '../../authority/authority.js';
 import { statementCodec } from '../../authority/audits/statements.js';
-import { applicable } from '../../raft/configuration.js';
+import { toApplicableEntry } from '../../raft/configuration.js';
 import { incarnationOf } from '../../raft/membership.js';
-import type { LogImage } from '../../raft/storage.js';
+import type { StoredLog } from '../../raft/storage.js';
 import type { Entry, LogIndex } from '../../raft/types.js';
 import {
-  asked,
-  noteRecovered,
+  promisifyCall,
+  markRecovered,
   openDataDirectory,
   recordedEngine,
   type DataDirectory,
@@ -37,7 +37,7 @@ import {
   type Recovery,
   type RecoveryOrder,
 } from '../../verify/members/recovery.js';
-import { recoveryEntries, type LogAtRest } from '../../node/membership/recovery-entries.js';
+import { recoveryEntries, type SurvivorLog } from '../../node/membership/recovery-entries.js';
 import { readConfig, type NodeConfig } from '../config/index.js';
 import { readGenesis } from '../config/genesis-file.js';
 
@@ -72,7 +72,7 @@ const READ_BYTES = 1 << 20;
 
 /** The state for which an administrator orders the recovery, as YAML for `taactl recovery order`. @throws RecoveryError, StoreError */
 export async function recoveryOutline(configFile: string): Promise<string> {
-  return atRest(configFile, (config, genesis, store, rest) => {
+  return withStoppedNode(configFile, (config, genesis, store, rest) => {
     const { current } = rest.authority.membership();
     // While no checkpoint attests the last change, the members before it must allow the recovery as well.
     const { previous } = rest.authority.checkpointPolicy(rest.size);
@@ -104,14 +104,14 @@ export async function recoveryOutline(configFile: string): Promise<string> {
 /** Carries out a recovery. @returns a summary for the user @throws RecoveryError, StoreError */
 export async function recover(configFile: string, recoveryFile: string): Promise<string> {
   const file = new Uint8Array(readNamedFile(recoveryFile, fileKinds.recovery));
-  const recovery = readable(recoveryFile, file);
-  return atRest(configFile, async (config, genesis, store, rest) => {
-    const act = await fitting(recovery, config, genesis, store, rest);
+  const recovery = decodeRecoveryFile(recoveryFile, file);
+  return withStoppedNode(configFile, async (config, genesis, store, rest) => {
+    const act = await requireMatchingOrder(recovery, config, genesis, store, rest);
     const self = { node: config.node, incarnation: incarnationOf(store.identity.incarnation) };
     const made = recoveryEntries(rest, file, self, genesis, {
       nonce: new Uint8Array(randomBytes(16)),
       // The recovery must not be dated before its order, even if this host's clock is behind.
-      now: later(taiFromDate(Date.now()), orderedAt(orderIn(recovery.order.statement))),
+      now: laterOf(taiFromDate(Date.now()), orderedAt(orderIn(recovery.order.statement))),
       verifier: nodeVerifier,
     });
     if (!made.ok) {
@@ -119,8 +119,10 @@ export async function recover(configFile: string, recoveryFile: string): Promise
       throw new RecoveryError('RECOVERY_NOT_ALLOWED', `${recoveryFile}: ${why}`);
     }
     const { hardState, entries } = made;
-    await asked<undefined>((done) => store.log.persist({ hardState, entries }, (error) => done(error)));
-    await noteRecovered(config.dataDirectory);
+    await promisifyCall<undefined>((done) =>
+      store.log.persist({ hardState, entries }, (error) => done(error)),
+    );
+    await markRecovered(config.dataDirectory);
     return (
       `${config.node} goes on alone after entry ${act.lastIndex}, in term ${hardState.term}, with ${rest.size} records; ` +
       'what only the lost nodes held is not among them. Start it, then order new members in (taactl node add); ' +
@@ -130,9 +132,9 @@ export async function recover(configFile: string, recoveryFile: string): Promise
   });
 }
 
-const later = (a: TaiNs, b: TaiNs): TaiNs => (a > b ? a : b);
+const laterOf = (a: TaiNs, b: TaiNs): TaiNs => (a > b ? a : b);
 
-function readable(path: string, file: Uint8Array): Recovery {
+function decodeRecoveryFile(path: string, file: Uint8Array): Recovery {
   try {
     return decodeRecovery(file);
   } catch (cause) {
@@ -146,12 +148,12 @@ function readable(path: string, file: Uint8Array): Recovery {
 }
 
 /** Throws a RecoveryError unless the order is current, and was made for this cluster, node and state. */
-async function fitting(
+async function requireMatchingOrder(
   { order }: Recovery,
   config: NodeConfig,
   genesis: Genesis,
   store: DataDirectory,
-  rest: LogAtRest,
+  rest: SurvivorLog,
 ): Promise<RecoveryOrder> {
   const { act, ...head } = orderIn(order.statement);
   const { cluster, expires } = head;
@@ -171,7 +173,7 @@ async function fitting(
   const steps = rest.authority.membershipSteps(rest.size);
   if (steps.some((step) => equalBytes(step.order.statement, order.statement))) {
     // The earlier run may have been killed just before this last step.
-    await noteRecovered(config.dataDirectory);
+    await markRecovered(config.dataDirectory);
     throw new RecoveryError('RECOVERY_DONE', 'this recovery was carried out here before; start the node');
   }
   if (act.lastIndex !== rest.lastIndex || act.lastTerm !== rest.lastTerm) {
@@ -212,9 +214,9 @@ function orderIn(statement: Uint8Array): ReturnType<typeof decodeRecoveryOrder> 
 }
 
 /** Opens and locks the data directory of a stopped node, and runs `work` on its contents. */
-async function atRest<T>(
+async function withStoppedNode<T>(
   configFile: string,
-  work: (config: NodeConfig, genesis: Genesis, store: DataDirectory, rest: LogAtRest) => Promise<T>,
+  work: (config: NodeConfig, genesis: Genesis, store: DataDirectory, rest: SurvivorLog) => Promise<T>,
 ): Promise<T> {
   const config = readConfig(configFile);
   const { genesisBytes, genesis } = readGenesis(config);
@@ -239,23 +241,23 @@ async function atRest<T>(
         `the log of ${config.node} is damaged (${store.suspect.error.message}); recover another member`,
       );
     }
-    return await work(config, genesis.genesis, store, await logAtRest(store, genesis.genesis));
+    return await work(config, genesis.genesis, store, await replayStoredLog(store, genesis.genesis));
   } finally {
     await store.close();
   }
 }
 
 /** The state that results from applying every entry in the log, committed or not. */
-export async function logAtRest(store: DataDirectory, genesis: Genesis): Promise<LogAtRest> {
-  const log = await asked<LogImage>((done) => store.log.load(done));
-  const image = await asked<Parameters<Parameters<typeof store.ledger.loadImage>[0]>[1]>((done) =>
+export async function replayStoredLog(store: DataDirectory, genesis: Genesis): Promise<SurvivorLog> {
+  const log = await promisifyCall<StoredLog>((done) => store.log.load(done));
+  const image = await promisifyCall<Parameters<Parameters<typeof store.ledger.loadImage>[0]>[1]>((done) =>
     store.ledger.loadImage(done),
   );
   const deps = { verifier: nodeVerifier, statements: statementCodec };
   const begun = image ?? null;
-  const born = begun === null ? birthAuthority(genesis, deps) : null;
-  const authority = born?.authority ?? restoreAuthority(begun?.state ?? new Uint8Array(0), genesis, deps);
-  let size = born?.leaves.length ?? begun?.size ?? 0;
+  const initial = begun === null ? bootstrapAuthority(genesis, deps) : null;
+  const authority = initial?.authority ?? restoreAuthority(begun?.state ?? new Uint8Array(0), genesis, deps);
+  let size = initial?.leaves.length ?? begun?.size ?? 0;
   let index = begun?.appliedIndex ?? 0;
   let lastTime = begun?.appliedTime ?? 0n;
   if (index + 1 < log.firstIndex) {
@@ -265,13 +267,13 @@ export async function logAtRest(store: DataDirectory, genesis: Genesis): Promise
     );
   }
   while (index < log.lastIndex) {
-    const entries = await asked<readonly Entry[]>((done) =>
+    const entries = await promisifyCall<readonly Entry[]>((done) =>
       store.log.read((index + 1) as LogIndex, log.lastIndex, READ_BYTES, done),
     );
     for (const entry of entries) {
       index = entry.index;
       lastTime = entry.time;
-      const given = applicable(entry);
+      const given = toApplicableEntry(entry);
       if (given !== null) size += authority.apply(given, size).leaves.length;
     }
   }
@@ -282,7 +284,7 @@ export async function logAtRest(store: DataDirectory, genesis: Genesis): Promise
 
 /** Refuses if published records are missing here: somebody may hold receipts for them, which the recovery would contradict. */
 async function requireNothingBeyond(store: DataDirectory, size: number): Promise<void> {
-  const note = await asked<Uint8Array | null>((done) => store.ledger.newestCheckpoint(done));
+  const note = await promisifyCall<Uint8Array | null>((done) => store.ledger.newestCheckpoint(done));
   const published = note === null ? 0 : (readCheckpoint(note)?.checkpoint.size ?? 0);
   if (published <= size) return;
   throw new RecoveryError(

@@ -10,22 +10,24 @@ import { orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { fileKinds, readNamedFile } from '../../files/named-file.js';
 import type { PublishedState } from '../../node/catch-up/published-state.js';
-import { asked, Backup } from '../../store/index.js';
+import { promisifyCall, Backup } from '../../store/index.js';
 import { readCheckpoint, verifyCheckpoint, type Checkpoint } from '../../verify/log/checkpoint.js';
 import { decodeReceipt } from '../../verify/log/receipt.js';
 import { BackupError } from './source.js';
 
-export interface Witnessed extends Checkpoint {
+export interface ExternalCheckpoint extends Checkpoint {
   /** The name of the file. */
   readonly name: string;
   readonly note: Uint8Array;
 }
 
 /** @returns the smallest first @throws NamedFileError, StoreError, BackupError */
-export async function readWitnessed(names: readonly string[]): Promise<readonly Witnessed[]> {
-  const found: Witnessed[] = [];
+export async function readExternalCheckpoints(
+  names: readonly string[],
+): Promise<readonly ExternalCheckpoint[]> {
+  const found: ExternalCheckpoint[] = [];
   for (const name of names) {
-    const note = await noteIn(name);
+    const note = await readNote(name);
     const checkpoint = readCheckpoint(note)?.checkpoint;
     if (checkpoint === undefined)
       throw unfit(
@@ -37,7 +39,7 @@ export async function readWitnessed(names: readonly string[]): Promise<readonly 
   return found.sort((a, b) => a.size - b.size);
 }
 
-async function noteIn(name: string): Promise<Uint8Array> {
+async function readNote(name: string): Promise<Uint8Array> {
   if (statSync(name, { throwIfNoEntry: false })?.isDirectory() === true)
     return (await Backup.open(name)).head.checkpoint;
   const bytes = new Uint8Array(readNamedFile(name, fileKinds.evidence));
@@ -49,8 +51,8 @@ async function noteIn(name: string): Promise<Uint8Array> {
  * @returns one line of output for each checkpoint
  * @throws BackupError if a checkpoint is invalid or contradicts the backup
  */
-export async function compareWitnessed(
-  all: readonly Witnessed[],
+export async function compareExternalCheckpoints(
+  all: readonly ExternalCheckpoint[],
   { ledger, authority }: PublishedState,
   isLost: boolean,
 ): Promise<readonly string[]> {
@@ -73,7 +75,7 @@ export async function compareWitnessed(
       );
       continue;
     }
-    const own = await asked<TreeHead>((done) => ledger.headAt(size, done));
+    const own = await promisifyCall<TreeHead>((done) => ledger.headAt(size, done));
     if (!equalBytes(own.root, root)) {
       throw new BackupError(
         'BACKUP_OTHER_HISTORY',

@@ -9,15 +9,15 @@ import { LedgerError } from '../../audit/errors.js';
 import type { LedgerWrites } from '../../audit/storage.js';
 import { TILE_WIDTH, tilesWith } from '../../audit/tiles.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
-import { beginMemory } from '../../clock/memory-file.js';
+import { initialiseMemory } from '../../clock/memory-file.js';
 import { writeFileAtomically } from '../../files/atomic-file.js';
 import type { PublishedState } from '../../node/catch-up/published-state.js';
 import type { LogBatch } from '../../raft/storage.js';
-import { backupDamaged, packOf, requireSoundGenesis } from '../../store/backup/files.js';
+import { backupDamaged, packOf, requireValidGenesis } from '../../store/backup/files.js';
 import { fileNameOf } from '../../store/backup/head.js';
 import { layoutOf } from '../../store/directory-files.js';
 import {
-  asked,
+  promisifyCall,
   Backup,
   chooseEngine,
   createRestored,
@@ -26,11 +26,11 @@ import {
 } from '../../store/index.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { memberOf } from '../../verify/members/membership.js';
-import { BackupError, provenState } from './source.js';
-import { upTo, type Telling } from './index.js';
+import { BackupError, verifyBackupState } from './source.js';
+import { formatUpTo, type BackupOutput } from './index.js';
 import { readConfig, type NodeConfig } from '../config/index.js';
 import { readGenesis } from '../config/genesis-file.js';
-import { compareWitnessed, readWitnessed } from './restore-checkpoints.js';
+import { compareExternalCheckpoints, readExternalCheckpoints } from './restore-checkpoints.js';
 
 export interface RestoreOptions {
   readonly configFile: string;
@@ -40,42 +40,45 @@ export interface RestoreOptions {
 }
 
 /** @throws ConfigError, StoreError, BackupError; no data directory is left behind */
-export async function restore(options: RestoreOptions, tell: Telling): Promise<void> {
+export async function restore(options: RestoreOptions, output: BackupOutput): Promise<void> {
   const config = readConfig(options.configFile);
   const { genesisBytes, genesis: verified } = readGenesis(config);
   const { genesis } = verified;
-  const { backup, state } = await provenBackup(resolve(options.from), genesisBytes, genesis);
+  const { backup, state } = await openVerifiedBackup(resolve(options.from), genesisBytes, genesis);
   const isRecovery = needsRecovery(config, state);
-  const witnessed = await readWitnessed(options.checkpoints);
-  const compared = await reading(backup, compareWitnessed(witnessed, state, isRecovery));
+  const external = await readExternalCheckpoints(options.checkpoints);
+  const compared = await blameBackup(backup, compareExternalCheckpoints(external, state, isRecovery));
   const { engine } = await chooseEngine({ configured: config.storeEngine ?? undefined });
   const { dataDirectory: path, node: nodeId } = config;
   const place = { path, clusterId: genesis.clusterId, nodeId, engine, awaitsRecovery: isRecovery };
-  await restoreInto(place, backup, state, tell.progress);
+  await restoreInto(place, backup, state, output.progress);
   const { size, root } = state.ledger.head();
-  tell.say(`${path} holds ${size} records ${upTo(state)} and ${backup.head.documents.length} documents`);
-  tell.say(`from the genesis to the published root ${hexOf(root)} nothing is missing or changed`);
-  for (const line of compared) tell.say(line);
+  output.say(
+    `${path} holds ${size} records ${formatUpTo(state)} and ${backup.head.documents.length} documents`,
+  );
+  output.say(`from the genesis to the published root ${hexOf(root)} nothing is missing or changed`);
+  for (const line of compared) output.say(line);
   const lacking = state.authority.register().documents.size - backup.head.documents.length;
-  if (lacking > 0) tell.warn(`the backup lacks ${lacking} documents; only other nodes can have them`);
-  for (const line of isRecovery ? recoveryAhead(config, state) : joiningAhead(config)) tell.say(line);
+  if (lacking > 0) output.warn(`the backup lacks ${lacking} documents; only other nodes can have them`);
+  for (const line of isRecovery ? recoveryInstructions(config, state) : joinInstructions(config))
+    output.say(line);
 }
 
 /** @throws StoreError, BackupError */
-export async function provenBackup(
+export async function openVerifiedBackup(
   path: string,
   genesisBytes: Uint8Array,
   genesis: Genesis,
 ): Promise<{ readonly backup: Backup; readonly state: PublishedState }> {
   const backup = await Backup.open(path);
   if (!equalBytes(backup.genesis, genesisBytes)) {
-    requireSoundGenesis(path, backup.genesis);
+    requireValidGenesis(path, backup.genesis);
     throw new BackupError(
       'RESTORE_OTHER_CLUSTER',
       `${path} holds another genesis than that of ${genesis.clusterId}; name a backup of this cluster`,
     );
   }
-  return { backup, state: provenState(backup, genesis) };
+  return { backup, state: verifyBackupState(backup, genesis) };
 }
 
 /** @throws StoreError; no data directory is left behind */
@@ -83,12 +86,12 @@ export function restoreInto(
   place: Omit<RestoredOptions, 'genesisBytes'>,
   backup: Backup,
   state: PublishedState,
-  progress: Telling['progress'],
+  progress: BackupOutput['progress'],
 ): Promise<void> {
   return createRestored({ ...place, genesisBytes: backup.genesis }, async (directory) => {
-    await reading(backup, copyBackup(backup, state, directory, progress));
+    await blameBackup(backup, copyBackup(backup, state, directory, progress));
     // A node with a non-empty log would treat a missing clock memory file as lost, and wait for an operator.
-    await beginMemory(join(layoutOf(place.path).clock, 'memory'));
+    await initialiseMemory(join(layoutOf(place.path).clock, 'memory'));
   });
 }
 
@@ -105,7 +108,7 @@ function needsRecovery({ node, join: joins }: NodeConfig, { authority }: Publish
 }
 
 /** Reports data that does not match the tree as damage to the backup. */
-async function reading<T>({ path }: Backup, work: Promise<T>): Promise<T> {
+async function blameBackup<T>({ path }: Backup, work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
@@ -116,29 +119,29 @@ async function reading<T>({ path }: Backup, work: Promise<T>): Promise<T> {
   }
 }
 
-const NOTHING: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
+const NO_WRITES: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
 
 async function copyBackup(
   backup: Backup,
   state: PublishedState,
   directory: DataDirectory,
-  progress: Telling['progress'],
+  progress: BackupOutput['progress'],
 ): Promise<void> {
   const { ledger, image } = state;
   const { kept, bodies, documents } = backup.head;
   const write = (writes: Partial<LedgerWrites>): Promise<void> =>
-    asked((done) => directory.ledger.write({ ...NOTHING, ...writes }, done));
+    promisifyCall((done) => directory.ledger.write({ ...NO_WRITES, ...writes }, done));
   // The state is written first, because its version decides whether bundles are compressed.
   await write(kept === null ? { image } : { image, kept });
   for (let index = 0; (index + 1) * TILE_WIDTH <= image.size; index++) {
-    const leaves = await asked<readonly Uint8Array[]>((done) =>
+    const leaves = await promisifyCall<readonly Uint8Array[]>((done) =>
       ledger.leaves(index * TILE_WIDTH, TILE_WIDTH, done),
     );
     const tiles = [];
     for (const tile of tilesWith(index))
       tiles.push({
         ...tile,
-        hashes: await asked<Uint8Array>((done) => ledger.tile(tile.level, tile.index, done)),
+        hashes: await promisifyCall<Uint8Array>((done) => ledger.tile(tile.level, tile.index, done)),
       });
     await write({ bundles: [{ index, leaves }], tiles });
     progress((index + 1) * TILE_WIDTH, image.size);
@@ -150,7 +153,7 @@ async function copyBackup(
   await write({ checkpoints: [{ size: image.size, note: state.checkpoint }] });
   for (const name of bodies)
     await write({ bodies: [{ ...name, bytes: await backup.contents('bodies', name) }] });
-  await asked((done) => directory.ledger.sync(done));
+  await promisifyCall((done) => directory.ledger.sync(done));
   for (const name of documents) {
     const file = join(directory.directory.documents, fileNameOf(name));
     await writeFileAtomically(file, await backup.contents('documents', name));
@@ -160,22 +163,22 @@ async function copyBackup(
 
 /** Writes the Raft log with all entries committed and no vote cast. */
 async function copyLog({ base, entries }: PublishedState, { log }: DataDirectory): Promise<void> {
-  const persist = (batch: LogBatch): Promise<void> => asked((done) => log.persist(batch, done));
+  const persist = (batch: LogBatch): Promise<void> => promisifyCall((done) => log.persist(batch, done));
   const upToEntry = ({ index, term }: Pick<typeof base, 'index' | 'term'>) => ({
     term,
     vote: null,
     commit: index,
   });
-  await asked((done) => log.load(done));
+  await promisifyCall((done) => log.load(done));
   if (base.index > 0) await persist({ hardState: upToEntry(base), restartAfter: base, entries: [] });
   await persist({ hardState: upToEntry(entries.at(-1) ?? base), entries });
 }
 
-const joiningAhead = ({ node }: NodeConfig): readonly string[] => [
+const joinInstructions = ({ node }: NodeConfig): readonly string[] => [
   `${node} is a new member: order it in (taactl node replace, or add) and start it. It fetches what is newer from the others`,
 ];
 
-function recoveryAhead({ node }: NodeConfig, state: PublishedState): readonly string[] {
+function recoveryInstructions({ node }: NodeConfig, state: PublishedState): readonly string[] {
   const { quorum, distinctSites } = state.authority.membership().current;
   return [
     `${node} is the name of a member, so this directory starts only after a recovery. If another node still has its data, do not go on: ` +

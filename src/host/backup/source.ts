@@ -1,15 +1,15 @@
 /** Reads the input of a backup: the newest published state of a running node, from its data directory. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { decodeKept } from '../../audit/kept-snapshot.js';
+import { decodeKeptSnapshot } from '../../audit/kept-snapshot.js';
 import type { LedgerOrigin, LedgerStore } from '../../audit/storage.js';
 import { statementCodec } from '../../authority/audits/statements.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { CodedError } from '../../base/errors.js';
 import { provePublished, type PublishedState } from '../../node/catch-up/published-state.js';
-import { backupDamaged, saltedIn } from '../../store/backup/files.js';
+import { backupDamaged, listSaltedFiles } from '../../store/backup/files.js';
 import type { SaltedName } from '../../store/backup/head.js';
-import { asked, StoreError, type Backup, type RunningNode } from '../../store/index.js';
+import { promisifyCall, StoreError, type Backup, type RunningNode } from '../../store/index.js';
 import type { Genesis } from '../../verify/genesis.js';
 
 export class BackupError extends CodedError<
@@ -44,7 +44,7 @@ const PAUSE_MS = 1_000;
  * record that is not published yet may just have erased it.
  * @throws StoreError, BackupError
  */
-export async function withSource<T>(
+export async function withBackupSource<T>(
   node: RunningNode,
   genesis: Genesis,
   work: (source: BackupSource) => Promise<T>,
@@ -54,7 +54,7 @@ export async function withSource<T>(
     const reached = { work: false };
     try {
       const done = await node.withLedger(async (store) => {
-        const source = await sourceIn(node, store, genesis);
+        const source = await readSource(node, store, genesis);
         const named = [...source.state.authority.register().documents.keys()];
         if (!isLast && named.some((hash) => !source.documents.has(hash))) return null;
         reached.work = true;
@@ -62,37 +62,37 @@ export async function withSource<T>(
       });
       if (done !== null) return done.value;
     } catch (error) {
-      const mayPass = error instanceof StoreError || error instanceof BackupError;
-      if (reached.work || isLast || !mayPass) throw error;
+      const isTransient = error instanceof StoreError || error instanceof BackupError;
+      if (reached.work || isLast || !isTransient) throw error;
     }
     await delay(PAUSE_MS);
   }
 }
 
-async function sourceIn(node: RunningNode, store: LedgerStore, genesis: Genesis): Promise<BackupSource> {
+async function readSource(node: RunningNode, store: LedgerStore, genesis: Genesis): Promise<BackupSource> {
   const notYet = (why: string): BackupError =>
     new BackupError(
       'BACKUP_NOT_YET',
       `${node.identity.nodeId} ${why}; wait until taactl status calls it ok, or make the backup at another site`,
     );
-  const origin = await asked<LedgerOrigin | null>((done) => store.loadOrigin(done));
+  const origin = await promisifyCall<LedgerOrigin | null>((done) => store.loadOrigin(done));
   if (origin !== null && origin.next !== null) throw notYet('is still fetching old records');
-  const checkpoint = await asked<Uint8Array | null>((done) => store.newestCheckpoint(done));
+  const checkpoint = await promisifyCall<Uint8Array | null>((done) => store.newestCheckpoint(done));
   if (checkpoint === null) throw notYet('knows of no published checkpoint');
-  const encoded = await asked<Uint8Array | null>((done) => store.loadKept(done));
-  const kept = encoded === null ? null : decodeKept(encoded);
+  const encoded = await promisifyCall<Uint8Array | null>((done) => store.loadKept(done));
+  const kept = encoded === null ? null : decodeKeptSnapshot(encoded);
   // The log is read after the ledger, so that it has every entry that the checkpoint covers.
   const entries = await node.entriesAfter(kept?.index ?? 0);
   const verdict = provePublished({ kept, entries, checkpoint }, genesis, store, authorityDeps);
   if (!verdict.ok) throw notYet(`does not hold what is published (${verdict.fault})`);
-  const documents = await saltedIn(node.directory.documents);
+  const documents = await listSaltedFiles(node.directory.documents);
   return { state: verdict.state, kept: kept === null ? null : encoded, store, documents };
 }
 
 /** Verifies and returns the published state in a backup. @throws StoreError BACKUP_DAMAGED */
-export function provenState(backup: Backup, genesis: Genesis): PublishedState {
+export function verifyBackupState(backup: Backup, genesis: Genesis): PublishedState {
   const { entries, checkpoint } = backup.head;
-  const kept = backup.head.kept === null ? null : decodeKept(backup.head.kept);
+  const kept = backup.head.kept === null ? null : decodeKeptSnapshot(backup.head.kept);
   const verdict = provePublished({ kept, entries, checkpoint }, genesis, backup.ledger, authorityDeps);
   if (!verdict.ok) throw backupDamaged(backup.path, 'head', `does not hold: ${verdict.fault}`);
   return verdict.state;

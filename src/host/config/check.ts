@@ -6,27 +6,32 @@
 import { isIPv6, SocketAddress } from 'node:net';
 import { chooseEngine, openForInspection, recordedEngine, StoreError } from '../../store/index.js';
 import type { Genesis } from '../../verify/genesis.js';
-import { membershipOfGenesis, survival, votersOf, type Membership } from '../../verify/members/membership.js';
+import {
+  membershipOfGenesis,
+  describeSiteLoss,
+  votersOf,
+  type Membership,
+} from '../../verify/members/membership.js';
 import { addressText, type HostPort } from '../../wire/host-port.js';
-import { certificateEnds, endWarnings } from '../keys/certificate-expiry.js';
+import { certificateExpiries, expiryWarnings } from '../keys/certificate-expiry.js';
 import { ConfigError } from './section.js';
 import { readConfig, type NodeConfig } from './index.js';
 import { openCredentials } from '../keys/credentials.js';
 import { unusableFiles } from '../delivery/secrets.js';
 import { operatorMessage } from '../process/failure.js';
-import { readGenesis, requireFits } from './genesis-file.js';
+import { readGenesis, requireConfigFitsGenesis } from './genesis-file.js';
 import { readLeapList } from '../timekeeping/leap-list.js';
 import { noticeConfigWarnings } from './notices.js';
-import { logAtRest, RecoveryError } from '../backup/recover.js';
+import { replayStoredLog, RecoveryError } from '../backup/recover.js';
 
 /** @throws ConfigError and the errors of keys and genesis, each with its remedy */
 export async function checkConfiguration(file: string): Promise<string> {
   const config = readConfig(file);
   const { genesis } = readGenesis(config);
-  requireFits(config, genesis);
+  requireConfigFitsGenesis(config, genesis);
   requireDistinctPeers(file, config);
   const { tls } = openCredentials(config, genesis.genesis);
-  const ends = certificateEnds(config.node, tls.chain, null, Math.floor(Date.now() / 1000));
+  const ends = certificateExpiries(config.node, tls.chain, null, Math.floor(Date.now() / 1000));
   const notice = await engineNotice(config);
   const list = readLeapList(config.clock.leapSeconds);
   const { membership, source } = await membersOf(config, genesis.genesis);
@@ -37,10 +42,10 @@ export async function checkConfiguration(file: string): Promise<string> {
       ? ['laboratory: certificates carry a test policy and prove nothing outside']
       : []),
     ...(notice === null ? [] : [notice]),
-    ...endWarnings(ends),
+    ...expiryWarnings(ends),
     ...noticeConfigWarnings(config.notices),
     ...unusableFiles(config.notices),
-    survival(membership),
+    describeSiteLoss(membership),
     `leap-second table ${list.hash.slice(0, 8)}… (${list.source}), TAI − UTC = ${list.entries.at(-1)?.taiMinusUtc ?? 0} s`,
   ];
   return `${lines.join('\n')}\n`;
@@ -95,15 +100,15 @@ interface KnownMembers {
 }
 
 async function membersOf({ dataDirectory, join }: NodeConfig, genesis: Genesis): Promise<KnownMembers> {
-  const born = membershipOfGenesis(genesis);
+  const initial = membershipOfGenesis(genesis);
   const elsewhere = 'members that were ordered in or out since the birth: taactl node list';
   try {
     if ((await recordedEngine(dataDirectory)) === null)
-      return { membership: born, source: `by the genesis${join ? `; ${elsewhere}` : ''}` };
+      return { membership: initial, source: `by the genesis${join ? `; ${elsewhere}` : ''}` };
     // Opened without a copy, because the ledger may be larger than everything else on this host.
     const store = await openForInspection(dataDirectory, 'beside');
     try {
-      const { authority } = await logAtRest(store, genesis);
+      const { authority } = await replayStoredLog(store, genesis);
       return { membership: authority.membership().current, source: 'by the log in the data directory' };
     } finally {
       await store.close();
@@ -112,7 +117,7 @@ async function membersOf({ dataDirectory, join }: NodeConfig, genesis: Genesis):
     // The node is running, or its directory is damaged (a start would give the remedy). Fall back to the genesis.
     if (!(error instanceof StoreError) && !(error instanceof RecoveryError)) throw error;
     return {
-      membership: born,
+      membership: initial,
       source: `by the genesis; the data directory cannot be read (${operatorMessage(error)}); ${elsewhere}`,
     };
   }

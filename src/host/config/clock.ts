@@ -83,11 +83,11 @@ function requireOneBudget(
   profile: ProfileName,
   sources: readonly ClockSourceOptions[],
 ): void {
-  const asked = sources.filter((source) => 'host' in source && source.role === 'reference');
-  if (profile !== 'public-nict' || asked.length <= 1) return;
+  const references = sources.filter((source) => 'host' in source && source.role === 'reference');
+  if (profile !== 'public-nict' || references.length <= 1) return;
   throw clock.error(
     'sources',
-    `has ${asked.length} references that are asked by NTP, and together they would ask NICT more often than it allows`,
+    `has ${references.length} references that are asked by NTP, and together they would ask NICT more often than it allows`,
     'make one source of them: its name as "address", or all of their addresses as "addresses"',
   );
 }

@@ -11,7 +11,7 @@ import { ConfigError } from './section.js';
 import { operatorMessage } from '../process/failure.js';
 
 /** The longest time allowed between the genesis and the first start of its members. */
-const BIRTH_WITHIN_DAYS = 30;
+const BOOTSTRAP_WITHIN_DAYS = 30;
 
 /** @throws ConfigError when it is missing, damaged or not signed by those it names */
 export function readGenesis(config: NodeConfig): {
@@ -35,7 +35,7 @@ const unusableGenesis = (config: NodeConfig, problem: string, cause: unknown): C
   );
 
 /** @throws ConfigError when configuration and genesis do not fit each other */
-export function requireFits(config: NodeConfig, { genesis }: VerifiedGenesis): void {
+export function requireConfigFitsGenesis(config: NodeConfig, { genesis }: VerifiedGenesis): void {
   const names = genesis.members.map(({ id }) => id);
   if (config.lab && !genesis.lab) {
     throw new ConfigError(
@@ -50,7 +50,7 @@ export function requireFits(config: NodeConfig, { genesis }: VerifiedGenesis): v
     }
     // Members change after the bootstrap, so the genesis is authoritative only at the first start.
     if (!existsSync(join(config.dataDirectory, 'VERSION'))) {
-      requireFirstPeers(config, names);
+      requireInitialPeers(config, names);
       requireRecent(config, genesis);
     }
     return;
@@ -71,14 +71,14 @@ export function requireFits(config: NodeConfig, { genesis }: VerifiedGenesis): v
  */
 function requireRecent(config: NodeConfig, { createdAt, taiMinusUtc }: Genesis): void {
   const created = Number(createdAt / NS_PER_S) - taiMinusUtc;
-  if (Date.now() / 1000 - created <= BIRTH_WITHIN_DAYS * 86_400) return;
+  if (Date.now() / 1000 - created <= BOOTSTRAP_WITHIN_DAYS * 86_400) return;
   const day = new Date(created * 1000).toISOString().slice(0, 10);
   throw new ConfigError(
-    `the data directory ${config.dataDirectory} is empty, and the genesis is of ${day}: a cluster begins within ${BIRTH_WITHIN_DAYS} days of it. If this one has run, replace this node (taactl node replace), or put back what was kept if every site lost its data; if it never has, make a new genesis (taactl ca genesis)`,
+    `the data directory ${config.dataDirectory} is empty, and the genesis is of ${day}: a cluster begins within ${BOOTSTRAP_WITHIN_DAYS} days of it. If this one has run, replace this node (taactl node replace), or put back what was kept if every site lost its data; if it never has, make a new genesis (taactl ca genesis)`,
   );
 }
 
-function requireFirstPeers(config: NodeConfig, names: readonly string[]): void {
+function requireInitialPeers(config: NodeConfig, names: readonly string[]): void {
   for (const name of names) {
     if (name !== config.node && !config.peers.some((peer) => peer.node === name)) {
       throw new ConfigError(`member ${name} has no address; add it to "peers"`);

@@ -11,7 +11,7 @@ import { readNotices, type NoticeConfig } from './notices.js';
 import type { HostPort } from '../../wire/host-port.js';
 
 /** How much of the consensus log is kept, and how fast a node may catch up. None of it can change a record. */
-export interface StoreUpkeep {
+export interface StoreMaintenance {
   /** Entries at the log's end that are not trimmed, unless they take more than 256 MiB. */
   readonly keepEntries: number;
   /** The log is trimmed when this many MiB can be removed. */
@@ -31,7 +31,7 @@ export interface NodeConfig {
   /** The signed genesis document; read when the data directory is empty, compared with it otherwise. */
   readonly genesis: string;
   readonly storeEngine: 'rocksdb' | 'leveldb' | null;
-  readonly upkeep: StoreUpkeep;
+  readonly maintenance: StoreMaintenance;
   readonly keys: {
     /** Holds tls.key, issuing.key and log.key, mode 0600. */
     readonly directory: string;
@@ -128,13 +128,13 @@ function nodeName(section: Section): string {
   return name;
 }
 
-function readStore(store: Section | null): Pick<NodeConfig, 'storeEngine' | 'upkeep'> {
+function readStore(store: Section | null): Pick<NodeConfig, 'storeEngine' | 'maintenance'> {
   store?.allow(['engine', 'keepEntries', 'trimMiB', 'trimSeconds', 'syncSeconds', 'pullMiBPerSecond']);
   const integer = (key: string, min: number, max: number, fallback: number): number =>
     store?.integer(key, min, max, fallback) ?? fallback;
   return {
     storeEngine: store?.has('engine') === true ? store.oneOf('engine', ['rocksdb', 'leveldb']) : null,
-    upkeep: {
+    maintenance: {
       keepEntries: integer('keepEntries', 16, 100_000_000, 10_240),
       trimMiB: integer('trimMiB', 1, 1_048_576, 64),
       trimSeconds: store?.seconds('trimSeconds', 1, 31_536_000, 3600) ?? 3600,

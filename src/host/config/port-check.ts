@@ -9,15 +9,15 @@ import type { HostPort } from '../../wire/host-port.js';
 import type { NodeConfig } from './index.js';
 
 /** @throws ListenError */
-export async function tryListeners(listen: NodeConfig['listen']): Promise<void> {
+export async function probeListeners(listen: NodeConfig['listen']): Promise<void> {
   const { peers, clients, administration, metrics } = listen;
   for (const [name, address] of Object.entries({ peers, clients, administration, metrics })) {
     // Host names are left to the real listener: a name may have several addresses, and one usable address is enough.
-    if (address !== null && isIP(address.host) !== 0) await tryListener(name, address);
+    if (address !== null && isIP(address.host) !== 0) await probeListener(name, address);
   }
 }
 
-function tryListener(name: string, address: HostPort): Promise<void> {
+function probeListener(name: string, address: HostPort): Promise<void> {
   return new Promise((resolve, reject) => {
     // A peer may be dialling just now.
     const server = createServer((socket) => socket.destroy());

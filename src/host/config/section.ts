@@ -1,7 +1,7 @@
 /** Typed, validating access to the sections of the configuration file. Errors name the line. */
 
 import { dirname, isAbsolute, join } from 'node:path';
-import { readLength } from '../../files/written-length.js';
+import { readDuration } from '../../files/written-duration.js';
 import { WrittenValueError } from '../../files/written-value.js';
 import { readYaml, YamlError, type YamlText } from '../../files/yaml-text.js';
 import { NS_PER_S } from '../../time/types.js';
@@ -112,7 +112,7 @@ export class Section {
 
   #lengthIn(key: string, value: string): bigint {
     try {
-      return readLength(value);
+      return readDuration(value);
     } catch (cause) {
       if (!(cause instanceof WrittenValueError)) throw cause;
       throw this.error(key, `"${value}" ${cause.problem}`, cause.remedy);

@@ -2,13 +2,13 @@
 
 import type { Contact } from '../../authority/subscribers/details.js';
 import type { NoticeSent } from '../../authority/commands/node-commands.js';
-import type { Notifier } from '../../node/environment.js';
-import type { Failure } from './transport.js';
+import type { Logger } from '../../node/environment.js';
+import type { DeliveryFailure } from './transport.js';
 
 export type Recipient = Pick<NoticeSent, 'subscriber' | 'contact' | 'notice'>;
 
 /** The last failure at a contact for which a notice waits. */
-export interface Waiting extends Recipient, Failure {
+export interface PendingDelivery extends Recipient, DeliveryFailure {
   readonly way: Contact['way'];
   /** The cause lies with the operator's mail server or proxy, so it is reported once for all contacts. */
   readonly isOperatorFault: boolean;
@@ -19,35 +19,42 @@ export interface Waiting extends Recipient, Failure {
 /** `taactl status` stays readable when a thousand contacts fail. */
 const MAX_WARNINGS = 5;
 
-const causeKey = ({ isOperatorFault, way, reply, subscriber, contact }: Waiting): string =>
+const causeKey = ({ isOperatorFault, way, reply, subscriber, contact }: PendingDelivery): string =>
   JSON.stringify(isOperatorFault ? [way, reply] : [subscriber, contact, reply]);
 
-const sentence = ({ isOperatorFault, way, cause, notice, contact, subscriber }: Waiting): string =>
+const describeFailure = ({
+  isOperatorFault,
+  way,
+  cause,
+  notice,
+  contact,
+  subscriber,
+}: PendingDelivery): string =>
   isOperatorFault
     ? `notices by ${way} wait: ${cause}`
     : `notice ${notice} waits for contact ${contact + 1} (${way}) of subscriber ${subscriber}: ${cause}`;
 
 export class DeliveryAlarms {
-  readonly #notifier: Notifier;
+  readonly #notifier: Logger;
   /** By cause. */
-  #current = new Map<string, Waiting>();
+  #current = new Map<string, PendingDelivery>();
   #isRaised = false;
 
-  constructor(notifier: Notifier) {
+  constructor(notifier: Logger) {
     this.#notifier = notifier;
   }
 
   get warnings(): readonly string[] {
-    const rank = (waiting: Waiting): number =>
+    const rank = (waiting: PendingDelivery): number =>
       2 * Number(waiting.isOperatorFault) + Number(waiting.isAlarming);
-    const all = [...this.#current.values()].sort((a, b) => rank(b) - rank(a)).map(sentence);
+    const all = [...this.#current.values()].sort((a, b) => rank(b) - rank(a)).map(describeFailure);
     const more = all.length - MAX_WARNINGS;
     if (more <= 0) return all;
     return [...all.slice(0, MAX_WARNINGS), `notices wait for ${more} more reasons, which the journal names`];
   }
 
   /** @param failing every contact whose last attempt failed */
-  update(failing: Iterable<Waiting>): void {
+  update(failing: Iterable<PendingDelivery>): void {
     const before = this.#current;
     this.#current = new Map();
     for (const waiting of failing)
@@ -57,17 +64,17 @@ export class DeliveryAlarms {
       const known = before.get(key);
       if (known !== undefined && (known.isAlarming || !waiting.isAlarming)) continue;
       const severity = waiting.isAlarming ? 'alarm' : 'warning';
-      this.#notifier.notify({ severity, code: 'NOTICES_WAIT', message: sentence(waiting) });
+      this.#notifier.notify({ severity, code: 'NOTICES_WAIT', message: describeFailure(waiting) });
       this.#isRaised ||= waiting.isAlarming;
     }
     if (![...this.#current.values()].some(({ isAlarming }) => isAlarming))
-      this.#callOff('the notices that raised this alarm no longer wait');
+      this.#clearAlarm('the notices that raised this alarm no longer wait');
   }
 
   /** The node has lost the leadership. The new leader raises its own alarms. */
-  handOver(): void {
+  onLeadershipLost(): void {
     this.#current.clear();
-    this.#callOff('this node no longer leads; the new leader sends the notices that wait');
+    this.#clearAlarm('this node no longer leads; the new leader sends the notices that wait');
   }
 
   /** A permanent refusal raises an alarm too: the subscriber has not been notified, and there is no further attempt. */
@@ -81,7 +88,7 @@ export class DeliveryAlarms {
     });
   }
 
-  #callOff(message: string): void {
+  #clearAlarm(message: string): void {
     if (this.#isRaised) this.#notifier.notify({ severity: 'info', code: 'NOTICES_WAIT', message });
     this.#isRaised = false;
   }

@@ -8,10 +8,10 @@ import type { Contact, SubscriberDetails } from '../../authority/subscribers/det
 import type { Mailbox } from '../../authority/subscribers/subscribers.js';
 import { MAX_NOTICES_SENT, type NoticeSent } from '../../authority/commands/node-commands.js';
 import { hexOf } from '../../base/bytes.js';
-import type { Notifier } from '../../node/environment.js';
-import type { Letter } from '../../node/sessions/notice-renderer.js';
-import { DeliveryAlarms, type Waiting } from './alarms.js';
-import type { Attachment, Attempt, Failure, Transport } from './transport.js';
+import type { Logger } from '../../node/environment.js';
+import type { RenderedNotice } from '../../node/sessions/notice-renderer.js';
+import { DeliveryAlarms, type PendingDelivery } from './alarms.js';
+import type { Attachment, DeliveryAttempt, DeliveryFailure, Transport } from './transport.js';
 import { HOUR_MS, DAY_MS } from '../../time/types.js';
 
 /** What the dispatcher needs of its node. */
@@ -25,15 +25,15 @@ export interface DispatcherHost {
   readonly numberOf: (leaf: number) => number;
   readonly mailbox: (subscriber: string) => Mailbox;
   readonly details: (hash: Uint8Array) => Promise<SubscriberDetails | null>;
-  readonly write: (notice: number, to: SubscriberDetails) => Promise<Letter | null>;
+  readonly write: (notice: number, to: SubscriberDetails) => Promise<RenderedNotice | null>;
   /** The attachments of an e-mail; null while this node lacks them. Never rejects. */
-  readonly files: (letter: Letter, to: SubscriberDetails) => Promise<readonly Attachment[] | null>;
+  readonly files: (rendered: RenderedNotice, to: SubscriberDetails) => Promise<readonly Attachment[] | null>;
   /** Resolves with false if the results may not have been committed. */
   readonly record: (results: readonly NoticeSent[]) => Promise<boolean>;
   readonly close: () => void;
 }
 
-type Way = Contact['way'];
+type Channel = Contact['way'];
 
 const POLL_MS = 1_000;
 /** The limit is per transport, so that a slow mail server holds up no webhook. */
@@ -61,15 +61,15 @@ const noMailServer = {
 };
 
 /** The delivery state of one contact. Times are in ms, of the clock `now`. */
-interface Lane {
+interface ContactState {
   /** Null until the subscriber's details have been read. */
-  way: Way | null;
+  way: Channel | null;
   /** Leaf of the next notice as this node knows it: the record of the last one may not be committed yet. */
   next: number;
   failures: number;
   notBefore: number;
   /** The last failure, and when the first one since the last success happened. */
-  failure: (Waiting & { readonly since: number }) | null;
+  failure: (PendingDelivery & { readonly since: number }) | null;
   /** The deferrals that were recorded in the day that began at `since`. */
   recorded: { readonly since: number; readonly count: number; readonly reply: string } | null;
   withoutFilesSince: number | null;
@@ -78,14 +78,14 @@ interface Lane {
 }
 
 /** The delivery states of one subscriber's contacts. They are dropped when its details change. */
-interface Queue {
+interface SubscriberQueue {
   readonly details: string;
-  readonly lanes: readonly Lane[];
+  readonly lanes: readonly ContactState[];
   /** Keeps polls cheap while thousands of notices wait: the subscriber is skipped until `until`, or until `state` or `newest` changes. */
   idle: { readonly state: object; readonly newest: number | undefined; readonly until: number } | null;
 }
 
-interface Outage extends Failure {
+interface Outage extends DeliveryFailure {
   readonly failures: number;
   readonly notBefore: number;
   readonly isAlarming: boolean;
@@ -93,7 +93,7 @@ interface Outage extends Failure {
 
 type Target = Omit<NoticeSent, 'outcome' | 'reply'>;
 
-const newLane = (): Lane => ({
+const newContactState = (): ContactState => ({
   way: null,
   next: 0,
   failures: 0,
@@ -106,21 +106,21 @@ const newLane = (): Lane => ({
 
 export class Dispatcher {
   readonly #host: DispatcherHost;
-  readonly #transports: Readonly<Record<Way, Transport | null>>;
+  readonly #transports: Readonly<Record<Channel, Transport | null>>;
   readonly #alarms: DeliveryAlarms;
   readonly #now: () => number;
   /** By subscriber. */
-  readonly #queues = new Map<string, Queue>();
-  readonly #inFlight = new Set<Lane>();
-  readonly #outages = new Map<Way, Outage>();
+  readonly #queues = new Map<string, SubscriberQueue>();
+  readonly #inFlight = new Set<ContactState>();
+  readonly #outages = new Map<Channel, Outage>();
   #results: NoticeSent[] = [];
   #isRecording = false;
   readonly #timer: NodeJS.Timeout;
 
   constructor(
     host: DispatcherHost,
-    transports: Readonly<Record<Way, Transport | null>>,
-    notifier: Notifier,
+    transports: Readonly<Record<Channel, Transport | null>>,
+    notifier: Logger,
     now: () => number = () => performance.now(),
   ) {
     this.#host = host;
@@ -142,7 +142,7 @@ export class Dispatcher {
       // The next leader starts from the log, and so will this node when it leads again.
       this.#queues.clear();
       this.#outages.clear();
-      this.#alarms.handOver();
+      this.#alarms.onLeadershipLost();
       return;
     }
     const [subscribers, newest] = [this.#host.subscribers(), this.#host.newest()];
@@ -159,7 +159,7 @@ export class Dispatcher {
   }
 
   /** Cancels the backoff of a transport that has just been seen to work. */
-  retryNow(way: Way): void {
+  retryNow(way: Channel): void {
     this.#outages.delete(way);
     for (const queue of this.#queues.values()) {
       queue.idle = null;
@@ -173,17 +173,17 @@ export class Dispatcher {
     for (const transport of Object.values(this.#transports)) transport?.close();
   }
 
-  #queueOf(subscriber: string, mailbox: Mailbox): Queue {
+  #queueOf(subscriber: string, mailbox: Mailbox): SubscriberQueue {
     const details = mailbox.details === null ? '' : hexOf(mailbox.details);
     const known = this.#queues.get(subscriber);
     if (known?.details === details) return known;
-    const queue: Queue = { details, lanes: mailbox.contacts.map(newLane), idle: null };
+    const queue: SubscriberQueue = { details, lanes: mailbox.contacts.map(newContactState), idle: null };
     this.#queues.set(subscriber, queue);
     return queue;
   }
 
   /** @returns when the next attempt for this subscriber is due */
-  #startDue(subscriber: string, { details, contacts }: Mailbox, queue: Queue): number {
+  #startDue(subscriber: string, { details, contacts }: Mailbox, queue: SubscriberQueue): number {
     if (details === null) return Infinity;
     const due = queue.lanes.map((lane, contact) => {
       const notice = contacts[contact]?.find(({ leaf }) => leaf >= lane.next)?.leaf;
@@ -202,18 +202,18 @@ export class Dispatcher {
     return Math.min(...due, Infinity);
   }
 
-  #countInFlight(way: Way | null): number {
+  #countInFlight(way: Channel | null): number {
     return [...this.#inFlight].filter((lane) => lane.way === way).length;
   }
 
-  *#failing(): Generator<Waiting> {
+  *#failing(): Generator<PendingDelivery> {
     for (const { lanes } of this.#queues.values())
       for (const { failure } of lanes)
         if (failure !== null)
           yield { ...failure, isAlarming: failure.isAlarming || this.#now() - failure.since >= OVERDUE_MS };
   }
 
-  async #attempt(target: Target, lane: Lane): Promise<void> {
+  async #attempt(target: Target, lane: ContactState): Promise<void> {
     const details = await this.#host.details(target.details);
     const contact = details?.contacts[target.contact];
     // The details were erased, or have not reached this node yet.
@@ -226,28 +226,28 @@ export class Dispatcher {
     if (this.#countInFlight(way) > MAX_IN_FLIGHT) return;
     const transport = this.#transports[way];
     if (transport === null) {
-      this.#settle(target, way, lane, { kind: 'blocked', ...noMailServer });
+      this.#handleResult(target, way, lane, { kind: 'blocked', ...noMailServer });
       return;
     }
     const outage = this.#outages.get(way);
     if (outage !== undefined && outage.notBefore > this.#now()) {
-      this.#waitOut(target, way, lane, outage);
+      this.#deferForOutage(target, way, lane, outage);
       return;
     }
-    const letter = await this.#host.write(target.notice, details);
-    if (letter === null) {
+    const rendered = await this.#host.write(target.notice, details);
+    if (rendered === null) {
       this.#awaitRecord(target, lane);
       return;
     }
     lane.unreadableSince = null;
-    const files = way === 'email' ? await this.#host.files(letter, details) : [];
+    const files = way === 'email' ? await this.#host.files(rendered, details) : [];
     if (files === null && this.#now() - (lane.withoutFilesSince ??= this.#now()) < FILES_TIMEOUT_MS) {
       this.#awaitData(lane);
       return;
     }
-    const numbered = { ...letter, notice: this.#host.numberOf(target.notice) };
+    const numbered = { ...rendered, notice: this.#host.numberOf(target.notice) };
     const to = { subscriber: target.subscriber, details: hexOf(target.details), language: details.language };
-    this.#settle(
+    this.#handleResult(
       target,
       way,
       lane,
@@ -255,9 +255,9 @@ export class Dispatcher {
     );
   }
 
-  #settle(target: Target, way: Way, lane: Lane, attempt: Attempt): void {
+  #handleResult(target: Target, way: Channel, lane: ContactState, attempt: DeliveryAttempt): void {
     if (attempt.kind === 'unavailable') {
-      this.#waitOut(target, way, lane, this.#noteOutage(way, attempt));
+      this.#deferForOutage(target, way, lane, this.#noteOutage(way, attempt));
       return;
     }
     this.#outages.delete(way);
@@ -268,12 +268,15 @@ export class Dispatcher {
       this.#backOff(lane, attempt.kind === 'deferred' ? attempt.retryAfterMs : 0);
       return;
     }
-    Object.assign(lane, newLane(), { way, next: target.notice + 1 });
+    Object.assign(lane, newContactState(), { way, next: target.notice + 1 });
     this.#enqueueResult(target, attempt.kind, attempt.reply);
     if (attempt.kind === 'refused') this.#alarms.refused(target, attempt.reply);
   }
 
-  #noteOutage(way: Way, { reply, cause, isPermanent }: Extract<Attempt, { kind: 'unavailable' }>): Outage {
+  #noteOutage(
+    way: Channel,
+    { reply, cause, isPermanent }: Extract<DeliveryAttempt, { kind: 'unavailable' }>,
+  ): Outage {
     const known = this.#outages.get(way);
     // Attempts that were in flight together count as one failure.
     if (known !== undefined && known.notBefore > this.#now()) return known;
@@ -290,13 +293,18 @@ export class Dispatcher {
     return outage;
   }
 
-  #waitOut(target: Target, way: Way, lane: Lane, { reply, cause, notBefore, isAlarming }: Outage): void {
+  #deferForOutage(
+    target: Target,
+    way: Channel,
+    lane: ContactState,
+    { reply, cause, notBefore, isAlarming }: Outage,
+  ): void {
     this.#defer(target, lane, { way, reply, cause, isOperatorFault: true, isAlarming });
     lane.notBefore = notBefore;
   }
 
   /** Defers the notice. The log records the first failure, each change of its cause, and one reminder a day. */
-  #defer(target: Target, lane: Lane, failure: Omit<Waiting, keyof Target>): void {
+  #defer(target: Target, lane: ContactState, failure: Omit<PendingDelivery, keyof Target>): void {
     const [now, { reply }] = [this.#now(), failure];
     lane.failure = { ...target, ...failure, since: lane.failure?.since ?? now };
     const today = lane.recorded !== null && now - lane.recorded.since < DAY_MS ? lane.recorded : null;
@@ -306,7 +314,7 @@ export class Dispatcher {
   }
 
   /** Waits for the notice or the address to become readable, and raises an alarm if that takes too long. */
-  #awaitRecord(target: Target, lane: Lane): void {
+  #awaitRecord(target: Target, lane: ContactState): void {
     this.#awaitData(lane);
     if (this.#now() - (lane.unreadableSince ??= this.#now()) < FILES_TIMEOUT_MS) return;
     this.#defer(target, lane, {
@@ -318,11 +326,11 @@ export class Dispatcher {
     });
   }
 
-  #awaitData(lane: Lane): void {
+  #awaitData(lane: ContactState): void {
     lane.notBefore = this.#now() + DATA_RETRY_MS;
   }
 
-  #backOff(lane: Lane, retryAfterMs = 0): void {
+  #backOff(lane: ContactState, retryAfterMs = 0): void {
     const pause = Math.max(BACKOFF_MS[lane.failures] ?? HOUR_MS, Math.min(retryAfterMs, MAX_RETRY_AFTER_MS));
     lane.notBefore = this.#now() + pause;
     lane.failures += 1;

@@ -8,7 +8,7 @@ import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect } from 'node:tls';
-import { hostOf, openTunnel, proxyFor, type Variables } from './proxy.js';
+import { hostOf, openTunnel, proxyFor, type EnvironmentVariables } from './proxy.js';
 
 export interface HttpRequest {
   readonly method: 'GET' | 'POST';
@@ -21,7 +21,7 @@ export interface HttpRequest {
   /** Trusted roots in PEM; undefined for those of Node. */
   readonly ca?: string[] | undefined;
   /** The environment that may name a proxy. */
-  readonly variables: Variables;
+  readonly variables: EnvironmentVariables;
 }
 
 export interface HttpResponse {

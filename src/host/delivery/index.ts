@@ -2,12 +2,12 @@
 
 import { noticeTime } from '../../authority/subscribers/outbox.js';
 import type { Authority } from '../../authority/api.js';
-import type { Notifier } from '../../node/environment.js';
+import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
 import type { MailTestResult } from '../../rpc/backend.js';
 import { formatUtcOf } from '../../time/utc-label.js';
 import { noticeConfigWarnings, type NoticeConfig } from '../config/notices.js';
-import { ReportMail } from './report-attachments.js';
+import { ReportAttachments } from './report-attachments.js';
 import { Dispatcher, type DispatcherHost } from './dispatcher.js';
 import { sendTestMail } from './mail-test.js';
 import { SmtpTransport } from './smtp.js';
@@ -21,7 +21,7 @@ export interface Delivery {
   close(): void;
 }
 
-export function deliverNotices(core: NodeCore, config: NoticeConfig, notifier: Notifier): Delivery {
+export function startNoticeDelivery(core: NodeCore, config: NoticeConfig, notifier: Logger): Delivery {
   const { smtp, issuer } = config;
   const { genesis, node, environment } = core.options;
   const { clusterId: cluster } = genesis;
@@ -30,7 +30,7 @@ export function deliverNotices(core: NodeCore, config: NoticeConfig, notifier: N
     node,
     sign: (message) =>
       new Promise((resolve, reject) => {
-        environment.signer.testify(message, (error, signature) => {
+        environment.signer.signCommand(message, (error, signature) => {
           if (signature === undefined) reject(error ?? new Error('the log key did not sign'));
           else resolve(signature);
         });
@@ -39,9 +39,9 @@ export function deliverNotices(core: NodeCore, config: NoticeConfig, notifier: N
     ca: config.webhook.ca,
     variables: process.env,
   });
-  const reports = new ReportMail(core, issuer ?? cluster);
+  const reports = new ReportAttachments(core, issuer ?? cluster);
   const email = smtp === null ? null : new SmtpTransport(smtp, cluster);
-  const dispatcher = new Dispatcher(hostOf(core, reports), { email, webhook }, notifier);
+  const dispatcher = new Dispatcher(createDispatcherHost(core, reports), { email, webhook }, notifier);
   const weaknesses = noticeConfigWarnings(config);
   for (const message of weaknesses)
     notifier.notify({ severity: 'warning', code: 'MAIL_WITHOUT_TLS', message });
@@ -58,19 +58,19 @@ export function deliverNotices(core: NodeCore, config: NoticeConfig, notifier: N
   };
 }
 
-const hostOf = (core: NodeCore, reports: ReportMail): DispatcherHost => ({
+const createDispatcherHost = (core: NodeCore, reports: ReportAttachments): DispatcherHost => ({
   isLeader: () => !core.impairments().includes('SHUTTING_DOWN') && core.raft.status().role === 'leader',
   subscribers: () => core.authority.subscribers(),
   newest: () => core.authority.notices(null, 1)[0]?.leaf,
   numberOf: (leaf) => core.authority.noticeNumber(leaf),
   mailbox: (subscriber) => core.authority.mailbox(subscriber),
-  details: (hash) => new Promise((resolve) => core.letters.details(hash, resolve)),
-  write: (notice, to) => new Promise((resolve) => core.letters.write(notice, to, resolve)),
-  files: (letter, to) => reports.filesOf(letter, to),
+  details: (hash) => new Promise((resolve) => core.noticeRenderer.details(hash, resolve)),
+  write: (notice, to) => new Promise((resolve) => core.noticeRenderer.write(notice, to, resolve)),
+  files: (rendered, to) => reports.filesOf(rendered, to),
   close: () => reports.close(),
   record: (results) =>
     new Promise((resolve) =>
-      core.testimony.noticesSent(results, ({ status }) =>
+      core.nodeCommands.noticesSent(results, ({ status }) =>
         resolve(status === 'accepted' || status === 'refused'),
       ),
     ),

@@ -5,12 +5,12 @@ import { request as httpsRequest } from 'node:https';
 import { BlockList, isIP, type Socket } from 'node:net';
 import { unescape } from 'node:querystring';
 import { errorText, networkErrorSummary } from './network-errors.js';
-import type { Failure } from './transport.js';
+import type { DeliveryFailure } from './transport.js';
 
-export type Variables = Readonly<Record<string, string | undefined>>;
+export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 
 /** The proxy failed, so the request never reached its server. The message never contains the proxy's password. */
-export class ProxyError extends Error implements Pick<Failure, 'reply'> {
+export class ProxyError extends Error implements Pick<DeliveryFailure, 'reply'> {
   override readonly name = 'ProxyError';
   readonly reply: string;
   /** True if the failure lasts until the operator changes the variable or the proxy's rules. */
@@ -24,7 +24,7 @@ export class ProxyError extends Error implements Pick<Failure, 'reply'> {
 }
 
 /** The lower-case name takes precedence, as in curl. */
-const variable = (variables: Variables, name: string): string =>
+const variable = (variables: EnvironmentVariables, name: string): string =>
   [variables[name.toLowerCase()], variables[name]].map((value) => value?.trim()).find(Boolean) ?? '';
 
 /** A URL writes an IPv6 address in brackets; sockets and certificates do not. */
@@ -34,7 +34,7 @@ export const hostOf = ({ hostname }: URL): string => hostname.replace(/^\[(.*)\]
  * The proxy to use, or null for a direct connection. Plain http is for laboratories and loopback only, and never uses a proxy.
  * @throws ProxyError if HTTPS_PROXY is not the URL of an HTTP proxy
  */
-export function proxyFor(target: URL, variables: Variables): URL | null {
+export function proxyFor(target: URL, variables: EnvironmentVariables): URL | null {
   const given = variable(variables, 'HTTPS_PROXY');
   if (given === '' || target.protocol !== 'https:') return null;
   const exceptions = variable(variables, 'NO_PROXY').toLowerCase();

@@ -6,10 +6,10 @@ import type { SubscriberDetails } from '../../authority/subscribers/details.js';
 import { hexOf } from '../../base/bytes.js';
 import { CborReader } from '../../base/cbor-reader.js';
 import type { Document } from '../../node/environment.js';
-import type { Letter } from '../../node/sessions/notice-renderer.js';
+import type { RenderedNotice } from '../../node/sessions/notice-renderer.js';
 import type { NodeCore } from '../../node/node.js';
 import type { DeviceNames, ReportNames } from '../../report/rendering/names.js';
-import { asked } from '../../store/index.js';
+import { promisifyCall } from '../../store/index.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { parseIdentity } from '../../verify/identity.js';
 import type { ProvenLeaf } from '../../verify/log/receipt.js';
@@ -17,14 +17,14 @@ import { encodeReportReceipt } from '../../verify/report-receipt.js';
 import { decodeUnits } from '../../verify/moment/units.js';
 import type { Attachment } from './transport.js';
 import { ReportRenderer } from '../reporting/report-renderer.js';
-import type { NamesWanted } from '../reporting/report-worker.js';
+import type { NamesRequest } from '../reporting/report-worker.js';
 
 type Files = readonly Attachment[] | null;
 
 /** The contacts of a subscriber are mailed at about the same time, so one rendering is cached for all of them. */
-const KEPT_MS = 60_000;
+const CACHE_MS = 60_000;
 
-export class ReportMail {
+export class ReportAttachments {
   readonly #core: NodeCore;
   readonly #issuer: string;
   readonly #renderer = new ReportRenderer();
@@ -38,7 +38,7 @@ export class ReportMail {
   }
 
   /** The attachments; empty for other topics, and null while this node lacks the report or its receipt. Never rejects. */
-  filesOf({ notice, topic }: Letter, to: SubscriberDetails): Promise<Files> {
+  filesOf({ notice, topic }: RenderedNotice, to: SubscriberDetails): Promise<Files> {
     if (topic !== 'reportMade') return Promise.resolve([]);
     const key = `${notice} ${to.language} ${to.name}`;
     const known = this.#recent.get(key);
@@ -47,7 +47,7 @@ export class ReportMail {
     const made = this.#make(notice, to).catch(() => null);
     this.#recent.set(key, made);
     void made.then((files) =>
-      setTimeout(() => this.#recent.delete(key), files === null ? 0 : KEPT_MS).unref(),
+      setTimeout(() => this.#recent.delete(key), files === null ? 0 : CACHE_MS).unref(),
     );
     return made;
   }
@@ -59,16 +59,16 @@ export class ReportMail {
 
   async #make(notice: number, to: SubscriberDetails): Promise<Files> {
     const about = (await this.#record(notice)).uint('about');
-    const behind = await this.#record(about);
+    const referenced = await this.#record(about);
     // In a one-node cluster, the notice is the report's only confirmation.
     const [made, confirmed] =
-      behind.text('type') === 'report' ? [about, notice] : [behind.uint('report'), about];
+      referenced.text('type') === 'report' ? [about, notice] : [referenced.uint('report'), about];
     const record = await this.#record(made);
     const hash = record.bytes('document');
     const { documents } = this.#core.options.environment;
     // The report was erased; the message explains how else to obtain it.
     if (documents === undefined || !this.#core.authority.register().documents.has(hexOf(hash))) return [];
-    const document = await asked<Document | null>((done) => documents.get(hash, done));
+    const document = await promisifyCall<Document | null>((done) => documents.get(hash, done));
     const receipt = await this.#receipt(made, confirmed);
     if (document === null || receipt === null) return null;
     const title = `report-${record.text('subscriber')}-${record.text('month')}-${record.uint('number')}`;
@@ -85,7 +85,7 @@ export class ReportMail {
   /** Renders PDF and CSV. Empty if that fails: the report itself has all the data, and later notices must not be held up. */
   async #pages(name: string, file: Uint8Array, to: SubscriberDetails): Promise<readonly Attachment[]> {
     try {
-      const namesOf = (wanted: NamesWanted): Promise<ReportNames> => this.#names(wanted, to.name);
+      const namesOf = (wanted: NamesRequest): Promise<ReportNames> => this.#names(wanted, to.name);
       const { pdf, csv } = await this.#renderer.render({ file, language: to.language }, namesOf);
       return [
         { name: `${name}.pdf`, type: 'application/pdf', bytes: pdf },
@@ -100,7 +100,7 @@ export class ReportMail {
     }
   }
 
-  async #names(wanted: NamesWanted, subscriber: string): Promise<ReportNames> {
+  async #names(wanted: NamesRequest, subscriber: string): Promise<ReportNames> {
     const devices = new Map<string, DeviceNames>();
     for (const id of wanted.devices) {
       const device = this.#core.authority.device(id);
@@ -124,8 +124,8 @@ export class ReportMail {
     if (checkpoint === null || checkpoint.size <= confirmation) return null;
     const proven = async (index: number): Promise<ProvenLeaf> => ({
       index,
-      leaf: await asked((done) => ledger.leaf(index, done)),
-      path: await asked((done) => ledger.inclusionProof(index, checkpoint.size, done)),
+      leaf: await promisifyCall((done) => ledger.leaf(index, done)),
+      path: await promisifyCall((done) => ledger.inclusionProof(index, checkpoint.size, done)),
     });
     const members = authority.membershipSteps(checkpoint.size);
     return encodeReportReceipt({
@@ -137,7 +137,7 @@ export class ReportMail {
   }
 
   async #record(leaf: number): Promise<CborReader> {
-    const bytes = await asked<Uint8Array>((done) => this.#core.ledger.leaf(leaf, done));
+    const bytes = await promisifyCall<Uint8Array>((done) => this.#core.ledger.leaf(leaf, done));
     return new CborReader(recordOf(bytes) ?? new Map(), `leaf ${leaf}`);
   }
 
@@ -145,7 +145,7 @@ export class ReportMail {
   async #body(hash: Uint8Array | null): Promise<Uint8Array | null> {
     if (hash === null) return null;
     const { ledger } = this.#core.options.environment.storage;
-    return (await asked<DetachedBody | null>((done) => ledger.readBody(hash, done)))?.bytes ?? null;
+    return (await promisifyCall<DetachedBody | null>((done) => ledger.readBody(hash, done)))?.bytes ?? null;
   }
 }
 

@@ -5,7 +5,7 @@
 
 import { rootCertificates } from 'node:tls';
 import { fileKinds, readNamedFile, readNamedText } from '../../files/named-file.js';
-import { certificatesOf, insteadOf } from '../../pki/foreign-files.js';
+import { certificatesOf, explainWrongFile } from '../../pki/foreign-files.js';
 import { encodePem } from '../../pki/pem.js';
 import { ConfigError } from '../config/section.js';
 import type { NoticeConfig } from '../config/notices.js';
@@ -38,7 +38,7 @@ export function trustedRoots(file: string | null): string[] | undefined {
   if (file === null) return undefined;
   const bytes = readNamedFile(file, fileKinds.pem);
   const own = certificatesOf(bytes);
-  if (own.length === 0) throw new ConfigError(`${file} ${insteadOf('certificate', file, bytes)}`);
+  if (own.length === 0) throw new ConfigError(`${file} ${explainWrongFile('certificate', file, bytes)}`);
   return [...rootCertificates, ...own.map((der) => encodePem('CERTIFICATE', der))];
 }
 

@@ -6,7 +6,7 @@ import type * as Nodemailer from 'nodemailer';
 import type { XOAuth2ProvisionCallback } from 'nodemailer/lib/xoauth2';
 import { senderAddress, type OAuth2Config, type SmtpConfig } from '../config/notices.js';
 import { requestToken, type AccessToken } from './oauth2.js';
-import type { Variables } from './proxy.js';
+import type { EnvironmentVariables } from './proxy.js';
 import { readAccount, readClientSecret, trustedRoots } from './secrets.js';
 
 /** RFC 5321 §4.5.3.2.1. Nodemailer counts the connection and the TLS handshake into this time. */
@@ -33,11 +33,11 @@ interface Pool {
 
 export class SmtpClient {
   readonly #config: SmtpConfig;
-  readonly #variables: Variables;
+  readonly #variables: EnvironmentVariables;
   #pool: Pool | null = null;
 
   /** @param variables may name a proxy for the token endpoint */
-  constructor(config: SmtpConfig, variables: Variables = process.env) {
+  constructor(config: SmtpConfig, variables: EnvironmentVariables = process.env) {
     this.#config = config;
     this.#variables = variables;
   }
@@ -78,7 +78,7 @@ export class SmtpClient {
 export const greetingOf = ({ greeting, sender }: SmtpConfig, host = hostname()): string =>
   greeting ?? (host.includes('.') ? host : senderAddress(sender).replace(/^.*@/, ''));
 
-function createMailer(config: SmtpConfig, variables: Variables) {
+function createMailer(config: SmtpConfig, variables: EnvironmentVariables) {
   const { server, tls, accountFile, oauth2 } = config;
   const ca = trustedRoots(config.ca);
   // Loaded lazily, because it would take a tenth of every node's start time.
@@ -107,7 +107,7 @@ function createMailer(config: SmtpConfig, variables: Variables) {
 function tokenSource(
   config: OAuth2Config,
   ca: string[] | undefined,
-  variables: Variables,
+  variables: EnvironmentVariables,
 ): XOAuth2ProvisionCallback {
   const secret = readClientSecret(config.clientSecretFile);
   let cached = { token: '', until: 0 };

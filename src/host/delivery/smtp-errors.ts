@@ -10,7 +10,7 @@ import { ConfigError } from '../config/section.js';
 import type { SmtpConfig } from '../config/notices.js';
 import { errorText, networkErrorSummary } from './network-errors.js';
 import { TokenError } from './oauth2.js';
-import type { Attempt } from './transport.js';
+import type { DeliveryAttempt } from './transport.js';
 
 /** What nodemailer adds to an error. */
 interface SmtpError {
@@ -87,7 +87,9 @@ export function classifySmtpError(
   error: unknown,
   config: SmtpConfig,
   recipient: string,
-): Exclude<Attempt, { kind: 'delivered' | 'refused' }> | { kind: 'refused'; reply: string; cause: string } {
+):
+  | Exclude<DeliveryAttempt, { kind: 'delivered' | 'refused' }>
+  | { kind: 'refused'; reply: string; cause: string } {
   const { command, response = '', responseCode = 0 } = error as SmtpError;
   const cause = describe(error, config, recipient);
   const codes = statusCodes(response);

@@ -1,11 +1,11 @@
 /** The transport that sends notices as e-mail through the operator's mail server. Bounces go to the sender's address. */
 
 import { createHash } from 'node:crypto';
-import { withoutFiles } from '../../notices/index.js';
+import { missingAttachmentsText } from '../../notices/index.js';
 import type { SmtpConfig } from '../config/notices.js';
 import { SmtpClient, type Mail } from './smtp-client.js';
 import { classifySmtpError, isContentRejected, statusCodes } from './smtp-errors.js';
-import type { Attachment, Attempt, Envelope, Transport } from './transport.js';
+import type { Attachment, DeliveryAttempt, Envelope, Transport } from './transport.js';
 
 /** The total size of a message's attachments. Once encoded they stay below 10 MB, which nearly every relay accepts. */
 export const MAX_ATTACHED_BYTES = 7_000_000;
@@ -25,7 +25,7 @@ export class SmtpTransport implements Transport {
    * A message that is too large, or is rejected for its content, is retried without its largest attachment, because the notice itself must
    * arrive.
    */
-  async send(envelope: Envelope): Promise<Attempt> {
+  async send(envelope: Envelope): Promise<DeliveryAttempt> {
     const { files, address } = envelope;
     for (let attached = files; ; attached = withoutLargest(attached)) {
       if (attached.reduce((sum, { bytes }) => sum + bytes.length, 0) > MAX_ATTACHED_BYTES) continue;
@@ -56,7 +56,8 @@ export class SmtpTransport implements Transport {
     return {
       to: address,
       subject,
-      text: lacking.length === 0 ? letter.text : `${withoutFiles(lacking, language)}\n\n${letter.text}`,
+      text:
+        lacking.length === 0 ? letter.text : `${missingAttachmentsText(lacking, language)}\n\n${letter.text}`,
       attachments: attached.map(({ name, type, bytes }) => ({
         filename: name,
         contentType: type,

@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import { safeText } from '../../base/safe-text.js';
-import type { Notifier } from '../../node/environment.js';
+import type { Logger } from '../../node/environment.js';
 import type { Compliance, DueEntry } from '../monitors/compliance.js';
 import { operatorMessage } from '../process/failure.js';
 import type { NoticeConfig, SmtpConfig } from '../config/notices.js';
@@ -16,20 +16,20 @@ const WEEK = 7 * DAY_S;
 
 const keyOf = ({ entry, finding }: DueEntry): string => `${entry} ${finding.colour}`;
 
-export class StaffMail {
+export class StaffReminders {
   readonly #config: Pick<NoticeConfig, 'smtp' | 'staff'>;
-  readonly #notifier: Notifier;
+  readonly #notifier: Logger;
   /** The last message that the mail server accepted, by address. */
   readonly #sent = new Map<string, { readonly time: number; readonly keys: readonly string[] }>();
   #problem = '';
 
-  constructor(config: Pick<NoticeConfig, 'smtp' | 'staff'>, notifier: Notifier) {
+  constructor(config: Pick<NoticeConfig, 'smtp' | 'staff'>, notifier: Logger) {
     this.#config = config;
     this.#notifier = notifier;
   }
 
   /** Never rejects. A reminder that could not be sent is retried with the next compliance table. */
-  async tell({ table, due }: Compliance): Promise<void> {
+  async remind({ table, due }: Compliance): Promise<void> {
     const { smtp, staff } = this.#config;
     if (smtp === null) return;
     const addressOf = ({ responsible }: DueEntry): string | undefined =>

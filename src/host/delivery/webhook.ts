@@ -6,9 +6,9 @@
 import { bytesOf, concat } from '../../base/bytes.js';
 import { httpExchange, type HttpResponse } from './http-client.js';
 import { errorText, networkErrorSummary } from './network-errors.js';
-import { ProxyError, type Variables } from './proxy.js';
+import { ProxyError, type EnvironmentVariables } from './proxy.js';
 import { trustedRoots } from './secrets.js';
-import type { Attempt, Envelope, Transport } from './transport.js';
+import type { DeliveryAttempt, Envelope, Transport } from './transport.js';
 
 const TIMEOUT_MS = 30_000;
 /** Domain separation: this prefix is signed with the body, so that the signature is valid for nothing else. */
@@ -26,7 +26,7 @@ export interface WebhookOptions {
   /** File with roots that are trusted beside the public ones. */
   readonly ca: string | null;
   /** The environment that may name a proxy. */
-  readonly variables: Variables;
+  readonly variables: EnvironmentVariables;
 }
 
 export class WebhookTransport implements Transport {
@@ -36,7 +36,7 @@ export class WebhookTransport implements Transport {
     this.#options = options;
   }
 
-  async send({ letter, subscriber, address }: Envelope): Promise<Attempt> {
+  async send({ letter, subscriber, address }: Envelope): Promise<DeliveryAttempt> {
     const { cluster, node, sign, now, ca, variables } = this.#options;
     const { notice, topic, subject, text, values } = letter;
     const body = bytesOf(
@@ -77,7 +77,7 @@ export class WebhookTransport implements Transport {
   }
 }
 
-function classifyResponse({ status, headers }: HttpResponse): Attempt {
+function classifyResponse({ status, headers }: HttpResponse): DeliveryAttempt {
   const reply = String(status);
   if (status >= 200 && status < 300) return { kind: 'delivered', reply };
   if (PERMANENT.includes(status)) return { kind: 'refused', reply };
@@ -96,7 +96,7 @@ function retryAfter(value = '', date = ''): number | undefined {
 }
 
 /** A proxy's error does not come from the recipient, so it never counts as a refusal. */
-function classifyError(error: unknown): Attempt {
+function classifyError(error: unknown): DeliveryAttempt {
   if (error instanceof ProxyError)
     return { kind: error.isPermanent ? 'blocked' : 'deferred', reply: error.reply, cause: error.message };
   const reply = networkErrorSummary(error);

@@ -4,9 +4,9 @@
  */
 
 import type { PosixSeconds } from '../../base/calendar.js';
-import { daysLeft, endWarning } from '../../verify/certificate-end.js';
+import { daysLeft, expiryWarning } from '../../verify/certificate-expiry.js';
 import { parseCertificate } from '../../base/x509.js';
-import type { Notifier } from '../../node/environment.js';
+import type { Logger } from '../../node/environment.js';
 import { HOUR_MS, DAY_MS } from '../../time/types.js';
 
 const certificates = {
@@ -21,7 +21,7 @@ const certificates = {
   },
 } as const;
 
-export interface CertificateEnd {
+export interface CertificateExpiry {
   readonly node: string;
   readonly certificate: keyof typeof certificates;
   /** Whole days until expiry, rounded down; negative once the certificate has expired. */
@@ -32,12 +32,12 @@ export interface CertificateEnd {
  * @param tls the chain that the node presents; it expires as soon as any of its certificates does
  * @param issuing null for a node that signs no statements
  */
-export function certificateEnds(
+export function certificateExpiries(
   node: string,
   tls: readonly Uint8Array[],
   issuing: Uint8Array | null,
   now: PosixSeconds,
-): readonly CertificateEnd[] {
+): readonly CertificateExpiry[] {
   const left = (chain: readonly Uint8Array[]): number =>
     daysLeft(Math.min(...chain.map((der) => parseCertificate(der).notAfter)), now);
   return [
@@ -54,43 +54,43 @@ const stages = [
 ] as const;
 
 /** A warning with its remedy; null if the certificate does not expire soon. */
-function warningOf({ node, certificate, daysLeft: left }: CertificateEnd): string | null {
-  const warning = endWarning(left);
+function warningOf({ node, certificate, daysLeft: left }: CertificateExpiry): string | null {
+  const warning = expiryWarning(left);
   const { name, remedy } = certificates[certificate];
   return warning === null ? null : `the ${name} certificate of ${node} ${warning}: ${remedy}`;
 }
 
-export const endWarnings = (ends: readonly CertificateEnd[]): readonly string[] =>
-  ends.map(warningOf).filter((warning) => warning !== null);
+export const expiryWarnings = (expiries: readonly CertificateExpiry[]): readonly string[] =>
+  expiries.map(warningOf).filter((warning) => warning !== null);
 
 /** Warns at the start and at 60, 30 and 7 days left; repeats daily, and hourly in the last week. */
-export class EndsTeller {
-  readonly #ends: () => readonly CertificateEnd[];
-  readonly #notifier: Notifier;
+export class CertificateExpiryReporter {
+  readonly #expiries: () => readonly CertificateExpiry[];
+  readonly #notifier: Logger;
   readonly #timer: NodeJS.Timeout;
-  readonly #told = new Map<string, { readonly belowDays: number; readonly at: number }>();
+  readonly #reported = new Map<string, { readonly belowDays: number; readonly at: number }>();
 
-  constructor(ends: () => readonly CertificateEnd[], notifier: Notifier) {
-    this.#ends = ends;
+  constructor(expiries: () => readonly CertificateExpiry[], notifier: Logger) {
+    this.#expiries = expiries;
     this.#notifier = notifier;
-    this.#timer = setInterval(() => this.look(performance.now()), HOUR_MS);
-    this.look(performance.now());
+    this.#timer = setInterval(() => this.check(performance.now()), HOUR_MS);
+    this.check(performance.now());
   }
 
   /** @param nowMs the time on any monotonic clock */
-  look(nowMs: number): void {
-    for (const end of this.#ends()) {
-      const stage = stages.find(({ belowDays }) => end.daysLeft < belowDays);
-      const message = warningOf(end);
+  check(nowMs: number): void {
+    for (const expiry of this.#expiries()) {
+      const stage = stages.find(({ belowDays }) => expiry.daysLeft < belowDays);
+      const message = warningOf(expiry);
       if (stage === undefined || message === null) {
-        this.#told.delete(end.certificate);
+        this.#reported.delete(expiry.certificate);
         continue;
       }
-      const told = this.#told.get(end.certificate);
+      const reported = this.#reported.get(expiry.certificate);
       // A timer may fire a little early.
-      const isDue = told === undefined || nowMs - told.at > stage.againMs - HOUR_MS / 2;
-      if (!isDue && told.belowDays === stage.belowDays) continue;
-      this.#told.set(end.certificate, { belowDays: stage.belowDays, at: nowMs });
+      const isDue = reported === undefined || nowMs - reported.at > stage.againMs - HOUR_MS / 2;
+      if (!isDue && reported.belowDays === stage.belowDays) continue;
+      this.#reported.set(expiry.certificate, { belowDays: stage.belowDays, at: nowMs });
       this.#notifier.notify({ severity: stage.severity, code: 'CERTIFICATE_ENDS', message });
     }
   }

@@ -15,17 +15,17 @@ import { equalBytes } from '../../base/bytes.js';
 import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { parseCertificate, type Certificate } from '../../base/x509.js';
-import type { Notifier } from '../../node/environment.js';
+import type { Logger } from '../../node/environment.js';
 import type { NodeConfig } from '../config/index.js';
 import type {
   CredentialsAnswer,
-  CredentialsQuestion,
+  CredentialsRequest,
   IssuingAnswer,
-  IssuingQuestion,
+  IssuingKeysRequest,
 } from './credentials-worker.js';
 import { operatorMessage } from '../process/failure.js';
 
-const LOOK_MS = 5_000;
+const POLL_MS = 5_000;
 /** Refused credentials are retried, because a certificate may become valid only seconds later by this host's clock. */
 const RETRY_MS = 60_000;
 /** No file of a key or certificate is larger; a wrong path may name a disk image. */
@@ -41,9 +41,9 @@ export interface RenewalOptions {
   readonly registeredKey: () => Uint8Array | null;
   /** Installs the new credentials in the listeners and for outgoing connections. */
   readonly use: (tls: TlsMaterial) => void;
-  readonly notifier: Notifier;
+  readonly notifier: Logger;
   /** Default: runs `openCredentials` in a worker thread. */
-  readonly open?: (question: CredentialsQuestion) => Promise<CredentialsAnswer>;
+  readonly open?: (request: CredentialsRequest) => Promise<CredentialsAnswer>;
 }
 
 export class CredentialsRenewal {
@@ -51,7 +51,7 @@ export class CredentialsRenewal {
   #tls: TlsMaterial;
   #timer: NodeJS.Timeout | null = null;
   /** Fingerprint of the files that were last accepted or refused. */
-  #judged: string;
+  #processed: string;
   #refusedAt: number | null = null;
   /** Fingerprint at the last poll. */
   #seen: string | null = null;
@@ -62,7 +62,7 @@ export class CredentialsRenewal {
   constructor(options: RenewalOptions) {
     this.#options = options;
     this.#tls = options.tls;
-    this.#judged = options.contents;
+    this.#processed = options.contents;
   }
 
   /** The credentials in use. */
@@ -74,26 +74,26 @@ export class CredentialsRenewal {
   start(): void {
     const again = (): void => {
       if (this.#closed) return;
-      this.#timer = setTimeout(() => void this.look().then(again), LOOK_MS);
+      this.#timer = setTimeout(() => void this.poll().then(again), POLL_MS);
       this.#timer.unref();
     };
-    void this.look().then(again);
+    void this.poll().then(again);
   }
 
   /** Never rejects. */
-  look(): Promise<void> {
-    return this.#inTurn(async () => {
-      const found = await contentsOf(this.#options.config);
+  poll(): Promise<void> {
+    return this.#enqueue(async () => {
+      const found = await credentialsFingerprint(this.#options.config);
       const isSettled = found === this.#seen;
       this.#seen = found;
       const isDue = this.#refusedAt !== null && performance.now() - this.#refusedAt >= RETRY_MS;
-      if (isSettled && (found !== this.#judged || isDue)) await this.#judge(found, false);
+      if (isSettled && (found !== this.#processed || isDue)) await this.#load(found, false);
     });
   }
 
   /** Reloads at once, for SIGHUP, and always logs the result. Never rejects. */
   reload(): Promise<void> {
-    return this.#inTurn(async () => this.#judge(await contentsOf(this.#options.config), true));
+    return this.#enqueue(async () => this.#load(await credentialsFingerprint(this.#options.config), true));
   }
 
   close(): void {
@@ -101,23 +101,24 @@ export class CredentialsRenewal {
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
-  #inTurn(work: () => Promise<void>): Promise<void> {
+  #enqueue(work: () => Promise<void>): Promise<void> {
     this.#work = this.#work
       .then(() => (this.#closed ? undefined : work()))
       .catch((error: unknown) => this.#refuse(operatorMessage(error), true));
     return this.#work;
   }
 
-  async #judge(contents: string, wasAsked: boolean): Promise<void> {
-    const { config, genesis, open = openAside } = this.#options;
+  async #load(contents: string, isRequested: boolean): Promise<void> {
+    const { config, genesis, open = openKeysInWorker } = this.#options;
     const answer = await open({ config, genesis });
     // If the files changed meanwhile, they are still being written.
-    if (this.#closed || (!wasAsked && (await contentsOf(this.#options.config)) !== contents)) return;
-    this.#judged = contents;
+    if (this.#closed || (!isRequested && (await credentialsFingerprint(this.#options.config)) !== contents))
+      return;
+    this.#processed = contents;
     this.#refusedAt = null;
     const problem = 'problem' in answer ? answer.problem : this.#problemWith(answer.tls);
-    if (problem !== null) this.#refuse(problem, wasAsked);
-    else if ('tls' in answer) this.#take(answer.tls, wasAsked);
+    if (problem !== null) this.#refuse(problem, isRequested);
+    else if ('tls' in answer) this.#activate(answer.tls, isRequested);
   }
 
   #problemWith(tls: TlsMaterial): string | null {
@@ -132,9 +133,9 @@ export class CredentialsRenewal {
     return null;
   }
 
-  #refuse(problem: string, wasAsked: boolean): void {
+  #refuse(problem: string, isRequested: boolean): void {
     this.#refusedAt = performance.now();
-    if (!wasAsked && problem === this.#lastProblem) return;
+    if (!isRequested && problem === this.#lastProblem) return;
     this.#lastProblem = problem;
     const { notAfter } = leafOf(this.#tls);
     this.#options.notifier.notify({
@@ -144,12 +145,12 @@ export class CredentialsRenewal {
     });
   }
 
-  #take(tls: TlsMaterial, wasAsked: boolean): void {
+  #activate(tls: TlsMaterial, isRequested: boolean): void {
     const { config, notifier, use } = this.#options;
     this.#lastProblem = '';
     const until = posixLabel(leafOf(tls).notAfter);
     if (isSame(tls, this.#tls)) {
-      if (wasAsked)
+      if (isRequested)
         notifier.notify({
           severity: 'info',
           code: 'NOTHING_RELOADED',
@@ -177,7 +178,7 @@ const isSame = (a: TlsMaterial, b: TlsMaterial): boolean =>
   a.chain.every((der, i) => equalBytes(der, b.chain[i] ?? new Uint8Array(0)));
 
 /** A hash of the certificate, key and passphrase files, or of the errors from reading them. */
-export const contentsOf = ({ keys }: Pick<NodeConfig, 'keys'>): Promise<string> =>
+export const credentialsFingerprint = ({ keys }: Pick<NodeConfig, 'keys'>): Promise<string> =>
   fingerprintOf([keys.tlsCertificate, join(keys.directory, 'tls.key'), keys.passphraseFile]);
 
 /** A hash of the contents of these files, or of the errors from reading them. */
@@ -197,13 +198,13 @@ export async function fingerprintOf(files: readonly (string | null)[]): Promise<
 }
 
 /** Reads and decrypts keys in a worker thread. */
-export function openAside(question: CredentialsQuestion): Promise<CredentialsAnswer>;
-export function openAside(question: IssuingQuestion): Promise<IssuingAnswer>;
-export function openAside(
-  question: CredentialsQuestion | IssuingQuestion,
+export function openKeysInWorker(request: CredentialsRequest): Promise<CredentialsAnswer>;
+export function openKeysInWorker(request: IssuingKeysRequest): Promise<IssuingAnswer>;
+export function openKeysInWorker(
+  request: CredentialsRequest | IssuingKeysRequest,
 ): Promise<CredentialsAnswer | IssuingAnswer> {
   return new Promise((resolve) => {
-    const worker = new Worker(new URL('./credentials-worker.js', import.meta.url), { workerData: question });
+    const worker = new Worker(new URL('./credentials-worker.js', import.meta.url), { workerData: request });
     worker.once('message', resolve);
     worker.once('error', (error) => resolve({ problem: error.message }));
     worker.once('exit', () => resolve({ problem: 'the thread that reads the keys ended' }));

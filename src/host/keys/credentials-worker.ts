@@ -7,10 +7,10 @@ import { parentPort, workerData } from 'node:worker_threads';
 import type { TlsMaterial } from '../../pki/tls.js';
 import type { Genesis } from '../../verify/genesis.js';
 import type { NodeConfig } from '../config/index.js';
-import { issuingFilesIn, openCredentials, openKeys, type IssuingFiles } from './credentials.js';
+import { readIssuingFiles, openCredentials, openKeys, type IssuingFiles } from './credentials.js';
 import { operatorMessage } from '../process/failure.js';
 
-export interface CredentialsQuestion {
+export interface CredentialsRequest {
   readonly config: NodeConfig;
   readonly genesis: Genesis;
 }
@@ -18,19 +18,19 @@ export interface CredentialsQuestion {
 export type CredentialsAnswer = { readonly tls: TlsMaterial } | { readonly problem: string };
 
 /** A request for the issuing keys only. */
-export interface IssuingQuestion {
+export interface IssuingKeysRequest {
   readonly issuingOf: NodeConfig;
 }
 
 export type IssuingAnswer = IssuingFiles | { readonly problem: string };
 
-function answer(question: CredentialsQuestion | IssuingQuestion): CredentialsAnswer | IssuingAnswer {
+function answer(request: CredentialsRequest | IssuingKeysRequest): CredentialsAnswer | IssuingAnswer {
   try {
-    if ('issuingOf' in question) return issuingFilesIn(openKeys(question.issuingOf));
-    return { tls: openCredentials(question.config, question.genesis).tls };
+    if ('issuingOf' in request) return readIssuingFiles(openKeys(request.issuingOf));
+    return { tls: openCredentials(request.config, request.genesis).tls };
   } catch (error) {
     return { problem: operatorMessage(error) };
   }
 }
 
-parentPort?.postMessage(answer(workerData as CredentialsQuestion | IssuingQuestion));
+parentPort?.postMessage(answer(workerData as CredentialsRequest | IssuingKeysRequest));

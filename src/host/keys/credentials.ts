@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ownChain } from '../../files/certificate-chain.js';
 import { fileKinds, NamedFileError, readNamedFile } from '../../files/named-file.js';
-import { certificatesOf, insteadOf } from '../../pki/foreign-files.js';
+import { certificatesOf, explainWrongFile } from '../../pki/foreign-files.js';
 import { openKeyDirectory, readPassphrase, type KeyStore } from '../../pki/key-store.js';
 import { rawEd25519 } from '../../pki/signer.js';
 import type { TlsMaterial } from '../../pki/tls.js';
@@ -43,7 +43,7 @@ export interface IssuingFiles {
 }
 
 /** @throws KeyFileError, KeyProtectionError if the present key cannot be opened */
-export function issuingFilesIn(keys: KeyStore): IssuingFiles {
+export function readIssuingFiles(keys: KeyStore): IssuingFiles {
   const present = keys.tlsKey('issuing');
   if (!keys.has('issuing.next')) return { present, next: null, unusable: null };
   try {
@@ -98,7 +98,7 @@ function readCertificates(file: string): readonly Uint8Array[] {
   try {
     const bytes = readNamedFile(file, fileKinds.pem);
     const found = certificatesOf(bytes);
-    if (found.length === 0) throw unusable(file, insteadOf('certificate', file, bytes));
+    if (found.length === 0) throw unusable(file, explainWrongFile('certificate', file, bytes));
     return found;
   } catch (cause) {
     throw cause instanceof NamedFileError ? unusable(file, `${cause.problem} (${cause.code})`, cause) : cause;
@@ -111,7 +111,7 @@ function requireUsable(
   keys: KeyStore,
   genesis: Genesis,
   identity: string,
-  mayHaveEnded: boolean,
+  mayBeExpired: boolean,
 ): void {
   const at = Math.floor(Date.now() / 1000);
   let uri: string;
@@ -128,7 +128,7 @@ function requireUsable(
       checkChain({ ...path, at }, nodeVerifier);
     } catch (error) {
       const hasEnded = error instanceof CertificateError && error.code === 'EXPIRED';
-      if (!hasEnded || !mayHaveEnded) throw error;
+      if (!hasEnded || !mayBeExpired) throw error;
       checkMemberChain(path);
     }
     uri = peer.uri;
@@ -141,7 +141,7 @@ function requireUsable(
 }
 
 /** A date error is more often due to the host's clock than to the certificate, and a new certificate would not help then. */
-const clockFirst = (cause: unknown): string =>
+const hostClockHint = (cause: unknown): string =>
   cause instanceof CertificateError && ['NOT_YET_VALID', 'EXPIRED'].includes(cause.code)
     ? 'check the clock of this host first; if it is right, '
     : '';
@@ -149,6 +149,6 @@ const clockFirst = (cause: unknown): string =>
 const unusable = (file: string, problem: string, cause?: unknown): CredentialError =>
   new CredentialError(
     'TLS_CERTIFICATE_UNUSABLE',
-    `${file} (key "keys.tlsCertificate"): ${problem}; ${clockFirst(cause)}put a certificate there that the cluster's authority issues for tls.key (taactl ca issue)`,
+    `${file} (key "keys.tlsCertificate"): ${problem}; ${hostClockHint(cause)}put a certificate there that the cluster's authority issues for tls.key (taactl ca issue)`,
     cause,
   );

@@ -6,18 +6,18 @@
 import { createPrivateKey } from 'node:crypto';
 import { join } from 'node:path';
 import { equalBytes } from '../../base/bytes.js';
-import type { Notifier, NodeSigner } from '../../node/environment.js';
-import { destroySpentKey, succeedKeyFile } from '../../pki/key-store.js';
+import type { Logger, NodeSigner } from '../../node/environment.js';
+import { destroyRetiredKey, rotateKeyFile } from '../../pki/key-store.js';
 import { softwareSigner, type SignDone, type Signer } from '../../pki/signer.js';
-import { keyDigest } from '../../authority/members/revoked-keys.js';
+import { keyDigest } from '../../authority/members/retired-keys.js';
 import type { IssuingFiles } from './credentials.js';
 import type { IssuingAnswer } from './credentials-worker.js';
-import { fingerprintOf, openAside } from './credentials-renewal.js';
+import { fingerprintOf, openKeysInWorker } from './credentials-renewal.js';
 import type { NodeConfig } from '../config/index.js';
 import { operatorMessage } from '../process/failure.js';
 import { DAY_MS } from '../../time/types.js';
 
-const LOOK_MS = 5_000;
+const POLL_MS = 5_000;
 
 /** What the log says of this node's issuing keys. */
 export interface OrderedKeys {
@@ -30,7 +30,7 @@ export interface OrderedKeys {
 
 export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   readonly #config: Pick<NodeConfig, 'keys'>;
-  readonly #notifier: Notifier;
+  readonly #notifier: Logger;
   readonly #open: () => Promise<IssuingAnswer>;
   #present: Signer;
   #next: Signer | null;
@@ -39,16 +39,16 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   #ordered: OrderedKeys | null = null;
   #timer: NodeJS.Timeout | null = null;
   /** Fingerprints of the files when they were last loaded, and (`#seen`) at the last poll. */
-  #judged = '';
+  #loaded = '';
   #seen: string | null = null;
-  #told = { message: '', at: -Infinity };
-  #isSaying = false;
+  #lastWarning = { message: '', at: -Infinity };
+  #isRecordingDestruction = false;
 
   constructor(
     config: NodeConfig,
     files: IssuingFiles,
-    notifier: Notifier,
-    open = (): Promise<IssuingAnswer> => openAside({ issuingOf: config }),
+    notifier: Logger,
+    open = (): Promise<IssuingAnswer> => openKeysInWorker({ issuingOf: config }),
   ) {
     this.#config = config;
     this.#notifier = notifier;
@@ -81,7 +81,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   start(ordered: OrderedKeys): void {
     this.#ordered = ordered;
     const again = (): void => {
-      this.#timer = setTimeout(() => void this.look().then(again), LOOK_MS);
+      this.#timer = setTimeout(() => void this.poll().then(again), POLL_MS);
       this.#timer.unref();
     };
     again();
@@ -93,7 +93,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   }
 
   /** Never rejects. */
-  async look(): Promise<void> {
+  async poll(): Promise<void> {
     try {
       const { directory, passphraseFile } = this.#config.keys;
       const files = ['issuing.key', 'issuing.next.key'].map((name) => join(directory, name));
@@ -101,17 +101,17 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
       const isSettled = found === this.#seen;
       this.#seen = found;
       // Load only after two polls agree: the files may still be being written.
-      if (isSettled && found !== this.#judged) {
-        this.#judged = found;
-        this.#take(await this.#open());
+      if (isSettled && found !== this.#loaded) {
+        this.#loaded = found;
+        this.#load(await this.#open());
       }
-      if (isSettled) this.#settle();
+      if (isSettled) this.#reconcile();
     } catch (error) {
       this.#warn(operatorMessage(error));
     }
   }
 
-  #take(files: IssuingAnswer): void {
+  #load(files: IssuingAnswer): void {
     if ('problem' in files) {
       this.#warn(files.problem);
       return;
@@ -124,25 +124,25 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   }
 
   /** Promotes the next key once it is in force, and records the destruction of keys that are no longer here. */
-  #settle(): void {
+  #reconcile(): void {
     const ordered = this.#ordered;
     const inForce = ordered?.inForce() ?? null;
     if (ordered === null || inForce === null) return;
-    if (this.#next !== null && equalBytes(this.#next.spki, inForce)) this.#succeed(this.#next);
+    if (this.#next !== null && equalBytes(this.#next.spki, inForce)) this.#promote(this.#next);
     const digests = [this.#present, this.#next].flatMap((key) => (key === null ? [] : [keyDigest(key.spki)]));
     const gone = ordered.toDestroy().find((digest) => !digests.includes(digest));
-    if (gone === undefined || this.#isSaying) return;
-    destroySpentKey(this.#config.keys.directory, 'issuing');
-    this.#isSaying = true;
+    if (gone === undefined || this.#isRecordingDestruction) return;
+    destroyRetiredKey(this.#config.keys.directory, 'issuing');
+    this.#isRecordingDestruction = true;
     ordered.destroyed(new Uint8Array(Buffer.from(gone, 'hex')), () => {
-      this.#isSaying = false;
+      this.#isRecordingDestruction = false;
     });
   }
 
-  #succeed(next: Signer): void {
+  #promote(next: Signer): void {
     const { directory } = this.#config.keys;
     try {
-      succeedKeyFile(directory, 'issuing', 'issuing.next');
+      rotateKeyFile(directory, 'issuing', 'issuing.next');
     } catch (error) {
       const [from, to] = ['issuing.next.key', 'issuing.key'].map((name) => join(directory, name));
       this.#warn(
@@ -164,8 +164,8 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   /** Logs a warning; an unchanged message is repeated only once a day. */
   #warn(message: string): void {
     const now = performance.now();
-    if (message === this.#told.message && now - this.#told.at < DAY_MS) return;
-    this.#told = { message, at: now };
+    if (message === this.#lastWarning.message && now - this.#lastWarning.at < DAY_MS) return;
+    this.#lastWarning = { message, at: now };
     this.#notifier.notify({ severity: 'warning', code: 'ISSUING_KEY_NOT_REPLACED', message });
   }
 }

@@ -1,25 +1,25 @@
 /** Tracks how long ago each alarm was raised, for operators who watch metrics rather than log output. */
 
-import type { Notifier } from '../../node/environment.js';
+import type { Logger } from '../../node/environment.js';
 
 /** Wraps a logger, and forwards every log event to it. */
-export class AlarmAges implements Notifier {
-  readonly #notifier: Notifier;
+export class AlarmAges implements Logger {
+  readonly #notifier: Logger;
   readonly #now: () => number;
   /** When each alarm was raised, by code, in monotonic ms: the alarm may be about the host's wall clock. */
   readonly #raised = new Map<string, number>();
 
-  constructor(notifier: Notifier, now = (): number => performance.now()) {
+  constructor(notifier: Logger, now = (): number => performance.now()) {
     this.#notifier = notifier;
     this.#now = now;
   }
 
-  notify(notice: Parameters<Notifier['notify']>[0]): void {
-    const { severity, code } = notice;
+  notify(event: Parameters<Logger['notify']>[0]): void {
+    const { severity, code } = event;
     if (severity === 'alarm') this.#raised.set(code, this.#now());
     // An info event with the same code clears the alarm.
     if (severity === 'info') this.#raised.delete(code);
-    this.#notifier.notify(notice);
+    this.#notifier.notify(event);
   }
 
   /** The age in seconds of each active alarm, by code. */

@@ -8,7 +8,7 @@ import {
   type ClockReading,
 } from '../../time/types.js';
 import type { ClockStatus, PeerStatus, SourceStatus } from '../../clock/index.js';
-import { flag, forEach, seconds, type Pulled, type Sample } from './pulled-metric.js';
+import { flag, perItem, seconds, type PulledMetrics, type Sample } from './pulled-metric.js';
 
 /** Event counts since the start of the process. The keys come from fixed lists. */
 export interface ClockCounts {
@@ -47,7 +47,7 @@ const halfWidth = ({ earliest, latest }: ClockReading): bigint => (latest - earl
 
 const sourceLabels = ['source', 'role'];
 
-const perSource = forEach(sourceLabels, ({ clock }: WithClock) =>
+const perSource = perItem(sourceLabels, ({ clock }: WithClock) =>
   sourcesOf(clock).map((source) => {
     const age = source.lastMono === null ? null : clock.reading.mono - source.lastMono;
     return [
@@ -56,11 +56,11 @@ const perSource = forEach(sourceLabels, ({ clock }: WithClock) =>
     ] as const;
   }),
 );
-const perPeer = forEach(['peer'], ({ clock }: WithClock) =>
+const perPeer = perItem(['peer'], ({ clock }: WithClock) =>
   peersOf(clock).map((peer) => [{ peer: peer.name }, peer] as const),
 );
 
-export const clockMetrics: Pulled<WithClock> = {
+export const clockMetrics: PulledMetrics<WithClock> = {
   taa_clock_state: [
     '1 for the current state of the clock, 0 for the others; time is served in synchronised and holdover.',
     ({ clock }) => clockStates.map((state) => [{ state }, flag(state === clock.reading.state)] as const),

@@ -17,14 +17,14 @@ export interface DeviceCounts {
   readonly oldestCertificate: bigint | null;
 }
 
-type Known = Pick<Authority, 'devices' | 'audit'>;
+type DeviceAudits = Pick<Authority, 'devices' | 'audit'>;
 
 /** @param now TAI, ns */
-export function countDevices(authority: Known, now: bigint): DeviceCounts {
+export function countDevices(authority: DeviceAudits, now: bigint): DeviceCounts {
   const states = { certified: 0, expired: 0, failed: 0, stopped: 0, new: 0 };
   let oldestCertificate: bigint | null = null;
   for (const device of authority.devices()) {
-    const { state, age } = standingOf(authority, device, now);
+    const { state, age } = deviceStateOf(authority, device, now);
     states[state]++;
     if (state === 'certified' && (oldestCertificate === null || age > oldestCertificate))
       oldestCertificate = age;
@@ -32,8 +32,8 @@ export function countDevices(authority: Known, now: bigint): DeviceCounts {
   return { states, oldestCertificate };
 }
 
-function standingOf(
-  authority: Known,
+function deviceStateOf(
+  authority: DeviceAudits,
   device: Device,
   now: bigint,
 ): { readonly state: DeviceState; readonly age: bigint } {
@@ -47,7 +47,7 @@ function standingOf(
   return { state: age <= certified.lease ? 'certified' : 'expired', age };
 }
 
-export function lastResultsOf(authority: Known, { id, lastSequence }: Device): LastResults {
+export function lastResultsOf(authority: DeviceAudits, { id, lastSequence }: Device): LastResults {
   let failed = false;
   for (let sequence = lastSequence; sequence > 0; sequence--) {
     const audit = authority.audit(id, sequence);

@@ -5,20 +5,20 @@
  */
 
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
-import type { ArrivalCounts } from '../../node/sessions/admission-queue.js';
+import type { AdmissionCounts } from '../../node/sessions/admission-queue.js';
 import type { NodeCore, Observer } from '../../node/node.js';
 import type { RaftStatus } from '../../raft/driver-api.js';
 import type { CallEvent } from '../../rpc/authorize.js';
 import type { PeerLaneStatistics } from '../../rpc/peers/peers.js';
 import type { DurNs } from '../../time/types.js';
 import { votersOf } from '../../verify/members/membership.js';
-import type { CertificateEnd } from '../keys/certificate-expiry.js';
+import type { CertificateExpiry } from '../keys/certificate-expiry.js';
 import { clockMetrics, type ClockSnapshot } from './clock.js';
 import type { DeviceCounts } from './device-counts.js';
 import type { DiskSpace } from '../monitors/disk-space.js';
-import { sitesToKeep } from '../backends/node-status.js';
+import { currentCriticalSites } from '../backends/node-status.js';
 import { complianceMetrics, type Compliance } from '../monitors/compliance.js';
-import { flag, forEach, seconds, type Pulled, type Sample } from './pulled-metric.js';
+import { flag, perItem, seconds, type PulledMetrics, type Sample } from './pulled-metric.js';
 
 /** What a scrape reads from the node. Counters start at 0 with the process. */
 export interface MetricsSnapshot {
@@ -29,7 +29,7 @@ export interface MetricsSnapshot {
   readonly engine: string;
   /** Impairment reasons, from a fixed list; empty when the node is healthy. */
   readonly impairments: readonly string[];
-  readonly certificates: readonly Pick<CertificateEnd, 'certificate' | 'daysLeft'>[];
+  readonly certificates: readonly Pick<CertificateExpiry, 'certificate' | 'daysLeft'>[];
   /** Seconds since each active alarm was raised, by code. */
   readonly alarmAges: Readonly<Record<string, number>>;
   /** Space on the volume of the data directory; null while unknown. */
@@ -49,7 +49,7 @@ export interface MetricsSnapshot {
   readonly oldestWaitingNoticeNs: bigint;
   readonly outcomes: NodeCore['outcomeCounts'];
   readonly sessions: number;
-  readonly arrivals: ArrivalCounts;
+  readonly arrivals: AdmissionCounts;
   readonly lanes: readonly PeerLaneStatistics[];
   readonly compliance: Compliance | null;
 }
@@ -61,7 +61,7 @@ export const coreSnapshot = (core: NodeCore) => ({
   site: core.site,
   raft: core.raft.status(),
   voters: votersOf(core.authority.membership().current).length,
-  criticalSites: sitesToKeep(core),
+  criticalSites: currentCriticalSites(core),
   logSize: core.ledger.size,
   publishedSize: core.publication.publishedSize,
   pending: core.authority.pending(core.options.node).length,
@@ -73,11 +73,11 @@ export const coreSnapshot = (core: NodeCore) => ({
 
 const raftRoles = ['follower', 'preCandidate', 'candidate', 'leader'] as const;
 
-const perLane = forEach(['peer', 'lane'], ({ lanes }: MetricsSnapshot) =>
+const perLane = perItem(['peer', 'lane'], ({ lanes }: MetricsSnapshot) =>
   lanes.map((link) => [{ peer: link.peer, lane: link.lane }, link] as const),
 );
 
-const pulled: Pulled<MetricsSnapshot> = {
+const pulled: PulledMetrics<MetricsSnapshot> = {
   taa_node_info: [
     'Always 1; the labels identify the node and its software.',
     ({ version, node, site, engine }) => [[{ version, node, site, engine }, 1]],
@@ -308,7 +308,7 @@ export class Metrics implements Observer {
   }
 
   /** Registers the metric. @returns a function that sets it from a snapshot */
-  #pull([name, [help, read, labels = []]]: [string, Pulled<MetricsSnapshot>[string]]): (
+  #pull([name, [help, read, labels = []]]: [string, PulledMetrics<MetricsSnapshot>[string]]): (
     snapshot: MetricsSnapshot,
   ) => void {
     const common = { name, help, labelNames: [...labels], registers: [this.#registry] };

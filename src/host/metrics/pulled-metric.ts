@@ -10,27 +10,27 @@ export type Sample = readonly [Labels, number];
 type Read<Snapshot> = (snapshot: Snapshot) => number | readonly Sample[];
 
 /** Metric definitions by name. A name that ends with `_total` is a counter; all others are gauges. */
-export type Pulled<Snapshot> = Readonly<
+export type PulledMetrics<Snapshot> = Readonly<
   Record<string, readonly [help: string, read: Read<Snapshot>, labels?: readonly string[]]>
 >;
 
 /** Defines metrics with one sample per item, such as per peer. An item whose value is null has no sample. */
-export const forEach =
+export const perItem =
   <Snapshot, Thing>(
     labels: readonly string[],
     samples: (snapshot: Snapshot) => readonly (readonly [Labels, Thing])[],
   ) =>
   (
-    metrics: Readonly<Record<string, readonly [help: string, read: (thing: Thing) => number | null]>>,
-  ): Pulled<Snapshot> =>
+    metrics: Readonly<Record<string, readonly [help: string, read: (item: Thing) => number | null]>>,
+  ): PulledMetrics<Snapshot> =>
     Object.fromEntries(
       Object.entries(metrics).map(([name, [help, read]]) => [
         name,
         [
           help,
           (snapshot) =>
-            samples(snapshot).flatMap(([of, thing]) => {
-              const value = read(thing);
+            samples(snapshot).flatMap(([of, item]) => {
+              const value = read(item);
               return value === null ? [] : [[of, value] as const];
             }),
           labels,

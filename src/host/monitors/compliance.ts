@@ -6,18 +6,18 @@ import { colours, dateOf, type Finding } from '../../compliance/core/finding.js'
 import { schemes } from '../../compliance/core/schemes/index.js';
 import { colourAt, countOf, rowsOf, tasksOf, type Table } from '../../compliance/core/table.js';
 import { gatherTable, type FindRecords } from '../../compliance/gather.js';
-import type { Notifier } from '../../node/environment.js';
+import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
-import { asked } from '../../store/index.js';
+import { promisifyCall } from '../../store/index.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { operatorMessage } from '../process/failure.js';
 import { DocumentSizes } from './document-sizes.js';
 import type { NodeHistory } from '../backends/node-history.js';
-import type { Pulled } from '../metrics/pulled-metric.js';
+import type { PulledMetrics } from '../metrics/pulled-metric.js';
 
 /** Long enough for nodes that start together to record their first daily reports. */
-const FIRST_MS = 120_000;
-const AGAIN_MS = 600_000;
+const FIRST_DELAY_MS = 120_000;
+const INTERVAL_MS = 600_000;
 
 /** An entry of the register that keeps a row from being green. */
 export interface DueEntry {
@@ -34,9 +34,9 @@ export interface Compliance {
 }
 
 /** Reads the current state, and gives access to the log up to its current end. */
-type Look = () => Promise<{ readonly facts: ClusterFacts; readonly find: FindRecords }>;
+type ReadComplianceInputs = () => Promise<{ readonly facts: ClusterFacts; readonly find: FindRecords }>;
 
-export function lookAt(core: NodeCore, history: NodeHistory): Look {
+export function createComplianceReader(core: NodeCore, history: NodeHistory): ReadComplianceInputs {
   const documents = new DocumentSizes(core.options.environment.documents);
   return async () => {
     const sizes = new Map<string, number>();
@@ -51,31 +51,35 @@ export function lookAt(core: NodeCore, history: NodeHistory): Look {
 
 export function recordFinder(ledger: NodeCore['ledger'], history: NodeHistory): FindRecords {
   const end = ledger.size;
-  return async ({ oldest, ...question }) => {
-    const { leaves } = await history.records({ ...question, end, newest: oldest !== true });
+  return async ({ oldest, ...query }) => {
+    const { leaves } = await history.records({ ...query, end, newest: oldest !== true });
     const found = [];
     for (const index of leaves)
-      found.push({ index, leaf: await asked<Uint8Array>((done) => ledger.leaf(index, done)) });
+      found.push({ index, leaf: await promisifyCall<Uint8Array>((done) => ledger.leaf(index, done)) });
     return found;
   };
 }
 
-export class ComplianceWatch {
-  readonly #look: Look;
-  readonly #notifier: Notifier;
-  readonly #made: (compliance: Compliance) => Promise<void>;
+export class ComplianceMonitor {
+  readonly #readInputs: ReadComplianceInputs;
+  readonly #notifier: Logger;
+  readonly #onTable: (compliance: Compliance) => Promise<void>;
   #timer: NodeJS.Timeout;
   #isClosed = false;
   #last: Compliance | null = null;
   /** The messages logged on the day of the last table. They are repeated the next day. */
-  #told = { day: '', messages: new Set<string>() };
+  #logged = { day: '', messages: new Set<string>() };
 
   /** @param onTable called with each new table */
-  constructor(look: Look, notifier: Notifier, made = (_: Compliance): Promise<void> => Promise.resolve()) {
-    this.#made = made;
-    this.#look = look;
+  constructor(
+    readInputs: ReadComplianceInputs,
+    notifier: Logger,
+    onTable = (_: Compliance): Promise<void> => Promise.resolve(),
+  ) {
+    this.#onTable = onTable;
+    this.#readInputs = readInputs;
     this.#notifier = notifier;
-    this.#timer = setTimeout(() => void this.refresh(), FIRST_MS);
+    this.#timer = setTimeout(() => void this.refresh(), FIRST_DELAY_MS);
   }
 
   /** The latest table; null while it cannot be computed, because a stale one would be mistaken for today's. */
@@ -85,20 +89,20 @@ export class ComplianceWatch {
 
   async refresh(): Promise<void> {
     try {
-      const { facts, find } = await this.#look();
+      const { facts, find } = await this.#readInputs();
       const table = await gatherTable(schemes['japan-taa'], facts, find);
-      this.#last = { table, due: dueIn(table, facts) };
+      this.#last = { table, due: findDueEntries(table, facts) };
       // Before version 6 there is no register, and every second row would complain of that.
-      if (facts.version >= 6) this.#tell(this.#last);
-      if (!this.#isClosed) await this.#made(this.#last);
+      if (facts.version >= 6) this.#logFindings(this.#last);
+      if (!this.#isClosed) await this.#onTable(this.#last);
     } catch (error) {
       this.#last = null;
       // An RpcError means that the history is not ready, which the history reports itself.
       if (!(error instanceof RpcError))
-        this.#once('COMPLIANCE', `the table of the criteria cannot be made: ${operatorMessage(error)}`);
+        this.#warnOnce('COMPLIANCE', `the table of the criteria cannot be made: ${operatorMessage(error)}`);
     }
     clearTimeout(this.#timer);
-    if (!this.#isClosed) this.#timer = setTimeout(() => void this.refresh(), AGAIN_MS);
+    if (!this.#isClosed) this.#timer = setTimeout(() => void this.refresh(), INTERVAL_MS);
   }
 
   close(): void {
@@ -106,32 +110,32 @@ export class ComplianceWatch {
     clearTimeout(this.#timer);
   }
 
-  #tell({ table, due }: Compliance): void {
+  #logFindings({ table, due }: Compliance): void {
     const day = dateOf(table.time);
-    if (day !== this.#told.day) this.#told = { day, messages: new Set() };
+    if (day !== this.#logged.day) this.#logged = { day, messages: new Set() };
     const red = rowsOf(table).flatMap(({ id, colour }) => (colour === 'red' ? [id] : []));
     if (red.length > 0)
-      this.#once(
+      this.#warnOnce(
         'COMPLIANCE',
         `criteria without evidence: ${red.join(', ')}; taactl compliance status has the remedies`,
       );
     for (const { entry, responsible, finding } of due) {
       const who = responsible === '' ? `whoever is responsible (taactl register show ${entry})` : responsible;
-      this.#once(
+      this.#warnOnce(
         'ENTRY_DUE',
         `for ${who}: entry ${entry}, ${[finding.says.en, ...finding.remedy].join('; ')}`,
       );
     }
   }
 
-  #once(code: 'COMPLIANCE' | 'ENTRY_DUE', message: string): void {
-    if (this.#isClosed || this.#told.messages.has(message)) return;
-    this.#told.messages.add(message);
+  #warnOnce(code: 'COMPLIANCE' | 'ENTRY_DUE', message: string): void {
+    if (this.#isClosed || this.#logged.messages.has(message)) return;
+    this.#logged.messages.add(message);
     this.#notifier.notify({ severity: 'warning', code, message });
   }
 }
 
-function dueIn(table: Table, { entries, people }: ClusterFacts): readonly DueEntry[] {
+function findDueEntries(table: Table, { entries, people }: ClusterFacts): readonly DueEntry[] {
   const due = new Map<number, DueEntry>();
   for (const { finding } of tasksOf(rowsOf(table))) {
     const entry = entries.find(({ number }) => finding.entries.includes(number));
@@ -145,7 +149,7 @@ function dueIn(table: Table, { entries, people }: ClusterFacts): readonly DueEnt
   return [...due.values()];
 }
 
-export const complianceMetrics: Pulled<{ readonly compliance: Compliance | null }> = {
+export const complianceMetrics: PulledMetrics<{ readonly compliance: Compliance | null }> = {
   taa_compliance_rows: [
     'Rows of taactl compliance status by colour; made every ten minutes.',
     ({ compliance }) =>

@@ -6,13 +6,13 @@
  */
 
 import { statfs } from 'node:fs/promises';
-import type { Notifier } from '../../node/environment.js';
+import type { Logger } from '../../node/environment.js';
 
 const GIB = 2 ** 30;
 /** Space is low when it falls below either limit. */
 const LOW = { share: 0.1, bytes: 4 * GIB } as const;
-const LOOK_MS = 60_000;
-const LOOKS_A_DAY = (24 * 3_600_000) / LOOK_MS;
+const CHECK_MS = 60_000;
+const CHECKS_A_DAY = (24 * 3_600_000) / CHECK_MS;
 
 /** Unit: bytes. */
 export interface DiskSpace {
@@ -39,22 +39,22 @@ const readWarning = (what: string): string =>
   `${what}: check the disk (kernel log, SMART), and move the node to another one before it loses more`;
 
 /** Checks every minute, and warns daily while space is low. Each read error is reported once. */
-export class DiskWatch {
+export class DiskMonitor {
   readonly #read: () => Promise<DiskSpace>;
   readonly #unreadable: () => readonly string[];
-  readonly #notifier: Notifier;
+  readonly #notifier: Logger;
   readonly #timer: NodeJS.Timeout;
   #space: DiskSpace | null = null;
   /** Checks to skip before the next warning. */
-  #quiet = 0;
-  readonly #told = new Set<string>();
+  #checksToSkip = 0;
+  readonly #reported = new Set<string>();
 
-  constructor(read: () => Promise<DiskSpace>, unreadable: () => readonly string[], notifier: Notifier) {
+  constructor(read: () => Promise<DiskSpace>, unreadable: () => readonly string[], notifier: Logger) {
     this.#read = read;
     this.#unreadable = unreadable;
     this.#notifier = notifier;
-    this.#timer = setInterval(() => void this.look(), LOOK_MS);
-    void this.look();
+    this.#timer = setInterval(() => void this.check(), CHECK_MS);
+    void this.check();
   }
 
   /** Null while it is not known. */
@@ -70,21 +70,21 @@ export class DiskWatch {
     return this.#space === null ? [] : spaceWarnings(this.#space);
   }
 
-  async look(): Promise<void> {
+  async check(): Promise<void> {
     // A volume that does not report its space is not fatal; the metric is just absent.
     this.#space = await this.#read().catch(() => null);
-    this.#tellUnreadable();
-    if (this.#quiet > 0) this.#quiet--;
-    if (this.#quiet > 0 || this.#spaceWarnings.length === 0) return;
-    this.#quiet = LOOKS_A_DAY;
+    this.#reportUnreadable();
+    if (this.#checksToSkip > 0) this.#checksToSkip--;
+    if (this.#checksToSkip > 0 || this.#spaceWarnings.length === 0) return;
+    this.#checksToSkip = CHECKS_A_DAY;
     for (const message of this.#spaceWarnings)
       this.#notifier.notify({ severity: 'warning', code: 'DISK_SPACE', message });
   }
 
-  #tellUnreadable(): void {
+  #reportUnreadable(): void {
     for (const what of this.#unreadable()) {
-      if (this.#told.has(what)) continue;
-      this.#told.add(what);
+      if (this.#reported.has(what)) continue;
+      this.#reported.add(what);
       this.#notifier.notify({ severity: 'warning', code: 'STORAGE_READ_FAILED', message: readWarning(what) });
     }
   }

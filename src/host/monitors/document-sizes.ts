@@ -2,7 +2,7 @@
 
 import { hexOf } from '../../base/bytes.js';
 import type { DocumentPiece, DocumentStore } from '../../node/environment.js';
-import { asked } from '../../store/index.js';
+import { promisifyCall } from '../../store/index.js';
 
 /** Twice as many as the register can name. */
 const MAX_CACHED = 131_072;
@@ -20,7 +20,7 @@ export class DocumentSizes {
   async of(hash: Uint8Array): Promise<number> {
     const [store, cached] = [this.#store, this.#cache.get(hexOf(hash))];
     if (cached !== undefined || store === undefined) return cached ?? 0;
-    const piece = await asked<DocumentPiece | null>((done) => store.read(hash, 0, 0, done));
+    const piece = await promisifyCall<DocumentPiece | null>((done) => store.read(hash, 0, 0, done));
     if (piece === null) return 0;
     if (this.#cache.size >= MAX_CACHED) this.#cache.clear();
     this.#cache.set(hexOf(hash), piece.size);

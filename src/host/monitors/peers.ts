@@ -5,11 +5,11 @@
 
 import type { PeerEvent } from '../../rpc/peers/peers.js';
 import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
-import type { Notifier } from '../../node/environment.js';
+import type { Logger } from '../../node/environment.js';
 
-const LOOK_MS = 10_000;
+const CHECK_MS = 10_000;
 /** Long enough for a node to restart without causing a warning. */
-const PATIENCE_MS = 60_000;
+const UNREACHABLE_AFTER_MS = 60_000;
 
 interface Lost {
   readonly since: number;
@@ -17,21 +17,21 @@ interface Lost {
   readonly told: boolean;
 }
 
-export class PeerWatch {
+export class PeerMonitor {
   readonly #members: () => readonly string[];
-  readonly #notifier: Notifier;
+  readonly #notifier: Logger;
   readonly #now: () => number;
   readonly #timer: NodeJS.Timeout;
   readonly #lost = new Map<string, Lost>();
   /** The certificate expiry that was already reported, by peer. */
-  readonly #ended = new Map<string, PosixSeconds>();
+  readonly #reportedExpiries = new Map<string, PosixSeconds>();
 
   /** @param members the peers that this node dials; removed ones are forgotten */
-  constructor(members: () => readonly string[], notifier: Notifier, now = (): number => performance.now()) {
+  constructor(members: () => readonly string[], notifier: Logger, now = (): number => performance.now()) {
     this.#members = members;
     this.#notifier = notifier;
     this.#now = now;
-    this.#timer = setInterval(() => this.look(), LOOK_MS);
+    this.#timer = setInterval(() => this.check(), CHECK_MS);
   }
 
   get warnings(): readonly string[] {
@@ -39,11 +39,11 @@ export class PeerWatch {
   }
 
   /** Only the control lane counts, on which a dead connection is noticed first. */
-  happened(event: PeerEvent): void {
+  onEvent(event: PeerEvent): void {
     if (event.lane !== 'control') return;
     const { peer } = event;
     if (event.kind === 'subscribed') {
-      if (event.expired !== null) this.#tellOfEnd(peer, event.expired);
+      if (event.expired !== null) this.#reportExpiry(peer, event.expired);
       return;
     }
     const before = this.#lost.get(peer);
@@ -62,9 +62,9 @@ export class PeerWatch {
   }
 
   /** Reported here because the peer's own alarms may reach nobody: clients and people can no longer connect to it. */
-  #tellOfEnd(peer: string, ended: PosixSeconds): void {
-    if (this.#ended.get(peer) === ended) return;
-    this.#ended.set(peer, ended);
+  #reportExpiry(peer: string, ended: PosixSeconds): void {
+    if (this.#reportedExpiries.get(peer) === ended) return;
+    this.#reportedExpiries.set(peer, ended);
     this.#notifier.notify({
       severity: 'alarm',
       code: 'CERTIFICATE_ENDS',
@@ -72,11 +72,11 @@ export class PeerWatch {
     });
   }
 
-  look(): void {
+  check(): void {
     const members = new Set(this.#members());
     for (const [peer, lost] of this.#lost) {
       if (!members.has(peer)) this.#lost.delete(peer);
-      else if (!lost.told && this.#now() - lost.since >= PATIENCE_MS) {
+      else if (!lost.told && this.#now() - lost.since >= UNREACHABLE_AFTER_MS) {
         this.#lost.set(peer, { ...lost, told: true });
         const message = warning(peer, lost.why);
         this.#notifier.notify({ severity: 'warning', code: 'PEER_UNREACHABLE', message });

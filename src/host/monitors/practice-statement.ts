@@ -3,40 +3,45 @@
  * servers, so each node checks the version in the register, the values that it states, and the page at its URL.
  */
 
-import { ALONE } from '../../authority/approval/approvals.js';
+import { SINGLE_SIGNATURE } from '../../authority/approval/approvals.js';
 import type { Authority } from '../../authority/api.js';
 import type { ExaminedPractice } from '../../authority/members/node-report.js';
 import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
 import { practiceEntry } from '../../authority/entries/register.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
-import type { Document, DocumentStore, Notifier } from '../../node/environment.js';
+import type { Document, DocumentStore, Logger } from '../../node/environment.js';
 import { knownMembers } from '../../node/membership/reconciler.js';
-import { outdatedIn, type Terms } from '../../practice/terms.js';
+import { findOutdatedVariables, type PracticeTerms } from '../../practice/terms.js';
 import { decodeVersion, isComplete, type RegisteredVersion } from '../../practice/version.js';
 import type { Entry } from '../../register/entry.js';
-import { asked } from '../../store/index.js';
+import { promisifyCall } from '../../store/index.js';
 import { httpExchange } from '../delivery/http-client.js';
 import { errorText } from '../delivery/network-errors.js';
 
 /** Unit: ms. */
 export interface PracticeTiming {
   /** Between two checks of the state. */
-  readonly look: number;
+  readonly checkInterval: number;
   /** Between two requests for the page while it is correct, and (`retryInterval`) while it is not. */
-  readonly calm: number;
-  readonly worried: number;
+  readonly fetchInterval: number;
+  readonly retryInterval: number;
   /** A page that is wrong for this long raises an alarm. Uploading a new version takes a person some time. */
-  readonly patience: number;
+  readonly alarmAfter: number;
 }
 
-const TIMING: PracticeTiming = { look: 5_000, calm: 3_600_000, worried: 60_000, patience: 3_600_000 };
-const ANSWER_MS = 30_000;
+const TIMING: PracticeTiming = {
+  checkInterval: 5_000,
+  fetchInterval: 3_600_000,
+  retryInterval: 60_000,
+  alarmAfter: 3_600_000,
+};
+const FETCH_TIMEOUT_MS = 30_000;
 
-export interface Watched {
+export interface PracticeMonitorDeps {
   readonly authority: () => Pick<Authority, 'register' | 'policy' | 'membership'>;
-  readonly identity: Pick<Terms, 'cluster' | 'genesis'>;
+  readonly identity: Pick<PracticeTerms, 'cluster' | 'genesis'>;
   readonly documents: Pick<DocumentStore, 'get'>;
-  readonly notifier: Notifier;
+  readonly notifier: Logger;
   /** Called when `examined` changes, except at the first check. */
   readonly changed: () => void;
 }
@@ -47,26 +52,26 @@ interface Registered {
   readonly found: { readonly version: RegisteredVersion; readonly page: Uint8Array } | null;
 }
 
-interface Served {
+interface PageCheck {
   readonly page: ExaminedPractice['page'];
   readonly why: string;
 }
 
-export class PracticeWatch {
-  readonly #node: Watched;
+export class PracticeMonitor {
+  readonly #node: PracticeMonitorDeps;
   readonly #timing: PracticeTiming;
   readonly #closed = new AbortController();
   #timer: NodeJS.Timeout;
   #registered: Registered | null = null;
-  #served: (Served & { readonly at: number; readonly wrongSince: number | null }) | null = null;
+  #served: (PageCheck & { readonly at: number; readonly wrongSince: number | null }) | null = null;
   #examined: ExaminedPractice | undefined;
   /** The message that was logged last, by code. */
-  readonly #told = new Map<string, string>();
+  readonly #logged = new Map<string, string>();
 
-  constructor(node: Watched, timing = TIMING) {
+  constructor(node: PracticeMonitorDeps, timing = TIMING) {
     this.#node = node;
     this.#timing = timing;
-    this.#timer = setTimeout(() => void this.#turn(true), timing.look);
+    this.#timer = setTimeout(() => void this.#check(true), timing.checkInterval);
   }
 
   get examined(): ExaminedPractice | undefined {
@@ -83,15 +88,15 @@ export class PracticeWatch {
     clearTimeout(this.#timer);
   }
 
-  async #turn(isFirst = false): Promise<void> {
+  async #check(isFirst = false): Promise<void> {
     // A disk that cannot be read has an alarm of its own.
     const examined = await this.#examine().catch(() => this.#examined);
     if (this.#closed.signal.aborted) return;
-    this.#timer = setTimeout(() => void this.#turn(), this.#timing.look);
-    const isNews = !isFirst && JSON.stringify(examined) !== JSON.stringify(this.#examined);
+    this.#timer = setTimeout(() => void this.#check(), this.#timing.checkInterval);
+    const hasChanged = !isFirst && JSON.stringify(examined) !== JSON.stringify(this.#examined);
     this.#examined = examined;
-    this.#tell(examined);
-    if (isNews) this.#node.changed();
+    this.#logFindings(examined);
+    if (hasChanged) this.#node.changed();
   }
 
   async #examine(): Promise<ExaminedPractice | undefined> {
@@ -104,9 +109,14 @@ export class PracticeWatch {
     }
     const { step, found } = this.#registered;
     if (found === null) return { step, version: 0, outdated: [], page: 'other' };
-    const { page } = await this.#askIfDue(found.version.url, found.page);
+    const { page } = await this.#fetchIfDue(found.version.url, found.page);
     const terms = termsOf(this.#node.authority(), this.#node.identity);
-    return { step, version: found.version.number, outdated: outdatedIn(found.version.stated, terms), page };
+    return {
+      step,
+      version: found.version.number,
+      outdated: findOutdatedVariables(found.version.stated, terms),
+      page,
+    };
   }
 
   /** Null until the entry's documents have reached this node. */
@@ -122,14 +132,16 @@ export class PracticeWatch {
 
   async #document(hash: Uint8Array): Promise<Uint8Array | 'none' | null> {
     if (!this.#node.authority().register().documents.has(hexOf(hash))) return 'none';
-    return (await asked<Document | null>((done) => this.#node.documents.get(hash, done)))?.bytes ?? null;
+    return (
+      (await promisifyCall<Document | null>((done) => this.#node.documents.get(hash, done)))?.bytes ?? null
+    );
   }
 
-  async #askIfDue(url: string, page: Uint8Array): Promise<Served> {
+  async #fetchIfDue(url: string, page: Uint8Array): Promise<PageCheck> {
     const last = this.#served;
-    const pause = last?.page === 'registered' ? this.#timing.calm : this.#timing.worried;
+    const pause = last?.page === 'registered' ? this.#timing.fetchInterval : this.#timing.retryInterval;
     if (last !== null && performance.now() - last.at < pause) return last;
-    const served = await servedAt(url, page, this.#closed.signal);
+    const served = await fetchAndCompare(url, page, this.#closed.signal);
     const at = performance.now();
     this.#served = {
       ...served,
@@ -139,30 +151,34 @@ export class PracticeWatch {
     return served;
   }
 
-  #tell(examined: ExaminedPractice | undefined): void {
+  #logFindings(examined: ExaminedPractice | undefined): void {
     const { outdated = [], version = null } = examined ?? {};
     const stale =
       version === 0
         ? 'the register holds no TAA policy with all items'
         : outdated.length > 0 &&
           `the TAA policy states other values than are in force (${outdated.join(', ')})`;
-    this.#say(
+    this.#logChange(
       'PRACTICE_OUTDATED',
       'warning',
       stale && `${stale}; publish a new version: taactl practice publish`,
     );
     const { why = '', wrongSince = null } = (examined && this.#served) ?? {};
-    const isLong = wrongSince !== null && performance.now() - wrongSince >= this.#timing.patience;
+    const isLong = wrongSince !== null && performance.now() - wrongSince >= this.#timing.alarmAfter;
     const remedy = 'put the files of taactl practice export there, unchanged';
-    this.#say('PRACTICE_PAGE', isLong ? 'alarm' : 'warning', wrongSince !== null && `${why}; ${remedy}`);
+    this.#logChange(
+      'PRACTICE_PAGE',
+      isLong ? 'alarm' : 'warning',
+      wrongSince !== null && `${why}; ${remedy}`,
+    );
   }
 
   /** @param problem false if there is none, which clears an earlier one */
-  #say(code: string, severity: 'alarm' | 'warning', problem: string | false): void {
+  #logChange(code: string, severity: 'alarm' | 'warning', problem: string | false): void {
     const said = problem === false ? undefined : `${severity} ${problem}`;
-    if (said === this.#told.get(code)) return;
-    if (said === undefined) this.#told.delete(code);
-    else this.#told.set(code, said);
+    if (said === this.#logged.get(code)) return;
+    if (said === undefined) this.#logged.delete(code);
+    else this.#logged.set(code, said);
     this.#node.notifier.notify(
       problem === false
         ? { severity: 'info', code, message: 'the TAA policy is in order again' }
@@ -172,9 +188,9 @@ export class PracticeWatch {
 }
 
 /** Requests only the URL that an order named, and reads no more than is needed to compare it with the page. */
-async function servedAt(url: string, page: Uint8Array, closed: AbortSignal): Promise<Served> {
+async function fetchAndCompare(url: string, page: Uint8Array, closed: AbortSignal): Promise<PageCheck> {
   try {
-    const signal = AbortSignal.any([closed, AbortSignal.timeout(ANSWER_MS)]);
+    const signal = AbortSignal.any([closed, AbortSignal.timeout(FETCH_TIMEOUT_MS)]);
     const request = {
       method: 'GET',
       maxResponseBytes: page.length + 1,
@@ -191,7 +207,10 @@ async function servedAt(url: string, page: Uint8Array, closed: AbortSignal): Pro
   }
 }
 
-function termsOf(authority: Pick<Authority, 'policy' | 'membership'>, identity: Watched['identity']): Terms {
+function termsOf(
+  authority: Pick<Authority, 'policy' | 'membership'>,
+  identity: PracticeMonitorDeps['identity'],
+): PracticeTerms {
   const policy = authority.policy();
   const { suspension, termination } = noticePeriods(policy);
   return {
@@ -202,6 +221,6 @@ function termsOf(authority: Pick<Authority, 'policy' | 'membership'>, identity: 
     suspensionNotice: suspension,
     terminationNotice: termination,
     reportDay: policy.reportDay ?? DEFAULT_REPORT_DAY,
-    signatures: (policy.approvals?.permits ?? ALONE).signatures,
+    signatures: (policy.approvals?.permits ?? SINGLE_SIGNATURE).signatures,
   };
 }

@@ -13,7 +13,7 @@ const MAX_RESPONSE_BYTES = 65_536;
 const loopbackOf: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' };
 
 /** `text` is `ok`, or why the node is not ready. @throws ConfigError */
-export async function askReadiness(
+export async function probeReadiness(
   configFile: string,
 ): Promise<{ readonly isReady: boolean; readonly text: string }> {
   const { metrics } = readConfig(configFile).listen;

@@ -6,9 +6,9 @@
 
 import type { Raft } from '../../raft/driver-api.js';
 import type { PeerLaneStatistics } from '../../rpc/peers/peers.js';
-import type { Notifier } from '../../node/environment.js';
+import type { Logger } from '../../node/environment.js';
 
-const LOOK_MS = 1_000;
+const CHECK_MS = 1_000;
 /** The limit while the leader does not hear this node; long enough for a change of leader. */
 const UNHEARD_MS = 5_000;
 /** The limit while the connections are up; longer, because the machines may only be busy. */
@@ -20,7 +20,7 @@ export interface Impairment {
   readonly detail: string;
 }
 
-export interface ServingWatchOptions {
+export interface ReplicationMonitorOptions {
   /** Null while the node takes no part in consensus. */
   readonly raft: () => Pick<Raft, 'status' | 'readIndex'> | null;
   /** True while the node catches up after a start or a long absence, when missing entries are expected. */
@@ -28,23 +28,23 @@ export interface ServingWatchOptions {
   readonly peers: () => readonly Pick<PeerLaneStatistics, 'peer' | 'lane' | 'sending'>[];
   /** The port of the peers listener. */
   readonly port: number;
-  readonly notifier: Notifier;
+  readonly notifier: Logger;
   /** Unit: ms. */
   readonly now?: () => number;
 }
 
-export class ServingWatch {
-  readonly #options: ServingWatchOptions;
+export class ReplicationMonitor {
+  readonly #options: ReplicationMonitorOptions;
   readonly #now: () => number;
   readonly #timer: NodeJS.Timeout;
-  #isAsking = false;
+  #isProbing = false;
   #failingSince: number | null = null;
-  #told: string | null = null;
+  #loggedReason: string | null = null;
 
-  constructor(options: ServingWatchOptions) {
+  constructor(options: ReplicationMonitorOptions) {
     this.#options = options;
     this.#now = options.now ?? (() => performance.now());
-    this.#timer = setInterval(() => this.look(), LOOK_MS);
+    this.#timer = setInterval(() => this.check(), CHECK_MS);
   }
 
   /** Null while replication works, and while there is no leader, which is reported elsewhere. */
@@ -67,37 +67,37 @@ export class ServingWatch {
         };
   }
 
-  look(): void {
+  check(): void {
     const raft = this.#options.raft();
     const { leader, role } = raft?.status() ?? { leader: null, role: 'follower' };
     // A leader needs no probe: it steps down by itself if nobody hears it.
     if (raft === null || leader === null || role === 'leader') this.#failingSince = null;
-    else if (!this.#isAsking) {
-      this.#isAsking = true;
+    else if (!this.#isProbing) {
+      this.#isProbing = true;
       raft.readIndex(({ status }) => {
-        this.#isAsking = false;
+        this.#isProbing = false;
         if (status === 'ready') this.#failingSince = null;
         else this.#failingSince ??= this.#now();
       });
     }
     // Without a leader nothing arrives either, so the alarm must not be cleared then.
-    if (leader !== null) this.#tell(this.impairment);
+    if (leader !== null) this.#logChange(this.impairment);
   }
 
   close(): void {
     clearInterval(this.#timer);
   }
 
-  #tell(impairment: Impairment | null): void {
+  #logChange(impairment: Impairment | null): void {
     const { notifier } = this.#options;
-    if (impairment !== null && impairment.reason !== this.#told)
+    if (impairment !== null && impairment.reason !== this.#loggedReason)
       notifier.notify({ severity: 'alarm', code: impairment.reason, message: impairment.detail });
-    if (impairment === null && this.#told !== null)
+    if (impairment === null && this.#loggedReason !== null)
       notifier.notify({
         severity: 'info',
-        code: this.#told,
+        code: this.#loggedReason,
         message: 'what is committed arrives here again',
       });
-    this.#told = impairment?.reason ?? null;
+    this.#loggedReason = impairment?.reason ?? null;
   }
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Safeguards } from '../../authority/members/node-report.js';
 import { isLoopback } from '../../compliance/core/addresses.js';
 import { readPassphrase } from '../../pki/key-store.js';
-import { weaknessOf } from '../../pki/passphrase.js';
+import { passphraseWeakness } from '../../pki/passphrase.js';
 import type { NodeConfig } from '../config/index.js';
 import { sendsCredentialsInClear, type SmtpConfig } from '../config/notices.js';
 
@@ -20,7 +20,7 @@ export function passphraseProtection({
   if (file === undefined) return { besideKeys: false, weak: false };
   return {
     besideKeys: file.dev === statSync(join(directory, 'log.key')).dev,
-    weak: weaknessOf(readPassphrase(passphraseFile)) !== null,
+    weak: passphraseWeakness(readPassphrase(passphraseFile)) !== null,
   };
 }
 

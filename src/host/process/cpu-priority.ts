@@ -10,7 +10,7 @@ import { getPriority } from 'node:os';
  * Copies a raised process priority to the session, if this process leads the session. Does nothing if the kernel has no autogroups or
  * denies the change (`LimitNICE` in deploy/taad.service).
  */
-export function preferThisSession(): void {
+export function raiseSessionPriority(): void {
   try {
     const priority = getPriority();
     if (priority < 0 && sessionOf('/proc/self/stat') === process.pid)

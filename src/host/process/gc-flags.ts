@@ -11,18 +11,18 @@
  * docs/benchmarks.md for the gain.
  */
 
-const is24 = (version: string): boolean => Number.parseInt(version, 10) === 24;
+const isNode24 = (version: string): boolean => Number.parseInt(version, 10) === 24;
 
 /** The flags for any process that handles many messages. @param version as in `process.versions.node` */
-export const messageFlags = (version: string): readonly string[] => [
+export const messageGcFlags = (version: string): readonly string[] => [
   '--heap-growing-percent=300',
-  ...(is24(version) ? ['--external-memory-accounted-in-global-limit'] : []),
+  ...(isNode24(version) ? ['--external-memory-accounted-in-global-limit'] : []),
 ];
 
 /** All flags for a node process. */
-export const collectorFlags = (version: string): readonly string[] => [
-  ...messageFlags(version),
+export const nodeGcFlags = (version: string): readonly string[] => [
+  ...messageGcFlags(version),
   '--no-parallel-scavenge',
   '--no-concurrent-sweeping',
-  ...(is24(version) ? [] : ['--no-concurrent-marking', '--no-concurrent-array-buffer-sweeping']),
+  ...(isNode24(version) ? [] : ['--no-concurrent-marking', '--no-concurrent-array-buffer-sweeping']),
 ];

@@ -15,7 +15,7 @@ const KILLED =
   'without notice: it was killed, or the machine went down, or its storage engine aborted over damaged data (a failed assertion in the journal)';
 const STOPPED = 'by a clean stop';
 
-export class LastEnd {
+export class LastExitFile {
   readonly #path: string;
   #begun = false;
 
@@ -42,12 +42,12 @@ export class LastEnd {
     return last;
   }
 
-  stopped(): Promise<void> {
-    return this.ends(STOPPED);
+  recordCleanStop(): Promise<void> {
+    return this.recordExit(STOPPED);
   }
 
   /** Never rejects. On a disk that hangs it may never resolve either. */
-  async ends(how: string): Promise<void> {
+  async recordExit(how: string): Promise<void> {
     if (!this.#begun) return;
     try {
       const file = await open(this.#path, 'r+');

@@ -3,24 +3,24 @@
 import { fstatSync } from 'node:fs';
 import { safeJson } from '../../base/safe-text.js';
 
-export type JournalEntry = Readonly<Record<string, unknown>>;
+export type LogFields = Readonly<Record<string, unknown>>;
 
 /** The values that Grafana expects in `level`, with their syslog priorities. */
 const levels = { critical: 2, error: 3, warning: 4, info: 6 } as const;
 
-function levelOf({ severity, code }: JournalEntry): keyof typeof levels {
+function levelOf({ severity, code }: LogFields): keyof typeof levels {
   if (severity === 'alarm') return code === 'FATAL' ? 'critical' : 'error';
   return severity === 'warning' ? 'warning' : 'info';
 }
 
-export interface JournalPlace {
+export interface LogDestination {
   /** Null until the configuration is read. */
   readonly node: string | null;
   /** journald takes `<priority>` from the beginning of a line, and keeps the rest. */
   readonly isJournald: boolean;
 }
 
-export function journalLine(at: Date, entry: JournalEntry, { node, isJournald }: JournalPlace): string {
+export function formatLogLine(at: Date, entry: LogFields, { node, isJournald }: LogDestination): string {
   const level = levelOf(entry);
   const line = safeJson(JSON.stringify({ at: at.toISOString(), ...entry, level, node }));
   return `${isJournald ? `<${levels[level]}>` : ''}${line}\n`;
@@ -31,7 +31,7 @@ export function journalLine(at: Date, entry: JournalEntry, { node, isJournald }:
  * output goes elsewhere.
  * @param stream systemd's JOURNAL_STREAM
  */
-export function leadsToJournald(descriptor: number, stream: string | undefined): boolean {
+export function isJournaldStream(descriptor: number, stream: string | undefined): boolean {
   if (stream === undefined) return false;
   const { dev, ino } = fstatSync(descriptor, { bigint: true });
   return stream === `${dev}:${ino}`;

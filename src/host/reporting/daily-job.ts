@@ -3,10 +3,10 @@
 import { DAY_MS } from '../../time/types.js';
 
 /** The delay keeps a node in a crash loop from filling the log, and gives the clock time to synchronise. */
-const FIRST_MS = 60_000;
+const FIRST_DELAY_MS = 60_000;
 const RETRY_MS = 60_000;
 
-export class DailyTurn {
+export class DailyJob {
   readonly #work: (closed: AbortSignal) => Promise<boolean>;
   readonly #closed = new AbortController();
   /** Null while the job is running. */
@@ -16,13 +16,13 @@ export class DailyTurn {
   /** @param work resolves with true if it is done for today; never rejects */
   constructor(work: (closed: AbortSignal) => Promise<boolean>) {
     this.#work = work;
-    this.#after(FIRST_MS);
+    this.#schedule(FIRST_DELAY_MS);
   }
 
   /** Runs the job now or, if it is running, once more afterwards, because that run may have missed the change. */
-  again(): void {
+  runAgain(): void {
     if (this.#timer === null) this.#isWantedAgain = true;
-    else this.#after(0);
+    else this.#schedule(0);
   }
 
   close(): void {
@@ -30,7 +30,7 @@ export class DailyTurn {
     clearTimeout(this.#timer ?? undefined);
   }
 
-  #after(ms: number): void {
+  #schedule(ms: number): void {
     clearTimeout(this.#timer ?? undefined);
     if (!this.#closed.signal.aborted) this.#timer = setTimeout(() => void this.#run(), ms);
   }
@@ -38,7 +38,7 @@ export class DailyTurn {
   async #run(): Promise<void> {
     this.#timer = null;
     const isDone = await this.#work(this.#closed.signal);
-    this.#after(this.#isWantedAgain ? 0 : isDone ? DAY_MS : RETRY_MS);
+    this.#schedule(this.#isWantedAgain ? 0 : isDone ? DAY_MS : RETRY_MS);
     this.#isWantedAgain = false;
   }
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { HostFacts } from '../../authority/members/node-report.js';
 
 /** Packages that affect a node's security or its timekeeping. */
-const MATTERS =
+const RELEVANT_PACKAGES =
   /^(chrony|nodejs|openssl|libssl[\d.]+(t64)?|libc6|systemd|openssh-server|nftables|iptables|ca-certificates)$/;
 const DPKG = 'var/lib/dpkg/status';
 const databases = [DPKG, 'var/lib/rpm/rpmdb.sqlite', 'var/lib/rpm/Packages', 'lib/apk/db/installed'];
@@ -16,7 +16,7 @@ const databases = [DPKG, 'var/lib/rpm/rpmdb.sqlite', 'var/lib/rpm/Packages', 'li
  * @param root the root of the file system
  */
 export function hostFacts(ownPorts: readonly number[], root = '/'): HostFacts {
-  const read = (path: string): string => orNothing(() => readFileSync(join(root, path), 'utf8')) ?? '';
+  const read = (path: string): string => orUndefined(() => readFileSync(join(root, path), 'utf8')) ?? '';
   const status = read('proc/self/status');
   const ports = listeningPorts(read('proc/net/tcp') + read('proc/net/tcp6'));
   return {
@@ -24,7 +24,7 @@ export function hostFacts(ownPorts: readonly number[], root = '/'): HostFacts {
     kernel: release(),
     packages: packagesIn(read(DPKG)),
     updated: databases
-      .map((path) => orNothing(() => Math.max(0, Math.floor(statSync(join(root, path)).mtimeMs / 1000))))
+      .map((path) => orUndefined(() => Math.max(0, Math.floor(statSync(join(root, path)).mtimeMs / 1000))))
       .find((time) => time !== undefined),
     privileged: /^Uid:\s+\d+\s+0\s/m.test(status),
     confined: /^NoNewPrivs:\s+1$/m.test(status) && /^Seccomp:\s+2$/m.test(status),
@@ -33,7 +33,7 @@ export function hostFacts(ownPorts: readonly number[], root = '/'): HostFacts {
 }
 
 /** A fact that cannot be read is left out. */
-function orNothing<T>(read: () => T): T | undefined {
+function orUndefined<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {
@@ -45,7 +45,7 @@ const packagesIn = (database: string): HostFacts['packages'] =>
   database.split('\n\n').flatMap((stanza) => {
     const field = (name: string): string => new RegExp(`^${name}: (.*)$`, 'm').exec(stanza)?.[1] ?? '';
     const name = field('Package');
-    return MATTERS.test(name) && field('Status').endsWith(' installed')
+    return RELEVANT_PACKAGES.test(name) && field('Status').endsWith(' installed')
       ? [{ name, version: field('Version') }]
       : [];
   });

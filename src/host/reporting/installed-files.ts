@@ -38,17 +38,17 @@ function packagesNeeded(root: string): readonly string[] {
   const folders = new Set(['.']);
   for (const folder of folders)
     for (const name of Object.keys(packageIn(join(root, folder)).dependencies ?? {})) {
-      const found = resolved(root, folder, name);
+      const found = resolvePackage(root, folder, name);
       if (found !== null) folders.add(found);
     }
   return [...folders].slice(1);
 }
 
 /** Resolves a package as Node does, but not above the root. */
-function resolved(root: string, from: string, name: string): string | null {
+function resolvePackage(root: string, from: string, name: string): string | null {
   const folder = join(from, 'node_modules', name);
   if (existsSync(join(root, folder, 'package.json'))) return folder;
-  return from === '.' ? null : resolved(root, dirname(from), name);
+  return from === '.' ? null : resolvePackage(root, dirname(from), name);
 }
 
 function filesAt(root: string, path: string): readonly string[] {

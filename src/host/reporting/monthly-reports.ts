@@ -9,15 +9,15 @@ import { concat, equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import type { NodeCore } from '../../node/node.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
-import { isTurnOf, reportTasks, type ReportTask } from '../../node/report-schedule.js';
+import { isScheduledFor, reportTasks, type ReportTask } from '../../node/report-schedule.js';
 import { ReportDeriver, type DerivedReport, type ReportLog } from '../../report/derive.js';
-import type { NoReport } from '../../report/core/month-reading.js';
-import { asked } from '../../store/index.js';
+import type { NoReport } from '../../report/core/report-builder.js';
+import { promisifyCall } from '../../store/index.js';
 import { formatMonth } from '../../time/month.js';
 import { taiNs } from '../../time/types.js';
 import { RpcError } from '../../wire/rpc-error.js';
 
-const LOOK_MS = 5_000;
+const POLL_MS = 5_000;
 /** After an error. */
 const RETRY_MS = 600_000;
 /** The retry delay until the clocks have recorded the end of the month, which each does soon after midnight. */
@@ -31,13 +31,13 @@ export class MonthlyReports {
   #isBusy = false;
   #isClosed = false;
   /** When each attempted task may be tried again; Infinity if a retry is pointless. */
-  readonly #put = new Map<string, number>();
+  readonly #retryAt = new Map<string, number>();
 
   /** @param log gives this node's log up to a size */
   constructor(core: NodeCore, log: (size: number) => ReportLog) {
     this.#core = core;
     this.#log = log;
-    this.#timer = setInterval(() => this.#look(), LOOK_MS);
+    this.#timer = setInterval(() => this.#poll(), POLL_MS);
   }
 
   close(): void {
@@ -45,13 +45,13 @@ export class MonthlyReports {
     clearInterval(this.#timer);
   }
 
-  #look(): void {
+  #poll(): void {
     if (this.#isBusy) return;
     const task = this.#next();
     if (task === undefined) return;
     this.#isBusy = true;
-    this.#do(task)
-      .catch((error: unknown) => this.#failed(task, error))
+    this.#run(task)
+      .catch((error: unknown) => this.#onFailure(task, error))
       .finally(() => {
         this.#isBusy = false;
       });
@@ -60,7 +60,7 @@ export class MonthlyReports {
   #next(): ReportTask | undefined {
     const { authority, options, clusterTimeNow } = this.#core;
     const { environment, genesis, node } = options;
-    if (authority.stateMachineVersion() < 6 || !this.#isWhole()) return undefined;
+    if (authority.stateMachineVersion() < 6 || !this.#isUpToDate()) return undefined;
     const now = taiNs(clusterTimeNow);
     const tasks = reportTasks({
       reports: authority.reports(),
@@ -72,28 +72,30 @@ export class MonthlyReports {
       taiMinusUtc: environment.clockReading().taiMinusUtc,
     });
     const at = performance.now();
-    return tasks.find((task) => (this.#put.get(nameOf(task)) ?? 0) <= at && isTurnOf(node, task, now));
+    return tasks.find(
+      (task) => (this.#retryAt.get(nameOf(task)) ?? 0) <= at && isScheduledFor(node, task, now),
+    );
   }
 
   /** Whether this node's log matches the cluster's, and the node can commit commands. */
-  #isWhole(): boolean {
+  #isUpToDate(): boolean {
     const away = ['CATCHING_UP', 'LEDGER_DIVERGED', 'LOG_SUSPECT', 'SHUTTING_DOWN', 'NO_QUORUM'];
     return this.#core.impairments().every((reason) => !away.includes(reason));
   }
 
-  async #do(task: ReportTask): Promise<void> {
+  async #run(task: ReportTask): Promise<void> {
     const { ledger } = this.#core;
     const size = task.kind === 'confirm' ? task.size : ledger.size;
     const derived = await this.#deriver.derive(this.#log(size), task);
     if (derived === 'NO_TIME' && task.kind === 'make') {
-      this.#put.set(nameOf(task), performance.now() + SOON_MS);
+      this.#retryAt.set(nameOf(task), performance.now() + SOON_MS);
       return;
     }
     const result =
       task.kind === 'confirm' ? await this.#confirm(task, derived) : await this.#make(task, derived);
     // An unanswered command may have been lost, and is retried at once. A refused one may be accepted later.
-    if (result?.status === 'refused') this.#put.set(nameOf(task), performance.now() + RETRY_MS);
-    else if (result?.status !== 'unknown') this.#put.set(nameOf(task), Infinity);
+    if (result?.status === 'refused') this.#retryAt.set(nameOf(task), performance.now() + RETRY_MS);
+    else if (result?.status !== 'unknown') this.#retryAt.set(nameOf(task), Infinity);
   }
 
   async #make(task: ReportTask, found: DerivedReport | NoReport): Promise<CommandResult | null> {
@@ -101,16 +103,16 @@ export class MonthlyReports {
     if (typeof found === 'string' || !isToBeMade(found, task, before)) return null;
     const { subscriber, month, number } = task;
     const { hash, says, report } = found;
-    const document = await this.#keep(found);
-    const said = { subscriber, month, number, hash, says, size: report.log.size, document };
-    return new Promise((resolve) => this.#core.testimony.report(said, resolve));
+    const document = await this.#store(found);
+    const command = { subscriber, month, number, hash, says, size: report.log.size, document };
+    return new Promise((resolve) => this.#core.nodeCommands.report(command, resolve));
   }
 
   async #confirm(task: ReportTask, found: DerivedReport | NoReport): Promise<CommandResult> {
-    const { authority, options, testimony } = this.#core;
+    const { authority, options, nodeCommands } = this.#core;
     const { subscriber, month, number } = task;
     const report = authority.reports().made.get(reportKey(task));
-    const hash = hashFound(found);
+    const hash = hashOfDerived(found);
     if (report?.number === number && !equalBytes(report.hash, hash)) {
       const message =
         `${report.node} reported other bytes for ${subscriber} on ${formatMonth(month)} than this node derives from its log: ` +
@@ -118,31 +120,31 @@ export class MonthlyReports {
       options.environment.notifier.notify({ severity: 'alarm', code: 'REPORT_DIFFERS', message });
     } else if (typeof found !== 'string') {
       // Store a copy, because the site that made the report may be lost before anybody has fetched the file.
-      await this.#keep(found);
+      await this.#store(found);
     }
-    return new Promise((resolve) => testimony.reportDerived({ subscriber, month, number, hash }, resolve));
+    return new Promise((resolve) => nodeCommands.reportDerived({ subscriber, month, number, hash }, resolve));
   }
 
   /** Stores the report as a document, which every node keeps once it is recorded. @returns the document's hash */
-  async #keep({ file, report }: DerivedReport): Promise<Uint8Array> {
+  async #store({ file, report }: DerivedReport): Promise<Uint8Array> {
     const salt = saltOf(report.log.last);
     const hash = sha256(concat([salt, file]));
     const { documents } = this.#core.options.environment;
     if (documents !== undefined)
-      await asked<undefined>((done) =>
+      await promisifyCall<undefined>((done) =>
         documents.put(hash, { salt, bytes: file }, (error) => done(error, undefined)),
       );
     return hash;
   }
 
-  #failed(task: ReportTask, error: unknown): void {
+  #onFailure(task: ReportTask, error: unknown): void {
     if (this.#isClosed) return;
     // The node's history is not ready yet.
     if (error instanceof RpcError && error.reason === 'CATCHING_UP') {
-      this.#put.set(nameOf(task), performance.now() + SOON_MS);
+      this.#retryAt.set(nameOf(task), performance.now() + SOON_MS);
       return;
     }
-    this.#put.set(nameOf(task), performance.now() + RETRY_MS);
+    this.#retryAt.set(nameOf(task), performance.now() + RETRY_MS);
     const reason = error instanceof Error ? error.message : String(error);
     const message = `the report of ${task.subscriber} on ${formatMonth(task.month)} cannot be made here: ${reason}`;
     this.#core.options.environment.notifier.notify({ severity: 'warning', code: 'REPORT_FAILED', message });
@@ -157,7 +159,7 @@ export const isToBeMade = (
 ): boolean => found.report.number === task.number && (before?.confirmed == null || !found.saysNothingNew);
 
 /** If no report can be derived, this is the hash of nothing, which differs from that of any report. */
-export const hashFound = (found: DerivedReport | NoReport): Uint8Array =>
+export const hashOfDerived = (found: DerivedReport | NoReport): Uint8Array =>
   typeof found === 'string' ? sha256(new Uint8Array(0)) : found.hash;
 
 /** The salt is the same on every node that derives the report: 16 bytes of the leaf that the report names. */

@@ -18,12 +18,12 @@ import { equalBytes } from '../../base/bytes.js';
 import { CborReader } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
 import { keyAlgorithm, parseCertificate } from '../../base/x509.js';
-import { askServerClock, canSteer, type ClockService, type ClockSourceOptions } from '../../clock/index.js';
-import type { Notifier } from '../../node/environment.js';
+import { queryServerClock, canSteer, type ClockService, type ClockSourceOptions } from '../../clock/index.js';
+import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import type { TlsMaterial } from '../../pki/tls.js';
-import { asked } from '../../store/index.js';
+import { promisifyCall } from '../../store/index.js';
 import { posixNsFromTai } from '../../time/leap-table.js';
 import { durNs, NS_PER_S, taiNs } from '../../time/types.js';
 import { recordOf } from '../../verify/log/audit-records.js';
@@ -31,54 +31,54 @@ import { memberOf, type Member } from '../../verify/members/membership.js';
 import { addressText } from '../../wire/host-port.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { NodeConfig } from '../config/index.js';
-import { DailyTurn } from './daily-job.js';
+import { DailyJob } from './daily-job.js';
 import { operatorMessage } from '../process/failure.js';
-import type { HostClockWatch } from '../timekeeping/host-clock.js';
+import type { HostClockMonitor } from '../timekeeping/host-clock.js';
 import { mailProtection, passphraseProtection } from '../monitors/safeguards.js';
 import type { NodeHistory } from '../backends/node-history.js';
 import type { Installation } from './node-report-worker.js';
-import type { PracticeWatch } from '../monitors/practice-statement.js';
+import type { PracticeMonitor } from '../monitors/practice-statement.js';
 
-export interface Reporting {
+export interface NodeReportDeps {
   readonly core: NodeCore;
   readonly config: NodeConfig;
   readonly clock: ClockService;
-  readonly host: HostClockWatch;
+  readonly host: HostClockMonitor;
   readonly history: NodeHistory;
-  readonly practice: Pick<PracticeWatch, 'examined' | 'url'>;
+  readonly practice: Pick<PracticeMonitor, 'examined' | 'url'>;
   readonly tls: () => TlsMaterial;
-  readonly notifier: Notifier;
+  readonly notifier: Logger;
 }
 
-const FOR_THE_CLOCK_S = 1_800;
+const CLOCK_WAIT_S = 1_800;
 
-export function reportDaily(node: Reporting): DailyTurn {
-  let told = '';
-  return new DailyTurn(async (closed) => {
+export function startDailyReport(node: NodeReportDeps): DailyJob {
+  let logged = '';
+  return new DailyJob(async (closed) => {
     try {
       return await report(node, closed);
     } catch (error) {
       // The history is not ready yet, or the node stops.
       if (error instanceof RpcError || closed.aborted) return false;
       const message = `the daily report of this node cannot be made: ${operatorMessage(error)}. It is tried again every minute`;
-      if (message !== told) node.notifier.notify({ severity: 'warning', code: 'NODE_REPORT', message });
-      told = message;
+      if (message !== logged) node.notifier.notify({ severity: 'warning', code: 'NODE_REPORT', message });
+      logged = message;
       return false;
     }
   });
 }
 
 /** @returns whether the report was recorded */
-async function report(node: Reporting, closed: AbortSignal): Promise<boolean> {
+async function report(node: NodeReportDeps, closed: AbortSignal): Promise<boolean> {
   const { core, config } = node;
   const member = memberOf(core.authority.membership().current, config.node);
   // Without a leader, the node would read all files every minute for nothing.
   if (core.authority.stateMachineVersion() < 6 || member === undefined || core.raft.status().leader === null)
     return false;
   // Wait for the clock, or the comparisons would be missing for a day. A node that never synchronises reports anyway.
-  if (node.host.offset() === null && process.uptime() < FOR_THE_CLOCK_S) return false;
+  if (node.host.offset() === null && process.uptime() < CLOCK_WAIT_S) return false;
   const last = await lastReport(node);
-  const { files, host } = await installation(config, closed);
+  const { files, host } = await inspectInstallation(config, closed);
   const now = Math.max(
     0,
     Number(posixNsFromTai(taiNs(core.clusterTimeNow), node.clock.leapTable) / NS_PER_S),
@@ -91,7 +91,7 @@ async function report(node: Reporting, closed: AbortSignal): Promise<boolean> {
     },
     files: trackedSince(last && { leaf: last.leaf, tracked: last.report.files }, files, now),
     host,
-    ...configured(config),
+    ...describeConfiguration(config),
     keys: keysOf(config, member, node.tls()),
     ...(await clocksOf(node)),
     practice: node.practice.examined,
@@ -99,22 +99,24 @@ async function report(node: Reporting, closed: AbortSignal): Promise<boolean> {
       core.authority.stateMachineVersion() < SAFEGUARDS_SINCE ? undefined : safeguardsOf(node, last, now),
   };
   closed.throwIfAborted();
-  const result = await new Promise<CommandResult>((resolve) => core.testimony.nodeReport(gathered, resolve));
+  const result = await new Promise<CommandResult>((resolve) =>
+    core.nodeCommands.nodeReport(gathered, resolve),
+  );
   if (result.status === 'refused') throw new Error(`it was refused (${result.reason}: ${result.detail})`);
   return result.status === 'accepted';
 }
 
-interface Earlier {
+interface PreviousReport {
   readonly leaf: number;
   readonly report: NodeReport;
 }
 
 /** Reads the previous report from the log, because whoever changes the files could also change a note on disk. @throws RpcError */
-async function lastReport({ core, config, history }: Reporting): Promise<Earlier | null> {
+async function lastReport({ core, config, history }: NodeReportDeps): Promise<PreviousReport | null> {
   const filter = { type: 'nodeReport', node: config.node };
   const [leaf] = (await history.records({ filter, start: 0, end: null, limit: 1, newest: true })).leaves;
   if (leaf === undefined) return null;
-  const record = recordOf(await asked<Uint8Array>((done) => core.ledger.leaf(leaf, done)));
+  const record = recordOf(await promisifyCall<Uint8Array>((done) => core.ledger.leaf(leaf, done)));
   return { leaf, report: readNodeReport(new CborReader(record ?? new Map(), `leaf ${leaf}`)) };
 }
 
@@ -129,7 +131,11 @@ export function trackedSince<T extends Tracked>(
   return { ...present, changed: isSame ? last.tracked.changed : { after: last.leaf, at: now } };
 }
 
-function safeguardsOf({ config, practice, tls }: Reporting, last: Earlier | null, now: number): Safeguards {
+function safeguardsOf(
+  { config, practice, tls }: NodeReportDeps,
+  last: PreviousReport | null,
+  now: number,
+): Safeguards {
   const [certificate = new Uint8Array(0)] = tls().chain;
   const before = last && { leaf: last.leaf, tracked: last.report.safeguards?.tlsKey };
   return {
@@ -140,7 +146,7 @@ function safeguardsOf({ config, practice, tls }: Reporting, last: Earlier | null
   };
 }
 
-async function installation({ listen }: NodeConfig, signal: AbortSignal): Promise<Installation> {
+async function inspectInstallation({ listen }: NodeConfig, signal: AbortSignal): Promise<Installation> {
   const workerData = Object.values(listen).flatMap((address) => (address === null ? [] : [address.port]));
   const worker = new Worker(new URL('./node-report-worker.js', import.meta.url), { workerData });
   try {
@@ -150,7 +156,7 @@ async function installation({ listen }: NodeConfig, signal: AbortSignal): Promis
   }
 }
 
-export function configured({
+export function describeConfiguration({
   listen,
   clock: { sources },
 }: Pick<NodeConfig, 'listen' | 'clock'>): Pick<NodeReport, 'listeners' | 'sources' | 'algorithms'> {
@@ -162,7 +168,7 @@ export function configured({
     sources: sources.map((source) => ({
       name: source.name,
       role: canSteer(source) ? 'reference' : 'monitor',
-      ...wayTo(source),
+      ...describeSource(source),
     })),
     algorithms: {
       list: allowList.edition,
@@ -172,7 +178,7 @@ export function configured({
   };
 }
 
-function wayTo(source: ClockSourceOptions): Pick<ReportedSource, 'address' | 'authentication'> {
+function describeSource(source: ClockSourceOptions): Pick<ReportedSource, 'address' | 'authentication'> {
   if ('nts' in source) return { address: source.nts.server, authentication: 'nts' };
   if ('chronyd' in source) return { address: `chronyd ${source.chronyd.address}`, authentication: 'none' };
   return {
@@ -196,9 +202,10 @@ function keysOf({ keys }: NodeConfig, member: Member, { chain }: TlsMaterial): r
 }
 
 /** Clamps the offset of a clock that is decades off to the largest that a record can hold. */
-const stated = (ns: bigint) => durNs(ns > MAX_LENGTH ? MAX_LENGTH : ns < -MAX_LENGTH ? -MAX_LENGTH : ns);
+const clampDuration = (ns: bigint) =>
+  durNs(ns > MAX_LENGTH ? MAX_LENGTH : ns < -MAX_LENGTH ? -MAX_LENGTH : ns);
 
-const compared = (
+const toComparedClock = (
   name: string,
   found: { readonly low: bigint; readonly high: bigint } | null,
 ): ComparedClock =>
@@ -207,12 +214,12 @@ const compared = (
     : {
         name,
         difference: {
-          offset: stated((found.low + found.high) / 2n),
-          uncertainty: stated((found.high - found.low) / 2n + 1n),
+          offset: clampDuration((found.low + found.high) / 2n),
+          uncertainty: clampDuration((found.high - found.low) / 2n + 1n),
         },
       };
 
-async function clocksOf({ config, clock, host }: Reporting) {
+async function clocksOf({ config, clock, host }: NodeReportDeps) {
   const now = () => {
     const { state, earliest, latest } = clock.reading();
     if (state !== 'synchronised' && state !== 'holdover') return null;
@@ -223,13 +230,13 @@ async function clocksOf({ config, clock, host }: Reporting) {
   };
   const otherClocks = await Promise.all(
     config.clock.otherServers.map(async ({ name, address }) =>
-      compared(name, await askServerClock(address, now)),
+      toComparedClock(name, await queryServerClock(address, now)),
     ),
   );
   const own = host.offset();
   const bounds = own && { low: own.offsetNs - own.uncertaintyNs, high: own.offsetNs + own.uncertaintyNs };
   return {
-    hostClock: compared('host clock', bounds),
+    hostClock: toComparedClock('host clock', bounds),
     hostFindings: host.findings.map(({ code }) => code),
     otherClocks,
   };

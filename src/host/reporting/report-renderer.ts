@@ -3,19 +3,19 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { ReportNames } from '../../report/rendering/names.js';
-import type { NamesWanted, Rendered, ToRender } from './report-worker.js';
+import type { NamesRequest, RenderedReport, RenderRequest } from './report-worker.js';
 
 /** Enough for the largest report there can be. */
 const HEAP_MIB = 1024;
 
-type Naming = (wanted: NamesWanted) => Promise<ReportNames>;
+type Naming = (wanted: NamesRequest) => Promise<ReportNames>;
 
 export class ReportRenderer {
   #last: Promise<unknown> = Promise.resolve();
   readonly #closing = new AbortController();
 
   /** @throws the worker's error, or an AbortError once the renderer is closed */
-  render(what: ToRender, namesOf: Naming): Promise<Rendered> {
+  render(what: RenderRequest, namesOf: Naming): Promise<RenderedReport> {
     const rendered = this.#last.then(() => this.#render(what, namesOf));
     this.#last = rendered.catch(() => undefined);
     return rendered;
@@ -25,7 +25,7 @@ export class ReportRenderer {
     this.#closing.abort();
   }
 
-  async #render(what: ToRender, namesOf: Naming): Promise<Rendered> {
+  async #render(what: RenderRequest, namesOf: Naming): Promise<RenderedReport> {
     const { signal } = this.#closing;
     signal.throwIfAborted();
     const worker = new Worker(new URL('./report-worker.js', import.meta.url), {
@@ -36,9 +36,9 @@ export class ReportRenderer {
     // Without this listener, an error that occurs while no message is awaited would crash the node.
     worker.on('error', () => undefined);
     try {
-      const [wanted] = (await once(worker, 'message', { signal })) as [NamesWanted];
+      const [wanted] = (await once(worker, 'message', { signal })) as [NamesRequest];
       worker.postMessage(await namesOf(wanted));
-      const [rendered] = (await once(worker, 'message', { signal })) as [Rendered];
+      const [rendered] = (await once(worker, 'message', { signal })) as [RenderedReport];
       return rendered;
     } finally {
       await worker.terminate();

@@ -12,20 +12,20 @@ import { reportPage } from '../../report/rendering/report-page.js';
 import type { Language } from '../../base/language.js';
 
 /** The worker's input. */
-export interface ToRender {
+export interface RenderRequest {
   readonly file: Uint8Array;
   readonly language: Language;
 }
 
 /** The worker's first message, which is answered with `ReportNames`. */
-export interface NamesWanted {
+export interface NamesRequest {
   readonly devices: readonly string[];
   /** Hashes of the notes' texts. */
   readonly notes: readonly Uint8Array[];
 }
 
 /** The worker's result. */
-export interface Rendered {
+export interface RenderedReport {
   readonly pdf: Uint8Array;
   readonly csv: Uint8Array;
 }
@@ -39,14 +39,14 @@ try {
   // Not permitted: the thread keeps its normal priority.
 }
 const node = parentPort as MessagePort;
-const { file, language } = workerData as ToRender;
+const { file, language } = workerData as RenderRequest;
 const [report, hash] = [decodeReport(file), reportHash(file)];
 node.postMessage({
   devices: report.content.devices.map(({ device }) => device),
   notes: report.content.notes.map(({ details }) => details),
-} satisfies NamesWanted);
+} satisfies NamesRequest);
 const [names] = (await once(node, 'message')) as [ReportNames];
 node.postMessage({
   pdf: await pdfOf(reportPage(report, hash, names, language), madeAt(report)),
   csv: new TextEncoder().encode(csvOf(report, hash, names, language)),
-} satisfies Rendered);
+} satisfies RenderedReport);

@@ -6,13 +6,13 @@
 
 import {
   checkHostClock,
-  wallMinusMonoSharply,
+  measureWallOffsetRange,
   type ClockService,
   type HostClockFinding,
 } from '../../clock/index.js';
 import { posixNsFromTai } from '../../time/leap-table.js';
 import { durNs, type ClockReading } from '../../time/types.js';
-import type { Notifier } from '../../node/environment.js';
+import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
 import type { Comparison } from '../../node/proposing/node-commands.js';
 import type { ClockConfig } from '../config/clock.js';
@@ -51,40 +51,40 @@ export function hostClockOffset(
 
 const magnitude = (ns: bigint): bigint => (ns < 0n ? -ns : ns);
 
-function lengthOf(ns: bigint): string {
+function formatDuration(ns: bigint): string {
   const seconds = Number(ns / 1_000_000_000n);
   if (seconds < 120) return `${(Number(ns) / 1e9).toFixed(1)} seconds`;
   return seconds < 7_200 ? `${Math.round(seconds / 60)} minutes` : `${Math.round(seconds / 3_600)} hours`;
 }
 
 /** A finding if the host's clock is certainly wrong; null if it may be right. */
-export function wrongClock({ offsetNs, uncertaintyNs }: HostClockOffset): HostClockFinding | null {
+export function wrongClockFinding({ offsetNs, uncertaintyNs }: HostClockOffset): HostClockFinding | null {
   if (magnitude(offsetNs) - uncertaintyNs <= WRONG_NS) return null;
   return {
     code: 'hostClockWrong',
     detail:
-      `the clock of this host is ${lengthOf(magnitude(offsetNs))} ${offsetNs > 0n ? 'ahead of' : 'behind'} the TAA clock. ` +
+      `the clock of this host is ${formatDuration(magnitude(offsetNs))} ${offsetNs > 0n ? 'ahead of' : 'behind'} the TAA clock. ` +
       'Audits and the log do not go by it, but this journal, the dates of files and the checks of certificates do. ' +
       'Correct it with "chronyc makestep", and see "chronyc sources" for why nothing else did',
   };
 }
 
-export class HostClockWatch {
+export class HostClockMonitor {
   readonly #core: NodeCore;
   readonly #clock: ClockService;
   readonly #config: ClockConfig;
-  readonly #notifier: Notifier;
+  readonly #notifier: Logger;
   #checking: NodeJS.Timeout | null = null;
   #comparing: NodeJS.Timeout;
   /** The findings of the last check of chronyd; null before the first. */
-  #undisciplined: readonly HostClockFinding[] | null = null;
+  #disciplineFindings: readonly HostClockFinding[] | null = null;
   /** What the last comparison found. */
   #wrong: HostClockFinding | null = null;
   /** The findings that were reported last; null before the first report. */
   #findings: readonly HostClockFinding[] | null = null;
   #closed = false;
 
-  constructor(core: NodeCore, clock: ClockService, config: ClockConfig, notifier: Notifier) {
+  constructor(core: NodeCore, clock: ClockService, config: ClockConfig, notifier: Logger) {
     this.#core = core;
     this.#clock = clock;
     this.#config = config;
@@ -100,7 +100,7 @@ export class HostClockWatch {
 
   /** The current offset. Sampling the host's clock takes a millisecond. */
   offset(): HostClockOffset | null {
-    return hostClockOffset(this.#clock.reading(), wallMinusMonoSharply(), this.#clock);
+    return hostClockOffset(this.#clock.reading(), measureWallOffsetRange(), this.#clock);
   }
 
   /** Checks how the host's clock is disciplined, and reports what has changed since the last check. */
@@ -115,8 +115,8 @@ export class HostClockWatch {
       rhoFloorPpb,
     });
     if (this.#closed) return;
-    this.#undisciplined = findings;
-    this.#found();
+    this.#disciplineFindings = findings;
+    this.#reportChanges();
     if (this.#checking !== null) clearTimeout(this.#checking);
     this.#checking = setTimeout(() => void this.check(), findings.length === 0 ? CHECK_MS : CHECK_AGAIN_MS);
   }
@@ -131,8 +131,8 @@ export class HostClockWatch {
     const offset = this.offset();
     this.#comparing = setTimeout(() => this.#compare(), offset === null ? COMPARE_RETRY_MS : COMPARE_MS);
     if (offset === null) return;
-    this.#wrong = wrongClock(offset);
-    this.#found();
+    this.#wrong = wrongClockFinding(offset);
+    this.#reportChanges();
     const reading = this.#clock.reading();
     const comparison: Comparison = {
       source: 'host clock',
@@ -146,13 +146,13 @@ export class HostClockWatch {
       state: reading.state,
       sample: 0,
     };
-    this.#core.testimony.clockComparison(comparison, reading);
+    this.#core.nodeCommands.clockComparison(comparison, reading);
   }
 
-  #found(): void {
+  #reportChanges(): void {
     // Do not report "in order" before the first check of chronyd, which a laboratory may never make.
-    if (this.#undisciplined === null && this.#wrong === null && this.#findings === null) return;
-    const findings = [...(this.#wrong === null ? [] : [this.#wrong]), ...(this.#undisciplined ?? [])];
+    if (this.#disciplineFindings === null && this.#wrong === null && this.#findings === null) return;
+    const findings = [...(this.#wrong === null ? [] : [this.#wrong]), ...(this.#disciplineFindings ?? [])];
     const before = this.#findings;
     this.#findings = findings;
     const codes = (list: readonly HostClockFinding[]): string => list.map(({ code }) => code).join();
@@ -161,14 +161,14 @@ export class HostClockWatch {
       if (before?.some((earlier) => earlier.code === code)) continue;
       const severity = code === 'hostClockWrong' ? 'alarm' : 'warning';
       this.#notifier.notify({ severity, code: 'HOST_CLOCK', message: detail });
-      this.#core.testimony.clockAnomaly(code, 'host clock', detail);
+      this.#core.nodeCommands.clockAnomaly(code, 'host clock', detail);
     }
     if (findings.length > 0) return;
-    const isChecked = this.#undisciplined !== null;
+    const isChecked = this.#disciplineFindings !== null;
     const detail = isChecked
       ? 'the host is disciplined by chronyd, within the slew bound that is assumed'
       : 'the clock of this host agrees with the TAA clock again';
     this.#notifier.notify({ severity: 'info', code: 'HOST_CLOCK', message: detail });
-    if (isChecked) this.#core.testimony.clockAnomaly('hostClockInOrder', 'host clock', detail);
+    if (isChecked) this.#core.nodeCommands.clockAnomaly('hostClockInOrder', 'host clock', detail);
   }
 }

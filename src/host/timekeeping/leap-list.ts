@@ -11,10 +11,10 @@ import type { ApprovedLeap } from '../../authority/model.js';
 import type { ClockService, LeapKnowledge } from '../../clock/index.js';
 import { LeapTableError, builtinLeapTable, parseLeapTable, type LeapTable } from '../../time/leap-table.js';
 import type { NodeCore } from '../../node/node.js';
-import type { Notifier } from '../../node/environment.js';
+import type { Logger } from '../../node/environment.js';
 import { ConfigError } from '../config/section.js';
 
-const LOOK_MS = 2_000;
+const POLL_MS = 2_000;
 
 /** @throws ConfigError naming the file and the remedy */
 export function readLeapList(file: string | null): LeapTable {
@@ -35,7 +35,7 @@ export function readLeapList(file: string | null): LeapTable {
  * Extends the validity of the built-in list. A laboratory's reference is its own clock, not UTC, so it never meets an unknown leap second.
  * Any other list is returned unchanged.
  */
-export const inLaboratory = (list: LeapTable): LeapTable =>
+export const extendForLaboratory = (list: LeapTable): LeapTable =>
   list.hash === builtinLeapTable.hash ? { ...list, expiresPosix: 4_000_000_000n } : list;
 
 const knowledgeOf = (list: LeapTable, { entries }: ApprovedLeap): LeapKnowledge => ({
@@ -43,11 +43,11 @@ const knowledgeOf = (list: LeapTable, { entries }: ApprovedLeap): LeapKnowledge 
   entries: entries.map(({ midnight, change }) => ({ midnightPosix: midnight, change })),
 });
 
-export class LeapList {
+export class LeapListFile {
   readonly #file: string | null;
   readonly #core: NodeCore;
   readonly #clock: ClockService;
-  readonly #notifier: Notifier;
+  readonly #notifier: Logger;
   readonly #timer: NodeJS.Timeout;
   #list: LeapTable;
   /** The file's stamp when it was last read here. Initially empty, because the file may have changed since the clock was started. */
@@ -55,14 +55,14 @@ export class LeapList {
   #approved: ApprovedLeap | null = null;
 
   /** @param list as read when the clock was started */
-  constructor(file: string | null, list: LeapTable, core: NodeCore, clock: ClockService, notifier: Notifier) {
+  constructor(file: string | null, list: LeapTable, core: NodeCore, clock: ClockService, notifier: Logger) {
     this.#file = file;
     this.#list = list;
     this.#core = core;
     this.#clock = clock;
     this.#notifier = notifier;
-    this.#look();
-    this.#timer = setInterval(() => this.#look(), LOOK_MS);
+    this.#poll();
+    this.#timer = setInterval(() => this.#poll(), POLL_MS);
     this.#timer.unref();
   }
 
@@ -74,7 +74,7 @@ export class LeapList {
     clearInterval(this.#timer);
   }
 
-  #look(): void {
+  #poll(): void {
     const approved = this.#core.authority.leap();
     const changed = this.#readAgain();
     if (!changed && approved === this.#approved) return;

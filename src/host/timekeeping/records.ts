@@ -7,13 +7,13 @@ import type { AnomalyEvent, ClockEvent, ClockService, ComparisonEvent } from '..
 import { NS_PER_S, type MonoNs } from '../../time/types.js';
 import { allowListExceptions } from '../../base/allow-list.js';
 import type { NodeCore } from '../../node/node.js';
-import type { Notifier } from '../../node/environment.js';
+import type { Logger } from '../../node/environment.js';
 import type { ClockConfig } from '../config/clock.js';
-import { ClockConcerns } from './concerns.js';
-import { HostClockWatch } from './host-clock.js';
+import { ClockWarnings } from './warnings.js';
+import { HostClockMonitor } from './host-clock.js';
 
 /** Anomalies that need an operator are also logged, because without a quorum their records cannot be read. */
-const toldInJournal: Partial<
+const loggedAnomalies: Partial<
   Record<AnomalyEvent['code'], { readonly severity: 'info' | 'warning' | 'alarm'; readonly code: string }>
 > = {
   memoryRejected: { severity: 'warning', code: 'CLOCK_MEMORY' },
@@ -37,7 +37,7 @@ const COMPARISON_INTERVAL = 10n * NS_PER_S;
  * Buffers the clock's events from now on, for listeners that do not exist yet.
  * @returns a function that stops buffering and returns the events in order
  */
-export function collectEvents(clock: ClockService): () => readonly ClockEvent[] {
+export function bufferClockEvents(clock: ClockService): () => readonly ClockEvent[] {
   const told: ClockEvent[] = [];
   const end = clock.on((event) => told.push(event));
   return () => {
@@ -46,15 +46,15 @@ export function collectEvents(clock: ClockService): () => readonly ClockEvent[] 
   };
 }
 
-export class ClockRecords {
+export class ClockRecorder {
   readonly #core: NodeCore;
   readonly #clock: ClockService;
-  readonly #notifier: Notifier;
+  readonly #notifier: Logger;
   readonly #unsubscribe: () => void;
   readonly #recorded = new Map<string, MonoNs>();
 
-  readonly host: HostClockWatch;
-  readonly #concerns: ClockConcerns;
+  readonly host: HostClockMonitor;
+  readonly #concerns: ClockWarnings;
 
   /**
    * Records each NTS source as an exception to the allow-list.
@@ -64,23 +64,23 @@ export class ClockRecords {
     core: NodeCore,
     clock: ClockService,
     config: ClockConfig,
-    notifier: Notifier,
+    notifier: Logger,
     earlier: readonly ClockEvent[],
   ) {
     this.#core = core;
     this.#clock = clock;
     this.#notifier = notifier;
-    this.host = new HostClockWatch(core, clock, config, notifier);
-    this.#concerns = new ClockConcerns(clock, notifier);
+    this.host = new HostClockMonitor(core, clock, config, notifier);
+    this.#concerns = new ClockWarnings(clock, notifier);
     for (const source of config.sources) if ('nts' in source) this.#recordException(source.name);
     const unsubscribe = [
-      clock.on((event) => this.#happened(event)),
-      clock.onPeerRound(() => core.clockLooked()),
+      clock.on((event) => this.#onEvent(event)),
+      clock.onPeerRound(() => core.clockSampled()),
     ];
     this.#unsubscribe = () => {
       for (const end of unsubscribe) end();
     };
-    for (const event of earlier) this.#happened(event);
+    for (const event of earlier) this.#onEvent(event);
   }
 
   /** Warnings for the operator about this node's clocks, one sentence each. */
@@ -97,22 +97,26 @@ export class ClockRecords {
   #recordException(source: string): void {
     const [exception] = allowListExceptions;
     const detail = `${exception.name}: ${exception.algorithm} for ${exception.use}; ${exception.reason}`;
-    this.#core.testimony.clockAnomaly('allowListException', source, detail);
+    this.#core.nodeCommands.clockAnomaly('allowListException', source, detail);
   }
 
-  #happened(event: ClockEvent): void {
+  #onEvent(event: ClockEvent): void {
     switch (event.kind) {
       case 'comparison':
-        this.#compared(event);
+        this.#onComparison(event);
         break;
       case 'anomaly':
-        this.#found(event);
+        this.#onAnomaly(event);
         break;
       case 'kod':
-        this.#core.testimony.clockAnomaly('kissOfDeath', event.source, `${event.address} sent ${event.code}`);
+        this.#core.nodeCommands.clockAnomaly(
+          'kissOfDeath',
+          event.source,
+          `${event.address} sent ${event.code}`,
+        );
         break;
       case 'leap':
-        this.#core.testimony.leapCheck(event, this.#clock.reading());
+        this.#core.nodeCommands.leapCheck(event, this.#clock.reading());
         break;
       case 'transition':
         this.#core.clockChanged(event);
@@ -122,7 +126,7 @@ export class ClockRecords {
     }
   }
 
-  #found(event: AnomalyEvent): void {
+  #onAnomaly(event: AnomalyEvent): void {
     const { code, source, detail } = event;
     if (code === 'workerStopped') {
       // Fatal: otherwise time would be served until its bound reached the limit, and audits accepted but never confirmed, with no way to
@@ -130,18 +134,18 @@ export class ClockRecords {
       this.#core.fail(new Error(detail));
       return;
     }
-    this.#concerns.happened(event);
-    const told = toldInJournal[code];
+    this.#concerns.onAnomaly(event);
+    const told = loggedAnomalies[code];
     const message = `${source === null ? '' : `${source}: `}${detail}`;
     if (told !== undefined) this.#notifier.notify({ ...told, message });
-    this.#core.testimony.clockAnomaly(code, source ?? '', detail);
+    this.#core.nodeCommands.clockAnomaly(code, source ?? '', detail);
   }
 
-  #compared(event: ComparisonEvent): void {
-    if (event.role === 'reference') this.#core.clockLooked();
+  #onComparison(event: ComparisonEvent): void {
+    if (event.role === 'reference') this.#core.clockSampled();
     const last = this.#recorded.get(event.source);
     if (last !== undefined && event.mono - last < COMPARISON_INTERVAL) return;
     this.#recorded.set(event.source, event.mono);
-    this.#core.testimony.clockComparison(event, this.#clock.reading());
+    this.#core.nodeCommands.clockComparison(event, this.#clock.reading());
   }
 }

@@ -7,18 +7,18 @@ import { clamp, durNs, NS_PER_S, type DurNs, type MonoNs, type Timers } from '..
 import { encodeSnapshotMessage, type SnapshotMessage } from './snapshot-messages.js';
 
 /** After this timeout another peer is asked as well. */
-const PATIENCE = 3n * NS_PER_S;
+const MIN_TIMEOUT = 3n * NS_PER_S;
 /** On a slow link every further request delays all answers, so the timeout adapts to the response time, up to this limit. */
-const LONGEST_PATIENCE = 60n * NS_PER_S;
+const MAX_TIMEOUT = 60n * NS_PER_S;
 /**
  * The longest pause between two requests for parts of a snapshot. The server keeps the snapshot, and the receiver waits for that server,
  * for this long.
  */
-export const KEPT_FOR = 2n * LONGEST_PATIENCE;
+export const SNAPSHOT_RETENTION = 2n * MAX_TIMEOUT;
 /** Pause after every peer has been asked in vain. */
-const REST = durNs(NS_PER_S);
+const RETRY_PAUSE = durNs(NS_PER_S);
 /** After this many failures, peers that were silent are asked again. */
-const FORGIVE = 12;
+const FAILURES_UNTIL_RESET = 12;
 /** Bytes a second that a node pulls. */
 export const PULL_RATE = 32 << 20;
 
@@ -45,7 +45,7 @@ export class BulkRequest {
   readonly #awaited = new Set<string>();
   /** When the first of them was asked, or the last useless answer came. */
   #since = 0n;
-  #patience = PATIENCE;
+  #timeout = MIN_TIMEOUT;
   #deadline = 0n;
   /** The earliest time at which the rate limit allows the next request. */
   #notBefore = 0n;
@@ -67,10 +67,10 @@ export class BulkRequest {
   }
 
   /** Sends the next request, unless one is outstanding. */
-  go(): void {
+  sendNext(): void {
     if (this.#stopped || this.#peer !== null || this.#cancelTimer !== null) return;
     const wait = this.#notBefore - this.#net.mono();
-    if (wait > 0n) this.#later(durNs(wait));
+    if (wait > 0n) this.#schedule(durNs(wait));
     else this.#ask();
   }
 
@@ -78,16 +78,16 @@ export class BulkRequest {
   answered(bytes: number): void {
     this.#peer = null;
     this.#failures = 0;
-    this.#learnPatience();
+    this.#adaptTimeout();
     this.#awaited.clear();
     const now = this.#net.mono();
     const from = this.#notBefore > now ? this.#notBefore : now;
     this.#notBefore = from + (BigInt(bytes) * NS_PER_S) / BigInt(this.#net.rate);
-    this.go();
+    this.sendNext();
   }
 
   /** Reports a useless answer, and asks another peer. */
-  useless(): void {
+  tryNextPeer(): void {
     this.#since = this.#net.mono();
     this.#askAnother();
   }
@@ -96,9 +96,9 @@ export class BulkRequest {
     this.#peer = null;
     this.#asked += 1;
     this.#failures += 1;
-    if (this.#failures % FORGIVE === 0) this.#silent.clear();
-    if (this.#failures % Math.max(1, this.#net.peers().length) === 0) this.#later(REST);
-    else this.go();
+    if (this.#failures % FAILURES_UNTIL_RESET === 0) this.#silent.clear();
+    if (this.#failures % Math.max(1, this.#net.peers().length) === 0) this.#schedule(RETRY_PAUSE);
+    else this.sendNext();
   }
 
   /** The peers to ask: silent ones only if all are silent. */
@@ -109,10 +109,10 @@ export class BulkRequest {
   }
 
   tick(): void {
-    if (this.#peer === null) this.go();
+    if (this.#peer === null) this.sendNext();
     else if (this.#isLost || this.#net.mono() >= this.#deadline) {
       this.#silent.add(this.#peer);
-      if (!this.#isLost) this.#learnPatience();
+      if (!this.#isLost) this.#adaptTimeout();
       this.#askAnother();
     }
   }
@@ -123,8 +123,8 @@ export class BulkRequest {
   }
 
   /** Sets the timeout to twice the time that this answer has taken so far. */
-  #learnPatience(): void {
-    this.#patience = clamp(2n * (this.#net.mono() - this.#since), PATIENCE, LONGEST_PATIENCE);
+  #adaptTimeout(): void {
+    this.#timeout = clamp(2n * (this.#net.mono() - this.#since), MIN_TIMEOUT, MAX_TIMEOUT);
   }
 
   stop(): void {
@@ -134,10 +134,10 @@ export class BulkRequest {
     this.#cancelTimer = null;
   }
 
-  #later(wait: DurNs): void {
+  #schedule(wait: DurNs): void {
     this.#cancelTimer ??= this.#net.timers.after(wait, () => {
       this.#cancelTimer = null;
-      this.go();
+      this.sendNext();
     });
   }
 
@@ -157,6 +157,6 @@ export class BulkRequest {
     this.#awaited.add(to);
     this.#peer = to;
     this.#isLost = false;
-    this.#deadline = now + this.#patience;
+    this.#deadline = now + this.#timeout;
   }
 }

@@ -21,7 +21,7 @@ import { LedgerFill } from './ledger-fill.js';
 import { answersRepair, LogRepair, type LogRepairDeps } from './log-repair.js';
 import { decodeSnapshotMessage, isAboutDocuments, type DocumentMessage } from './snapshot-messages.js';
 import { SnapshotPull, type ProvenSnapshot } from './snapshot-pull.js';
-import { encodeKept, type RecordedState } from '../../audit/kept-snapshot.js';
+import { encodeKeptSnapshot, type RecordedState } from '../../audit/kept-snapshot.js';
 import { SnapshotServer } from './snapshot-server.js';
 
 /** How often the digest of the replicated state becomes a record: by bytes of applied entries, and by time if there were any. */
@@ -42,7 +42,7 @@ export function digestPace(limits: RaftLimits): DigestPace {
 }
 
 /** A digest that is not applied within this timeout is proposed again. */
-const DIGEST_PATIENCE = 5n * NS_PER_S;
+const DIGEST_TIMEOUT = 5n * NS_PER_S;
 
 export interface CatchUpDeps {
   readonly environment: Pick<Environment, 'mono' | 'timers' | 'transport' | 'verifier'>;
@@ -188,7 +188,7 @@ export class CatchUp {
   }
 
   /** Requests a snapshot, because the logs no longer hold the entries below `firstIndex`. */
-  needed(firstIndex: number): void {
+  requestSnapshot(firstIndex: number): void {
     const former = this.#former;
     if (this.#search !== null) this.#search.least = Math.max(this.#search.least, firstIndex - 1);
     else if (former === null) this.#pull.start(firstIndex - 1);
@@ -217,7 +217,7 @@ export class CatchUp {
    * so the repair goes on asking, since another peer may still have the entries.
    */
   #trimmed(firstIndex: number): void {
-    if (!this.#pull.active) this.needed(Math.max(firstIndex, this.#deps.appliedIndex() + 2));
+    if (!this.#pull.active) this.requestSnapshot(Math.max(firstIndex, this.#deps.appliedIndex() + 2));
   }
 
   /**
@@ -302,7 +302,7 @@ export class CatchUp {
         checkpoints: [checkpoint],
         image,
         // The log will begin after this snapshot, so this node must be able to serve it to peers.
-        kept: encodeKept(kept),
+        kept: encodeKeptSnapshot(kept),
         origin: {
           appliedIndex,
           appliedTerm: term,
@@ -321,7 +321,7 @@ export class CatchUp {
 
   #propose(): void {
     const now = this.#deps.environment.mono();
-    if (this.#proposedAt !== null && now - this.#proposedAt < DIGEST_PATIENCE) return;
+    if (this.#proposedAt !== null && now - this.#proposedAt < DIGEST_TIMEOUT) return;
     this.#proposedAt = now;
     this.#deps.proposeDigest();
   }

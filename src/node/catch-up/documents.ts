@@ -16,7 +16,7 @@ const RATE = 4 << 20;
 /** How often peers are asked again whether they have a document. */
 const ASK_AGAIN = durNs(NS_PER_S);
 /** The first scan is delayed, so that thousands of documents do not slow down the start. */
-const FIRST_LOOK = 3n * NS_PER_S;
+const FIRST_SCAN_DELAY = 3n * NS_PER_S;
 const TIDY_EVERY = 3600n * NS_PER_S;
 /** The limit on documents that peers have offered and that no record names yet. */
 const MAX_OFFERED = 1_024;
@@ -36,26 +36,26 @@ export interface DocumentsDeps {
 }
 
 /** The progress of a replication: the voters that have all of the documents, and how many are needed. */
-export interface Spread {
+export interface ReplicationProgress {
   readonly holders: readonly string[];
   readonly needed: number;
 }
 
-export const isSpread = ({ holders, needed }: Spread): boolean => holders.length >= needed;
+export const isReplicated = ({ holders, needed }: ReplicationProgress): boolean => holders.length >= needed;
 
 interface Waiting {
   readonly hashes: readonly Uint8Array[];
   readonly until: bigint;
-  readonly done: (spread: Spread) => void;
+  readonly done: (spread: ReplicationProgress) => void;
 }
 
-export class Documents {
+export class DocumentReplicator {
   readonly #deps: DocumentsDeps;
   readonly #request: BulkRequest;
   /** The documents to fetch, by hash and in order, each with the peers that said that they have it. */
   readonly #missing = new Map<string, { readonly hash: Uint8Array; readonly sources: Set<string> }>();
   /** By document: the peers to notify when this node has it. */
-  readonly #askers = new Map<string, Set<string>>();
+  readonly #requesters = new Map<string, Set<string>>();
   /** By document whose replication is awaited: the peers that have it. */
   readonly #holders = new Map<string, Set<string>>();
   #waiting: readonly Waiting[] = [];
@@ -64,7 +64,7 @@ export class Documents {
   #isStoring = false;
   /** The newest leaf whose documents were scanned, and the lengths of the lists at that time. */
   #seen = { leaf: -1, documents: 0, erased: 0 };
-  readonly #lookFrom: bigint;
+  readonly #scanFrom: bigint;
   #askAt = 0n;
   #tidyAt = 0n;
   #problem: string | null = null;
@@ -74,7 +74,7 @@ export class Documents {
     const { mono, timers, send } = deps;
     const net = { peers: () => this.#sources(), send, mono, timers, rate: RATE };
     this.#request = new BulkRequest(net, () => this.#next());
-    this.#lookFrom = mono() + FIRST_LOOK;
+    this.#scanFrom = mono() + FIRST_SCAN_DELAY;
   }
 
   /** The number of documents that records name and this node still lacks. */
@@ -95,13 +95,13 @@ export class Documents {
   /** @param isCurrent whether this node has caught up: an older state may demand the erasure of a document that was added again */
   tick(isCurrent: boolean): void {
     const now = this.#deps.mono();
-    const mayLook = isCurrent && now >= this.#lookFrom;
-    if (mayLook) this.#look(now >= this.#askAt);
+    const mayScan = isCurrent && now >= this.#scanFrom;
+    if (mayScan) this.#scan(now >= this.#askAt);
     if (now >= this.#askAt) {
       this.#askAt = now + ASK_AGAIN;
       for (const { hashes } of this.#waiting) this.#want(hashes);
     }
-    if (mayLook && now >= this.#tidyAt) {
+    if (mayScan && now >= this.#tidyAt) {
       this.#tidyAt = now + TIDY_EVERY;
       const { documents } = this.#deps.register();
       // Errors are ignored: the removal is retried an hour later.
@@ -115,10 +115,14 @@ export class Documents {
   }
 
   /** Calls `done` as soon as a majority of the voters has these documents on disk, or after `timeout`. */
-  spread(hashes: readonly Uint8Array[], patience: DurNs, done: (spread: Spread) => void): void {
+  replicate(
+    hashes: readonly Uint8Array[],
+    timeout: DurNs,
+    done: (spread: ReplicationProgress) => void,
+  ): void {
     const { store, mono } = this.#deps;
     for (const hash of hashes) if (!store.has(hash)) this.#fetch(hash, null);
-    this.#waiting = [...this.#waiting, { hashes, until: mono() + patience, done }];
+    this.#waiting = [...this.#waiting, { hashes, until: mono() + timeout, done }];
     this.#want(hashes);
     this.#settle(mono());
   }
@@ -136,7 +140,7 @@ export class Documents {
         this.#take(from, message.hash, message.piece);
         return;
       case 'wantDocuments':
-        for (const hash of message.hashes) this.#asked(from, hash);
+        for (const hash of message.hashes) this.#onWanted(from, hash);
         return;
       case 'haveDocuments':
         for (const hash of message.hashes) {
@@ -153,7 +157,7 @@ export class Documents {
    * Scans the register for new and erased documents. Its lists grow only at their ends, so earlier items are skipped.
    * @param isThorough scan even if the lengths are unchanged: one document may have been added and one removed
    */
-  #look(isThorough: boolean): void {
+  #scan(isThorough: boolean): void {
     const { documents, erased } = this.#deps.register();
     const { leaf, ...sizes } = this.#seen;
     if (!isThorough && documents.size === sizes.documents && erased.size === sizes.erased) return;
@@ -181,7 +185,7 @@ export class Documents {
     const known = this.#missing.get(name);
     if (known === undefined) this.#missing.set(name, { hash, sources: new Set(from === null ? [] : [from]) });
     else if (from !== null) known.sources.add(from);
-    if (!this.#isStoring) this.#request.go();
+    if (!this.#isStoring) this.#request.sendNext();
   }
 
   #forget(hash: Uint8Array): void {
@@ -238,19 +242,19 @@ export class Documents {
     // A document that no record names yet may never be named. A peer that needs it replicated will ask again.
     const isNeeded = this.#deps.register().documents.has(name) || this.#waiting.length > 0;
     if (missing !== undefined && (isNeeded || missing.sources.size > 0)) this.#missing.set(name, missing);
-    this.#request.useless();
+    this.#request.tryNextPeer();
   }
 
   #stored(hash: Uint8Array): void {
     const name = hexOf(hash);
     this.#forget(hash);
-    for (const asker of this.#askers.get(name) ?? [])
-      this.#say(asker, { kind: 'haveDocuments', hashes: [hash] });
-    this.#askers.delete(name);
+    for (const requester of this.#requesters.get(name) ?? [])
+      this.#send(requester, { kind: 'haveDocuments', hashes: [hash] });
+    this.#requesters.delete(name);
     this.#settle(this.#deps.mono());
   }
 
-  #say(to: string, message: DocumentMessage): void {
+  #send(to: string, message: DocumentMessage): void {
     this.#deps.send(to, encodeSnapshotMessage(message));
   }
 
@@ -258,15 +262,15 @@ export class Documents {
 
   #serve(to: string, hash: Uint8Array, at: number): void {
     this.#deps.store.read(hash, at, PART_BYTES, (_error, piece = null) => {
-      this.#say(to, { kind: 'document', hash, piece });
+      this.#send(to, { kind: 'document', hash, piece });
     });
   }
 
-  #asked(from: string, hash: Uint8Array): void {
+  #onWanted(from: string, hash: Uint8Array): void {
     const name = hexOf(hash);
-    if (this.#deps.store.has(hash)) this.#say(from, { kind: 'haveDocuments', hashes: [hash] });
+    if (this.#deps.store.has(hash)) this.#send(from, { kind: 'haveDocuments', hashes: [hash] });
     else if (this.#missing.has(name) || this.#missing.size < MAX_OFFERED) {
-      this.#askers.set(name, (this.#askers.get(name) ?? new Set()).add(from));
+      this.#requesters.set(name, (this.#requesters.get(name) ?? new Set()).add(from));
       this.#fetch(hash, from);
     }
   }
@@ -280,11 +284,11 @@ export class Documents {
     }
     for (const peer of this.#deps.peers()) {
       const unsure = hashes.filter((hash) => this.#holders.get(hexOf(hash))?.has(peer) !== true);
-      if (unsure.length > 0) this.#say(peer, { kind: 'wantDocuments', hashes: unsure });
+      if (unsure.length > 0) this.#send(peer, { kind: 'wantDocuments', hashes: unsure });
     }
   }
 
-  #spreadOf(hashes: readonly Uint8Array[]): Spread {
+  #progressOf(hashes: readonly Uint8Array[]): ReplicationProgress {
     const { node, store, voters } = this.#deps;
     const has = (member: string, hash: Uint8Array): boolean =>
       member === node ? store.has(hash) : this.#holders.get(hexOf(hash))?.has(member) === true;
@@ -297,8 +301,9 @@ export class Documents {
 
   #settle(now: bigint): void {
     if (this.#waiting.length === 0) return;
-    const waiting = this.#waiting.map((one) => ({ ...one, spread: this.#spreadOf(one.hashes) }));
-    const isOver = ({ spread, until }: (typeof waiting)[number]): boolean => isSpread(spread) || until <= now;
+    const waiting = this.#waiting.map((one) => ({ ...one, spread: this.#progressOf(one.hashes) }));
+    const isOver = ({ spread, until }: (typeof waiting)[number]): boolean =>
+      isReplicated(spread) || until <= now;
     this.#waiting = waiting.filter((one) => !isOver(one));
     if (this.#waiting.length === 0) this.#holders.clear();
     for (const one of waiting) if (isOver(one)) one.done(one.spread);

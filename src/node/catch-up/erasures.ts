@@ -3,10 +3,10 @@
  * entries that carried them. It is driven by the state and not by the order, so that a node that was killed or away catches up.
  */
 
-import type { NamesState } from '../../authority/subscribers/names.js';
+import type { PersonalDataState } from '../../authority/subscribers/personal-data.js';
 
-export interface ErasureLook {
-  readonly names: NamesState;
+export interface ErasureContext {
+  readonly names: PersonalDataState;
   readonly publishedSize: number;
   /** False while old bodies are fetched, perhaps from a peer that has not erased yet. */
   readonly isLedgerComplete: boolean;
@@ -20,7 +20,7 @@ export class Erasures {
   #done: number | null = null;
   #wasComplete = false;
 
-  look({ names, publishedSize, isLedgerComplete, eraseBodies, giveUpLog }: ErasureLook): void {
+  carryOut({ names, publishedSize, isLedgerComplete, eraseBodies, giveUpLog }: ErasureContext): void {
     if (isLedgerComplete && !this.#wasComplete) this.#done = null;
     this.#wasComplete = isLedgerComplete;
     const { erasure, erased } = names;

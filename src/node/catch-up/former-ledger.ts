@@ -9,14 +9,14 @@
 
 import type { FormerLedger, LedgerStore } from '../../audit/storage.js';
 import { NS_PER_S, type MonoNs } from '../../time/types.js';
-import type { Notifier } from '../environment.js';
+import type { Logger } from '../environment.js';
 import type { BulkPeers } from './bulk-request.js';
-import type { Condition } from '../health/condition.js';
+import type { NodeCondition } from '../health/condition.js';
 import { encodeSnapshotMessage, type SnapshotMessage } from './snapshot-messages.js';
 
 const ASK_INTERVAL = NS_PER_S;
 /** Connections take a moment after a start. After this timeout the operator is told that no peer has the records. */
-const PATIENCE = 10n * NS_PER_S;
+const SEARCH_TIMEOUT = 10n * NS_PER_S;
 /** Only a node with a complete ledger answers a request for bodies, and after this hash there are none to send. */
 const LAST_HASH = new Uint8Array(32).fill(0xff);
 
@@ -35,7 +35,7 @@ export class RecordsSearch {
   readonly #listener: SearchListener;
   readonly #since: MonoNs;
   #askAt = 0n;
-  #isTold = false;
+  #isReported = false;
 
   constructor(
     net: Pick<BulkPeers, 'peers' | 'send' | 'mono'>,
@@ -52,10 +52,10 @@ export class RecordsSearch {
     const now = this.#net.mono();
     if (now < this.#askAt || this.#former.leave === null) return;
     this.#askAt = now + ASK_INTERVAL;
-    const question = encodeSnapshotMessage({ kind: 'askBodies', after: LAST_HASH, size: this.#former.size });
-    for (const peer of this.#net.peers()) this.#net.send(peer, question);
-    if (this.#isTold || now - this.#since < PATIENCE) return;
-    this.#isTold = true;
+    const request = encodeSnapshotMessage({ kind: 'askBodies', after: LAST_HASH, size: this.#former.size });
+    for (const peer of this.#net.peers()) this.#net.send(peer, request);
+    if (this.#isReported || now - this.#since < SEARCH_TIMEOUT) return;
+    this.#isReported = true;
     this.#listener.nobody(this.#former.remedy);
   }
 
@@ -70,7 +70,7 @@ export class RecordsSearch {
 }
 
 /** @param remedy as passed to `SearchListener.nobody`; null if a peer has the records */
-export function noteRecordsSought(condition: Condition, node: string, remedy: string | null): void {
+export function noteRecordsSought(condition: NodeCondition, node: string, remedy: string | null): void {
   if (remedy === null) condition.clear('CATCHING_UP');
   else
     condition.note(
@@ -87,28 +87,28 @@ export interface NewLedger {
 }
 
 /** Removes the old ledger when the new one has all that it had. */
-export class FormerRemoval {
+export class FormerLedgerRemoval {
   readonly #store: Pick<LedgerStore, 'former' | 'sync'>;
-  readonly #notifier: Notifier;
+  readonly #logger: Logger;
   #isBegun = false;
 
-  constructor(store: Pick<LedgerStore, 'former' | 'sync'>, notifier: Notifier) {
+  constructor(store: Pick<LedgerStore, 'former' | 'sync'>, logger: Logger) {
     this.#store = store;
-    this.#notifier = notifier;
+    this.#logger = logger;
   }
 
-  look({ isWhole, publishedSize }: NewLedger): void {
+  removeIfDue({ isWhole, publishedSize }: NewLedger): void {
     const former = this.#store.former ?? null;
     if (this.#isBegun || former === null || former.leave !== null) return;
     if (!isWhole || publishedSize < Math.max(former.size, 1)) return;
     this.#isBegun = true;
-    const tell = (message: string): void =>
-      this.#notifier.notify({ severity: 'info', code: 'LEDGER_MOVED', message });
+    const report = (message: string): void =>
+      this.#logger.notify({ severity: 'info', code: 'LEDGER_MOVED', message });
     this.#store.sync((unsynced) => {
       // A failed sync ends the process elsewhere, and the next start checks again.
       if (unsynced !== null) return;
       former.remove((error) =>
-        tell(
+        report(
           `the new ledger is whole and agrees with the published checkpoint of ${publishedSize} records; the old one ${
             error === null ? 'was removed' : `cannot be removed: ${error.message}`
           }`,

@@ -21,7 +21,7 @@ export interface LedgerFillDeps extends BulkPeers {
 }
 
 /** The position is saved after as many bytes as the rate allows in this many seconds. */
-const SECONDS_PER_PLACE = 2;
+const SECONDS_PER_SAVE = 2;
 
 const NOTHING: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
 
@@ -31,12 +31,12 @@ export class LedgerFill {
   readonly #origin: LedgerOrigin;
   #position: FillPosition;
   /** Bytes stored since the position was saved. */
-  #sincePlace = 0;
+  #bytesSinceSave = 0;
   /** Peers that say there are no more bodies after this position (true), or that gave no useful answer (false). */
   readonly #ends = new Map<string, boolean>();
   /** True while an answer is being checked or written. */
   #busy = false;
-  #over = false;
+  #stopped = false;
 
   constructor(origin: LedgerOrigin & { readonly next: FillPosition }, deps: LedgerFillDeps) {
     this.#deps = deps;
@@ -46,11 +46,11 @@ export class LedgerFill {
   }
 
   start(): void {
-    this.#request.go();
+    this.#request.sendNext();
   }
 
   tick(): void {
-    if (!this.#busy && !this.#over) this.#request.tick();
+    if (!this.#busy && !this.#stopped) this.#request.tick();
   }
 
   lost(peer: string): void {
@@ -58,12 +58,12 @@ export class LedgerFill {
   }
 
   stop(): void {
-    this.#over = true;
+    this.#stopped = true;
     this.#request.stop();
   }
 
   receive(from: string, message: SnapshotMessage): void {
-    if (this.#over || this.#busy || !this.#request.heard(from)) return;
+    if (this.#stopped || this.#busy || !this.#request.heard(from)) return;
     const position = this.#position;
     switch (message.kind) {
       case 'tiles':
@@ -81,7 +81,7 @@ export class LedgerFill {
       case 'none':
         if (message.to !== this.#next()?.kind) return;
         if (position.kind === 'body') this.#noMore(from, false);
-        else this.#request.useless();
+        else this.#request.tryNextPeer();
         return;
       default:
         return;
@@ -90,7 +90,7 @@ export class LedgerFill {
 
   #next(): SnapshotMessage | null {
     const position = this.#position;
-    if (this.#over || this.#busy) return null;
+    if (this.#stopped || this.#busy) return null;
     switch (position.kind) {
       case 'tile': {
         const { level, index } = position;
@@ -164,7 +164,7 @@ export class LedgerFill {
     const agreeing = [...this.#ends.values()].filter((says) => says).length;
     const isAll = this.#request.answering.every((peer) => this.#ends.has(peer));
     if (agreeing > 1 || (agreeing === 1 && isAll)) this.#finish();
-    else this.#request.useless();
+    else this.#request.tryNextPeer();
   }
 
   #after(position: Exclude<FillPosition, { kind: 'body' }>, count: number): FillPosition {
@@ -180,10 +180,10 @@ export class LedgerFill {
     this.#busy = true;
     const one = (at: number): void => {
       const item = items[at];
-      if (this.#over) return;
+      if (this.#stopped) return;
       if (item === undefined) {
         this.#busy = false;
-        if (items.length === 0) this.#request.useless();
+        if (items.length === 0) this.#request.tryNextPeer();
         else finished();
         return;
       }
@@ -193,7 +193,7 @@ export class LedgerFill {
           return;
         }
         this.#busy = false;
-        if (!this.#over) this.#request.useless();
+        if (!this.#stopped) this.#request.tryNextPeer();
       });
     };
     one(0);
@@ -206,23 +206,23 @@ export class LedgerFill {
       this.#request.answered(bytes);
     };
     this.#busy = true;
-    this.#sincePlace += bytes;
-    const isDue = this.#sincePlace >= SECONDS_PER_PLACE * this.#deps.rate;
+    this.#bytesSinceSave += bytes;
+    const isDue = this.#bytesSinceSave >= SECONDS_PER_SAVE * this.#deps.rate;
     this.#deps.store.write(
       writes,
-      this.#told(() => {
-        if (isDue) this.#writePlace(next, goOn);
+      this.#onStored(() => {
+        if (isDue) this.#savePosition(next, goOn);
         else goOn();
       }),
     );
   }
 
-  #writePlace(next: FillPosition | null, done: () => void): void {
+  #savePosition(next: FillPosition | null, done: () => void): void {
     const { store } = this.#deps;
     const write = (): void =>
-      store.write({ ...NOTHING, origin: { ...this.#origin, next } }, this.#told(done));
-    this.#sincePlace = 0;
-    store.sync(this.#told(write));
+      store.write({ ...NOTHING, origin: { ...this.#origin, next } }, this.#onStored(done));
+    this.#bytesSinceSave = 0;
+    store.sync(this.#onStored(write));
   }
 
   #finish(): void {
@@ -232,13 +232,13 @@ export class LedgerFill {
       done();
     };
     this.#busy = true;
-    this.#writePlace(null, () => store.sync(this.#told(finished)));
+    this.#savePosition(null, () => store.sync(this.#onStored(finished)));
   }
 
   /** Wraps `task` as a storage callback. It does not run after a stop or an error. */
-  #told(task: () => void): (error: Error | null) => void {
+  #onStored(task: () => void): (error: Error | null) => void {
     return (error) => {
-      if (this.#over) return;
+      if (this.#stopped) return;
       if (error === null) task();
       else this.#deps.fatal(error);
     };

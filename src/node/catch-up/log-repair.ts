@@ -11,7 +11,7 @@
 import { MAX_TIME } from '../../raft/codec.js';
 import { isMembership } from '../../raft/core/membership/membership-rules.js';
 import { lacksEntry, restartAfter } from '../../raft/restart.js';
-import type { LogBase, LogBatch, LogImage, RaftLogStore } from '../../raft/storage.js';
+import type { LogBase, LogBatch, StoredLog, RaftLogStore } from '../../raft/storage.js';
 import { logIndex, type Entry, type HardState } from '../../raft/types.js';
 import { BulkRequest, type BulkPeers } from './bulk-request.js';
 import type { SnapshotMessage } from './snapshot-messages.js';
@@ -48,7 +48,7 @@ export class LogRepair {
   readonly #request: BulkRequest;
   #last: number | null = null;
   /** Where each term begins in the remaining log. */
-  #termRuns: LogImage['termRuns'] = [];
+  #termRuns: StoredLog['termRuns'] = [];
   #baseTerm = 0;
   /** Up to this index the remaining log is known to be committed. */
   #proven = 0;
@@ -56,7 +56,7 @@ export class LogRepair {
   /** Entries of a later term than this are rejected. */
   #latestTerm = 0;
   #busy = false;
-  #over = false;
+  #stopped = false;
 
   constructor(
     net: BulkPeers,
@@ -67,7 +67,7 @@ export class LogRepair {
   ) {
     this.#deps = deps;
     this.#request = new BulkRequest(net, () =>
-      this.#last === null || this.#busy || this.#over
+      this.#last === null || this.#busy || this.#stopped
         ? null
         : { kind: 'askEntries', from: this.#from(this.#last) },
     );
@@ -75,7 +75,7 @@ export class LogRepair {
 
   start(): void {
     this.#deps.store.load((error, image) => {
-      if (this.#over) return;
+      if (this.#stopped) return;
       if (error !== null || image === undefined) {
         this.#deps.fatal(error ?? new Error('the log gave nothing'));
         return;
@@ -88,19 +88,19 @@ export class LogRepair {
       const begun = restartAfter(image, installed);
       store.persist(begun.batch, (failed) => {
         if (failed !== null) fatal(failed);
-        else if (!this.#over) this.#begin(begun.image);
+        else if (!this.#stopped) this.#begin(begun.image);
       });
     });
   }
 
-  #begin(image: LogImage): void {
+  #begin(image: StoredLog): void {
     this.#last = image.lastIndex;
     this.#termRuns = image.termRuns;
     this.#baseTerm = image.base?.term ?? 0;
     this.#proven = Math.max(image.base?.index ?? 0, image.hardState.commit);
     this.#hardState = image.hardState;
     this.#latestTerm = image.hardState.term + MOST_MISSED_TERMS;
-    this.#goOn();
+    this.#proceed();
   }
 
   #from(last: number): number {
@@ -112,7 +112,7 @@ export class LogRepair {
   }
 
   tick(): void {
-    if (!this.#over && !this.#busy && this.#last !== null) this.#request.tick();
+    if (!this.#stopped && !this.#busy && this.#last !== null) this.#request.tick();
   }
 
   lost(peer: string): void {
@@ -120,19 +120,19 @@ export class LogRepair {
   }
 
   stop(): void {
-    this.#over = true;
+    this.#stopped = true;
     this.#request.stop();
   }
 
   receive(from: string, message: RepairAnswer): void {
-    if (this.#over || this.#busy || !this.#request.heard(from) || this.#last === null) return;
+    if (this.#stopped || this.#busy || !this.#request.heard(from) || this.#last === null) return;
     if (message.kind === 'none') {
-      this.#request.useless();
+      this.#request.tryNextPeer();
       return;
     }
     if (message.from !== this.#from(this.#last)) return;
     if (message.kind === 'trimmed') {
-      this.#request.useless();
+      this.#request.tryNextPeer();
       this.#deps.trimmed(message.firstIndex);
       return;
     }
@@ -142,8 +142,8 @@ export class LogRepair {
 
   /** @param entries committed entries, from index `last` on */
   #compare(last: number, [same, ...later]: readonly Entry[]): void {
-    if (same === undefined) this.#request.useless();
-    else if (same.term !== this.#lastTerm) this.#forget();
+    if (same === undefined) this.#request.tryNextPeer();
+    else if (same.term !== this.#lastTerm) this.#truncateLastTerm();
     else {
       this.#proven = last;
       if (later.length > 0) this.#take(later);
@@ -152,7 +152,7 @@ export class LogRepair {
   }
 
   /** Removes the entries of the last term, except those that are known to be committed. */
-  #forget(): void {
+  #truncateLastTerm(): void {
     const cut = logIndex(Math.max(this.#termRuns.at(-1)?.firstIndex ?? 0, this.#proven + 1));
     this.#persist({ truncateFrom: cut, entries: [] }, () => {
       this.#last = cut - 1;
@@ -165,7 +165,7 @@ export class LogRepair {
     const last = entries.at(-1);
     const before = this.#hardState;
     if (last === undefined || before === null || !areSound(entries, this.#lastTerm, this.#latestTerm)) {
-      this.#request.useless();
+      this.#request.tryNextPeer();
       return;
     }
     // A committed entry of a newer term proves that the older term
@@ -186,22 +186,22 @@ export class LogRepair {
   #persist(batch: LogBatch, done: () => void): void {
     this.#busy = true;
     this.#deps.store.persist(batch, (error) => {
-      if (this.#over) return;
+      if (this.#stopped) return;
       this.#busy = false;
       if (error !== null) {
         this.#deps.fatal(error);
         return;
       }
       done();
-      this.#goOn();
+      this.#proceed();
     });
   }
 
-  #goOn(): void {
+  #proceed(): void {
     if (this.#last !== null && this.#last >= this.#deps.until) {
       this.stop();
       this.#deps.repaired();
-    } else this.#request.go();
+    } else this.#request.sendNext();
   }
 }
 

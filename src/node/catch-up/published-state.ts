@@ -7,15 +7,15 @@
  */
 
 import type { RecordedState } from '../../audit/kept-snapshot.js';
-import { imageFault, Ledger } from '../../audit/ledger.js';
-import type { LedgerImage } from '../../audit/storage.js';
+import { ledgerSnapshotFault, Ledger } from '../../audit/ledger.js';
+import type { LedgerSnapshot } from '../../audit/storage.js';
 import type { LedgerReader } from '../../audit/tile-reader.js';
 import type { DetachedBody } from '../../audit/types.js';
 import type { Authority } from '../../authority/api.js';
-import { birthAuthority, restoreAuthority, type AuthorityDeps } from '../../authority/authority.js';
+import { bootstrapAuthority, restoreAuthority, type AuthorityDeps } from '../../authority/authority.js';
 import { equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
-import { applicable } from '../../raft/configuration.js';
+import { toApplicableEntry } from '../../raft/configuration.js';
 import { NO_BASE, type LogBase } from '../../raft/storage.js';
 import { logIndex, term, type Entry } from '../../raft/types.js';
 import { readStateDigestRecord } from '../../verify/log/audit-records.js';
@@ -37,7 +37,7 @@ export interface PublishedState {
   /** This ledger checks everything that it reads from the store against the published root. */
   readonly ledger: Ledger;
   readonly authority: Authority;
-  readonly image: LedgerImage;
+  readonly image: LedgerSnapshot;
   /** The entry before `entries`. */
   readonly base: LogBase;
   /** The entries that were needed to reach the checkpoint. */
@@ -49,7 +49,7 @@ export interface PublishedState {
 export type StateVerdict =
   { readonly ok: true; readonly state: PublishedState } | { readonly ok: false; readonly fault: string };
 
-type Beginning = Pick<PublishedState, 'ledger' | 'authority' | 'base'>;
+type StartingState = Pick<PublishedState, 'ledger' | 'authority' | 'base'>;
 
 const refuse = (fault: string): StateVerdict => ({ ok: false, fault });
 
@@ -62,7 +62,8 @@ export function provePublished(
 ): StateVerdict {
   const signed = readCheckpoint(checkpoint)?.checkpoint;
   if (signed === undefined) return refuse('its checkpoint cannot be read');
-  const beginning = kept === null ? born(genesis, store, deps) : snapshot(kept, genesis, store, deps);
+  const beginning =
+    kept === null ? bootstrapState(genesis, store, deps) : stateFromSnapshot(kept, genesis, store, deps);
   if (beginning === null) return refuse('its snapshot does not match the record of its digest');
   const { ledger, authority, base } = beginning;
   const bodies: DetachedBody[] = [];
@@ -71,7 +72,7 @@ export function provePublished(
   for (const entry of entries) {
     if (ledger.size >= signed.size) break;
     if (entry.index !== base.index + ++count) return refuse('its entries do not follow its snapshot');
-    const given = applicable(entry);
+    const given = toApplicableEntry(entry);
     const made = given === null ? null : authority.apply(given, ledger.size);
     for (const leaf of made?.leaves ?? [])
       if (ledger.append(leaf) === kept?.leafIndex) isDigestMade = count === 1 && equalBytes(leaf, kept.leaf);
@@ -91,23 +92,23 @@ export function provePublished(
   return { ok: true, state: { ...beginning, checkpoint, image, entries: needed, bodies } };
 }
 
-function born(genesis: Genesis, store: LedgerReader, deps: AuthorityDeps): Beginning {
-  const { authority, leaves } = birthAuthority(genesis, deps);
+function bootstrapState(genesis: Genesis, store: LedgerReader, deps: AuthorityDeps): StartingState {
+  const { authority, leaves } = bootstrapAuthority(genesis, deps);
   const ledger = Ledger.restore(null, store);
   for (const leaf of leaves) ledger.append(leaf);
   return { ledger, authority, base: NO_BASE };
 }
 
-function snapshot(
+function stateFromSnapshot(
   kept: RecordedState,
   genesis: Genesis,
   store: LedgerReader,
   deps: AuthorityDeps,
-): Beginning | null {
+): StartingState | null {
   const record = readStateDigestRecord(kept.leaf);
   if (record?.index !== kept.index + 1 || !equalBytes(record.state, sha256(kept.state))) return null;
   const image = { ...kept, appliedIndex: kept.index, appliedTime: record.time };
-  if (record.size !== kept.size || imageFault(image) !== null) return null;
+  if (record.size !== kept.size || ledgerSnapshotFault(image) !== null) return null;
   return {
     ledger: Ledger.restore(image, store),
     authority: restoreAuthority(kept.state, genesis, deps),

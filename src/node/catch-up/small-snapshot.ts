@@ -6,9 +6,9 @@
  * entry, which becomes that of the log's base.
  */
 
-import { imageFault } from '../../audit/ledger.js';
+import { ledgerSnapshotFault } from '../../audit/ledger.js';
 import { decodeSnapshot, type SnapshotBody } from '../../audit/snapshot.js';
-import type { LedgerImage } from '../../audit/storage.js';
+import type { LedgerSnapshot } from '../../audit/storage.js';
 import { TreeEdge } from '../../audit/tree.js';
 import type { TreeHead } from '../../audit/types.js';
 import { readStateDigestRecord } from '../../verify/log/audit-records.js';
@@ -24,7 +24,7 @@ import type { SnapshotProof } from './snapshot-messages.js';
 export type SnapshotVerdict =
   | {
       readonly ok: true;
-      readonly image: LedgerImage;
+      readonly image: LedgerSnapshot;
       /** The term of the last entry. */
       readonly term: number;
       readonly publishedSize: number;
@@ -57,8 +57,9 @@ export function verifySnapshot(
     throw error;
   }
   if (!equalBytes(sha256(body.state), record.state)) return refuse('its state is not the recorded one');
-  const image: LedgerImage = { ...body, appliedIndex: record.index - 1, appliedTime: record.time };
-  const fault = body.size === record.size ? imageFault(image) : 'it is of another size than recorded';
+  const image: LedgerSnapshot = { ...body, appliedIndex: record.index - 1, appliedTime: record.time };
+  const fault =
+    body.size === record.size ? ledgerSnapshotFault(image) : 'it is of another size than recorded';
   if (fault !== null) return refuse(fault);
   const edge = TreeEdge.restore(body.size, body.edge).root();
   if (!verifyConsistency(body.size, size, consistency, edge, root)) {

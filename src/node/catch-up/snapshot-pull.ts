@@ -4,7 +4,7 @@
  */
 
 import type { RecordedState } from '../../audit/kept-snapshot.js';
-import type { LedgerImage } from '../../audit/storage.js';
+import type { LedgerSnapshot } from '../../audit/storage.js';
 import type { TreeHead } from '../../audit/types.js';
 import type { MonoNs } from '../../time/types.js';
 import { readStateDigestRecord } from '../../verify/log/audit-records.js';
@@ -12,7 +12,7 @@ import { equalBytes } from '../../base/bytes.js';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
 import type { MembershipStep } from '../../verify/members/membership-chain.js';
 import { sha256, type SignatureVerifier } from '../../base/crypto.js';
-import { BulkRequest, KEPT_FOR, type BulkPeers } from './bulk-request.js';
+import { BulkRequest, SNAPSHOT_RETENTION, type BulkPeers } from './bulk-request.js';
 import type { SnapshotMessage } from './snapshot-messages.js';
 import { MAX_SNAPSHOT_BYTES } from '../../audit/snapshot.js';
 import { verifySnapshot } from './small-snapshot.js';
@@ -20,7 +20,7 @@ import { verifySnapshot } from './small-snapshot.js';
 type Offer = Extract<SnapshotMessage, { kind: 'snapshot' }>;
 
 export interface ProvenSnapshot {
-  readonly image: LedgerImage;
+  readonly image: LedgerSnapshot;
   readonly term: number;
   /** The snapshot in the form in which it is served to peers. */
   readonly kept: RecordedState;
@@ -45,12 +45,12 @@ export class SnapshotPull {
   #least: number | null = null;
   #offer: Offer | null = null;
   /** The peer that sent the offer or the last part, and when. */
-  #giver: { readonly peer: string; readonly at: MonoNs } | null = null;
+  #source: { readonly peer: string; readonly at: MonoNs } | null = null;
   /** The digest of the snapshot to which `#parts` belongs. */
   #digest: Uint8Array = new Uint8Array(0);
   #parts: Uint8Array = new Uint8Array(0);
-  #got = 0;
-  #over = false;
+  #receivedBytes = 0;
+  #stopped = false;
 
   constructor(deps: SnapshotPullDeps) {
     this.#deps = deps;
@@ -63,9 +63,9 @@ export class SnapshotPull {
 
   /** Starts to pull a snapshot of entry `least` or a later one. */
   start(least: number): void {
-    if (this.#over || (this.#least !== null && this.#least >= least)) return;
+    if (this.#stopped || (this.#least !== null && this.#least >= least)) return;
     this.#least = least;
-    this.#request.go();
+    this.#request.sendNext();
   }
 
   tick(): void {
@@ -77,7 +77,7 @@ export class SnapshotPull {
   #forget(): void {
     this.#least = null;
     this.#offer = null;
-    this.#got = 0;
+    this.#receivedBytes = 0;
     this.#parts = new Uint8Array(0);
   }
 
@@ -86,12 +86,12 @@ export class SnapshotPull {
   }
 
   stop(): void {
-    this.#over = true;
+    this.#stopped = true;
     this.#request.stop();
   }
 
   receive(from: string, message: SnapshotMessage): void {
-    if (this.#over || !this.#request.heard(from) || this.#least === null) return;
+    if (this.#stopped || !this.#request.heard(from) || this.#least === null) return;
     switch (message.kind) {
       case 'snapshot':
         this.#offered(from, message);
@@ -102,7 +102,7 @@ export class SnapshotPull {
       case 'none':
         // What one peer no longer has, another may offer.
         if (message.to === 'askPart' && !this.#waitsForAnother(from)) this.#offer = null;
-        if (message.to === 'askPart' || message.to === 'askSnapshot') this.#request.useless();
+        if (message.to === 'askPart' || message.to === 'askSnapshot') this.#request.tryNextPeer();
         return;
       default:
         return;
@@ -114,47 +114,53 @@ export class SnapshotPull {
    * disconnected, their refusals do not end the transfer.
    */
   #waitsForAnother(peer: string): boolean {
-    const giver = this.#giver;
-    return giver !== null && giver.peer !== peer && this.#deps.mono() - giver.at < KEPT_FOR;
+    const source = this.#source;
+    return source !== null && source.peer !== peer && this.#deps.mono() - source.at < SNAPSHOT_RETENTION;
   }
 
   #next(): SnapshotMessage | null {
     if (this.#least === null) return null;
-    if (this.#offer !== null) return { kind: 'askPart', digest: this.#offer.digest, at: this.#got };
+    if (this.#offer !== null) return { kind: 'askPart', digest: this.#offer.digest, at: this.#receivedBytes };
     return { kind: 'askSnapshot', least: this.#least, have: this.#deps.own().size };
   }
 
   #offered(from: string, offer: Offer): void {
     const isOfUse = this.#lastEntryOf(offer) >= this.#needed && offer.have === this.#deps.own().size;
     if (this.#offer !== null || offer.length > MAX_SNAPSHOT_BYTES || !isOfUse) {
-      this.#request.useless();
+      this.#request.tryNextPeer();
       return;
     }
     // If the same snapshot is offered again, by another peer or after a refusal, the parts received so far are kept.
     if (this.#parts.length !== offer.length || !equalBytes(this.#digest, offer.digest)) {
       this.#parts = new Uint8Array(offer.length);
-      this.#got = 0;
+      this.#receivedBytes = 0;
       this.#digest = offer.digest;
     }
     this.#offer = offer;
-    this.#giver = { peer: from, at: this.#deps.mono() };
-    if (this.#got === offer.length) this.#complete(offer);
+    this.#source = { peer: from, at: this.#deps.mono() };
+    if (this.#receivedBytes === offer.length) this.#complete(offer);
     else this.#request.answered(0);
   }
 
   #part(from: string, { digest, at, bytes }: Extract<SnapshotMessage, { kind: 'part' }>): void {
     const offer = this.#offer;
-    if (offer === null || !equalBytes(digest, offer.digest) || at !== this.#got || bytes.length === 0) return;
+    if (
+      offer === null ||
+      !equalBytes(digest, offer.digest) ||
+      at !== this.#receivedBytes ||
+      bytes.length === 0
+    )
+      return;
     if (at + bytes.length > offer.length) {
-      this.#request.useless();
+      this.#request.tryNextPeer();
       return;
     }
     this.#parts.set(bytes, at);
-    this.#got += bytes.length;
-    this.#giver = { peer: from, at: this.#deps.mono() };
+    this.#receivedBytes += bytes.length;
+    this.#source = { peer: from, at: this.#deps.mono() };
     // The logs may have been trimmed beyond it meanwhile: the rest of it would be fetched in vain.
     if (this.#lastEntryOf(offer) < this.#needed) this.#offer = null;
-    if (this.#got === offer.length && this.#offer !== null) this.#complete(offer);
+    if (this.#receivedBytes === offer.length && this.#offer !== null) this.#complete(offer);
     else this.#request.answered(bytes.length);
   }
 
@@ -193,11 +199,11 @@ export class SnapshotPull {
       return;
     }
     this.#offer = null;
-    this.#got = 0;
+    this.#receivedBytes = 0;
     this.#parts = new Uint8Array(0);
     if (!verdict.ok && verdict.diverged) {
       this.stop();
       this.#deps.diverged(verdict.fault);
-    } else this.#request.useless();
+    } else this.#request.tryNextPeer();
   }
 }

@@ -12,7 +12,7 @@ import { NS_PER_S, type MonoNs } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { readCheckpoint } from '../../verify/log/checkpoint.js';
 import { sha256 } from '../../base/crypto.js';
-import { KEPT_FOR } from './bulk-request.js';
+import { SNAPSHOT_RETENTION } from './bulk-request.js';
 import {
   encodeSnapshotMessage,
   MAX_BUNDLES,
@@ -78,7 +78,7 @@ export class SnapshotServer {
    */
   keep(recorded: RecordedState): void {
     const now = this.#deps.mono();
-    for (const [peer, { at }] of this.#pulled) if (now - at >= KEPT_FOR) this.#pulled.delete(peer);
+    for (const [peer, { at }] of this.#pulled) if (now - at >= SNAPSHOT_RETENTION) this.#pulled.delete(peer);
     const pulled = [...this.#pulled.values()].map(({ kept }) => kept);
     const all = [...this.#kept, { ...recorded, encoded: null }];
     const older = all.slice(0, -NEWEST).filter((kept) => kept === this.proven || pulled.includes(kept));

@@ -5,16 +5,16 @@
 
 import { durNs, NS_PER_MS, type ClockReading } from '../../time/types.js';
 import type { Environment } from '../environment.js';
-import { type ClusterTime, decodeClockWord, encodeClockWord } from './cluster-time.js';
+import { type ClusterTime, decodeClockGossip, encodeClockGossip } from './cluster-time.js';
 
 /** The reading is sent this often; peers keep it for five seconds. A change of state is sent at once. */
 const INTERVAL = durNs(500n * NS_PER_MS);
 
-export class ClockWords {
+export class ClockGossip {
   readonly #env: Pick<Environment, 'mono' | 'transport'>;
   readonly #clusterTime: ClusterTime;
   /** The state and time of the last reading that was sent. */
-  #said: Pick<ClockReading, 'state' | 'mono'> | null = null;
+  #lastSent: Pick<ClockReading, 'state' | 'mono'> | null = null;
 
   constructor(env: Pick<Environment, 'mono' | 'transport'>, clusterTime: ClusterTime) {
     this.#env = env;
@@ -22,16 +22,16 @@ export class ClockWords {
   }
 
   /** @param peers names, without this node */
-  say(reading: ClockReading, peers: readonly string[]): void {
+  send(reading: ClockReading, peers: readonly string[]): void {
     const { state, mono } = reading;
-    if (state === this.#said?.state && mono - this.#said.mono < INTERVAL) return;
-    this.#said = { state, mono };
-    const word = encodeClockWord(reading);
-    for (const peer of peers) this.#env.transport.send(peer, 'control', 'clock', word);
+    if (state === this.#lastSent?.state && mono - this.#lastSent.mono < INTERVAL) return;
+    this.#lastSent = { state, mono };
+    const gossip = encodeClockGossip(reading);
+    for (const peer of peers) this.#env.transport.send(peer, 'control', 'clock', gossip);
   }
 
-  heard(from: string, bytes: Uint8Array): void {
-    const word = decodeClockWord(bytes);
-    if (word !== null) this.#clusterTime.heard(from, word, this.#env.mono());
+  receive(from: string, bytes: Uint8Array): void {
+    const gossip = decodeClockGossip(bytes);
+    if (gossip !== null) this.#clusterTime.heard(from, gossip, this.#env.mono());
   }
 }

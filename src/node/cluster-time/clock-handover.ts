@@ -8,7 +8,7 @@ import { NS_PER_S, type ClockReading, type MonoNs } from '../../time/types.js';
 import { isServing } from '../../clock/core/peer-relation.js';
 
 /** Most disruptions are over within this time. It is also the pause between two attempts. */
-const PATIENCE = 10n * NS_PER_S;
+const HANDOVER_DELAY = 10n * NS_PER_S;
 
 export class ClockHandover {
   /** When this node began to lead without a trusted clock, or last tried to hand over. */
@@ -30,7 +30,7 @@ export class ClockHandover {
       return null;
     }
     this.#since ??= mono;
-    if (mono - this.#since < PATIENCE) return null;
+    if (mono - this.#since < HANDOVER_DELAY) return null;
     this.#since = mono;
     const found = candidates();
     return found[this.#attempts++ % found.length] ?? null;

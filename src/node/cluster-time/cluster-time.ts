@@ -25,21 +25,21 @@ const JUMP_ALLOWANCE = NS_PER_S;
 /** The largest rate error that an oscillator can have. */
 const MAX_RATE_PPB = BigInt(tuning.maxRatePpb);
 /** A peer's reading expires after this long: its clock may have stopped meanwhile. */
-const PEER_WORD_LIFE = 5n * NS_PER_S;
+const PEER_READING_LIFETIME = 5n * NS_PER_S;
 
 /** A node's clock reading, sent to its peers a few times a second. */
-export interface ClockWord {
+export interface ClockGossipMessage {
   readonly earliest: TaiNs;
   readonly latest: TaiNs;
   readonly state: ClockState;
 }
 
-export function encodeClockWord(word: ClockWord): Uint8Array {
-  return encode({ v: 1, earliest: word.earliest, latest: word.latest, certain: isServing(word.state) });
+export function encodeClockGossip(gossip: ClockGossipMessage): Uint8Array {
+  return encode({ v: 1, earliest: gossip.earliest, latest: gossip.latest, certain: isServing(gossip.state) });
 }
 
 /** Returns null for a malformed message. */
-export function decodeClockWord(
+export function decodeClockGossip(
   bytes: Uint8Array,
 ): { earliest: TaiNs; latest: TaiNs; certain: boolean } | null {
   try {
@@ -60,7 +60,7 @@ export function decodeClockWord(
 const isInteger = (value: unknown): value is number | bigint =>
   typeof value === 'number' || typeof value === 'bigint';
 
-interface PeerWord {
+interface PeerReading {
   readonly earliest: TaiNs;
   readonly latest: TaiNs;
   readonly heard: MonoNs;
@@ -69,14 +69,14 @@ interface PeerWord {
 export class ClusterTime {
   readonly #reading: () => ClockReading;
   readonly #isAlone: () => boolean;
-  readonly #peers = new Map<string, PeerWord>();
+  readonly #peers = new Map<string, PeerReading>();
   /**
    * The last stamp that did not rest on this node's clock alone, and when that was. What the node's own oscillator can
    * account for is measured from here: measured from its own stamps, many small jumps could add up to a large one.
    */
   #anchor: { stamp: bigint; mono: MonoNs } | null = null;
   /** The last stamp that this node gave. */
-  #given = 0n;
+  #lastStamp = 0n;
 
   /** @param isAlone whether the cluster has no other voter */
   constructor(reading: () => ClockReading, isAlone: () => boolean) {
@@ -84,19 +84,22 @@ export class ClusterTime {
     this.#isAlone = isAlone;
   }
 
-  heard(peer: string, word: { earliest: TaiNs; latest: TaiNs; certain: boolean }, mono: MonoNs): void {
-    if (word.certain) this.#peers.set(peer, { earliest: word.earliest, latest: word.latest, heard: mono });
+  heard(peer: string, gossip: { earliest: TaiNs; latest: TaiNs; certain: boolean }, mono: MonoNs): void {
+    if (gossip.certain)
+      this.#peers.set(peer, { earliest: gossip.earliest, latest: gossip.latest, heard: mono });
     else this.#peers.delete(peer);
   }
 
   /** The peers that recently reported that their clocks serve time. */
   serving(mono: MonoNs): readonly string[] {
-    return [...this.#peers].flatMap(([peer, { heard }]) => (mono - heard > PEER_WORD_LIFE ? [] : [peer]));
+    return [...this.#peers].flatMap(([peer, { heard }]) =>
+      mono - heard > PEER_READING_LIFETIME ? [] : [peer],
+    );
   }
 
   /** An entry with this stamp was applied: the cluster agreed on it. */
   observed(stamp: bigint, mono: MonoNs): void {
-    if (stamp <= this.#given) return;
+    if (stamp <= this.#lastStamp) return;
     if (this.#anchor === null || stamp > this.#anchor.stamp) this.#anchor = { stamp, mono };
   }
 
@@ -109,7 +112,7 @@ export class ClusterTime {
     const { mono } = reading;
     if (this.#confirmedByPeer(candidate, mono) || this.#isAlone()) this.#anchor = { stamp: candidate, mono };
     else if (!this.#accountedFor(candidate, mono)) return null;
-    this.#given = candidate;
+    this.#lastStamp = candidate;
     return candidate;
   }
 
@@ -120,11 +123,11 @@ export class ClusterTime {
   }
 
   #confirmedByPeer(candidate: bigint, mono: MonoNs): boolean {
-    for (const word of this.#peers.values()) {
-      const age = mono - word.heard;
-      if (age > PEER_WORD_LIFE) continue;
-      const low = word.earliest + age - JUMP_ALLOWANCE;
-      const high = word.latest + age + JUMP_ALLOWANCE;
+    for (const gossip of this.#peers.values()) {
+      const age = mono - gossip.heard;
+      if (age > PEER_READING_LIFETIME) continue;
+      const low = gossip.earliest + age - JUMP_ALLOWANCE;
+      const high = gossip.latest + age + JUMP_ALLOWANCE;
       if (candidate >= low && candidate <= high) return true;
     }
     return false;

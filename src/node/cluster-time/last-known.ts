@@ -13,26 +13,26 @@ const WIDEST = 1n << 62n;
 const RATE_ERROR = 1000n;
 
 /** Clamps an instant to the range that a record may state. */
-export function recordable(instant: TaiNs): TaiNs {
+export function clampToRecordable(instant: TaiNs): TaiNs {
   if (instant > WIDEST) return taiNs(WIDEST);
   return instant < -WIDEST ? taiNs(-WIDEST) : instant;
 }
 
-const knows = ({ earliest, latest }: ClockReading): boolean => earliest > -WIDEST && latest < WIDEST;
+const knowsTime = ({ earliest, latest }: ClockReading): boolean => earliest > -WIDEST && latest < WIDEST;
 
-export class LastKnown {
+export class LastKnownTime {
   #known: Pick<ClockReading, 'mono' | 'epoch' | 'earliest' | 'latest'> | null = null;
 
   /** Called with every reading, after any change of state that it shows has been recorded. */
-  look(reading: ClockReading): void {
-    if (knows(reading)) this.#known = reading;
+  update(reading: ClockReading): void {
+    if (knowsTime(reading)) this.#known = reading;
   }
 
   /** The interval that contains the current time; ±2^62 if the clock has never known the time. */
   at(reading: ClockReading): Happened {
     const known = this.#known;
-    if (known === null || (known.epoch === reading.epoch && knows(reading)))
-      return { earliest: recordable(reading.earliest), latest: recordable(reading.latest) };
+    if (known === null || (known.epoch === reading.epoch && knowsTime(reading)))
+      return { earliest: clampToRecordable(reading.earliest), latest: clampToRecordable(reading.latest) };
     const elapsed = reading.mono - known.mono;
     const slack = elapsed / RATE_ERROR + 1n;
     return {

@@ -14,12 +14,12 @@ export class CaughtUp {
     this.#raft = raft;
   }
 
-  get isSo(): boolean {
+  get isReached(): boolean {
     return this.#state === 'yes';
   }
 
   /** Starts a linearizable read, which is ready once all earlier commits are applied. The next call retries a failed one. */
-  look(): void {
+  check(): void {
     if (this.#state !== 'no') return;
     this.#state = 'asked';
     this.#raft.readIndex(({ status }) => (this.#state = status === 'ready' ? 'yes' : 'no'));

@@ -1,7 +1,7 @@
 /** The current impairments of this node. Each is logged once, and shown in `taactl status` until it is cleared. */
 
 import type { Refusal } from '../../wire/messages.js';
-import type { Notifier } from '../environment.js';
+import type { Logger } from '../environment.js';
 
 /** The refusal during the short time in which a snapshot is being installed. */
 export const INSTALLING: Refusal = {
@@ -24,22 +24,22 @@ export const SHUTTING_DOWN: Refusal = {
   detail: 'the node is stopping; connect to another',
 };
 
-export class Condition {
-  readonly #notifier: Notifier;
+export class NodeCondition {
+  readonly #logger: Logger;
   /** Why this node refuses all requests; null if it accepts them. */
   unable: Refusal | null = null;
   /** By reason code: what was found and what to do. */
   readonly #impairments = new Map<string, string>();
 
-  constructor(notifier: Notifier) {
-    this.#notifier = notifier;
+  constructor(logger: Logger) {
+    this.#logger = logger;
   }
 
   /** Raises an impairment. @returns whether it is new */
   note(reason: string, detail: string): boolean {
     if (this.#impairments.has(reason)) return false;
     this.#impairments.set(reason, detail);
-    this.#notifier.notify({ severity: 'alarm', code: reason, message: detail });
+    this.#logger.notify({ severity: 'alarm', code: reason, message: detail });
     return true;
   }
 

@@ -5,43 +5,43 @@ import type { ClockReading } from '../../time/types.js';
 import { memberOf } from '../../verify/members/membership.js';
 import type { Refusal } from '../../wire/messages.js';
 import { clockRefusal, issuerRefusal, leapRefusal } from '../sessions/admission.js';
-import { LEAP_TABLE_NOT_APPROVED } from '../cluster-time/leap-watch.js';
+import { LEAP_TABLE_NOT_APPROVED } from '../cluster-time/leap-table-monitor.js';
 import { aloneRefusal } from '../recovery/survivor.js';
-import type { Foundation } from '../components.js';
+import type { NodeContext } from '../components.js';
 import type { ServiceScope } from '../../authority/subscribers/interruption-state.js';
 
 /** The reason codes; empty for a healthy node. `/readyz`, the health service, `taactl status` and the metrics all show them. */
-export function impairmentsOf(node: Foundation): readonly string[] {
-  const { env, condition, parts } = node;
+export function impairmentsOf(node: NodeContext): readonly string[] {
+  const { env, condition, components } = node;
   if (condition.unable !== null) return [condition.unable.reason];
-  const { raft, members, catchUp, caughtUp } = parts();
+  const { raft, members, catchUp, caughtUp } = components();
   const reasons = new Set([...condition.reasons(), ...members.unready()]);
   if (raft.status().leader === null) reasons.add('NO_QUORUM');
-  else if (!caughtUp.isSo || !catchUp.ledgerComplete) reasons.add('CATCHING_UP');
+  else if (!caughtUp.isReached || !catchUp.ledgerComplete) reasons.add('CATCHING_UP');
   // A witness or a standby needs no clock to be healthy.
-  const refusal = measures(node) ? measuringRefusal(node, env.clockReading()) : null;
-  for (const found of [refusal, aloneRefusal(parts().authority)])
+  const refusal = isFullMember(node) ? measuringRefusal(node, env.clockReading()) : null;
+  for (const found of [refusal, aloneRefusal(components().authority)])
     if (found !== null) reasons.add(found.reason);
   return [...reasons].sort();
 }
 
 /** What was found and what to do, for each impairment that has such a sentence. */
-export function impairmentDetailsOf({ condition, parts }: Foundation): readonly string[] {
-  const alone = aloneRefusal(parts().authority);
+export function impairmentDetailsOf({ condition, components }: NodeContext): readonly string[] {
+  const alone = aloneRefusal(components().authority);
   return [...condition.details(), ...(alone === null ? [] : [`${alone.reason}: ${alone.detail}`])];
 }
 
 /** Whether this node is a full member, which audits clients and issues certificates. */
-export const measures = ({ options, parts }: Foundation): boolean =>
-  memberOf(parts().authority.membership().current, options.node)?.kind === 'full';
+export const isFullMember = ({ options, components }: NodeContext): boolean =>
+  memberOf(components().authority.membership().current, options.node)?.kind === 'full';
 
 /** Why this node can measure nothing now; null when it can. */
-export function measuringRefusal(node: Foundation, reading: ClockReading): Refusal | null {
-  const { options, condition, leapWatch, parts } = node;
+export function measuringRefusal(node: NodeContext, reading: ClockReading): Refusal | null {
+  const { options, condition, leapMonitor, components } = node;
   if (condition.unable !== null) return condition.unable;
   if (condition.diverged)
     return { reason: 'LEDGER_DIVERGED', detail: 'this node only stands for inspection' };
-  const { authority, members } = parts();
+  const { authority, members } = components();
   const [notAMember] = members.unready();
   if (notAMember !== undefined) {
     return { reason: notAMember, detail: 'this node is not a member in force; connect to another' };
@@ -54,7 +54,7 @@ export function measuringRefusal(node: Foundation, reading: ClockReading): Refus
       reason: 'SERVICE_SUSPENDED',
       detail: 'the service of this site is interrupted; connect to another',
     };
-  if (leapWatch.differs(authority)) return LEAP_TABLE_NOT_APPROVED;
+  if (leapMonitor.differs(authority)) return LEAP_TABLE_NOT_APPROVED;
   const keyless = keyRefusal(node, member.issuingKey);
   if (keyless !== null) return keyless;
   const { taaStop, audit } = authority.policy();
@@ -67,9 +67,9 @@ export function measuringRefusal(node: Foundation, reading: ClockReading): Refus
   );
 }
 
-function keyRefusal({ env, parts }: Foundation, issuingKey: Uint8Array): Refusal | null {
+function keyRefusal({ env, components }: NodeContext, issuingKey: Uint8Array): Refusal | null {
   const reason = 'NO_ISSUING_KEY';
-  if (parts().authority.isSpent(issuingKey))
+  if (components().authority.isKeyRetired(issuingKey))
     return { reason, detail: 'the key with which this node signs was reported as compromised' };
   return env.signer.issuesWith?.(issuingKey) === false
     ? { reason, detail: 'this node does not have the issuing key that is in force' }

@@ -6,9 +6,9 @@
 import type { Member } from '../../verify/members/membership.js';
 
 /** The largest backlog of committed but unapplied entries with which a node may still take over from a leader. */
-const READY_WITHIN = 1024;
+const MAX_READY_BACKLOG = 1024;
 
-export interface Condition {
+export interface ReadinessFacts {
   /** The node's kind in the membership in force; undefined while it waits to become a member. */
   readonly kind: Member['kind'] | undefined;
   readonly ledgerComplete: boolean;
@@ -21,8 +21,8 @@ export interface Condition {
   readonly clockServes: boolean;
 }
 
-export function isReady(node: Condition): boolean {
-  if (!node.ledgerComplete || node.diverged || node.backlog > READY_WITHIN) return false;
+export function isReady(node: ReadinessFacts): boolean {
+  if (!node.ledgerComplete || node.diverged || node.backlog > MAX_READY_BACKLOG) return false;
   // A complete ledger is not yet a verified one: a new node whose memory flips bits would be a voter that never cosigns.
   if (node.kind === undefined) return node.publishedSize > 0;
   // A leader whose clock does not serve hands over (../cluster-time/clock-handover.ts); its priority must not bring leadership back.

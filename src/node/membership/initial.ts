@@ -10,7 +10,7 @@ import { decodeMembership, type Membership } from '../../raft/membership.js';
 import { logIndex, nodeId } from '../../raft/types.js';
 import type { Genesis } from '../../verify/genesis.js';
 
-export function bornMembership(genesis: Genesis): Membership {
+export function initialMembership(genesis: Genesis): Membership {
   return {
     voters: genesis.members.map(({ id, site, kind }) => ({
       id: nodeId(id),
@@ -32,5 +32,5 @@ export const knownMembership = (
 ): KnownMembership => ({
   asOf: logIndex(appliedIndex),
   index: logIndex(configuration?.index ?? 0),
-  membership: configuration === null ? bornMembership(genesis) : decodeMembership(configuration.payload),
+  membership: configuration === null ? initialMembership(genesis) : decodeMembership(configuration.payload),
 });

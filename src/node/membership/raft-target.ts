@@ -41,7 +41,9 @@ export function nextRaftStep(
     return { kind: 'change', target: { voters, learners: now.learners } };
   }
   // Consensus accepts a name with another data directory only once the former participant is out.
-  const emptied = now.learners.find((learner) => learner.kind === 'staging' && isElsewhere(learner, seen));
+  const emptied = now.learners.find(
+    (learner) => learner.kind === 'staging' && hasOtherDirectory(learner, seen),
+  );
   if (emptied !== undefined) {
     const learners = now.learners.filter((learner) => learner !== emptied);
     return { kind: 'change', target: { voters: now.voters, learners } };
@@ -64,7 +66,7 @@ export function nextRaftStep(
   return isSame(now, target) ? { kind: 'none' } : { kind: 'change', target };
 }
 
-function isElsewhere({ id, incarnation }: Learner, seen: (node: string) => Uint8Array | null): boolean {
+function hasOtherDirectory({ id, incarnation }: Learner, seen: (node: string) => Uint8Array | null): boolean {
   const shown = seen(id);
   return shown !== null && incarnation !== incarnationOf(shown);
 }
@@ -74,7 +76,7 @@ function isElsewhere({ id, incarnation }: Learner, seen: (node: string) => Uint8
  * a replacement that had been withdrawn, and that was then ordered again. No change would follow,
  * so no entry would bring the order into force; the leader proposes the same membership once more.
  */
-export const isThereAlready = (now: Membership, step: RaftStep): boolean =>
+export const isTargetReached = (now: Membership, step: RaftStep): boolean =>
   step.kind === 'none' && now.outgoing === null && now.learners.every(({ kind }) => kind === 'standby');
 
 /** A witness leads only to hand over, so it has no priority at any site. */

@@ -12,21 +12,21 @@ import { NS_PER_S, type MonoNs } from '../../time/types.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { isVoter, memberOf, type Member } from '../../verify/members/membership.js';
-import type { Notifier } from '../environment.js';
+import type { Logger } from '../environment.js';
 import type { PeerNetwork } from '../peer-network.js';
 import { historyOf, laterMembers, readHistory, settledPart, type LaterMembers } from './member-history.js';
-import { isThereAlready, nextRaftStep } from './raft-target.js';
-import type { Testimony } from '../proposing/node-commands.js';
+import { isTargetReached, nextRaftStep } from './raft-target.js';
+import type { NodeCommands } from '../proposing/node-commands.js';
 
 /** A condition that lasts is reported again after this long. */
-const TELL_AGAIN = 60n * NS_PER_S;
+const REPORT_INTERVAL = 60n * NS_PER_S;
 /** A refused or lost change is tried again after this long. */
 const RETRY = NS_PER_S;
 /**
  * A removed node keeps running this long: the checkpoint that attests its removal may need its cosignature, and the others may still have
  * to hear from it that they may stop.
  */
-const FAREWELL = 3n * NS_PER_S;
+const REMOVAL_GRACE = 3n * NS_PER_S;
 
 /** The data directory is empty, and the cluster knows this member with another one. */
 export class MemberEmptiedError extends Error {
@@ -40,7 +40,7 @@ export interface MembersOptions {
   readonly verifier: SignatureVerifier;
   readonly mono: () => MonoNs;
   readonly network: PeerNetwork;
-  readonly notifier: Notifier;
+  readonly notifier: Logger;
   readonly newest: () => { readonly size: number; readonly note: Uint8Array } | null;
   /** Called when this node has been removed from the cluster for good. */
   readonly removed: (detail: string) => void;
@@ -54,13 +54,13 @@ export type OrderedMembers = Pick<
   'membership' | 'checkpointPolicy' | 'membershipSteps' | 'isKeyRetired'
 >;
 export type Participants = Pick<Raft, 'status' | 'membership' | 'changeMembership'>;
-export type Attesting = Pick<Testimony, 'membershipAttested'>;
+export type Attesting = Pick<NodeCommands, 'membershipAttested'>;
 
-export class MembersKeeper {
+export class MembershipReconciler {
   readonly #options: MembersOptions;
   readonly #authority: OrderedMembers;
   readonly #raft: Participants;
-  readonly #testimony: Attesting;
+  readonly #nodeCommands: Attesting;
   /** Peers that refused this node as a removed one. */
   readonly #saidRemoved = new Set<string>();
   #isChanging = false;
@@ -70,22 +70,27 @@ export class MembersKeeper {
   /** Members that this node's own log does not name yet. Each has proven its membership. */
   readonly #strangers = new Map<string, Member>();
   /** The names from `#withdrawn` that the network was last given. */
-  #toldWithdrawn = '';
+  #announcedWithdrawn = '';
   #removedAt: MonoNs | null = null;
-  #over = false;
+  #stopped = false;
   #awaited: string | null = null;
-  #toldStranger: MonoNs | null = null;
+  #notMemberReportedAt: MonoNs | null = null;
 
-  constructor(options: MembersOptions, authority: OrderedMembers, raft: Participants, testimony: Attesting) {
+  constructor(
+    options: MembersOptions,
+    authority: OrderedMembers,
+    raft: Participants,
+    nodeCommands: Attesting,
+  ) {
     this.#options = options;
     this.#authority = authority;
     this.#raft = raft;
-    this.#testimony = testimony;
+    this.#nodeCommands = nodeCommands;
   }
 
   start(): void {
-    this.#options.network.onRefused((peer, reason) => this.#refused(peer, reason));
-    this.#options.network.onHistory((from, history) => this.#shown(from, history));
+    this.#options.network.onRefused((peer, reason) => this.#onRefused(peer, reason));
+    this.#options.network.onHistory((from, history) => this.#onHistory(from, history));
     this.changed();
   }
 
@@ -121,21 +126,21 @@ export class MembersKeeper {
    * state may be old, so the peers named in its configuration file count as known, too.
    */
   introduce(): void {
-    this.#tell(false);
+    this.#updateDirectory(false);
   }
 
   /** Called when the membership in the applied state has changed. */
   changed(): void {
-    this.#tell(true);
+    this.#updateDirectory(true);
     const { former } = this.#authority.membership().current;
     if (former.some(({ id }) => id === this.#options.node)) this.#removedAt ??= this.#options.mono();
   }
 
-  #tell(isCurrent: boolean): void {
+  #updateDirectory(isCurrent: boolean): void {
     const view = this.#authority.membership();
     const { node, network } = this.#options;
     const known = this.#known();
-    this.#toldWithdrawn = namesOf(this.#withdrawn());
+    this.#announcedWithdrawn = namesOf(this.#withdrawn());
     const votes = (name: string): boolean => {
       const member = memberOf(view.current, name);
       return member !== undefined && isVoter(member);
@@ -153,7 +158,7 @@ export class MembersKeeper {
       votes: votes(node),
       former: view.current.former.map(({ id }) => id),
       complete: isCurrent && known.some(({ id }) => id === node),
-      isLost: (tlsKey) => this.#authority.isSpent(tlsKey),
+      isLost: (tlsKey) => this.#authority.isKeyRetired(tlsKey),
       history: historyOf(this.#authority.membershipSteps(Infinity)),
     });
   }
@@ -184,10 +189,10 @@ export class MembersKeeper {
 
   /** Called at every tick and after every applied entry. */
   advance(): void {
-    if (this.#over) return;
+    if (this.#stopped) return;
     this.#leave();
-    if (namesOf(this.#withdrawn()) !== this.#toldWithdrawn) this.#tell(true);
-    if (this.#strangers.size > 0 && this.#isLed()) {
+    if (namesOf(this.#withdrawn()) !== this.#announcedWithdrawn) this.#updateDirectory(true);
+    if (this.#strangers.size > 0 && this.#hasKnownLeader()) {
       this.#strangers.clear();
       this.changed();
     }
@@ -210,7 +215,7 @@ export class MembersKeeper {
     const { membership } = this.#raft.membership();
     const step = nextRaftStep(membership, target, preferredSite, (node) => network.incarnationOf(node));
     this.#awaited = step.kind === 'await' ? step.node : null;
-    const same = pending && isThereAlready(membership, step) ? membership : null;
+    const same = pending && isTargetReached(membership, step) ? membership : null;
     const next = step.kind === 'change' ? step.target : same;
     if (next === null) return;
     this.#isChanging = true;
@@ -218,12 +223,12 @@ export class MembersKeeper {
       this.#isChanging = false;
       if (result.status === 'applied') this.#problem = null;
       else this.#notBefore = mono() + RETRY;
-      if (result.status === 'refused') this.#tellProblem(result);
+      if (result.status === 'refused') this.#reportProblem(result);
     });
   }
 
   /** Logs a lasting refusal only once, although the change is retried continually. */
-  #tellProblem({ reason, problem }: Extract<ChangeResult, { status: 'refused' }>): void {
+  #reportProblem({ reason, problem }: Extract<ChangeResult, { status: 'refused' }>): void {
     const isLasting = reason === 'illegal' || reason === 'noQuorum';
     if (!isLasting || problem === this.#problem) return;
     this.#problem = problem;
@@ -241,7 +246,7 @@ export class MembersKeeper {
     if (attested || this.#isAttesting || newest === null || !this.#states(newest.size, current.version))
       return;
     this.#isAttesting = true;
-    this.#testimony.membershipAttested(current.version, newest.note, () => {
+    this.#nodeCommands.membershipAttested(current.version, newest.note, () => {
       this.#isAttesting = false;
     });
   }
@@ -252,14 +257,14 @@ export class MembersKeeper {
   }
 
   #leave(): void {
-    if (this.#removedAt === null || this.#options.mono() - this.#removedAt < FAREWELL) return;
-    this.#over = true;
+    if (this.#removedAt === null || this.#options.mono() - this.#removedAt < REMOVAL_GRACE) return;
+    this.#stopped = true;
     const { node } = this.#options;
-    this.#options.removed(goodbye(node, null));
+    this.#options.removed(removalMessage(node, null));
   }
 
   /** Whether there is a leader that this node's log names. If so, the log will bring the members that joined meanwhile. */
-  #isLed(): boolean {
+  #hasKnownLeader(): boolean {
     const { leader } = this.#raft.status();
     return leader !== null && knownMembers(this.#authority.membership()).some(({ id }) => id === leader);
   }
@@ -268,8 +273,8 @@ export class MembersKeeper {
    * Handles a peer's membership history. If the peer joined while this node was down, this node begins to listen to it, as consensus
    * requires (thesis 4.1); but only while it hears no leader, since otherwise it does not need unknown peers.
    */
-  #shown(from: string, history: Uint8Array): void {
-    if (this.#over) return;
+  #onHistory(from: string, history: Uint8Array): void {
+    if (this.#stopped) return;
     const { genesis, verifier } = this.#options;
     const known = this.#authority.membershipSteps(Infinity);
     const steps = readHistory(history);
@@ -278,7 +283,7 @@ export class MembersKeeper {
       this.#endAtOnce(settled);
       return;
     }
-    if (this.#isLed() || this.#known().some(({ id }) => id === from)) return;
+    if (this.#hasKnownLeader() || this.#known().some(({ id }) => id === from)) return;
     const later = laterMembers(steps, known, genesis, verifier);
     const stranger = later?.continues === true ? memberOf(later.membership, from) : undefined;
     if (stranger === undefined) return;
@@ -295,23 +300,23 @@ export class MembersKeeper {
   /** Stops without the grace period: after a recovery, this node may belong to an old majority that could carry on regardless. */
   #endAtOnce(later: LaterMembers): void {
     this.#removedAt ??= this.#options.mono();
-    this.#over = true;
-    this.#options.removed(goodbye(this.#options.node, later));
+    this.#stopped = true;
+    this.#options.removed(removalMessage(this.#options.node, later));
   }
 
   /**
    * Handles a peer's refusal. One stolen node must not stop another, so two peers (or all that there are) must report the removal. A node
    * with an empty log loses nothing by stopping, and may know no second peer.
    */
-  #refused(peer: string, reason: string): void {
+  #onRefused(peer: string, reason: string): void {
     const { node, mono } = this.#options;
     const isEmpty = this.#raft.status().lastIndex === 0;
     const others = this.#authority.membership().current.members.filter(({ id }) => id !== node).length;
     if (reason === 'NODE_REMOVED') {
       this.#saidRemoved.add(peer);
       if (isEmpty || this.#saidRemoved.size >= Math.min(2, others)) this.#removedAt ??= mono();
-    } else if (reason === 'DIRECTORY_UNKNOWN' && isEmpty && !this.#over) {
-      this.#over = true;
+    } else if (reason === 'DIRECTORY_UNKNOWN' && isEmpty && !this.#stopped) {
+      this.#stopped = true;
       this.#options.emptied(
         `the cluster knows ${node} with another data directory than this one, which is empty: a member that lost its disk cannot come back under its name; put the old directory back, or replace the member (taactl node replace)`,
       );
@@ -319,8 +324,8 @@ export class MembersKeeper {
       // A peer that is only joining does not know everybody yet: its
       // refusal matters only to a node that is not a member in force.
       const now = mono();
-      if (this.#toldStranger !== null && now - this.#toldStranger < TELL_AGAIN) return;
-      this.#toldStranger = now;
+      if (this.#notMemberReportedAt !== null && now - this.#notMemberReportedAt < REPORT_INTERVAL) return;
+      this.#notMemberReportedAt = now;
       this.#options.notifier.notify({
         severity: 'warning',
         code: 'NOT_A_MEMBER',
@@ -338,7 +343,7 @@ export function knownMembers({ current, target }: MembershipView): readonly Memb
   return [...current.members, ...target.members.filter(({ id }) => !names.has(id))];
 }
 
-function goodbye(node: string, later: LaterMembers | null): string {
+function removalMessage(node: string, later: LaterMembers | null): string {
   const recovery = later?.recovery ?? null;
   return recovery === null
     ? `${node} is not a member of the cluster any more; its data directory may be archived`

@@ -8,17 +8,17 @@
 
 import type { Authority } from '../../authority/api.js';
 import { encodeCommand } from '../../authority/commands/commands.js';
-import { applicable } from '../../raft/configuration.js';
+import { toApplicableEntry } from '../../raft/configuration.js';
 import { decodeMembership, encodeMembership, MAX_RETIRED, type Membership } from '../../raft/membership.js';
 import { logIndex, nodeId, term, type Entry, type HardState, type Incarnation } from '../../raft/types.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import type { TaiNs } from '../../time/types.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { followMembership, membershipTrust } from '../../verify/members/membership-chain.js';
-import { bornMembership } from './initial.js';
+import { initialMembership } from './initial.js';
 
 /** The end of the survivor's log, and the state after applying all of it. */
-export interface LogAtRest {
+export interface SurvivorLog {
   readonly authority: Authority;
   /** The number of leaves after applying the whole log. */
   readonly size: number;
@@ -45,7 +45,7 @@ export type RecoveryEntries =
  * Tries the recovery on the survivor's own state first: what apply refuses is never written.
  */
 export function recoveryEntries(
-  rest: LogAtRest,
+  rest: SurvivorLog,
   file: Uint8Array,
   self: { readonly node: string; readonly incarnation: Incarnation },
   genesis: Genesis,
@@ -61,7 +61,8 @@ export function recoveryEntries(
     payload,
   });
   const { configuration } = rest.authority.membership();
-  const before = configuration === null ? bornMembership(genesis) : decodeMembership(configuration.payload);
+  const before =
+    configuration === null ? initialMembership(genesis) : decodeMembership(configuration.payload);
   const record = entry(
     rest.lastIndex + 1,
     'command',
@@ -74,11 +75,11 @@ export function recoveryEntries(
   const alone = entry(
     rest.lastIndex + 2,
     'config',
-    encodeMembership(aloneAfter(before, self, siteOf(rest, self.node))),
+    encodeMembership(survivorMembership(before, self, siteOf(rest, self.node))),
   );
   const { authority } = rest;
   let size = rest.size;
-  for (const given of [applicable(record), applicable(alone)]) {
+  for (const given of [toApplicableEntry(record), toApplicableEntry(alone)]) {
     if (given === null) continue;
     const { leaves, events } = authority.apply(given, size);
     const refused = events.find((event) => event.kind === 'refused');
@@ -100,10 +101,10 @@ export function recoveryEntries(
   return { ok: true, hardState, entries: [record, alone] };
 }
 
-const siteOf = ({ authority }: LogAtRest, node: string): string => authority.member(node)?.site ?? '';
+const siteOf = ({ authority }: SurvivorLog, node: string): string => authority.member(node)?.site ?? '';
 
 /** The membership with the survivor as the only voter. All other participants are retired, so they cannot come back. */
-function aloneAfter(
+function survivorMembership(
   before: Membership,
   { node, incarnation }: { readonly node: string; readonly incarnation: Incarnation },
   site: string,

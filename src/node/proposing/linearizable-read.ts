@@ -8,7 +8,7 @@ import { durNs, NS_PER_MS, type DurNs, type MonoNs, type Timers } from '../../ti
 import { RETRY_MAX } from './proposals.js';
 
 /** A little less than callers usually wait (5 s), so that they receive the reason. */
-export const READ_PATIENCE = durNs(4_500n * NS_PER_MS);
+export const READ_TIMEOUT = durNs(4_500n * NS_PER_MS);
 const RETRY_MIN = durNs(20n * NS_PER_MS);
 
 export interface ReadingNode {
@@ -24,10 +24,10 @@ export interface ReadingNode {
  */
 export function readWhenCurrent(
   { raft, timers, mono }: ReadingNode,
-  patience: DurNs,
+  timeout: DurNs,
   done: (status: ReadResult['status']) => void,
 ): void {
-  const deadline = mono() + patience;
+  const deadline = mono() + timeout;
   let wait = RETRY_MIN;
   const ask = (): void => {
     const consensus = raft();

@@ -6,39 +6,39 @@
 
 import type {
   BackupMade,
-  ClockWitness,
+  ReportedClockReading,
   NoticeSent,
-  ReportFound,
-  Testimony as Statement,
+  DerivedReportSummary,
+  NodeCommand as Statement,
 } from '../../authority/commands/node-commands.js';
 import type { ComparisonEvent, EventTime, LeapEvent } from '../../clock/core/events.js';
 import { halfWidthOf } from '../../clock/core/reading.js';
-import { encodeCommand, mayStandTogether } from '../../authority/commands/commands.js';
+import { encodeCommand, isBatchable } from '../../authority/commands/commands.js';
 import type { MeasurementFacts } from '../../authority/model.js';
 import type { NodeReport } from '../../authority/members/node-report.js';
-import { needsSeal } from '../../authority/commands/seal.js';
+import { needsNodeSignature } from '../../authority/commands/node-signature.js';
 import type { SignedCommandSubmission } from '../node-api.js';
 import type { ClockReading, DurNs } from '../../time/types.js';
 import type { SignedNotice } from '../../verify/device-statements.js';
 import { durNs, NS_PER_S } from '../../time/types.js';
-import type { ClockChange } from '../cluster-time/clock-watch.js';
+import type { ClockChange } from '../cluster-time/clock-monitor.js';
 import type { CommandResult, Proposals } from './proposals.js';
 import type { Denial } from '../sessions/denials.js';
-import { recordable } from '../cluster-time/last-known.js';
+import { clampToRecordable } from '../cluster-time/last-known.js';
 import type { OwnMeasurements } from '../sessions/own-measurements.js';
-import type { Said, SealedProposals } from './sealed-proposals.js';
+import type { UnsignedCommand, SignedProposals } from './signed-proposals.js';
 import type { Spool } from './spool.js';
 
 /** The timeout of a command that a caller waits for. */
-const PATIENCE: DurNs = durNs(5n * NS_PER_S);
+const COMMAND_TIMEOUT: DurNs = durNs(5n * NS_PER_S);
 /** The timeout of a record that nobody waits for, and that must survive a change of leader. */
-const PERSISTENCE: DurNs = durNs(60n * NS_PER_S);
+const RECORD_TIMEOUT: DurNs = durNs(60n * NS_PER_S);
 
-function witnessOf(reading: ClockReading): ClockWitness {
+function witnessOf(reading: ClockReading): ReportedClockReading {
   const { best, epoch, samples, rhoPpb, taiMinusUtc, leap, unmonitored, peers } = reading;
   // A clock that has just been disrupted has the widest possible bound, which a record cannot hold.
-  const earliest = recordable(reading.earliest);
-  const latest = recordable(reading.latest);
+  const earliest = clampToRecordable(reading.earliest);
+  const latest = clampToRecordable(reading.latest);
   return { earliest, best, latest, epoch, samples, rhoPpb, taiMinusUtc, leap, unmonitored, peers };
 }
 
@@ -52,19 +52,19 @@ export type Comparison = Omit<ComparisonEvent, 'kind' | 'taiMinusUtc' | keyof Ev
 const codesSince6: readonly string[] = ['sourceRefused', 'sourceUsable', 'hostClockWrong', 'hostLeapSmeared'];
 
 type Done = (result: CommandResult) => void;
-const nobody: Done = () => undefined;
+const ignoreResult: Done = () => undefined;
 
 /** The two routes into the log: as it is, or signed by this node. */
-interface Ways {
+interface Proposers {
   readonly proposals: Pick<Proposals, 'submit'>;
-  readonly sealed: Pick<SealedProposals, 'submit' | 'submitWithOthers'>;
+  readonly signedProposals: Pick<SignedProposals, 'submit' | 'submitBatched'>;
 }
 
-export class Testimony {
+export class NodeCommands {
   readonly #node: string;
   readonly #run: Uint8Array;
   readonly #random: (length: number) => Uint8Array;
-  readonly #ways: Ways;
+  readonly #proposers: Proposers;
   readonly #spool: Spool;
   readonly #version: () => number;
   readonly #measured: OwnMeasurements;
@@ -74,7 +74,7 @@ export class Testimony {
     node: string,
     run: Uint8Array,
     random: (length: number) => Uint8Array,
-    ways: Ways,
+    proposers: Proposers,
     spool: Spool,
     version: () => number,
     measured: OwnMeasurements,
@@ -82,7 +82,7 @@ export class Testimony {
     this.#node = node;
     this.#run = run;
     this.#random = random;
-    this.#ways = ways;
+    this.#proposers = proposers;
     this.#spool = spool;
     this.#version = version;
     this.#measured = measured;
@@ -90,7 +90,7 @@ export class Testimony {
 
   measure(facts: MeasurementFacts, done: Done): void {
     this.#measured.add(facts);
-    this.#propose({ kind: 'measure', facts }, PATIENCE, (result) => {
+    this.#propose({ kind: 'measure', facts }, COMMAND_TIMEOUT, (result) => {
       // A refused measurement never becomes an audit, and a client can cause ten refusals a second.
       if (result.status === 'refused') this.#measured.ended(facts);
       done(result);
@@ -100,38 +100,42 @@ export class Testimony {
   confirm(device: string, sequence: number, clock: ClockReading, done: Done): void {
     const { epoch, samples, peerRounds } = clock;
     const run = this.#run;
-    this.#propose({ kind: 'confirm', device, sequence, run, epoch, samples, peerRounds }, PATIENCE, done);
+    this.#propose(
+      { kind: 'confirm', device, sequence, run, epoch, samples, peerRounds },
+      COMMAND_TIMEOUT,
+      done,
+    );
   }
 
   /** Proposes both in one entry (from version 6 on), so that nothing can come between a confirmation and its certificate. */
   confirmAndIssue(device: string, sequence: number, clock: ClockReading, der: Uint8Array, done: Done): void {
     const { epoch, samples, peerRounds } = clock;
-    this.#ways.sealed.submitWithOthers([
+    this.#proposers.signedProposals.submitBatched([
       // No callback is needed: if the confirmation is refused, so is the certificate.
-      this.#said(
+      this.#encode(
         { kind: 'confirm', device, sequence, run: this.#run, epoch, samples, peerRounds },
-        PATIENCE,
-        nobody,
+        COMMAND_TIMEOUT,
+        ignoreResult,
       ),
-      this.#said({ kind: 'issue', device, sequence, der }, PATIENCE, done),
+      this.#encode({ kind: 'issue', device, sequence, der }, COMMAND_TIMEOUT, done),
     ]);
   }
 
   issue(device: string, sequence: number, der: Uint8Array, done: Done): void {
-    this.#propose({ kind: 'issue', device, sequence, der }, PATIENCE, done);
+    this.#propose({ kind: 'issue', device, sequence, der }, COMMAND_TIMEOUT, done);
   }
 
   voidAudit(device: string, sequence: number, reason: string, done: Done): void {
-    this.#propose({ kind: 'void', device, sequence, reason }, PATIENCE, done);
+    this.#propose({ kind: 'void', device, sequence, reason }, COMMAND_TIMEOUT, done);
   }
 
   /** @param address the client's remote address and port */
   sessionOpen(device: string, session: Uint8Array, software: string, address: string, done: Done): void {
-    this.#propose({ kind: 'sessionOpen', device, session, software, address }, PATIENCE, done);
+    this.#propose({ kind: 'sessionOpen', device, session, software, address }, COMMAND_TIMEOUT, done);
   }
 
   sessionClose(device: string, session: Uint8Array, reason: string): void {
-    this.#propose({ kind: 'sessionClose', device, session, reason }, PATIENCE, nobody);
+    this.#propose({ kind: 'sessionClose', device, session, reason }, COMMAND_TIMEOUT, ignoreResult);
   }
 
   stopAcknowledged(
@@ -141,25 +145,32 @@ export class Testimony {
     signature: Uint8Array,
     done: Done,
   ): void {
-    this.#propose({ kind: 'stopAcknowledged', device, order, statement, signature }, PERSISTENCE, done);
+    this.#propose({ kind: 'stopAcknowledged', device, order, statement, signature }, RECORD_TIMEOUT, done);
   }
 
   noticesSent(results: readonly NoticeSent[], done: Done): void {
-    this.#propose({ kind: 'noticesSent', results }, PERSISTENCE, done);
+    this.#propose({ kind: 'noticesSent', results }, RECORD_TIMEOUT, done);
   }
 
   noticeAcknowledged(device: string, { notice, statement, signature }: SignedNotice, done: Done): void {
-    this.#propose({ kind: 'noticeAcknowledged', device, notice, statement, signature }, PATIENCE, done);
+    this.#propose(
+      { kind: 'noticeAcknowledged', device, notice, statement, signature },
+      COMMAND_TIMEOUT,
+      done,
+    );
   }
 
   /** Proposes the report that this node derived from its log for a month that has none yet. */
-  report(found: ReportFound, done: Done): void {
-    this.#propose({ kind: 'report', ...found }, PERSISTENCE, done);
+  report(found: DerivedReportSummary, done: Done): void {
+    this.#propose({ kind: 'report', ...found }, RECORD_TIMEOUT, done);
   }
 
   /** Proposes what this node derived for a report that another node made. */
-  reportDerived(found: Pick<ReportFound, 'subscriber' | 'month' | 'number' | 'hash'>, done: Done): void {
-    this.#propose({ kind: 'reportDerived', ...found }, PERSISTENCE, done);
+  reportDerived(
+    found: Pick<DerivedReportSummary, 'subscriber' | 'month' | 'number' | 'hash'>,
+    done: Done,
+  ): void {
+    this.#propose({ kind: 'reportDerived', ...found }, RECORD_TIMEOUT, done);
   }
 
   clockTransition({ from, to, epoch, reason, detail }: ClockChange, reading: ClockReading): void {
@@ -186,8 +197,8 @@ export class Testimony {
         sample,
         halfWidth: isKnown ? durNs(halfWidthOf(reading)) : undefined,
       },
-      PERSISTENCE,
-      nobody,
+      RECORD_TIMEOUT,
+      ignoreResult,
     );
   }
 
@@ -207,8 +218,8 @@ export class Testimony {
         daysLeft,
         clock: witnessOf(reading),
       },
-      PERSISTENCE,
-      nobody,
+      RECORD_TIMEOUT,
+      ignoreResult,
     );
   }
 
@@ -220,7 +231,11 @@ export class Testimony {
   /** Needs state machine version 6. */
   logRead({ identity, address }: Omit<Denial, 'reason'>, count: number): void {
     if (this.#version() < 6) return;
-    this.#propose({ kind: 'logRead', identity: identity.slice(0, 400), count, address }, PERSISTENCE, nobody);
+    this.#propose(
+      { kind: 'logRead', identity: identity.slice(0, 400), count, address },
+      RECORD_TIMEOUT,
+      ignoreResult,
+    );
   }
 
   accessDenied({ identity, reason, address }: Denial, count: number): void {
@@ -230,7 +245,7 @@ export class Testimony {
   /** @param lastEnd how the process before this one ended, if it is known */
   nodeStarted(version: string, supports: number, lastEnd: string | null, done: Done): void {
     const ended = lastEnd?.slice(0, 1000);
-    this.#propose({ kind: 'nodeStarted', run: this.#run, version, supports, ended }, PERSISTENCE, done);
+    this.#propose({ kind: 'nodeStarted', run: this.#run, version, supports, ended }, RECORD_TIMEOUT, done);
   }
 
   nodeStopping(done: Done): void {
@@ -239,17 +254,17 @@ export class Testimony {
 
   /** Needs state machine version 6. */
   nodeReport(report: NodeReport, done: Done): void {
-    this.#propose({ kind: 'nodeReport', report }, PERSISTENCE, done);
+    this.#propose({ kind: 'nodeReport', report }, RECORD_TIMEOUT, done);
   }
 
   /** Needs state machine version 6. */
   backupMade(made: BackupMade, done: Done): void {
-    this.#propose({ kind: 'backupMade', ...made }, PATIENCE, done);
+    this.#propose({ kind: 'backupMade', ...made }, COMMAND_TIMEOUT, done);
   }
 
   /** @param key SHA-256 of its DER SubjectPublicKeyInfo */
   keyDestroyed(key: Uint8Array, done: Done): void {
-    this.#propose({ kind: 'keyDestroyed', key }, PATIENCE, done);
+    this.#propose({ kind: 'keyDestroyed', key }, COMMAND_TIMEOUT, done);
   }
 
   diverged(detail: string): void {
@@ -261,26 +276,26 @@ export class Testimony {
   }
 
   membershipAttested(version: number, note: Uint8Array, done: Done): void {
-    this.#propose({ kind: 'membershipAttested', version, note }, PATIENCE, done);
+    this.#propose({ kind: 'membershipAttested', version, note }, COMMAND_TIMEOUT, done);
   }
 
   /** Ends the tree at a boundary; makes no record. */
   checkpoint(): void {
-    this.#propose({ kind: 'checkpoint' }, durNs(NS_PER_S), nobody);
+    this.#propose({ kind: 'checkpoint' }, durNs(NS_PER_S), ignoreResult);
   }
 
   /** Makes the digest of the replicated state a record, so that a snapshot of it can be proven. */
   stateDigest(): void {
-    this.#propose({ kind: 'stateDigest' }, PATIENCE, nobody);
+    this.#propose({ kind: 'stateDigest' }, COMMAND_TIMEOUT, ignoreResult);
   }
 
   /** Needs state machine version 7. The caller goes on with the last root if this takes too long. */
   doubtRoot(done: Done): void {
-    this.#propose({ kind: 'doubtRoot' }, PATIENCE, done);
+    this.#propose({ kind: 'doubtRoot' }, COMMAND_TIMEOUT, done);
   }
 
   labAppend(items: readonly Uint8Array[], done: Done): void {
-    this.#propose({ kind: 'labAppend', items }, PATIENCE, done);
+    this.#propose({ kind: 'labAppend', items }, COMMAND_TIMEOUT, done);
   }
 
   /** Proposes a person's signed command. The person vouches for its content, and not this node. */
@@ -296,19 +311,20 @@ export class Testimony {
       body,
       bodySalt,
     });
-    this.#ways.proposals.submit(nonce, payload, PATIENCE, done);
+    this.#proposers.proposals.submit(nonce, payload, COMMAND_TIMEOUT, done);
   }
 
-  #propose(statement: Statement, patience: DurNs, done: Done): void {
-    const said = this.#said(statement, patience, done);
-    const { nonce, payload } = said;
-    if (mayStandTogether(statement.kind)) this.#ways.sealed.submitWithOthers([said]);
-    else if (needsSeal(statement.kind)) this.#ways.sealed.submit(nonce, payload, patience, done);
-    else this.#ways.proposals.submit(nonce, payload, patience, done);
+  #propose(statement: Statement, timeout: DurNs, done: Done): void {
+    const encoded = this.#encode(statement, timeout, done);
+    const { nonce, payload } = encoded;
+    if (isBatchable(statement.kind)) this.#proposers.signedProposals.submitBatched([encoded]);
+    else if (needsNodeSignature(statement.kind))
+      this.#proposers.signedProposals.submit(nonce, payload, timeout, done);
+    else this.#proposers.proposals.submit(nonce, payload, timeout, done);
   }
 
-  #said(statement: Statement, patience: DurNs, done: Done): Said {
+  #encode(statement: Statement, timeout: DurNs, done: Done): UnsignedCommand {
     const nonce = this.#random(16);
-    return { nonce, payload: encodeCommand(this.#node, nonce, statement), patience, done };
+    return { nonce, payload: encodeCommand(this.#node, nonce, statement), timeout, done };
   }
 }

@@ -5,7 +5,7 @@
  */
 
 import type { AuthorityEvent } from '../../authority/api.js';
-import { openSeal } from '../../authority/commands/seal.js';
+import { decodeSignedCommand } from '../../authority/commands/node-signature.js';
 import type { ProposeResult, Raft } from '../../raft/driver-api.js';
 import type { Entry } from '../../raft/types.js';
 import type { DurNs, MonoNs, Timers } from '../../time/types.js';
@@ -31,9 +31,9 @@ export type CommandResult =
   | { readonly status: 'unknown'; readonly leader: string | null };
 
 /** A command within a payload, and the callback for its result. */
-export interface Awaited {
+export interface AwaitedCommand {
   readonly nonce: Uint8Array;
-  readonly patience: DurNs;
+  readonly timeout: DurNs;
   /** Runs exactly once, after `timeout` at the latest. */
   readonly done: (result: CommandResult) => void;
 }
@@ -43,7 +43,10 @@ interface Waiting {
   readonly payload: Uint8Array;
   readonly begun: MonoNs;
   /** By nonce: the commands in it that have no answer yet. */
-  readonly awaited: Map<string, { readonly done: Awaited['done']; readonly cancelDeadline: () => void }>;
+  readonly awaited: Map<
+    string,
+    { readonly done: AwaitedCommand['done']; readonly cancelDeadline: () => void }
+  >;
   wait: DurNs;
   leader: string | null;
   /** Raft's last answer; null while a proposal is outstanding. */
@@ -92,14 +95,14 @@ export class Proposals {
   submit(
     nonce: Uint8Array,
     payload: Uint8Array,
-    patience: DurNs,
+    timeout: DurNs,
     done: (result: CommandResult) => void,
   ): void {
-    this.submitTogether(payload, [{ nonce, patience, done }]);
+    this.submitBatch(payload, [{ nonce, timeout, done }]);
   }
 
   /** Submits a payload with several commands, each of which gets its own result. */
-  submitTogether(payload: Uint8Array, commands: readonly Awaited[]): void {
+  submitBatch(payload: Uint8Array, commands: readonly AwaitedCommand[]): void {
     if (this.#waitingBytes + payload.length > MAX_WAITING_BYTES) {
       for (const { done } of commands) this.#timers.after(durNs(0n), () => done({ status: 'overloaded' }));
       return;
@@ -114,10 +117,10 @@ export class Proposals {
       mayCommit: false,
       cancelRetry: () => undefined,
     };
-    for (const { nonce, patience, done } of commands) {
+    for (const { nonce, timeout, done } of commands) {
       const key = keyOf(nonce);
       const giveUp = (): void => this.#finish(key, outcomeAtDeadline(waiting));
-      waiting.awaited.set(key, { done, cancelDeadline: this.#timers.after(patience, giveUp) });
+      waiting.awaited.set(key, { done, cancelDeadline: this.#timers.after(timeout, giveUp) });
       this.#waiting.set(key, waiting);
     }
     this.#waitingBytes += payload.length;
@@ -206,7 +209,8 @@ export class Proposals {
  */
 const isAnswer = (kind: 'accepted' | 'refused', payload: Uint8Array, proposed: Uint8Array): boolean =>
   equalBytes(payload, proposed) ||
-  (kind === 'accepted' && equalBytes(openSeal(payload).payload, openSeal(proposed).payload));
+  (kind === 'accepted' &&
+    equalBytes(decodeSignedCommand(payload).payload, decodeSignedCommand(proposed).payload));
 
 function outcomeAtDeadline({ last, mayCommit, leader }: Waiting): CommandResult {
   return last === 'overloaded' && !mayCommit ? { status: 'overloaded' } : { status: 'unknown', leader };

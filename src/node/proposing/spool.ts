@@ -22,10 +22,10 @@ import type { CommandResult } from './proposals.js';
 /** The most records that may wait, not counting stop orders. */
 export const SPOOL_RECORDS = 256;
 /** A record that is not committed within this timeout is written to the spool file. */
-const FIRST_PATIENCE: DurNs = durNs(2n * NS_PER_S);
-const DRAIN_PATIENCE: DurNs = durNs(5n * NS_PER_S);
+const FIRST_TIMEOUT: DurNs = durNs(2n * NS_PER_S);
+const DRAIN_TIMEOUT: DurNs = durNs(5n * NS_PER_S);
 /** A record that is committed this soon after its event is not marked as delayed. */
-const PROMPT: DurNs = durNs(5n * NS_PER_S);
+const DELAYED_AFTER: DurNs = durNs(5n * NS_PER_S);
 /** Kinds of stored items. */
 const TAG_RECORD = 1;
 const TAG_LOST = 2;
@@ -44,7 +44,7 @@ export interface SpoolDeps {
   readonly submit: (
     nonce: Uint8Array,
     payload: Uint8Array,
-    patience: DurNs,
+    timeout: DurNs,
     done: (result: CommandResult) => void,
   ) => void;
   /** Called if the file cannot be read or written. The waiting records are then lost when this process ends. */
@@ -112,7 +112,7 @@ export class Spool {
       keep();
       return;
     }
-    this.#deps.submit(nonce, prompt, FIRST_PATIENCE, (result) => {
+    this.#deps.submit(nonce, prompt, FIRST_TIMEOUT, (result) => {
       if (isDecided(result)) answered?.(result);
       else keep();
     });
@@ -124,9 +124,9 @@ export class Spool {
     if (this.#draining || !this.#loaded || !this.#deps.hasLeader()) return;
     if (next === undefined) return;
     this.#draining = true;
-    const late = this.#deps.mono() - next.since >= PROMPT;
+    const late = this.#deps.mono() - next.since >= DELAYED_AFTER;
     const payload = next.prompt === null || late ? next.delayed : next.prompt;
-    this.#deps.submit(next.nonce, payload, DRAIN_PATIENCE, (result) => {
+    this.#deps.submit(next.nonce, payload, DRAIN_TIMEOUT, (result) => {
       this.#draining = false;
       // A refusal also counts as an answer, because it is recorded.
       if (!isDecided(result)) return;

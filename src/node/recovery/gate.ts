@@ -15,11 +15,11 @@ import { hasOwnCause, type ReportedStops } from './reported-stops.js';
 import { aloneRefusal } from './survivor.js';
 import { recordAs } from '../../authority/records/index.js';
 
-export interface GateParts {
+export interface GateDeps {
   readonly authority: Pick<Authority, 'checkpointPolicy' | 'device' | 'recoveries'>;
   readonly ledger: Pick<Ledger, 'size' | 'leaf'>;
   readonly holds: Pick<Holds, 'isHeld' | 'isCurrent'>;
-  readonly caughtUp: Pick<CaughtUp, 'isSo'>;
+  readonly caughtUp: Pick<CaughtUp, 'isReached'>;
   readonly reported: ReportedStops;
 }
 
@@ -52,10 +52,10 @@ const forEarlierSdk = ({ reason, detail }: Refusal): Refusal => ({
 });
 
 export class RecoveryGate {
-  readonly #parts: GateParts;
+  readonly #deps: GateDeps;
 
-  constructor(parts: GateParts) {
-    this.#parts = parts;
+  constructor(deps: GateDeps) {
+    this.#deps = deps;
   }
 
   /**
@@ -63,7 +63,7 @@ export class RecoveryGate {
    * @param done null admits the device; any stop that it reported is then either replaced by the current one, or released
    */
   judge(device: string, report: StopReport | undefined, done: (barred: Barred | null) => void): void {
-    const { authority, reported, caughtUp } = this.#parts;
+    const { authority, reported, caughtUp } = this.#deps;
     const recovery = authority.recoveries().at(-1);
     if (recovery === undefined) {
       done(null);
@@ -73,7 +73,7 @@ export class RecoveryGate {
     if (obeyed === null) reported.forgetReplaced(device);
     this.#isOnRecord(device, obeyed, (isOnRecord) => {
       // A node that is behind cannot tell a lost stop from a new one.
-      if (isOnRecord === null || (!isOnRecord && !caughtUp.isSo)) {
+      if (isOnRecord === null || (!isOnRecord && !caughtUp.isReached)) {
         done({ refusal: CATCHING_UP, stop: null });
         return;
       }
@@ -92,7 +92,7 @@ export class RecoveryGate {
   }
 
   #refusal(device: string, lost: StopOrderMessage | null): Refusal | null {
-    const { authority, holds } = this.#parts;
+    const { authority, holds } = this.#deps;
     const alone = aloneRefusal(authority);
     if (alone !== null) return alone;
     if (holds.isHeld(device)) return holds.isCurrent ? HELD : CATCHING_UP;
@@ -105,7 +105,7 @@ export class RecoveryGate {
     stop: StopOrderMessage | null,
     done: (isOnRecord: boolean | null) => void,
   ): void {
-    const { ledger, reported } = this.#parts;
+    const { ledger, reported } = this.#deps;
     // The hold of the newest recovery takes the place of an earlier hold.
     if (stop === null || stop.reason === HOLD_REASON || reported.isReplaced(device, stop)) done(true);
     else if (stop.order >= ledger.size) done(false);

@@ -7,7 +7,7 @@ import type { AuthorityEvent } from '../../authority/api.js';
 import type { Stop } from '../../authority/model.js';
 import { HOLD_REASON, isOrderedStop } from '../../authority/recovery/hold.js';
 import type { StopOrderMessage } from '../../wire/messages.js';
-import type { Notifier } from '../environment.js';
+import type { Logger } from '../environment.js';
 
 export interface ReportedStop {
   /** False: the SDK of the device is too old to report stops. */
@@ -23,13 +23,13 @@ const MAX_REASON = 256;
 export const hasOwnCause = (stop: Stop): boolean => isOrderedStop(stop) && stop.reason !== HOLD_REASON;
 
 export class ReportedStops {
-  readonly #notifier: Notifier;
+  readonly #logger: Logger;
   readonly #reports = new Map<string, ReportedStop>();
   /** By device: the number of the lost stop that people have entered again since it was reported. */
   readonly #replaced = new Map<string, number>();
 
-  constructor(notifier: Notifier) {
-    this.#notifier = notifier;
+  constructor(logger: Logger) {
+    this.#logger = logger;
   }
 
   of(device: string): ReportedStop | undefined {
@@ -44,7 +44,7 @@ export class ReportedStops {
     });
     if (lost === null || lost.order === known) return;
     const message = `device ${device} obeys stop order ${lost.order}, whose record was lost; enter it again with taactl recovery review`;
-    this.#notifier.notify({ severity: 'alarm', code: 'STOP_NOT_ON_RECORD', message });
+    this.#logger.notify({ severity: 'alarm', code: 'STOP_NOT_ON_RECORD', message });
   }
 
   /** Whether people have stopped the device again since it reported this stop. The release of their order then ends both. */

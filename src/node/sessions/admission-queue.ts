@@ -17,7 +17,7 @@ import {
   type Timers,
 } from '../../time/types.js';
 
-export interface ArrivalLimits {
+export interface AdmissionLimits {
   /** How many clients are admitted at the same time. */
   readonly places: number;
   /** How long a client waits for a place before it is turned away. */
@@ -27,7 +27,7 @@ export interface ArrivalLimits {
 }
 
 /** Released SDKs leave a node that has not answered Hello within three seconds, handshakes included. */
-export const ARRIVAL_LIMITS: ArrivalLimits = {
+export const ADMISSION_LIMITS: AdmissionLimits = {
   places: 16,
   patience: durNs(2n * NS_PER_S),
   longestPause: durNs(60n * NS_PER_S),
@@ -51,7 +51,7 @@ const FIRST_INTERVAL: DurNs = durNs(60n * NS_PER_MS);
 const LONGEST_INTERVAL: DurNs = durNs(500n * NS_PER_MS);
 const SHORTEST_PAUSE: DurNs = durNs(250n * NS_PER_MS);
 
-export interface ArrivalCounts {
+export interface AdmissionCounts {
   readonly entering: number;
   readonly waiting: number;
   /** Since the process started. */
@@ -64,10 +64,10 @@ interface Waiting {
   cancel: () => void;
 }
 
-export class Arrivals {
+export class AdmissionQueue {
   readonly #timers: Timers;
   readonly #mono: () => MonoNs;
-  readonly #limits: ArrivalLimits;
+  readonly #limits: AdmissionLimits;
   readonly #waiting = new Set<Waiting>();
   #entering = 0;
   #turnedAway = 0;
@@ -75,15 +75,15 @@ export class Arrivals {
   /** When a place last became free while a client was queued. */
   #lastFree: MonoNs | null = null;
   /** The retry time that was given to the last client that was turned away. */
-  #lastTicket: MonoNs = monoNs(0n);
+  #lastRetryAt: MonoNs = monoNs(0n);
 
-  constructor(timers: Timers, mono: () => MonoNs, limits: ArrivalLimits = ARRIVAL_LIMITS) {
+  constructor(timers: Timers, mono: () => MonoNs, limits: AdmissionLimits = ADMISSION_LIMITS) {
     this.#timers = timers;
     this.#mono = mono;
     this.#limits = limits;
   }
 
-  get counts(): ArrivalCounts {
+  get counts(): AdmissionCounts {
     return { entering: this.#entering, waiting: this.#waiting.size, turnedAway: this.#turnedAway };
   }
 
@@ -161,14 +161,14 @@ export class Arrivals {
       this.#lastFree = null;
       return;
     }
-    if (this.#lastFree !== null) this.#learn(durNs(now - this.#lastFree));
+    if (this.#lastFree !== null) this.#updateInterval(durNs(now - this.#lastFree));
     this.#lastFree = now;
     this.#waiting.delete(next);
     next.cancel();
     next.begin();
   }
 
-  #learn(took: DurNs): void {
+  #updateInterval(took: DurNs): void {
     const counted = took > LONGEST_INTERVAL ? LONGEST_INTERVAL : took;
     this.#interval = durNs(this.#interval + (counted - this.#interval) / 16n);
   }
@@ -177,13 +177,13 @@ export class Arrivals {
    * Gives the client a retry time. These are spaced at the rate of admission, so that returning clients do not collide.
    * @param queueTime how long the clients in the queue will take
    */
-  #turnAway(turnedAway: (pause: DurNs) => void, line: DurNs): void {
+  #turnAway(turnedAway: (pause: DurNs) => void, queueTime: DurNs): void {
     this.#turnedAway += 1;
     const now = this.#mono();
-    const afterLine = now + line - this.#interval;
-    const from = this.#lastTicket > afterLine ? this.#lastTicket : afterLine;
+    const afterQueue = now + queueTime - this.#interval;
+    const from = this.#lastRetryAt > afterQueue ? this.#lastRetryAt : afterQueue;
     const pause = clamp(durNs(from + this.#interval - now), SHORTEST_PAUSE, this.#limits.longestPause);
-    this.#lastTicket = monoNs(now + pause);
+    this.#lastRetryAt = monoNs(now + pause);
     turnedAway(pause);
   }
 }

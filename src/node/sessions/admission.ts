@@ -27,9 +27,9 @@ export interface AdmittedCaller {
  * registered key and judged at apply. The people of subscribers must be registered.
  * @param acts the call does more than read and submit signed orders
  */
-export function admission(authority: Authority, caller: AdmittedCaller, acts = false): Refusal | null {
-  if (caller.role === 'subscriber') return subscriberAdmission(authority, caller);
-  if (caller.role !== 'client') return personAdmission(authority, caller, acts);
+export function admissionRefusal(authority: Authority, caller: AdmittedCaller, acts = false): Refusal | null {
+  if (caller.role === 'subscriber') return subscriberRefusal(authority, caller);
+  if (caller.role !== 'client') return personRefusal(authority, caller, acts);
   const device = authority.deviceByIdentity(caller.identity);
   if (device === undefined) {
     return { reason: 'CLIENT_NOT_REGISTERED', detail: `${caller.identity} is not registered` };
@@ -45,19 +45,19 @@ export function admission(authority: Authority, caller: AdmittedCaller, acts = f
 const nameIn = (identity: string): string => identity.slice(identity.lastIndexOf('/') + 1);
 
 /** Without the registered key, a caller cannot learn whether this name exists. */
-function subscriberAdmission(authority: Authority, { identity, spki }: AdmittedCaller): Refusal | null {
+function subscriberRefusal(authority: Authority, { identity, spki }: AdmittedCaller): Refusal | null {
   const person = personNamed(authority.people(), nameIn(identity));
   if (person?.role !== 'subscriber' || !equalBytes(person.spki, spki)) {
     const detail = 'this certificate is not registered for a subscriber; ask the operator of the TAA';
     return { reason: 'CREDENTIAL_NOT_REGISTERED', detail };
   }
   if (person.suspended) return { reason: 'CREDENTIAL_SUSPENDED', detail: `${person.name} is suspended` };
-  return authority.isSpent(spki)
+  return authority.isKeyRetired(spki)
     ? { reason: 'CREDENTIAL_SUSPENDED', detail: 'this key was reported as compromised' }
     : null;
 }
 
-function personAdmission(
+function personRefusal(
   authority: Authority,
   { identity, role, spki }: AdmittedCaller,
   acts: boolean,

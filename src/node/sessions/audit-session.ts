@@ -18,14 +18,14 @@ import {
 import { equalBytes } from '../../base/bytes.js';
 import { isStopSigned } from '../../verify/device-statements.js';
 import type { Refusal, SessionRequest, SessionResponse, StopReport } from '../../wire/messages.js';
-import type { Arrivals } from './admission-queue.js';
+import type { AdmissionQueue } from './admission-queue.js';
 import type { Issuance } from './issuance.js';
 import { ClientMeasurement, type MeasuringNode } from './client-measurement.js';
 import type { Environment } from '../environment.js';
 import type { SessionNotices } from './session-notices.js';
 import type { Observer, SessionCaller } from '../node-api.js';
 import { withoutVerdict, type Outcomes } from './outcomes.js';
-import type { Testimony } from '../proposing/node-commands.js';
+import type { NodeCommands } from '../proposing/node-commands.js';
 import type { CommandResult } from '../proposing/proposals.js';
 import type { RecoveryGate } from '../recovery/gate.js';
 
@@ -41,17 +41,17 @@ const AUDIT_SPACING = durNs(100n * NS_PER_MS);
 const AUDIT_JITTER = durNs(50n * NS_PER_MS);
 
 /** How often, and how many times, a new session is checked until its client counts as admitted. */
-const ENTRANCE_LOOK = durNs(NS_PER_S);
-const ENTRANCE_LOOKS = 5;
+const ADMISSION_CHECK_INTERVAL = durNs(NS_PER_S);
+const ADMISSION_CHECKS = 5;
 
 /** What a session needs of its node. */
 export interface SessionNode extends MeasuringNode {
   readonly env: MeasuringNode['env'] & Pick<Environment, 'mono' | 'requestPeerRounds'>;
   readonly authority: Pick<Authority, 'auditOfRequest' | 'device' | 'member' | 'policy' | 'policyFor'>;
-  readonly testimony: Pick<Testimony, 'measure' | 'sessionOpen' | 'stopAcknowledged'>;
+  readonly nodeCommands: Pick<NodeCommands, 'measure' | 'sessionOpen' | 'stopAcknowledged'>;
   readonly issuance: Pick<Issuance, 'foresee'>;
   readonly outcomes: Pick<Outcomes, 'tell'>;
-  readonly arrivals: Pick<Arrivals, 'enter' | 'dismiss'>;
+  readonly arrivals: Pick<AdmissionQueue, 'enter' | 'dismiss'>;
   readonly recovery: Pick<RecoveryGate, 'judge'>;
   /** When the last audit of each device began at this node, or was due if it began early. */
   readonly lastAudits: Map<string, MonoNs>;
@@ -80,8 +80,8 @@ export class AuditSession {
   #lastAudit: MonoNs | null = null;
   #acknowledging = false;
   /** Releases this client's place in the admission queue. */
-  #leaveEntrance: () => void = () => undefined;
-  #cancelEntrance: () => void = () => undefined;
+  #releasePlace: () => void = () => undefined;
+  #cancelAdmissionCheck: () => void = () => undefined;
   #lastRequest = 0;
   /** Null while the client takes no notices. */
   #notices: SessionNotices | null = null;
@@ -166,7 +166,7 @@ export class AuditSession {
     this.#closed = true;
     this.#live = false;
     this.#notices?.close();
-    this.#isIn();
+    this.#finishAdmission();
     this.#measuring?.cancel();
     this.#measuring = null;
     for (const cancel of this.#awaited.values()) cancel();
@@ -234,7 +234,7 @@ export class AuditSession {
   }
 
   #enter({ session, software, patience }: Hello): void {
-    this.#leaveEntrance = this.#node.arrivals.enter(
+    this.#releasePlace = this.#node.arrivals.enter(
       () => this.#openSession(session, software),
       (pause) => this.#fail(busy(pause)),
       patience === undefined
@@ -242,7 +242,7 @@ export class AuditSession {
         : { patience, inLine: (expected) => this.#write({ kind: 'inLine', expected }) },
     );
     // The session may have ended before it had a place to release.
-    if (this.#closed) this.#isIn();
+    if (this.#closed) this.#finishAdmission();
   }
 
   #openSession(session: Uint8Array, software: string): void {
@@ -252,23 +252,23 @@ export class AuditSession {
       return;
     }
     const { address } = this.#caller;
-    this.#node.testimony.sessionOpen(device.id, session, software.slice(0, 64), address, (result) =>
+    this.#node.nodeCommands.sessionOpen(device.id, session, software.slice(0, 64), address, (result) =>
       this.#openingDecided(result),
     );
   }
 
   /** Lets the next client begin, because the first audit has its verdict or will not have one soon. */
-  #isIn(): void {
-    this.#cancelEntrance();
-    this.#leaveEntrance();
+  #finishAdmission(): void {
+    this.#cancelAdmissionCheck();
+    this.#releasePlace();
   }
 
   /** Releases the place in time: a client whose lease still runs asks for no audit, and a stuck audit must not keep others out. */
-  #watchEntrance(looks: number): void {
-    this.#cancelEntrance = this.#node.env.timers.after(ENTRANCE_LOOK, () => {
+  #scheduleAdmissionCheck(checks: number): void {
+    this.#cancelAdmissionCheck = this.#node.env.timers.after(ADMISSION_CHECK_INTERVAL, () => {
       const isAudited = this.#lastRequest > 0;
-      if (isAudited && looks < ENTRANCE_LOOKS) this.#watchEntrance(looks + 1);
-      else this.#isIn();
+      if (isAudited && checks < ADMISSION_CHECKS) this.#scheduleAdmissionCheck(checks + 1);
+      else this.#finishAdmission();
     });
   }
 
@@ -297,7 +297,7 @@ export class AuditSession {
       return;
     }
     this.#live = true;
-    this.#watchEntrance(1);
+    this.#scheduleAdmissionCheck(1);
     const obeyed = this.#stopReport?.stop ?? null;
     this.#write({
       kind: 'welcome',
@@ -309,7 +309,7 @@ export class AuditSession {
       lastSequence: device.lastSequence,
       ...(obeyed !== null && device.stop === null ? { released: { order: obeyed.order } } : {}),
     });
-    this.#notices?.look();
+    this.#notices?.sendNext();
   }
 
   #answerTime(nonce: Uint8Array, received: ClockReading): void {
@@ -337,7 +337,7 @@ export class AuditSession {
     }
     const known = authority.auditOfRequest(device.id, session, request);
     if (known !== undefined) {
-      this.#outcomeOf(known, request);
+      this.#sendOutcome(known, request);
       return;
     }
     const reading = env.clockReading();
@@ -374,20 +374,20 @@ export class AuditSession {
   }
 
   #commit(facts: MeasurementFacts): void {
-    const { env, authority, issuance, testimony } = this.#node;
+    const { env, authority, issuance, nodeCommands } = this.#node;
     const { session, request } = facts;
     // Start the peer rounds that will confirm the measurement now, in parallel with the commit.
     if (authority.policy().confirmBy === 'peers') env.requestPeerRounds(ROUNDS_TO_CONFIRM);
     // Restrictions act first: a failure is sent at once, and recorded afterwards.
     const foreseen = issuance.foresee(facts);
     if (foreseen !== null) this.#write(foreseen);
-    testimony.measure(facts, (result) => {
+    nodeCommands.measure(facts, (result) => {
       if (this.#closed || foreseen !== null) return;
       const audit = authority.auditOfRequest(this.#deviceId, session, request);
       if (audit !== undefined) {
         // A pass now waits for the node's clock, and is certified together with others: no reason to keep the next client out.
-        if (audit.judgement.verdict === 'pass') this.#isIn();
-        this.#outcomeOf(audit, request);
+        if (audit.judgement.verdict === 'pass') this.#finishAdmission();
+        this.#sendOutcome(audit, request);
       } else if (result.status === 'refused') this.#write(withoutVerdict(request, 'COMMAND_REFUSED'));
       else this.#write(withoutVerdict(request, 'OUTCOME_UNKNOWN'));
     });
@@ -397,10 +397,10 @@ export class AuditSession {
     if (this.#session === null) return;
     const known = this.#node.authority.auditOfRequest(this.#deviceId, this.#session, request);
     if (known === undefined) this.#write(withoutVerdict(request, 'NOT_FOUND'));
-    else this.#outcomeOf(known, request);
+    else this.#sendOutcome(known, request);
   }
 
-  #outcomeOf(audit: Audit, request: number): void {
+  #sendOutcome(audit: Audit, request: number): void {
     if (this.#awaited.has(request)) return;
     this.#awaited.set(request, () => undefined);
     const cancel = this.#node.outcomes.tell(audit, request, (outcome) => {
@@ -418,7 +418,7 @@ export class AuditSession {
   #stopAcknowledged(order: number, statement: Uint8Array, signature: Uint8Array): void {
     const device = this.#node.authority.device(this.#deviceId);
     if (device?.stop?.leaf !== order || device.stop.acknowledgedLeaf !== null) return;
-    const { cluster, env, testimony } = this.#node;
+    const { cluster, env, nodeCommands } = this.#node;
     if (!isStopSigned(cluster, { order, statement, signature }, [this.#caller.spki], env.verifier)) {
       this.#fail(
         refusal('MALFORMED_MESSAGE', 'the session key did not sign that this order was carried out'),
@@ -428,12 +428,18 @@ export class AuditSession {
     // An acknowledgement goes through consensus. One at a time is enough: the log is shared with others.
     if (this.#acknowledging) return;
     this.#acknowledging = true;
-    testimony.stopAcknowledged(device.id, order, statement, signature, () => (this.#acknowledging = false));
+    nodeCommands.stopAcknowledged(
+      device.id,
+      order,
+      statement,
+      signature,
+      () => (this.#acknowledging = false),
+    );
   }
 
   #write(message: SessionResponse): void {
     // After an inconclusive audit the client retries and keeps its place: otherwise all would retry at once, and delay each other's probes.
-    if (message.kind === 'outcome' && message.verdict !== 'inconclusive') this.#isIn();
+    if (message.kind === 'outcome' && message.verdict !== 'inconclusive') this.#finishAdmission();
     if (!this.#closed && !this.#send(message)) {
       this.#fail(refusal('SLOW_CONSUMER', 'the client does not read what it is sent'));
     }

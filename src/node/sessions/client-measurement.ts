@@ -21,7 +21,7 @@ const PROBES_PER_AUDIT = 4;
  * More probes follow, up to this limit, while no round trip was short enough: an inconclusive measurement costs all nodes a record, and the
  * client would ask again at once. The state machine and released SDKs accept 64.
  */
-const MOST_PROBES = 32;
+const MAX_PROBES = 32;
 /** The pause before each additional probe: a slow client is busy, and more probes would keep it so. */
 const BUSY_PAUSE = durNs(200n * NS_PER_MS);
 /** A client that does not answer a probe or sign its readings within this is not measured. */
@@ -113,7 +113,7 @@ export class ClientMeasurement {
     else {
       this.#samples.push(sample);
       if (reply.timescale === 'utc') this.#timescale = 'utc';
-      this.#goOn();
+      this.#proceed();
     }
   }
 
@@ -135,9 +135,9 @@ export class ClientMeasurement {
     this.#cancelTimer();
   }
 
-  #goOn(): void {
+  #proceed(): void {
     if (this.#samples.length < PROBES_PER_AUDIT) this.probe();
-    else if (this.#isTooSlow() && this.#samples.length < MOST_PROBES) {
+    else if (this.#isTooSlow() && this.#samples.length < MAX_PROBES) {
       this.cancel();
       this.#cancelTimer = this.#node.env.timers.after(BUSY_PAUSE, () => this.probe());
     } else {

@@ -13,25 +13,25 @@ export interface Denial {
 }
 
 /** Different denials that are counted at a time. Beyond that, each one is recorded. */
-const MOST = 256;
+const MAX_DISTINCT = 256;
 
 export class Denials {
   readonly #mono: () => MonoNs;
-  readonly #tell: (denial: Denial, count: number) => void;
+  readonly #record: (denial: Denial, count: number) => void;
   readonly #period: bigint;
   /** The denials already recorded in this period, each with its latest occurrence and the number of repeats. */
   readonly #known = new Map<string, { last: Denial; count: number }>();
   #periodEnds = 0n;
 
   /** @param period within it, the first denial is recorded at once and the others are only counted */
-  constructor(mono: () => MonoNs, tell: (denial: Denial, count: number) => void, period = MINUTE) {
+  constructor(mono: () => MonoNs, record: (denial: Denial, count: number) => void, period = MINUTE) {
     this.#period = period;
     this.#mono = mono;
-    this.#tell = tell;
+    this.#record = record;
   }
 
-  happened(denial: Denial): void {
-    this.look();
+  add(denial: Denial): void {
+    this.flush();
     const key = JSON.stringify([denial.identity, denial.reason]);
     const known = this.#known.get(key);
     if (known !== undefined) {
@@ -39,18 +39,18 @@ export class Denials {
       known.count += 1;
       return;
     }
-    if (this.#known.size < MOST) this.#known.set(key, { last: denial, count: 0 });
-    this.#tell(denial, 1);
+    if (this.#known.size < MAX_DISTINCT) this.#known.set(key, { last: denial, count: 0 });
+    this.#record(denial, 1);
   }
 
   /** Called periodically: once the period is over, records what was only counted. Callers that still try stay known. */
-  look(): void {
+  flush(): void {
     const now = this.#mono();
     if (now < this.#periodEnds) return;
     this.#periodEnds = now + this.#period;
     for (const [key, known] of this.#known) {
       if (known.count === 0) this.#known.delete(key);
-      else this.#tell(known.last, known.count);
+      else this.#record(known.last, known.count);
       known.count = 0;
     }
   }

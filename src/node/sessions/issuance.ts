@@ -13,7 +13,7 @@ import { durNs, NS_PER_MS } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { OutcomeMessage } from '../../wire/messages.js';
 import type { Environment } from '../environment.js';
-import type { Testimony } from '../proposing/node-commands.js';
+import type { NodeCommands } from '../proposing/node-commands.js';
 
 export interface IssuanceListener {
   /** Whether this node may confirm and sign now, given that its clock serves time. */
@@ -25,14 +25,14 @@ export interface IssuanceListener {
 }
 
 /** Two requested peer rounds finish within this time, unless an answer was lost. */
-const ROUNDS_TAKE = durNs(100n * NS_PER_MS);
+const PEER_ROUNDS_TIMEOUT = durNs(100n * NS_PER_MS);
 
 export class Issuance {
   readonly #env: Environment;
   readonly #authority: Authority;
   readonly #node: string;
   readonly #run: Uint8Array;
-  readonly #testimony: Testimony;
+  readonly #nodeCommands: NodeCommands;
   readonly #listener: IssuanceListener;
   /** Steps that were begun and not yet answered: "device/sequence/kind". */
   readonly #underWay = new Set<string>();
@@ -44,14 +44,14 @@ export class Issuance {
     authority: Authority,
     node: string,
     run: Uint8Array,
-    testimony: Testimony,
+    nodeCommands: NodeCommands,
     listener: IssuanceListener,
   ) {
     this.#env = env;
     this.#authority = authority;
     this.#node = node;
     this.#run = run;
-    this.#testimony = testimony;
+    this.#nodeCommands = nodeCommands;
     this.#listener = listener;
   }
 
@@ -72,7 +72,7 @@ export class Issuance {
         reading.peers !== 'disagree' &&
         this.#listener.mayIssue(reading),
     };
-    this.#hurry(reading);
+    this.#requestMoreRounds(reading);
     const asked = (audit: Audit, kind: IssuanceStep['kind']): boolean =>
       this.#underWay.has(stepKey(audit, kind));
     for (const step of nextSteps(this.#authority, this.#node, clock, asked)) {
@@ -95,7 +95,7 @@ export class Issuance {
    * Peer rounds were requested when the measurement ended. If they did not confirm it, this requests more, so that it does not wait for the
    * regular ones.
    */
-  #hurry(reading: ClockReading): void {
+  #requestMoreRounds(reading: ClockReading): void {
     const { confirmBy } = this.#authority.policy();
     if (confirmBy !== 'peers' || reading.peers === 'disagree') return;
     const waiting = this.#authority
@@ -103,7 +103,7 @@ export class Issuance {
       .some(({ stage, facts }) => stage === 'measured' && confirmedBy(confirmBy, facts, reading) === null);
     if (!waiting) this.#waitsSince = null;
     else if (this.#waitsSince === null) this.#waitsSince = reading.mono;
-    else if (reading.mono - this.#waitsSince >= ROUNDS_TAKE) {
+    else if (reading.mono - this.#waitsSince >= PEER_ROUNDS_TIMEOUT) {
       this.#waitsSince = reading.mono;
       this.#env.requestPeerRounds(ROUNDS_TO_CONFIRM);
     }
@@ -140,7 +140,7 @@ export class Issuance {
         this.#confirm(audit, reading, answered);
         break;
       case 'void':
-        this.#testimony.voidAudit(audit.device, audit.sequence, step.reason, answered);
+        this.#nodeCommands.voidAudit(audit.device, audit.sequence, step.reason, answered);
         break;
       case 'sign':
         this.#sign(audit, step.toBeSigned, answered);
@@ -158,23 +158,23 @@ export class Issuance {
     const toBeSigned =
       this.#authority.stateMachineVersion() < 6 ? null : this.#authority.toBeSigned(confirmed);
     if (toBeSigned === null) {
-      this.#testimony.confirm(audit.device, audit.sequence, reading, answered);
+      this.#nodeCommands.confirm(audit.device, audit.sequence, reading, answered);
       return;
     }
     this.#listener.step('sign', audit);
-    this.#certificateOf(confirmed, toBeSigned, answered, (der) =>
-      this.#testimony.confirmAndIssue(audit.device, audit.sequence, reading, der, answered),
+    this.#signCertificate(confirmed, toBeSigned, answered, (der) =>
+      this.#nodeCommands.confirmAndIssue(audit.device, audit.sequence, reading, der, answered),
     );
   }
 
   #sign(audit: Audit, toBeSigned: Uint8Array, answered: () => void): void {
-    this.#certificateOf(audit, toBeSigned, answered, (der) =>
-      this.#testimony.issue(audit.device, audit.sequence, der, answered),
+    this.#signCertificate(audit, toBeSigned, answered, (der) =>
+      this.#nodeCommands.issue(audit.device, audit.sequence, der, answered),
     );
   }
 
   /** @param failed called instead of `issue` if there is no certificate, or the audit does not wait for one any more */
-  #certificateOf(
+  #signCertificate(
     audit: Audit,
     toBeSigned: Uint8Array,
     failed: () => void,
@@ -192,14 +192,14 @@ export class Issuance {
       const current = this.#authority.audit(audit.device, audit.sequence);
       // An audit that was voided meanwhile still has its stage.
       const isWaiting = current !== undefined && current.stage !== 'issued' && current.outcome === null;
-      if (isWaiting && equalBytes(current.facts.run, audit.facts.run) && this.#isStill(toBeSigned, audit))
+      if (isWaiting && equalBytes(current.facts.run, audit.facts.run) && this.#isUnchanged(toBeSigned, audit))
         issue(this.#authority.assemble(audit, signature));
       else failed();
     });
   }
 
   /** Whether the statement is unchanged. With a new issuing certificate, an audit yields a different statement, or none. */
-  #isStill(toBeSigned: Uint8Array, audit: Audit): boolean {
+  #isUnchanged(toBeSigned: Uint8Array, audit: Audit): boolean {
     const now = this.#authority.toBeSigned(audit);
     return now !== null && equalBytes(now, toBeSigned);
   }

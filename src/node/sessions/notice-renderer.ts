@@ -11,15 +11,15 @@ import { decode, type CborMap } from '../../base/cbor.js';
 import { isMap, parse } from '../../base/cbor-reader.js';
 import { messageOf } from '../../notices/index.js';
 import { severalLines, type Message } from '../../notices/template.js';
-import type { Foundation } from '../components.js';
-import { noticeIn, plainValuesOf, valuesOf, type NoticeRecord } from '../../notices/values.js';
+import type { NodeContext } from '../components.js';
+import { readNoticeRecord, plainValuesOf, valuesOf, type NoticeRecord } from '../../notices/values.js';
 import { builtinLeapTable, type LeapTable } from '../../time/leap-table.js';
 import { parseIdentity } from '../../verify/identity.js';
 import { recordAs } from '../../authority/records/index.js';
 
 const utf8 = new TextDecoder('utf-8');
 
-export interface Letter extends Message {
+export interface RenderedNotice extends Message {
   /** Leaf of the notice. */
   readonly notice: number;
   readonly topic: NoticeKind;
@@ -29,7 +29,7 @@ export interface Letter extends Message {
 
 type Done<T> = (value: T) => void;
 
-export interface LettersDeps {
+export interface NoticeRendererDeps {
   readonly cluster: string;
   readonly authority: Pick<Authority, 'device' | 'noticeText'>;
   /** Null if this node cannot read it now. */
@@ -49,10 +49,10 @@ interface Sources {
   readonly template: Uint8Array | null;
 }
 
-export class Letters {
-  readonly #deps: LettersDeps;
+export class NoticeRenderer {
+  readonly #deps: NoticeRendererDeps;
 
-  constructor(deps: LettersDeps) {
+  constructor(deps: NoticeRendererDeps) {
     this.#deps = deps;
   }
 
@@ -62,25 +62,25 @@ export class Letters {
   }
 
   /** Null if the notice cannot be read here, or is of a kind that this program does not know. */
-  write(leaf: number, to: SubscriberDetails | null, done: Done<Letter | null>): void {
+  write(leaf: number, to: SubscriberDetails | null, done: Done<RenderedNotice | null>): void {
     const language = to?.language ?? 'en';
     this.#record(leaf, (record) => {
-      const notice = record === null ? null : noticeIn(leaf, record);
+      const notice = record === null ? null : readNoticeRecord(leaf, record);
       if (notice === null) {
         done(null);
         return;
       }
       this.#record(notice.about, (behind) => {
-        this.#body(wordsOf(behind), (words) => {
+        this.#body(textHashOf(behind), (words) => {
           this.#body(this.#deps.authority.noticeText(notice.kind, language), (template) =>
-            done(this.#letter({ notice, behind, words, template }, to)),
+            done(this.#render({ notice, behind, words, template }, to)),
           );
         });
       });
     });
   }
 
-  #letter({ notice, behind, words, template }: Sources, to: SubscriberDetails | null): Letter {
+  #render({ notice, behind, words, template }: Sources, to: SubscriberDetails | null): RenderedNotice {
     const { cluster, contact, leapTable } = this.#deps;
     const language = to?.language ?? 'en';
     const reader = { language, leapTable: leapTable(), nameOf: (id: string) => this.#nameOf(id) };
@@ -119,20 +119,20 @@ export class Letters {
 }
 
 /** Creates a renderer that always reads the node's current components. */
-export const lettersOf = ({ env, options, parts }: Foundation): Letters =>
-  new Letters({
+export const createNoticeRenderer = ({ env, options, components }: NodeContext): NoticeRenderer =>
+  new NoticeRenderer({
     cluster: options.genesis.clusterId,
     authority: {
-      device: (id) => parts().authority.device(id),
-      noticeText: (...which) => parts().authority.noticeText(...which),
+      device: (id) => components().authority.device(id),
+      noticeText: (...which) => components().authority.noticeText(...which),
     },
-    leaf: (index, done) => parts().ledger.leaf(index, (_error, bytes) => done(bytes ?? null)),
+    leaf: (index, done) => components().ledger.leaf(index, (_error, bytes) => done(bytes ?? null)),
     body: (hash, done) => env.storage.ledger.readBody(hash, (_error, body) => done(body ?? null)),
     leapTable: options.notices?.leapTable ?? (() => builtinLeapTable),
     contact: options.notices?.contact ?? undefined,
   });
 
 /** The hash of a text that a person wrote to subscribers, or null. Other bodies are not meant for subscribers. */
-function wordsOf(behind: CborMap | null): Uint8Array | null {
+function textHashOf(behind: CborMap | null): Uint8Array | null {
   return recordAs('noticeOrder', behind)?.details ?? null;
 }

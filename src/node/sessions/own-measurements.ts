@@ -11,7 +11,7 @@ import { hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 
 /** A measurement that was never applied is forgotten after this long. */
-const REMEMBERED = (24n * 3600n * NS_PER_S) as DurNs;
+const RETENTION = (24n * 3600n * NS_PER_S) as DurNs;
 const FORGET_EVERY = 1024;
 
 export class OwnMeasurements {
@@ -40,7 +40,7 @@ export class OwnMeasurements {
   #forget(): void {
     const now = this.#mono();
     for (const [name, since] of this.#facts) {
-      if (now - since < REMEMBERED) return;
+      if (now - since < RETENTION) return;
       this.#facts.delete(name);
     }
   }

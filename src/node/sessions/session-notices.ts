@@ -8,8 +8,8 @@ import { durNs, NS_PER_MS } from '../../time/types.js';
 import { isNoticeSigned, type SignedNotice } from '../../verify/device-statements.js';
 import type { SessionResponse } from '../../wire/messages.js';
 import type { Environment } from '../environment.js';
-import type { Letters } from './notice-renderer.js';
-import type { Testimony } from '../proposing/node-commands.js';
+import type { NoticeRenderer } from './notice-renderer.js';
+import type { NodeCommands } from '../proposing/node-commands.js';
 
 /** A notice to all subscribers is spread over this time, so that thousands of clients do not get it at once. */
 const SPREAD_MS = 20_000;
@@ -19,8 +19,8 @@ export interface NoticesNode {
   readonly env: Pick<Environment, 'random' | 'timers' | 'verifier'>;
   readonly cluster: string;
   readonly authority: Pick<Authority, 'device' | 'mailbox' | 'noticeNumber'>;
-  readonly letters: Pick<Letters, 'details' | 'write'>;
-  readonly testimony: Pick<Testimony, 'noticeAcknowledged'>;
+  readonly noticeRenderer: Pick<NoticeRenderer, 'details' | 'write'>;
+  readonly nodeCommands: Pick<NodeCommands, 'noticeAcknowledged'>;
 }
 
 export class SessionNotices {
@@ -46,48 +46,48 @@ export class SessionNotices {
 
   /** Called for each new notice. @param subscribers its addressees; null for all subscribers */
   noticed(subscribers: readonly string[] | null): void {
-    if (subscribers === null) this.#lookLater();
-    else if (subscribers.includes(this.#subscriber ?? '')) this.look();
+    if (subscribers === null) this.#sendLater();
+    else if (subscribers.includes(this.#subscriber ?? '')) this.sendNext();
   }
 
   /** Sends the next notice that this session has not seen. */
-  look(): void {
+  sendNext(): void {
     const subscriber = this.#subscriber;
     if (this.#isWriting || this.#isClosed || subscriber === undefined) return;
-    const { authority, letters } = this.#node;
+    const { authority, noticeRenderer } = this.#node;
     const { details, devices } = authority.mailbox(subscriber);
     const next = devices.find(({ leaf }) => leaf > this.#sent);
     if (next === undefined) return;
     this.#isWriting = true;
-    letters.details(details, (to) =>
-      letters.write(next.leaf, to, (letter) => {
+    noticeRenderer.details(details, (to) =>
+      noticeRenderer.write(next.leaf, to, (rendered) => {
         this.#isWriting = false;
         if (this.#isClosed) return;
         this.#sent = next.leaf;
-        if (letter !== null)
-          this.#send({ kind: 'notice', ...letter, notice: authority.noticeNumber(next.leaf) });
-        this.look();
+        if (rendered !== null)
+          this.#send({ kind: 'notice', ...rendered, notice: authority.noticeNumber(next.leaf) });
+        this.sendNext();
       }),
     );
   }
 
   /** Only one acknowledgement at a time is proposed: each also covers all earlier notices. */
-  acknowledged(said: SignedNotice): void {
-    const { env, cluster, authority, testimony } = this.#node;
+  acknowledged(acknowledgement: SignedNotice): void {
+    const { env, cluster, authority, nodeCommands } = this.#node;
     const { devices = [] } = this.#subscriber === undefined ? {} : authority.mailbox(this.#subscriber);
-    if (!devices.some(({ leaf }) => authority.noticeNumber(leaf) === said.notice)) return;
+    if (!devices.some(({ leaf }) => authority.noticeNumber(leaf) === acknowledgement.notice)) return;
     if (this.#isAcknowledging) {
-      this.#nextToAcknowledge = said;
+      this.#nextToAcknowledge = acknowledgement;
       return;
     }
-    if (!isNoticeSigned(cluster, said, [this.#spki], env.verifier)) return;
+    if (!isNoticeSigned(cluster, acknowledgement, [this.#spki], env.verifier)) return;
     this.#isAcknowledging = true;
-    testimony.noticeAcknowledged(this.#device, said, () => {
+    nodeCommands.noticeAcknowledged(this.#device, acknowledgement, () => {
       this.#isAcknowledging = false;
       const next = this.#nextToAcknowledge;
       this.#nextToAcknowledge = null;
       if (next !== null) this.acknowledged(next);
-      this.look();
+      this.sendNext();
     });
   }
 
@@ -100,12 +100,12 @@ export class SessionNotices {
     return this.#node.authority.device(this.#device)?.subscriber;
   }
 
-  #lookLater(): void {
+  #sendLater(): void {
     if (this.#cancel !== null) return;
     const pause = ((this.#node.env.random(1)[0] ?? 0) * SPREAD_MS) / 256;
     this.#cancel = this.#node.env.timers.after(durNs(BigInt(Math.round(pause)) * NS_PER_MS), () => {
       this.#cancel = null;
-      this.look();
+      this.sendNext();
     });
   }
 }

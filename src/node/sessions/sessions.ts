@@ -7,39 +7,39 @@ import type { AuthorityEvent } from '../../authority/api.js';
 import type { OrderCommand } from '../../authority/commands/commands.js';
 import type { MonoNs } from '../../time/types.js';
 import type { Refusal, SessionResponse } from '../../wire/messages.js';
-import { admission } from './admission.js';
-import { Arrivals, type ArrivalCounts } from './admission-queue.js';
+import { admissionRefusal } from './admission.js';
+import { AdmissionQueue, type AdmissionCounts } from './admission-queue.js';
 import { AuditSession, type SessionNode } from './audit-session.js';
-import type { Letters } from './notice-renderer.js';
+import type { NoticeRenderer } from './notice-renderer.js';
 import { measuringRefusal } from '../health/impairments.js';
 import { RecoveryGate } from '../recovery/gate.js';
 import { ReportedStops, type ReportedStop } from '../recovery/reported-stops.js';
 import { SessionNotices } from './session-notices.js';
 import type { SessionCaller, SessionPeer } from '../node-api.js';
-import type { Foundation } from '../components.js';
+import type { NodeContext } from '../components.js';
 
 export class Sessions {
-  readonly #node: Foundation;
+  readonly #node: NodeContext;
   readonly #certified: () => boolean;
-  readonly #letters: Letters;
+  readonly #noticeRenderer: NoticeRenderer;
   readonly #open = new Set<AuditSession>();
   readonly #lastAudits = new Map<string, MonoNs>();
-  readonly #arrivals: Arrivals;
+  readonly #admissionQueue: AdmissionQueue;
   readonly #reported: ReportedStops;
   /** Devices that were told to stop by an order that is not committed yet. */
   readonly #stoppedAhead = new Set<string>();
 
   /** @param certified whether a client that stays here can get a certificate */
-  constructor(node: Foundation, letters: Letters, certified: () => boolean) {
+  constructor(node: NodeContext, noticeRenderer: NoticeRenderer, certified: () => boolean) {
     this.#node = node;
     this.#certified = certified;
-    this.#letters = letters;
-    this.#arrivals = new Arrivals(node.env.timers, node.env.mono);
+    this.#noticeRenderer = noticeRenderer;
+    this.#admissionQueue = new AdmissionQueue(node.env.timers, node.env.mono);
     this.#reported = new ReportedStops(node.env.notifier);
   }
 
-  get arrivals(): ArrivalCounts {
-    return this.#arrivals.counts;
+  get arrivals(): AdmissionCounts {
+    return this.#admissionQueue.counts;
   }
 
   get count(): number {
@@ -61,9 +61,9 @@ export class Sessions {
     send: (message: SessionResponse) => boolean,
     end: (reason: Refusal | null) => void,
   ): SessionPeer {
-    const { condition, parts } = this.#node;
-    const { authority } = parts();
-    const refused = condition.unable ?? admission(authority, { ...caller, role: 'client' });
+    const { condition, components } = this.#node;
+    const { authority } = components();
+    const refused = condition.unable ?? admissionRefusal(authority, { ...caller, role: 'client' });
     const device = authority.deviceByIdentity(caller.identity);
     if (refused !== null || device === undefined) {
       end(refused);
@@ -71,9 +71,9 @@ export class Sessions {
     }
     const ended = (reason: string): void => {
       if (!this.#open.delete(session) || session.openedAs === null) return;
-      parts().testimony.sessionClose(device.id, session.openedAs, reason);
+      components().nodeCommands.sessionClose(device.id, session.openedAs, reason);
     };
-    const session: AuditSession = new AuditSession(this.#port(), device, caller, send, (reason) => {
+    const session: AuditSession = new AuditSession(this.#sessionNode(), device, caller, send, (reason) => {
       ended(reason?.reason ?? 'ENDED_BY_NODE');
       end(reason);
     });
@@ -97,19 +97,19 @@ export class Sessions {
    * has to stop now, although nobody can commit the order yet.
    */
   stopAhead(order: OrderCommand): void {
-    const { env, parts, spool } = this.#node;
-    const stop = parts().authority.orderedStop(order, env.clockReading());
+    const { env, components, spool } = this.#node;
+    const stop = components().authority.orderedStop(order, env.clockReading());
     if (stop === null || this.#stoppedAhead.has(stop.device)) return;
     this.#stoppedAhead.add(stop.device);
-    this.#tellStop(stop.device, stop.reason);
+    this.#sendStop(stop.device, stop.reason);
     spool.record(order, () => {
       this.#stoppedAhead.delete(stop.device);
       // Refused after all, e.g. because its signer was suspended where there was a quorum.
-      if (parts().authority.device(stop.device)?.stop === null) this.#tellStop(stop.device, null);
+      if (components().authority.device(stop.device)?.stop === null) this.#sendStop(stop.device, null);
     });
   }
 
-  #tellStop(device: string, reason: string | null): void {
+  #sendStop(device: string, reason: string | null): void {
     for (const session of this.#open) if (session.device === device) session.stopAhead(reason);
   }
 
@@ -118,26 +118,26 @@ export class Sessions {
     for (const session of [...this.#open]) session.goAway(reason);
   }
 
-  #port(): SessionNode {
-    const { env, options, run, parts } = this.#node;
-    const { authority, testimony, issuance, outcomes, holds, ledger, caughtUp } = parts();
-    const letters = this.#letters;
+  #sessionNode(): SessionNode {
+    const { env, options, run, components } = this.#node;
+    const { authority, nodeCommands, issuance, outcomes, holds, ledger, caughtUp } = components();
+    const noticeRenderer = this.#noticeRenderer;
     return {
       env,
       cluster: options.genesis.clusterId,
       node: options.node,
       run,
       authority,
-      testimony,
+      nodeCommands,
       issuance,
       outcomes,
       notices: (...client) =>
         new SessionNotices(
-          { env, cluster: options.genesis.clusterId, authority, letters, testimony },
+          { env, cluster: options.genesis.clusterId, authority, noticeRenderer, nodeCommands },
           ...client,
         ),
       recovery: new RecoveryGate({ authority, holds, ledger, caughtUp, reported: this.#reported }),
-      arrivals: this.#arrivals,
+      arrivals: this.#admissionQueue,
       lastAudits: this.#lastAudits,
       observer: options.observer,
       mayMeasure: (reading) => measuringRefusal(this.#node, reading),

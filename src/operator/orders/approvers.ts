@@ -6,7 +6,7 @@ import type { Connection } from '../connection.js';
 import type { Role } from '../../verify/identity.js';
 import type { People } from '../../verify/members/people.js';
 
-export const peopleOf = async (connection: Connection): Promise<People> =>
+export const fetchPeople = async (connection: Connection): Promise<People> =>
   (await connection.call('ListPeople', {})).value.people.map(
     ({ name, role, spki, suspended, unconfirmed }) => ({
       name,
@@ -18,7 +18,7 @@ export const peopleOf = async (connection: Connection): Promise<People> =>
     }),
   );
 
-export const approvalsOf = async (connection: Connection): Promise<Approvals> =>
+export const fetchApprovals = async (connection: Connection): Promise<Approvals> =>
   Object.fromEntries(
     (await connection.call('GetPolicy', {})).value.approvals.map(({ orders, signatures, roles }) => [
       orders,

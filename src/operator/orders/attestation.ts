@@ -3,7 +3,7 @@
  * names the former members, which after a recovery must never run again.
  */
 
-import { bestView, leads, type StatusAnswer, word } from '../answers.js';
+import { bestView, isLeader, type StatusAnswer, enumLabel } from '../answers.js';
 
 /** States in which a clock serves time, and its node can sign the time of a checkpoint. */
 const serving: readonly unknown[] = ['synchronised', 'holdover'];
@@ -18,12 +18,12 @@ export function awaitedAttestation(answers: readonly StatusAnswer[]): string | n
   const clocks = members.flatMap(({ node, kind }) => {
     const answer = answers.find((each) => each.node === node);
     if (kind !== 'full' || answer === undefined || !('value' in answer)) return [];
-    const state = word(answer.value.clockState);
+    const state = enumLabel(answer.value.clockState);
     return serving.includes(state) ? [] : [`${node} (${state ?? 'unknown'})`];
   });
   if (clocks.length > 0)
     return `${first}: wait for the clock of ${clocks.join(' and ')}; taactl clock status says how long`;
-  const down = leads(view) ? members.filter(({ recentlyActive }) => !recentlyActive) : [];
+  const down = isLeader(view) ? members.filter(({ recentlyActive }) => !recentlyActive) : [];
   return down.length > 0
     ? `${first}, and may need ${down.map(({ node }) => node).join(' and ')} for it: start what does not run`
     : `${first}, which takes some seconds; order it again then`;

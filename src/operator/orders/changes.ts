@@ -6,17 +6,17 @@ import type { Order } from '../../authority/orders/index.js';
 import type { Connection } from '../connection.js';
 import type { GetPolicyResponse__Output } from '../../wire/gen/taa/v1/GetPolicyResponse.js';
 import { deviceChanges } from './device-changes.js';
-import { formatNs } from '../../time/length-text.js';
+import { formatNs } from '../../time/duration-text.js';
 import { formatSpan } from '../time-text.js';
 
-export interface Change {
+export interface OrderChange {
   readonly what: string;
   /** Null if the value does not exist. */
   readonly from: string | null;
   readonly to: string | null;
 }
 
-export async function changesOf(connection: Connection, order: Order): Promise<readonly Change[]> {
+export async function changesOf(connection: Connection, order: Order): Promise<readonly OrderChange[]> {
   switch (order.command) {
     case 'setClusterPolicy':
       return policyChanges((await connection.call('GetPolicy', {})).value, order.change);
@@ -68,8 +68,8 @@ const auditFields = {
   voidAfter: 'voidAfterNs',
 } as const;
 
-export function policyChanges(now: GetPolicyResponse__Output, change: PolicyChange): readonly Change[] {
-  const found: Change[] = [];
+export function policyChanges(now: GetPolicyResponse__Output, change: PolicyChange): readonly OrderChange[] {
+  const found: OrderChange[] = [];
   const add = (what: string, from: string | null, to: string | undefined): void => {
     if (to !== undefined && to !== from) found.push({ what, from, to });
   };

@@ -6,10 +6,10 @@
 import type { Order } from '../../authority/orders/index.js';
 import type { Fields } from './text.js';
 import { requireHarmless, requireHarmlessFor } from './policy-gaps.js';
-import type { Connected } from '../connection.js';
-import { lookAhead } from './membership-checks.js';
-import { leapOfNodes } from '../clocks.js';
-import { besideLists, leapChanges, stoppedBy } from './leap-checks.js';
+import type { ClusterAccess } from '../connection.js';
+import { checkMembershipOrder } from './membership-checks.js';
+import { fetchLeapStatus } from '../clocks.js';
+import { checkLeapAnnouncement, leapChanges, checkLeapListApproval } from './leap-checks.js';
 
 /**
  * @param file the order's attached file; null if there is none, or no node has it
@@ -18,7 +18,7 @@ import { besideLists, leapChanges, stoppedBy } from './leap-checks.js';
  * @throws CliError
  */
 export async function consequencesOf(
-  connected: Connected,
+  connected: ClusterAccess,
   warn: (text: string) => void,
   order: Order,
   file: Uint8Array | null,
@@ -29,7 +29,7 @@ export async function consequencesOf(
     case 'removeNode':
     case 'replaceNode':
     case 'promoteNode':
-      await lookAhead(connected.connection, warn, order, isForced);
+      await checkMembershipOrder(connected.connection, warn, order, isForced);
       return [];
     case 'setClusterPolicy':
       await requireHarmless(connected, order.change);
@@ -41,12 +41,16 @@ export async function consequencesOf(
       await requireHarmlessFor(connected, null, order.policy);
       return [];
     case 'enterLeap':
-      return besideLists(order.midnight, leapChanges[order.change], await leapOfNodes(connected));
+      return checkLeapAnnouncement(
+        order.midnight,
+        leapChanges[order.change],
+        await fetchLeapStatus(connected),
+      );
     case 'approveLeapTable': {
       if (file === null) return [];
       const { parseLeapTable } = await import('../../time/leap-table.js');
       const { hash } = parseLeapTable(Buffer.from(file).toString('latin1'), order.source);
-      return stoppedBy(hash, await leapOfNodes(connected), isForced);
+      return checkLeapListApproval(hash, await fetchLeapStatus(connected), isForced);
     }
     default:
       return [];

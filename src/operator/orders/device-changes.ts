@@ -4,11 +4,11 @@ import type { Order } from '../../authority/orders/index.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { Connection } from '../connection.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
-import type { Change } from './changes.js';
-import { formatNs } from '../../time/length-text.js';
+import type { OrderChange } from './changes.js';
+import { formatNs } from '../../time/duration-text.js';
 import { fingerprintOf } from '../answers.js';
 
-export async function deviceChanges(connection: Connection, order: Order): Promise<readonly Change[]> {
+export async function deviceChanges(connection: Connection, order: Order): Promise<readonly OrderChange[]> {
   if (order.command === 'registerClient')
     return [{ what: 'device', from: null, to: `${order.identity} of ${order.subscriber}` }];
   if (!('device' in order)) return [];
@@ -37,7 +37,7 @@ export async function deviceChanges(connection: Connection, order: Order): Promi
   }
 }
 
-function keyChange({ keys }: Client__Output, spki: Uint8Array, to: string): Change {
+function keyChange({ keys }: Client__Output, spki: Uint8Array, to: string): OrderChange {
   const key = keys.find((each) => equalBytes(each.spki, spki));
   const from =
     key === undefined ? null : key.compromised ? 'compromised' : key.suspended ? 'suspended' : 'in use';
@@ -51,7 +51,7 @@ async function policyChanges(
   connection: Connection,
   { policy: now }: Client__Output,
   exceptions: Order<'setDevicePolicy'>['policy'],
-): Promise<readonly Change[]> {
+): Promise<readonly OrderChange[]> {
   const { audit: usual } = (await connection.call('GetPolicy', {})).value;
   if (now === null || usual === null) return [];
   return lengths.flatMap((what) => {

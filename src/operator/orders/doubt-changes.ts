@@ -1,13 +1,13 @@
 /** Doubts in sentences, and what an order would change about them. */
 
-import { doubtWords } from '../../authority/concerns/titles.js';
+import { doubtCauseTitles } from '../../authority/concerns/titles.js';
 import type { Order } from '../../authority/orders/index.js';
 import { approvedLeapTable } from '../approved-leap-table.js';
 import type { Connection } from '../connection.js';
 import type { LeapTable } from '../../time/leap-table.js';
 import { formatUtc } from '../../time/utc-label.js';
 import { isWithdrawn, type Doubt, type DoubtPeriod } from '../../verify/doubts/doubt.js';
-import type { Change } from './changes.js';
+import type { OrderChange } from './changes.js';
 
 export const periodText = ({ since, until }: DoubtPeriod, leap: LeapTable): string =>
   `${since === null ? 'any time' : `since ${formatUtc(since, leap)}`} until ${formatUtc(until, leap)}`;
@@ -15,7 +15,7 @@ export const periodText = ({ since, until }: DoubtPeriod, leap: LeapTable): stri
 /** For example "the key of the device was reported as stolen: since S until U, reported at R". */
 export function doubtSentence(doubt: Doubt, leap: LeapTable): string {
   const { cause, node, reported, amendment } = doubt;
-  const said = `${doubtWords[cause].en}${node === null ? '' : ` (${node})`}: ${periodText(doubt, leap)}, reported at ${formatUtc(reported, leap)}`;
+  const said = `${doubtCauseTitles[cause].en}${node === null ? '' : ` (${node})`}: ${periodText(doubt, leap)}, reported at ${formatUtc(reported, leap)}`;
   return amendment === null ? said : `${said}; ${amendment.kind} at ${formatUtc(amendment.time, leap)}`;
 }
 
@@ -23,7 +23,7 @@ export function doubtSentence(doubt: Doubt, leap: LeapTable): string {
 export async function doubtChanges(
   connection: Connection,
   order: Order<'correctDoubt' | 'withdrawDoubt' | 'enterDoubts'>,
-): Promise<readonly Change[]> {
+): Promise<readonly OrderChange[]> {
   const leap = await approvedLeapTable(connection);
   if (order.command === 'enterDoubts')
     return order.doubts.map((doubt) => ({

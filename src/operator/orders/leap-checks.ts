@@ -12,7 +12,7 @@ export const day = (posix: string | undefined): string =>
  * @param mayStopAll true if the operator accepts that all nodes stop
  * @throws CliError usage if no node has the list, because an older list cannot be approved again
  */
-export function stoppedBy(
+export function checkLeapListApproval(
   approved: string,
   nodes: readonly NodeLeap[],
   mayStopAll = false,
@@ -40,7 +40,7 @@ export const leapChanges = { 1: 'insert', [-1]: 'remove', 0: 'none' } as const;
  * Compares an announcement with the nodes' lists that cover the same midnight, and returns the consequences.
  * @throws CliError usage for a past month that a list covers, where the announcement could no longer settle anything
  */
-export function besideLists(
+export function checkLeapAnnouncement(
   midnight: bigint,
   change: keyof typeof changes,
   nodes: readonly NodeLeap[],

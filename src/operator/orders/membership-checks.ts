@@ -5,28 +5,31 @@ import type { Connection } from '../connection.js';
 import type { MembershipOrder } from '../../verify/members/membership-orders.js';
 import { awaitedAttestation } from './attestation.js';
 import { CliError, exitCodes } from '../errors.js';
-import { bestView, leads, statusOfAll, type StatusAnswer } from '../answers.js';
+import { bestView, isLeader, fetchAllStatuses, type StatusAnswer } from '../answers.js';
 
 /** An election takes less than this, unless a majority is down. */
-const ELECTION_MS = 5_000;
-const ASK_AGAIN_MS = 500;
+const ELECTION_TIMEOUT_MS = 5_000;
+const POLL_INTERVAL_MS = 500;
 
 /**
  * Reports the consequences of a membership order before it is committed.
  * @param isForced undefined for a command that cannot be forced
  * @throws CliError if the order would stop certificates and is not forced
  */
-export async function lookAhead(
+export async function checkMembershipOrder(
   connection: Connection,
   warn: (text: string) => void,
   act: MembershipOrder,
   isForced: boolean | undefined,
 ): Promise<void> {
-  const { changeBy, fragilityAfter, missingToAttest } = await import('../fragility.js');
-  const answers = await (isForced === true ? statusOfAll(connection) : ledAnswers(connection, isForced));
+  const { predictMembershipChange, siteLossWarning, missingToAttest } =
+    await import('../membership-impact.js');
+  const answers = await (isForced === true
+    ? fetchAllStatuses(connection)
+    : awaitLeaderStatus(connection, isForced));
   const awaited = awaitedAttestation(answers);
   if (awaited !== null) throw new CliError(exitCodes.failed, 'CHANGE_IN_PROGRESS', awaited);
-  const change = await changeBy(connection, act);
+  const change = await predictMembershipChange(connection, act);
   if (change === null) return;
   const active = isForced === true ? null : activeMembers(answers);
   if (active === null && isForced !== true)
@@ -43,7 +46,7 @@ export async function lookAhead(
     );
   }
   // Two voters tolerate no failure at all.
-  const fragility = fragilityAfter(change);
+  const fragility = siteLossWarning(change);
   if (fragility !== null) warn(`once this is in force, ${fragility}`);
 }
 
@@ -52,17 +55,17 @@ export async function lookAhead(
  * the leader is not among the endpoints or stays silent, only the followers' answers are returned.
  * @throws CliError if there is no leader after some seconds
  */
-async function ledAnswers(
+async function awaitLeaderStatus(
   connection: Connection,
   isForced: boolean | undefined,
 ): Promise<readonly StatusAnswer[]> {
-  const deadline = performance.now() + ELECTION_MS;
+  const deadline = performance.now() + ELECTION_TIMEOUT_MS;
   for (;;) {
-    const answers = await statusOfAll(connection);
+    const answers = await fetchAllStatuses(connection);
     const view = bestView(answers);
     const isAsked = connection.nodes.some(({ endpoint }) => endpoint.node === view?.leader);
     const isOver = performance.now() >= deadline;
-    if (view === undefined || leads(view) || (view.leader !== '' && (isOver || !isAsked))) return answers;
+    if (view === undefined || isLeader(view) || (view.leader !== '' && (isOver || !isAsked))) return answers;
     if (isOver)
       throw new CliError(
         exitCodes.notReachable,
@@ -70,14 +73,14 @@ async function ledAnswers(
         'nobody leads, so that nobody knows which members are down and whether this change would stop certificates; ' +
           `taactl status says who does not answer${isForced === undefined ? '' : '; --force orders it all the same'}`,
       );
-    await delay(ASK_AGAIN_MS);
+    await delay(POLL_INTERVAL_MS);
   }
 }
 
 /** Null if the leader did not answer: only the leader knows who is down. */
 function activeMembers(answers: readonly StatusAnswer[]): readonly string[] | null {
   const view = bestView(answers);
-  if (view === undefined || !leads(view)) return null;
+  if (view === undefined || !isLeader(view)) return null;
   return view.nodes.flatMap(({ node, recentlyActive }) =>
     recentlyActive || node === view.node ? [node] : [],
   );

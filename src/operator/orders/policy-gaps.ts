@@ -5,20 +5,23 @@ import type { PolicyChange } from '../../authority/policy.js';
 import type { DurNs } from '../../time/types.js';
 import { auditPolicyFromProto } from '../../wire/common-mapping.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
-import { deviceNamed } from '../device-lookup.js';
-import type { Connected } from '../connection.js';
+import { lookUpDevice } from '../device-lookup.js';
+import type { ClusterAccess } from '../connection.js';
 import { usageError } from '../errors.js';
-import { formatNs } from '../../time/length-text.js';
+import { formatNs } from '../../time/duration-text.js';
 import { formatSpan } from '../time-text.js';
-import { clientsOf, word } from '../answers.js';
-import { boundsOfClocks } from '../clocks.js';
+import { fetchClients, enumLabel } from '../answers.js';
+import { fetchClockBounds } from '../clocks.js';
 
 /** @throws CliError usage for a change that would stop TSAs or most clocks */
-export async function requireHarmless(connected: Connected, { audit, taaStop }: PolicyChange): Promise<void> {
+export async function requireHarmless(
+  connected: ClusterAccess,
+  { audit, taaStop }: PolicyChange,
+): Promise<void> {
   const isAboutTime = (audit.interval ?? audit.lease ?? audit.certificateLife) !== undefined;
-  const clients = isAboutTime || audit.limit !== undefined ? await clientsOf(connected, '') : [];
+  const clients = isAboutTime || audit.limit !== undefined ? await fetchClients(connected, '') : [];
   if (isAboutTime) {
-    const present = await presentAudits(connected);
+    const present = await fetchAuditPolicy(connected);
     requireNoGaps('TSAs', { ...present, ...audit }, present.interval);
     for (const { device, policy, ownPolicy } of clients) {
       const own = auditPolicyFromProto(device, policy);
@@ -33,7 +36,7 @@ export async function requireHarmless(connected: Connected, { audit, taaStop }: 
       followers.flatMap((client) => offsetOf(client) ?? []),
     );
   }
-  if (taaStop !== undefined) requireClocksWithin(taaStop, await boundsOfClocks(connected));
+  if (taaStop !== undefined) requireClocksWithin(taaStop, await fetchClockBounds(connected));
 }
 
 /**
@@ -57,12 +60,12 @@ const differences = (
  * @throws CliError usage
  */
 export async function requireHarmlessFor(
-  connected: Connected,
+  connected: ClusterAccess,
   device: string | null,
   differs: Partial<AuditPolicy>,
 ): Promise<void> {
-  const policy = { ...(await presentAudits(connected)), ...differs };
-  const client = device === null ? null : await deviceNamed(connected, device);
+  const policy = { ...(await fetchAuditPolicy(connected)), ...differs };
+  const client = device === null ? null : await lookUpDevice(connected, device);
   const followed = client === null ? policy : auditPolicyFromProto('policy', client.policy);
   requireNoGaps(device ?? 'this TSA', policy, followed.interval);
   const offset = client === null ? null : offsetOf(client);
@@ -80,10 +83,10 @@ const offsetOf = ({
   lastLowNs,
   lastHighNs,
 }: Pick<Client__Output, 'lastVerdict' | 'lastLowNs' | 'lastHighNs'>): bigint | null =>
-  word(lastVerdict) === 'pass' ? widest([-BigInt(lastLowNs), BigInt(lastHighNs)]) : null;
+  enumLabel(lastVerdict) === 'pass' ? widest([-BigInt(lastLowNs), BigInt(lastHighNs)]) : null;
 
 /** The audit policy for devices without exceptions. */
-async function presentAudits({ connection }: Connected): Promise<AuditPolicy> {
+async function fetchAuditPolicy({ connection }: ClusterAccess): Promise<AuditPolicy> {
   const { value } = await connection.call('GetPolicy', {});
   return auditPolicyFromProto('audit', value.audit);
 }

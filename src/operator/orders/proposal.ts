@@ -30,8 +30,8 @@ export interface Proposal {
 }
 
 /** @throws CliError NOT_WAITING if the leaf is not a proposal, SIGNATURE_INVALID if the named person did not sign it */
-export async function proposalAt(connection: Connection, leaf: number): Promise<Proposal> {
-  const map = await recordAt(connection, leaf);
+export async function fetchProposal(connection: Connection, leaf: number): Promise<Proposal> {
+  const map = await fetchRecord(connection, leaf);
   if (commonOf(map).type !== 'orderProposed')
     throw new CliError(
       exitCodes.failed,
@@ -39,7 +39,7 @@ export async function proposalAt(connection: Connection, leaf: number): Promise<
       `leaf ${leaf} is no order that waits for signatures; taactl approval list shows their numbers`,
     );
   const { LogReader } = await import('../log-reader.js');
-  const { orderIn } = await import('../../authority/orders/index.js');
+  const { decodeOrderStatement } = await import('../../authority/orders/index.js');
   const { CborReader } = await import('../../base/cbor-reader.js');
   const record = new CborReader(map, 'orderProposed');
   const hash = record.optionalBytes('statementHash');
@@ -53,7 +53,7 @@ export async function proposalAt(connection: Connection, leaf: number): Promise<
           signer: record.text('signer'),
           algorithm: record.text('algorithm'),
         };
-  const { order, cluster } = orderIn(signed.statement);
+  const { order, cluster } = decodeOrderStatement(signed.statement);
   if (cluster !== connection.cluster)
     throw new CliError(exitCodes.verificationFailed, 'WRONG_CLUSTER', `the order is for ${cluster}`);
   return {
@@ -93,7 +93,7 @@ async function signerKeyOf(connection: Connection, signed: SignedOrder): Promise
  * Fetches an order's attached file; null if the nodes do not have it.
  * @throws CliError if the file does not match its hash
  */
-export async function attachedTo(connection: Connection, order: Order): Promise<Uint8Array | null> {
+export async function fetchAttachment(connection: Connection, order: Order): Promise<Uint8Array | null> {
   const { detailsOf } = await import('../../authority/orders/index.js');
   const { LogReader } = await import('../log-reader.js');
   const hash = detailsOf(order);
@@ -112,7 +112,7 @@ export async function attachedTo(connection: Connection, order: Order): Promise<
   );
 }
 
-export async function recordAt(connection: Connection, leaf: number): Promise<CborMap> {
+export async function fetchRecord(connection: Connection, leaf: number): Promise<CborMap> {
   const { LogReader } = await import('../log-reader.js');
   const { decode } = await import('../../base/cbor.js');
   const { isMap } = await import('../../base/cbor-reader.js');

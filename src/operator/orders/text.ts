@@ -92,11 +92,11 @@ export async function fileFields(order: Order, file: Uint8Array): Promise<Fields
   }
   if (order.command === 'registerUnits') {
     const { decodeUnits } = await import('../../verify/moment/units.js');
-    const { unitOf } = await import('../units.js');
+    const { describeUnit } = await import('../units.js');
     return [
       size,
       ...(decodeUnits(file) ?? [])
-        .map(unitOf)
+        .map(describeUnit)
         .map(
           (unit) =>
             ['time-stamping unit', `${unit.subject}, until ${unit.until} (SHA-256 ${unit.sha256})`] as const,

@@ -2,28 +2,28 @@
 
 import type { Order } from '../../authority/orders/index.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { changesOf, type Change } from './changes.js';
+import { changesOf, type OrderChange } from './changes.js';
 import { consequencesOf } from './checks.js';
 import { fileFields, statementFields, type Fields } from './text.js';
-import { attachedTo, proposalAt, type Proposal } from './proposal.js';
-import { textsNamedBy } from '../register/steps.js';
-import type { Connected } from '../connection.js';
+import { fetchAttachment, fetchProposal, type Proposal } from './proposal.js';
+import { fetchOrderTexts } from '../register/steps.js';
+import type { ClusterAccess } from '../connection.js';
 import { wholeNumber, CliError, exitCodes } from '../errors.js';
 import { checkStatement, refusalText } from './acceptance.js';
 
-interface Seen {
+interface InspectedOrder {
   readonly proposal: Proposal;
   readonly statement: Fields;
-  readonly changes: readonly Change[];
+  readonly changes: readonly OrderChange[];
   readonly file: Uint8Array | null;
   readonly attached: Fields;
   /** Why the cluster would refuse it if it were approved now; null if it would not, or if the node cannot tell. */
   readonly refusal: string | null;
 }
 
-export async function seen({ connection }: Connected, number: number): Promise<Seen> {
-  const proposal = await proposalAt(connection, wholeNumber('ORDER', number, 0));
-  const file = await attachedTo(connection, proposal.order);
+export async function inspectOrder({ connection }: ClusterAccess, number: number): Promise<InspectedOrder> {
+  const proposal = await fetchProposal(connection, wholeNumber('ORDER', number, 0));
+  const file = await fetchAttachment(connection, proposal.order);
   const isMissing = file === null && 'details' in proposal.order && proposal.order.details !== null;
   return {
     proposal,
@@ -34,7 +34,7 @@ export async function seen({ connection }: Connected, number: number): Promise<S
     attached: isMissing
       ? [['attached file', 'no node shows it; ask whoever gave the order']]
       : file === null
-        ? await textsNamedBy(connection, proposal.order)
+        ? await fetchOrderTexts(connection, proposal.order)
         : await fileFields(proposal.order, file),
   };
 }
@@ -42,7 +42,7 @@ export async function seen({ connection }: Connected, number: number): Promise<S
 /** `expires` only limited the submission of the order. Shown beside the approval deadline, it would read as a second deadline. */
 export const withoutExpiry = (statement: Fields): Fields => statement.filter(([name]) => name !== 'expires');
 
-export const textOf = ({ proposal, statement, changes, attached }: Seen): Fields => [
+export const inspectedOrderFields = ({ proposal, statement, changes, attached }: InspectedOrder): Fields => [
   ['given by', `${proposal.signer}, with the key SHA-256 ${proposal.signerKey}`],
   ...withoutExpiry(statement),
   ...attached,
@@ -50,7 +50,7 @@ export const textOf = ({ proposal, statement, changes, attached }: Seen): Fields
 ];
 
 /** @throws CliError if the digest is not that of the proposal */
-function requireSeen({ leaf, sha256 }: Proposal, digest: string): void {
+function requireDigest({ leaf, sha256 }: Proposal, digest: string): void {
   if (digest.toLowerCase() === sha256) return;
   throw new CliError(
     exitCodes.verificationFailed,
@@ -68,30 +68,30 @@ interface Vote {
 const digestOf = ({ sha256 }: Proposal): Uint8Array => new Uint8Array(Buffer.from(sha256, 'hex'));
 
 /** @throws CliError if the hash does not match or the order would stop certificates; RpcError in a dry run that would be refused */
-export async function approvalOf(
-  connected: Connected,
+export async function prepareApproval(
+  connected: ClusterAccess,
   warn: (text: string) => void,
   wanted: { readonly order: number; readonly sha256: string; readonly force: boolean },
 ): Promise<Vote> {
   await connected.connection.askNewest();
-  const found = await seen(connected, wanted.order);
+  const found = await inspectOrder(connected, wanted.order);
   const { proposal, file } = found;
-  requireSeen(proposal, wanted.sha256);
+  requireDigest(proposal, wanted.sha256);
   if (found.refusal !== null && connected.connection.isReadOnly)
     throw new RpcError('COMMAND_REFUSED', found.refusal);
   const consequences = await consequencesOf(connected, warn, proposal.order, file, wanted.force);
   return {
     order: { command: 'approveOrder', waiting: digestOf(proposal) },
-    notes: [...textOf(found), ...consequences],
+    notes: [...inspectedOrderFields(found), ...consequences],
   };
 }
 
-export async function endingOf(
-  { connection }: Connected,
+export async function prepareCancellation(
+  { connection }: ClusterAccess,
   command: 'rejectOrder' | 'withdrawOrder',
   { order, reason }: { readonly order: number; readonly reason: string },
 ): Promise<Vote> {
-  const proposal = await proposalAt(connection, wholeNumber('ORDER', order, 0));
+  const proposal = await fetchProposal(connection, wholeNumber('ORDER', order, 0));
   return {
     order: { command, waiting: digestOf(proposal), reason },
     notes: [['ended', `${proposal.order.command}, given by ${proposal.signer}`]],

@@ -4,7 +4,7 @@ import { taiNs } from '../../time/types.js';
 import type { WaitingOrder__Output } from '../../wire/gen/taa/v1/WaitingOrder.js';
 import { utc } from '../time-text.js';
 
-export const missingOf = ({ signatures, approvedBy }: WaitingOrder__Output): number =>
+export const missingSignatures = ({ signatures, approvedBy }: WaitingOrder__Output): number =>
   Math.max(0, signatures - 1 - approvedBy.length);
 
 /** In TAI ns. A deadline before this was set while the cluster did not know the time. */

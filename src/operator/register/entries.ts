@@ -6,10 +6,10 @@ import { entryKindNames } from '../../register/kinds.js';
 import { decodeTexts } from '../../register/texts.js';
 import type { RegisterEntry__Output } from '../../wire/gen/taa/v1/RegisterEntry.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import type { Connected } from '../connection.js';
+import type { ClusterAccess } from '../connection.js';
 import { CliError, exitCodes, usageError } from '../errors.js';
 
-export interface KnownEntry extends Entry {
+export interface EntryWithTexts extends Entry {
   readonly title: string;
   readonly people: string;
   readonly note: string;
@@ -30,7 +30,7 @@ const numberOrNull = (value: string): number | null => (value === '0' ? null : N
 const instantOrNull = (value: string): bigint | null => (value === '0' ? null : BigInt(value));
 
 /** @throws CliError for an entry that only a newer program understands */
-function known(entry: RegisterEntry__Output): KnownEntry {
+function entryFromProto(entry: RegisterEntry__Output): EntryWithTexts {
   const kind = entryKindNames.find((name) => name === entry.kind);
   const reader = readers.find((name) => name === entry.readers);
   if (kind === undefined || reader === undefined)
@@ -69,20 +69,20 @@ function known(entry: RegisterEntry__Output): KnownEntry {
   };
 }
 
-export async function entriesOf({ connection }: Connected): Promise<readonly KnownEntry[]> {
+export async function fetchNewestEntries({ connection }: ClusterAccess): Promise<readonly EntryWithTexts[]> {
   await connection.askNewest();
-  return entriesIn(connection);
+  return fetchEntries(connection);
 }
 
 /** Fetches all entries from the connection's preferred node. */
-export async function entriesIn(
-  connection: Connected['connection'],
-  wish: { readonly withoutTexts?: boolean } = {},
-): Promise<readonly KnownEntry[]> {
-  const entries: KnownEntry[] = [];
+export async function fetchEntries(
+  connection: ClusterAccess['connection'],
+  options: { readonly withoutTexts?: boolean } = {},
+): Promise<readonly EntryWithTexts[]> {
+  const entries: EntryWithTexts[] = [];
   for (let start = 1; start > 0;) {
-    const { value } = await connection.call('ListEntries', { ...wish, start });
-    entries.push(...value.entries.map(known));
+    const { value } = await connection.call('ListEntries', { ...options, start });
+    entries.push(...value.entries.map(entryFromProto));
     start = Number(value.next) > start ? Number(value.next) : 0;
   }
   return entries;
@@ -92,7 +92,10 @@ export async function entriesIn(
  * Fetches texts that this node still lacks from another node. Call it before rewriting the texts, or they would be replaced by empty ones.
  * @throws RpcError while no node has them, unless they were erased
  */
-export async function withTexts({ connection }: Connected, entry: KnownEntry): Promise<KnownEntry> {
+export async function withTexts(
+  { connection }: ClusterAccess,
+  entry: EntryWithTexts,
+): Promise<EntryWithTexts> {
   if (!entry.textsMissing || entry.texts === null) return entry;
   const { fetchDocument } = await import('../documents.js');
   const texts = await fetchDocument(connection, entry.texts).then(decodeTexts, (error: unknown) => {
@@ -109,17 +112,17 @@ export async function withTexts({ connection }: Connected, entry: KnownEntry): P
 }
 
 /** The documents that a new list may name. Erased ones are left out, because an order waits until a majority has each document. */
-export const keptDocuments = ({ documents, files, erased }: KnownEntry) =>
+export const keptDocuments = ({ documents, files, erased }: EntryWithTexts) =>
   documents.map((hash, n) => ({ hash, name: files[n] ?? '' })).filter((_, n) => erased[n] !== true);
 
-export const drillDaysAt = async ({ connection }: Connected): Promise<DrillDays> =>
+export const fetchDrillDays = async ({ connection }: ClusterAccess): Promise<DrillDays> =>
   drillDaysIn((await connection.call('GetPolicy', {})).value.drillDays);
 
 /** @throws CliError */
-export async function entryNumbered({ connection }: Connected, number: number): Promise<KnownEntry> {
-  const question = { start: entryNumber('NUMBER', number), count: 1 };
+export async function fetchEntry({ connection }: ClusterAccess, number: number): Promise<EntryWithTexts> {
+  const query = { start: entryNumber('NUMBER', number), count: 1 };
   await connection.askNewest();
-  const [found] = (await connection.call('ListEntries', question)).value.entries.map(known);
+  const [found] = (await connection.call('ListEntries', query)).value.entries.map(entryFromProto);
   if (found?.number === number) return found;
   throw new CliError(
     exitCodes.failed,

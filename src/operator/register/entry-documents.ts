@@ -3,7 +3,7 @@
 import type { Document } from '../documents.js';
 import { MAX_FILES } from '../../register/entry.js';
 import { encodeTexts, MAX_NOTE, MAX_TITLE, type EntryTexts } from '../../register/texts.js';
-import type { Connected } from '../connection.js';
+import type { ClusterAccess } from '../connection.js';
 import { usageError } from '../errors.js';
 
 // ---- documents -----------------------------------------------------------------------------------------------------
@@ -22,15 +22,19 @@ export interface DocumentFile {
  * Composes combining marks: macOS writes ガ as two characters, which searches miss. Normalising the whole text would also change the old
  * kanji in names.
  */
-const composed = (text: string): string => text.replace(/\P{M}\p{M}+/gu, (letter) => letter.normalize());
+const composeMarks = (text: string): string => text.replace(/\P{M}\p{M}+/gu, (letter) => letter.normalize());
 
 /**
  * Checks the lengths here: the state machine cannot see texts, and nodes treat overlong ones as missing, title included.
  * @throws CliError usage
  */
 export function textsDocument(texts: EntryTexts, make: (bytes: Uint8Array) => Document): Document {
-  const [title, people, note] = [composed(texts.title), composed(texts.people), composed(texts.note)];
-  const files = texts.files.map(composed);
+  const [title, people, note] = [
+    composeMarks(texts.title),
+    composeMarks(texts.people),
+    composeMarks(texts.note),
+  ];
+  const files = texts.files.map(composeMarks);
   const lengths = [
     ['the title has', title.length, 'characters', MAX_TITLE],
     ['the note has', note.length, 'characters', MAX_NOTE],
@@ -42,8 +46,8 @@ export function textsDocument(texts: EntryTexts, make: (bytes: Uint8Array) => Do
   return make(encodeTexts({ title, people, note, files }));
 }
 
-export async function sendAll(
-  connected: Connected,
+export async function sendDocuments(
+  connected: ClusterAccess,
   documents: readonly (Document | DocumentFile)[],
 ): Promise<void> {
   if (connected.connection.isReadOnly) return;

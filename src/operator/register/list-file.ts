@@ -3,10 +3,10 @@
 import { textOf } from '../../files/named-file.js';
 import { readTable, TableError, type TableRow } from '../../files/written-table.js';
 import { readYaml, YamlError } from '../../files/yaml-text.js';
-import { columnNamed, columnNames, type Cells, type Column } from '../../register/entry-list.js';
+import { columnNamed, columnNames, type Cells, type EntryColumn } from '../../register/entry-list.js';
 import { usageError, type CliError } from '../errors.js';
 
-export interface Row {
+export interface EntryListRow {
   readonly line: number;
   readonly cells: Cells;
 }
@@ -15,7 +15,7 @@ export const faultAt = (file: string, line: number, fault: string, cause?: unkno
   usageError(`${file}, line ${line}: ${fault}`, { cause });
 
 /** @throws CliError usage with the line */
-export function rowsIn(file: string, bytes: Uint8Array): readonly Row[] {
+export function parseEntryList(file: string, bytes: Uint8Array): readonly EntryListRow[] {
   try {
     return /\.ya?ml$/i.test(file)
       ? rowsOfYaml(file, textOf(bytes))
@@ -33,7 +33,7 @@ function isHeader(cells: readonly string[]): boolean {
   return named.includes('kind') && named.includes('title');
 }
 
-function rowsOfTable(file: string, rows: readonly TableRow[]): readonly Row[] {
+function rowsOfTable(file: string, rows: readonly TableRow[]): readonly EntryListRow[] {
   const at = rows.findIndex(({ cells }) => isHeader(cells));
   const header = rows[at];
   if (header === undefined)
@@ -62,14 +62,14 @@ function columnOf(
   name: string,
   rows: readonly TableRow[],
   n: number,
-): Column | null {
+): EntryColumn | null {
   const column = columnNamed(name);
   if (column !== null) return column;
   if (name.trim() === '' && rows.every(({ cells }) => (cells[n] ?? '') === '')) return null;
   throw faultAt(file, line, `there is no column ${JSON.stringify(name)}; they are ${columnNames.join(', ')}`);
 }
 
-function rowsOfYaml(file: string, text: string): readonly Row[] {
+function rowsOfYaml(file: string, text: string): readonly EntryListRow[] {
   const { value, lineOf } = readYaml(text);
   const isMap = (item: unknown): item is Readonly<Record<string, unknown>> =>
     typeof item === 'object' && item !== null && !Array.isArray(item);
@@ -101,9 +101,9 @@ const cellOf = (value: unknown): string => {
 };
 
 /** Columns that may occur several times; their cells are joined. */
-const repeatable: readonly Column[] = ['note', 'files', 'ignored'];
+const repeatable: readonly EntryColumn[] = ['note', 'files', 'ignored'];
 
-function cellsOf(named: readonly (readonly [Column, string])[]): Cells {
+function cellsOf(named: readonly (readonly [EntryColumn, string])[]): Cells {
   const cells: Cells = {};
   for (const [column, text] of named) cells[column] = [cells[column], text].filter(Boolean).join('\n');
   return cells;
@@ -115,7 +115,7 @@ function cellsOf(named: readonly (readonly [Column, string])[]): Cells {
  * @throws CliError usage
  */
 function requireOnce(file: string, line: number, names: readonly string[]): void {
-  const first = new Map<Column, string>();
+  const first = new Map<EntryColumn, string>();
   for (const name of names) {
     const column = columnNamed(name);
     if (column === null || repeatable.includes(column)) continue;

@@ -2,13 +2,13 @@
 
 import type { Order } from '../../authority/orders/index.js';
 import { taiNs } from '../../time/types.js';
-import type { Connection, Connected } from '../connection.js';
-import { recordAt } from '../orders/proposal.js';
-import type { KnownEntry } from './entries.js';
+import type { Connection, ClusterAccess } from '../connection.js';
+import { fetchRecord } from '../orders/proposal.js';
+import type { EntryWithTexts } from './entries.js';
 import { utc } from '../time-text.js';
 import { commonOf, fieldsOf, recordAs } from '../../authority/records/index.js';
 
-export interface Step {
+export interface EntryStep {
   readonly leaf: number;
   readonly time: string;
   readonly by: string;
@@ -16,16 +16,16 @@ export interface Step {
 }
 
 /** Far more steps than any entry has. The limit stops a node that answers nonsense from causing an endless loop. */
-const MOST = 1_000;
+const MAX_STEPS = 1_000;
 
 /** Splits a grid into slices of one call each, oldest first. */
 export async function stepsOf(
   connection: Connection,
-  { opened, changed }: KnownEntry,
-): Promise<readonly Step[]> {
-  const steps: Step[] = [];
-  for (let leaf = changed; steps.length < MOST;) {
-    const record = await recordAt(connection, leaf);
+  { opened, changed }: EntryWithTexts,
+): Promise<readonly EntryStep[]> {
+  const steps: EntryStep[] = [];
+  for (let leaf = changed; steps.length < MAX_STEPS;) {
+    const record = await fetchRecord(connection, leaf);
     const { type = '', time = 0n, signer = '', node = '', reason = '' } = commonOf(record);
     const { stage, after: before } = fieldsOf('entryChanged', record);
     const [outcome, cause] = [recordAs('entryClosed', record)?.outcome, recordAs('incident', record)?.cause];
@@ -43,11 +43,11 @@ export async function stepsOf(
 }
 
 /** The numbers of the entries that a record opened. */
-export async function numbersIn(
-  { connection }: Connected,
+export async function fetchOpenedNumbers(
+  { connection }: ClusterAccess,
   leaf: number,
 ): Promise<Readonly<Record<string, string>>> {
-  const record = await recordAt(connection, leaf);
+  const record = await fetchRecord(connection, leaf);
   const { first, entries } = fieldsOf('entryOpened', record);
   if (first === undefined || entries === undefined) return {};
   return entries.length === 1
@@ -63,7 +63,7 @@ const verbs: Readonly<Record<string, string>> = {
 };
 
 /** Fetches the texts that an order names only by hash, for its approver to read. */
-export async function textsNamedBy(
+export async function fetchOrderTexts(
   connection: Connection,
   order: Order,
 ): Promise<readonly (readonly [name: string, value: string])[]> {

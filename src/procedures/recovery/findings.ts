@@ -1,7 +1,7 @@
 /** Collects what a recovered cluster knows about its recovery, its people and its devices. */
 
-import { pastRecords } from '../../auditor/evidence/past.js';
-import { orderIn } from '../../authority/orders/index.js';
+import { pastRecords } from '../../auditor/evidence/history-queries.js';
+import { decodeOrderStatement } from '../../authority/orders/index.js';
 import { HOLD_REASON } from '../../authority/recovery/hold.js';
 import { bytesOf, hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
@@ -16,12 +16,12 @@ import type { People } from '../../verify/members/people.js';
 import { decodeRecoveryOrder, orderedAt } from '../../verify/members/recovery.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusResponse.js';
-import { recordAt } from '../../operator/orders/proposal.js';
-import { entriesIn } from '../../operator/register/entries.js';
+import { fetchRecord } from '../../operator/orders/proposal.js';
+import { fetchEntries } from '../../operator/register/entries.js';
 import { lostReceipts, type LostAudits } from './receipts.js';
 import { CliError, exitCodes } from '../../operator/errors.js';
 import { fingerprintOf } from '../../operator/answers.js';
-import { peopleOf } from '../../operator/orders/approvers.js';
+import { fetchPeople } from '../../operator/orders/approvers.js';
 import { utc } from '../../operator/time-text.js';
 import { nameOf } from '../../operator/device-lookup.js';
 import { commonOf, strictFieldsOf } from '../../authority/records/index.js';
@@ -60,7 +60,7 @@ export interface DeviceFindings {
   readonly waitingRelease: string | null;
 }
 
-export interface Findings {
+export interface RecoveryFindings {
   readonly recovery: RecordedRecovery;
   readonly version: number;
   readonly needsSecondMember: boolean;
@@ -85,17 +85,20 @@ export interface KeptReceipts {
 }
 
 /** @throws CliError if the cluster was never recovered */
-export async function findingsOf(connection: Connection, receipts: KeptReceipts | null): Promise<Findings> {
+export async function collectFindings(
+  connection: Connection,
+  receipts: KeptReceipts | null,
+): Promise<RecoveryFindings> {
   await connection.askNewest();
   const log = new LogReader(connection);
-  const question = {
+  const query = {
     filter: { type: 'recovery' },
     start: 0,
     end: await log.size(),
     limit: MAX_RECOVERIES,
     newest: true,
   };
-  const recoveries = (await pastRecords(log, question, () => undefined)).map(({ index, leaf }) =>
+  const recoveries = (await pastRecords(log, query, () => undefined)).map(({ index, leaf }) =>
     recoveryIn(index, recordOf(leaf) as CborMap),
   );
   const [first, recovery] = [recoveries[0], recoveries.at(-1)];
@@ -105,13 +108,13 @@ export async function findingsOf(connection: Connection, receipts: KeptReceipts 
       'NOT_RECOVERED',
       'the cluster has never been recovered, so no device is held',
     );
-  const { status, clients, reports, silentNodes } = await askNodes(connection);
+  const { status, clients, reports, silentNodes } = await queryNodes(connection);
   const lost =
     receipts === null
       ? new Map<string, LostAudits>()
       : await lostReceipts(log, receipts, { first: first.leaf, newest: recovery.leaf });
   const waiting = await waitingReleases(connection);
-  const people = (await peopleOf(connection)).filter(({ suspended }) => !suspended);
+  const people = (await fetchPeople(connection)).filter(({ suspended }) => !suspended);
   const devices = clients
     .map((client) => ({
       ...deviceIn(
@@ -122,7 +125,7 @@ export async function findingsOf(connection: Connection, receipts: KeptReceipts 
       waitingRelease: waiting.get(client.device) ?? null,
     }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
-  const entries = await entriesIn(connection, { withoutTexts: true });
+  const entries = await fetchEntries(connection, { withoutTexts: true });
   const incident = entries.find(
     ({ kind, opened, subscribers }) =>
       kind === 'incident' && opened > recovery.leaf && subscribers.includes(EVERYBODY),
@@ -168,7 +171,7 @@ function recoveryIn(leaf: number, record: CborMap): RecordedRecovery {
  * Holds come from an up-to-date node that supports them. Stop reports come from all nodes, because a device reports to whichever it
  * reaches.
  */
-async function askNodes(connection: Connection) {
+async function queryNodes(connection: Connection) {
   const [statuses, lists] = await Promise.all([
     connection.callAll('GetStatus', {}),
     connection.callAll('ListClients', { device: '' }),
@@ -203,11 +206,11 @@ const knowsHolds = ({ node, nodes, impairments }: GetStatusResponse__Output): bo
 
 function deviceIn(
   client: Client__Output,
-  told: readonly Client__Output[],
+  reports: readonly Client__Output[],
 ): Omit<DeviceFindings, 'lostAudits' | 'waitingRelease'> {
   const hasHoldStop = client.stopped && client.stopReason === HOLD_REASON;
-  const lost = told.find(({ reportedStop }) => reportedStop?.lost === true)?.reportedStop ?? null;
-  const canReport = told.some(({ reportedStop }) => reportedStop?.supported === true);
+  const lost = reports.find(({ reportedStop }) => reportedStop?.lost === true)?.reportedStop ?? null;
+  const canReport = reports.some(({ reportedStop }) => reportedStop?.supported === true);
   const heard = canReport ? 'noLostStop' : 'cannotReport';
   return {
     device: client.device,
@@ -217,7 +220,7 @@ function deviceIn(
     isHeld: client.held,
     stop: client.stopped && !hasHoldStop ? client.stopReason : null,
     hasHoldStop,
-    report: lost !== null ? 'lostStop' : told.length === 0 ? 'notHeard' : heard,
+    report: lost !== null ? 'lostStop' : reports.length === 0 ? 'notHeard' : heard,
     lostStop: lost && { order: lost.order, reason: lost.reason },
   };
 }
@@ -226,8 +229,8 @@ async function waitingReleases(connection: Connection): Promise<ReadonlyMap<stri
   const releases = new Map<string, string>();
   for (const { command, leafIndex } of (await connection.call('ListWaitingOrders', {})).value.orders) {
     if (command !== 'releaseHeld' && command !== 'releaseClient') continue;
-    const { statement = new Uint8Array(0) } = commonOf(await recordAt(connection, Number(leafIndex)));
-    const { order } = orderIn(statement);
+    const { statement = new Uint8Array(0) } = commonOf(await fetchRecord(connection, Number(leafIndex)));
+    const { order } = decodeOrderStatement(statement);
     if (order.command === 'releaseClient') releases.set(order.device, leafIndex);
     if (order.command === 'releaseHeld') for (const device of order.devices) releases.set(device, leafIndex);
   }
@@ -237,7 +240,7 @@ async function waitingReleases(connection: Connection): Promise<ReadonlyMap<stri
 export const second = (time: TaiNs): string => utc(time).replace(/\.\d+/, '');
 
 /** The lost period, rounded outwards to whole seconds. */
-export const lostPeriod = ({ recovery }: Findings): string =>
+export const lostPeriod = ({ recovery }: RecoveryFindings): string =>
   `from ${second(recovery.lostFrom)} until ${second(taiNs(recovery.at + NS_PER_S - 1n))}`;
 
 /** Contains no text from the device, because it is printed as part of a shell command. */

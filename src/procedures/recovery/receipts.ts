@@ -5,13 +5,13 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { pastRecords } from '../../auditor/evidence/past.js';
+import { pastRecords } from '../../auditor/evidence/history-queries.js';
 import { equalBytes } from '../../base/bytes.js';
 import { orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import type { LogReader } from '../../operator/log-reader.js';
 import type { TaiNs } from '../../time/types.js';
-import { readStanding, recordOf } from '../../verify/log/audit-records.js';
+import { readDeviceHistory, recordOf } from '../../verify/log/audit-records.js';
 import { trustOfGenesis, verifyCertificateBundle } from '../../verify/certificate/bundle.js';
 import { decodeReceipt, type ReceiptBundle } from '../../verify/log/receipt.js';
 import { readRestriction } from '../../verify/moment/restriction.js';
@@ -60,7 +60,8 @@ export async function lostReceipts(
     if (!verified.ok)
       throw new CliError(exitCodes.verificationFailed, 'RECEIPT_INVALID', `${file}: ${verified.message}`);
     const { audited, sequence, measuredAt } = verified.statement;
-    const restrictions = readStanding(recordOf(receipt.measurement.leaf) ?? new Map())?.restrictions ?? 0;
+    const restrictions =
+      readDeviceHistory(recordOf(receipt.measurement.leaf) ?? new Map())?.restrictions ?? 0;
     const audits = byDevice.get(audited.device) ?? new Map<string, LostAudit>();
     // Two copies of one receipt count once.
     audits.set(`${sequence} ${measuredAt.latest}`, { sequence, at: measuredAt.latest, restrictions });

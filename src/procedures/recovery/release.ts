@@ -7,22 +7,22 @@ import { readDeviceList } from '../../files/device-list.js';
 import { fileKinds } from '../../files/named-file.js';
 import { TableError } from '../../files/written-table.js';
 import type { Document } from '../../operator/documents.js';
-import { signAndSubmit } from '../../operator/ordering.js';
+import { signAndSubmit } from '../../operator/submit-order.js';
 import { EVERYBODY } from '../../register/entry.js';
 import { readFileOf } from '../../operator/trust.js';
-import { type DeviceFindings, type Findings, lostPeriod, reasonToStopAgain } from './findings.js';
-import type { Connected } from '../../operator/connection.js';
+import { type DeviceFindings, type RecoveryFindings, lostPeriod, reasonToStopAgain } from './findings.js';
+import type { ClusterAccess } from '../../operator/connection.js';
 import { usageError } from '../../operator/errors.js';
-import { sendAll, textsDocument } from '../../operator/register/entry-documents.js';
+import { sendDocuments, textsDocument } from '../../operator/register/entry-documents.js';
 
-export interface Plan {
+export interface ReleasePlan {
   readonly released: readonly DeviceFindings[];
   readonly skipped: readonly { readonly name: string; readonly why: string }[];
   readonly orders: readonly Order[];
 }
 
 /** @throws CliError usage */
-export function listedIn(file: string, { devices }: Findings): readonly DeviceFindings[] {
+export function readListedDevices(file: string, { devices }: RecoveryFindings): readonly DeviceFindings[] {
   // Ids are added last, so that a device's name cannot shadow another's id.
   const byName = new Map(devices.flatMap((one) => [[one.name, one] as const, [one.identity, one] as const]));
   for (const one of devices) byName.set(one.device, one);
@@ -35,7 +35,11 @@ export function listedIn(file: string, { devices }: Findings): readonly DeviceFi
 }
 
 /** @param named the devices that the person named one by one; null: all */
-export function planOf(findings: Findings, named: readonly DeviceFindings[] | null, reason: string): Plan {
+export function planRelease(
+  findings: RecoveryFindings,
+  named: readonly DeviceFindings[] | null,
+  reason: string,
+): ReleasePlan {
   const meant = [...new Set(named ?? findings.devices.filter(({ isHeld }) => isHeld))];
   const judged = meant.map((one) => ({ one, why: obstacleOf(one, findings, named !== null) }));
   const released = judged.flatMap(({ one, why }) => (why === null ? [one] : []));
@@ -50,7 +54,7 @@ export function planOf(findings: Findings, named: readonly DeviceFindings[] | nu
   };
 }
 
-function obstacleOf(one: DeviceFindings, { recovery }: Findings, isNamed: boolean): string | null {
+function obstacleOf(one: DeviceFindings, { recovery }: RecoveryFindings, isNamed: boolean): string | null {
   if (!one.isHeld) return 'it is not held';
   if (one.waitingRelease !== null)
     return `its release waits for approval: taactl approval show ${one.waitingRelease}`;
@@ -64,7 +68,7 @@ function obstacleOf(one: DeviceFindings, { recovery }: Findings, isNamed: boolea
 }
 
 function holdReleases(
-  { recovery, people }: Findings,
+  { recovery, people }: RecoveryFindings,
   released: readonly DeviceFindings[],
   reason: string,
 ): Order[] {
@@ -88,8 +92,8 @@ const stopsAndReleases = (released: readonly DeviceFindings[], reason: string): 
 
 /** Under version 6 a recovery opens no incident by itself. */
 export async function openMissingIncident(
-  connected: Connected,
-  findings: Findings,
+  connected: ClusterAccess,
+  findings: RecoveryFindings,
   make: (bytes: Uint8Array) => Document,
 ): Promise<void> {
   if (findings.incident !== null || findings.version < 6) return;
@@ -104,7 +108,7 @@ export async function openMissingIncident(
     responsible: person.name,
     texts: texts.hash,
   };
-  await sendAll(connected, [texts]);
+  await sendDocuments(connected, [texts]);
   await signAndSubmit(connected.connection, person, {
     command: 'openEntry',
     entries: [{ kind: 'incident', fields }],

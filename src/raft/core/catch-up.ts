@@ -9,7 +9,7 @@ import type { Nanos } from './config.js';
 
 const ROUNDS_UNTIL_BEHIND = 10;
 
-export class CatchUp {
+export class LearnerCatchUp {
   #target: number;
   #startedAt: Nanos;
   #advancedAt: Nanos;
@@ -50,8 +50,8 @@ export class CatchUp {
   }
 
   /** @returns whether it is time to report that the learner stays behind: ten long rounds, or no progress for `stallTimeout` */
-  behind(now: Nanos, patience: Nanos): boolean {
-    if (this.#unreported < ROUNDS_UNTIL_BEHIND && now - this.#advancedAt < patience) return false;
+  behind(now: Nanos, stallTimeout: Nanos): boolean {
+    if (this.#unreported < ROUNDS_UNTIL_BEHIND && now - this.#advancedAt < stallTimeout) return false;
     this.#unreported = 0;
     this.#advancedAt = now;
     this.#caughtUp = false;

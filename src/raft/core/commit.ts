@@ -8,16 +8,16 @@
 
 import { logIndex, type Entry, type LogIndex } from '../types.js';
 import { assert } from './assert.js';
-import { waitsForCompany } from './pace.js';
+import { isHeldBack } from './pace.js';
 import { quorumValue } from './quorum.js';
-import { send, type CoreState, type Leading } from './state.js';
+import { send, type CoreState, type LeaderState } from './state.js';
 
 /**
  * A new commit index is carried by the next append. If none leaves within `electionMin` divided
  * by this (5 ms on a LAN), a notice is sent. A client with one request in flight usually
  * appends again sooner; a notice for each of its commits would be a third of all messages.
  */
-const NOTICES_A_TIMEOUT = 70;
+const COMMIT_NOTICE_DIVISOR = 70;
 
 /**
  * Payload bytes handed to the state machine per turn of the event loop. Applying verifies signatures: about 20 ms
@@ -26,7 +26,7 @@ const NOTICES_A_TIMEOUT = 70;
 const APPLY_BYTES = 64 << 10;
 
 /** Leader: commits what a quorum has made durable. @returns whether the commit index moved */
-export function advanceCommit(state: CoreState, leading: Leading): boolean {
+export function advanceCommit(state: CoreState, leading: LeaderState): boolean {
   const { config, durability, commit, memberships } = state;
   const reached = quorumValue(memberships.members.sets, (id) =>
     id === config.id ? durability.durable : (leading.progress.get(id)?.countedMatch ?? 0),
@@ -45,7 +45,7 @@ export function commitTo(state: CoreState, index: LogIndex): void {
   state.memberships.committedTo(index);
 }
 
-function releaseUncommitted(leading: Leading, commit: LogIndex): void {
+function releaseUncommitted(leading: LeaderState, commit: LogIndex): void {
   const { uncommitted } = leading;
   let done = 0;
   for (let first = uncommitted[0]; first !== undefined && first.end <= commit; first = uncommitted[done]) {
@@ -90,7 +90,7 @@ export function advanceApplied(state: CoreState): void {
 }
 
 /** Continues applying after the event loop has had a turn for other work. */
-export function applyOn(state: CoreState): void {
+export function resumeApply(state: CoreState): void {
   state.applyWaits = false;
   advanceApplied(state);
 }
@@ -100,7 +100,7 @@ export function entriesReadToApply(state: CoreState, entries: readonly Entry[]):
   apply(state, entries);
   if (state.applied < Math.min(state.commit, state.durability.durable))
     state.out.push({ kind: 'applyLater' });
-  else applyOn(state);
+  else resumeApply(state);
 }
 
 function apply(state: CoreState, entries: readonly Entry[]): void {
@@ -130,24 +130,24 @@ function evict(state: CoreState, done: number): void {
  * Leader, after the commit index moved: a peer whose forwarded proposal waits for it is told at once; the others when
  * the next append goes out, or by a notice if none does soon.
  */
-export function announceCommit(state: CoreState, leading: Leading): void {
+export function announceCommit(state: CoreState, leading: LeaderState): void {
   for (const peer of leading.progress.values()) {
     if (peer.commitSent >= state.commit) continue;
     if (peer.forwardedUpTo > peer.commitSent) {
       peer.commitSent = state.commit;
       send(state, peer.id, { kind: 'commitNotice', term: state.term, commit: state.commit });
     } else if (leading.commitNoticeAt === Infinity) {
-      leading.commitNoticeAt = state.now + state.config.electionMin / NOTICES_A_TIMEOUT;
+      leading.commitNoticeAt = state.now + state.config.electionMin / COMMIT_NOTICE_DIVISOR;
     }
   }
 }
 
-export function sendCommitNotices(state: CoreState, leading: Leading): void {
+export function sendCommitNotices(state: CoreState, leading: LeaderState): void {
   leading.commitNoticeAt = Infinity;
   const notice = { kind: 'commitNotice', term: state.term, commit: state.commit } as const;
   for (const peer of leading.progress.values()) {
     // Entries that are held back (./pace.ts) will carry the commit index.
-    if (peer.commitSent >= state.commit || waitsForCompany(state, leading, peer)) continue;
+    if (peer.commitSent >= state.commit || isHeldBack(state, leading, peer)) continue;
     peer.commitSent = state.commit;
     send(state, peer.id, notice);
   }

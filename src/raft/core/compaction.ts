@@ -11,7 +11,7 @@
 import { logIndex, type Entry, type LogIndex } from '../types.js';
 import type { CompactionLimits, Nanos } from './config.js';
 import { quorumValue } from './quorum.js';
-import type { CoreState, Leading } from './state.js';
+import type { CoreState, LeaderState } from './state.js';
 
 /**
  * While a peer fetches a snapshot the front of the log is kept: the snapshot must still connect to the
@@ -119,7 +119,7 @@ export class Compaction {
 }
 
 /** Leader: raises the floor to what a majority of complete ledgers holds durably. Each heartbeat carries it. */
-export function updateFloor(state: CoreState, leading: Leading): void {
+export function updateFloor(state: CoreState, leading: LeaderState): void {
   const { compaction, config, memberships } = state;
   const floor = quorumValue(memberships.members.sets, (id) =>
     id === config.id ? compaction.position : (leading.progress.get(id)?.synced ?? 0),

@@ -40,7 +40,7 @@ export interface CoreConfig {
 }
 
 /** How long an answer is awaited once its leader is gone or silent. */
-export const answerPatience = ({ electionMax }: CoreConfig): Nanos => 2 * electionMax;
+export const answerTimeout = ({ electionMax }: CoreConfig): Nanos => 2 * electionMax;
 
 export class RaftConfigError extends Error {
   readonly code = 'RAFT_CONFIG';

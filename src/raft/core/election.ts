@@ -53,7 +53,7 @@ export const canCampaign = ({ memberships, log, owed }: CoreState): boolean =>
  * The up-to-date check of thesis 3.6.1. Entries that this node had acknowledged
  * count as held even if its disk has lost them since (pitfall L12).
  */
-const lacksNothing = ({ log, owed }: CoreState, { lastIndex, lastTerm }: PreVote | Vote): boolean =>
+const isCandidateUpToDate = ({ log, owed }: CoreState, { lastIndex, lastTerm }: PreVote | Vote): boolean =>
   log.isUpToDate(lastIndex, lastTerm) &&
   (owed === null || reaches({ index: lastIndex, term: lastTerm }, owed));
 
@@ -112,7 +112,7 @@ export function ownVoteDurable(state: CoreState): void {
 }
 
 export function onPreVote(state: CoreState, from: NodeId, request: PreVote): void {
-  const granted = request.term > state.term && lacksNothing(state, request) && !sticksToLeader(state);
+  const granted = request.term > state.term && isCandidateUpToDate(state, request) && !sticksToLeader(state);
   // A refusal carries our term: a node left behind learns it even from one that will not help it (E8).
   send(state, from, { kind: 'preVoteReply', term: granted ? request.term : state.term, granted });
 }
@@ -146,7 +146,7 @@ function countPreVotes(state: CoreState): void {
 /** `applyTermRules` has run: the request is of our term, and leader stickiness does not apply. */
 export function onVote(state: CoreState, from: NodeId, request: Vote): void {
   const free = state.vote === from || (state.vote === null && state.leader === null);
-  const granted = free && lacksNothing(state, request);
+  const granted = free && isCandidateUpToDate(state, request);
   if (granted) {
     if (state.vote === null) {
       state.vote = from;

@@ -13,7 +13,7 @@ import { advanceApplied, commitTo } from './commit.js';
 import { compactIfDue } from './compaction.js';
 import { becomeCandidate, canCampaign } from './election.js';
 import type { Append, CommitNotice, Heartbeat, SnapshotNeeded, TailLost, TimeoutNow } from './messages.js';
-import { askAgain } from './reads/read-index.js';
+import { resendReadRequests } from './reads/read-index.js';
 import { appendToLog, noteLeader, persistEntries, send, truncateLog, type CoreState } from './state.js';
 
 export function onAppend(state: CoreState, from: NodeId, append: Append): void {
@@ -26,7 +26,7 @@ export function onAppend(state: CoreState, from: NodeId, append: Append): void {
     return;
   }
   const end = logIndex(prevIndex + entries.length);
-  const known = agreeing(state, entries);
+  const known = countMatching(state, entries);
   const fresh = known === 0 ? entries : entries.slice(known);
   const [next] = fresh;
   if (next !== undefined && (next.index <= following.matched || !log.admits(next))) {
@@ -42,7 +42,7 @@ export function onAppend(state: CoreState, from: NodeId, append: Append): void {
 }
 
 function rejectAppend(state: CoreState, from: NodeId, append: Append): void {
-  const hintIndex = state.log.agreeableUpTo(append.prevIndex, append.prevTerm);
+  const hintIndex = state.log.lastPossibleMatch(append.prevIndex, append.prevTerm);
   send(state, from, {
     kind: 'appendReject',
     term: state.term,
@@ -73,7 +73,7 @@ function takeEntries(state: CoreState, fresh: readonly Entry[], committed: LogIn
 }
 
 /** How many of the entries, from the front, the log already holds. */
-function agreeing(state: CoreState, entries: readonly Entry[]): number {
+function countMatching(state: CoreState, entries: readonly Entry[]): number {
   const { log, commit } = state;
   const { lastIndex } = log;
   let known = 0;
@@ -111,7 +111,7 @@ function learnCommit(state: CoreState, commit: LogIndex): void {
 export function onHeartbeat(state: CoreState, from: NodeId, heartbeat: Heartbeat): void {
   noteLeader(state, from);
   answerHeartbeat(state, from, state.following.matched, heartbeat.round);
-  askAgain(state, from);
+  resendReadRequests(state, from);
   learnCommit(state, heartbeat.commit);
   state.compaction.raiseFloor(heartbeat.floor);
   compactIfDue(state);

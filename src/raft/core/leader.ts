@@ -12,7 +12,7 @@ import { assert } from './assert.js';
 import { advanceApplied, advanceCommit, announceCommit, sendCommitNotices } from './commit.js';
 import type { AppendOk, AppendReject, HeartbeatReply } from './messages.js';
 import { appendOwn, syncProgress } from './own-entries.js';
-import { companyLeaves, lookAtPace, newPace, noteInTime } from './pace.js';
+import { releaseBatchIfDue, reviewPace, newPace, noteInTime } from './pace.js';
 import type { Progress } from './progress.js';
 import { replicate, replicateToAll, sendProbe } from './replication.js';
 import {
@@ -20,17 +20,17 @@ import {
   bindingMembership,
   configEntry,
   reportBehind,
-  tendLearner,
+  advanceLearner,
 } from './membership/reconfigure.js';
 import { confirmReads, heartbeat, quorumHeardAt } from './reads/rounds.js';
-import { becomeFollower, clearVotes, diskStalled, send, type CoreState, type Leading } from './state.js';
+import { becomeFollower, clearVotes, diskStalled, send, type CoreState, type LeaderState } from './state.js';
 import {
   considerSuccession,
   continueTransfer,
   firstSuccession,
   handOverAtOnce,
-  leaveOffice,
-  mayStay,
+  resign,
+  mayKeepLeading,
 } from './transfer.js';
 
 const NO_PAYLOAD = new Uint8Array(0);
@@ -39,7 +39,7 @@ export function becomeLeader(state: CoreState): void {
   assert(state.role === 'candidate' && state.vote === state.config.id, 'a leader voted for itself');
   const { log, now, config } = state;
   const termStart = logIndex(log.lastIndex + 1);
-  const leading: Leading = {
+  const leading: LeaderState = {
     progress: new Map(),
     termStart,
     heartbeatAt: now,
@@ -74,7 +74,7 @@ export function becomeLeader(state: CoreState): void {
   heartbeat(state, leading);
 }
 
-export function leaderTick(state: CoreState, leading: Leading): void {
+export function leaderTick(state: CoreState, leading: LeaderState): void {
   if (!checkQuorum(state, leading)) return;
   // A leader whose disk is stuck would keep its followers quiet and commit nothing, for ever (pitfall L17).
   if (diskStalled(state)) {
@@ -82,17 +82,17 @@ export function leaderTick(state: CoreState, leading: Leading): void {
     becomeFollower(state, state.term, null);
     return;
   }
-  if (!mayStay(state) && !leaveOffice(state, leading)) return;
+  if (!mayKeepLeading(state) && !resign(state, leading)) return;
   considerSuccession(state, leading);
   reportBehind(state, leading);
-  lookAtPace(state, leading);
-  if (companyLeaves(state, leading)) replicateToAll(state, leading);
+  reviewPace(state, leading);
+  if (releaseBatchIfDue(state, leading)) replicateToAll(state, leading);
   if (state.now >= leading.heartbeatAt) heartbeat(state, leading);
   if (state.now >= leading.commitNoticeAt) sendCommitNotices(state, leading);
 }
 
 /** Two steps: after electionMin without a majority nothing new is accepted; after electionMax more, step down. */
-function checkQuorum(state: CoreState, leading: Leading): boolean {
+function checkQuorum(state: CoreState, leading: LeaderState): boolean {
   const { electionMin, electionMax } = state.config;
   const silence = state.now - quorumHeardAt(state, leading);
   const lost = silence >= electionMin;
@@ -106,7 +106,7 @@ function checkQuorum(state: CoreState, leading: Leading): boolean {
 }
 
 /** Every message of the leader's own term shows that its sender is alive. */
-function contact(state: CoreState, leading: Leading, from: NodeId): Progress | undefined {
+function noteContact(state: CoreState, leading: LeaderState, from: NodeId): Progress | undefined {
   const peer = leading.progress.get(from);
   peer?.heard(state.now, state.config.electionMin);
   return peer;
@@ -114,11 +114,11 @@ function contact(state: CoreState, leading: Leading, from: NodeId): Progress | u
 
 export function onHeartbeatReply(
   state: CoreState,
-  leading: Leading,
+  leading: LeaderState,
   from: NodeId,
   reply: HeartbeatReply,
 ): void {
-  const peer = contact(state, leading, from);
+  const peer = noteContact(state, leading, from);
   if (peer === undefined) return;
   peer.synced = reply.synced;
   peer.ready = reply.ready;
@@ -128,7 +128,7 @@ export function onHeartbeatReply(
     const event = { kind: 'matchRegressed', peer: from, from: acknowledged, to: reply.durable } as const;
     state.out.push({ kind: 'event', event });
   }
-  if (peer.lost !== null) tellOfLoss(state, from, peer.lost);
+  if (peer.lost !== null) sendTailLost(state, from, peer.lost);
   if (peer.state === 'probe') {
     if (peer.probeOvertaken()) replicate(state, leading, peer);
   } else if (!peer.regressed && !peer.acknowledged && Math.min(reply.matched, peer.match) < peer.next - 1) {
@@ -138,14 +138,14 @@ export function onHeartbeatReply(
   }
   peer.acknowledged = false;
   confirmReads(state, leading);
-  tendLearner(state, leading, peer);
+  advanceLearner(state, leading, peer);
 }
 
 /**
  * Tells a peer that it has lost entries. It cannot notice that itself, and must not help to elect a candidate that also lacks them. The
  * message is repeated, because the peer forgets it when it restarts.
  */
-function tellOfLoss(state: CoreState, peer: NodeId, lastIndex: LogIndex): void {
+function sendTailLost(state: CoreState, peer: NodeId, lastIndex: LogIndex): void {
   const { log, term } = state;
   // A trimmed entry was committed: every node that may lead has
   // it, and its log ends in the term of our base or a later one.
@@ -153,8 +153,8 @@ function tellOfLoss(state: CoreState, peer: NodeId, lastIndex: LogIndex): void {
   send(state, peer, { kind: 'tailLost', term, lastIndex, lastTerm });
 }
 
-export function onAppendOk(state: CoreState, leading: Leading, from: NodeId, reply: AppendOk): void {
-  const peer = contact(state, leading, from);
+export function onAppendOk(state: CoreState, leading: LeaderState, from: NodeId, reply: AppendOk): void {
+  const peer = noteContact(state, leading, from);
   if (peer === undefined) return;
   if (reply.match > state.log.lastIndex) {
     const claim = `acknowledges entry ${reply.match}, and the log ends at ${state.log.lastIndex}`;
@@ -172,19 +172,24 @@ export function onAppendOk(state: CoreState, leading: Leading, from: NodeId, rep
     if (state.leading !== leading) return;
   }
   continueTransfer(state, peer);
-  tendLearner(state, leading, peer);
+  advanceLearner(state, leading, peer);
   if (news) advanceApplied(state);
 }
 
-export function onAppendReject(state: CoreState, leading: Leading, from: NodeId, reply: AppendReject): void {
-  const peer = contact(state, leading, from);
+export function onAppendReject(
+  state: CoreState,
+  leading: LeaderState,
+  from: NodeId,
+  reply: AppendReject,
+): void {
+  const peer = noteContact(state, leading, from);
   if (peer === undefined) return;
-  const agreeable = state.log.agreeableUpTo(reply.hintIndex, reply.hintTerm);
+  const agreeable = state.log.lastPossibleMatch(reply.hintIndex, reply.hintTerm);
   if (peer.reject(reply.rejected, agreeable)) replicate(state, leading, peer);
 }
 
 /** The leader's own write completed: it counts like any other acknowledgement. */
-export function leaderPersisted(state: CoreState, leading: Leading): void {
+export function leaderPersisted(state: CoreState, leading: LeaderState): void {
   if (!advanceCommit(state, leading)) return;
   noteInTime(state, leading);
   announceCommit(state, leading);

@@ -154,7 +154,7 @@ export class RaftLog {
    * The greatest index ≤ `index` whose term is ≤ `term`: the last place at which two logs can match. Skips a
    * whole term at a time, so a long divergent tail costs one round trip per term, not per entry (pitfall L20).
    */
-  agreeableUpTo(index: number, term: Term): LogIndex {
+  lastPossibleMatch(index: number, term: Term): LogIndex {
     let candidate = Math.min(index, this.#last);
     if (candidate < this.firstIndex) return logIndex(Math.max(0, candidate));
     for (let at = this.#runAt(candidate); at >= 0; at--) {

@@ -7,7 +7,7 @@
 
 import { logIndex, type LogIndex, type NodeId } from '../types.js';
 import { assert } from './assert.js';
-import { CatchUp } from './catch-up.js';
+import { LearnerCatchUp } from './catch-up.js';
 import type { Nanos } from './config.js';
 
 /** A reply that is later than this many heartbeats is not checked for a lost tail; a fresher one will be. */
@@ -50,7 +50,7 @@ export class Progress {
   mayLead = true;
   /** The newest heartbeat round that it answered. */
   round = 0;
-  readonly catchUp: CatchUp;
+  readonly catchUp: LearnerCatchUp;
   #lost: LogIndex | null = null;
   /** `match` at the beginning of each remembered round. */
   #matchAtRound: { readonly round: number; readonly match: number }[] = [];
@@ -62,7 +62,7 @@ export class Progress {
     this.#next = lastIndex + 1;
     this.contactAt = now;
     this.activeSince = now;
-    this.catchUp = new CatchUp(lastIndex, now);
+    this.catchUp = new LearnerCatchUp(lastIndex, now);
   }
 
   get state(): 'probe' | 'replicate' {
@@ -94,8 +94,8 @@ export class Progress {
       this.#inflightBytes -= this.#inflight[0].bytes;
       this.#inflight.shift();
     }
-    const news = match > this.#match;
-    if (news) this.#match = match;
+    const advanced = match > this.#match;
+    if (advanced) this.#match = match;
     if (this.#state === 'probe') {
       // The logs match up to `match`. What was sent beyond it may be lost, so it is sent again.
       this.#state = 'replicate';
@@ -105,7 +105,7 @@ export class Progress {
     } else if (this.#next <= this.#match) {
       this.#next = this.#match + 1;
     }
-    return news;
+    return advanced;
   }
 
   /**
@@ -158,7 +158,7 @@ export class Progress {
    * Whether it has answered this leader, and recently, and has lost nothing. `contactAt`
    * alone does not tell: right after an election even a dead peer looks recent.
    */
-  isThere(now: Nanos, gap: Nanos): boolean {
+  isResponsive(now: Nanos, gap: Nanos): boolean {
     return this.round > 0 && now - this.contactAt < gap && !this.regressed;
   }
 

@@ -5,10 +5,10 @@
 
 import { logIndex, type Entry, type LogIndex, type NodeId } from '../types.js';
 import type { Proposal } from './effects.js';
-import { answerPatience } from './config.js';
+import { answerTimeout } from './config.js';
 import type { Forward, ForwardReply } from './messages.js';
 import { appendOwn } from './own-entries.js';
-import { adoptTerm, send, type CoreState, type Leading } from './state.js';
+import { adoptTerm, send, type CoreState, type LeaderState } from './state.js';
 
 export function onPropose(state: CoreState, proposals: readonly Proposal[], stamp: bigint | null): void {
   for (const proposal of proposals) {
@@ -19,7 +19,7 @@ export function onPropose(state: CoreState, proposals: readonly Proposal[], stam
   for (const proposal of proposals) {
     if (proposal.from === 'peer') takeForwarded(state, batch, proposal);
     else if (state.leading !== null) takeLocal(state, state.leading, batch, proposal);
-    else passOn(state, proposal.request, proposal.payloads);
+    else forwardToLeader(state, proposal.request, proposal.payloads);
   }
   if (state.leading !== null && batch.entries.length > 0) {
     appendOwn(state, state.leading, batch.entries, batch.bytes);
@@ -31,7 +31,7 @@ function isNewer(
   state: CoreState,
   { peer, incarnation, term }: Extract<Proposal, { from: 'peer' }>,
 ): boolean {
-  return term > state.term && state.memberships.members.acquaintance(peer, incarnation) === 'member';
+  return term > state.term && state.memberships.members.senderStatus(peer, incarnation) === 'member';
 }
 
 /** Entries that are about to be appended together. */
@@ -64,25 +64,25 @@ class Batch {
  * A leader accepts nothing while it could not commit (no quorum heard, leadership being transferred), nor
  * unless it is a full voter: a witness has no clock, and a leader may have been removed from the membership.
  */
-function accepting(state: CoreState, leading: Leading): boolean {
+function acceptsProposals(state: CoreState, leading: LeaderState): boolean {
   const serves = state.memberships.members.standing === 'voter';
   return serves && !leading.quorumLost && state.transfer === null && state.mayLead;
 }
 
 /** Bounded, so that an isolated leader does not grow (pitfall C4); one batch always fits when nothing waits. */
-function hasRoom(state: CoreState, leading: Leading, batch: Batch, bytes: number): boolean {
+function hasRoom(state: CoreState, leading: LeaderState, batch: Batch, bytes: number): boolean {
   const waiting = leading.uncommittedBytes + batch.bytes;
   return waiting === 0 || waiting + bytes <= state.config.maxUncommittedBytes;
 }
 
 function takeLocal(
   state: CoreState,
-  leading: Leading,
+  leading: LeaderState,
   batch: Batch,
   proposal: Extract<Proposal, { from: 'local' }>,
 ): void {
   const { request, payloads } = proposal;
-  if (!accepting(state, leading)) {
+  if (!acceptsProposals(state, leading)) {
     state.out.push({ kind: 'answer', request, result: { status: 'notLeader', leader: null } });
     return;
   }
@@ -96,12 +96,12 @@ function takeLocal(
 
 function takeForwarded(state: CoreState, batch: Batch, proposal: Extract<Proposal, { from: 'peer' }>): void {
   const { peer, incarnation, request, payloads } = proposal;
-  if (state.memberships.members.acquaintance(peer, incarnation) !== 'member') return;
+  if (state.memberships.members.senderStatus(peer, incarnation) !== 'member') return;
   const leads = state.leading !== null && proposal.term === state.term;
   const verdict = state.requests.judgeForward(peer, request, proposal.term, leads);
   if (verdict === 'ignore') return;
   const { leading } = state;
-  if (verdict === 'refuse' || leading === null || !accepting(state, leading)) {
+  if (verdict === 'refuse' || leading === null || !acceptsProposals(state, leading)) {
     const leader = state.leader === state.config.id ? null : state.leader;
     replyTo(state, peer, { request, status: 'notLeader', index: logIndex(0), leader });
     return;
@@ -122,7 +122,7 @@ function replyTo(state: CoreState, peer: NodeId, reply: Omit<ForwardReply, 'kind
 }
 
 /** Not the leader: forwards the batch, if a leader is known. */
-function passOn(state: CoreState, request: number, payloads: readonly Uint8Array[]): void {
+function forwardToLeader(state: CoreState, request: number, payloads: readonly Uint8Array[]): void {
   const { leader, requests, config } = state;
   if (leader === null) {
     state.out.push({ kind: 'answer', request, result: { status: 'notLeader', leader: null } });
@@ -133,7 +133,7 @@ function passOn(state: CoreState, request: number, payloads: readonly Uint8Array
     state.out.push({ kind: 'answer', request, result: { status: 'overloaded' } });
     return;
   }
-  const id = requests.forward(request, payloads.length, bytes, state.now + answerPatience(state.config));
+  const id = requests.forward(request, payloads.length, bytes, state.now + answerTimeout(state.config));
   const message: Forward = { kind: 'forward', term: state.term, request: id, payloads };
   send(state, leader, message);
 }
@@ -145,7 +145,7 @@ export function onForwardReply(state: CoreState, from: NodeId, reply: ForwardRep
   switch (reply.status) {
     case 'accepted': {
       const current = reply.term === state.term && state.leader === from;
-      const deadline = current ? Infinity : state.now + answerPatience(state.config);
+      const deadline = current ? Infinity : state.now + answerTimeout(state.config);
       state.requests.await(request, reply.index, count, reply.term, deadline);
       // The entry may have come and been applied before this reply.
       state.requests.applied(state.applied, state.log, state.leader, state.out);

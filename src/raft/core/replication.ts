@@ -6,12 +6,12 @@
 
 import { logIndex, type Entry, type LogIndex, type NodeId } from '../types.js';
 import type { Append } from './messages.js';
-import { waitsForCompany } from './pace.js';
+import { isHeldBack } from './pace.js';
 import type { Progress } from './progress.js';
-import { send, type CoreState, type Leading } from './state.js';
+import { send, type CoreState, type LeaderState } from './state.js';
 
 /** Sends as much as the peer's window takes. A probing peer gets one append, with or without entries. */
-export function replicate(state: CoreState, leading: Leading, peer: Progress): void {
+export function replicate(state: CoreState, leading: LeaderState, peer: Progress): void {
   const { config, log } = state;
   while (peer.mayReceive(config.maxInflightAppends, config.maxInflightBytes)) {
     const probing = peer.state === 'probe';
@@ -19,7 +19,7 @@ export function replicate(state: CoreState, leading: Leading, peer: Progress): v
       askForSnapshot(state, peer);
       return;
     }
-    if (!probing && (peer.next > log.lastIndex || waitsForCompany(state, leading, peer))) return;
+    if (!probing && (peer.next > log.lastIndex || isHeldBack(state, leading, peer))) return;
     if (peer.next > log.lastIndex || peer.next >= log.cacheFirst) {
       sendAppend(state, leading, peer, null);
     } else if (probing) {
@@ -47,19 +47,19 @@ function askForSnapshot(state: CoreState, peer: Progress): void {
   peer.snapshotAsked();
 }
 
-export function replicateToAll(state: CoreState, leading: Leading): void {
+export function replicateToAll(state: CoreState, leading: LeaderState): void {
   for (const peer of leading.progress.values()) replicate(state, leading, peer);
 }
 
 /** An empty append at the end of what was sent: the peer rejects it if anything before it got lost (pitfall L21). */
-export function sendProbe(state: CoreState, leading: Leading, peer: Progress): void {
+export function sendProbe(state: CoreState, leading: LeaderState, peer: Progress): void {
   sendAppend(state, leading, peer, []);
 }
 
 /** @param entries null for those in memory from `peer.next` on */
 function sendAppend(
   state: CoreState,
-  leading: Leading,
+  leading: LeaderState,
   peer: Progress,
   entries: readonly Entry[] | null,
 ): void {
@@ -104,7 +104,7 @@ function sameAppend(state: CoreState, message: Append, prevIndex: LogIndex): boo
 
 export function entriesReadForPeer(
   state: CoreState,
-  leading: Leading,
+  leading: LeaderState,
   id: NodeId,
   from: LogIndex,
   entries: readonly Entry[],

@@ -35,7 +35,7 @@ import { Requests } from './requests.js';
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';
 
 /** What a follower knows about the leader of its term; forgotten when the term changes. */
-export interface Following {
+export interface FollowerState {
   /** Highest index known to equal this leader's log, durable or not. */
   matched: LogIndex;
   /** Highest index acknowledged to it. */
@@ -48,7 +48,7 @@ export interface Following {
 }
 
 /** The state that only a leader has; created at every election won. */
-export interface Leading {
+export interface LeaderState {
   readonly progress: Map<NodeId, Progress>;
   /** The index of the noop that opened the term. Only entries from here on are committed by counting (thesis 3.6.2). */
   readonly termStart: LogIndex;
@@ -85,7 +85,7 @@ export interface Transfer {
 }
 
 /** A membership change that a caller on this node waits for. */
-export interface Change {
+export interface PendingChange {
   readonly request: number;
   readonly term: Term;
   /** The entry that finishes it, once appended. */
@@ -117,14 +117,14 @@ export interface CoreState {
   electionAt: Nanos;
   mayLead: boolean;
   ready: boolean;
-  following: Following;
+  following: FollowerState;
   /** A leader said that this node had acknowledged entries up to here and has lost some of them (pitfall L12). */
   owed: LogPosition | null;
   /** Whether this node has appended entries since its start. */
   hasGrown: boolean;
-  leading: Leading | null;
+  leading: LeaderState | null;
   transfer: Transfer | null;
-  change: Change | null;
+  change: PendingChange | null;
   /** Answers of the running (pre-)election, by voter. */
   votes: Map<NodeId, boolean>;
   /** The incarnation with which each voter answered. */
@@ -134,7 +134,7 @@ export interface CoreState {
 }
 
 /** What the core starts from: the log as found on disk, and the position of the state machine. */
-export interface CoreImage extends LogOutline {
+export interface LoadedCore extends LogOutline {
   readonly hardState: HardState;
   readonly lastEntry: Entry | null;
   readonly appliedIndex: LogIndex;
@@ -143,7 +143,7 @@ export interface CoreImage extends LogOutline {
   readonly laterMemberships: readonly MembershipAt[];
 }
 
-export function createCore(config: CoreConfig, image: CoreImage, now: Nanos): CoreState {
+export function createCore(config: CoreConfig, image: LoadedCore, now: Nanos): CoreState {
   checkConfig(config);
   assert(image.appliedIndex <= image.lastIndex, 'nothing was applied that the log does not hold');
   assert(image.hardState.commit <= image.lastIndex, 'nothing was committed that the log does not hold');
@@ -192,7 +192,7 @@ export function clearVotes(state: CoreState): void {
 }
 
 /** A new term: nothing is known of its leader's log yet. */
-export function newFollowing(now: Nanos): Following {
+export function newFollowing(now: Nanos): FollowerState {
   return { matched: logIndex(0), acknowledged: logIndex(0), ackDue: false, contactAt: now, suspected: false };
 }
 
@@ -299,7 +299,7 @@ export function becomeFollower(state: CoreState, term: Term, leader: NodeId | nu
  * The most that one message can advance a node's term. Without
  * a limit, a single forged message could use up all 2^53 terms.
  */
-const MOST_NEW_TERMS = 1024;
+const MAX_TERM_JUMP = 1024;
 
 /**
  * Follows a newer term that a message speaks of. A node that is very far behind needs a few messages
@@ -307,7 +307,7 @@ const MOST_NEW_TERMS = 1024;
  * @returns whether it is in that term now
  */
 export function adoptTerm(state: CoreState, newer: Term): boolean {
-  const next = Math.min(newer, state.term + MOST_NEW_TERMS) as Term;
+  const next = Math.min(newer, state.term + MAX_TERM_JUMP) as Term;
   becomeFollower(state, next, null);
   return next === newer;
 }

@@ -8,8 +8,8 @@
  */
 
 import type { Incarnation, LogIndex, NodeId, Term } from '../types.js';
-import { answerPatience, type Nanos } from './config.js';
-import { advanceApplied, applyOn, entriesReadToApply } from './commit.js';
+import { answerTimeout, type Nanos } from './config.js';
+import { advanceApplied, resumeApply, entriesReadToApply } from './commit.js';
 import { onGiveUp, onLedgerPosition } from './compaction.js';
 import type { MembershipStatus } from '../driver-api.js';
 import type { Effect, Input } from './effects.js';
@@ -61,7 +61,7 @@ export function nextDeadline(state: CoreState): Nanos {
   let at = Math.min(state.requests.deadline, state.reads.deadline);
   const { leading, transfer } = state;
   if (leading === null) at = Math.min(at, state.electionAt);
-  else at = Math.min(at, leading.heartbeatAt, leading.commitNoticeAt, leading.pace.leaveAt);
+  else at = Math.min(at, leading.heartbeatAt, leading.commitNoticeAt, leading.pace.sendAt);
   return transfer === null ? at : Math.min(at, transfer.deadline);
 }
 
@@ -93,7 +93,7 @@ function handle(state: CoreState, input: Input): void {
       }
       return;
     case 'applyOn':
-      applyOn(state);
+      resumeApply(state);
       return;
     case 'transfer':
       onTransferRequest(state, input.request, input.target);
@@ -130,19 +130,19 @@ function handle(state: CoreState, input: Input): void {
 
 function onMessage(state: CoreState, from: NodeId, incarnation: Incarnation, message: Message): void {
   const { members, stableMembers } = state.memberships;
-  if (members.acquaintance(from, incarnation) !== 'member') {
+  if (members.senderStatus(from, incarnation) !== 'member') {
     // A leader that removed itself is still followed until it has handed over (M8).
-    const gone = stableMembers.acquaintance(from, incarnation) === 'retired' && from !== state.leader;
-    if (gone || !heardFromAnyone(message)) return;
+    const gone = stableMembers.senderStatus(from, incarnation) === 'retired' && from !== state.leader;
+    if (gone || !isAllowedFromNonMember(message)) return;
   }
-  if (prologue(state, from, message)) deliver(state, from, incarnation, message);
+  if (applyTermRules(state, from, message)) deliver(state, from, incarnation, message);
 }
 
 /**
  * A node that was down does not know who joined meanwhile, and must vote for them and follow them
  * (thesis 4.1). Nothing else counts from a node that is not a member: no reply, no proposal, no read.
  */
-function heardFromAnyone(message: Message): boolean {
+function isAllowedFromNonMember(message: Message): boolean {
   switch (message.kind) {
     case 'preVote':
     case 'vote':
@@ -176,7 +176,7 @@ function settle(state: CoreState, role: Role, term: Term, leader: NodeId | null)
   settleTransfer(state);
   settleChange(state);
   if (state.role !== role || state.term !== term || state.leader !== leader) {
-    state.requests.leadershipMoved(state.now, state.now + answerPatience(state.config));
+    state.requests.leadershipMoved(state.now, state.now + answerTimeout(state.config));
     readLeadershipMoved(state);
     state.out.push({
       kind: 'event',
@@ -215,7 +215,7 @@ function onPeerLost(state: CoreState, peer: NodeId): void {
 }
 
 /** @returns whether the message is of this node's term (or speaks of no term) and goes on to its role */
-function prologue(state: CoreState, from: NodeId, message: Message): boolean {
+function applyTermRules(state: CoreState, from: NodeId, message: Message): boolean {
   switch (message.kind) {
     case 'preVote':
     case 'forward':
@@ -241,12 +241,12 @@ function prologue(state: CoreState, from: NodeId, message: Message): boolean {
       break;
   }
   if (message.term > state.term) return adoptTerm(state, message.term);
-  if (message.term === state.term) return !isUsurper(state, from, message);
+  if (message.term === state.term) return !isConflictingLeader(state, from, message);
   answerStale(state, from, message);
   return false;
 }
 
-const saidByLeaders: ReadonlySet<Message['kind']> = new Set([
+const leaderMessageKinds: ReadonlySet<Message['kind']> = new Set([
   'append',
   'heartbeat',
   'commitNotice',
@@ -259,8 +259,12 @@ const saidByLeaders: ReadonlySet<Message['kind']> = new Set([
  * The sender claims to lead a term in which this node knows another leader. Reported, not
  * asserted: one stolen node must not be able to stop the others by contradicting them.
  */
-function isUsurper({ leading, leader, term, out }: CoreState, from: NodeId, message: Message): boolean {
-  if (!saidByLeaders.has(message.kind)) return false;
+function isConflictingLeader(
+  { leading, leader, term, out }: CoreState,
+  from: NodeId,
+  message: Message,
+): boolean {
+  if (!leaderMessageKinds.has(message.kind)) return false;
   if (leading === null && (leader === null || leader === from)) return false;
   const claim = `speaks as the leader of term ${term}, which ${leader ?? 'another node'} leads`;
   out.push({ kind: 'event', event: { kind: 'impossible', peer: from, claim } });

@@ -10,7 +10,7 @@
 import type { LogIndex, NodeId } from '../types.js';
 import type { CoreConfig, Nanos } from './config.js';
 import type { Progress } from './progress.js';
-import { becomeFollower, send, type CoreState, type Leading } from './state.js';
+import { becomeFollower, send, type CoreState, type LeaderState } from './state.js';
 
 /** How long a leader must have led, and a preferred voter been heard, before an automatic transfer. Unit: `electionMax`. */
 const SUCCESSION_AFTER = 20;
@@ -21,13 +21,13 @@ export const firstSuccession = ({ electionMax }: CoreConfig, now: Nanos): Nanos 
   now + SUCCESSION_AFTER * electionMax;
 
 /** Whether this node may go on leading; a witness may, as long as it hears no full voter. */
-export function mayStay(state: CoreState): boolean {
+export function mayKeepLeading(state: CoreState): boolean {
   const { standing } = state.memberships.members;
   return state.mayLead && (standing === 'voter' || standing === 'witness');
 }
 
 /** Hands over, or steps down if there is no successor. @returns whether this node still leads */
-export function leaveOffice(state: CoreState, leading: Leading): boolean {
+export function resign(state: CoreState, leading: LeaderState): boolean {
   startTransfer(state, leading, null, null);
   if (state.transfer !== null) return true;
   becomeFollower(state, state.term, null);
@@ -37,14 +37,14 @@ export function leaveOffice(state: CoreState, leading: Leading): boolean {
 /** @param target null to choose the best successor */
 export function startTransfer(
   state: CoreState,
-  leading: Leading,
+  leading: LeaderState,
   request: number | null,
   target: NodeId | null,
 ): void {
   const { transfer } = state;
   const successor =
     target === null
-      ? bestSuccessor(state, leading, nearlyLevel(leading))
+      ? bestSuccessor(state, leading, successorMinIndex(leading))
       : namedSuccessor(state, leading, target);
   const joins = transfer !== null && (target === null || target === transfer.target);
   const asked = request === null ? [] : [{ request, to: target }];
@@ -73,7 +73,7 @@ function canSucceed(state: CoreState, peer: Progress): boolean {
   return voter && heard && peer.mayLead && !peer.regressed;
 }
 
-function namedSuccessor(state: CoreState, leading: Leading, target: NodeId): Progress | null {
+function namedSuccessor(state: CoreState, leading: LeaderState, target: NodeId): Progress | null {
   const peer = leading.progress.get(target);
   if (peer === undefined || !canSucceed(state, peer)) return null;
   return state.memberships.members.standingOf(target) === 'voter' ? peer : null;
@@ -83,13 +83,13 @@ function namedSuccessor(state: CoreState, leading: Leading, target: NodeId): Pro
  * How much of the log a successor must already have. Not the newest entries: the transfer brings it up to
  * date, and under steady load a distant voter always lacks what was committed since its last answer left.
  */
-const nearlyLevel = ({ committedAtRounds: [, before] }: Leading): LogIndex => before;
+const successorMinIndex = ({ committedAtRounds: [, before] }: LeaderState): LogIndex => before;
 
 /**
  * A full voter before a witness, one that has answered this leader before one that may be dead, one that holds the log up to
  * `level` before one that does not, one that is ready before one that is not, then by priority.
  */
-function bestSuccessor(state: CoreState, leading: Leading, level: LogIndex): Progress | null {
+function bestSuccessor(state: CoreState, leading: LeaderState, level: LogIndex): Progress | null {
   const { members } = state.memberships;
   const rank = (peer: Progress): readonly number[] => [
     members.standingOf(peer.id) === 'voter' ? 1 : 0,
@@ -116,10 +116,10 @@ function isGreater(a: readonly number[], b: readonly number[]): boolean {
 }
 
 /** Hands over if another voter should lead instead of this node. */
-export function considerSuccession(state: CoreState, leading: Leading): void {
+export function considerSuccession(state: CoreState, leading: LeaderState): void {
   if (state.transfer !== null) return;
   const { members, index } = state.memberships;
-  const level = nearlyLevel(leading);
+  const level = successorMinIndex(leading);
   const best = bestSuccessor(state, leading, level);
   // Right after its election a witness does not know yet which voters are alive.
   if (best === null || best.round === 0 || members.standingOf(best.id) !== 'voter') return;
@@ -145,7 +145,7 @@ export function continueTransfer(state: CoreState, peer: Progress): void {
 }
 
 /** Hands over without bringing the successor up to date, for a leader whose disk has stalled. */
-export function handOverAtOnce(state: CoreState, leading: Leading): void {
+export function handOverAtOnce(state: CoreState, leading: LeaderState): void {
   const successor = bestSuccessor(state, leading, state.commit);
   if (successor !== null) timeoutNow(state, successor.id);
 }
@@ -161,7 +161,7 @@ export function settleTransfer(state: CoreState): void {
   const elsewhere = state.role !== 'leader' && state.leader !== null;
   if (!elsewhere && state.now < transfer.deadline) return;
   state.transfer = null;
-  if (state.role === 'leader' && !mayStay(state)) becomeFollower(state, state.term, null);
+  if (state.role === 'leader' && !mayKeepLeading(state)) becomeFollower(state, state.term, null);
   for (const { request, to } of transfer.requests) {
     const transferred = elsewhere && (to === null || state.leader === to);
     state.out.push({ kind: 'transferred', request, transferred });

@@ -1,6 +1,6 @@
 /** TAA − UTC(NICT) of each node during a month, as it was measured against its references. */
 
-import { together, type ClockSum } from '../../history/clock-sums.js';
+import { mergeClockSums, type ClockSum } from '../../history/clock-sums.js';
 import { durNs, NS_PER_S } from '../../time/types.js';
 import { dayOf } from './device-month.js';
 import type { ClockReport, Extent, Span } from './format.js';
@@ -32,7 +32,7 @@ function sumsBy<K>(sums: readonly ClockSum[], keyOf: (sum: ClockSum) => K): Read
   const found = new Map<K, ClockSum>();
   for (const sum of sums) {
     const known = found.get(keyOf(sum));
-    found.set(keyOf(sum), known === undefined ? sum : together(known, sum));
+    found.set(keyOf(sum), known === undefined ? sum : mergeClockSums(known, sum));
   }
   return found;
 }

@@ -14,7 +14,7 @@ import type {
   Standard,
   Extent,
 } from './format.js';
-import { addSpan, within, without, type Spans } from './spans.js';
+import { addSpan, intersectSpans, subtractSpans, type Spans } from './spans.js';
 
 /** Accumulates the lowest, mean and highest of many differences, in whole nanoseconds so that every machine gets the same result. */
 class Extents {
@@ -56,7 +56,7 @@ const keys: Readonly<Record<AuditResult, keyof Results>> = {
 };
 
 type Counts = { -readonly [K in keyof Results]: Results[K] };
-const nothing = (): Counts => ({
+const zeroCounts = (): Counts => ({
   certified: 0,
   inDoubt: 0,
   failed: 0,
@@ -74,7 +74,7 @@ export class DeviceMonth {
   readonly #device: DeviceOnRecord;
   readonly #period: Span;
   readonly #standards: readonly Standard[];
-  readonly #audits = nothing();
+  readonly #audits = zeroCounts();
   readonly #offset = new Extents();
   readonly #days = new Map<number, { readonly counts: Counts; readonly offset: Extents }>();
   readonly #failures: OpenFailure[] = [];
@@ -82,7 +82,7 @@ export class DeviceMonth {
   /** The last failure, as long as no audit was certified since. */
   #current: OpenFailure | null = null;
   #anomalies = 0;
-  #isAstray = false;
+  #isOutsideLimit = false;
   readonly #certified: Span[] = [];
   readonly #version: ReportVersion;
   readonly #doubts: readonly Doubt[];
@@ -112,7 +112,7 @@ export class DeviceMonth {
     const result = resultOf(row);
     this.#count(row, at, isInDoubt ? 'inDoubt' : keys[result]);
     if (result === 'waiting') return;
-    if (result === 'passed') [this.#current, this.#isAstray] = [null, false];
+    if (result === 'passed') [this.#current, this.#isOutsideLimit] = [null, false];
     else this.#fail(row, at, result);
   }
 
@@ -126,13 +126,13 @@ export class DeviceMonth {
     const standard = this.#standards.findLast(({ since }) => since <= recorded);
     const until = taiNs(from + (standard?.certificateLife ?? 0n));
     const stop = this.#device.stops.find((one) => one.from > from && one.from < until);
-    const valid = within({ from, to: stop?.from ?? until }, this.#period);
+    const valid = intersectSpans({ from, to: stop?.from ?? until }, this.#period);
     if (valid !== null) addSpan(this.#certified, valid);
   }
 
   #count({ found }: AuditRow, at: TaiNs, key: keyof Results): void {
     const number = dayOf(at, this.#period);
-    const day = this.#days.get(number) ?? { counts: nothing(), offset: new Extents() };
+    const day = this.#days.get(number) ?? { counts: zeroCounts(), offset: new Extents() };
     this.#days.set(number, day);
     day.counts[key] += 1;
     this.#audits[key] += 1;
@@ -142,8 +142,8 @@ export class DeviceMonth {
   }
 
   #fail(row: AuditRow, at: TaiNs, result: Failure['result']): void {
-    if (result === 'failed' && !this.#isAstray) {
-      this.#isAstray = true;
+    if (result === 'failed' && !this.#isOutsideLimit) {
+      this.#isOutsideLimit = true;
       this.#anomalies += 1;
     }
     const reason = reasonOf(row);
@@ -174,7 +174,7 @@ export class DeviceMonth {
       removed,
       standards,
       stops: this.#device.stops.flatMap(({ from, to, order, reason }) => {
-        const stopped = within({ from, to: to ?? this.#period.to }, this.#period);
+        const stopped = intersectSpans({ from, to: to ?? this.#period.to }, this.#period);
         return stopped === null ? [] : [{ ...stopped, order, reason }];
       }),
       audits: this.#audits,
@@ -193,12 +193,15 @@ export class DeviceMonth {
 
   #gaps(): Spans {
     const { registered, removed, stops } = this.#device;
-    const existed = within({ from: registered, to: removed ?? this.#period.to }, this.#period);
+    const existed = intersectSpans({ from: registered, to: removed ?? this.#period.to }, this.#period);
     const stopped: Span[] = [];
     for (const { from, to } of stops) addSpan(stopped, { from, to: to ?? this.#period.to });
     if (existed === null) return [];
-    if (this.#version === 1) return without(without([existed], stopped), this.#certified);
-    return without([existed], without(without(this.#certified, stopped), this.#doubtfulMoments()));
+    if (this.#version === 1) return subtractSpans(subtractSpans([existed], stopped), this.#certified);
+    return subtractSpans(
+      [existed],
+      subtractSpans(subtractSpans(this.#certified, stopped), this.#doubtfulMoments()),
+    );
   }
 
   /** Some doubts apply to the moments of their period even where an earlier certificate, which is not in doubt, reaches into it. */

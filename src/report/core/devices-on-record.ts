@@ -4,7 +4,7 @@ import type { CborMap } from '../../base/cbor.js';
 import { CborReader, isMap } from '../../base/cbor-reader.js';
 import type { AuditPolicy } from '../../authority/model.js';
 import { readAuditOverrides } from '../../authority/policy.js';
-import { carriedOut } from '../../history/concerns/devices.js';
+import { stopEffectiveTime } from '../../history/concerns/devices.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
 import { commonOf, strictFieldsOf, type StrictRecord } from '../../authority/records/index.js';
 
@@ -64,7 +64,7 @@ function change(known: DeviceOnRecord, leaf: number, since: TaiNs, record: CborM
   if (type === 'devicePolicy')
     known.overrides.push({ since, policy: overridesIn(strictFieldsOf(type, record, leaf)) });
   if (type === 'stopOrder')
-    stop(known, leaf, carriedOut(record) ?? since, strictFieldsOf(type, record, leaf));
+    stop(known, leaf, stopEffectiveTime(record) ?? since, strictFieldsOf(type, record, leaf));
   // Only one stop can be in force, so a release ends all open stops, even though it names only the latest.
   if (type === 'stopRelease') for (const one of known.stops) one.to ??= since;
 }

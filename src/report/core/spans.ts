@@ -20,7 +20,7 @@ export function addSpan(spans: Span[], { from, to }: Span): void {
 }
 
 /** What lies in `spans` and in none of `others`. */
-export function without(spans: Spans, others: Spans): Spans {
+export function subtractSpans(spans: Spans, others: Spans): Spans {
   const left: Span[] = [];
   let at = 0;
   for (const { from, to } of spans) {
@@ -37,7 +37,7 @@ export function without(spans: Spans, others: Spans): Spans {
 }
 
 /** The part of a span that lies in another one; null if none does. */
-export function within({ from, to }: Span, outer: Span): Span | null {
+export function intersectSpans({ from, to }: Span, outer: Span): Span | null {
   const common = { from: later(from, outer.from), to: earlier(to, outer.to) };
   return common.from < common.to ? common : null;
 }

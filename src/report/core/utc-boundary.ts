@@ -9,7 +9,7 @@ export const clockTypes = ['clockTransition', 'leapCheck'] as const;
 const UNKNOWN = 1n << 62n;
 
 /** The voting period in seconds. It is two days, because every node records a leap-second check daily. */
-const HEARD = 2n * 86_400n;
+const VOTING_PERIOD_S = 2n * 86_400n;
 
 /**
  * Finds the TAI instant of a UTC midnight from the TAI − UTC that the cluster's clocks recorded. The built-in leap-second table is not
@@ -41,16 +41,16 @@ export class UtcBoundary {
   add(record: CborMap): void {
     // Both of the `clockTypes` declare these fields alike.
     const { node, clock, time = 0n } = fieldsOf('leapCheck', record);
-    const said = readingIn(clock);
-    if (this.#isClosed || node === undefined || said === null) return;
+    const reading = readingIn(clock);
+    if (this.#isClosed || node === undefined || reading === null) return;
     if (time < this.since) return;
-    const at = (said.best - BigInt(said.offset) * NS_PER_S) / NS_PER_S;
+    const at = (reading.best - BigInt(reading.offset) * NS_PER_S) / NS_PER_S;
     // During an inserted second the old offset already gives midnight, so that reading is skipped. Otherwise the day's first second counts,
     // as most clocks record a reading in it.
-    if (at < this.posix || (at === this.posix && said.isNearLeap)) return;
+    if (at < this.posix || (at === this.posix && reading.isNearLeap)) return;
     this.#first ??= at;
-    if (at > this.#first + HEARD) this.#isClosed = true;
-    else if (!this.#offsets.has(node)) this.#offsets.set(node, said.offset);
+    if (at > this.#first + VOTING_PERIOD_S) this.#isClosed = true;
+    else if (!this.#offsets.has(node)) this.#offsets.set(node, reading.offset);
   }
 
   /** TAI − UTC from that midnight on; null until a clock has recorded it. */

@@ -7,7 +7,7 @@ import type { ReportedConcern } from '../core/format.js';
 import { countText } from './figures.js';
 import { nameOf } from './names.js';
 import type { Block } from './page.js';
-import type { Shown } from './report-page.js';
+import type { RenderContext } from './report-page.js';
 
 /** Rows that are printed. The report itself and its CSV file have all of them. */
 const MAX_ROWS = 200;
@@ -21,7 +21,7 @@ function rankOf({ kind }: ReportedConcern): number {
 }
 
 /** A concern that is the same for several devices, such as the hold after a recovery, takes one row. */
-function rowsOf({ report }: Shown): readonly (readonly [ReportedConcern, ...ReportedConcern[]])[] {
+function rowsOf({ report }: RenderContext): readonly (readonly [ReportedConcern, ...ReportedConcern[]])[] {
   const rows = new Map<string, [ReportedConcern, ...ReportedConcern[]]>();
   for (const concern of report.content.concerns.toSorted((a, b) => rankOf(a) - rankOf(b))) {
     const key = Object.values({ ...concern, leaf: 0, device: '' }).join('\n');
@@ -33,7 +33,7 @@ function rowsOf({ report }: Shown): readonly (readonly [ReportedConcern, ...Repo
 }
 
 /** A summary at the top of the report, so that every kind of concern is named on the first page however long the list is. */
-export function concernAlerts(shown: Shown): readonly Block[] {
+export function concernAlerts(shown: RenderContext): readonly Block[] {
   const { report, words, language } = shown;
   const counts = new Map<string, number>();
   for (const [{ kind, withdrawn }] of rowsOf(shown))
@@ -50,7 +50,7 @@ export function concernAlerts(shown: Shown): readonly Block[] {
   return lines.length === 0 ? [] : [{ kind: 'notice', text: lines.join('\n') }];
 }
 
-export function concernBlocks(shown: Shown): readonly Block[] {
+export function concernBlocks(shown: RenderContext): readonly Block[] {
   const { report, words } = shown;
   const heading: Block = { kind: 'heading', text: words.concerns, begins: 'part' };
   if (report.version === 1) return [heading, { kind: 'text', text: words.concernsNotListed }];
@@ -75,7 +75,10 @@ export function concernBlocks(shown: Shown): readonly Block[] {
   ];
 }
 
-function cellsOf(row: readonly [ReportedConcern, ...ReportedConcern[]], shown: Shown): readonly string[] {
+function cellsOf(
+  row: readonly [ReportedConcern, ...ReportedConcern[]],
+  shown: RenderContext,
+): readonly string[] {
   const { words, utc, language } = shown;
   const [concern] = row;
   const { number, since, until, withdrawn, reason } = concern;
@@ -91,7 +94,10 @@ function cellsOf(row: readonly [ReportedConcern, ...ReportedConcern[]], shown: S
   ];
 }
 
-function whomOf(row: readonly [ReportedConcern, ...ReportedConcern[]], { names, words }: Shown): string {
+function whomOf(
+  row: readonly [ReportedConcern, ...ReportedConcern[]],
+  { names, words }: RenderContext,
+): string {
   const [{ device, node, site }] = row;
   if (row.length > MAX_NAMED && device !== '') return words.deviceCount(countText(row.length));
   if (device !== '') return row.map((concern) => nameOf(names, concern.device)).join(', ');

@@ -8,9 +8,9 @@ import type { DeviceReport, Standard } from '../core/format.js';
 import { countText, lengthText, rangeText } from './figures.js';
 import { monthPlot } from './month-plot.js';
 import { nameOf } from './names.js';
-import { isolated, type Block, type Column } from './page.js';
-import type { Shown } from './report-page.js';
-import { formatNs } from '../../time/length-text.js';
+import { isolated, type Block, type ReportColumn } from './page.js';
+import type { RenderContext } from './report-page.js';
+import { formatNs } from '../../time/duration-text.js';
 
 export const hasIncident = ({ failures, gaps, stops }: DeviceReport): boolean =>
   failures.length + gaps.length + stops.length > 0;
@@ -18,7 +18,7 @@ export const hasIncident = ({ failures, gaps, stops }: DeviceReport): boolean =>
 /** The most rows printed per list; the report file holds more. */
 const MAX_ROWS = 100;
 
-export function deviceBlocks(device: DeviceReport, shown: Shown): readonly Block[] {
+export function deviceBlocks(device: DeviceReport, shown: RenderContext): readonly Block[] {
   const { names, words } = shown;
   return [
     { kind: 'heading', text: words.details(isolated(nameOf(names, device.device))), begins: 'device' },
@@ -30,7 +30,7 @@ export function deviceBlocks(device: DeviceReport, shown: Shown): readonly Block
   ];
 }
 
-function factsOf(device: DeviceReport, shown: Shown): readonly (readonly [string, string])[] {
+function factsOf(device: DeviceReport, shown: RenderContext): readonly (readonly [string, string])[] {
   const { names, words, utc } = shown;
   const units = names.devices.get(device.device)?.units ?? [];
   return [
@@ -44,7 +44,7 @@ function factsOf(device: DeviceReport, shown: Shown): readonly (readonly [string
   ];
 }
 
-function plotOf(device: DeviceReport, { report, words }: Shown) {
+function plotOf(device: DeviceReport, { report, words }: RenderContext) {
   const { content, month } = report;
   return monthPlot({
     title: words.plotOfDevice,
@@ -65,10 +65,10 @@ function plotOf(device: DeviceReport, { report, words }: Shown) {
 /** A list with its heading; nothing where there is nothing to list. */
 function listed(
   title: string,
-  columns: readonly Column[],
+  columns: readonly ReportColumn[],
   rows: readonly (readonly string[])[],
   unlisted: number,
-  { words }: Shown,
+  { words }: RenderContext,
 ): readonly Block[] {
   if (rows.length === 0) return [];
   const more = unlisted + Math.max(0, rows.length - MAX_ROWS);
@@ -79,14 +79,14 @@ function listed(
   ];
 }
 
-const fromTo = ({ words }: Shown): readonly Column[] => [
+const fromTo = ({ words }: RenderContext): readonly ReportColumn[] => [
   { title: words.from, width: 22 },
   { title: words.to, width: 22 },
 ];
 
-function failures(device: DeviceReport, shown: Shown): readonly Block[] {
+function failures(device: DeviceReport, shown: RenderContext): readonly Block[] {
   const { words, utc } = shown;
-  const columns: readonly Column[] = [
+  const columns: readonly ReportColumn[] = [
     ...fromTo(shown),
     { title: words.count, width: 8, right: true },
     { title: words.reason, width: 23 },
@@ -102,14 +102,14 @@ function failures(device: DeviceReport, shown: Shown): readonly Block[] {
   return listed(words.failures, columns, rows, device.moreFailures, shown);
 }
 
-function gaps(device: DeviceReport, shown: Shown): readonly Block[] {
+function gaps(device: DeviceReport, shown: RenderContext): readonly Block[] {
   const { words, utc } = shown;
   const columns = [...fromTo(shown), { title: words.length, width: 56 }];
   const rows = device.gaps.map(({ from, to }) => [utc(from), utc(to), lengthText(to - from, words)]);
   return listed(words.gaps, columns, rows, device.moreGaps, shown);
 }
 
-function stops(device: DeviceReport, shown: Shown): readonly Block[] {
+function stops(device: DeviceReport, shown: RenderContext): readonly Block[] {
   const { words, utc } = shown;
   const columns = [
     ...fromTo(shown),
@@ -128,7 +128,7 @@ function stops(device: DeviceReport, shown: Shown): readonly Block[] {
 export const standardRows = (
   standards: readonly Standard[],
   title: string,
-  { words, utc }: Pick<Shown, 'words' | 'utc'>,
+  { words, utc }: Pick<RenderContext, 'words' | 'utc'>,
 ): readonly (readonly [string, string])[] =>
   standards.map(({ since, limit, interval }, i) => {
     const says = words.standardIs(formatNs(limit), lengthText(interval, words));

@@ -4,7 +4,7 @@ import { posixLabel } from '../../base/calendar.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { beginningOf } from '../../time/month.js';
 import type { Extent, MonthlyReport } from '../core/format.js';
-import type { Words } from './words.js';
+import type { ReportMessages } from './messages.js';
 
 /** `43,200` */
 export const countText = (count: number | bigint): string =>
@@ -17,7 +17,7 @@ export function msText(ns: bigint): string {
   return `${sign}${us / 1_000n}.${(us % 1_000n).toString().padStart(3, '0')}`;
 }
 
-export const rangeText = (extent: Extent | null, words: Words): string =>
+export const rangeText = (extent: Extent | null, words: ReportMessages): string =>
   extent === null ? words.noValue : words.between(msText(extent.lowest), msText(extent.highest));
 
 /** `+0.4`: nanoseconds from picoseconds. */
@@ -28,7 +28,7 @@ export function nsOfPs(ps: bigint): string {
 }
 
 /** A duration in its two largest non-zero units: `2 d 3 h`. */
-export function lengthText(ns: bigint, words: Words): string {
+export function lengthText(ns: bigint, words: ReportMessages): string {
   let rest = ns / NS_PER_S;
   const parts: string[] = [];
   const units = [
@@ -63,7 +63,11 @@ export const posixText = (posix: bigint): string => readable(posix).slice(0, 16)
 const JST = 9n * 3_600n;
 
 /** The whole month: `2026-11-01 00:00:00 to 2026-11-30 23:59:59`, in UTC or in Japan Standard Time. */
-export function periodText({ month, content }: MonthlyReport, zone: 'utc' | 'jst', words: Words): string {
+export function periodText(
+  { month, content }: MonthlyReport,
+  zone: 'utc' | 'jst',
+  words: ReportMessages,
+): string {
   const shift = zone === 'jst' ? JST : 0n;
   const { offsetFrom, offsetTo } = content.period;
   const last = readable(beginningOf(month + 1) - 1n + shift);

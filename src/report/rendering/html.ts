@@ -2,7 +2,7 @@
 
 import { colours } from './colours.js';
 import type { Drawing, Ink, Shape } from './drawing.js';
-import { withoutDirections, type Block, type Column, type Page } from './page.js';
+import { withoutDirections, type Block, type ReportColumn, type Page } from './page.js';
 import { escapeHtml } from '../../base/safe-text.js';
 
 const style = `
@@ -85,7 +85,7 @@ function blockHtml(block: Block): string {
   }
 }
 
-function tableHtml(columns: readonly Column[], rows: readonly (readonly string[])[]): string {
+function tableHtml(columns: readonly ReportColumn[], rows: readonly (readonly string[])[]): string {
   const side = (i: number): string => (columns[i]?.right === true ? ' class="right"' : '');
   const total = columns.reduce((sum, { width }) => sum + width, 0);
   const cells = (name: 'th' | 'td', texts: readonly string[]): string =>

@@ -4,7 +4,7 @@ import { safeText } from '../../base/safe-text.js';
 import type { Drawing } from './drawing.js';
 import type { Language } from '../../base/language.js';
 
-export interface Column {
+export interface ReportColumn {
   readonly title: string;
   /** Share of the width. */
   readonly width: number;
@@ -20,7 +20,7 @@ export type Block =
   | { readonly kind: 'facts'; readonly rows: readonly (readonly [string, string])[] }
   | {
       readonly kind: 'table';
-      readonly columns: readonly Column[];
+      readonly columns: readonly ReportColumn[];
       readonly rows: readonly (readonly string[])[];
     }
   | { readonly kind: 'drawing'; readonly drawing: Drawing };

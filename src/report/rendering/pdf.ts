@@ -4,7 +4,7 @@ import PDFDocument from 'pdfkit';
 import { colours } from './colours.js';
 import type { Drawing, Ink, Shape } from './drawing.js';
 import { FONT, missingInFont, printable } from './font.js';
-import { textOf, withoutDirections, type Block, type Column, type Page } from './page.js';
+import { textOf, withoutDirections, type Block, type ReportColumn, type Page } from './page.js';
 
 const MARGIN = 46;
 const WIDTH = 595.28 - 2 * MARGIN;
@@ -102,7 +102,7 @@ class Sheets {
    * Starts a new sheet unless `height` fits on this one.
    * @returns whether it did
    */
-  #need(height: number): boolean {
+  #ensureSpace(height: number): boolean {
     if (this.#y + height <= BOTTOM || this.#y === MARGIN) return false;
     this.#newSheet();
     return true;
@@ -157,7 +157,7 @@ class Sheets {
     const style = { size: begins === 'list' ? 9.5 : 11.5, colour: colours.accent, bold: true };
     const height = this.#heightOf(text, WIDTH, style);
     const follows = next?.kind === 'drawing' ? next.drawing.height + 24 : 52;
-    this.#need(14 + height + follows);
+    this.#ensureSpace(14 + height + follows);
     this.#y += this.#y === MARGIN ? 0 : begins === 'list' ? 8 : 14;
     this.#text(text, MARGIN, this.#y, WIDTH, style);
     this.#y += height + 3;
@@ -168,14 +168,14 @@ class Sheets {
 
   #paragraph(text: string): void {
     const height = this.#heightOf(text, WIDTH);
-    this.#need(Math.min(height, BOTTOM - MARGIN));
+    this.#ensureSpace(Math.min(height, BOTTOM - MARGIN));
     this.#text(text, MARGIN, this.#y, WIDTH);
     this.#y = this.#document.y + 5;
   }
 
   #notice(text: string): void {
     const height = this.#heightOf(text, WIDTH - 22) + 12;
-    this.#need(height);
+    this.#ensureSpace(height);
     this.#document.rect(MARGIN, this.#y, WIDTH, height).lineWidth(0.7).stroke(colours.failed);
     this.#document.rect(MARGIN, this.#y, 4, height).fill(colours.failed);
     this.#text(text, MARGIN + 13, this.#y + 7, WIDTH - 22);
@@ -187,7 +187,7 @@ class Sheets {
     this.#rule(this.#y);
     for (const [name, value] of rows) {
       const height = Math.max(this.#heightOf(name, left - 8), this.#heightOf(value, WIDTH - left)) + 5;
-      if (this.#need(height)) this.#rule(this.#y);
+      if (this.#ensureSpace(height)) this.#rule(this.#y);
       this.#text(name, MARGIN, this.#y + 4, left - 8, { colour: colours.quiet });
       this.#text(value, MARGIN + left, this.#y + 4, WIDTH - left);
       this.#y += height;
@@ -196,7 +196,7 @@ class Sheets {
     this.#y += 6;
   }
 
-  #table(columns: readonly Column[], rows: readonly (readonly string[])[]): void {
+  #table(columns: readonly ReportColumn[], rows: readonly (readonly string[])[]): void {
     const total = columns.reduce((sum, { width }) => sum + width, 0);
     const widths = columns.map(({ width }) => (width / total) * WIDTH);
     const titles = columns.map(({ title }) => title);
@@ -220,18 +220,18 @@ class Sheets {
       this.#document.rect(MARGIN, this.#y, WIDTH, height).fill(colours.shade);
       line(titles, height, colours.quiet);
     };
-    this.#need(heightOf(titles) + heightOf(rows[0] ?? []));
+    this.#ensureSpace(heightOf(titles) + heightOf(rows[0] ?? []));
     heading();
     for (const row of rows) {
       const height = heightOf(row);
-      if (this.#need(height)) heading();
+      if (this.#ensureSpace(height)) heading();
       line(row, height, colours.text);
     }
     this.#y += 7;
   }
 
   #drawing({ width, height, title, shapes }: Drawing): void {
-    this.#need(height + 22);
+    this.#ensureSpace(height + 22);
     this.#text(title, MARGIN, this.#y, WIDTH, { size: SMALL + 0.5, colour: colours.quiet });
     this.#y += 14;
     this.#document.save();

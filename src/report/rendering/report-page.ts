@@ -18,19 +18,19 @@ import {
 import { monthPlot } from './month-plot.js';
 import { documentNumber, nameOf, noteOf, safeNames, type ReportNames } from './names.js';
 import { isolated, type Block, type Page } from './page.js';
-import { wordsIn, type Words } from './words.js';
+import { reportMessagesIn, type ReportMessages } from './messages.js';
 import type { Language } from '../../base/language.js';
 
 /** The most devices with their own section. If there are more, only those with failures, gaps or stops get one. */
 const MAX_DETAILED = 60;
 
-export interface Shown {
+export interface RenderContext {
   readonly report: MonthlyReport;
   /** SHA-256 of its bytes. */
   readonly hash: Uint8Array;
   readonly names: ReportNames;
   readonly language: Language;
-  readonly words: Words;
+  readonly words: ReportMessages;
   readonly utc: ReturnType<typeof utcLabels>;
 }
 
@@ -41,8 +41,8 @@ export function reportPage(
   language: Language,
 ): Page {
   const names = safeNames(given);
-  const words = wordsIn(language);
-  const shown: Shown = { report, hash, names, language, words, utc: utcLabels(report) };
+  const words = reportMessagesIn(language);
+  const shown: RenderContext = { report, hash, names, language, words, utc: utcLabels(report) };
   const number = documentNumber(report);
   return {
     language,
@@ -60,7 +60,7 @@ export function reportPage(
       ...concernBlocks(shown),
       ...results(shown),
       ...clocks(shown),
-      ...later(shown),
+      ...laterCorrections(shown),
       ...notes(shown),
       ...about(shown),
       ...details(shown),
@@ -74,10 +74,10 @@ export function reportPage(
 const part = (text: string): Block => ({ kind: 'heading', text, begins: 'part' });
 const paragraph = (text: string): Block => ({ kind: 'text', text });
 
-const correction = ({ report, words }: Shown): readonly Block[] =>
+const correction = ({ report, words }: RenderContext): readonly Block[] =>
   report.replaces === null ? [] : [{ kind: 'notice', text: words.correction(report.number - 1) }];
 
-function summary(shown: Shown): readonly Block[] {
+function summary(shown: RenderContext): readonly Block[] {
   const { report, words } = shown;
   const { content } = report;
   const { period, devices } = content;
@@ -108,7 +108,7 @@ function summary(shown: Shown): readonly Block[] {
   ];
 }
 
-function results({ report, names, words }: Shown): readonly Block[] {
+function results({ report, names, words }: RenderContext): readonly Block[] {
   const { devices } = report.content;
   const hasDoubts = devices.some(({ audits }) => audits.inDoubt > 0);
   return [
@@ -146,7 +146,7 @@ const plusMinus = (ns: bigint): string => `±${msText(ns).replace('+', '')}`;
 const hasOutlier = ({ offset, bound, uncertainty }: ClockReport): boolean =>
   offset !== null && (offset.highest > bound + uncertainty || offset.lowest < -(bound + uncertainty));
 
-function clocks({ report, words }: Shown): readonly Block[] {
+function clocks({ report, words }: RenderContext): readonly Block[] {
   const { content, month } = report;
   const title = part(words.clocks);
   if (content.clocks.length === 0) return [title, paragraph(words.noClocks)];
@@ -192,7 +192,7 @@ function clocks({ report, words }: Shown): readonly Block[] {
   ];
 }
 
-function later({ report, words }: Shown): readonly Block[] {
+function laterCorrections({ report, words }: RenderContext): readonly Block[] {
   const { corrections } = report.content;
   if (corrections.length === 0) return [];
   return [
@@ -214,12 +214,12 @@ function later({ report, words }: Shown): readonly Block[] {
   ];
 }
 
-function notes({ report, names, words }: Shown): readonly Block[] {
+function notes({ report, names, words }: RenderContext): readonly Block[] {
   const all = report.content.notes.map(({ details }) => noteOf(names, details) ?? words.noteErased);
   return [part(words.notes), ...(all.length === 0 ? [words.noNotes] : all).map(paragraph)];
 }
 
-function details(shown: Shown): readonly Block[] {
+function details(shown: RenderContext): readonly Block[] {
   const { devices } = shown.report.content;
   const detailed = (devices.length <= MAX_DETAILED ? devices : devices.filter(hasIncident)).slice(
     0,
@@ -238,7 +238,7 @@ const halves = (hash: Uint8Array): string => `${hexOf(hash.subarray(0, 16))}\n${
 const shellWord = (text: string): string =>
   /^[\p{L}\p{N}_.@-]+$/u.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
-function about({ report, hash, words }: Shown): readonly Block[] {
+function about({ report, hash, words }: RenderContext): readonly Block[] {
   const { replaces, log, subscriber, month, number } = report;
   const command = `taactl report verify ${shellWord(subscriber)} ${formatMonth(month)} --number ${number}`;
   return [

@@ -31,8 +31,8 @@ export class PeerAdmission {
   /** Nodes that came with a compromised key since they were last admitted. */
   readonly #refused = new Set<string>();
   #votes = false;
-  #isLost: (tlsKey: Uint8Array) => boolean = () => false;
-  #shown: (from: string, history: Uint8Array) => void = () => undefined;
+  #isCompromised: (tlsKey: Uint8Array) => boolean = () => false;
+  #onHistory: (from: string, history: Uint8Array) => void = () => undefined;
   /** The history of the members that this node presents to its peers. */
   history: Uint8Array = new Uint8Array(0);
 
@@ -44,7 +44,7 @@ export class PeerAdmission {
 
   setDirectory({ members, votes, former, complete, history, isLost }: PeerDirectory): void {
     this.#votes = votes;
-    this.#isLost = isLost ?? (() => false);
+    this.#isCompromised = isLost ?? (() => false);
     this.#members = new Map(members.map((member) => [member.node, member]));
     this.#former = new Set(former);
     this.history = history;
@@ -54,13 +54,13 @@ export class PeerAdmission {
 
   /** The handler verifies the history. If it contains a new member, the handler calls `setDirectory` before it returns. */
   onHistory(handler: (from: string, history: Uint8Array) => void): void {
-    this.#shown = handler;
+    this.#onHistory = handler;
   }
 
   /** The nodes that may connect, and that this node dials. One that uses a stolen key is excluded until it has a new key. */
   get known(): ReadonlySet<string> {
     const shutOut = [...this.#callers].filter(
-      ([name, key]) => this.#known.has(name) && this.#isShutOut(name, key),
+      ([name, key]) => this.#known.has(name) && this.#isLockedOut(name, key),
     );
     if (shutOut.length === 0) return this.#known;
     return new Set([...this.#known].filter((name) => shutOut.every(([other]) => other !== name)));
@@ -76,7 +76,7 @@ export class PeerAdmission {
 
   /** Passes on a membership history that a peer has presented. */
   learn(from: string, history: Uint8Array): void {
-    if (history.length > 0) this.#shown(from, history);
+    if (history.length > 0) this.#onHistory(from, history);
   }
 
   /** Why a new connection is refused; null if it is accepted. */
@@ -88,7 +88,7 @@ export class PeerAdmission {
     if (refusal === null) {
       this.#callers.set(caller.name, caller.tlsKey);
       this.#refused.delete(caller.name);
-    } else if (this.#isLost(caller.tlsKey)) this.#refused.add(caller.name);
+    } else if (this.#isCompromised(caller.tlsKey)) this.#refused.add(caller.name);
     return refusal;
   }
 
@@ -96,7 +96,7 @@ export class PeerAdmission {
   refusal({ name, tlsKey, incarnation }: Omit<PeerCaller, 'history'>): PeerRefusal | null {
     if (this.#former.has(name)) return 'NODE_REMOVED';
     if (!this.#known.has(name)) return 'NOT_A_MEMBER';
-    if (this.#isShutOut(name, tlsKey)) return 'CREDENTIAL_NOT_REGISTERED';
+    if (this.#isLockedOut(name, tlsKey)) return 'CREDENTIAL_NOT_REGISTERED';
     const registered = this.#members.get(name)?.tlsKey ?? null;
     if (registered !== null && !equalBytes(registered, tlsKey)) return 'CREDENTIAL_NOT_REGISTERED';
     return this.isExpected(name, incarnation) ? null : 'DIRECTORY_UNKNOWN';
@@ -106,12 +106,12 @@ export class PeerAdmission {
    * Whether a node is locked out because its key was reported as compromised. The remaining voters always keep a majority: one person can
    * report keys, and without consensus nobody could put new ones in force.
    */
-  #isShutOut(name: string, tlsKey: Uint8Array): boolean {
-    if (!this.#isLost(tlsKey)) return false;
+  #isLockedOut(name: string, tlsKey: Uint8Array): boolean {
+    if (!this.#isCompromised(tlsKey)) return false;
     const voters = [...this.#members.values()].filter(({ votes }) => votes).map(({ node }) => node);
     const isAway = (node: string): boolean => {
       const key = this.#callers.get(node);
-      return node === name || this.#refused.has(node) || (key !== undefined && this.#isLost(key));
+      return node === name || this.#refused.has(node) || (key !== undefined && this.#isCompromised(key));
     };
     const all = voters.length + (this.#votes ? 1 : 0);
     return !voters.includes(name) || all - voters.filter(isAway).length > all / 2;

@@ -8,17 +8,17 @@ export const ADMINISTRATION_KEY = 'taa-administration';
 /** A name of DNS has at most 253 characters; metadata can only carry ASCII. */
 export const canBeAnnounced = (address: string): boolean => /^[!-~]{1,259}$/.test(address);
 
-const isEverywhere = (host: string): boolean => /^(0\.0\.0\.0|[0:]+)$/.test(host);
+const isWildcard = (host: string): boolean => /^(0\.0\.0\.0|[0:]+)$/.test(host);
 const isLoopback = (host: string): boolean => /^(127\.[\d.]+|[0:]+:1|localhost)$/i.test(host);
 
 /**
  * @param dialled the host at which this node reaches the peer
  * @returns null if the address is of no use on another machine
  */
-export function reachedAt(announced: unknown, dialled: string): string | null {
+export function resolveAnnouncedAddress(announced: unknown, dialled: string): string | null {
   const listener =
     typeof announced === 'string' && canBeAnnounced(announced) ? parseHostPort(announced) : null;
   if (listener === null || listener.port === 0) return null;
   if (isLoopback(listener.host) && !isLoopback(dialled)) return null;
-  return addressText(isEverywhere(listener.host) ? { ...listener, host: dialled } : listener);
+  return addressText(isWildcard(listener.host) ? { ...listener, host: dialled } : listener);
 }

@@ -61,7 +61,7 @@ type Listener = ConstructorParameters<Parameters<typeof experimental.registerRes
 class AddressList implements experimental.Resolver {
   readonly #addresses: readonly string[];
   readonly #listener: Listener;
-  #told = false;
+  #isResolved = false;
 
   constructor({ path }: experimental.GrpcUri, listener: Listener) {
     this.#addresses = path.split(',');
@@ -69,10 +69,10 @@ class AddressList implements experimental.Resolver {
   }
 
   updateResolution(): void {
-    if (this.#told) return;
-    this.#told = true;
+    if (this.#isResolved) return;
+    this.#isResolved = true;
     setImmediate(() => {
-      if (!this.#told) return;
+      if (!this.#isResolved) return;
       const endpoints = this.#addresses.flatMap((text) => {
         const address = experimental.splitHostPort(text);
         return address?.port === undefined
@@ -84,7 +84,7 @@ class AddressList implements experimental.Resolver {
   }
 
   destroy(): void {
-    this.#told = false;
+    this.#isResolved = false;
   }
 
   static getDefaultAuthority({ path }: experimental.GrpcUri): string {

@@ -29,7 +29,7 @@ export interface KnownCertificates {
   keep(member: string, certificate: Uint8Array): void;
 }
 
-export function inMemory(): KnownCertificates {
+export function inMemoryCertificates(): KnownCertificates {
   const known = new Map<string, Uint8Array>();
   return { of: (member) => known.get(member) ?? null, keep: (member, der) => void known.set(member, der) };
 }
@@ -75,15 +75,15 @@ export class MemberCertificates {
   }
 
   /** Notes the certificate with which a member was admitted. @returns its expiry time if it has expired, otherwise null */
-  met(member: string, der: Uint8Array, nowSeconds: number): number | null {
+  noteAdmitted(member: string, der: Uint8Array, nowSeconds: number): number | null {
     const { known } = this.#options;
     const { notBefore, notAfter } = parseCertificate(der);
     if (nowSeconds > notAfter) return notAfter;
     const before = known.of(member);
     // An older certificate that is still valid, perhaps a stolen one, does not take the place of the newest.
-    const isNews =
+    const isNewer =
       before === null || (!equalBytes(before, der) && notBefore >= parseCertificate(before).notBefore);
-    if (isNews && nowSeconds >= notBefore) known.keep(member, der);
+    if (isNewer && nowSeconds >= notBefore) known.keep(member, der);
     return null;
   }
 

@@ -19,7 +19,7 @@ import {
 import { PeerRefusedError, serverRefusal, type ExpectedPeer } from '../../verify/peer.js';
 
 /** Why a peer is refused that the TLS library did not authorise; null if it is accepted all the same. */
-export type Judge = (socket: TLSSocket) => Error | null;
+export type PeerVerifier = (socket: TLSSocket) => Error | null;
 
 export class RenewableServerCredentials extends Tls13ServerCredentials {
   /** New connections get the new certificate; those that are open keep theirs. */
@@ -29,13 +29,13 @@ export class RenewableServerCredentials extends Tls13ServerCredentials {
 }
 
 /** To be called once the server is bound. Until then, and if the private fields have changed, the TLS library alone decides. */
-export function judgeCallers(server: Server, judge: Judge): void {
+export function installPeerVerifier(server: Server, verifyPeer: PeerVerifier): void {
   const { http2Servers } = server as unknown as { readonly http2Servers?: ReadonlyMap<TlsServer, unknown> };
   for (const listener of http2Servers?.keys() ?? []) {
     const accepting = listener.listeners('secureConnection');
     listener.removeAllListeners('secureConnection');
     listener.on('secureConnection', (socket) => {
-      if (!socket.authorized && judge(socket) !== null) {
+      if (!socket.authorized && verifyPeer(socket) !== null) {
         socket.destroy();
         return;
       }
@@ -55,12 +55,12 @@ type ConnectorArguments = Parameters<ChannelCredentials['_createSecureConnector'
 export class MemberChannelCredentials extends ChannelCredentials {
   readonly #inner: ChannelCredentials;
   readonly #expected: ExpectedPeer;
-  readonly #judge: Judge;
+  readonly #verifyPeer: PeerVerifier;
 
-  constructor(material: TlsMaterial, expected: ExpectedPeer, judge: Judge) {
+  constructor(material: TlsMaterial, expected: ExpectedPeer, verifyPeer: PeerVerifier) {
     super();
     this.#expected = expected;
-    this.#judge = judge;
+    this.#verifyPeer = verifyPeer;
     this.#inner = credentials.createFromSecureContext(createSecureContext(secureContextOptions(material)), {
       // `connect` below refuses unauthorised servers instead.
       rejectUnauthorized: false,
@@ -97,6 +97,6 @@ export class MemberChannelCredentials extends ChannelCredentials {
     if (!(socket instanceof TLSSocket)) return new PeerRefusedError('the connection is not encrypted');
     if (socket.authorized) return null;
     const { raw } = socket.getPeerCertificate();
-    return serverRefusal(raw, this.#expected) ?? this.#judge(socket);
+    return serverRefusal(raw, this.#expected) ?? this.#verifyPeer(socket);
   }
 }

@@ -18,7 +18,7 @@ import { encodePeerMessage } from '../../wire/peer-message.js';
 import { ADMINISTRATION_KEY, canBeAnnounced } from './announced-address.js';
 import type { Caller } from '../backend.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { inMemory, MemberCertificates, type KnownCertificates } from './member-certificates.js';
+import { inMemoryCertificates, MemberCertificates, type KnownCertificates } from './member-certificates.js';
 import { MemberChannelCredentials } from './member-credentials.js';
 import { PeerAdmission, type PeerRefusal } from './admission.js';
 import { PeerLink, type PeerLaneStatistics, type SubscribeCall } from './link.js';
@@ -128,7 +128,7 @@ class GrpcPeerNetwork implements PeerTransport {
       clusterId: options.clusterId,
       trustAnchors: options.tls.trustAnchors,
       registeredKey: (member) => this.#admission.member(member)?.tlsKey ?? null,
-      known: options.knownCertificates ?? inMemory(),
+      known: options.knownCertificates ?? inMemoryCertificates(),
     });
     this.#connect();
   }
@@ -207,7 +207,9 @@ class GrpcPeerNetwork implements PeerTransport {
     }
     const { raw } = call.getAuthContext().sslPeerCertificate ?? {};
     const expired =
-      raw === undefined ? null : this.#certificates.met(name, new Uint8Array(raw), Date.now() / 1000);
+      raw === undefined
+        ? null
+        : this.#certificates.noteAdmitted(name, new Uint8Array(raw), Date.now() / 1000);
     const link = this.#linkTo(name, lane);
     link.end(new RpcError('CANCELLED', 'a newer subscription took its place'));
     link.sendOn(call, incarnation);
@@ -216,7 +218,7 @@ class GrpcPeerNetwork implements PeerTransport {
     const { administration = '' } = this.#options;
     if (canBeAnnounced(administration)) metadata.set(ADMINISTRATION_KEY, administration);
     call.sendMetadata(metadata);
-    link.subscription?.hurry();
+    link.subscription?.skipBackoff();
     this.#options.onEvent?.({ kind: 'subscribed', peer: link.peer, lane, expired });
   }
 
@@ -284,13 +286,13 @@ class GrpcPeerNetwork implements PeerTransport {
     const identity = { clusterId, role: 'node', name: peer.node } as const;
     const tlsKey = this.#admission.member(peer.node)?.tlsKey ?? null;
     const expected = { ...identity, ...(tlsKey === null ? {} : { spki: tlsKey }) };
-    const judge = (server: TLSSocket): Error | null => this.#certificates.refusal(server, 'server');
+    const verifyPeer = (server: TLSSocket): Error | null => this.#certificates.refusal(server, 'server');
     return new PeerSubscription({
       peer,
       location: this.#locationOf(peer),
       lane,
       request: { cluster: clusterId, genesisHash, incarnation },
-      credentials: () => new MemberChannelCredentials(this.#tls, expected, judge),
+      credentials: () => new MemberChannelCredentials(this.#tls, expected, verifyPeer),
       channel: channelOptions(identity),
       timing: timing ?? defaultTiming,
       jitter: Math.random,

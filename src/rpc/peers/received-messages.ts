@@ -9,7 +9,7 @@ interface Decoding {
 }
 
 /** Our own programs send a few, and never compress. */
-const AT_ONCE = 64;
+const MAX_MESSAGES_PER_CHUNK = 64;
 
 /** @param call as passed to an interceptor. If it breaks the limits, it ends with RESOURCE_EXHAUSTED */
 export function limitReceived(call: object): void {
@@ -18,7 +18,7 @@ export function limitReceived(call: object): void {
   const write = decoder.write.bind(decoder);
   decoder.write = (data) => {
     const messages = write(data);
-    if (messages.length > AT_ONCE) throw new Error(`${messages.length} messages at once`);
+    if (messages.length > MAX_MESSAGES_PER_CHUNK) throw new Error(`${messages.length} messages at once`);
     // The first octet of each says whether it is compressed.
     if (messages.some((message) => message[0] !== 0))
       throw new Error('a compressed message: send it as it is');

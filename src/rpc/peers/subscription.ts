@@ -12,7 +12,7 @@ import { openClient, type Clients } from '../../wire/clients.js';
 import { addressText } from '../../wire/host-port.js';
 import type { PeerMessage } from '../../wire/peer-message.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { ADMINISTRATION_KEY, reachedAt } from './announced-address.js';
+import { ADMINISTRATION_KEY, resolveAnnouncedAddress } from './announced-address.js';
 import type { PeerLocation } from './location.js';
 import type { PeerLane, PeerMessageKind } from '../../node/peer-network.js';
 
@@ -121,7 +121,7 @@ export class PeerSubscription {
   }
 
   /** Dials at once. Called when the peer has just connected to this node, and so is known to be up. */
-  hurry(): void {
+  skipBackoff(): void {
     if (this.#state.kind === 'waiting') this.#dial();
   }
 
@@ -171,34 +171,36 @@ export class PeerSubscription {
     });
     const attempt: Attempt = { client, call };
     const timer = setTimeout(() => {
-      this.#lost(attempt, new RpcError('DEADLINE_EXCEEDED', `${addressText(peer)} did not answer in time`));
+      this.#onLost(attempt, new RpcError('DEADLINE_EXCEEDED', `${addressText(peer)} did not answer in time`));
     }, timing.dialTimeoutMs);
     this.#enter({ kind: 'dialling', attempt, timer });
     // The peer sends its metadata at once when it accepts the subscription.
-    call.on('metadata', (metadata) => this.#opened(attempt, metadata));
-    call.on('data', (message: PeerMessage | null) => this.#received(attempt, message));
-    call.on('error', (error) => this.#lost(attempt, RpcError.from(error)));
+    call.on('metadata', (metadata) => this.#onOpened(attempt, metadata));
+    call.on('data', (message: PeerMessage | null) => this.#onMessage(attempt, message));
+    call.on('error', (error) => this.#onLost(attempt, RpcError.from(error)));
     call.on('end', () =>
-      this.#lost(attempt, new RpcError('UNREACHABLE', `${addressText(peer)} ended the stream`)),
+      this.#onLost(attempt, new RpcError('UNREACHABLE', `${addressText(peer)} ended the stream`)),
     );
   }
 
-  #opened(attempt: Attempt, metadata: Metadata): void {
+  #onOpened(attempt: Attempt, metadata: Metadata): void {
     if (this.#state.kind !== 'dialling' || this.#state.attempt !== attempt) return;
     const [incarnation] = metadata.get(INCARNATION_KEY);
     // Metadata without the id means that the subscription is refused; the reason follows.
     if (incarnation === undefined) return;
     if (!Buffer.isBuffer(incarnation) || !this.#options.isExpected(new Uint8Array(incarnation))) {
       const { node } = this.#options.peer;
-      this.#lost(attempt, new RpcError('DIRECTORY_UNKNOWN', `${node} answers with another data directory`));
+      this.#onLost(attempt, new RpcError('DIRECTORY_UNKNOWN', `${node} answers with another data directory`));
       return;
     }
     this.#failures = 0;
     this.#enter({ kind: 'open', attempt });
-    this.#options.onOpen(reachedAt(metadata.get(ADMINISTRATION_KEY)[0], this.#options.peer.host));
+    this.#options.onOpen(
+      resolveAnnouncedAddress(metadata.get(ADMINISTRATION_KEY)[0], this.#options.peer.host),
+    );
   }
 
-  #received(attempt: Attempt, message: PeerMessage | null): void {
+  #onMessage(attempt: Attempt, message: PeerMessage | null): void {
     const state = this.#state;
     if (message === null || (state.kind !== 'dialling' && state.kind !== 'open')) return;
     if (state.attempt !== attempt) return;
@@ -207,7 +209,7 @@ export class PeerSubscription {
     else if (state.kind === 'open') this.#options.onMessage(kind, bytes);
   }
 
-  #lost(attempt: Attempt, error: RpcError): void {
+  #onLost(attempt: Attempt, error: RpcError): void {
     const { kind } = this.#state;
     if ((kind !== 'dialling' && kind !== 'open') || this.#state.attempt !== attempt) return;
     this.#wait(error, kind === 'open');

@@ -21,14 +21,14 @@ import type { AdminServiceDefinition } from '../../wire/gen/taa/v1/AdminService.
 import type { Client } from '../../wire/gen/taa/v1/Client.js';
 import type { GetPolicyResponse } from '../../wire/gen/taa/v1/GetPolicyResponse.js';
 import type { WaitingOrder } from '../../wire/gen/taa/v1/WaitingOrder.js';
-import type { ClientView, NodeDoors, SubscriberView } from '../backend.js';
+import type { ClientView, NodeBackend, SubscriberView } from '../backend.js';
 import { contactFault } from '../../authority/subscribers/details.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { entryPage } from './entry-page.js';
-import type { Guard } from '../authorize.js';
+import type { AuthInterceptor } from '../authorize.js';
 import { unary } from '../handlers.js';
 import { deliveriesTo } from './deliveries.js';
-import { trendAsked } from './trend.js';
+import { handleGetTrend } from './trend.js';
 import type { Interruption } from '../../authority/subscribers/interruption-state.js';
 
 /** Bounds of a signed command. Unit: bytes, or characters for texts. */
@@ -42,9 +42,12 @@ const commandLimits = {
 /** The largest part of a document that is taken at once. Unit: bytes. */
 const MAX_PIECE = 1 << 20;
 
-export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register' | 'holdings'>, guard: Guard) {
-  const { admin, register } = doors;
-  return unary<AdminServiceDefinition>(guard, {
+export function adminHandlers(
+  backend: Pick<NodeBackend, 'admin' | 'register' | 'holdings'>,
+  auth: AuthInterceptor,
+) {
+  const { admin, register } = backend;
+  return unary<AdminServiceDefinition>(auth, {
     GetStatus: () => admin.status(),
 
     SubmitCommand: async (request) => {
@@ -112,7 +115,7 @@ export function adminHandlers(doors: Pick<NodeDoors, 'admin' | 'register' | 'hol
           subscribers: [...(each.subscribers ?? [])],
           timeTaiNs: String(noticeTime(each)),
         })),
-        ...(request.withDeliveries && subscriber !== '' && (await deliveriesTo(doors, subscriber))),
+        ...(request.withDeliveries && subscriber !== '' && (await deliveriesTo(backend, subscriber))),
       };
     },
 
@@ -272,7 +275,7 @@ const MAX_ENTRIES = 256;
 const MAX_ENTRIES_BYTES = 3 * 1024 * 1024;
 
 /** The largest signed 64-bit instant. */
-const NEVER = (1n << 63n) - 1n;
+const END_OF_TIME = (1n << 63n) - 1n;
 
 interface Methods {
   /** The answer is encoded already. */
@@ -286,15 +289,15 @@ interface Methods {
   readonly GetTrend: LogServiceDefinition['GetTrend'];
 }
 
-export const historyHandlers = (doors: Pick<NodeDoors, 'log' | 'history'>, guard: Guard) =>
-  unary<Methods>(guard, {
-    ListAudits: (request) => auditsAsked(doors.history, request),
-    FindEntries: (request) => entriesAsked(doors, request),
-    GetTrend: (request) => trendAsked(doors.history, request),
+export const historyHandlers = (backend: Pick<NodeBackend, 'log' | 'history'>, auth: AuthInterceptor) =>
+  unary<Methods>(auth, {
+    ListAudits: (request) => handleListAudits(backend.history, request),
+    FindEntries: (request) => handleFindEntries(backend, request),
+    GetTrend: (request) => handleGetTrend(backend.history, request),
   });
 
-export async function auditsAsked(
-  history: NodeDoors['history'],
+export async function handleListAudits(
+  history: NodeBackend['history'],
   request: ListAuditsRequest__Output,
 ): Promise<Buffer> {
   const to = instantOf('to_tai_ns', request.toTaiNs);
@@ -302,20 +305,20 @@ export async function auditsAsked(
     device: textOf('device', request.device, 128),
     period: {
       from: instantOf('from_tai_ns', request.fromTaiNs),
-      to: to === 0n ? NEVER : taiNs(to - 1n),
+      to: to === 0n ? END_OF_TIME : taiNs(to - 1n),
     },
     from: countOf('start', request.start),
     failed: request.failed,
-    limit: pageOf(request.count, MAX_AUDITS),
+    limit: requirePageSize(request.count, MAX_AUDITS),
   });
   return Buffer.from(answer.buffer, answer.byteOffset, answer.byteLength);
 }
 
-export async function entriesAsked(
-  { log, history }: Pick<NodeDoors, 'log' | 'history'>,
+export async function handleFindEntries(
+  { log, history }: Pick<NodeBackend, 'log' | 'history'>,
   request: FindEntriesRequest__Output,
 ) {
-  const limit = pageOf(request.count, MAX_ENTRIES);
+  const limit = requirePageSize(request.count, MAX_ENTRIES);
   const wanted = (name: 'type' | 'node' | 'device' | 'person'): string | undefined =>
     textOf(name, request[name], 64) || undefined;
   const filter = {
@@ -343,13 +346,13 @@ export async function entriesAsked(
   };
 }
 
-function pageOf(count: number, most: number): number {
-  if (count >= 1 && count <= most) return count;
-  throw new MalformedMessage('count', `it is 1–${most}, not ${count}`);
+function requirePageSize(count: number, max: number): number {
+  if (count >= 1 && count <= max) return count;
+  throw new MalformedMessage('count', `it is 1–${max}, not ${count}`);
 }
 
 /** Reads as many entries as fit into one response, at least one. They are read one by one, so that other work can run in between. */
-async function entriesAt(log: NodeDoors['log'], leaves: readonly number[]) {
+async function entriesAt(log: NodeBackend['log'], leaves: readonly number[]) {
   const entries: { readonly index: number; readonly leaf: Uint8Array }[] = [];
   let bytes = 0;
   for (const index of leaves) {

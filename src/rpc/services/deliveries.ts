@@ -3,7 +3,7 @@
 import { hexOf } from '../../base/bytes.js';
 import type { DeliveryResult } from '../../history/deliveries.js';
 import type { ListNoticesResponse } from '../../wire/gen/taa/v1/ListNoticesResponse.js';
-import type { NodeDoors } from '../backend.js';
+import type { NodeBackend } from '../backend.js';
 
 /** Keeps the response small for a subscriber whose only address has been wrong for years. */
 const MAX_UNDELIVERED = 1_000;
@@ -16,7 +16,7 @@ const toProto = ({ notice, contact, outcome, reply }: DeliveryResult) => ({
 });
 
 export async function deliveriesTo(
-  { admin, holdings }: Pick<NodeDoors, 'admin' | 'holdings'>,
+  { admin, holdings }: Pick<NodeBackend, 'admin' | 'holdings'>,
   subscriber: string,
 ): Promise<Pick<ListNoticesResponse, 'deliveries'>> {
   const details = admin.subscribers().find(({ id }) => id === subscriber)?.details ?? new Uint8Array(0);

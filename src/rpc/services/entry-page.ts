@@ -2,14 +2,14 @@
 
 import { countOf } from '../../wire/fields.js';
 import type { ListEntriesRequest__Output } from '../../wire/gen/taa/v1/ListEntriesRequest.js';
-import type { RegisterDoor } from '../backend.js';
+import type { RegisterBackend } from '../backend.js';
 
 /** A character takes at most three bytes, and a client accepts 16 MiB. */
-const ROOM = 4_000_000;
+const MAX_PAGE_CHARACTERS = 4_000_000;
 /** The overhead of an entry and of a document besides their texts, in characters. */
 const [PER_ENTRY, PER_DOCUMENT] = [100, 16];
 
-type Listed = Awaited<ReturnType<RegisterDoor['entries']>>[number];
+type Listed = Awaited<ReturnType<RegisterBackend['entries']>>[number];
 
 const lengthOf = ({ title, people, note, sites, subscribers, documents }: Listed): number =>
   [title, people, note, ...sites, ...subscribers, ...documents.map(({ name }) => name)].reduce(
@@ -18,12 +18,12 @@ const lengthOf = ({ title, people, note, sites, subscribers, documents }: Listed
   );
 
 export async function entryPage(
-  register: Pick<RegisterDoor, 'entries'>,
+  register: Pick<RegisterBackend, 'entries'>,
   { withoutTexts, start, count }: ListEntriesRequest__Output,
 ): Promise<{ readonly entries: Listed[]; readonly next: string }> {
-  const wish = { withoutTexts, start: countOf('start', start), count: count === 0 ? Infinity : count };
-  const wanted = await register.entries(wish);
+  const options = { withoutTexts, start: countOf('start', start), count: count === 0 ? Infinity : count };
+  const wanted = await register.entries(options);
   let taken = 0;
-  const beyond = wanted.findIndex((entry) => (taken += lengthOf(entry)) > ROOM);
+  const beyond = wanted.findIndex((entry) => (taken += lengthOf(entry)) > MAX_PAGE_CHARACTERS);
   return { entries: wanted.slice(0, beyond < 0 ? undefined : beyond), next: wanted[beyond]?.number ?? '0' };
 }

@@ -9,8 +9,8 @@ import type { HealthCheckRequest__Output } from '../../wire/gen/grpc/health/v1/H
 import type { HealthCheckResponse } from '../../wire/gen/grpc/health/v1/HealthCheckResponse.js';
 import { textOf } from '../../wire/fields.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import type { Guard } from '../authorize.js';
-import { failure, readable, unary, type Unreadable } from '../handlers.js';
+import type { AuthInterceptor } from '../authorize.js';
+import { failureStatus, requireReadable, unary, type Unreadable } from '../handlers.js';
 
 type ServingStatus = 'SERVING' | 'NOT_SERVING' | 'SERVICE_UNKNOWN';
 type WatchCall = ServerWritableStream<HealthCheckRequest__Output | Unreadable, HealthCheckResponse>;
@@ -31,9 +31,9 @@ export class Health {
     this.#serving = serving;
   }
 
-  handlers(guard: Guard) {
+  handlers(auth: AuthInterceptor) {
     return {
-      ...unary<HealthDefinition>(guard, {
+      ...unary<HealthDefinition>(auth, {
         Check: (request) => {
           const service = textOf('service', request.service, MAX_SERVICE_NAME);
           const answer = this.#statusOf(service);
@@ -43,9 +43,9 @@ export class Health {
       }),
       Watch: (call: WatchCall) => {
         try {
-          this.#watch(call, textOf('service', readable(call.request).service, MAX_SERVICE_NAME));
+          this.#watch(call, textOf('service', requireReadable(call.request).service, MAX_SERVICE_NAME));
         } catch (caught) {
-          call.emit('error', failure(guard, call, caught));
+          call.emit('error', failureStatus(auth, call, caught));
         }
       },
     };
@@ -65,16 +65,16 @@ export class Health {
 
   #watch(call: WatchCall, service: string): void {
     let last: ServingStatus | null = null;
-    const look = (): void => {
+    const sendIfChanged = (): void => {
       const now = this.#statusOf(service);
       if (now === last || call.writableNeedDrain) return;
       last = now;
       call.write({ status: now });
     };
-    look();
-    this.#watchers.add(look);
+    sendIfChanged();
+    this.#watchers.add(sendIfChanged);
     call.on('cancelled', () => {
-      this.#watchers.delete(look);
+      this.#watchers.delete(sendIfChanged);
       if (this.#watchers.size === 0) this.close();
     });
     this.#timer ??= setInterval(() => {

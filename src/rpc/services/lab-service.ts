@@ -5,10 +5,10 @@
 
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import type { LabAcknowledgement, LabAppend } from '../../wire/lab-messages.js';
-import type { LabDoor } from '../backend.js';
+import type { LabBackend } from '../backend.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import type { Guard } from '../authorize.js';
-import { failure, readable, type Unreadable } from '../handlers.js';
+import type { AuthInterceptor } from '../authorize.js';
+import { failureStatus, requireReadable, type Unreadable } from '../handlers.js';
 
 /** Bytes of one stream that may wait for a commit; beyond that, the stream is not read. */
 const MAX_PENDING_BYTES = 16 * 1024 * 1024;
@@ -16,32 +16,32 @@ const MAX_PENDING_BYTES = 16 * 1024 * 1024;
 export type LabCall = ServerDuplexStream<LabAppend | Unreadable, LabAcknowledgement>;
 
 /** `lab` is null if the cluster is not a laboratory; then every call is refused. */
-export const labHandlers = (lab: LabDoor | null, guard: Guard) => ({
+export const labHandlers = (lab: LabBackend | null, auth: AuthInterceptor) => ({
   Append: (call: LabCall) => {
-    if (lab) new AppendStream(call, lab, guard);
-    else call.emit('error', failure(guard, call, new RpcError('NOT_LABORATORY')));
+    if (lab) new AppendStream(call, lab, auth);
+    else call.emit('error', failureStatus(auth, call, new RpcError('NOT_LABORATORY')));
   },
 });
 
 class AppendStream {
   readonly #call: LabCall;
-  readonly #lab: LabDoor;
-  readonly #guard: Guard;
+  readonly #lab: LabBackend;
+  readonly #auth: AuthInterceptor;
   /** The merged acknowledgements of this event-loop iteration, not yet written. */
   #merged: { firstId: number; count: number; firstLeaf: number; refused: string } | null = null;
   #flushing = false;
   #pendingBytes = 0;
   #pendingRequests = 0;
-  #noMore = false;
+  #isInputEnded = false;
   #ended = false;
 
-  constructor(call: LabCall, lab: LabDoor, guard: Guard) {
+  constructor(call: LabCall, lab: LabBackend, auth: AuthInterceptor) {
     this.#call = call;
     this.#lab = lab;
-    this.#guard = guard;
+    this.#auth = auth;
     call.on('data', (message: LabAppend | Unreadable) => this.#receive(message));
     call.on('end', () => {
-      this.#noMore = true;
+      this.#isInputEnded = true;
       this.#endWhenDone();
     });
     call.on('cancelled', () => {
@@ -53,7 +53,7 @@ class AppendStream {
   #receive(message: LabAppend | Unreadable): void {
     if (this.#ended) return;
     try {
-      const { firstId, records } = readable(message);
+      const { firstId, records } = requireReadable(message);
       const bytes = records.reduce((sum, record) => sum + record.length, 0);
       this.#pendingBytes += bytes;
       this.#pendingRequests += 1;
@@ -70,7 +70,7 @@ class AppendStream {
       });
     } catch (caught) {
       this.#ended = true;
-      this.#call.emit('error', failure(this.#guard, this.#call, caught));
+      this.#call.emit('error', failureStatus(this.#auth, this.#call, caught));
     }
   }
 
@@ -112,7 +112,7 @@ class AppendStream {
   }
 
   #endWhenDone(): void {
-    if (!this.#noMore || this.#ended || this.#pendingRequests > 0 || this.#merged) return;
+    if (!this.#isInputEnded || this.#ended || this.#pendingRequests > 0 || this.#merged) return;
     this.#ended = true;
     this.#call.end();
   }

@@ -9,10 +9,10 @@ import type { LogServiceDefinition } from '../../wire/gen/taa/v1/LogService.js';
 import type { TailRequest__Output } from '../../wire/gen/taa/v1/TailRequest.js';
 import type { TailResponse } from '../../wire/gen/taa/v1/TailResponse.js';
 import { MalformedMessage } from '../../wire/malformed.js';
-import type { Caller, LogDoor, NodeDoors } from '../backend.js';
+import type { Caller, LogBackend, NodeBackend } from '../backend.js';
 import { listDoubts } from '../doubts.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import type { Guard } from '../authorize.js';
+import type { AuthInterceptor } from '../authorize.js';
 import { serverStream, unary, type Unreadable } from '../handlers.js';
 
 /** Leaves that may be asked for in one call. */
@@ -24,10 +24,10 @@ const TAIL_BATCH = 256;
 /** Highest level of tiles in a tree of 2^53 leaves. */
 const MAX_LEVEL = 6;
 
-export function logHandlers(doors: Pick<NodeDoors, 'log' | 'admin' | 'doubts'>, guard: Guard) {
-  const { log } = doors;
-  const answers = unary<LogServiceDefinition>(guard, {
-    GetCheckpoint: (request, _caller, signal) => checkpointAsked(log, request, signal),
+export function logHandlers(backend: Pick<NodeBackend, 'log' | 'admin' | 'doubts'>, auth: AuthInterceptor) {
+  const { log } = backend;
+  const answers = unary<LogServiceDefinition>(auth, {
+    GetCheckpoint: (request, _caller, signal) => handleGetCheckpoint(log, request, signal),
 
     GetEntries: async (request) => {
       const start = countOf('start', request.start);
@@ -37,10 +37,10 @@ export function logHandlers(doors: Pick<NodeDoors, 'log' | 'admin' | 'doubts'>, 
       if (request.linearizable) await log.current();
       requireLeaf(log, start);
       const leaves = await log.entries(start, Math.min(request.count, log.size() - start));
-      return { start, leaves: fitting(leaves), size: log.size() };
+      return { start, leaves: limitToResponseSize(leaves), size: log.size() };
     },
 
-    GetInclusionProof: (request) => proofAsked(log, request),
+    GetInclusionProof: (request) => handleGetInclusionProof(log, request),
 
     GetConsistencyProof: async (request) => {
       const first = countOf('first_size', request.firstSize);
@@ -65,28 +65,28 @@ export function logHandlers(doors: Pick<NodeDoors, 'log' | 'admin' | 'doubts'>, 
 
     GetReceipt: async (request, caller) => {
       const device = textOf('device', request.device, 128);
-      if (caller.role === 'client') requireOwnDevice(doors, device, caller);
+      if (caller.role === 'client') requireOwnDevice(backend, device, caller);
       return { receipt: await log.receipt(device, countOf('sequence', request.sequence, 1)) };
     },
 
     GetDoubts: async (request, caller, signal) => {
       const device = textOf('device', request.device, 128);
-      if (caller.role === 'client') requireOwnDevice(doors, device, caller);
-      return { file: await doors.doubts.file(device, caller.role !== 'client', signal) };
+      if (caller.role === 'client') requireOwnDevice(backend, device, caller);
+      return { file: await backend.doubts.file(device, caller.role !== 'client', signal) };
     },
 
-    ListDoubts: () => listDoubts(doors.doubts),
+    ListDoubts: () => listDoubts(backend.doubts),
   });
   return {
     ...answers,
-    Tail: serverStream<TailRequest__Output, TailResponse>(guard, (request, call, signal) =>
-      tail(log, countOf('start', request.start), call, signal, () => guard.requireAdmitted(call)),
+    Tail: serverStream<TailRequest__Output, TailResponse>(auth, (request, call, signal) =>
+      tail(log, countOf('start', request.start), call, signal, () => auth.requireAdmitted(call)),
     ),
   };
 }
 
-export async function checkpointAsked(
-  log: LogDoor,
+export async function handleGetCheckpoint(
+  log: LogBackend,
   request: GetCheckpointRequest__Output,
   signal: AbortSignal,
 ) {
@@ -96,7 +96,7 @@ export async function checkpointAsked(
   return log.checkpoint(minSize, signal);
 }
 
-export async function proofAsked(log: LogDoor, request: GetInclusionProofRequest__Output) {
+export async function handleGetInclusionProof(log: LogBackend, request: GetInclusionProofRequest__Output) {
   const leaf = countOf('leaf_index', request.leafIndex);
   requireLeaf(log, leaf);
   const size = countOf('size', request.size);
@@ -108,7 +108,7 @@ export async function proofAsked(log: LogDoor, request: GetInclusionProofRequest
 }
 
 /** As many of the leaves as fit into one answer, at least one. */
-function fitting(leaves: readonly Uint8Array[]): Uint8Array[] {
+function limitToResponseSize(leaves: readonly Uint8Array[]): Uint8Array[] {
   const answer: Uint8Array[] = [];
   let bytes = 0;
   for (const leaf of leaves) {
@@ -119,18 +119,18 @@ function fitting(leaves: readonly Uint8Array[]): Uint8Array[] {
   return answer;
 }
 
-function requireLeaf(log: LogDoor, leaf: number): void {
+function requireLeaf(log: LogBackend, leaf: number): void {
   if (leaf < log.size()) return;
   throw new RpcError('BEYOND_LOG', `leaf ${leaf} is not yet in this node's log of ${log.size()}`);
 }
 
-function requireSize(log: LogDoor, size: number): void {
+function requireSize(log: LogBackend, size: number): void {
   if (size <= log.size()) return;
   throw new RpcError('BEYOND_LOG', `this node's log has ${log.size()} leaves, not ${size}`);
 }
 
-function requireOwnDevice(doors: Pick<NodeDoors, 'admin'>, device: string, caller: Caller): void {
-  const own = doors.admin.clients(device).some((view) => view.device.identity === caller.identity);
+function requireOwnDevice(backend: Pick<NodeBackend, 'admin'>, device: string, caller: Caller): void {
+  const own = backend.admin.clients(device).some((view) => view.device.identity === caller.identity);
   // The same answer for an unknown device, so that nobody can find out which ids exist.
   if (!own) throw new RpcError('NOT_YOUR_RECORD');
 }
@@ -140,7 +140,7 @@ function requireOwnDevice(doors: Pick<NodeDoors, 'admin'>, device: string, calle
  * @param requireAdmitted throws if the reader has lost access, for example because they were suspended
  */
 async function tail(
-  log: LogDoor,
+  log: LogBackend,
   start: number,
   call: ServerWritableStream<TailRequest__Output | Unreadable, TailResponse>,
   signal: AbortSignal,
@@ -151,20 +151,20 @@ async function tail(
   while (!signal.aborted) {
     const size = log.size();
     if (next === size) {
-      await appended(log, size, signal);
+      await waitForAppend(log, size, signal);
       continue;
     }
     const leaves = await log.entries(next, Math.min(TAIL_BATCH, size - next));
     requireAdmitted();
     for (const leaf of leaves) {
-      if (!call.write({ index: next, leaf })) await drained(call, signal);
+      if (!call.write({ index: next, leaf })) await waitForDrain(call, signal);
       next += 1;
     }
   }
 }
 
 /** Resolves when the log is longer than `size`, or when the call has ended. */
-function appended(log: LogDoor, size: number, signal: AbortSignal): Promise<void> {
+function waitForAppend(log: LogBackend, size: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const stop = log.onAppend((now) => {
       if (now > size) done();
@@ -179,7 +179,7 @@ function appended(log: LogDoor, size: number, signal: AbortSignal): Promise<void
   });
 }
 
-async function drained(
+async function waitForDrain(
   call: ServerWritableStream<TailRequest__Output | Unreadable, TailResponse>,
   signal: AbortSignal,
 ): Promise<void> {

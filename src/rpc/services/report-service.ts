@@ -8,17 +8,21 @@ import type { GetReportRequest__Output } from '../../wire/gen/taa/v1/GetReportRe
 import type { ReportServiceDefinition } from '../../wire/gen/taa/v1/ReportService.js';
 import { MalformedMessage } from '../../wire/malformed.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { Asker } from './asker.js';
-import type { ConfirmedReport, LogDoor, NodeDoors } from '../backend.js';
-import type { Guard } from '../authorize.js';
+import { CallerScope } from './caller-scope.js';
+import type { ConfirmedReport, LogBackend, NodeBackend } from '../backend.js';
+import type { AuthInterceptor } from '../authorize.js';
 import { unary } from '../handlers.js';
-import type { Turns } from '../fair-queue.js';
+import type { FairQueue } from '../fair-queue.js';
 
-export function reportHandlers({ admin, holdings, log, register }: NodeDoors, guard: Guard, turns: Turns) {
-  return unary<ReportServiceDefinition>(guard, {
+export function reportHandlers(
+  { admin, holdings, log, register }: NodeBackend,
+  auth: AuthInterceptor,
+  queue: FairQueue,
+) {
+  return unary<ReportServiceDefinition>(auth, {
     ListReports: async (_request, caller, signal) => {
-      const { subscriber } = new Asker(admin, caller);
-      const reports = await turns.take(subscriber, signal, () => holdings.reports(subscriber));
+      const { subscriber } = new CallerScope(admin, caller);
+      const reports = await queue.run(subscriber, signal, () => holdings.reports(subscriber));
       return {
         subscriber,
         reports: reports.map(({ month, number, hash, leaf, node, confirmedBy, confirmedLeaf }) => ({
@@ -29,15 +33,15 @@ export function reportHandlers({ admin, holdings, log, register }: NodeDoors, gu
     },
 
     GetReport: async (request, caller, signal) => {
-      const { subscriber } = new Asker(admin, caller);
+      const { subscriber } = new CallerScope(admin, caller);
       const at = countOf('at', request.at);
-      const report = wantedIn(
-        await turns.take(subscriber, signal, () => holdings.reports(subscriber)),
+      const report = findRequestedReport(
+        await queue.run(subscriber, signal, () => holdings.reports(subscriber)),
         request,
       );
       // Outside the fair queue: without a majority this wait would hold up every subscriber.
       const published = at === 0 ? await log.checkpoint(report.confirmedLeaf + 1, signal) : null;
-      return turns.take(subscriber, signal, async () => {
+      return queue.run(subscriber, signal, async () => {
         const { size, bytes } = await register.read(report.document, at, caller);
         const receipt = published === null ? new Uint8Array(0) : await receiptOf(log, report, published);
         return { number: report.number, size, data: bytes, receipt };
@@ -47,7 +51,10 @@ export function reportHandlers({ admin, holdings, log, register }: NodeDoors, gu
 }
 
 /** @throws RpcError NOT_FOUND */
-function wantedIn(reports: readonly ConfirmedReport[], request: GetReportRequest__Output): ConfirmedReport {
+function findRequestedReport(
+  reports: readonly ConfirmedReport[],
+  request: GetReportRequest__Output,
+): ConfirmedReport {
   const month = parseMonth(textOf('month', request.month, 7));
   if (month === null) throw new MalformedMessage('month', 'it is written like 2026-11');
   const { number } = request;
@@ -58,9 +65,9 @@ function wantedIn(reports: readonly ConfirmedReport[], request: GetReportRequest
 }
 
 async function receiptOf(
-  log: LogDoor,
+  log: LogBackend,
   report: ConfirmedReport,
-  { note, size, members }: Awaited<ReturnType<LogDoor['checkpoint']>>,
+  { note, size, members }: Awaited<ReturnType<LogBackend['checkpoint']>>,
 ): Promise<Uint8Array> {
   const proven = async (index: number) => {
     const { leaf, path } = await log.inclusionProof(index, size);

@@ -15,26 +15,28 @@ import type { GetClockResponse } from '../../wire/gen/taa/v1/GetClockResponse.js
 import type { StoredDocument } from '../../wire/gen/taa/v1/StoredDocument.js';
 import type { SubscriberServiceDefinition } from '../../wire/gen/taa/v1/SubscriberService.js';
 import { clientToProto, subscriberToProto } from './admin-service.js';
-import { Asker, notTheirs } from './asker.js';
-import type { Caller, ClockMessage, NodeDoors } from '../backend.js';
+import { CallerScope, notInScope } from './caller-scope.js';
+import type { Caller, ClockMessage, NodeBackend } from '../backend.js';
 import { listDoubts } from '../doubts.js';
-import type { Guard } from '../authorize.js';
+import type { AuthInterceptor } from '../authorize.js';
 import { unary } from '../handlers.js';
-import { checkpointAsked } from './log-service.js';
+import { handleGetCheckpoint } from './log-service.js';
 import { ownAudits, ownEvidence, ownProof, ownTrend } from './own-evidence.js';
 import { deliveriesTo } from './deliveries.js';
-import type { Turns } from '../fair-queue.js';
+import type { FairQueue } from '../fair-queue.js';
 import { recordAs } from '../../authority/records/index.js';
 
-export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns) {
-  const { admin, log, register } = doors;
-  const inTurn =
-    <Request, Answer>(answer: (request: Request, asker: Asker, caller: Caller) => Answer | Promise<Answer>) =>
+export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, queue: FairQueue) {
+  const { admin, log, register } = backend;
+  const queued =
+    <Request, Answer>(
+      answer: (request: Request, scope: CallerScope, caller: Caller) => Answer | Promise<Answer>,
+    ) =>
     (request: Request, caller: Caller, signal: AbortSignal): Promise<Answer> => {
-      const asker = new Asker(admin, caller);
-      return turns.take(asker.subscriber, signal, () => answer(request, asker, caller));
+      const scope = new CallerScope(admin, caller);
+      return queue.run(scope.subscriber, signal, () => answer(request, scope, caller));
     };
-  return unary<SubscriberServiceDefinition>(guard, {
+  return unary<SubscriberServiceDefinition>(auth, {
     GetStatus: () => {
       const { cluster, laboratory, node, site, logSize, clusterTimeTaiNs, reportIssuer } = admin.status();
       return { cluster, laboratory, node, site, logSize, clusterTimeTaiNs, reportIssuer };
@@ -42,49 +44,49 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
     GetGenesis: () => ({ genesis: admin.genesis() }),
     GetClock: () => measuredClock(admin.clock()),
     // Not queued: it may wait for a long time, and costs nothing meanwhile.
-    GetCheckpoint: (request, _caller, signal) => checkpointAsked(log, request, signal),
+    GetCheckpoint: (request, _caller, signal) => handleGetCheckpoint(log, request, signal),
 
-    ListClients: inTurn((request, asker) => {
+    ListClients: queued((request, scope) => {
       const wanted = textOf('device', request.device, 128);
-      if (wanted !== '') asker.requireDevice(wanted);
-      return { clients: (wanted === '' ? asker.devices() : admin.clients(wanted)).map(clientToProto) };
+      if (wanted !== '') scope.requireDevice(wanted);
+      return { clients: (wanted === '' ? scope.devices() : admin.clients(wanted)).map(clientToProto) };
     }),
 
-    ListSubscribers: inTurn((_request, { subscriber }) => ({
+    ListSubscribers: queued((_request, { subscriber }) => ({
       subscribers: admin
         .subscribers()
         .filter(({ id }) => id === subscriber)
         .map(subscriberToProto),
     })),
 
-    ListNotices: inTurn(async (request, asker) => {
-      requireSelf(request.subscriber, asker);
-      const notices = admin.notices(asker.subscriber, Math.min(1_000, Math.max(1, request.count)));
+    ListNotices: queued(async (request, scope) => {
+      requireSelf(request.subscriber, scope);
+      const notices = admin.notices(scope.subscriber, Math.min(1_000, Math.max(1, request.count)));
       return {
         notices: notices.map((each) => ({
           notice: each.leaf,
-          subscribers: each.subscribers === null ? [] : [asker.subscriber],
+          subscribers: each.subscribers === null ? [] : [scope.subscriber],
           timeTaiNs: String(noticeTime(each)),
         })),
-        ...(request.withDeliveries && (await deliveriesTo(doors, asker.subscriber))),
+        ...(request.withDeliveries && (await deliveriesTo(backend, scope.subscriber))),
       };
     }),
 
-    GetNotice: inTurn(async (request, asker) => {
-      requireSelf(request.subscriber, asker);
+    GetNotice: queued(async (request, scope) => {
+      requireSelf(request.subscriber, scope);
       const leaf = countOf('notice', request.notice, 0);
-      if (!(await isNoticeTo(doors, leaf, asker))) throw notTheirs('notice');
-      const { topic, subject, text, values } = await admin.notice(leaf, asker.subscriber);
+      if (!(await isNoticeTo(backend, leaf, scope))) throw notInScope('notice');
+      const { topic, subject, text, values } = await admin.notice(leaf, scope.subscriber);
       return { topic, subject, text, values };
     }),
 
-    ListConcerns: inTurn(async (_request, { subscriber }) => {
-      const all = await doors.holdings.concerns(subscriber);
-      return { concerns: currentOf(all, BigInt(admin.status().clusterTimeTaiNs)).map(concernToProto) };
+    ListConcerns: queued(async (_request, { subscriber }) => {
+      const all = await backend.holdings.concerns(subscriber);
+      return { concerns: recentConcerns(all, BigInt(admin.status().clusterTimeTaiNs)).map(concernToProto) };
     }),
 
-    ListDocuments: inTurn(async (_request, asker) => {
-      const names = await documentsFor(doors, asker);
+    ListDocuments: queued(async (_request, scope) => {
+      const names = await documentsFor(backend, scope);
       const documents = (await register.documents()).flatMap(
         ({ hash, leafIndex, here }): StoredDocument[] => {
           const name = names.get(hexOf(hash));
@@ -94,39 +96,39 @@ export function subscriberHandlers(doors: NodeDoors, guard: Guard, turns: Turns)
       return { documents };
     }),
 
-    GetDocument: inTurn(async (request, asker, caller) => {
+    GetDocument: queued(async (request, scope, caller) => {
       const [hash, at] = [bytesOf('hash', request.hash, 32, 32), countOf('at', request.at)];
-      if (!(await documentsFor(doors, asker)).has(hexOf(hash))) throw notTheirs('document');
+      if (!(await documentsFor(backend, scope)).has(hexOf(hash))) throw notInScope('document');
       const { salt, size, bytes } = await register.read(hash, at, caller);
       return { salt, size, data: bytes };
     }),
 
-    ListAudits: inTurn((request, asker) => ownAudits(doors, request, asker)),
-    GetTrend: inTurn((request, asker) => ownTrend(doors, request, asker)),
-    FindEntries: inTurn((request, asker) => ownEvidence(doors, request, asker)),
-    GetInclusionProof: inTurn((request, asker) => ownProof(doors, request, asker)),
+    ListAudits: queued((request, scope) => ownAudits(backend, request, scope)),
+    GetTrend: queued((request, scope) => ownTrend(backend, request, scope)),
+    FindEntries: queued((request, scope) => ownEvidence(backend, request, scope)),
+    GetInclusionProof: queued((request, scope) => ownProof(backend, request, scope)),
 
-    GetReceipt: inTurn(async (request, asker) => {
+    GetReceipt: queued(async (request, scope) => {
       const device = textOf('device', request.device, 128);
-      asker.requireDevice(device);
+      scope.requireDevice(device);
       return { receipt: await log.receipt(device, countOf('sequence', request.sequence, 1)) };
     }),
 
     // Not queued: it waits for consensus and a checkpoint, and must not hold up other subscribers.
     GetDoubts: async (request, caller, signal) => {
       const device = textOf('device', request.device, 128);
-      new Asker(admin, caller).requireDevice(device);
-      return { file: await doors.doubts.file(device, false, signal) };
+      new CallerScope(admin, caller).requireDevice(device);
+      return { file: await backend.doubts.file(device, false, signal) };
     },
 
-    ListDoubts: inTurn((_request, asker) => {
-      const own = new Set(asker.devices().map(({ device }) => device.id));
-      return listDoubts(doors.doubts, (device) => own.has(device));
+    ListDoubts: queued((_request, scope) => {
+      const own = new Set(scope.devices().map(({ device }) => device.id));
+      return listDoubts(backend.doubts, (device) => own.has(device));
     }),
 
-    GetBody: inTurn(async (request, asker) => {
+    GetBody: queued(async (request, scope) => {
       const hash = bytesOf('hash', request.hash, 32, 32);
-      if (!(await isBodyOf(doors, hash, asker))) throw notTheirs('text');
+      if (!(await isBodyOf(backend, hash, scope))) throw notInScope('text');
       const { salt, bytes } = await log.body(hash);
       return { salt, body: bytes };
     }),
@@ -143,15 +145,15 @@ const measuredClock = ({ node, site, now, state, sourceName, sources }: ClockMes
     })),
 });
 
-const RECENT = 400n * 86_400n * NS_PER_S;
+const RECENT_NS = 400n * 86_400n * NS_PER_S;
 const MAX_CONCERNS = 1_000;
 
 /** The limit drops open concerns last, so that a console never shows "All is well" because of it. */
-function currentOf(all: readonly Concern[], now: bigint): readonly Concern[] {
+function recentConcerns(all: readonly Concern[], now: bigint): readonly Concern[] {
   return all
     .filter(
       ({ open, until, reported }) =>
-        open || until === null || now - RECENT < (until > reported ? until : reported),
+        open || until === null || now - RECENT_NS < (until > reported ? until : reported),
     )
     .sort((a, b) => Number(a.open) - Number(b.open) || a.leaf - b.leaf)
     .slice(-MAX_CONCERNS)
@@ -169,11 +171,15 @@ function concernToProto(concern: Concern): ConcernMessage {
   };
 }
 
-function requireSelf(named: string, { subscriber }: Asker): void {
-  if (named !== '' && named !== subscriber) throw notTheirs('subscriber id');
+function requireSelf(named: string, { subscriber }: CallerScope): void {
+  if (named !== '' && named !== subscriber) throw notInScope('subscriber id');
 }
 
-async function isNoticeTo({ log }: NodeDoors, index: number, { subscriber }: Asker): Promise<boolean> {
+async function isNoticeTo(
+  { log }: NodeBackend,
+  index: number,
+  { subscriber }: CallerScope,
+): Promise<boolean> {
   const [leaf] = index < log.size() ? await log.entries(index, 1) : [];
   const record = leaf === undefined ? null : recordOf(leaf);
   const notice = recordAs('notice', record);
@@ -184,9 +190,12 @@ async function isNoticeTo({ log }: NodeDoors, index: number, { subscriber }: Ask
 /**
  * The names of the documents that the subscriber may read, by hexadecimal hash. Closed entries (replaced, ended or mistaken) are left out.
  */
-async function documentsFor({ register }: NodeDoors, asker: Asker): Promise<ReadonlyMap<string, string>> {
+async function documentsFor(
+  { register }: NodeBackend,
+  scope: CallerScope,
+): Promise<ReadonlyMap<string, string>> {
   const isAboutThem = (subscribers: readonly string[]): boolean =>
-    subscribers.length === 0 || subscribers.includes(EVERYBODY) || subscribers.includes(asker.subscriber);
+    subscribers.length === 0 || subscribers.includes(EVERYBODY) || subscribers.includes(scope.subscriber);
   const entries = (await register.entries()).filter(
     ({ readers, subscribers, closedTaiNs }) =>
       closedTaiNs === '0' &&
@@ -195,11 +204,15 @@ async function documentsFor({ register }: NodeDoors, asker: Asker): Promise<Read
   return new Map(entries.flatMap(({ documents }) => documents.map(({ hash, name }) => [hexOf(hash), name])));
 }
 
-async function isBodyOf({ admin, holdings }: NodeDoors, hash: Uint8Array, asker: Asker): Promise<boolean> {
+async function isBodyOf(
+  { admin, holdings }: NodeBackend,
+  hash: Uint8Array,
+  scope: CallerScope,
+): Promise<boolean> {
   const isWanted = (own: Uint8Array | null | undefined): boolean => own != null && equalBytes(own, hash);
-  const devices = asker.devices().map(({ device }) => device);
-  const contacts = admin.subscribers().find(({ id }) => id === asker.subscriber)?.details;
+  const devices = scope.devices().map(({ device }) => device);
+  const contacts = admin.subscribers().find(({ id }) => id === scope.subscriber)?.details;
   if (isWanted(contacts) || devices.some(({ standing }) => isWanted(standing?.units))) return true;
   const ids = devices.map(({ id }) => id);
-  return (await holdings.bodies(asker.subscriber, ids)).some(isWanted);
+  return (await holdings.bodies(scope.subscriber, ids)).some(isWanted);
 }

@@ -9,12 +9,12 @@ import { requestFromProto, responseToProto, timeRequestFromProto, timeToProto } 
 import type { TimeServiceDefinition } from '../../wire/gen/taa/v1/TimeService.js';
 import type { SessionRequest__Output } from '../../wire/gen/taa/v1/SessionRequest.js';
 import type { SessionResponse as ProtoResponse } from '../../wire/gen/taa/v1/SessionResponse.js';
-import type { NodeDoors } from '../backend.js';
+import type { NodeBackend } from '../backend.js';
 import type { SessionPeer } from '../../node/node-api.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { errorOfRefusal, type Guard } from '../authorize.js';
-import { failure, readable, unary, type Unreadable } from '../handlers.js';
-import { RateMeter, type RpcLimits } from '../limits.js';
+import { errorOfRefusal, type AuthInterceptor } from '../authorize.js';
+import { failureStatus, requireReadable, unary, type Unreadable } from '../handlers.js';
+import { TokenBucket, type RpcLimits } from '../limits.js';
 import { resetStream } from '../reset-stream.js';
 
 /** @throws RpcError while the clock is in a state in which it serves no time */
@@ -24,16 +24,16 @@ export function requireServable(reading: ClockReading): void {
 }
 
 export function timeHandlers(
-  doors: Pick<NodeDoors, 'clockReading' | 'certified' | 'sessions'>,
-  guard: Guard,
+  backend: Pick<NodeBackend, 'clockReading' | 'certified' | 'sessions'>,
+  auth: AuthInterceptor,
   limits: RpcLimits,
 ) {
-  const answers = unary<TimeServiceDefinition>(guard, {
+  const answers = unary<TimeServiceDefinition>(auth, {
     GetTime: (request) => {
-      const received = doors.clockReading();
+      const received = backend.clockReading();
       requireServable(received);
       const nonce = timeRequestFromProto(request);
-      const transmitted = doors.clockReading();
+      const transmitted = backend.clockReading();
       requireServable(transmitted);
       return timeToProto({
         kind: 'time',
@@ -42,11 +42,11 @@ export function timeHandlers(
         transmitted,
         clockState: transmitted.state,
         leap: transmitted.leap,
-        uncertified: !doors.certified(),
+        uncertified: !backend.certified(),
       });
     },
   });
-  return { ...answers, Session: (call: SessionCall) => new SessionStream(call, doors, guard, limits) };
+  return { ...answers, Session: (call: SessionCall) => new SessionStream(call, backend, auth, limits) };
 }
 
 export type SessionCall = ServerDuplexStream<SessionRequest__Output | Unreadable, ProtoResponse>;
@@ -57,32 +57,37 @@ export type SessionCall = ServerDuplexStream<SessionRequest__Output | Unreadable
  */
 class SessionStream {
   readonly #call: SessionCall;
-  readonly #doors: Pick<NodeDoors, 'sessions'>;
-  readonly #guard: Guard;
+  readonly #backend: Pick<NodeBackend, 'sessions'>;
+  readonly #auth: AuthInterceptor;
   readonly #limits: RpcLimits;
-  readonly #meter: RateMeter;
+  readonly #meter: TokenBucket;
   readonly #helloTimer: NodeJS.Timeout;
   #unreadTimer: NodeJS.Timeout | null = null;
   #peer: SessionPeer | null = null;
   #ended = false;
 
-  constructor(call: SessionCall, doors: Pick<NodeDoors, 'sessions'>, guard: Guard, limits: RpcLimits) {
+  constructor(
+    call: SessionCall,
+    backend: Pick<NodeBackend, 'sessions'>,
+    auth: AuthInterceptor,
+    limits: RpcLimits,
+  ) {
     this.#call = call;
-    this.#doors = doors;
-    this.#guard = guard;
+    this.#backend = backend;
+    this.#auth = auth;
     this.#limits = limits;
-    this.#meter = new RateMeter(limits.messagesPerSecond, limits.messageBurst, performance.now());
+    this.#meter = new TokenBucket(limits.messagesPerSecond, limits.messageBurst, performance.now());
     this.#helloTimer = setTimeout(() => this.#end(new RpcError('SESSION_STALLED')), limits.helloTimeoutMs);
     call.on('data', (message: SessionRequest__Output | Unreadable) => this.#receive(message));
     call.on('end', () => this.#end(null));
-    call.on('cancelled', () => this.#gone());
+    call.on('cancelled', () => this.#cleanUp());
     call.on('drain', () => this.#stopUnreadTimer());
   }
 
   #receive(proto: SessionRequest__Output | Unreadable): void {
     if (this.#ended) return;
     try {
-      const message = requestFromProto(readable(proto));
+      const message = requestFromProto(requireReadable(proto));
       if (!this.#meter.take(performance.now())) throw new RpcError('RATE_LIMITED');
       if (!this.#peer) {
         if (message.kind !== 'hello')
@@ -97,9 +102,9 @@ class SessionStream {
   }
 
   #open(): void {
-    const caller = this.#guard.callerOf(this.#call);
-    this.#guard.requireSession(caller);
-    const peer = this.#doors.sessions.open(
+    const caller = this.#auth.callerOf(this.#call);
+    this.#auth.requireSession(caller);
+    const peer = this.#backend.sessions.open(
       caller,
       (message) => this.#send(responseToProto(message)),
       (refusal) => this.#end(refusal && errorOfRefusal(refusal)),
@@ -128,14 +133,14 @@ class SessionStream {
   #end(error: RpcError | null): void {
     if (this.#ended) return;
     const unread = this.#call.writableLength > 0;
-    this.#gone();
-    if (error) this.#call.emit('error', failure(this.#guard, this.#call, error));
+    this.#cleanUp();
+    if (error) this.#call.emit('error', failureStatus(this.#auth, this.#call, error));
     else this.#call.end();
     // The status is sent only after what the client has not read yet.
     if (unread) resetStream(this.#call);
   }
 
-  #gone(): void {
+  #cleanUp(): void {
     if (this.#ended) return;
     this.#ended = true;
     clearTimeout(this.#helloTimer);

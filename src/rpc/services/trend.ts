@@ -5,20 +5,20 @@ import { countOf, instantOf, lengthOf, textOf } from '../../wire/fields.js';
 import type { GetTrendRequest__Output } from '../../wire/gen/taa/v1/GetTrendRequest.js';
 import type { GetTrendResponse } from '../../wire/gen/taa/v1/GetTrendResponse.js';
 import { MalformedMessage } from '../../wire/malformed.js';
-import type { HistoryDoor } from '../backend.js';
+import type { HistoryBackend } from '../backend.js';
 
-const MOST_STEPS = 2_000n;
+const MAX_STEPS = 2_000n;
 
-export async function trendAsked(
-  history: HistoryDoor,
+export async function handleGetTrend(
+  history: HistoryBackend,
   request: GetTrendRequest__Output,
 ): Promise<GetTrendResponse> {
   const [device, node] = [textOf('device', request.device, 128), textOf('node', request.node, 64)];
   const [from, to] = [instantOf('from_tai_ns', request.fromTaiNs), instantOf('to_tai_ns', request.toTaiNs)];
   const step = lengthOf('step_ns', request.stepNs);
   if ((device === '') === (node === '')) throw new MalformedMessage('device', 'give either it or node');
-  if (to <= from || to - from > step * MOST_STEPS)
-    throw new MalformedMessage('step_ns', `the period has 1–${MOST_STEPS} steps`);
+  if (to <= from || to - from > step * MAX_STEPS)
+    throw new MalformedMessage('step_ns', `the period has 1–${MAX_STEPS} steps`);
   if (node !== '' && (step % FIVE_MINUTES !== 0n || from % FIVE_MINUTES !== 0n))
     throw new MalformedMessage('step_ns', 'for a node, it and from_tai_ns are multiples of five minutes');
   const steps = await history.trend({

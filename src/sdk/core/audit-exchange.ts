@@ -8,7 +8,7 @@ import { NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../time/types.js';
 import type { OutcomeMessage, SessionResponse } from '../../wire/messages.js';
 import { isErrorReason, reasonInfo } from '../../wire/reasons.js';
 import type { ErrorReason } from '../../wire/reasons.js';
-import type { AuditCourse, AuditResult, RequestedAudit } from './audit-course.js';
+import type { AuditSchedule, AuditResult, RequestedAudit } from './audit-schedule.js';
 import type { Effects } from './effects.js';
 import type { Endpoints } from './endpoints.js';
 import type { ClientPorts, OwnReading } from './events.js';
@@ -16,20 +16,20 @@ import type { Interlock } from './interlock.js';
 import type { LiveSession, NodeLink } from './node-link.js';
 import type { PassEvidence } from './pass-evidence.js';
 import { readingsStatement } from './statements.js';
-import type { StopKeeper } from './stop-keeper.js';
+import type { StopOrderHandler } from './stop-orders.js';
 
 /** A tick that is this many ticks late shows that the process had to wait for the processor. */
 const LATE_TICKS = 2;
 /** For this long after such a wait, audits with long delays are blamed on this process, not on the node. */
-const OWN_DELAY_COUNTS: DurNs = durNs(5n * NS_PER_S);
-const ASK_AGAIN: DurNs = durNs(100n * NS_PER_MS);
+const OWN_DELAY_WINDOW: DurNs = durNs(5n * NS_PER_S);
+const OUTCOME_RETRY: DurNs = durNs(100n * NS_PER_MS);
 
 /** The client's components that an audit uses. */
-export interface AuditParts {
+export interface AuditComponents {
   readonly ports: ClientPorts;
-  readonly course: AuditCourse;
+  readonly course: AuditSchedule;
   readonly interlock: Interlock;
-  readonly stops: StopKeeper;
+  readonly stops: StopOrderHandler;
   readonly endpoints: Endpoints;
   readonly link: NodeLink;
   readonly evidence: PassEvidence;
@@ -37,41 +37,41 @@ export interface AuditParts {
 }
 
 /** Identifies the cluster and the run in each signed statement. */
-export interface Signatory {
+export interface StatementContext {
   readonly cluster: string;
   /** Random id of this run of the program. */
   readonly run: Uint8Array;
 }
 
 export class AuditExchange {
-  readonly #signatory: Signatory;
-  readonly #parts: AuditParts;
-  readonly #course: AuditCourse;
+  readonly #statementContext: StatementContext;
+  readonly #components: AuditComponents;
+  readonly #schedule: AuditSchedule;
   /** Timescale of the last readings sent. It is kept because the clock may have no reading when they are signed. */
   #timescale: OwnReading['timescale'] = 'tai';
   #tickedAt: MonoNs | null = null;
   /** When this program last had to wait for the processor. */
   #delayedAt: MonoNs | null = null;
 
-  constructor(signatory: Signatory, parts: AuditParts) {
-    this.#signatory = signatory;
-    this.#parts = parts;
-    this.#course = parts.course;
+  constructor(statementContext: StatementContext, components: AuditComponents) {
+    this.#statementContext = statementContext;
+    this.#components = components;
+    this.#schedule = components.course;
   }
 
   /** Detects that this process was starved of processor time. That delays its probe replies, and another node would not help. */
-  noticeDelay(cadence: DurNs, ticks: number, now: MonoNs): void {
+  detectOwnDelay(cadence: DurNs, ticks: number, now: MonoNs): void {
     const latest = cadence * BigInt(ticks + LATE_TICKS);
     if (this.#tickedAt !== null && now - this.#tickedAt > latest) this.#delayedAt = now;
     this.#tickedAt = now;
   }
 
   requestIfDue({ policy }: LiveSession, now: MonoNs): void {
-    const { interlock, ports, link } = this.#parts;
-    if (!this.#course.due(now) || interlock.stop !== null) return;
+    const { interlock, ports, link } = this.#components;
+    if (!this.#schedule.due(now) || interlock.stop !== null) return;
     // A clock without a reading cannot answer a probe.
     if (ports.ownClock() === null) return;
-    const audit = this.#course.begin(interlock.epoch, policy, now);
+    const audit = this.#schedule.begin(interlock.epoch, policy, now);
     link.send({ kind: 'auditRequest', request: audit.request });
   }
 
@@ -84,14 +84,14 @@ export class AuditExchange {
 
   /** Resumes the audit on another node or after an unknown outcome, by first asking for its outcome. */
   resume({ policy }: LiveSession, now: MonoNs): void {
-    const audit = this.#course.underWay;
+    const audit = this.#schedule.underWay;
     if (audit === null) return;
-    if (this.#course.stale(this.#parts.interlock.epoch, policy, now)) {
-      this.#course.abandon(now);
+    if (this.#schedule.stale(this.#components.interlock.epoch, policy, now)) {
+      this.#schedule.abandon(now);
       return;
     }
-    this.#course.resumed(now);
-    this.#parts.link.send({ kind: 'fetchOutcome', request: audit.request });
+    this.#schedule.resumed(now);
+    this.#components.link.send({ kind: 'fetchOutcome', request: audit.request });
   }
 
   /** @param own the clock as it was read when the probe arrived, before anything else was done */
@@ -100,60 +100,63 @@ export class AuditExchange {
     own: OwnReading | null,
     now: MonoNs,
   ): void {
-    if (own === null || !this.#course.probed(request, now)) return;
-    const left = this.#parts.ports.ownClock();
+    if (own === null || !this.#schedule.probed(request, now)) return;
+    const left = this.#components.ports.ownClock();
     if (left === null) return;
     const { timescale } = own;
     this.#timescale = timescale;
     const reading = { nonce, received: own.tai, transmitted: left.tai };
-    this.#course.answered(reading);
-    this.#parts.link.send({ kind: 'probeReply', ...reading, timescale });
+    this.#schedule.answered(reading);
+    this.#components.link.send({ kind: 'probeReply', ...reading, timescale });
   }
 
   signReadings({ device }: LiveSession, request: number, now: MonoNs): void {
-    const readings = this.#course.readings(request);
+    const readings = this.#schedule.readings(request);
     if (readings === null) return;
     const statement = readingsStatement({
-      cluster: this.#signatory.cluster,
+      cluster: this.#statementContext.cluster,
       device,
-      session: this.#signatory.run,
+      session: this.#statementContext.run,
       request,
       timescale: this.#timescale,
       readings,
     });
-    const signature = this.#parts.ports.sign(statement);
-    this.#course.signed(statement, now);
-    this.#parts.link.send({ kind: 'signedReadings', request, statement, signature });
+    const signature = this.#components.ports.sign(statement);
+    this.#schedule.signed(statement, now);
+    this.#components.link.send({ kind: 'signedReadings', request, statement, signature });
   }
 
   outcome(session: LiveSession, outcome: OutcomeMessage, now: MonoNs): void {
-    const audit = this.#course.requested(outcome.request);
+    const audit = this.#schedule.requested(outcome.request);
     if (audit === null || audit.settled) return;
     if (outcome.reason === 'NOT_FOUND') {
       this.#notMeasured(session, audit, now);
       return;
     }
     if (outcome.reason === 'OUTCOME_UNKNOWN') {
-      if (this.#course.unknown(outcome.request, now)) session.askAgainAt = monoNs(now + ASK_AGAIN);
+      if (this.#schedule.onOutcomeUnknown(outcome.request, now))
+        session.askAgainAt = monoNs(now + OUTCOME_RETRY);
       return;
     }
-    this.#parts.effects.notify({ kind: 'verdict', verdict: { outcome, node: session.node } });
+    this.#components.effects.notify({ kind: 'verdict', verdict: { outcome, node: session.node } });
     const result = this.#resultOf(session, outcome, audit);
-    this.#course.finished(audit, result, session.policy, now);
+    this.#schedule.finished(audit, result, session.policy, now);
     this.#followUp(result, session, outcome, now);
   }
 
   #resultOf({ device }: LiveSession, outcome: OutcomeMessage, audit: RequestedAudit): AuditResult {
     if (outcome.verdict === 'fail') return 'failed';
-    return isPass(outcome) && this.#parts.evidence.believed(device, outcome, audit) ? 'passed' : 'undecided';
+    return isPass(outcome) && this.#components.evidence.verifyAndStore(device, outcome, audit)
+      ? 'passed'
+      : 'undecided';
   }
 
   #followUp(result: AuditResult, session: LiveSession, outcome: OutcomeMessage, now: MonoNs): void {
-    const { link, stops, interlock } = this.#parts;
+    const { link, stops, interlock } = this.#components;
     switch (result) {
       case 'passed':
         // This is the safest time to change nodes, because most of the lease is left.
-        if (!stops.isKnownHereAlone && this.#course.underWay === null) link.moveNearer(now);
+        if (!stops.isKnownHereAlone && this.#schedule.underWay === null) link.moveNearer(now);
         break;
       case 'failed': {
         // A failure is reported before it is committed, and has no sequence number yet.
@@ -162,31 +165,31 @@ export class AuditExchange {
         break;
       }
       case 'undecided':
-        if (this.#isForAnother(outcome, now)) this.#tryAnother(session, outcome.reason, now);
+        if (this.#shouldSwitchNode(outcome, now)) this.#switchNode(session, outcome.reason, now);
         break;
     }
   }
 
   /** The log has no audit for this request: measure now, under the same request number. */
   #notMeasured(session: LiveSession, audit: RequestedAudit, now: MonoNs): void {
-    if (this.#course.underWay !== audit) return;
-    if (this.#course.stale(this.#parts.interlock.epoch, session.policy, now)) {
-      this.#course.abandon(now);
+    if (this.#schedule.underWay !== audit) return;
+    if (this.#schedule.stale(this.#components.interlock.epoch, session.policy, now)) {
+      this.#schedule.abandon(now);
       this.requestIfDue(session, now);
       return;
     }
-    this.#course.resumed(now);
-    this.#parts.link.send({ kind: 'auditRequest', request: audit.request });
+    this.#schedule.resumed(now);
+    this.#components.link.send({ kind: 'auditRequest', request: audit.request });
   }
 
-  #isForAnother(outcome: OutcomeMessage, now: MonoNs): boolean {
-    if (speaksOfNode(outcome)) return true;
-    const isOwnDelay = this.#delayedAt !== null && now - this.#delayedAt < OWN_DELAY_COUNTS;
-    return hindersOnlyHere.has(outcome.reason) && !isOwnDelay && this.#course.hindered();
+  #shouldSwitchNode(outcome: OutcomeMessage, now: MonoNs): boolean {
+    if (isNodeAtFault(outcome)) return true;
+    const isOwnDelay = this.#delayedAt !== null && now - this.#delayedAt < OWN_DELAY_WINDOW;
+    return nodeSpecificReasons.has(outcome.reason) && !isOwnDelay && this.#schedule.countInconclusive();
   }
 
-  #tryAnother({ node }: LiveSession, reason: string, now: MonoNs): void {
-    const { stops, endpoints, link } = this.#parts;
+  #switchNode({ node }: LiveSession, reason: string, now: MonoNs): void {
+    const { stops, endpoints, link } = this.#components;
     if (stops.isKnownHereAlone || !endpoints.hasAlternative(node, now)) return;
     link.leave(now, reason === '' ? 'VERIFICATION_FAILED' : reason, `${node} cannot audit now`);
   }
@@ -198,7 +201,7 @@ const isPass = ({ verdict, voided }: OutcomeMessage): boolean => verdict === 'pa
  * Reasons that may be specific to this node or its network path, although the node reports that it can certify. After several in a row,
  * another node is tried.
  */
-const hindersOnlyHere: ReadonlySet<string> = new Set<ErrorReason>([
+const nodeSpecificReasons: ReadonlySet<string> = new Set<ErrorReason>([
   'COMMAND_REFUSED',
   'DELAY_TOO_LONG',
   'OFFSET_NOT_DECIDED',
@@ -210,7 +213,7 @@ const hindersOnlyHere: ReadonlySet<string> = new Set<ErrorReason>([
  * Whether the node, not this client, caused the audit to end without a result: it could not audit, could not certify its measurement, or
  * sent a pass whose receipt does not verify.
  */
-function speaksOfNode(outcome: OutcomeMessage): boolean {
+function isNodeAtFault(outcome: OutcomeMessage): boolean {
   if (isPass(outcome)) return true;
   const { reason, voided } = outcome;
   if (!isErrorReason(reason) || reason === 'RATE_LIMITED') return false;

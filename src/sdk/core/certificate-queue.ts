@@ -5,16 +5,16 @@
 
 import type { DurNs, MonoNs } from '../../time/types.js';
 import { NS_PER_S, durNs, monoNs } from '../../time/types.js';
-import type { RequestedAudit } from './audit-course.js';
+import type { RequestedAudit } from './audit-schedule.js';
 import type { VerifiedCertificate } from './events.js';
 
 /** Pause before a failed write is tried again, unless another certificate arrives first. */
-const STORE_AGAIN: DurNs = durNs(5n * NS_PER_S);
+const STORE_RETRY: DurNs = durNs(5n * NS_PER_S);
 /** Limits the queue to about ten megabytes of receipts. */
-export const MOST_WAITING = 1_000;
+export const MAX_QUEUED_CERTIFICATES = 1_000;
 
 /** A pass whose receipt verifies. It opens the interlock once the certificate is stored. */
-export interface BelievedPass {
+export interface PendingPass {
   readonly certificate: VerifiedCertificate;
   readonly audit: RequestedAudit;
   readonly lease: DurNs;
@@ -23,21 +23,22 @@ export interface BelievedPass {
 export class CertificateQueue {
   readonly #store: (certificate: VerifiedCertificate) => void;
   /** While a write is in progress, it is for the first entry. */
-  readonly #waiting: BelievedPass[] = [];
+  readonly #waiting: PendingPass[] = [];
   #writing = false;
   #retryAt: MonoNs | null = null;
   /** After `finish`: how many more writes may fail before the rest is dropped. Null until then, for no limit. */
-  #chances: number | null = null;
+  #attemptsLeft: number | null = null;
 
   constructor(store: (certificate: VerifiedCertificate) => void) {
     this.#store = store;
   }
 
   /** @returns the oldest pass, if it is dropped because too many wait; otherwise null */
-  add(pass: BelievedPass): BelievedPass | null {
+  add(pass: PendingPass): PendingPass | null {
     this.#waiting.push(pass);
     const oldest = this.#writing ? 1 : 0;
-    const [lost = null] = this.#waiting.length > MOST_WAITING ? this.#waiting.splice(oldest, 1) : [];
+    const [lost = null] =
+      this.#waiting.length > MAX_QUEUED_CERTIFICATES ? this.#waiting.splice(oldest, 1) : [];
     this.#storeNext();
     return lost;
   }
@@ -48,7 +49,7 @@ export class CertificateQueue {
   }
 
   /** The current write succeeded. @returns the pass that was stored */
-  stored(): BelievedPass | null {
+  stored(): PendingPass | null {
     this.#writing = false;
     const pass = this.#waiting.shift() ?? null;
     this.#storeNext();
@@ -56,12 +57,12 @@ export class CertificateQueue {
   }
 
   /** The current write failed. @returns the passes that are dropped, oldest first; none while the client runs */
-  notStored(now: MonoNs): readonly BelievedPass[] {
+  notStored(now: MonoNs): readonly PendingPass[] {
     this.#writing = false;
-    this.#retryAt = monoNs(now + STORE_AGAIN);
-    if (this.#chances === null) return [];
-    this.#chances -= 1;
-    if (this.#chances <= 0) return this.#waiting.splice(0);
+    this.#retryAt = monoNs(now + STORE_RETRY);
+    if (this.#attemptsLeft === null) return [];
+    this.#attemptsLeft -= 1;
+    if (this.#attemptsLeft <= 0) return this.#waiting.splice(0);
     this.#storeNext();
     return [];
   }
@@ -72,7 +73,7 @@ export class CertificateQueue {
 
   /** Called when the client closes and ticks stop. Queued passes get one more attempt, even if the current write fails. */
   finish(): void {
-    this.#chances = this.#writing ? 2 : 1;
+    this.#attemptsLeft = this.#writing ? 2 : 1;
     this.#storeNext();
   }
 

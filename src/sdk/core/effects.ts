@@ -1,6 +1,6 @@
 /** Queues the effects of the client's state machine, in order, until the shell takes them. */
 
-import type { ClientEffect, ClientNotice } from './events.js';
+import type { ClientEffect, ClientNotification } from './events.js';
 
 export class Effects {
   #waiting: ClientEffect[] = [];
@@ -9,7 +9,7 @@ export class Effects {
     this.#waiting.push(effect);
   }
 
-  notify(notice: ClientNotice): void {
+  notify(notice: ClientNotification): void {
     this.add({ kind: 'notify', notice });
   }
 

@@ -12,7 +12,7 @@ import type { Survey } from './events.js';
 export const SHORTEST_PAUSE: DurNs = durNs(50n * NS_PER_MS);
 export const LONGEST_PAUSE: DurNs = durNs(2n * NS_PER_S);
 /** A node is clearly nearer if its round trip is less than half as long, and shorter by at least this, in this many surveys in a row. */
-const WORTH_MOVING: DurNs = durNs(5n * NS_PER_MS);
+const MIN_RTT_GAIN: DurNs = durNs(5n * NS_PER_MS);
 const SURVEYS_NEARER = 3;
 
 interface NodeRecord {
@@ -35,13 +35,13 @@ interface NodeRecord {
 
 export class Endpoints {
   readonly #nodes: readonly NodeRecord[];
-  readonly #chance: () => number;
+  readonly #random: () => number;
 
   /**
    * @param nodes names, nearest first as far as the operator knows
    * @param random uniform in [0, 1), for the jitter that spreads out the clients of a lost node
    */
-  constructor(nodes: readonly string[], chance: () => number) {
+  constructor(nodes: readonly string[], random: () => number) {
     this.#nodes = nodes.map((node, place) => ({
       node,
       place,
@@ -53,7 +53,7 @@ export class Endpoints {
       busyUntil: null,
       nearer: 0,
     }));
-    this.#chance = chance;
+    this.#random = random;
   }
 
   /** A round trip was measured. The estimate follows a shorter one at once, and a longer one slowly. */
@@ -63,7 +63,7 @@ export class Endpoints {
   }
 
   /** The node said whether it has time and can certify, in a session or outside of one. */
-  judged(node: string, fit: boolean, now: MonoNs): void {
+  setFitness(node: string, fit: boolean, now: MonoNs): void {
     const record = this.#record(node);
     record.fit = fit;
     if (!fit) return;
@@ -77,11 +77,11 @@ export class Endpoints {
     const far = current === null ? null : this.#record(current).rtt;
     // The current node is excluded, because its smoothed round trip may still reflect a path that was slow.
     const isNearer =
-      node !== current && fit && far !== null && roundTrip * 2n < far && far - roundTrip > WORTH_MOVING;
+      node !== current && fit && far !== null && roundTrip * 2n < far && far - roundTrip > MIN_RTT_GAIN;
     const record = this.#record(node);
     record.nearer = isNearer ? record.nearer + 1 : 0;
     this.measured(node, roundTrip);
-    this.judged(node, fit, now);
+    this.setFitness(node, fit, now);
   }
 
   /** The node did not answer a survey, so it no longer counts as fit. */
@@ -98,7 +98,9 @@ export class Endpoints {
 
   /** The nearest node that has been clearly nearer than the node of the session for a while; null if there is none. */
   nearer(now: MonoNs): string | null {
-    const found = this.#nodes.filter((n) => canTake(n, now) && n.nearer >= SURVEYS_NEARER).sort(byPreference);
+    const found = this.#nodes
+      .filter((n) => isAvailable(n, now) && n.nearer >= SURVEYS_NEARER)
+      .sort(byPreference);
     return found[0]?.node ?? null;
   }
 
@@ -108,7 +110,7 @@ export class Endpoints {
    * @returns when to dial it again, with jitter, because other rejected clients were given the same pause
    */
   busy(node: string, pause: DurNs, now: MonoNs): MonoNs {
-    const spread = (pause * BigInt(Math.floor(this.#chance() * 250))) / 1000n;
+    const spread = (pause * BigInt(Math.floor(this.#random() * 250))) / 1000n;
     const until = monoNs(now + pause + spread);
     this.#record(node).busyUntil = until;
     return until;
@@ -119,7 +121,7 @@ export class Endpoints {
     const full = SHORTEST_PAUSE << BigInt(Math.min(record.failures, 10));
     const pause = full > LONGEST_PAUSE ? LONGEST_PAUSE : durNs(full);
     // Between half of the pause and all of it, but never below the shortest.
-    const jittered = pause - (pause * BigInt(Math.floor(this.#chance() * 500))) / 1000n;
+    const jittered = pause - (pause * BigInt(Math.floor(this.#random() * 500))) / 1000n;
     record.fit = false;
     record.failures += 1;
     record.notBefore = monoNs(now + (jittered < SHORTEST_PAUSE ? SHORTEST_PAUSE : jittered));
@@ -140,13 +142,13 @@ export class Endpoints {
    * nodes that all lack time would fill the audit log.
    */
   hasAlternative(node: string, now: MonoNs): boolean {
-    return this.#nodes.some((n) => n.node !== node && canTake(n, now));
+    return this.#nodes.some((n) => n.node !== node && isAvailable(n, now));
   }
 
   /** The best other node that has reported itself fit after `since`; null if there is none. */
   seenFit(since: MonoNs, except: string, now: MonoNs): string | null {
     const seen = this.#nodes.filter(
-      (n) => n.node !== except && canTake(n, now) && n.fitAt !== null && n.fitAt > since,
+      (n) => n.node !== except && isAvailable(n, now) && n.fitAt !== null && n.fitAt > since,
     );
     return seen.sort(byPreference)[0]?.node ?? null;
   }
@@ -158,7 +160,7 @@ export class Endpoints {
   }
 }
 
-const canTake = ({ fit, busyUntil }: NodeRecord, now: MonoNs): boolean =>
+const isAvailable = ({ fit, busyUntil }: NodeRecord, now: MonoNs): boolean =>
   fit && (busyUntil === null || busyUntil <= now);
 
 /** The earliest instant at which the node may be dialled, not before `now`. */

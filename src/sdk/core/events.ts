@@ -116,15 +116,15 @@ export interface VerdictEvent {
 }
 
 /** An event for the program that embeds the SDK. */
-export type ClientNotice =
+export type ClientNotification =
   | { readonly kind: 'certificate'; readonly certificate: VerifiedCertificate }
   | { readonly kind: 'verdict'; readonly verdict: VerdictEvent }
   | { readonly kind: 'stop'; readonly stop: Stop | null }
   | { readonly kind: 'connection'; readonly connection: Connection }
   | { readonly kind: 'interlock'; readonly status: InterlockStatus }
-  | ErrorNotice;
+  | ErrorNotification;
 
-export interface ErrorNotice {
+export interface ErrorNotification {
   readonly kind: 'error';
   readonly code: string;
   readonly detail: string;
@@ -152,4 +152,4 @@ export type ClientEffect =
   | { readonly kind: 'storeCertificate'; readonly certificate: VerifiedCertificate }
   /** Survey the nodes now. Each result comes back as `surveyed` or `unanswered`. */
   | { readonly kind: 'survey' }
-  | { readonly kind: 'notify'; readonly notice: ClientNotice };
+  | { readonly kind: 'notify'; readonly notice: ClientNotification };

@@ -135,7 +135,7 @@ const UPTIME_RESOLUTION = 10n * NS_PER_MS;
  */
 const TICKS_COMPARED = 20;
 
-interface Distance {
+interface UptimeOffset {
   readonly low: bigint;
   readonly high: bigint;
 }
@@ -157,7 +157,7 @@ export class Interlock {
   };
   #last: LocalClocks;
   /** Uptime − monotonic clock: the narrowest interval that the readings so far allow. */
-  #distance: Distance | null;
+  #uptimeOffset: UptimeOffset | null;
   #ticks = 0;
   /** Earliest estimate of when tick 0 fired, from the current and the previous group of ticks; null if there is none. */
   #began: bigint | null = null;
@@ -173,7 +173,7 @@ export class Interlock {
     this.#stop = stored.kind === 'stop' ? stored.stop : null;
     this.#damaged = stored.kind === 'damaged' ? stored.detail : null;
     this.#last = clocks;
-    this.#distance = distanceOf(clocks);
+    this.#uptimeOffset = uptimeOffsetOf(clocks);
   }
 
   /** Increases whenever the interlock closes, except when a lease expires. An audit from an older epoch cannot open it. */
@@ -186,7 +186,7 @@ export class Interlock {
   }
 
   /** A node has confirmed in Welcome, from committed state, that no stop order is in force and any earlier one was released. */
-  noneStands(): void {
+  confirmNoStop(): void {
     if (this.#stop !== null || !this.#confirmed) {
       // An audit requested while the stop was in force must not open the interlock.
       this.#close(
@@ -214,14 +214,14 @@ export class Interlock {
   stopReleased(order: number): boolean {
     // Order 0 never got a number. It matches any stop, because only one can be in force.
     if (this.#stop === null || (order !== 0 && order !== this.#stop.order)) return false;
-    this.noneStands();
+    this.confirmNoStop();
     return true;
   }
 
   /** @returns whether the permission was granted or extended */
   passVerified({ epoch, requestedAt, lease, device, sequence, coversFrom }: VerifiedPass): boolean {
     this.#unstored = null;
-    if (!this.#confirmed || this.#barred() !== null) return false;
+    if (!this.#confirmed || this.#blockingReason() !== null) return false;
     if (epoch !== this.#epoch || lease <= 0n) return false;
     const until = monoNs(requestedAt + lease);
     if (this.#leases.some(({ permission }) => permission.until >= until)) return false;
@@ -290,15 +290,15 @@ export class Interlock {
 
   /** Whether `observe` would find a jump. */
   hasJumped(clocks: LocalClocks): boolean {
-    return this.#anomaly(clocks) !== null;
+    return this.#detectJump(clocks) !== null;
   }
 
   /** Compares this machine's clocks with each other. Called before every decision. */
   observe(clocks: LocalClocks): void {
-    const found = this.#anomaly(clocks);
+    const found = this.#detectJump(clocks);
     this.#last = clocks;
     if (found === null) return;
-    this.#distance = distanceOf(clocks);
+    this.#uptimeOffset = uptimeOffsetOf(clocks);
     this.#jumped(found);
   }
 
@@ -328,8 +328,8 @@ export class Interlock {
 
   status(clocks: LocalClocks): InterlockStatus {
     this.observe(clocks);
-    const barred = this.#barred();
-    if (barred !== null) return closed(barred.code, barred.reason);
+    const blocking = this.#blockingReason();
+    if (blocking !== null) return closed(blocking.code, blocking.reason);
     const newest = this.#leases.findLastIndex(({ coversFrom }) => coversFrom <= clocks.after);
     this.#leases = this.#leases.slice(Math.max(0, newest));
     const [lease] = this.#leases;
@@ -362,7 +362,7 @@ export class Interlock {
   }
 
   /** The most important reason that keeps the interlock closed regardless of audits; null if there is none. */
-  #barred(): { readonly code: ClosedCode; readonly reason: string } | null {
+  #blockingReason(): { readonly code: ClosedCode; readonly reason: string } | null {
     if (this.#finished) return { code: 'CLIENT_CLOSED', reason: 'close() was called' };
     if (this.#otherUser !== null) return { code: 'STORE_IN_USE', reason: storeInUse(this.#otherUser) };
     if (this.#damaged !== null) return { code: 'STOP_STORE_DAMAGED', reason: this.#damaged };
@@ -387,7 +387,7 @@ export class Interlock {
     this.#closed = { code, reason };
   }
 
-  #anomaly(clocks: LocalClocks): string | null {
+  #detectJump(clocks: LocalClocks): string | null {
     const { before, after } = this.#last;
     // Equal values are allowed, because the same reading may be passed in twice.
     if (clocks.before < before || clocks.after < after || clocks.after < clocks.before) {
@@ -395,14 +395,14 @@ export class Interlock {
     }
     const gap = clocks.before - after;
     if (gap > LONGEST_GAP) return `this program did not run for ${milliseconds(gap)}`;
-    const now = distanceOf(clocks);
-    if (now === null || this.#distance === null) return null;
-    const ahead = now.low - this.#distance.high;
-    const behind = this.#distance.low - now.high;
+    const now = uptimeOffsetOf(clocks);
+    if (now === null || this.#uptimeOffset === null) return null;
+    const ahead = now.low - this.#uptimeOffset.high;
+    const behind = this.#uptimeOffset.low - now.high;
     if (ahead > JUMP_TOLERANCE) return `this machine was suspended for about ${milliseconds(ahead)}`;
     if (behind > JUMP_TOLERANCE) return `the monotonic clock jumped ahead by ${milliseconds(behind)}`;
     // The interval is only narrowed, never moved, so that many small suspends below the tolerance add up and are detected.
-    if (ahead <= 0n && behind <= 0n) this.#distance = intersection(this.#distance, now);
+    if (ahead <= 0n && behind <= 0n) this.#uptimeOffset = intersection(this.#uptimeOffset, now);
     return null;
   }
 }
@@ -417,12 +417,12 @@ const closed = (code: ClosedCode, reason: string): InterlockStatus => ({
 });
 
 /** The uptime was read somewhere between the two monotonic readings, and is truncated. */
-function distanceOf({ before, uptime, after }: LocalClocks): Distance | null {
+function uptimeOffsetOf({ before, uptime, after }: LocalClocks): UptimeOffset | null {
   if (uptime === null) return null;
   return { low: uptime - after, high: uptime + UPTIME_RESOLUTION - before };
 }
 
-const intersection = (a: Distance, b: Distance): Distance => ({
+const intersection = (a: UptimeOffset, b: UptimeOffset): UptimeOffset => ({
   low: a.low > b.low ? a.low : b.low,
   high: a.high < b.high ? a.high : b.high,
 });

@@ -14,27 +14,27 @@ import type {
 import type { Effects } from './effects.js';
 import type { Endpoints } from './endpoints.js';
 import type { LinkFailure } from './events.js';
-import { NodeWatch } from './node-watch.js';
+import { NodeMonitor } from './node-monitor.js';
 import type { TimeQueries } from './time-queries.js';
 
 /** Timeout for Welcome, after which another node is tried. It covers the handshakes and one commit. */
-const WELCOME_PATIENCE: DurNs = durNs(3n * NS_PER_S);
+const WELCOME_TIMEOUT: DurNs = durNs(3n * NS_PER_S);
 /** The timeout doubles up to this many times while no node opens a session, so that a slow cluster is not retried for ever. */
 const WELCOME_DOUBLINGS = 3;
 /** Longest wait in a node's admission queue if another node is available, and if none is. Switching costs both sides a handshake. */
-const PATIENCE_IN_LINE: DurNs = durNs(10n * NS_PER_S);
-const LONGEST_IN_LINE: DurNs = durNs(60n * NS_PER_S);
+const QUEUE_TIMEOUT: DurNs = durNs(10n * NS_PER_S);
+const MAX_QUEUE_TIMEOUT: DurNs = durNs(60n * NS_PER_S);
 /** A node that has queued this client may take this multiple of its expected wait (proto/taa/v1/time.proto, InLine). */
-const TIMES_EXPECTED = 4n;
+const QUEUE_WAIT_FACTOR = 4n;
 /** Longest wait for a busy node. Another node would cost a handshake, and is probably just as busy. */
-const WORTH_WAITING: DurNs = durNs(2n * NS_PER_S);
+const MAX_BUSY_WAIT: DurNs = durNs(2n * NS_PER_S);
 /** Requests to retry later are reported as an error only once they have gone on for this long. */
-const BUSY_PATIENCE: DurNs = durNs(10n * NS_PER_S);
+const BUSY_ERROR_AFTER: DurNs = durNs(10n * NS_PER_S);
 /**
  * Shortest time between two moves to a nearer node: each session is a record in the log, and a near node that keeps failing
  * must not cause many of them.
  */
-const BETWEEN_MOVES: DurNs = durNs(600n * NS_PER_S);
+const MIN_MOVE_INTERVAL: DurNs = durNs(600n * NS_PER_S);
 
 /** A session that a node has opened. */
 export interface LiveSession {
@@ -44,7 +44,7 @@ export interface LiveSession {
   readonly device: string;
   readonly policy: AuditPolicyMessage;
   readonly queries: TimeQueries;
-  readonly watch: NodeWatch;
+  readonly watch: NodeMonitor;
   /** When to ask again for an outcome that was unknown. */
   askAgainAt: MonoNs | null;
 }
@@ -86,7 +86,7 @@ export class NodeLink {
   /** When the client last moved to a nearer node. */
   #movedAt: MonoNs | null = null;
   /** No other program uses the store. */
-  #isAlone = true;
+  #ownsStore = true;
 
   constructor(greeting: Greeting, endpoints: Endpoints, effects: Effects) {
     this.#greeting = greeting;
@@ -105,7 +105,7 @@ export class NodeLink {
 
   /** Whether there is something to do at once, while there is no session. */
   isDue(now: MonoNs): boolean {
-    if (this.#state.kind !== 'none' || !this.#isAlone) return false;
+    if (this.#state.kind !== 'none' || !this.#ownsStore) return false;
     return (this.#waitUntil === null || now >= this.#waitUntil) && this.#endpoints.next(now).at <= now;
   }
 
@@ -115,23 +115,23 @@ export class NodeLink {
     if (link.kind === 'none') this.#dialIfDue(now);
     if (link.kind !== 'opening') return;
     link.ticks += ticks;
-    if (this.#greeting.cadence * BigInt(link.ticks) <= (link.inLineFor ?? this.#welcomePatience)) return;
+    if (this.#greeting.cadence * BigInt(link.ticks) <= (link.inLineFor ?? this.#welcomeTimeout)) return;
     this.#unopened += 1;
     this.leave(now, 'DEADLINE_EXCEEDED', `${link.node} did not open the session in time`);
   }
 
   /** The node has put this client in its admission queue. @param expected the node's estimate of the wait */
-  inLine(expected: DurNs): void {
+  onQueued(expected: DurNs): void {
     const link = this.#state;
     if (link.kind !== 'opening') return;
     link.ticks = 0;
-    link.inLineFor = durNs(TIMES_EXPECTED * expected + WELCOME_PATIENCE);
-    if (expected > BUSY_PATIENCE)
+    link.inLineFor = durNs(QUEUE_WAIT_FACTOR * expected + WELCOME_TIMEOUT);
+    if (expected > BUSY_ERROR_AFTER)
       this.#effects.error('OVERLOADED', `many clients connect to ${link.node} at the same time`, true);
   }
 
   /** @returns the session; null if a different node than the dialled one answered, in which case the client leaves it */
-  welcomed(
+  onWelcome(
     { node, site, device, policy }: Extract<SessionResponse, { readonly kind: 'welcome' }>,
     queries: TimeQueries,
     now: MonoNs,
@@ -144,7 +144,7 @@ export class NodeLink {
     }
     this.#unopened = 0;
     this.#busy = null;
-    const watch = new NodeWatch(node, this.#endpoints);
+    const watch = new NodeMonitor(node, this.#endpoints);
     const live: LiveSession = {
       kind: 'live',
       id: link.id,
@@ -170,7 +170,7 @@ export class NodeLink {
     const { node } = this.#state;
     this.#state = { kind: 'none' };
     if (failure?.retryAfter != null) {
-      this.#comeBackLater(node, failure.retryAfter, failure, now);
+      this.#retryLater(node, failure.retryAfter, failure, now);
       return;
     }
     this.#effects.error(
@@ -179,7 +179,7 @@ export class NodeLink {
       failure?.retryable ?? true,
       failure?.cause,
     );
-    this.#goElsewhere(node, now, null);
+    this.#failOver(node, now, null);
   }
 
   /** @param successor the node to connect to next; null: the best one known */
@@ -188,12 +188,12 @@ export class NodeLink {
     const { node } = this.#state;
     this.#effects.error(code, detail, true);
     this.hangUp();
-    this.#goElsewhere(node, now, successor);
+    this.#failOver(node, now, successor);
   }
 
   /** Moves to a clearly nearer node, which gives narrower intervals. The nearest node may have been left only because it restarted. */
   moveNearer(now: MonoNs): void {
-    if (this.#movedAt !== null && now - this.#movedAt < BETWEEN_MOVES) return;
+    if (this.#movedAt !== null && now - this.#movedAt < MIN_MOVE_INTERVAL) return;
     const nearer = this.#endpoints.nearer(now);
     if (nearer === null) return;
     this.#movedAt = now;
@@ -202,9 +202,9 @@ export class NodeLink {
   }
 
   /** Disconnects while another program uses the store, because the two would confuse their stop orders. */
-  storeUsed(isAlone: boolean): void {
-    this.#isAlone = isAlone;
-    if (isAlone || this.#state.kind === 'none') return;
+  setOwnsStore(ownsStore: boolean): void {
+    this.#ownsStore = ownsStore;
+    if (ownsStore || this.#state.kind === 'none') return;
     this.hangUp();
     this.#disconnected();
   }
@@ -214,12 +214,12 @@ export class NodeLink {
     this.#state = { kind: 'none' };
   }
 
-  get #welcomePatience(): bigint {
-    return WELCOME_PATIENCE << BigInt(Math.min(this.#unopened, WELCOME_DOUBLINGS));
+  get #welcomeTimeout(): bigint {
+    return WELCOME_TIMEOUT << BigInt(Math.min(this.#unopened, WELCOME_DOUBLINGS));
   }
 
   #dialIfDue(now: MonoNs): void {
-    if (!this.#isAlone || (this.#waitUntil !== null && now < this.#waitUntil)) return;
+    if (!this.#ownsStore || (this.#waitUntil !== null && now < this.#waitUntil)) return;
     this.#waitUntil = null;
     const { node, at } = this.#endpoints.next(now);
     if (at <= now) this.#dial(node, now);
@@ -230,25 +230,25 @@ export class NodeLink {
     this.#links += 1;
     this.#state = { kind: 'opening', id: this.#links, node, ticks: 0, inLineFor: null };
     this.#effects.add({ kind: 'dial', link: this.#links, node });
-    const patience = this.#endpoints.hasAlternative(node, now) ? PATIENCE_IN_LINE : LONGEST_IN_LINE;
+    const patience = this.#endpoints.hasAlternative(node, now) ? QUEUE_TIMEOUT : MAX_QUEUE_TIMEOUT;
     const { run, software, stop } = this.#greeting;
     this.send({ kind: 'hello', session: run, software, patience, stopReport: { stop: stop() } });
     this.#effects.notify({ kind: 'connection', connection: { kind: 'connecting', node } });
   }
 
-  #comeBackLater(node: string, pause: DurNs, failure: LinkFailure, now: MonoNs): void {
+  #retryLater(node: string, pause: DurNs, failure: LinkFailure, now: MonoNs): void {
     this.#busy ??= { since: now, told: false };
-    if (!this.#busy.told && now - this.#busy.since > BUSY_PATIENCE) {
+    if (!this.#busy.told && now - this.#busy.since > BUSY_ERROR_AFTER) {
       this.#busy.told = true;
       this.#effects.error(failure.code, failure.message, true, failure.cause);
     }
     const until = this.#endpoints.busy(node, pause, now);
-    if (pause <= WORTH_WAITING) this.#waitUntil = until;
+    if (pause <= MAX_BUSY_WAIT) this.#waitUntil = until;
     this.#disconnected();
     this.#dialIfDue(now);
   }
 
-  #goElsewhere(node: string, now: MonoNs, successor: string | null): void {
+  #failOver(node: string, now: MonoNs, successor: string | null): void {
     this.#endpoints.failed(node, now);
     this.#disconnected();
     if (successor === null) this.#dialIfDue(now);

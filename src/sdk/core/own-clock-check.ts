@@ -5,7 +5,7 @@
 
 import type { DurNs, MonoNs } from '../../time/types.js';
 import { NS_PER_MS } from '../../time/types.js';
-import type { AuditCourse } from './audit-course.js';
+import type { AuditSchedule } from './audit-schedule.js';
 import type { DisciplinedClock } from './disciplined-clock.js';
 import type { ClientPorts } from './events.js';
 import type { Interlock } from './interlock.js';
@@ -14,7 +14,7 @@ export class OwnClockCheck {
   readonly #ownClock: ClientPorts['ownClock'];
   readonly #distributed: DisciplinedClock;
   readonly #interlock: Interlock;
-  readonly #audits: AuditCourse;
+  readonly #audits: AuditSchedule;
   /** How far the TSA's clock may be from distributed time; null while distributed time rests on fewer than two responses. */
   #limit: DurNs | null = null;
   /** Whether the TSA's clock had a reading at the last check. */
@@ -24,7 +24,7 @@ export class OwnClockCheck {
     ownClock: ClientPorts['ownClock'],
     distributed: DisciplinedClock,
     interlock: Interlock,
-    audits: AuditCourse,
+    audits: AuditSchedule,
   ) {
     this.#ownClock = ownClock;
     this.#distributed = distributed;
@@ -40,7 +40,7 @@ export class OwnClockCheck {
   /** Compares the TSA's clock with distributed time. This is valid even while no node answers, since the interval then only grows. */
   compare(now: MonoNs): void {
     const own = this.#ownClock();
-    this.#lookForReading(own !== null, now);
+    this.#trackAvailability(own !== null, now);
     const limit = this.#limit;
     if (own === null || limit === null) return;
     const proven = this.#distributed.proven(now);
@@ -48,7 +48,7 @@ export class OwnClockCheck {
     const early = proven.earliest - own.tai;
     const late = own.tai - proven.latest;
     if (early < limit && late < limit) {
-      if (this.#interlock.clockAgrees()) this.#audits.wanted(now);
+      if (this.#interlock.clockAgrees()) this.#audits.scheduleNow(now);
       return;
     }
     const by = early > late ? early : late;
@@ -59,12 +59,12 @@ export class OwnClockCheck {
   }
 
   /** Closes the interlock when the clock stops giving readings, and requests an audit when it resumes. */
-  #lookForReading(hasReading: boolean, now: MonoNs): void {
+  #trackAvailability(hasReading: boolean, now: MonoNs): void {
     const had = this.#hadReading;
     this.#hadReading = hasReading;
     if (had === hasReading) return;
     if (hasReading) {
-      this.#audits.wanted(now);
+      this.#audits.scheduleNow(now);
       return;
     }
     this.#interlock.clockLost('the clock of this TSA gives no time');

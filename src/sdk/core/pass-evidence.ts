@@ -6,7 +6,7 @@
 import type { DurNs, MonoNs } from '../../time/types.js';
 import { NS_PER_S, durNs, monoNs } from '../../time/types.js';
 import type { OutcomeMessage } from '../../wire/messages.js';
-import type { RequestedAudit } from './audit-course.js';
+import type { RequestedAudit } from './audit-schedule.js';
 import { CertificateQueue } from './certificate-queue.js';
 import type { Effects } from './effects.js';
 import type { ClientPorts, VerifiedCertificate } from './events.js';
@@ -37,7 +37,7 @@ export class PassEvidence {
   }
 
   /** @returns whether the receipt of a pass verifies. If so, it is being stored, and then opens the interlock */
-  believed(device: string, outcome: OutcomeMessage, audit: RequestedAudit): boolean {
+  verifyAndStore(device: string, outcome: OutcomeMessage, audit: RequestedAudit): boolean {
     const { sequence } = outcome;
     try {
       const claim = { device, sequence, statements: audit.statements };
@@ -46,7 +46,7 @@ export class PassEvidence {
       const covered = durNs(certificate.evidenceUntil - certificate.measuredAt);
       const lease = shorter(shorter(outcome.lease, certificate.lease), covered);
       const lost = this.#certificates.add({ certificate, audit, lease });
-      if (lost !== null) this.#givenUp(lost.certificate);
+      if (lost !== null) this.#reportDropped(lost.certificate);
       return true;
     } catch (cause) {
       const reason = cause instanceof Error ? cause.message : String(cause);
@@ -93,7 +93,7 @@ export class PassEvidence {
     return monoNs(now + (wait > 0n ? wait : 0n));
   }
 
-  #givenUp({ device, sequence }: VerifiedCertificate): void {
+  #reportDropped({ device, sequence }: VerifiedCertificate): void {
     const detail = `too many certificates wait for the disk, and that of audit ${sequence} is dropped`;
     const remedy = `the operator of the TAA can fetch it with \`taactl cert get ${device} ${sequence}\``;
     this.#effects.error('CERTIFICATE_NOT_STORED', `${detail}; ${remedy}`, false);

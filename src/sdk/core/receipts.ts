@@ -27,12 +27,12 @@ export function readReceipt(
   trust: BundleTrust,
   verifier: SignatureVerifier,
 ): VerifiedCertificate {
-  return certificateOf(verified(receipt, trust, verifier).statement, receipt);
+  return certificateOf(verifyOrThrow(receipt, trust, verifier).statement, receipt);
 }
 
 /** Opaque id of the subscriber whom a certificate names. @throws ReceiptRefusedError */
 export const subscriberIn = (receipt: Uint8Array, trust: BundleTrust, verifier: SignatureVerifier): string =>
-  verified(receipt, trust, verifier).statement.audited.subscriber;
+  verifyOrThrow(receipt, trust, verifier).statement.audited.subscriber;
 
 /**
  * Verifies a receipt that was fetched later, by the number of its audit.
@@ -44,7 +44,7 @@ export function readReceiptOf(
   trust: BundleTrust,
   verifier: SignatureVerifier,
 ): VerifiedCertificate {
-  const { statement } = verified(receipt, trust, verifier);
+  const { statement } = verifyOrThrow(receipt, trust, verifier);
   requireAudit(statement, audit);
   return certificateOf(statement, receipt);
 }
@@ -59,7 +59,7 @@ export function verifyClaim(
   trust: BundleTrust,
   verifier: SignatureVerifier,
 ): VerifiedCertificate {
-  const { statement, receipt: bundle } = verified(receipt, trust, verifier);
+  const { statement, receipt: bundle } = verifyOrThrow(receipt, trust, verifier);
   requireAudit(statement, claim);
   if (statement.verdict !== 'pass') refuse(`its verdict is ${statement.verdict}`);
   // The signed statement contains the nonces of this request, so that an old measurement cannot be replayed.
@@ -88,7 +88,7 @@ export function clientStatementOf(leaf: Uint8Array): Uint8Array | null {
   return statement instanceof Uint8Array ? statement : null;
 }
 
-function verified(receipt: Uint8Array, trust: BundleTrust, verifier: SignatureVerifier): VerifiedBundle {
+function verifyOrThrow(receipt: Uint8Array, trust: BundleTrust, verifier: SignatureVerifier): VerifiedBundle {
   const verdict = verifyCertificateBundle(null, receipt, trust, verifier);
   if (!verdict.ok) throw new ReceiptRefusedError(`${verdict.codes.join(', ')}: ${verdict.message}`);
   return verdict;

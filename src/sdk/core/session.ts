@@ -14,7 +14,7 @@
 import type { DurNs, MonoNs } from '../../time/types.js';
 import { clockReason } from '../../time/types.js';
 import type { SessionResponse } from '../../wire/messages.js';
-import { AuditCourse } from './audit-course.js';
+import { AuditSchedule } from './audit-schedule.js';
 import { AuditExchange } from './audit-exchange.js';
 import type { DisciplinedClock } from './disciplined-clock.js';
 import { Effects } from './effects.js';
@@ -27,7 +27,7 @@ import type { LiveSession } from './node-link.js';
 import { OwnClockCheck } from './own-clock-check.js';
 import { PassEvidence } from './pass-evidence.js';
 import { stopStatement } from './statements.js';
-import { StopKeeper } from './stop-keeper.js';
+import { StopOrderHandler } from './stop-orders.js';
 import { TimeQueries } from './time-queries.js';
 
 export interface SessionSettings {
@@ -45,8 +45,8 @@ export interface SessionSettings {
 }
 
 /** The client runs all its checks at least every this many ticks, to find clock disagreements and silent nodes. */
-const TICKS_OF_WAITING = 5;
-const TICKS_AT_REST = 20;
+const TICKS_WHEN_ACTIVE = 5;
+const TICKS_WHEN_IDLE = 20;
 
 type Received<K extends SessionResponse['kind']> = Extract<SessionResponse, { readonly kind: K }>;
 
@@ -56,15 +56,15 @@ export class ClientSession {
   readonly #clock: DisciplinedClock;
   readonly #effects = new Effects();
   readonly #interlock: Interlock;
-  readonly #stops: StopKeeper;
+  readonly #stops: StopOrderHandler;
   readonly #endpoints: Endpoints;
   readonly #link: NodeLink;
-  readonly #course: AuditCourse;
+  readonly #schedule: AuditSchedule;
   readonly #audits: AuditExchange;
   readonly #evidence: PassEvidence;
   readonly #ownClock: OwnClockCheck;
   #closed = false;
-  #shown: InterlockStatus;
+  #lastStatus: InterlockStatus;
 
   constructor(settings: SessionSettings, ports: ClientPorts, clock: DisciplinedClock, stored: StoredStop) {
     const clocks = ports.clocks();
@@ -75,7 +75,7 @@ export class ClientSession {
     this.#clock = clock;
     const interlock = new Interlock(stored, clocks);
     this.#interlock = interlock;
-    const stops = new StopKeeper(interlock, stored, {
+    const stops = new StopOrderHandler(interlock, stored, {
       store: (stop) => effects.add({ kind: 'storeStop', stop }),
       clear: () => effects.add({ kind: 'clearStop' }),
       acknowledge: (order) => this.#acknowledge(order),
@@ -84,17 +84,17 @@ export class ClientSession {
     this.#stops = stops;
     const endpoints = new Endpoints(settings.nodes, () => (ports.random(1)[0] ?? 0) / 256);
     this.#endpoints = endpoints;
-    const course = new AuditCourse(settings.auditEvery, clocks.after);
-    this.#course = course;
+    const schedule = new AuditSchedule(settings.auditEvery, clocks.after);
+    this.#schedule = schedule;
     const run = ports.random(16);
     const link = new NodeLink({ run, software, cadence, stop: () => interlock.stop }, endpoints, effects);
     this.#link = link;
     const evidence = new PassEvidence(ports, interlock, effects);
     this.#evidence = evidence;
-    const parts = { ports, course, interlock, stops, endpoints, link, evidence, effects };
-    this.#audits = new AuditExchange({ cluster, run }, parts);
-    this.#ownClock = new OwnClockCheck(ports.ownClock, clock, interlock, course);
-    this.#shown = interlock.status(clocks);
+    const components = { ports, course: schedule, interlock, stops, endpoints, link, evidence, effects };
+    this.#audits = new AuditExchange({ cluster, run }, components);
+    this.#ownClock = new OwnClockCheck(ports.ownClock, clock, interlock, schedule);
+    this.#lastStatus = interlock.status(clocks);
   }
 
   get interlock(): Interlock {
@@ -118,9 +118,9 @@ export class ClientSession {
     if (event.kind === 'tick') this.#interlock.tick(clocks, this.#settings.cadence, event.ticks);
     else this.#interlock.observe(clocks);
     const now = clocks.after;
-    this.#learnOfJump(now);
+    this.#handleClockJump(now);
     if (!this.#closed || isAboutStoring(event)) this.#dispatch(event, now, own);
-    this.#showInterlock(clocks);
+    this.#notifyInterlockChange(clocks);
     return this.#effects.take();
   }
 
@@ -130,40 +130,40 @@ export class ClientSession {
    */
   isDue(ticks: number, clocks: LocalClocks): boolean {
     // A jump is handled at once, because the program may read the time at any moment.
-    if (ticks >= (this.#isAtRest() ? TICKS_AT_REST : TICKS_OF_WAITING) || this.#interlock.hasJumped(clocks))
+    if (ticks >= (this.#isIdle() ? TICKS_WHEN_IDLE : TICKS_WHEN_ACTIVE) || this.#interlock.hasJumped(clocks))
       return true;
     const now = clocks.after;
     const { session } = this.#link;
     if (session === null) return this.#link.isDue(now);
     const { queries, askAgainAt } = session;
-    if (this.#mayAskTheTime(queries, now) || this.#course.due(now)) return true;
+    if (this.#isTimeQueryDue(queries, now) || this.#schedule.due(now)) return true;
     if (askAgainAt !== null && askAgainAt <= now) return true;
     // Report promptly when the interlock opens or closes, because the program may be waiting for that.
-    return this.#shown.open ? this.#shown.permission.until <= now : this.#interlock.mayOpen(now);
+    return this.#lastStatus.open ? this.#lastStatus.permission.until <= now : this.#interlock.mayOpen(now);
   }
 
   /**
    * Whether the session is healthy and no response is pending. A client with its own clock is never idle, so that the clock is checked more
    * often.
    */
-  #isAtRest(): boolean {
+  #isIdle(): boolean {
     const { session } = this.#link;
-    if (session === null || !this.#shown.open || this.#settings.hasOwnClock) return false;
-    return this.#course.underWay === null && session.queries.areAnswered && session.watch.isContent;
+    if (session === null || !this.#lastStatus.open || this.#settings.hasOwnClock) return false;
+    return this.#schedule.underWay === null && session.queries.areAnswered && session.watch.isContent;
   }
 
   /** No time query is sent during a measurement, because a correction would make the readings inconsistent. */
-  #mayAskTheTime(queries: TimeQueries, now: MonoNs): boolean {
-    return queries.due(now) && !this.#course.isMeasured;
+  #isTimeQueryDue(queries: TimeQueries, now: MonoNs): boolean {
+    return queries.due(now) && !this.#schedule.isMeasured;
   }
 
   #dispatch(event: ClientEvent, now: MonoNs, own: OwnReading | null): void {
     switch (event.kind) {
       case 'tick':
-        this.#ticked(event.ticks, now);
+        this.#onTick(event.ticks, now);
         break;
       case 'received':
-        if (this.#link.isCurrent(event.link)) this.#received(event.message, now, own);
+        if (this.#link.isCurrent(event.link)) this.#onMessage(event.message, now, own);
         break;
       case 'linkLost':
         this.#linkLost(event.link, event.failure, now);
@@ -201,7 +201,7 @@ export class ClientSession {
       case 'storeUser':
         this.#interlock.storeUsedBy(event.other);
         if (event.other !== null) this.#effects.error('STORE_IN_USE', storeInUse(event.other), true);
-        this.#link.storeUsed(event.other === null);
+        this.#link.setOwnsStore(event.other === null);
         break;
       case 'close':
         this.#interlock.finish();
@@ -214,36 +214,36 @@ export class ClientSession {
 
   // ---- time passes -------------------------------------------------------------------------------------------------
 
-  #ticked(ticks: number, now: MonoNs): void {
-    this.#audits.noticeDelay(this.#settings.cadence, ticks, now);
+  #onTick(ticks: number, now: MonoNs): void {
+    this.#audits.detectOwnDelay(this.#settings.cadence, ticks, now);
     this.#stops.tick(now);
     this.#evidence.tick(now);
     this.#ownClock.compare(now);
     const { session } = this.#link;
     if (session === null) this.#link.tick(ticks, now);
-    else this.#keepSession(session, now);
+    else this.#maintainSession(session, now);
   }
 
   /** Reacts to a clock jump, which the interlock may have found earlier, during `assertMayIssue`. */
-  #learnOfJump(now: MonoNs): void {
+  #handleClockJump(now: MonoNs): void {
     const found = this.#interlock.takeJump();
     if (found === null) return;
     this.#effects.error('CLOCK_JUMPED', found, true);
     this.#clock.forget();
     this.#ownClock.setLimit(null);
     this.#link.session?.queries.forget(now);
-    this.#course.wanted(now);
+    this.#schedule.scheduleNow(now);
   }
 
-  #keepSession(session: LiveSession, now: MonoNs): void {
+  #maintainSession(session: LiveSession, now: MonoNs): void {
     const { node, queries } = session;
     // The client stays with the only node that knows of a stop order. If that connection is dead, its keepalive ends it.
-    if (!this.#stops.isKnownHereAlone && queries.silent(now)) {
+    if (!this.#stops.isKnownHereAlone && queries.hasTimedOut(now)) {
       this.#link.leave(now, 'DEADLINE_EXCEEDED', `${node} does not answer time queries`);
       return;
     }
-    if (this.#leftForBetter(session, now)) return;
-    if (this.#mayAskTheTime(queries, now)) {
+    if (this.#failOverIfNeeded(session, now)) return;
+    if (this.#isTimeQueryDue(queries, now)) {
       const nonce = this.#ports.random(16);
       queries.asked(nonce, this.#ports.clocks().after);
       this.#link.send({ kind: 'timeQuery', nonce });
@@ -252,40 +252,40 @@ export class ClientSession {
     this.#audits.requestIfDue(session, now);
   }
 
-  #leftForBetter({ node, policy, watch }: LiveSession, now: MonoNs): boolean {
-    const stalled = this.#course.stalled(policy, now);
+  #failOverIfNeeded({ node, policy, watch }: LiveSession, now: MonoNs): boolean {
+    const stalled = this.#schedule.stalled(policy, now);
     if (this.#stops.isKnownHereAlone) {
       // An audit requested before the stop cannot open the interlock.
-      if (stalled) this.#course.abandon(now);
-      watch.holdOn();
+      if (stalled) this.#schedule.abandon(now);
+      watch.stopSearch();
       return false;
     }
-    const advice = watch.advice(stalled, now);
-    if (advice.kind === 'leave') {
-      this.#link.leave(now, advice.code, advice.detail, advice.successor);
+    const decision = watch.decide(stalled, now);
+    if (decision.kind === 'leave') {
+      this.#link.leave(now, decision.code, decision.detail, decision.successor);
       return true;
     }
-    if (advice.kind === 'survey') this.#effects.add({ kind: 'survey' });
-    const trouble = watch.newTrouble(now);
-    if (trouble !== null)
-      this.#effects.error(trouble, `neither ${node} nor any other node can certify now`, true);
+    if (decision.kind === 'survey') this.#effects.add({ kind: 'survey' });
+    const unfitReason = watch.takeUnfitReason(now);
+    if (unfitReason !== null)
+      this.#effects.error(unfitReason, `neither ${node} nor any other node can certify now`, true);
     return false;
   }
 
   // ---- messages ----------------------------------------------------------------------------------------------------
 
-  #received(message: SessionResponse, now: MonoNs, own: OwnReading | null): void {
+  #onMessage(message: SessionResponse, now: MonoNs, own: OwnReading | null): void {
     const { session } = this.#link;
-    if (message.kind === 'welcome') this.#welcomed(message, now);
+    if (message.kind === 'welcome') this.#onWelcome(message, now);
     else if (message.kind === 'goingAway') this.#link.leave(now, message.reason, 'the node is going away');
-    else if (message.kind === 'inLine') this.#link.inLine(message.expected);
+    else if (message.kind === 'inLine') this.#link.onQueued(message.expected);
     // A restriction takes effect even before Welcome.
     else if (message.kind === 'stopOrder')
       this.#stops.ordered({ order: message.order, reason: message.reason });
-    else if (session !== null) this.#receivedInSession(session, message, now, own);
+    else if (session !== null) this.#onSessionMessage(session, message, now, own);
   }
 
-  #receivedInSession(
+  #onSessionMessage(
     session: LiveSession,
     message: Exclude<SessionResponse, Received<'welcome' | 'inLine' | 'goingAway' | 'stopOrder'>>,
     now: MonoNs,
@@ -300,7 +300,7 @@ export class ClientSession {
         );
         break;
       case 'time':
-        this.#timeTold(session, message, now);
+        this.#onTimeResponse(session, message, now);
         break;
       case 'probe':
         this.#audits.probed(message, own, now);
@@ -319,21 +319,21 @@ export class ClientSession {
     }
   }
 
-  #welcomed(welcome: Received<'welcome'>, now: MonoNs): void {
-    const every = this.#course.interval(welcome.policy);
+  #onWelcome(welcome: Received<'welcome'>, now: MonoNs): void {
+    const every = this.#schedule.interval(welcome.policy);
     const queries = new TimeQueries(this.#clock, every, this.#settings.hasOwnClock, now);
-    const session = this.#link.welcomed(welcome, queries, now);
+    const session = this.#link.onWelcome(welcome, queries, now);
     if (session === null) return;
     if (welcome.stop !== null) this.#stops.ordered(welcome.stop);
-    else this.#noStopNamed(session, welcome.released?.order ?? null, now);
+    else this.#onWelcomeWithoutStop(session, welcome.released?.order ?? null, now);
     this.#audits.resume(session, now);
-    this.#keepSession(session, now);
+    this.#maintainSession(session, now);
   }
 
   /** @param released the stop order that Welcome names as released */
-  #noStopNamed({ id: link, node }: LiveSession, released: number | null, now: MonoNs): void {
+  #onWelcomeWithoutStop({ id: link, node }: LiveSession, released: number | null, now: MonoNs): void {
     const { stop } = this.#interlock;
-    if (stop === null) this.#interlock.noneStands();
+    if (stop === null) this.#interlock.confirmNoStop();
     else if (released !== null) this.#released(released, now);
     // Older nodes do not name released stops. Their silence counts as a release only if no records were ever lost.
     else this.#effects.add({ kind: 'checkHistory', link, node, order: stop.order });
@@ -355,29 +355,30 @@ export class ClientSession {
 
   #released(order: number, now: MonoNs): void {
     this.#stops.released(order);
-    this.#course.wanted(now);
+    this.#schedule.scheduleNow(now);
   }
 
   #linkLost(link: number, failure: LinkFailure | null, now: MonoNs): void {
     // A lease from before the recovery may still run, but the log of the TAA says that this device is stopped.
     if (failure?.code === 'CLIENT_HELD' && this.#link.isCurrent(link)) {
       this.#interlock.held();
-      this.#course.wanted(now);
+      this.#schedule.scheduleNow(now);
     }
     this.#link.lost(link, failure, now);
   }
 
-  #timeTold(session: LiveSession, message: Received<'time'>, now: MonoNs): void {
+  #onTimeResponse(session: LiveSession, message: Received<'time'>, now: MonoNs): void {
     const { node, policy, queries, watch } = session;
     const answer = queries.answered(message, now);
     if (answer === null) return;
     this.#endpoints.measured(node, answer.roundTrip);
     const reason = clockReason(message.clockState) ?? (message.uncertified ? 'NO_QUORUM' : null);
-    this.#endpoints.judged(node, reason === null, now);
-    if (watch.judged(reason, now) && this.#course.revived(now)) this.#audits.resume(session, now);
+    this.#endpoints.setFitness(node, reason === null, now);
+    if (watch.setFitness(reason, now) && this.#schedule.onNodeRecovered(now))
+      this.#audits.resume(session, now);
     if (answer.result === 'contradicts') {
       this.#interlock.timeContradicts(`the time of ${node} contradicts what was distributed before`);
-      queries.hurry(now);
+      queries.restartBurst(now);
     }
     if (answer.result === 'first') this.#ownClock.setLimit(null);
     if (answer.result === 'agrees' || answer.result === 'contradicts') {
@@ -395,10 +396,10 @@ export class ClientSession {
     this.#link.send({ kind: 'stopAcknowledgement', order, statement, signature });
   }
 
-  #showInterlock(clocks: LocalClocks): void {
+  #notifyInterlockChange(clocks: LocalClocks): void {
     const status = this.#interlock.status(clocks);
-    const before = this.#shown;
-    this.#shown = status;
+    const before = this.#lastStatus;
+    this.#lastStatus = status;
     if (!sameStatus(before, status)) this.#effects.notify({ kind: 'interlock', status });
   }
 }

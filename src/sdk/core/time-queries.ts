@@ -20,9 +20,9 @@ const BURST_SPACING: DurNs = durNs(60n * NS_PER_MS);
 const SHORTEST_SPACING: DurNs = durNs(250n * NS_PER_MS);
 const LONGEST_SPACING: DurNs = durNs(4n * NS_PER_S);
 /** Longest spacing if the TSA has its own clock. Queries then only monitor that clock and the node, and need less precision. */
-const LONGEST_WATCHING: DurNs = durNs(10n * NS_PER_S);
-const SHORTEST_PATIENCE: DurNs = durNs(NS_PER_S);
-const LONGEST_PATIENCE: DurNs = durNs(5n * NS_PER_S);
+const LONGEST_MONITORING_SPACING: DurNs = durNs(10n * NS_PER_S);
+const MIN_TIMEOUT: DurNs = durNs(NS_PER_S);
+const MAX_TIMEOUT: DurNs = durNs(5n * NS_PER_S);
 
 export interface QueryAnswer {
   readonly result: ExchangeResult | 'notServing';
@@ -32,7 +32,7 @@ export interface QueryAnswer {
 export class TimeQueries {
   readonly #clock: DisciplinedClock;
   readonly #spacing: DurNs;
-  readonly #patience: DurNs;
+  readonly #timeout: DurNs;
   readonly #open = new Map<string, MonoNs>();
   #asked = 0;
   #next: MonoNs;
@@ -41,11 +41,11 @@ export class TimeQueries {
    * @param auditEvery planned time between two audits: the shorter it is, the sooner a silent node is left
    * @param isMonitoringOnly tokens take their time from the TSA's own clock
    */
-  constructor(clock: DisciplinedClock, auditEvery: DurNs, isWatching: boolean, now: MonoNs) {
+  constructor(clock: DisciplinedClock, auditEvery: DurNs, isMonitoringOnly: boolean, now: MonoNs) {
     this.#clock = clock;
-    const longest = isWatching ? LONGEST_WATCHING : LONGEST_SPACING;
+    const longest = isMonitoringOnly ? LONGEST_MONITORING_SPACING : LONGEST_SPACING;
     this.#spacing = clamp(durNs(auditEvery / 4n), SHORTEST_SPACING, longest);
-    this.#patience = clamp(auditEvery, SHORTEST_PATIENCE, LONGEST_PATIENCE);
+    this.#timeout = clamp(auditEvery, MIN_TIMEOUT, MAX_TIMEOUT);
     this.#next = now;
   }
 
@@ -74,14 +74,14 @@ export class TimeQueries {
   }
 
   /** A query has been open for too long. */
-  silent(now: MonoNs): boolean {
+  hasTimedOut(now: MonoNs): boolean {
     // A map keeps the order of insertion: the first one is the oldest.
-    for (const sent of this.#open.values()) return now - sent > this.#patience;
+    for (const sent of this.#open.values()) return now - sent > this.#timeout;
     return false;
   }
 
   /** Sends the next queries in a burst, because the time has to be acquired anew. */
-  hurry(now: MonoNs): void {
+  restartBurst(now: MonoNs): void {
     this.#asked = 1;
     this.#next = now;
   }

@@ -72,9 +72,9 @@ export const isContentOf = ({ hash, salt }: SaltedName, bytes: Uint8Array): bool
   checkBody({ hash, salt, bytes });
 
 /** The complete files in a directory of documents or bodies, by hexadecimal hash. */
-export async function saltedIn(directory: string): Promise<ReadonlyMap<string, SaltedName>> {
+export async function listSaltedFiles(directory: string): Promise<ReadonlyMap<string, SaltedName>> {
   const found = new Map<string, SaltedName>();
-  for (const name of await namesIn(directory)) {
+  for (const name of await listDirectory(directory)) {
     const [, hash, salt] = /^([0-9a-f]{64})\.([0-9a-f]{32})$/.exec(name) ?? [];
     if (hash !== undefined && salt !== undefined)
       found.set(hash, { hash: Buffer.from(hash, 'hex'), salt: Buffer.from(salt, 'hex') });
@@ -83,7 +83,7 @@ export async function saltedIn(directory: string): Promise<ReadonlyMap<string, S
 }
 
 /** Empty if there is no such directory. @throws StoreError DIRECTORY_UNUSABLE */
-export async function namesIn(directory: string): Promise<readonly string[]> {
+export async function listDirectory(directory: string): Promise<readonly string[]> {
   try {
     return await readdir(directory);
   } catch (error) {
@@ -93,7 +93,7 @@ export async function namesIn(directory: string): Promise<readonly string[]> {
 }
 
 /** Null if there is no such file. @throws StoreError DIRECTORY_UNUSABLE, STORAGE_READ_FAILED */
-export async function contentsOf(file: string): Promise<Uint8Array | null> {
+export async function readFileIfPresent(file: string): Promise<Uint8Array | null> {
   try {
     const bytes = await readFile(file);
     return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -105,7 +105,7 @@ export async function contentsOf(file: string): Promise<Uint8Array | null> {
 
 /** @throws StoreError BACKUP_NEWER_VERSION, BACKUP_DAMAGED */
 export async function hasFormat(path: string): Promise<boolean> {
-  const bytes = await contentsOf(join(path, 'FORMAT'));
+  const bytes = await readFileIfPresent(join(path, 'FORMAT'));
   if (bytes === null) return false;
   const text = Buffer.from(bytes).toString('latin1');
   if (text === FORMAT) return true;
@@ -119,7 +119,7 @@ export async function hasFormat(path: string): Promise<boolean> {
 }
 
 /** A genesis that does not verify is reported as damage, not as belonging to another cluster. @throws StoreError BACKUP_DAMAGED */
-export function requireSoundGenesis(path: string, genesis: Uint8Array): void {
+export function requireValidGenesis(path: string, genesis: Uint8Array): void {
   try {
     verifyGenesis(genesis, nodeVerifier);
   } catch {

@@ -4,7 +4,7 @@
  * (src/node/catch-up/published-state.ts).
  */
 
-import type { LedgerImage } from '../../audit/storage.js';
+import type { LedgerSnapshot } from '../../audit/storage.js';
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
 import { asBytes, decodeMap, orNull, type CborReader } from '../../base/cbor-reader.js';
 import { encode } from '../../base/cbor.js';
@@ -25,7 +25,7 @@ export interface BackupHead {
   /** The published checkpoint with which the backup ends, as a signed note. */
   readonly checkpoint: Uint8Array;
   /** Tree and state at that checkpoint. */
-  readonly image: LedgerImage;
+  readonly image: LedgerSnapshot;
   /** The last snapshot that a record proves (src/audit/kept-snapshot.ts); null if a replay starts from the genesis. */
   readonly kept: Uint8Array | null;
   /** The consensus log entries that lead from the snapshot to the image. */

@@ -11,7 +11,7 @@ import { logIndex, term } from '../../raft/types.js';
 import { deliver } from '../promisify.js';
 import {
   backupDamaged,
-  contentsOf,
+  readFileIfPresent,
   decodePack,
   hasFormat,
   isContentOf,
@@ -28,7 +28,7 @@ import { StoreError } from '../errors.js';
 export const isBackup = (path: string): boolean =>
   existsSync(join(path, 'FORMAT')) || existsSync(join(path, 'head'));
 
-export type LedgerToRead = Omit<LedgerStore, 'former' | 'write' | 'sync' | 'readBodies'>;
+export type ReadOnlyLedger = Omit<LedgerStore, 'former' | 'write' | 'sync' | 'readBodies'>;
 
 export class Backup {
   readonly path: string;
@@ -51,7 +51,7 @@ export class Backup {
    */
   static async open(path: string, headFile = 'head'): Promise<Backup> {
     const isMarked = await hasFormat(path);
-    const bytes = await contentsOf(join(path, headFile));
+    const bytes = await readFileIfPresent(join(path, headFile));
     if (bytes === null) {
       throw new StoreError(
         'BACKUP_NOT_FOUND',
@@ -64,12 +64,12 @@ export class Backup {
     if (!isMarked) throw backupDamaged(path, 'FORMAT', 'is missing');
     const head = decodeHead(bytes);
     if (head === null) throw backupDamaged(path, headFile, 'is not what was written');
-    const genesis = await contentsOf(join(path, 'genesis'));
+    const genesis = await readFileIfPresent(join(path, 'genesis'));
     if (genesis === null) throw backupDamaged(path, 'genesis', 'is missing');
     return new Backup(path, genesis, head);
   }
 
-  readonly ledger: LedgerToRead = {
+  readonly ledger: ReadOnlyLedger = {
     loadImage: (done) => done(null, this.head.image),
     loadOrigin: (done) => done(null, null),
     loadKept: (done) => done(null, this.head.kept),
@@ -122,14 +122,14 @@ export class Backup {
   }
 
   async #required(file: string): Promise<Uint8Array> {
-    const bytes = await contentsOf(join(this.path, file));
+    const bytes = await readFileIfPresent(join(this.path, file));
     if (bytes === null) throw backupDamaged(this.path, file, 'is missing');
     return bytes;
   }
 
   #full(level: number, index: number, file: string): Promise<Uint8Array | null> {
     const counts = index < fullTiles(this.head.image.size, level);
-    return counts ? contentsOf(join(this.path, file)) : Promise.resolve(null);
+    return counts ? readFileIfPresent(join(this.path, file)) : Promise.resolve(null);
   }
 
   async #bundle(index: number): Promise<readonly Uint8Array[] | null> {

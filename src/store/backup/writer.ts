@@ -11,24 +11,24 @@ import { bytesOf, equalBytes } from '../../base/bytes.js';
 import { makeDirectory, syncDirectory, writeFileAtomically } from '../../files/atomic-file.js';
 import {
   backupDamaged,
-  contentsOf,
+  readFileIfPresent,
   FORMAT,
   hasFormat,
-  namesIn,
-  requireSoundGenesis,
+  listDirectory,
+  requireValidGenesis,
   type SaltedKind,
 } from './files.js';
 import { decodeHead, encodeHead, fileNameOf, type BackupHead } from './head.js';
 import { Backup } from './reader.js';
-import { whileLocked } from '../directory-lock.js';
+import { withLock } from '../directory-lock.js';
 import { codeOf, isDiskFull, messageOf, StoreError } from '../errors.js';
 
 /** Bytes that a backup leaves free on the node's volume, because a node exits if it cannot write its log. */
 const RESERVE = 512 * 1024 * 1024;
 /** Entries that a new volume has, or that a run leaves if it is killed before it writes FORMAT. */
-const MAY_BE_THERE = new Set(['lock', 'FORMAT.new', 'lost+found']);
+const ALLOWED_ENTRIES = new Set(['lock', 'FORMAT.new', 'lost+found']);
 
-export interface BackupPlace {
+export interface BackupTarget {
   readonly path: string;
   /** The data directory of the node that is backed up. */
   readonly dataDirectory: string;
@@ -52,25 +52,25 @@ export class BackupWriter {
   }
 
   /** Runs `work` with a writer. The directory must be new, empty, or a backup of the same cluster. @throws StoreError */
-  static async writing<T>(place: BackupPlace, work: (writer: BackupWriter) => Promise<T>): Promise<T> {
+  static async withWriter<T>(place: BackupTarget, work: (writer: BackupWriter) => Promise<T>): Promise<T> {
     const { path, dataDirectory, genesis } = place;
     try {
-      await requirePlace(place);
+      await prepareTarget(place);
       const sharesVolume = (await stat(path)).dev === (await stat(dataDirectory)).dev;
-      return await whileLocked(join(path, 'lock'), `another backup is being written to ${path}`, async () => {
+      return await withLock(join(path, 'lock'), `another backup is being written to ${path}`, async () => {
         const writer = new BackupWriter(path, sharesVolume, await headIn(place));
         await writer.put('FORMAT', bytesOf(FORMAT));
         await writer.put('genesis', genesis);
         return work(writer);
       });
     } catch (error) {
-      throw explained(path, error);
+      throw toBackupError(path, error);
     }
   }
 
   /** Null if it is missing, or if the disk cannot read it any more. */
   read(file: string): Promise<Uint8Array | null> {
-    return contentsOf(join(this.path, file)).catch((error: unknown) => {
+    return readFileIfPresent(join(this.path, file)).catch((error: unknown) => {
       if (codeOf(error) === 'STORAGE_READ_FAILED') return null;
       throw error;
     });
@@ -104,7 +104,7 @@ export class BackupWriter {
   /** Writes and syncs one file at a time, so that the node's own syncs on the same volume never wait for more than one file. */
   async write(file: string, bytes: Uint8Array): Promise<void> {
     const path = join(this.path, file);
-    if (this.sharesVolume) await this.#requireRoom(bytes.length);
+    if (this.sharesVolume) await this.#requireFreeSpace(bytes.length);
     await makeDirectory(dirname(path));
     await writeFileAtomically(path, bytes);
     const back = await this.read(file);
@@ -134,7 +134,7 @@ export class BackupWriter {
   async #sweep(kind: SaltedKind, head: BackupHead): Promise<number> {
     const directory = join(this.path, kind);
     const named = new Set(head[kind].map(fileNameOf));
-    const spare = (await namesIn(directory)).filter(
+    const spare = (await listDirectory(directory)).filter(
       (name) => /^[0-9a-f]{64}\./.test(name) && !named.has(name),
     );
     for (const name of spare) await rm(join(directory, name));
@@ -142,39 +142,42 @@ export class BackupWriter {
     return spare.length;
   }
 
-  async #requireRoom(bytes: number): Promise<void> {
+  async #requireFreeSpace(bytes: number): Promise<void> {
     const { bavail, bsize } = await statfs(this.path);
     if (bavail * bsize - bytes >= RESERVE) return;
-    throw noRoom(
+    throw noSpace(
       `${this.path} is on the volume of the node, whose last ${RESERVE / 2 ** 20} MiB are for its log`,
     );
   }
 }
 
 /** Creates the directory but not its parents, which would hide an unmounted volume. */
-async function requirePlace({ path, dataDirectory }: BackupPlace): Promise<void> {
+async function prepareTarget({ path, dataDirectory }: BackupTarget): Promise<void> {
   if (relative(dataDirectory, path).split(sep)[0] !== '..')
-    throw unfit(`${path} lies in the data directory`, 'Name a directory on another volume');
+    throw unsuitableTarget(`${path} lies in the data directory`, 'Name a directory on another volume');
   const above = dirname(resolve(path));
   if ((await stat(above).catch(() => null)) === null)
-    throw unfit(`there is no directory ${above}, or this account may not enter it`, 'Mount or make it');
+    throw unsuitableTarget(
+      `there is no directory ${above}, or this account may not enter it`,
+      'Mount or make it',
+    );
   await makeDirectory(path);
   if (await hasFormat(path)) return;
-  const foreign = (await namesIn(path)).filter((name) => !MAY_BE_THERE.has(name));
+  const foreign = (await listDirectory(path)).filter((name) => !ALLOWED_ENTRIES.has(name));
   if (foreign.length > 0)
-    throw unfit(
+    throw unsuitableTarget(
       `${path} holds ${foreign.slice(0, 3).join(', ')}, and no backup`,
       'Name a new or empty directory',
     );
 }
 
-async function headIn({ path, genesis }: BackupPlace): Promise<BackupHead | null> {
-  const own = await contentsOf(join(path, 'genesis'));
+async function headIn({ path, genesis }: BackupTarget): Promise<BackupHead | null> {
+  const own = await readFileIfPresent(join(path, 'genesis'));
   if (own !== null && !equalBytes(own, genesis)) {
-    requireSoundGenesis(path, own);
-    throw unfit(`${path} holds another genesis than this node`, 'Name another directory');
+    requireValidGenesis(path, own);
+    throw unsuitableTarget(`${path} holds another genesis than this node`, 'Name another directory');
   }
-  const bytes = await contentsOf(join(path, 'head'));
+  const bytes = await readFileIfPresent(join(path, 'head'));
   const head = bytes === null ? null : decodeHead(bytes);
   if (bytes !== null && head === null) throw backupDamaged(path, 'head', 'is not what was written');
   return head;
@@ -182,10 +185,10 @@ async function headIn({ path, genesis }: BackupPlace): Promise<BackupHead | null
 
 const KEPT = 'A backup that was there is still whole';
 
-const unfit = (what: string, remedy: string): StoreError =>
+const unsuitableTarget = (what: string, remedy: string): StoreError =>
   new StoreError('BACKUP_PLACE_UNFIT', what, remedy);
 
-const noRoom = (what: string, cause?: unknown): StoreError =>
+const noSpace = (what: string, cause?: unknown): StoreError =>
   new StoreError(
     'BACKUP_NO_ROOM',
     what,
@@ -202,8 +205,8 @@ const notWritten = (path: string, why: string, cause?: unknown): StoreError =>
   );
 
 /** Translates a system error into a backup error. */
-function explained(path: string, error: unknown): unknown {
+function toBackupError(path: string, error: unknown): unknown {
   if (codeOf(error) === 'BACKUP_NO_ROOM') return error;
-  if (isDiskFull(error)) return noRoom(`the volume of ${path}, or that of the node, is full`, error);
+  if (isDiskFull(error)) return noSpace(`the volume of ${path}, or that of the node, is full`, error);
   return error instanceof Error && 'syscall' in error ? notWritten(path, messageOf(error), error) : error;
 }

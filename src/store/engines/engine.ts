@@ -35,7 +35,7 @@ const underNode20 = (command: string): string => {
   return `sh -c '${npx('$(mktemp -d)', process.platform)}'`;
 };
 /** The instructions for moving a stopped node's ledger out of RocksDB. */
-export const MOVE = `stop the node, and run as its account (sudo -u): ${underNode20(
+export const MOVE_LEDGER_REMEDY = `stop the node, and run as its account (sudo -u): ${underNode20(
   `node ${join(findPackageRoot(), 'dist', 'cmd', 'taad.js')} move-ledger --config FILE`,
 )}`;
 
@@ -126,7 +126,7 @@ const mismatch = (recorded: DiskEngine, wanted: DiskEngine): StoreError =>
   new StoreError(
     'ENGINE_MISMATCH',
     `the data directory holds its ledger in ${recorded}, and the configuration asks for ${wanted}`,
-    `Remove \`store.engine\` from the configuration; or move the ledger: ${MOVE}`,
+    `Remove \`store.engine\` from the configuration; or move the ledger: ${MOVE_LEDGER_REMEDY}`,
   );
 
 async function requireEngine(engine: DiskEngine): Promise<void> {

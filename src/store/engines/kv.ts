@@ -17,7 +17,7 @@ import {
   StoreError,
   isDiskFull,
   messageOf,
-  REPLACE,
+  REPLACE_NODE_REMEDY,
 } from '../errors.js';
 
 export type Operation =
@@ -41,15 +41,15 @@ export interface IterateOptions extends KeyRange {
  * A new database is compacted once over this range. After that, a new table that overlaps no other is moved to the next level instead of
  * being copied, which saves a busy node a twentieth of its processor time.
  */
-export const EVERYTHING: Required<KeyRange> = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
+export const ALL_KEYS: Required<KeyRange> = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
 
 /** Return false to stop. Called synchronously; may throw, which ends the iteration with that error. */
-export type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
+export type KeyValueVisitor = (key: Uint8Array, value: Uint8Array) => boolean;
 
 export type EngineName = 'journal' | 'rocksdb' | 'leveldb' | 'memory';
 
 /** Describes data that was found missing when a store was opened. The rest can still be read. */
-export interface Loss {
+export interface DataLoss {
   readonly what: string;
   /** Whether this key's value was written after all the missing data. */
   readonly precedes: (key: Uint8Array) => boolean;
@@ -65,13 +65,13 @@ export interface Engine {
   flush(marker: Operation): Promise<void>;
   get(key: Uint8Array): Promise<Uint8Array | undefined>;
   /** Sees the state at its start: a consistent snapshot. */
-  iterate(options: IterateOptions, visit: Visit): Promise<void>;
+  iterate(options: IterateOptions, visit: KeyValueVisitor): Promise<void>;
   clear(range: KeyRange): Promise<void>;
   compact(range: Required<KeyRange>): Promise<void>;
   /** Prevents the files written so far from being reused. Absent if the engine never reuses files. */
   retire?(): void;
   /** Absent if the engine cannot detect a loss. */
-  loss?(): Loss | null;
+  loss?(): DataLoss | null;
   /** Describes where a disk read failed and zeros were returned instead. Absent if the engine fails on such reads. */
   unreadable?(): string | null;
   /** Marks the loss as handled, so that it is not reported again, even after a restart. */
@@ -87,7 +87,7 @@ export interface OpenOptions {
 export interface KeyValueStore {
   readonly engine: EngineName;
   /** What the engine knows to have lost; null: nothing. */
-  readonly loss: Loss | null;
+  readonly loss: DataLoss | null;
   /** The first place that the disk could not read, for which zeros were returned; null: none so far. */
   readonly unreadable: string | null;
   settleLoss(): Promise<void>;
@@ -96,7 +96,7 @@ export interface KeyValueStore {
   get(key: Uint8Array): Promise<Uint8Array | undefined>;
   /** The values in the order of the keys. */
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]>;
-  iterate(options: IterateOptions, visit: Visit): Promise<void>;
+  iterate(options: IterateOptions, visit: KeyValueVisitor): Promise<void>;
   /** Removes a range. Not atomic and not durable until the next synced batch; slow (tombstones), so never on a hot path. */
   clear(range: KeyRange): Promise<void>;
   compact(range: Required<KeyRange>): Promise<void>;
@@ -125,7 +125,7 @@ export async function openKeyValueStore(
 }
 
 /** Opens a database that exists, and closes it after `work`. By default nothing in it can be changed. */
-export async function within<T>(
+export async function withStore<T>(
   engine: Engine | Promise<Engine>,
   work: (store: KeyValueStore) => Promise<T>,
   { readOnly = true }: { readonly readOnly?: boolean } = {},
@@ -177,7 +177,7 @@ function openFailed(name: EngineName, error: unknown): StoreError {
   return new StoreError(
     'STORAGE_OPEN_FAILED',
     `the ${name} database does not open: ${text.trim()}`,
-    `Check that the volume is readable; if the files are damaged, keep a copy and ${REPLACE}`,
+    `Check that the volume is readable; if the files are damaged, keep a copy and ${REPLACE_NODE_REMEDY}`,
     error,
   );
 }
@@ -209,7 +209,7 @@ class GuardedStore implements KeyValueStore {
     return this.#engine.name;
   }
 
-  get loss(): Loss | null {
+  get loss(): DataLoss | null {
     return this.#engine.loss?.() ?? null;
   }
 
@@ -249,7 +249,7 @@ class GuardedStore implements KeyValueStore {
     return Promise.all(keys.map((key) => this.get(key)));
   }
 
-  iterate(options: IterateOptions, visit: Visit): Promise<void> {
+  iterate(options: IterateOptions, visit: KeyValueVisitor): Promise<void> {
     return this.#read('iterate', () => this.#engine.iterate(options, visit));
   }
 

@@ -9,7 +9,7 @@ import type { ClassicLevel } from 'classic-level';
 import { bufferOf, rangeOf, toBinding } from './binding.js';
 import { linkable } from '../ledger/database-copy.js';
 import { messageOf, StoreError } from '../errors.js';
-import type { Engine, IterateOptions, Visit } from './kv.js';
+import type { Engine, IterateOptions, KeyValueVisitor } from './kv.js';
 import { OPEN_TABLES, WRITE_BUFFER_BYTES } from './rocksdb.js';
 import { openScratch, type Scratch } from '../scratch.js';
 
@@ -75,7 +75,7 @@ export function levelEngine(location: string, copy: PrivateCopy = 'elsewhere'): 
   };
 }
 
-async function iterate(db: Handle, options: IterateOptions, visit: Visit): Promise<void> {
+async function iterate(db: Handle, options: IterateOptions, visit: KeyValueVisitor): Promise<void> {
   const iterator = db.iterator({
     ...rangeOf(options),
     reverse: options.reverse ?? false,

@@ -30,13 +30,13 @@ export function rocksdbEngine(location: string): Engine {
     return handle;
   };
   const batch = (operations: readonly Operation[], sync: boolean): Promise<void> =>
-    settled((done) => db().batch(operations.map(toBinding), { sync }, done));
+    toPromise((done) => db().batch(operations.map(toBinding), { sync }, done));
   return {
     name: 'rocksdb',
     async open({ readOnly, createIfMissing }) {
       const { default: open } = await import('rocksdb');
       const opened = open(location);
-      await settled((done) =>
+      await toPromise((done) =>
         opened.open(
           // Hashes and signatures do not compress; trying costs a third of the time that the engine takes for a write.
           {
@@ -63,9 +63,9 @@ export function rocksdbEngine(location: string): Engine {
         });
       }),
     iterate: (options, visit) => iterate(db(), options, visit),
-    clear: (range) => settled((done) => db().clear(rangeOf(range), done)),
-    compact: ({ gte, lt }) => settled((done) => db().compactRange(bufferOf(gte), bufferOf(lt), done)),
-    close: () => settled((done) => db().close(done)),
+    clear: (range) => toPromise((done) => db().clear(rangeOf(range), done)),
+    compact: ({ gte, lt }) => toPromise((done) => db().compactRange(bufferOf(gte), bufferOf(lt), done)),
+    close: () => toPromise((done) => db().close(done)),
   };
 }
 
@@ -99,12 +99,12 @@ async function iterate(
       iterator.next(step);
     });
   } finally {
-    await settled((done) => iterator.end(done));
+    await toPromise((done) => iterator.end(done));
   }
 }
 
 /** The binding's callback as a promise. */
-function settled(start: (done: (error: Error | null | undefined) => void) => void): Promise<void> {
+function toPromise(start: (done: (error: Error | null | undefined) => void) => void): Promise<void> {
   return new Promise((resolve, reject) => {
     start((error) => {
       if (error instanceof Error) reject(error);

@@ -3,43 +3,43 @@
  * missing or damaged, its leaves are requested again.
  */
 
-import type { Outline } from '../../history/stored-stretch.js';
-import { GrowingStretch, STRETCH, stretchOf, type Stretch } from '../../history/stretch.js';
-import { isDamage, StretchFiles } from './segment-files.js';
+import type { SegmentOutline } from '../../history/stored-segment.js';
+import { SegmentBuilder, SEGMENT_LEAVES, lazySegment, type Segment } from '../../history/segment.js';
+import { isDamage, SegmentFiles } from './segment-files.js';
 
-interface Stored {
-  readonly outline: Outline;
-  readonly stretch: Stretch;
+interface StoredEntry {
+  readonly outline: SegmentOutline;
+  readonly segment: Segment;
 }
 
 export class History {
   readonly #length: number;
-  readonly #files: StretchFiles;
+  readonly #files: SegmentFiles;
   /** Indexed by segment number; undefined for a missing segment. */
-  readonly #stored: (Stored | undefined)[];
-  #growing: GrowingStretch;
+  readonly #stored: (StoredEntry | undefined)[];
+  #builder: SegmentBuilder;
   /** Caches the parsed leaves that were passed with queries: one table makes dozens of queries with the same leaves. */
-  #rest: GrowingStretch | null = null;
+  #rest: SegmentBuilder | null = null;
 
   /**
    * @param length leaves per segment, a whole number of bundles
    * @throws errors of the file system
    */
-  constructor(directory: string, length = STRETCH) {
+  constructor(directory: string, length = SEGMENT_LEAVES) {
     this.#length = length;
-    this.#files = new StretchFiles(directory, length);
+    this.#files = new SegmentFiles(directory, length);
     const last = this.#files.numbers().at(-1) ?? -1;
     this.#stored = Array.from({ length: last + 1 }, (_, number) => this.#read(number));
-    this.#growing = this.#next();
+    this.#builder = this.#next();
   }
 
   /** The next leaf that the history needs, which is always the first of a bundle. */
   get wanted(): number {
-    return this.#growing.end;
+    return this.#builder.end;
   }
 
   /** The last full segment, to be compared with the ledger; null if there is none. */
-  get newest(): Pick<Outline, 'end' | 'lastHash'> | null {
+  get newest(): Pick<SegmentOutline, 'end' | 'lastHash'> | null {
     return this.#stored.at(-1)?.outline ?? null;
   }
 
@@ -49,20 +49,20 @@ export class History {
    */
   add(leaves: readonly Uint8Array[]): void {
     try {
-      for (const leaf of leaves) this.#growing.add(leaf);
-      if (this.#growing.end % this.#length === 0) this.#keep(this.#growing);
+      for (const leaf of leaves) this.#builder.add(leaf);
+      if (this.#builder.end % this.#length === 0) this.#storeSegment(this.#builder);
     } catch (error) {
-      this.#growing = this.#next();
+      this.#builder = this.#next();
       throw error;
     }
   }
 
   /** Discards all segments, for when they belong to another log. */
-  forget(): void {
+  reset(): void {
     for (const number of this.#files.numbers()) this.#files.remove(number);
     this.#stored.length = 0;
     this.#rest = null;
-    this.#growing = this.#next();
+    this.#builder = this.#next();
   }
 
   /**
@@ -71,21 +71,21 @@ export class History {
    * @returns null while a segment is missing and has to be rebuilt
    * @throws Error for an unreadable record, and errors of the file system
    */
-  ask<T>(rest: readonly Uint8Array[], answer: (stretches: readonly Stretch[]) => T): T | null {
-    if (this.#growing.first < this.#stored.length * this.#length) return null;
+  query<T>(rest: readonly Uint8Array[], answer: (segments: readonly Segment[]) => T): T | null {
+    if (this.#builder.first < this.#stored.length * this.#length) return null;
     const { wanted } = this;
     if (this.#rest?.first !== wanted || this.#rest.end > wanted + rest.length)
-      this.#rest = new GrowingStretch(wanted);
-    const newest = stretchOf(wanted, rest, this.#rest);
-    const stored = this.#stored.flatMap((one) => (one === undefined ? [] : [one.stretch]));
+      this.#rest = new SegmentBuilder(wanted);
+    const newest = lazySegment(wanted, rest, this.#rest);
+    const stored = this.#stored.flatMap((one) => (one === undefined ? [] : [one.segment]));
     try {
-      return answer([...stored, this.#growing, newest]);
+      return answer([...stored, this.#builder, newest]);
     } catch (error) {
       const { lastRead } = this.#files;
       if (lastRead === null || !isDamage(error)) throw error;
       this.#files.remove(lastRead);
       this.#stored[lastRead] = undefined;
-      this.#growing = this.#next();
+      this.#builder = this.#next();
       return null;
     }
   }
@@ -94,23 +94,23 @@ export class History {
     this.#files.close();
   }
 
-  #keep(whole: GrowingStretch): void {
+  #storeSegment(whole: SegmentBuilder): void {
     this.#files.write(whole);
     const number = whole.first / this.#length;
     const stored = this.#read(number);
     // Otherwise the segment would be rebuilt for ever.
     if (stored === undefined) throw new Error('a file of the history cannot be read back');
     this.#stored[number] = stored;
-    this.#growing = this.#next();
+    this.#builder = this.#next();
   }
 
-  #read(number: number): Stored | undefined {
+  #read(number: number): StoredEntry | undefined {
     const outline = this.#files.outline(number);
-    return outline === null ? undefined : { outline, stretch: this.#files.stretch(outline) };
+    return outline === null ? undefined : { outline, segment: this.#files.segment(outline) };
   }
 
-  #next(): GrowingStretch {
+  #next(): SegmentBuilder {
     const hole = this.#stored.findIndex((one) => one === undefined);
-    return new GrowingStretch((hole < 0 ? this.#stored.length : hole) * this.#length);
+    return new SegmentBuilder((hole < 0 ? this.#stored.length : hole) * this.#length);
   }
 }

@@ -11,7 +11,7 @@
 
 import { closeSync, openSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { UNFINISHED } from '../../files/atomic-file.js';
+import { TEMPORARY_SUFFIX } from '../../files/atomic-file.js';
 import { seal, unseal } from '../sealed-value.js';
 
 /** The checksum covers the file's name and the part's number, so that no other part can be mistaken for it. */
@@ -24,7 +24,7 @@ export function writeParts(path: string, name: string, parts: readonly Uint8Arra
   [parts.length, ...sealed.map(({ length }) => length)].forEach((value, i) =>
     lengths.writeUInt32BE(value, 4 * i),
   );
-  const unfinished = `${path}${UNFINISHED}`;
+  const unfinished = `${path}${TEMPORARY_SUFFIX}`;
   try {
     writeFileSync(unfinished, Buffer.concat([lengths, ...sealed]), { mode: 0o600 });
     renameSync(unfinished, path);
@@ -48,7 +48,7 @@ export class PartsFile {
   readonly #file: number;
   readonly #beginning: Buffer;
   /** Where each part begins; the last one is the end of the file. */
-  readonly #places: readonly number[];
+  readonly #offsets: readonly number[];
 
   /** @throws PartsDamagedError, and errors of the file system */
   constructor(path: string, name: string) {
@@ -59,7 +59,7 @@ export class PartsFile {
       const count = this.#beginning.length < 4 ? 0 : this.#beginning.readUInt32BE(0);
       const lengths = this.#bytes(4, 4 * count);
       let place = 4 * (1 + count);
-      this.#places = [
+      this.#offsets = [
         place,
         ...Array.from({ length: count }, (_, i) => (place += lengths.readUInt32BE(4 * i))),
       ];
@@ -71,7 +71,7 @@ export class PartsFile {
 
   /** @throws PartsDamagedError, and errors of the file system */
   part(part: number): Uint8Array {
-    const [start, end] = [this.#places[part], this.#places[part + 1]];
+    const [start, end] = [this.#offsets[part], this.#offsets[part + 1]];
     if (start === undefined || end === undefined) throw this.#damage(`part ${part} is missing`);
     const payload = unseal(keyOf(this.#name, part), this.#bytes(start, end - start));
     if (payload === null) throw this.#damage(`part ${part} is damaged`);

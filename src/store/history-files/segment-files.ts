@@ -5,18 +5,23 @@
 
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { outlineOf, StoredStretch, type Outline, type ReadPart } from '../../history/stored-stretch.js';
-import type { GrowingStretch } from '../../history/stretch.js';
+import {
+  readSegmentOutline,
+  StoredSegment,
+  type SegmentOutline,
+  type ReadPart,
+} from '../../history/stored-segment.js';
+import type { SegmentBuilder } from '../../history/segment.js';
 import { equalBytes } from '../../base/bytes.js';
 import { CborError } from '../../base/cbor.js';
 import { codeOf } from '../errors.js';
 import { PartsDamagedError, PartsFile, writeParts } from './parts-file.js';
 
-export const historyIn = (dataDirectory: string): string => join(dataDirectory, 'history');
+export const historyDirectoryOf = (dataDirectory: string): string => join(dataDirectory, 'history');
 
 const nameOf = (number: number): string => String(number).padStart(8, '0');
 
-export class StretchFiles {
+export class SegmentFiles {
   readonly #directory: string;
   readonly #length: number;
   /** The file that was read last stays open, because a query reads several parts of one file in a row. */
@@ -46,9 +51,9 @@ export class StretchFiles {
   }
 
   /** Returns null if the file is missing or damaged. */
-  outline(number: number): Outline | null {
+  outline(number: number): SegmentOutline | null {
     try {
-      const outline = outlineOf(this.#reading(number));
+      const outline = readSegmentOutline(this.#partReader(number));
       const first = number * this.#length;
       return outline.first === first && outline.end === first + this.#length ? outline : null;
     } catch (error) {
@@ -58,24 +63,24 @@ export class StretchFiles {
   }
 
   /** Queries on the result may throw the errors that `isDamage` recognises. */
-  stretch(outline: Outline): StoredStretch {
-    return new StoredStretch(outline, this.#reading(outline.first / this.#length));
+  segment(outline: SegmentOutline): StoredSegment {
+    return new StoredSegment(outline, this.#partReader(outline.first / this.#length));
   }
 
   /** @throws errors of the file system */
-  write(stretch: GrowingStretch): void {
+  write(segment: SegmentBuilder): void {
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
-    const name = nameOf(stretch.first / this.#length);
+    const name = nameOf(segment.first / this.#length);
     // The file that is being replaced may still be open.
     this.close();
-    writeParts(join(this.#directory, name), name, stretch.encode());
+    writeParts(join(this.#directory, name), name, segment.encode());
   }
 
   /** Whether the stored file has exactly the parts of this segment. */
-  holds(stretch: GrowingStretch): boolean {
-    const read = this.#reading(stretch.first / this.#length);
+  matches(segment: SegmentBuilder): boolean {
+    const read = this.#partReader(segment.first / this.#length);
     try {
-      return stretch.encode().every((part, i) => equalBytes(part, read(i)));
+      return segment.encode().every((part, i) => equalBytes(part, read(i)));
     } catch (error) {
       if (isDamage(error)) return false;
       throw error;
@@ -97,7 +102,7 @@ export class StretchFiles {
     this.#open = null;
   }
 
-  #reading(number: number): ReadPart {
+  #partReader(number: number): ReadPart {
     return (part) => {
       if (this.#open?.number !== number) {
         const name = nameOf(number);

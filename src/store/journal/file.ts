@@ -13,12 +13,12 @@ import { promisify } from 'node:util';
 import { asError, codeOf } from '../errors.js';
 import { encodeFileHead, SECTOR, type FileHead } from './format.js';
 
-const FIRST_ZEROS = 64 << 10;
+const INITIAL_PREALLOCATION = 64 << 10;
 /** A file doubles in size, but grows by at most this many bytes. It grows in the background once half of the last extension is used. */
-const MOST_ZEROS = 1 << 20;
+const MAX_PREALLOCATION = 1 << 20;
 /** The smallest unit that a system reads from a disk, or fails to read. */
 const PAGE = 4096;
-const ZEROS = Buffer.alloc(MOST_ZEROS);
+const ZEROS = Buffer.alloc(MAX_PREALLOCATION);
 
 const { O_RDWR, O_CREAT, O_EXCL, O_DSYNC } = constants;
 const WRITING = O_RDWR | O_DSYNC;
@@ -34,12 +34,12 @@ export class JournalFile {
    * A second descriptor for the zeros that are written concurrently with frames. Linux reports a failed write only once per descriptor, so
    * on a shared one a failed frame could appear to be written.
    */
-  readonly #preparer: number;
+  readonly #preallocationDescriptor: number;
   /** Where the next frame begins. */
   #end = SECTOR;
   /** The file has bytes on disk up to here. */
-  #prepared = 0;
-  #preparing: Promise<void> | null = null;
+  #allocated = 0;
+  #preallocating: Promise<void> | null = null;
   #failure: Error | null = null;
   #unreadable: string | null = null;
   #failedReads = 0;
@@ -47,13 +47,13 @@ export class JournalFile {
   private constructor(path: string, descriptor: number, preparer: number) {
     this.#path = path;
     this.#descriptor = descriptor;
-    this.#preparer = preparer;
+    this.#preallocationDescriptor = preparer;
   }
 
   static async open(path: string, options: { readonly readOnly: boolean }): Promise<JournalFile> {
     const flags = options.readOnly ? 'r' : WRITING;
     const file = new JournalFile(path, await openFile(path, flags), await openFile(path, flags));
-    file.#prepared = (await statFile(file.#descriptor)).size;
+    file.#allocated = (await statFile(file.#descriptor)).size;
     return file;
   }
 
@@ -61,9 +61,9 @@ export class JournalFile {
   static async create(path: string): Promise<JournalFile> {
     const descriptor = await openFile(path, WRITING | O_CREAT | O_EXCL, 0o600);
     const file = new JournalFile(path, descriptor, await openFile(path, WRITING));
-    const zeros = ZEROS.subarray(0, FIRST_ZEROS);
+    const zeros = ZEROS.subarray(0, INITIAL_PREALLOCATION);
     await writeAll(descriptor, [zeros], 0);
-    file.#prepared = zeros.length;
+    file.#allocated = zeros.length;
     return file;
   }
 
@@ -84,7 +84,7 @@ export class JournalFile {
 
   /** Length on disk, with or without frames. */
   get size(): number {
-    return this.#prepared;
+    return this.#allocated;
   }
 
   /** The offset after the last frame written through this handle. */
@@ -105,12 +105,12 @@ export class JournalFile {
   /** Resolves with the frame's position once it is on disk. One call at a time. @param parts must add up to whole sectors */
   async append(parts: readonly Uint8Array[], length: number): Promise<number> {
     const at = this.#end;
-    while (this.#prepared < at + length) await this.#prepare(at + length);
+    while (this.#allocated < at + length) await this.#preallocate(at + length);
     await writeAll(this.#descriptor, parts, at);
     // Preallocation has failed. A later frame would fail for lack of space, so the error is reported now.
     if (this.#failure !== null) throw this.#failure;
     this.#end = at + length;
-    if (this.#prepared - this.#end < this.#step / 2) this.#prepare(this.#end).catch(() => undefined); // kept in #failure
+    if (this.#allocated - this.#end < this.#step / 2) this.#preallocate(this.#end).catch(() => undefined); // kept in #failure
     return at;
   }
 
@@ -137,30 +137,30 @@ export class JournalFile {
   }
 
   async close(): Promise<void> {
-    await this.#preparing?.catch(() => undefined);
-    await closeFile(this.#preparer);
+    await this.#preallocating?.catch(() => undefined);
+    await closeFile(this.#preallocationDescriptor);
     await closeFile(this.#descriptor);
   }
 
   get #step(): number {
-    return Math.min(this.#prepared, MOST_ZEROS);
+    return Math.min(this.#allocated, MAX_PREALLOCATION);
   }
 
   /** Writes zeros up to `end` at least, or waits for the call that is doing so. */
-  #prepare(end: number): Promise<void> {
-    this.#preparing ??= this.#writeZeros(end).finally(() => {
-      this.#preparing = null;
+  #preallocate(end: number): Promise<void> {
+    this.#preallocating ??= this.#writeZeros(end).finally(() => {
+      this.#preallocating = null;
     });
-    return this.#preparing;
+    return this.#preallocating;
   }
 
   async #writeZeros(end: number): Promise<void> {
     try {
       do {
         const zeros = ZEROS.subarray(0, this.#step);
-        await writeAll(this.#preparer, [zeros], this.#prepared);
-        this.#prepared += zeros.length;
-      } while (this.#prepared < end);
+        await writeAll(this.#preallocationDescriptor, [zeros], this.#allocated);
+        this.#allocated += zeros.length;
+      } while (this.#allocated < end);
     } catch (error) {
       this.#failure = asError(error);
       throw error;
@@ -171,14 +171,14 @@ export class JournalFile {
     return new Promise((resolve, reject) => {
       read(this.#descriptor, target, offset, target.length - offset, at, (error, count) => {
         if (error === null) resolve(count);
-        else if (codeOf(error) === 'EIO') resolve(this.#readNothing(target, offset, at));
+        else if (codeOf(error) === 'EIO') resolve(this.#fillUnreadablePage(target, offset, at));
         else reject(error);
       });
     });
   }
 
   /** Fills the target with zeros up to the end of this page. */
-  #readNothing(target: Buffer, offset: number, at: number): number {
+  #fillUnreadablePage(target: Buffer, offset: number, at: number): number {
     this.#failedReads += 1;
     this.#unreadable ??= `the disk cannot read ${this.path} at byte ${at} (EIO)`;
     const end = Math.min(offset + PAGE - (at % PAGE), target.length);

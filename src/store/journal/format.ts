@@ -61,31 +61,31 @@ export function decodeFileHead(sector: Buffer): FileHead | null {
 }
 
 /** A key is a string with one character per byte, so that it sorts as the bytes do. */
-export type Key = string;
+export type JournalKey = string;
 
-export const keyOf = (bytes: Uint8Array): Key =>
+export const keyOf = (bytes: Uint8Array): JournalKey =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
-export const bytesOf = (key: Key): Uint8Array => Buffer.from(key, 'latin1');
+export const bytesOf = (key: JournalKey): Uint8Array => Buffer.from(key, 'latin1');
 
 /** What a frame changes, in order. */
-export type Change =
+export type FrameChange =
   /** `at` is the value's offset within the frame. `frame` is the number of the frame that first wrote the value. */
   | {
       readonly kind: 'put';
-      readonly key: Key;
+      readonly key: JournalKey;
       readonly at: number;
       readonly length: number;
       readonly frame: number;
     }
-  | { readonly kind: 'del'; readonly key: Key }
+  | { readonly kind: 'del'; readonly key: JournalKey }
   /** Removes every key with `gte` ≤ key < `lt`. An empty bound means no bound. */
-  | { readonly kind: 'clear'; readonly gte: Key; readonly lt: Key }
+  | { readonly kind: 'clear'; readonly gte: JournalKey; readonly lt: JournalKey }
   /** Marks a loss in earlier frames as handled. */
   | { readonly kind: 'settled' };
 
 const codes = { put: 1, del: 2, clear: 3, settled: 4, moved: 5 } as const;
 
-export type Order =
+export type JournalOperation =
   | Operation
   | { readonly type: 'clear'; readonly gte: Uint8Array; readonly lt: Uint8Array }
   | { readonly type: 'settled' }
@@ -101,13 +101,17 @@ export interface EncodedFrame {
   /** The buffers to write, in order. They add up to whole sectors. */
   readonly parts: readonly Uint8Array[];
   readonly length: number;
-  readonly changes: readonly Change[];
+  readonly changes: readonly FrameChange[];
 }
 
-export function encodeFrame(number: number, orders: readonly Order[], secret: Uint8Array): EncodedFrame {
-  const headLength = orders.reduce((sum, order) => sum + lengthOf(order), FRAME_HEAD + 4);
+export function encodeFrame(
+  number: number,
+  operations: readonly JournalOperation[],
+  secret: Uint8Array,
+): EncodedFrame {
+  const headLength = operations.reduce((sum, operation) => sum + lengthOf(operation), FRAME_HEAD + 4);
   const head = Buffer.allocUnsafe(headLength);
-  const changes: Change[] = [];
+  const changes: FrameChange[] = [];
   const values: Uint8Array[] = [];
   let sum = 0;
   let end = headLength;
@@ -117,22 +121,22 @@ export function encodeFrame(number: number, orders: readonly Order[], secret: Ui
     head.set(key, at + 1);
     at += 1 + key.length;
   };
-  for (const order of orders) {
-    head[at++] = codes[order.type];
-    if (order.type === 'settled') changes.push({ kind: 'settled' });
-    else if (order.type === 'clear') {
-      writeKey(order.gte);
-      writeKey(order.lt);
-      changes.push({ kind: 'clear', gte: keyOf(order.gte), lt: keyOf(order.lt) });
-    } else if (order.type === 'del') {
-      writeKey(order.key);
-      changes.push({ kind: 'del', key: keyOf(order.key) });
+  for (const operation of operations) {
+    head[at++] = codes[operation.type];
+    if (operation.type === 'settled') changes.push({ kind: 'settled' });
+    else if (operation.type === 'clear') {
+      writeKey(operation.gte);
+      writeKey(operation.lt);
+      changes.push({ kind: 'clear', gte: keyOf(operation.gte), lt: keyOf(operation.lt) });
+    } else if (operation.type === 'del') {
+      writeKey(operation.key);
+      changes.push({ kind: 'del', key: keyOf(operation.key) });
     } else {
-      const { key, value } = order;
-      const frame = order.type === 'moved' ? order.frame : number;
+      const { key, value } = operation;
+      const frame = operation.type === 'moved' ? operation.frame : number;
       writeKey(key);
       at = head.writeUInt32BE(value.length, at);
-      if (order.type === 'moved') {
+      if (operation.type === 'moved') {
         writeUint53(head, frame, at);
         at += 8;
       }
@@ -152,18 +156,18 @@ export function encodeFrame(number: number, orders: readonly Order[], secret: Ui
   return { parts: [head, ...values, PADDING.subarray(0, length - end)], length, changes };
 }
 
-function lengthOf(order: Order): number {
-  switch (order.type) {
+function lengthOf(operation: JournalOperation): number {
+  switch (operation.type) {
     case 'put':
-      return 1 + 1 + order.key.length + 4;
+      return 1 + 1 + operation.key.length + 4;
     case 'del':
-      return 1 + 1 + order.key.length;
+      return 1 + 1 + operation.key.length;
     case 'clear':
-      return 1 + 1 + order.gte.length + 1 + order.lt.length;
+      return 1 + 1 + operation.gte.length + 1 + operation.lt.length;
     case 'settled':
       return 1;
     case 'moved':
-      return 1 + 1 + order.key.length + 4 + 8;
+      return 1 + 1 + operation.key.length + 4 + 8;
   }
 }
 
@@ -175,7 +179,7 @@ export function sealFrame(frame: Buffer, secret: Uint8Array): void {
 
 export interface FrameHead {
   readonly number: number;
-  readonly changes: readonly Change[];
+  readonly changes: readonly FrameChange[];
   /** From the start of the frame. */
   readonly values: { readonly at: number; readonly length: number; readonly sum: number };
 }
@@ -197,12 +201,12 @@ export function decodeFrameHead(head: Buffer, secret: Uint8Array): FrameHead | n
 }
 
 /** Only for a head whose checksum was right: nothing in it is checked again. */
-function decodeChanges(head: Buffer, view: DataView, end: number): readonly Change[] {
+function decodeChanges(head: Buffer, view: DataView, end: number): readonly FrameChange[] {
   const number = readUint53(view, 16);
-  const changes: Change[] = [];
+  const changes: FrameChange[] = [];
   let valueAt = head.length;
   let at = FRAME_HEAD;
-  const readKey = (): Key => {
+  const readKey = (): JournalKey => {
     const from = at + 1;
     at = from + head.readUInt8(at);
     return head.toString('latin1', from, at);

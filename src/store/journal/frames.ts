@@ -18,7 +18,7 @@ const SHORTEST_HEAD = 28;
 
 /** Yields the frames in order. A damaged frame is skipped, which shows as a missing number. */
 export async function* framesOf(file: JournalFile, secret: Uint8Array): AsyncGenerator<FoundFrame> {
-  const window = new Window(file, secret);
+  const window = new ReadWindow(file, secret);
   let at = SECTOR;
   for (;;) {
     let frame = await window.frameAt(at);
@@ -26,7 +26,7 @@ export async function* framesOf(file: JournalFile, secret: Uint8Array): AsyncGen
       const next = await window.frameAfter(at);
       if (next === null) return;
       // A running node may have written the missing frame in the meantime.
-      window.forget();
+      window.invalidate();
       frame = (await window.frameAt(at)) ?? next;
     }
     yield frame;
@@ -35,12 +35,12 @@ export async function* framesOf(file: JournalFile, secret: Uint8Array): AsyncGen
 }
 
 /** False for a frame that was torn by a crash. */
-export async function hasItsValues(file: JournalFile, { at, values }: FoundFrame): Promise<boolean> {
+export async function hasIntactValues(file: JournalFile, { at, values }: FoundFrame): Promise<boolean> {
   const bytes = await file.readSome(at + values.at, values.length);
   return bytes.length === values.length && crc32(bytes) === values.sum;
 }
 
-class Window {
+class ReadWindow {
   readonly #file: JournalFile;
   readonly #secret: Uint8Array;
   #bytes: Buffer = Buffer.alloc(0);
@@ -51,7 +51,7 @@ class Window {
     this.#secret = secret;
   }
 
-  forget(): void {
+  invalidate(): void {
     this.#bytes = Buffer.alloc(0);
   }
 

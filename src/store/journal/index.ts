@@ -1,11 +1,11 @@
 /** The position of the newest value of each key. In memory, sorted by key, built when the journal is opened. */
 
 import type { IterateOptions, KeyRange } from '../engines/kv.js';
-import { keyOf, type Change, type Key } from './format.js';
+import { keyOf, type FrameChange, type JournalKey } from './format.js';
 
 /** Immutable, so that a list of locations is a consistent snapshot. */
-export interface Place<File> {
-  readonly key: Key;
+export interface ValueLocation<File> {
+  readonly key: JournalKey;
   readonly file: File;
   /** Number of the frame that wrote it first. */
   readonly frame: number;
@@ -15,70 +15,73 @@ export interface Place<File> {
 }
 
 export class JournalIndex<File> {
-  readonly #places: Place<File>[] = [];
+  readonly #locations: ValueLocation<File>[] = [];
 
   /** @param frameAt the file offset of the frame that holds the changes */
-  apply(changes: readonly Change[], file: File, frameAt: number): void {
+  apply(changes: readonly FrameChange[], file: File, frameAt: number): void {
     for (const change of changes) {
       if (change.kind === 'put') {
         const { key, at, length, frame } = change;
         this.#put({ key, file, frame, at: frameAt + at, length });
       } else if (change.kind === 'del') {
         const position = this.#position(change.key);
-        if (this.#places[position]?.key === change.key) this.#places.splice(position, 1);
+        if (this.#locations[position]?.key === change.key) this.#locations.splice(position, 1);
       } else if (change.kind === 'clear') {
         const [from, to] = this.#bounds(change.gte, change.lt);
-        this.#places.splice(from, to - from);
+        this.#locations.splice(from, to - from);
       }
     }
   }
 
-  get(key: Key): Place<File> | undefined {
-    const place = this.#places[this.#position(key)];
-    return place?.key === key ? place : undefined;
+  get(key: JournalKey): ValueLocation<File> | undefined {
+    const location = this.#locations[this.#position(key)];
+    return location?.key === key ? location : undefined;
   }
 
   /** The locations in a key range, in the requested order. */
-  range({ gte, lt, reverse = false, limit = Infinity }: IterateOptions): readonly Place<File>[] {
+  range({ gte, lt, reverse = false, limit = Infinity }: IterateOptions): readonly ValueLocation<File>[] {
     const [from, to] = this.#bounds(...keysOf({ gte, lt }));
-    if (!reverse) return this.#places.slice(from, Math.min(to, from + limit));
-    return this.#places.slice(Math.max(from, to - limit), to).reverse();
+    if (!reverse) return this.#locations.slice(from, Math.min(to, from + limit));
+    return this.#locations.slice(Math.max(from, to - limit), to).reverse();
   }
 
   /** All values in a file. */
-  in(file: File): readonly Place<File>[] {
-    return this.#places.filter((place) => place.file === file);
+  in(file: File): readonly ValueLocation<File>[] {
+    return this.#locations.filter((location) => location.file === file);
   }
 
-  #put(place: Place<File>): void {
-    const last = this.#places.at(-1);
-    if (last === undefined || last.key < place.key) {
-      this.#places.push(place);
+  #put(location: ValueLocation<File>): void {
+    const last = this.#locations.at(-1);
+    if (last === undefined || last.key < location.key) {
+      this.#locations.push(location);
       return;
     }
-    const position = this.#position(place.key);
-    this.#places.splice(position, this.#places[position]?.key === place.key ? 1 : 0, place);
+    const position = this.#position(location.key);
+    this.#locations.splice(position, this.#locations[position]?.key === location.key ? 1 : 0, location);
   }
 
   /** The position of the first key that is not below this one. */
-  #position(key: Key): number {
+  #position(key: JournalKey): number {
     let low = 0;
-    let high = this.#places.length;
+    let high = this.#locations.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.#places[middle]?.key ?? '') < key) low = middle + 1;
+      if ((this.#locations[middle]?.key ?? '') < key) low = middle + 1;
       else high = middle;
     }
     return low;
   }
 
-  #bounds(gte: Key, lt: Key): [from: number, to: number] {
+  #bounds(gte: JournalKey, lt: JournalKey): [from: number, to: number] {
     const from = this.#position(gte);
-    return [from, lt === '' ? this.#places.length : Math.max(from, this.#position(lt))];
+    return [from, lt === '' ? this.#locations.length : Math.max(from, this.#position(lt))];
   }
 }
 
 /** An absent bound becomes the empty key, which means no bound. */
-function keysOf({ gte, lt }: { [name in keyof KeyRange]: Uint8Array | undefined }): [gte: Key, lt: Key] {
+function keysOf({
+  gte,
+  lt,
+}: { [name in keyof KeyRange]: Uint8Array | undefined }): [gte: JournalKey, lt: JournalKey] {
   return [gte === undefined ? '' : keyOf(gte), lt === undefined ? '' : keyOf(lt)];
 }

@@ -22,7 +22,15 @@ import { access, mkdir, readdir, unlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { syncDirectory } from '../../files/atomic-file.js';
 import { StoreError } from '../errors.js';
-import type { Engine, IterateOptions, KeyRange, Loss, OpenOptions, Operation, Visit } from '../engines/kv.js';
+import type {
+  Engine,
+  IterateOptions,
+  KeyRange,
+  DataLoss,
+  OpenOptions,
+  Operation,
+  KeyValueVisitor,
+} from '../engines/kv.js';
 import { JournalFile } from './file.js';
 import {
   bytesOf,
@@ -32,10 +40,10 @@ import {
   sealFrame,
   SECTOR,
   type FileHead,
-  type Order,
+  type JournalOperation,
 } from './format.js';
-import { endOf, framesOf, hasItsValues, type FoundFrame } from './frames.js';
-import { JournalIndex, type Place } from './index.js';
+import { endOf, framesOf, hasIntactValues, type FoundFrame } from './frames.js';
+import { JournalIndex, type ValueLocation } from './index.js';
 
 /** A new file is begun after this many bytes. */
 export const FILE_BYTES = 32 << 20;
@@ -45,7 +53,7 @@ export const FILE_BYTES = 32 << 20;
  */
 const MOVED_BYTES = 1 << 20;
 /** If a process wrote no more than this, the next one copies all of it into its own first file, and removes the old one. */
-const SHORT_LIFE_BYTES = 64 << 10;
+const SHORT_FILE_BYTES = 64 << 10;
 /** Neighbouring values are read together, up to so many bytes. */
 const READ_BYTES = 256 << 10;
 
@@ -73,7 +81,7 @@ export function journalEngine(location: string): Engine {
   };
 }
 
-interface Writing {
+interface ActiveFile {
   readonly file: JournalFile;
   readonly secret: Uint8Array;
 }
@@ -96,7 +104,7 @@ class Journal {
    */
   #begun = 0;
   /** Null until this process writes. */
-  #writing: Writing | null = null;
+  #writing: ActiveFile | null = null;
   #nextFile = 1;
   /** Files with a lower number are not written any more. */
   #firstInUse = 0;
@@ -111,7 +119,7 @@ class Journal {
     this.#location = location;
   }
 
-  get loss(): Loss | null {
+  get loss(): DataLoss | null {
     if (this.#loss === null) return null;
     const { what, lastFrame } = this.#loss;
     return { what, precedes: (key) => (this.#index.get(keyOf(key))?.frame ?? 0) > lastFrame };
@@ -143,20 +151,20 @@ class Journal {
     }
     const last = await this.#findFrames();
     if (readOnly) for (const { path } of this.#files) await requireFile(path);
-    else if (last !== null) await this.#writeAgain(last);
+    else if (last !== null) await this.#rewriteTail(last);
   }
 
   async batch(operations: readonly Operation[]): Promise<void> {
-    await this.#alone(() => this.#write(operations));
+    await this.#serialise(() => this.#write(operations));
   }
 
   async settleLoss(): Promise<void> {
-    await this.#alone(() => this.#write([{ type: 'settled' }]));
+    await this.#serialise(() => this.#write([{ type: 'settled' }]));
     this.#loss = null;
   }
 
   async clear({ gte = new Uint8Array(), lt = new Uint8Array() }: KeyRange): Promise<void> {
-    await this.#alone(() => this.#write([{ type: 'clear', gte, lt }]));
+    await this.#serialise(() => this.#write([{ type: 'clear', gte, lt }]));
   }
 
   retire(): void {
@@ -167,9 +175,9 @@ class Journal {
     while (this.#isRetired(this.#spares[0])) await this.#remove(this.#spares.shift() as JournalFile);
     const needed = this.#begun;
     for (const file of this.#files.slice()) {
-      if (file === this.#writing?.file || !(await this.#alone(() => this.#moveOut(file)))) break;
+      if (file === this.#writing?.file || !(await this.#serialise(() => this.#moveOut(file)))) break;
       this.#files = this.#files.filter((kept) => kept !== file);
-      await this.#giveUp(file, needed);
+      await this.#releaseFile(file, needed);
       this.#begun = 0;
     }
     if (this.#begun === 0) for (const file of this.#spares.splice(needed)) await this.#remove(file);
@@ -177,11 +185,11 @@ class Journal {
 
   async get(key: Uint8Array): Promise<Uint8Array | undefined> {
     const place = this.#index.get(keyOf(key));
-    return place && this.#reading(this.#read(place.file, place.at, place.length));
+    return place && this.#trackRead(this.#read(place.file, place.at, place.length));
   }
 
-  iterate(options: IterateOptions, visit: Visit): Promise<void> {
-    return this.#reading(this.#iterate(this.#index.range(options), visit));
+  iterate(options: IterateOptions, visit: KeyValueVisitor): Promise<void> {
+    return this.#trackRead(this.#iterate(this.#index.range(options), visit));
   }
 
   async close(): Promise<void> {
@@ -192,17 +200,17 @@ class Journal {
 
   // ---------------------------------------------------------------------------------------------------------- writing
 
-  #alone<T>(work: () => Promise<T>): Promise<T> {
+  #serialise<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#last.then(work);
     this.#last = done.catch(() => undefined);
     return done;
   }
 
-  async #write(orders: readonly Order[]): Promise<void> {
+  async #write(operations: readonly JournalOperation[]): Promise<void> {
     if (this.#writing === null || this.#writing.file.end >= FILE_BYTES || this.#isRetired(this.#writing.file))
       this.#writing = await this.#beginFile({ firstFrame: this.#nextFrame, secret: randomBytes(16) });
     const { file, secret } = this.#writing;
-    const { parts, length, changes } = encodeFrame(this.#nextFrame, orders, secret);
+    const { parts, length, changes } = encodeFrame(this.#nextFrame, operations, secret);
     const at = await file.append(parts, length);
     this.#index.apply(changes, file, at);
     this.#nextFrame += 1;
@@ -212,7 +220,7 @@ class Journal {
    * The file gets its final name only once it has its head, which distinguishes its own frames from older ones.
    * @param frames copied from an earlier file, whose own copies are then ignored
    */
-  async #beginFile(head: FileHead, frames?: Buffer): Promise<Writing> {
+  async #beginFile(head: FileHead, frames?: Buffer): Promise<ActiveFile> {
     const number = this.#nextFile++;
     const spare = this.#isRetired(this.#spares[0]) ? undefined : this.#spares.shift();
     const file = spare ?? (await JournalFile.create(this.#at(number, 'spare')));
@@ -229,12 +237,12 @@ class Journal {
    * Copies the last frame into this process's first file. A short last file is copied whole, so that many short runs leave one file.
    * Evidence of a loss is never overwritten.
    */
-  async #writeAgain({ file, firstFrame, frames }: LastFile): Promise<void> {
+  async #rewriteTail({ file, firstFrame, frames }: LastFile): Promise<void> {
     const [first, last] = [frames[0], frames.at(-1)];
     if (first === undefined || last === undefined) return;
     // The only evidence of a loss after the last intact frame is a torn frame with a later number in this file.
     if (this.#loss !== null && last.number <= this.#loss.lastFrame) return;
-    const isAll = first === last || (this.#loss === null && endOf(last) - first.at <= SHORT_LIFE_BYTES);
+    const isAll = first === last || (this.#loss === null && endOf(last) - first.at <= SHORT_FILE_BYTES);
     const again = isAll ? frames : [last];
     const start = isAll ? first.at : last.at;
     const bytes = await file.read(start, endOf(last) - start);
@@ -250,7 +258,7 @@ class Journal {
   }
 
   /** Files are released one at a time, from the front, so that there is no gap even if a crash brings some back. */
-  async #giveUp(file: JournalFile, needed: number): Promise<void> {
+  async #releaseFile(file: JournalFile, needed: number): Promise<void> {
     if (file.size < FILE_BYTES || this.#spares.length >= needed || this.#isRetired(file))
       return this.#remove(file);
     await file.rename(this.#at(this.#nextFile++, 'spare'));
@@ -282,10 +290,10 @@ class Journal {
   async #moveOut(file: JournalFile): Promise<boolean> {
     const places = this.#index.in(file);
     if (places.reduce((sum, { length }) => sum + length, 0) > MOVED_BYTES) return false;
-    const moved: Order[] = [];
+    const moved: JournalOperation[] = [];
     const { failedReads } = file;
     await this.#iterate(places, (key, value) => {
-      const { frame } = places[moved.length] as Place<JournalFile>;
+      const { frame } = places[moved.length] as ValueLocation<JournalFile>;
       return moved.push({ type: 'moved', key, value, frame }) > 0;
     });
     // Copying would make the zeros permanent, although the disk may be able to read the value later.
@@ -296,7 +304,7 @@ class Journal {
 
   // ---------------------------------------------------------------------------------------------------------- reading
 
-  #reading<T>(work: Promise<T>): Promise<T> {
+  #trackRead<T>(work: Promise<T>): Promise<T> {
     this.#reads.add(work);
     const forget = (): void => {
       this.#reads.delete(work);
@@ -312,7 +320,7 @@ class Journal {
     return bytes;
   }
 
-  async #iterate(places: readonly Place<JournalFile>[], visit: Visit): Promise<void> {
+  async #iterate(places: readonly ValueLocation<JournalFile>[], visit: KeyValueVisitor): Promise<void> {
     for (let next = 0; next < places.length;) {
       const run = neighbours(places, next);
       const start = Math.min(...run.map(({ at }) => at));
@@ -340,7 +348,10 @@ class Journal {
       const later = heads.slice(at + 1).find((next) => next !== null);
       newest = null;
       if (head === null) {
-        this.#lose(`the file ${file.path} has a damaged beginning`, (later?.firstFrame ?? Infinity) - 1);
+        this.#recordLoss(
+          `the file ${file.path} has a damaged beginning`,
+          (later?.firstFrame ?? Infinity) - 1,
+        );
         continue;
       }
       const { firstFrame, secret } = head;
@@ -352,9 +363,9 @@ class Journal {
       }
       const last = frames.at(-1);
       // The next file was begun only after this one's last frame was found whole.
-      const isTorn = later === undefined && last !== undefined && !(await hasItsValues(file, last));
+      const isTorn = later === undefined && last !== undefined && !(await hasIntactValues(file, last));
       if (isTorn) frames.pop();
-      for (const frame of frames) this.#take(frame, file);
+      for (const frame of frames) this.#applyFrame(frame, file);
       if (isTorn) this.#expect(last.number);
       else if (later !== undefined) this.#expect(later.firstFrame);
       newest = { file, firstFrame, frames };
@@ -362,7 +373,7 @@ class Journal {
     return newest;
   }
 
-  #take({ number, changes, at }: FoundFrame, file: JournalFile): void {
+  #applyFrame({ number, changes, at }: FoundFrame, file: JournalFile): void {
     this.#expect(number);
     this.#nextFrame = number + 1;
     this.#index.apply(changes, file, at);
@@ -372,12 +383,12 @@ class Journal {
   /** Sets the next frame number, and records a loss if any numbers were skipped. */
   #expect(frame: number): void {
     if (frame > this.#nextFrame)
-      this.#lose(`batches ${this.#nextFrame} to ${frame - 1} are missing or damaged`, frame - 1);
+      this.#recordLoss(`batches ${this.#nextFrame} to ${frame - 1} are missing or damaged`, frame - 1);
     this.#nextFrame = frame;
   }
 
   /** Keeps the description of the first loss and the frame number of the last: only later frames are certain. */
-  #lose(what: string, lastFrame: number): void {
+  #recordLoss(what: string, lastFrame: number): void {
     this.#loss = { what: this.#loss?.what ?? `${what} in ${this.#location}`, lastFrame };
   }
 }
@@ -401,8 +412,11 @@ const headOf = async (file: JournalFile): Promise<FileHead | null> =>
   decodeFileHead(await file.readSome(0, SECTOR));
 
 /** The locations from `start` on that lie in one file, close enough to be read in one call. */
-function neighbours(places: readonly Place<JournalFile>[], start: number): readonly Place<JournalFile>[] {
-  const run: Place<JournalFile>[] = [];
+function neighbours(
+  places: readonly ValueLocation<JournalFile>[],
+  start: number,
+): readonly ValueLocation<JournalFile>[] {
+  const run: ValueLocation<JournalFile>[] = [];
   let [from, to] = [Infinity, 0];
   for (let next = start; next < places.length; next++) {
     const place = places[next];

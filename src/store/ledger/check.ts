@@ -7,7 +7,7 @@
  * (../raft-log/outline.ts). `verifyLedger` checks all of them.
  */
 
-import type { LedgerImage, LedgerOrigin } from '../../audit/storage.js';
+import type { LedgerSnapshot, LedgerOrigin } from '../../audit/storage.js';
 import { fullTiles, MAX_TILE_LEVEL } from '../../audit/tiles.js';
 import { LedgerDamagedError } from '../errors.js';
 import type { KeyValueStore } from '../engines/kv.js';
@@ -16,10 +16,10 @@ import {
   decodeImage,
   decodeOrigin,
   IMAGE_KEY,
-  openedValue,
+  decodeSealedValue,
   ORIGIN_KEY,
   placeOf,
-  readingLedger,
+  mapLedgerErrors,
   requireSealed,
   SYNCED_IMAGE_KEY,
   tileKey,
@@ -36,16 +36,16 @@ const CHECKED_BYTES = 12 << 20;
 /** Values fetched at once. */
 const PAGE = 16;
 
-async function readImage(index: KeyValueStore, key: Uint8Array): Promise<LedgerImage | null> {
-  const value = await readingLedger(index.get(key));
-  return value === undefined ? null : openedValue(key, value, 'image', decodeImage);
+async function readImage(index: KeyValueStore, key: Uint8Array): Promise<LedgerSnapshot | null> {
+  const value = await mapLedgerErrors(index.get(key));
+  return value === undefined ? null : decodeSealedValue(key, value, 'image', decodeImage);
 }
 
 /** The snapshot whose earlier records are still being fetched; null if the ledger is complete. */
 async function unfilledOrigin(index: KeyValueStore): Promise<LedgerOrigin | null> {
-  const value = await readingLedger(index.get(ORIGIN_KEY));
+  const value = await mapLedgerErrors(index.get(ORIGIN_KEY));
   if (value === undefined) return null;
-  const origin = openedValue(ORIGIN_KEY, value, 'origin', decodeOrigin);
+  const origin = decodeSealedValue(ORIGIN_KEY, value, 'origin', decodeOrigin);
   return origin.next === null ? null : origin;
 }
 
@@ -57,7 +57,7 @@ async function unfilledOrigin(index: KeyValueStore): Promise<LedgerOrigin | null
 export async function usableImage(
   { tree, index }: LedgerDatabases,
   writes: WriteNumbers,
-): Promise<LedgerImage | null> {
+): Promise<LedgerSnapshot | null> {
   const { hasGap } = writes;
   const image = await readImage(index, IMAGE_KEY);
   if (image === null) return null;
@@ -104,7 +104,7 @@ async function checkBackwards(
   let bytes = 0;
   for (let end = count; end > 0 && bytes < CHECKED_BYTES; end -= PAGE) {
     const indexes = Array.from({ length: Math.min(PAGE, end) }, (_, i) => end - 1 - i);
-    const values = await readingLedger(store.getMany(indexes.map(keyOf)));
+    const values = await mapLedgerErrors(store.getMany(indexes.map(keyOf)));
     for (const [i, value] of values.entries()) {
       const index = indexes[i] ?? 0;
       if (value === undefined) throw new MissingValueError(`${name}${index}`);
@@ -117,7 +117,7 @@ async function checkBackwards(
 /** Verifies every checksum, and that no value below the image is missing. @throws LedgerDamagedError at the first damage */
 export async function verifyLedger(
   { tree, index }: LedgerDatabases,
-  image: LedgerImage | null,
+  image: LedgerSnapshot | null,
 ): Promise<{ readonly values: number }> {
   const whole = (await unfilledOrigin(index)) === null;
   const counts = new Map<string, number>();
@@ -126,7 +126,7 @@ export async function verifyLedger(
     requireSealed(key, value, `value under ${Buffer.from(key).toString('hex')}`);
     values += 1;
   };
-  await readingLedger(
+  await mapLedgerErrors(
     tree.iterate({}, (key, value) => {
       check(key, value);
       const place = placeOf(key);
@@ -137,7 +137,7 @@ export async function verifyLedger(
       return true;
     }),
   );
-  await readingLedger(
+  await mapLedgerErrors(
     index.iterate({}, (key, value) => {
       check(key, value);
       return true;

@@ -22,7 +22,7 @@ export function linkable(names: readonly string[]): (name: string) => boolean {
  * manifest, so nothing is missing if the manifest is unchanged afterwards.
  * @throws StoreError STORAGE_MOVED_ON if the manifest has changed
  */
-export async function copyOfMoment(from: string, to: string): Promise<void> {
+export async function copyConsistently(from: string, to: string): Promise<void> {
   await mkdir(to, { recursive: true, mode: 0o700 });
   try {
     const before = await manifestOf(from);

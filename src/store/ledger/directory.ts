@@ -22,19 +22,22 @@ import {
 import { engineAt, type DiskEngine } from '../engines/engine.js';
 import { codeOf, StoreError } from '../errors.js';
 import type { Guard } from '../raft-log/guard.js';
-import { EVERYTHING, openKeyValueStore, type Engine, type Operation } from '../engines/kv.js';
+import { ALL_KEYS, openKeyValueStore, type Engine, type Operation } from '../engines/kv.js';
 import { INCARNATION_KEY } from '../raft-log/outline.js';
 import { seal } from '../sealed-value.js';
 
 /** The path of an engine's ledger during a move. */
-export const ledgerBeside = ({ ledger }: DirectoryLayout, engine: DiskEngine): string =>
+export const ledgerPathForEngine = ({ ledger }: DirectoryLayout, engine: DiskEngine): string =>
   `${ledger}.${engine}`;
 
 /** Completes a move that a crash interrupted. */
-export async function settleLedger(layout: DirectoryLayout, { engine }: DirectoryIdentity): Promise<void> {
+export async function finishLedgerMove(
+  layout: DirectoryLayout,
+  { engine }: DirectoryIdentity,
+): Promise<void> {
   // Best effort: the leftovers only take space.
   await removeDiscarded(layout).catch(() => undefined);
-  const beside = ledgerBeside(layout, engine);
+  const beside = ledgerPathForEngine(layout, engine);
   if ((await isDirectory(layout.ledger)) || !(await isDirectory(beside))) return;
   await rename(beside, layout.ledger);
   await syncDirectory(layout.path);
@@ -44,13 +47,14 @@ export async function settleLedger(layout: DirectoryLayout, { engine }: Director
  * Renames the ledger aside and records another engine in `identity`. The caller puts the new ledger in place.
  * @returns the directory's new identity
  */
-export async function putAside(
+export async function switchEngine(
   layout: DirectoryLayout,
   identity: DirectoryIdentity,
   engine: DiskEngine,
 ): Promise<DirectoryIdentity> {
   const moved = { ...identity, engine };
-  if (await isDirectory(layout.ledger)) await rename(layout.ledger, ledgerBeside(layout, identity.engine));
+  if (await isDirectory(layout.ledger))
+    await rename(layout.ledger, ledgerPathForEngine(layout, identity.engine));
   await syncDirectory(layout.path);
   await writeFileAtomically(layout.identity, encodeIdentity(moved));
   return moved;
@@ -84,7 +88,7 @@ const SPARE_BYTES = 64 << 20;
 /**
  * A move needs space for two copies of the ledger. @returns the ledger's size in bytes @throws StoreError if a second copy would not fit
  */
-export async function requireRoom({ path, ledger }: DirectoryLayout): Promise<number> {
+export async function requireSpaceForMove({ path, ledger }: DirectoryLayout): Promise<number> {
   const total = (await isDirectory(ledger)) ? await bytesIn(ledger) : 0;
   const { bavail, bsize } = await statfs(path);
   const [free, needed] = [bavail * bsize, total + SPARE_BYTES];
@@ -166,7 +170,7 @@ export async function createDatabase(
       value: seal(INCARNATION_KEY, incarnation),
     };
     await store.batch([owner, ...content], true);
-    await store.compact(EVERYTHING);
+    await store.compact(ALL_KEYS);
   } finally {
     await store.close();
   }

@@ -32,7 +32,7 @@ function compressed(bytes: Uint8Array, quality: number): Promise<Uint8Array> {
 }
 
 /** Records that others append may be ciphertext or hashes, which take as long to compress and do not shrink. */
-async function shrinks(leaves: readonly Uint8Array[]): Promise<boolean> {
+async function isCompressible(leaves: readonly Uint8Array[]): Promise<boolean> {
   const sample = concat(leaves.filter((_, index) => index % SAMPLE_STEP === 0));
   return (await compressed(sample, 1)).length < WORTHWHILE * sample.length;
 }
@@ -46,7 +46,7 @@ export async function sealBundle(
   if (leaves.length !== TILE_WIDTH)
     throw new RangeError(`a bundle holds ${TILE_WIDTH} leaves, not ${leaves.length}`);
   const bundle = encodeBundle(leaves);
-  return compress && (await shrinks(leaves))
+  return compress && (await isCompressible(leaves))
     ? seal(key, await compressed(bundle, QUALITY), 2)
     : seal(key, bundle);
 }

@@ -1,12 +1,12 @@
 /** Opens a ledger that no node is using for a single task, and reads its extent. */
 
-import type { LedgerImage, LedgerOrigin } from '../../audit/storage.js';
-import { asked } from '../promisify.js';
+import type { LedgerSnapshot, LedgerOrigin } from '../../audit/storage.js';
+import { promisifyCall } from '../promisify.js';
 import { ledgerDatabases } from '../directory-files.js';
 import { engineAt, type DiskEngine } from '../engines/engine.js';
-import { within } from '../engines/kv.js';
+import { withStore } from '../engines/kv.js';
 import { openLedgerStore, UNGUARDED, type LedgerGuard, type OpenLedger } from './store.js';
-import { readingLedger } from './values.js';
+import { mapLedgerErrors } from './values.js';
 
 export interface IdleLedger {
   /** The directory of both databases. */
@@ -24,15 +24,19 @@ export function withLedger<T>(
 ): Promise<T> {
   const [treeAt, indexAt] = ledgerDatabases(location);
   // The index is opened first, so that beside a running node the tree is newer and holds everything that the image refers to.
-  const done = within(
+  const done = withStore(
     engineAt(engine, indexAt),
     (index) =>
-      within(engineAt(engine, treeAt), async (tree) => work(await openLedgerStore({ tree, index }, guard)), {
-        readOnly,
-      }),
+      withStore(
+        engineAt(engine, treeAt),
+        async (tree) => work(await openLedgerStore({ tree, index }, guard)),
+        {
+          readOnly,
+        },
+      ),
     { readOnly },
   );
-  return readingLedger(done);
+  return mapLedgerErrors(done);
 }
 
 export interface LedgerExtent {
@@ -43,8 +47,8 @@ export interface LedgerExtent {
 }
 
 export async function extentOf(ledger: OpenLedger): Promise<LedgerExtent> {
-  const image = await asked<LedgerImage | null>((done) => ledger.loadImage(done));
-  const origin = await asked<LedgerOrigin | null>((done) => ledger.loadOrigin(done));
+  const image = await promisifyCall<LedgerSnapshot | null>((done) => ledger.loadImage(done));
+  const origin = await promisifyCall<LedgerOrigin | null>((done) => ledger.loadOrigin(done));
   const complete = origin === null || origin.next === null;
   return { appliedIndex: image?.appliedIndex ?? 0, size: image?.size ?? 0, complete };
 }

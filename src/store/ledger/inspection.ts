@@ -1,6 +1,6 @@
 /** Reads every value of a ledger in a child process (./inspection-process.ts), because an engine may abort on damage. */
 
-import { runAside } from './subprocess.js';
+import { runInSubprocess } from './subprocess.js';
 import type { DiskEngine } from '../engines/engine.js';
 import { StoreError, type StoreErrorCode } from '../errors.js';
 import type { LedgerExtent } from './idle-ledger.js';
@@ -21,7 +21,7 @@ export async function inspectLedger(
   ledgerIndex: number,
 ): Promise<LedgerExtent> {
   const does = 'reads the ledger';
-  const output = await runAside('inspection-process.js', does, engine, ledger, String(ledgerIndex));
+  const output = await runInSubprocess('inspection-process.js', does, engine, ledger, String(ledgerIndex));
   if (output === '')
     throw new StoreError(
       'STORAGE_READ_FAILED',

@@ -19,23 +19,23 @@ import {
   type DirectoryIdentity,
   type DirectoryLayout,
 } from '../directory-files.js';
-import { locking, requireOwn } from '../directory-lock.js';
+import { explainLockFailure, requireOwnership } from '../directory-lock.js';
 import { engineAt, type DiskEngine } from '../engines/engine.js';
 import { isDiskFull, LedgerDamagedError, StorageFailedError, StoreError } from '../errors.js';
 import { openGuard } from '../raft-log/guard.js';
 import { extentOf, withLedger, type LedgerExtent } from './idle-ledger.js';
-import { openKeyValueStore, within, type KeyValueStore, type Operation } from '../engines/kv.js';
+import { openKeyValueStore, withStore, type KeyValueStore, type Operation } from '../engines/kv.js';
 import {
   createLedger,
   discardLedger,
   isDirectory,
-  ledgerBeside,
-  putAside,
-  requireRoom,
-  settleLedger,
+  ledgerPathForEngine,
+  switchEngine,
+  requireSpaceForMove,
+  finishLedgerMove,
 } from './directory.js';
-import { requireOpenable } from './trial.js';
-import { readingLedger, requireSealed } from './values.js';
+import { requireOpenable } from './probe.js';
+import { mapLedgerErrors, requireSealed } from './values.js';
 import { INCARNATION_KEY } from '../raft-log/outline.js';
 
 /** Bytes that are read, and then written, at once. */
@@ -52,7 +52,7 @@ interface Copied {
   readonly bytes: number;
 }
 
-export type Moved =
+export type MoveResult =
   /** The ledger was in this engine already. */
   | { readonly how: 'not' }
   | ({ readonly how: 'copied'; readonly from: DiskEngine } & Copied)
@@ -64,7 +64,7 @@ export async function moveLedger(
   path: string,
   to: DiskEngine,
   progress: (progress: MoveProgress) => void,
-): Promise<Moved> {
+): Promise<MoveResult> {
   const layout = layoutOf(path);
   if ((await readVersion(layout)) !== 'complete') {
     throw new StoreError(
@@ -74,10 +74,10 @@ export async function moveLedger(
     );
   }
   const identity = await readIdentity(layout);
-  await requireOwn(layout);
-  const lock = await locking(layout, openKeyValueStore(await engineAt(to, layout.lock)));
+  await requireOwnership(layout);
+  const lock = await explainLockFailure(layout, openKeyValueStore(await engineAt(to, layout.lock)));
   try {
-    await settleLedger(layout, identity);
+    await finishLedgerMove(layout, identity);
     if (identity.engine === to) return { how: 'not' };
     return (await mustReturn(layout, identity, to))
       ? await returnTo(layout, identity, to)
@@ -100,13 +100,13 @@ async function mustReturn(
   { engine }: DirectoryIdentity,
   to: DiskEngine,
 ): Promise<boolean> {
-  const left = ledgerBeside(layout, to);
+  const left = ledgerPathForEngine(layout, to);
   if (!(await isDirectory(left))) return false;
-  const own = await lookAt(layout.ledger, engine).catch((error: unknown): Extent => {
+  const own = await readExtent(layout.ledger, engine).catch((error: unknown): Extent => {
     if (error instanceof LedgerDamagedError) return { complete: false, size: 0 };
     throw error;
   });
-  const other = await lookAt(left, to);
+  const other = await readExtent(left, to);
   if (holdsAllOf(own, other)) return false;
   if (other.complete) return true;
   throw new StoreError(
@@ -116,7 +116,7 @@ async function mustReturn(
   );
 }
 
-async function lookAt(location: string, engine: DiskEngine): Promise<Extent> {
+async function readExtent(location: string, engine: DiskEngine): Promise<Extent> {
   await requireOpenable(location, engine);
   return withLedger({ location, engine, readOnly: false }, extentOf);
 }
@@ -126,7 +126,7 @@ async function returnTo(
   layout: DirectoryLayout,
   identity: DirectoryIdentity,
   to: DiskEngine,
-): Promise<Moved> {
+): Promise<MoveResult> {
   // The former ledger may be older than the durable index that the guard holds for the other one.
   const guard = await openGuard(layout.guard, identity.incarnation, {
     readOnly: false,
@@ -134,7 +134,7 @@ async function returnTo(
   });
   await guard.save({ ledgerIndex: 0 });
   await guard.close();
-  await settleLedger(layout, await putAside(layout, identity, to));
+  await finishLedgerMove(layout, await switchEngine(layout, identity, to));
   return { how: 'returned', from: identity.engine };
 }
 
@@ -143,12 +143,12 @@ async function exchange(
   identity: DirectoryIdentity,
   to: DiskEngine,
   progress: (progress: MoveProgress) => void,
-): Promise<Moved> {
+): Promise<MoveResult> {
   const from = identity.engine;
   const unfinished = `${layout.ledger}.new`;
   await rm(unfinished, { recursive: true, force: true });
   await requireOpenable(layout.ledger, from);
-  const total = await requireRoom(layout);
+  const total = await requireSpaceForMove(layout);
   let copied: Copied;
   try {
     copied = await copyLedger(layout, identity, { to, total, place: unfinished }, progress);
@@ -158,10 +158,10 @@ async function exchange(
     throw error;
   }
   // A former ledger at that path has nothing that the copy lacks.
-  await discardLedger(layout, ledgerBeside(layout, to));
-  await rename(unfinished, ledgerBeside(layout, to));
-  await settleLedger(layout, await putAside(layout, identity, to));
-  await discardLedger(layout, ledgerBeside(layout, from));
+  await discardLedger(layout, ledgerPathForEngine(layout, to));
+  await rename(unfinished, ledgerPathForEngine(layout, to));
+  await finishLedgerMove(layout, await switchEngine(layout, identity, to));
+  await discardLedger(layout, ledgerPathForEngine(layout, from));
   return { how: 'copied', from, ...copied };
 }
 
@@ -186,13 +186,13 @@ async function copyLedger(
   for (const [at, location] of ledgerDatabases(layout.ledger).entries()) {
     const target = await engineAt(to, targets[at] ?? '');
     const source = await engineAt(identity.engine, location, 'beside');
-    const copying = within(source, (from) =>
-      within(target, (into) => copy(from, into, count), { readOnly: false }),
+    const copying = withStore(source, (from) =>
+      withStore(target, (into) => copy(from, into, count), { readOnly: false }),
     );
-    const read = await readingLedger(copying);
+    const read = await mapLedgerErrors(copying);
     // A fresh handle reads the copy back from disk.
-    const written = await readingLedger(
-      within(target, (store) => readThrough(store, count), { readOnly: false }),
+    const written = await mapLedgerErrors(
+      withStore(target, (store) => scanStore(store, count), { readOnly: false }),
     );
     if (written.digest !== read.digest)
       throw new LedgerDamagedError(`the copy of ${location} differs from it`);
@@ -212,7 +212,7 @@ interface Read {
 }
 
 async function copy(from: KeyValueStore, into: KeyValueStore, count: (bytes: number) => void): Promise<Read> {
-  const read = await readThrough(from, count, (page) => into.batch(page, false));
+  const read = await scanStore(from, count, (page) => into.batch(page, false));
   const owner = await from.get(INCARNATION_KEY);
   if (owner === undefined) throw new LedgerDamagedError('the ledger has lost its first record');
   // Rewriting an existing value with a flush makes all earlier writes durable.
@@ -221,7 +221,7 @@ async function copy(from: KeyValueStore, into: KeyValueStore, count: (bytes: num
 }
 
 /** Reads page by page, because a visitor cannot await. @throws LedgerDamagedError at the first value with a wrong checksum */
-async function readThrough(
+async function scanStore(
   store: KeyValueStore,
   count: (bytes: number) => void,
   take: (page: readonly Operation[]) => Promise<void> = () => Promise.resolve(),
@@ -232,7 +232,7 @@ async function readThrough(
   for (;;) {
     const page: Operation[] = [];
     let bytes = 0;
-    await readingLedger(
+    await mapLedgerErrors(
       store.iterate({ gte: next }, (key, value) => {
         const name = Buffer.from(key).toString('hex');
         requireSealed(key, value, `value under ${name}`);
@@ -260,6 +260,6 @@ async function requireUsable(
   to: DiskEngine,
 ): Promise<void> {
   const guard = await openGuard(layout.guard, incarnation, { readOnly: true, unreadable: () => undefined });
-  await guard.abandon();
+  await guard.closeWithoutSaving();
   await withLedger({ location: place, engine: to, readOnly: false, guard }, () => Promise.resolve());
 }

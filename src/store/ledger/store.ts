@@ -5,7 +5,7 @@
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { LedgerImage, LedgerStore, LedgerWrites } from '../../audit/storage.js';
+import type { LedgerSnapshot, LedgerStore, LedgerWrites } from '../../audit/storage.js';
 import { TILE_WIDTH } from '../../audit/tiles.js';
 import type { DetachedBody } from '../../audit/types.js';
 import { LedgerDamagedError } from '../errors.js';
@@ -27,17 +27,17 @@ import {
   KEPT_KEY,
   LEDGER_PREFIXES,
   markerKey,
-  openedValue,
+  decodeSealedValue,
   ORIGIN_KEY,
   putSealed,
-  readingLedger,
+  mapLedgerErrors,
   SYNCED_IMAGE_KEY,
   tileKey,
   treeOperations,
-  undamaged,
+  requireIntact,
 } from './values.js';
 import { deliver } from '../promisify.js';
-import { SpareCheckpoints } from './spare-checkpoints.js';
+import { RedundantCheckpoints } from './redundant-checkpoints.js';
 import { WriteNumbers } from './write-numbers.js';
 
 export interface OpenLedger extends LedgerStore {
@@ -77,12 +77,12 @@ export async function openLedgerStore(
   return new Ledger(databases, guard, image, writes, raiseFormat);
 }
 
-type EncodedImage = Pick<LedgerImage, 'appliedIndex' | 'size'> & {
+type EncodedImage = Pick<LedgerSnapshot, 'appliedIndex' | 'size'> & {
   readonly encoded: Uint8Array;
   readonly stateFormat: number;
 };
 
-const encodedImage = (image: LedgerImage): EncodedImage => {
+const encodedImage = (image: LedgerSnapshot): EncodedImage => {
   const { appliedIndex, size, state } = image;
   return { appliedIndex, size, encoded: encodeImage(image), stateFormat: stateFormatOf(state) };
 };
@@ -108,14 +108,14 @@ class Ledger implements OpenLedger {
   /** Whether the tree may hold unsynced writes. Initially true, because an earlier process may have left some. */
   #treeUnsynced = true;
   readonly #compression: Compression;
-  readonly #checkpoints = new SpareCheckpoints();
+  readonly #checkpoints = new RedundantCheckpoints();
   /** Serialises writes: everything that an image refers to must be in the tree before the image is written. */
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(
     { tree, index }: LedgerDatabases,
     guard: LedgerGuard,
-    image: LedgerImage | null,
+    image: LedgerSnapshot | null,
     writes: WriteNumbers,
     raiseFormat: (() => Promise<void>) | null,
   ) {
@@ -129,7 +129,7 @@ class Ledger implements OpenLedger {
 
   readonly loadImage: LedgerStore['loadImage'] = (done) =>
     deliver(
-      this.#inTurn(() => Promise.resolve(this.#decodedImage())),
+      this.#serialise(() => Promise.resolve(this.#decodedImage())),
       done,
     );
 
@@ -144,13 +144,13 @@ class Ledger implements OpenLedger {
 
   readonly write: LedgerStore['write'] = (writes, done) =>
     deliver(
-      this.#inTurn(() => this.#write(writes)),
+      this.#serialise(() => this.#write(writes)),
       done,
     );
 
   readonly sync: LedgerStore['sync'] = (done) =>
     deliver(
-      this.#inTurn(() => this.#sync()),
+      this.#serialise(() => this.#sync()),
       done,
     );
 
@@ -169,7 +169,7 @@ class Ledger implements OpenLedger {
   // tree.
   readonly readBodies: LedgerStore['readBodies'] = (after, maxBytes, done) =>
     deliver(
-      this.#inTurn(() => this.#bodies(after, maxBytes)),
+      this.#serialise(() => this.#bodies(after, maxBytes)),
       done,
     );
 
@@ -184,10 +184,10 @@ class Ledger implements OpenLedger {
   }
 
   async storedBundle(index: number): Promise<Uint8Array | null> {
-    return (await readingLedger(this.#tree.get(bundleKey(index)))) ?? null;
+    return (await mapLedgerErrors(this.#tree.get(bundleKey(index)))) ?? null;
   }
 
-  #decodedImage(): LedgerImage | null {
+  #decodedImage(): LedgerSnapshot | null {
     return this.#image === null ? null : decodeImage(this.#image.encoded);
   }
 
@@ -206,7 +206,7 @@ class Ledger implements OpenLedger {
       image = encodedImage(writes.image);
       index.push(await sealedImage(IMAGE_KEY, image));
     }
-    if (index.length > 0) await this.#index.batch(await this.#numbered(index), false);
+    if (index.length > 0) await this.#index.batch(await this.#withWriteNumber(index), false);
     if (image !== null) this.#image = image;
     if (writes.erased !== undefined) await this.#erase(writes.erased.map((hash) => bodyKey(hash)));
     if (writes.oldCheckpoints === true) return;
@@ -220,18 +220,18 @@ class Ledger implements OpenLedger {
   async #erase(keys: readonly Uint8Array[]): Promise<void> {
     const compact = (key: Uint8Array): Promise<void> =>
       this.#index.compact({ gte: key, lt: Uint8Array.of(...key, 0) });
-    const values = await readingLedger(this.#index.getMany(keys));
+    const values = await mapLedgerErrors(this.#index.getMany(keys));
     const lastGone = keys.findLast((_, at) => values[at] === undefined);
     if (lastGone !== undefined) await compact(lastGone);
     for (const key of keys.filter((_, at) => values[at] !== undefined)) {
       await compact(key);
-      await this.#index.batch(await this.#numbered([{ type: 'del', key }]), false);
+      await this.#index.batch(await this.#withWriteNumber([{ type: 'del', key }]), false);
       await compact(key);
     }
   }
 
   /** After a gap, the first write also stores the image from which the node continues. The replay from there replaces the lost writes. */
-  async #numbered(operations: readonly Operation[]): Promise<readonly Operation[]> {
+  async #withWriteNumber(operations: readonly Operation[]): Promise<readonly Operation[]> {
     if (!this.#writes.hasGap) return [...operations, ...this.#writes.next()];
     this.#writes.forgetGap();
     const image: Operation =
@@ -252,7 +252,7 @@ class Ledger implements OpenLedger {
       const spare = this.#checkpoints
         .take(image.size)
         .map((size): Operation => ({ type: 'del', key: checkpointKey(size) }));
-      await this.#index.batch(await this.#numbered([synced, ...spare]), false);
+      await this.#index.batch(await this.#withWriteNumber([synced, ...spare]), false);
     }
     await this.#index.flush(this.#writes.syncMarker());
     if (image !== null && image.appliedIndex > this.#guard.state.ledgerIndex) {
@@ -260,7 +260,7 @@ class Ledger implements OpenLedger {
     }
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  #serialise<T>(work: () => Promise<T>): Promise<T> {
     const running = this.#last.then(work);
     this.#last = running.catch(() => undefined);
     return running;
@@ -268,8 +268,8 @@ class Ledger implements OpenLedger {
 
   async #bundle(index: number): Promise<readonly Uint8Array[] | null> {
     const key = bundleKey(index);
-    const value = await readingLedger(this.#tree.get(key));
-    return value === undefined ? null : undamaged(unsealBundle(key, value), `bundle ${index}`);
+    const value = await mapLedgerErrors(this.#tree.get(key));
+    return value === undefined ? null : requireIntact(unsealBundle(key, value), `bundle ${index}`);
   }
 
   async #get<T>(
@@ -278,8 +278,8 @@ class Ledger implements OpenLedger {
     name: string,
     decode: (payload: Uint8Array) => T | null,
   ): Promise<T | null> {
-    const value = await readingLedger(store.get(key));
-    return value === undefined ? null : openedValue(key, value, name, decode);
+    const value = await mapLedgerErrors(store.get(key));
+    return value === undefined ? null : decodeSealedValue(key, value, name, decode);
   }
 
   async #bodies(after: Uint8Array, maxBytes: number): Promise<readonly DetachedBody[]> {
@@ -287,10 +287,10 @@ class Ledger implements OpenLedger {
     let bytes = 0;
     // The shortest key above that of `after`.
     const gte = Uint8Array.of(...bodyKey(after), 0);
-    await readingLedger(
+    await mapLedgerErrors(
       this.#index.iterate({ gte, lt: Uint8Array.of(LEDGER_PREFIXES.body + 1) }, (key, value) => {
         const hash = key.slice(1);
-        const body = openedValue(key, value, 'body', (payload) => decodeBody(hash, payload));
+        const body = decodeSealedValue(key, value, 'body', (payload) => decodeBody(hash, payload));
         bytes += body.bytes.length;
         if (found.length > 0 && bytes > maxBytes) return false;
         found.push({ hash, salt: body.salt.slice(), bytes: body.bytes.slice() });
@@ -307,9 +307,9 @@ class Ledger implements OpenLedger {
   }): Promise<Uint8Array | null> {
     let note: Uint8Array | null = null;
     const all = { lt: Uint8Array.of(LEDGER_PREFIXES.checkpoint + 1), limit: 1 };
-    await readingLedger(
+    await mapLedgerErrors(
       this.#index.iterate({ ...all, ...range }, (key, value) => {
-        note = openedValue(key, value, 'checkpoint', (payload) => payload);
+        note = decodeSealedValue(key, value, 'checkpoint', (payload) => payload);
         return false;
       }),
     );

@@ -7,7 +7,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { DiskEngine } from '../engines/engine.js';
 import { LedgerDamagedError } from '../errors.js';
-import { endsOfDamage } from '../process-end.js';
+import { engineAbortSignals } from '../process-end.js';
 
 /**
  * @param program a file in this folder
@@ -15,26 +15,26 @@ import { endsOfDamage } from '../process-end.js';
  * @returns the program's output
  * @throws LedgerDamagedError if the engine aborted the process before it printed anything
  */
-export async function runAside(
+export async function runInSubprocess(
   program: string,
-  does: string,
+  activity: string,
   engine: DiskEngine,
   ...rest: readonly string[]
 ): Promise<string> {
   const file = fileURLToPath(new URL(program, import.meta.url));
-  const { signal, output, words } = await ended([file, engine, ...rest]);
-  if (output === '' && endsOfDamage.includes(signal))
-    throw new LedgerDamagedError(`${engine} ends every process that ${does} (${signal}: ${words})`);
+  const { signal, output, words } = await runNode([file, engine, ...rest]);
+  if (output === '' && engineAbortSignals.includes(signal))
+    throw new LedgerDamagedError(`${engine} ends every process that ${activity} (${signal}: ${words})`);
   return output;
 }
 
-interface Ended {
+interface ProcessResult {
   readonly signal: NodeJS.Signals | null;
   readonly output: string;
   readonly words: string;
 }
 
-const ended = (args: readonly string[]): Promise<Ended> =>
+const runNode = (args: readonly string[]): Promise<ProcessResult> =>
   new Promise((resolve) => {
     execFile(process.execPath, args, (error, output, stderr) => {
       const words = stderr.trim().replaceAll(/\s+/g, ' ');

@@ -7,19 +7,19 @@
  */
 
 import type { FormerLedger, LedgerStore, WitnessState } from '../../audit/storage.js';
-import type { LogImage } from '../../raft/storage.js';
-import { asked, deliver } from '../promisify.js';
+import type { StoredLog } from '../../raft/storage.js';
+import { promisifyCall, deliver } from '../promisify.js';
 import type { DirectoryIdentity, DirectoryLayout } from '../directory-files.js';
-import { MOVE } from '../engines/engine.js';
+import { MOVE_LEDGER_REMEDY } from '../engines/engine.js';
 import type { Guard } from '../raft-log/guard.js';
 import { openKeyValueStore } from '../engines/kv.js';
 import {
   discardLedger,
   isDirectory,
-  ledgerBeside,
-  putAside,
+  ledgerPathForEngine,
+  switchEngine,
   recreateLedger,
-  requireRoom,
+  requireSpaceForMove,
 } from './directory.js';
 import { openLedgerStore, UNGUARDED, type OpenLedger } from './store.js';
 import type { SuspectLog } from '../raft-log/suspect.js';
@@ -50,29 +50,35 @@ export async function openOwnLedger(
   const begin = async (): Promise<OpenLedger> => {
     if (moves) {
       // This is left from an earlier move that was reverted. All its records can be obtained again now.
-      await discardLedger(layout, ledgerBeside(layout, identity.engine));
-      await putAside(layout, named, identity.engine);
+      await discardLedger(layout, ledgerPathForEngine(layout, identity.engine));
+      await switchEngine(layout, named, identity.engine);
     }
     await recreateLedger(layout, identity, guard);
     return open();
   };
-  if (moves) await requireRoom(layout);
+  if (moves) await requireSpaceForMove(layout);
   const other = identity.engine === 'leveldb' ? 'rocksdb' : 'leveldb';
-  const location = ledgerBeside(layout, other);
+  const location = ledgerPathForEngine(layout, other);
   if (moves && !(await isLogWhole(own))) {
     const empty = await emptyLedger();
-    return { ledger: new SuccessorLedger(empty, await former(own, location), begin), ledgerRebuilt: false };
+    return {
+      ledger: new SuccessorLedger(empty, await describeFormerLedger(own, location), begin),
+      ledgerRebuilt: false,
+    };
   }
   const ledgerRebuilt = moves || !(await isDirectory(layout.ledger));
   const ledger = await begin();
   if (!(await isDirectory(location))) return { ledger, ledgerRebuilt };
-  return { ledger: new SuccessorLedger(ledger, await former(own, location), null), ledgerRebuilt };
+  return {
+    ledger: new SuccessorLedger(ledger, await describeFormerLedger(own, location), null),
+    ledgerRebuilt,
+  };
 }
 
 /** Whether the log begins with entry 1 and has no suspected damage. */
 async function isLogWhole({ log, suspect }: OwnDirectory): Promise<boolean> {
   if (suspect !== null) return false;
-  const { firstIndex } = await asked<LogImage>((done) => log.load(done));
+  const { firstIndex } = await promisifyCall<StoredLog>((done) => log.load(done));
   return firstIndex === 1;
 }
 
@@ -82,14 +88,14 @@ async function emptyLedger(): Promise<OpenLedger> {
   return openLedgerStore({ tree, index }, UNGUARDED);
 }
 
-async function former(
+async function describeFormerLedger(
   { layout, witness }: OwnDirectory,
   location: string,
 ): Promise<Omit<FormerLedger, 'leave'>> {
-  const cosigned = await asked<WitnessState | null>((done) => witness.load(done));
+  const cosigned = await promisifyCall<WitnessState | null>((done) => witness.load(done));
   return {
     size: cosigned?.size ?? 0,
-    remedy: `Go on with Node 20, or move the ledger: ${MOVE}`,
+    remedy: `Go on with Node 20, or move the ledger: ${MOVE_LEDGER_REMEDY}`,
     remove: (done) => deliver(discardLedger(layout, location), done),
   };
 }

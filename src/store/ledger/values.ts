@@ -15,7 +15,7 @@
  * stands apart for the same reason. Every value is sealed (../sealed-value.ts); bundles may be compressed (./full-bundle.ts).
  */
 
-import type { FillPosition, LedgerImage, LedgerOrigin, LedgerWrites } from '../../audit/storage.js';
+import type { FillPosition, LedgerSnapshot, LedgerOrigin, LedgerWrites } from '../../audit/storage.js';
 import { TILE_WIDTH } from '../../audit/tiles.js';
 import type { DetachedBody } from '../../audit/types.js';
 import { encode } from '../../base/cbor.js';
@@ -82,28 +82,28 @@ export function checkpointKey(size: number): Uint8Array {
 export const bodyKey = (hash: Uint8Array): Uint8Array => Uint8Array.of(LEDGER_PREFIXES.body, ...hash);
 
 /** The decoded payload. @throws LedgerDamagedError when it is not what was sealed under this key */
-export function openedValue<T>(
+export function decodeSealedValue<T>(
   key: Uint8Array,
   value: Uint8Array,
   name: string,
   decode: (payload: Uint8Array) => T | null,
 ): T {
   const payload = unseal(key, value);
-  return undamaged(payload === null ? null : decode(payload), name);
+  return requireIntact(payload === null ? null : decode(payload), name);
 }
 
 /** Accepts any seal version. @throws LedgerDamagedError if the checksum is wrong for this key */
 export function requireSealed(key: Uint8Array, value: Uint8Array, name: string): void {
-  undamaged(unsealAny(key, value), name);
+  requireIntact(unsealAny(key, value), name);
 }
 
-export function undamaged<T>(found: T | null, name: string): T {
+export function requireIntact<T>(found: T | null, name: string): T {
   if (found === null) throw new LedgerDamagedError(`the ledger's ${name} is damaged`);
   return found;
 }
 
 /** Reports a failure to open or read a database as damage of the ledger. */
-export async function readingLedger<T>(work: Promise<T>): Promise<T> {
+export async function mapLedgerErrors<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
@@ -152,7 +152,7 @@ export function indexOperations(
   return operations;
 }
 
-export function encodeImage(image: LedgerImage): Uint8Array {
+export function encodeImage(image: LedgerSnapshot): Uint8Array {
   return encode({
     v: 1,
     appliedIndex: image.appliedIndex,
@@ -164,7 +164,7 @@ export function encodeImage(image: LedgerImage): Uint8Array {
   });
 }
 
-export const decodeImage = (bytes: Uint8Array): LedgerImage =>
+export const decodeImage = (bytes: Uint8Array): LedgerSnapshot =>
   decodeRecord(bytes, 'image', (reader) => ({
     appliedIndex: reader.uint('appliedIndex'),
     appliedTime: reader.int64('appliedTime'),

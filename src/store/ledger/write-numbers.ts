@@ -7,14 +7,14 @@
 
 import { LedgerDamagedError } from '../errors.js';
 import type { KeyValueStore, Operation } from '../engines/kv.js';
-import { openedValue, putSealed, readingLedger, SYNC_KEY } from './values.js';
+import { decodeSealedValue, putSealed, mapLedgerErrors, SYNC_KEY } from './values.js';
 import { readUint53, writeUint53 } from '../raft-log/block.js';
 
 const PREFIX = 0x57; // W
 /** A write has some 600 bytes at least, and three memtables of 4 MiB may be unflushed. */
 const KEPT = 32_768;
 /** How many old numbers are removed at a time. */
-const AT_ONCE = 4_096;
+const REMOVAL_BATCH = 4_096;
 
 function numberKey(number: number): Uint8Array {
   const key = Buffer.alloc(9);
@@ -34,7 +34,7 @@ function numberIn(bytes: Uint8Array, at = 0): number {
 }
 
 /** The first number that should be there and is not; null: none. */
-function missingIn(found: readonly number[], first: number, synced: number): number | null {
+function firstMissingNumber(found: readonly number[], first: number, synced: number): number | null {
   const kept = found.filter((number) => number >= first);
   const gap = kept.findIndex((number, i) => number !== first + i);
   const missing = first + (gap === -1 ? kept.length : gap);
@@ -61,18 +61,19 @@ export class WriteNumbers {
     const found: number[] = [];
     let first = 1;
     const range = { gte: Uint8Array.of(PREFIX), lt: Uint8Array.of(PREFIX + 1) };
-    await readingLedger(
+    await mapLedgerErrors(
       index.iterate(range, (key, value) => {
         found.push(numberIn(key, 1));
-        first = openedValue(key, value, 'number of a write', (payload) => numberIn(payload));
+        first = decodeSealedValue(key, value, 'number of a write', (payload) => numberIn(payload));
         return true;
       }),
     );
-    const marker = await readingLedger(index.get(SYNC_KEY));
+    const marker = await mapLedgerErrors(index.get(SYNC_KEY));
     // A marker from before writes were numbered is empty.
     const read = (payload: Uint8Array): number => (payload.length === 8 ? numberIn(payload) : 0);
-    const synced = marker === undefined ? 0 : openedValue(SYNC_KEY, marker, 'marker of the last sync', read);
-    const missing = missingIn(found, first, synced);
+    const synced =
+      marker === undefined ? 0 : decodeSealedValue(SYNC_KEY, marker, 'marker of the last sync', read);
+    const missing = firstMissingNumber(found, first, synced);
     if (missing !== null && missing <= synced)
       throw new LedgerDamagedError(`write ${missing} of the ledger's index is missing`);
     return new WriteNumbers(found, first, missing !== null);
@@ -94,9 +95,9 @@ export class WriteNumbers {
     this.#last += 1;
     const outdated = [...this.#outdated];
     this.#outdated = [];
-    if (this.#last - this.#first >= KEPT + AT_ONCE) {
-      for (let i = 0; i < AT_ONCE; i++) outdated.push(this.#first + i);
-      this.#first += AT_ONCE;
+    if (this.#last - this.#first >= KEPT + REMOVAL_BATCH) {
+      for (let i = 0; i < REMOVAL_BATCH; i++) outdated.push(this.#first + i);
+      this.#first += REMOVAL_BATCH;
     }
     return [
       ...outdated.map((number): Operation => ({ type: 'del', key: numberKey(number) })),

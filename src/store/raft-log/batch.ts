@@ -24,7 +24,7 @@ export interface LogState extends LogEnd {
 }
 
 /** The operations of one batch, and the state once they are durable. */
-export function plan(
+export function planBatch(
   state: LogState,
   batch: LogBatch,
   truncated: boolean,
@@ -39,7 +39,7 @@ export function plan(
     operations.push({ type: 'put', key: OUTLINE_KEY, value: encodeOutline({ termRuns }) });
   }
   let { lastHash } = state;
-  for (const entries of inBlocks(batch.entries)) {
+  for (const entries of splitIntoBlocks(batch.entries)) {
     const { value, hash } = encodeBlock(lastHash, entries);
     operations.push({ type: 'put', key: blockKey(entries[0]?.index ?? 0), value });
     lastHash = hash;
@@ -57,7 +57,7 @@ export function plan(
   };
 }
 
-function* inBlocks(entries: readonly Entry[]): Generator<readonly Entry[]> {
+function* splitIntoBlocks(entries: readonly Entry[]): Generator<readonly Entry[]> {
   let start = 0;
   let bytes = 0;
   for (const [i, { payload }] of entries.entries()) {

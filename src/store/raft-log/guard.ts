@@ -109,7 +109,7 @@ export class Guard {
   }
 
   /** For a handle that was opened for inspection. */
-  abandon(): Promise<void> {
+  closeWithoutSaving(): Promise<void> {
     return this.#file.close();
   }
 

@@ -65,7 +65,7 @@ export function encodeHardState({ term, vote, commit }: HardState): Uint8Array {
 
 /** @throws LogDamagedError when it is missing or damaged: a node without it has forgotten its vote. */
 export const readHardState = (store: KeyValueStore): Promise<HardState> =>
-  required(store, HARD_STATE_KEY, 'hard state', (reader) => ({
+  readRequiredRecord(store, HARD_STATE_KEY, 'hard state', (reader) => ({
     term: reader.uint('term') as Term,
     vote: (reader.optionalText('vote') ?? null) as NodeId | null,
     commit: reader.uint('commit') as LogIndex,
@@ -73,16 +73,16 @@ export const readHardState = (store: KeyValueStore): Promise<HardState> =>
 
 /** @throws LogDamagedError when it is missing or damaged. */
 export const readOutline = (store: KeyValueStore): Promise<Outline> =>
-  required(store, OUTLINE_KEY, 'outline', (reader) => ({
+  readRequiredRecord(store, OUTLINE_KEY, 'outline', (reader) => ({
     termRuns: reader.maps('runs', (run) => ({
       firstIndex: run.uint('first') as LogIndex,
       term: run.uint('term') as Term,
     })),
   }));
 
-async function required<T>(...question: Parameters<typeof readRecord<T>>): Promise<T> {
-  const found = await readRecord(...question);
-  if (found === null) throw new LogDamagedError('LOG_VOTE_LOST', `the log has no ${question[2]}`);
+async function readRequiredRecord<T>(...args: Parameters<typeof readRecord<T>>): Promise<T> {
+  const found = await readRecord(...args);
+  if (found === null) throw new LogDamagedError('LOG_VOTE_LOST', `the log has no ${args[2]}`);
   return found;
 }
 
@@ -96,7 +96,7 @@ export async function readRecord<T>(
   name: string,
   read: (reader: CborReader) => T,
 ): Promise<T | null> {
-  const value = await reading(store.get(key));
+  const value = await mapLogErrors(store.get(key));
   if (value === undefined) return null;
   const payload = unseal(key, value);
   if (payload === null) throw new LogDamagedError('LOG_RECORD_DAMAGED', `the log's ${name} is damaged`);
@@ -108,7 +108,7 @@ export async function readRecord<T>(
 }
 
 /** Reports a failed database read as damage of the log. */
-export async function reading<T>(work: Promise<T>): Promise<T> {
+export async function mapLogErrors<T>(work: Promise<T>): Promise<T> {
   try {
     return await work;
   } catch (error) {
@@ -124,15 +124,15 @@ export interface LogEnd {
   readonly lastHash: Uint8Array;
 }
 
-export interface Walked extends LogEnd {
+export interface WalkResult extends LogEnd {
   readonly termRuns: readonly TermRun[];
 }
 
 /** Where the walk at a node's start begins: `WALKED_BYTES` before the end, or at the `first` block if the log is shorter. */
-export async function startOfEnd(store: KeyValueStore, first: Boundary): Promise<Boundary> {
+export async function findTailStart(store: KeyValueStore, first: Boundary): Promise<Boundary> {
   let bytes = 0;
   let start = first;
-  await reading(
+  await mapLogErrors(
     store.iterate({ gte: blockKey(first.index), lt: BLOCKS_END, reverse: true }, (_key, value) => {
       bytes += value.length;
       if (bytes < WALKED_BYTES) return true;
@@ -150,16 +150,16 @@ export async function startOfEnd(store: KeyValueStore, first: Boundary): Promise
  * Walks every block from `start` to the log's end; each must continue the one before.
  * @throws LogDamagedError at the first that does not, and when the log ends before a term that the outline knows
  */
-export async function walk(store: KeyValueStore, start: Boundary, outline: Outline): Promise<Walked> {
+export async function walk(store: KeyValueStore, start: Boundary, outline: Outline): Promise<WalkResult> {
   const termRuns = outline.termRuns.filter((run) => run.firstIndex < start.index);
   let lastHash = start.previousHash;
   let nextIndex: number = start.index;
   let lastTerm = termRuns.at(-1)?.term ?? (0 as Term);
-  await reading(
+  await mapLogErrors(
     store.iterate({ gte: blockKey(start.index), lt: BLOCKS_END }, (key, value) => {
-      const block = continued(key, value, nextIndex, lastHash);
+      const block = decodeNextBlock(key, value, nextIndex, lastHash);
       for (const entry of block.entries) {
-        if (entry.term < lastTerm) throw hole(`entry ${entry.index} goes back to term ${entry.term}`);
+        if (entry.term < lastTerm) throw logHoleError(`entry ${entry.index} goes back to term ${entry.term}`);
         if (entry.term !== lastTerm || termRuns.length === 0)
           termRuns.push({ firstIndex: entry.index, term: entry.term });
         lastTerm = entry.term;
@@ -176,16 +176,16 @@ export async function walk(store: KeyValueStore, start: Boundary, outline: Outli
   return { lastIndex: (nextIndex - 1) as LogIndex, lastTerm, lastHash, termRuns };
 }
 
-function continued(key: Uint8Array, value: Uint8Array, nextIndex: number, lastHash: Uint8Array): Block {
+function decodeNextBlock(key: Uint8Array, value: Uint8Array, nextIndex: number, lastHash: Uint8Array): Block {
   const block = decodeBlock(value);
   if (block === null) {
     throw new LogDamagedError('LOG_RECORD_DAMAGED', `the block at or after entry ${nextIndex} is damaged`);
   }
   if (block.firstIndex !== nextIndex || !equalBytes(key, blockKey(block.firstIndex))) {
-    throw hole(`after entry ${nextIndex - 1} the log continues at ${block.firstIndex}`);
+    throw logHoleError(`after entry ${nextIndex - 1} the log continues at ${block.firstIndex}`);
   }
   if (!equalBytes(block.previousHash, lastHash)) {
-    throw hole(`the block at entry ${nextIndex} does not continue the one before it`);
+    throw logHoleError(`the block at entry ${nextIndex} does not continue the one before it`);
   }
   return block;
 }
@@ -196,7 +196,7 @@ function continued(key: Uint8Array, value: Uint8Array, nextIndex: number, lastHa
  */
 export async function blockHolding(store: KeyValueStore, index: number): Promise<Block> {
   let found: Block | null = null;
-  await reading(
+  await mapLogErrors(
     store.iterate({ gte: blockKey(0), lt: blockKey(index + 1), reverse: true, limit: 1 }, (_key, value) => {
       found = decodeBlock(value);
       if (found === null) {
@@ -207,7 +207,7 @@ export async function blockHolding(store: KeyValueStore, index: number): Promise
   );
   const block = found as Block | null;
   if (block === null || index >= block.firstIndex + block.entries.length || index < block.firstIndex) {
-    throw hole(`entry ${index} is missing`);
+    throw logHoleError(`entry ${index} is missing`);
   }
   return block;
 }
@@ -220,27 +220,27 @@ export async function blocksFrom(
   visit: (block: Block) => boolean,
 ): Promise<void> {
   const progress = { next: from, wanted: true };
-  await reading(
+  await mapLogErrors(
     store.iterate({ gte: blockKey(from), lt: blockKey(to + 1) }, (_key, value) => {
       const block = decodeBlock(value);
       if (block === null) {
         throw new LogDamagedError('LOG_RECORD_DAMAGED', `the block at entry ${progress.next} is damaged`);
       }
-      if (block.firstIndex !== progress.next) throw hole(`entry ${progress.next} is missing`);
+      if (block.firstIndex !== progress.next) throw logHoleError(`entry ${progress.next} is missing`);
       progress.next += block.entries.length;
       progress.wanted = visit(block);
       return progress.wanted;
     }),
   );
-  if (progress.wanted && progress.next <= to) throw hole(`entry ${progress.next} is missing`);
+  if (progress.wanted && progress.next <= to) throw logHoleError(`entry ${progress.next} is missing`);
 }
 
 /** @throws LogDamagedError when the database itself says that something is missing */
-export function refuseLoss({ loss }: KeyValueStore): void {
-  if (loss !== null) throw hole(loss.what);
+export function requireNoLoss({ loss }: KeyValueStore): void {
+  if (loss !== null) throw logHoleError(loss.what);
 }
 
-export function hole(what: string): LogDamagedError {
+export function logHoleError(what: string): LogDamagedError {
   return new LogDamagedError('LOG_HOLE', what);
 }
 

@@ -9,14 +9,20 @@
  */
 
 import { requireBelowLast, requireContiguous } from '../../raft/storage.js';
-import type { LogBase, LogBatch, LogImage, RaftLogStore } from '../../raft/storage.js';
+import type { LogBase, LogBatch, StoredLog, RaftLogStore } from '../../raft/storage.js';
 import type { Entry, HardState, LogIndex, Term } from '../../raft/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { deliver } from '../promisify.js';
-import { asError, damageOf, judgedByNextStart, LogDamagedError, StorageClosedError } from '../errors.js';
+import {
+  asError,
+  withReadFailure,
+  withRestartRemedy,
+  LogDamagedError,
+  StorageClosedError,
+} from '../errors.js';
 import { checkAgainstGuard, type Guard } from './guard.js';
 import type { KeyValueStore, Operation } from '../engines/kv.js';
-import { plan, type LogState } from './batch.js';
+import { planBatch, type LogState } from './batch.js';
 import { encodeBlock, NO_HASH } from './block.js';
 import {
   checkFirstBlock,
@@ -38,14 +44,14 @@ import {
   encodeHardState,
   encodeOutline,
   HARD_STATE_KEY,
-  hole,
+  logHoleError,
   OUTLINE_KEY,
   readHardState,
   readOutline,
-  refuseLoss,
-  startOfEnd,
+  requireNoLoss,
+  findTailStart,
   walk,
-  type Walked,
+  type WalkResult,
 } from './outline.js';
 
 const INITIAL_HARD_STATE: HardState = { term: 0 as Term, vote: null, commit: 0 as LogIndex };
@@ -81,10 +87,10 @@ export async function openRaftLog(
   },
 ): Promise<OpenRaftLog> {
   const damaged = options.damaged ?? (() => Promise.resolve());
-  refuseLoss(store);
+  requireNoLoss(store);
   const hardState = await readHardState(store);
   const marker = await readMarker(store);
-  const start = await startOfEnd(store, startOfLog(marker));
+  const start = await findTailStart(store, startOfLog(marker));
   const walked = await walk(store, start, trimmedOutline(await readOutline(store), marker));
   await checkFirstBlock(store, marker, walked.lastIndex);
   checkAgainstGuard(guard.state, { ...hardState, lastIndex: walked.lastIndex });
@@ -111,14 +117,14 @@ async function checkGuardedBlock(
   store: KeyValueStore,
   guard: Guard,
   marker: LogMarker,
-  walked: Walked,
+  walked: WalkResult,
 ): Promise<void> {
   const { lastIndex, lastHash } = guard.state;
   if (lastHash === null || lastIndex <= marker.index) return;
   const block = await blockHolding(store, lastIndex);
   const endsThere = block.firstIndex + block.entries.length - 1 === lastIndex;
   if (!endsThere || !equalBytes(block.hash, lastHash)) {
-    throw hole(`entry ${lastIndex} of ${walked.lastIndex} is not the one that the guard remembers`);
+    throw logHoleError(`entry ${lastIndex} of ${walked.lastIndex} is not the one that the guard remembers`);
   }
 }
 
@@ -141,7 +147,7 @@ class RaftLog implements OpenRaftLog {
   constructor(
     store: KeyValueStore,
     guard: Guard,
-    found: { readonly hardState: HardState; readonly marker: LogMarker; readonly walked: Walked },
+    found: { readonly hardState: HardState; readonly marker: LogMarker; readonly walked: WalkResult },
     damaged: (error: LogDamagedError) => Promise<void>,
   ) {
     const { hardState, marker, walked } = found;
@@ -162,7 +168,7 @@ class RaftLog implements OpenRaftLog {
     });
   }
 
-  load(done: (error: Error | null, image?: LogImage) => void): void {
+  load(done: (error: Error | null, image?: StoredLog) => void): void {
     // A persist that overlapped a compaction may have brought older runs back.
     const { hardState, lastIndex, termRuns } = trimmedOutline(this.#state, this.#marker);
     const { index, term, time } = this.#marker;
@@ -204,9 +210,9 @@ class RaftLog implements OpenRaftLog {
     await readOutline(this.#store);
     // Appends may have happened meanwhile; without a truncation, fewer entries than before are a loss.
     if (truncations === this.#truncations && this.#truncation === null) {
-      if (walked.lastIndex < before.lastIndex) throw hole(`entry ${walked.lastIndex + 1} is missing`);
+      if (walked.lastIndex < before.lastIndex) throw logHoleError(`entry ${walked.lastIndex + 1} is missing`);
       if (walked.lastIndex === before.lastIndex && !equalBytes(walked.lastHash, before.lastHash)) {
-        throw hole('the log does not end in the block that was found at open');
+        throw logHoleError('the log does not end in the block that was found at open');
       }
     }
     return { firstIndex: (marker.index + 1) as LogIndex, lastIndex: walked.lastIndex };
@@ -241,7 +247,7 @@ class RaftLog implements OpenRaftLog {
 
   /** Steps 2 to 4 of the order above. */
   async #commit(state: LogState, removals: readonly Operation[], batch: LogBatch): Promise<void> {
-    const { operations, next } = plan(state, batch, removals.length > 0);
+    const { operations, next } = planBatch(state, batch, removals.length > 0);
     if (operations.length + removals.length === 0) return;
     await this.#store.batch([...removals, ...operations], true);
     this.#state = next;
@@ -256,8 +262,8 @@ class RaftLog implements OpenRaftLog {
   }
 
   #truncateAndAppend(cut: number, batch: LogBatch): Promise<void> {
-    return this.#alone(async () => {
-      const { state, removals } = await this.#noting(this.#planTruncation(cut));
+    return this.#exclusively(async () => {
+      const { state, removals } = await this.#reportDamage(this.#planTruncation(cut));
       await this.#guard.save({ lastIndex: (cut - 1) as LogIndex, lastHash: null });
       await this.#commit(state, removals, batch);
     });
@@ -265,7 +271,7 @@ class RaftLog implements OpenRaftLog {
 
   /** Replaces every entry by a snapshot, in one batch, so that a crash leaves either the old log or the new one. */
   #restart(base: LogBase, batch: LogBatch): Promise<void> {
-    return this.#alone(async () => {
+    return this.#exclusively(async () => {
       await this.#compaction?.catch(() => undefined);
       const marker: LogMarker = { ...base, hash: NO_HASH };
       const removals: Operation[] = [{ type: 'put', key: MARKER_KEY, value: encodeMarker(marker) }];
@@ -284,7 +290,7 @@ class RaftLog implements OpenRaftLog {
   }
 
   /** Runs `work` after the reads in flight, while later reads wait. */
-  async #alone(work: () => Promise<void>): Promise<void> {
+  async #exclusively(work: () => Promise<void>): Promise<void> {
     let release = (): void => undefined;
     this.#truncations += 1;
     this.#truncation = new Promise((resolve) => {
@@ -317,7 +323,7 @@ class RaftLog implements OpenRaftLog {
 
   async #trim(to: LogIndex): Promise<void> {
     if (to <= this.#marker.index) return;
-    const marker = await this.#noting(planTrim(this.#store, this.#marker, to));
+    const marker = await this.#reportDamage(planTrim(this.#store, this.#marker, to));
     if (marker === null) return;
     // An earlier trim may have copied retired entries into the newest file.
     if (this.#marker.index < this.#retired) this.#store.retire?.();
@@ -360,21 +366,21 @@ class RaftLog implements OpenRaftLog {
   }
 
   /** Records damage before the reader gets the error, so that the next start examines the whole log. */
-  async #noting<T>(work: Promise<T>): Promise<T> {
+  async #reportDamage<T>(work: Promise<T>): Promise<T> {
     try {
       return await work;
     } catch (thrown) {
       if (!(thrown instanceof LogDamagedError)) throw thrown;
-      const error = damageOf(thrown, this.#store.unreadable);
+      const error = withReadFailure(thrown, this.#store.unreadable);
       await this.#damaged(error).catch(() => undefined);
-      throw judgedByNextStart(error);
+      throw withRestartRemedy(error);
     }
   }
 
   async #trackedRead(from: LogIndex, to: LogIndex, maxBytes: number): Promise<readonly Entry[]> {
     while (this.#truncation !== null) await this.#truncation;
     if (this.#closed) throw new StorageClosedError('read');
-    const running = this.#noting(this.#read(from, Math.min(to, this.#state.lastIndex), maxBytes));
+    const running = this.#reportDamage(this.#read(from, Math.min(to, this.#state.lastIndex), maxBytes));
     this.#reads.add(running);
     try {
       return await running;

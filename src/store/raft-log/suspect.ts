@@ -19,7 +19,7 @@ import type { RaftLogStore } from '../../raft/storage.js';
 import type { HardState, LogIndex } from '../../raft/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { encode } from '../../base/cbor.js';
-import { damageOf, LogDamagedError } from '../errors.js';
+import { withReadFailure, LogDamagedError } from '../errors.js';
 import type { Guard } from './guard.js';
 import type { KeyValueStore, Operation } from '../engines/kv.js';
 import { decodeBlock, type Block } from './block.js';
@@ -31,7 +31,7 @@ import {
   extendRuns,
   HARD_STATE_KEY,
   OUTLINE_KEY,
-  reading,
+  mapLogErrors,
   readHardState,
   readRecord,
   type TermRun,
@@ -78,14 +78,14 @@ export async function openLogOrSuspect(
     return { log, suspect: pending === null ? null : repairOf(store, pending) };
   } catch (thrown) {
     if (!(thrown instanceof LogDamagedError)) throw thrown;
-    const error = damageOf(thrown, store.unreadable);
+    const error = withReadFailure(thrown, store.unreadable);
     const plan = await checkOwner()
       .then(() => planRepair(store, guard, error))
       .catch((other: unknown) => {
         if (other instanceof LogDamagedError) return null;
         throw other;
       });
-    if (plan === null) return { log: closedLog(error), suspect: { error, repair: null } };
+    if (plan === null) return { log: unusableLog(error), suspect: { error, repair: null } };
     await guard.save({ lastIndex: plan.keptIndex, lastHash: null });
     await store.batch(plan.operations, true);
     await store.settleLoss();
@@ -184,7 +184,7 @@ async function planRepair(
 }
 
 async function hasHardState(store: KeyValueStore): Promise<boolean> {
-  return (await reading(store.get(HARD_STATE_KEY))) !== undefined;
+  return (await mapLogErrors(store.get(HARD_STATE_KEY))) !== undefined;
 }
 
 /** The hard state from the log, or from the guard if that record is damaged; null if the record is missing altogether. */
@@ -223,7 +223,7 @@ async function surveyBlocks(store: KeyValueStore, marker: LogMarker): Promise<Su
     null;
   let last: { readonly block: Block | null; readonly key: Uint8Array } | null = null;
   const removals: Operation[] = [];
-  await reading(
+  await mapLogErrors(
     store.iterate({ gte: blockKey(marker.index + 1), lt: BLOCKS_END }, (key, value) => {
       const block = decodeBlock(value);
       last = { block, key: key.slice() };
@@ -259,7 +259,7 @@ async function surveyBlocks(store: KeyValueStore, marker: LogMarker): Promise<Su
 }
 
 /** A stand-in for a log that must not be used. The node stays up for inspection, but takes no part in consensus. */
-function closedLog(error: LogDamagedError): OpenRaftLog {
+function unusableLog(error: LogDamagedError): OpenRaftLog {
   const refuse: Pick<RaftLogStore, 'load' | 'persist' | 'read' | 'compact'> = {
     load: (done) => process.nextTick(done, error),
     persist: (_batch, done) => process.nextTick(done, error),

@@ -15,9 +15,9 @@ import { NO_BASE, type LogBase } from '../../raft/storage.js';
 import type { LogIndex, Term } from '../../raft/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { encode } from '../../base/cbor.js';
-import { EVERYTHING, type KeyValueStore } from '../engines/kv.js';
+import { ALL_KEYS, type KeyValueStore } from '../engines/kv.js';
 import { NO_HASH } from './block.js';
-import { blockHolding, blockKey, hole, readRecord, type Boundary, type TermRun } from './outline.js';
+import { blockHolding, blockKey, logHoleError, readRecord, type Boundary, type TermRun } from './outline.js';
 import { seal } from '../sealed-value.js';
 
 export const MARKER_KEY: Uint8Array = Uint8Array.of(0x46); // F
@@ -75,7 +75,7 @@ export async function checkFirstBlock(
   if (lastIndex === marker.index) return;
   const first = await blockHolding(store, marker.index + 1);
   if (first.firstIndex !== marker.index + 1 || !equalBytes(first.previousHash, marker.hash)) {
-    throw hole(`the log does not begin after entry ${marker.index}, up to which it was trimmed`);
+    throw logHoleError(`the log does not begin after entry ${marker.index}, up to which it was trimmed`);
   }
 }
 
@@ -90,7 +90,7 @@ export async function planTrim(
   const before = await blockHolding(store, first.firstIndex - 1);
   const last = before.entries.at(-1);
   if (last === undefined || !equalBytes(before.hash, first.previousHash)) {
-    throw hole(`the block at entry ${first.firstIndex} does not continue the one before it`);
+    throw logHoleError(`the block at entry ${first.firstIndex} does not continue the one before it`);
   }
   const { index, term, time } = last;
   return { index, term, time, hash: before.hash.slice() };
@@ -100,5 +100,5 @@ export async function planTrim(
 export async function removeTrimmed(store: KeyValueStore, marker: LogMarker): Promise<void> {
   const end = blockKey(marker.index + 1);
   await store.clear({ gte: blockKey(0), lt: end });
-  await store.compact({ gte: EVERYTHING.gte, lt: end });
+  await store.compact({ gte: ALL_KEYS.gte, lt: end });
 }

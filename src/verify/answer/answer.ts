@@ -47,18 +47,18 @@ export interface Judged {
 export type PartAnswer = Extract<Answer, 'yes' | 'no' | 'notShown' | 'altered'>;
 
 /** Without its record the time of a failure is unknown, so it may have come after the moment. */
-const byFailure = (failure: MomentParts['failure']): PartAnswer =>
+const failureAnswer = (failure: MomentParts['failure']): PartAnswer =>
   failure?.time == null ? 'notShown' : 'no';
 
 export function clockAnswer({ clock, failure }: MomentParts): PartAnswer {
   if (clock.vouched) return 'yes';
-  return clock.because === 'AUDIT_FAILED' ? byFailure(failure) : 'notShown';
+  return clock.because === 'AUDIT_FAILED' ? failureAnswer(failure) : 'notShown';
 }
 
 export function issuingAnswer(parts: MomentParts): PartAnswer {
   const { issuing, failure } = parts;
   if (issuing.permitted) return 'yes';
-  if (issuing.because === 'AUDIT_FAILED') return byFailure(failure);
+  if (issuing.because === 'AUDIT_FAILED') return failureAnswer(failure);
   if (issuing.because === 'LEASE_ENDED') return isUnbroken(parts) ? 'no' : 'notShown';
   return issuing.because === 'RESTRICTED' ? 'no' : 'notShown';
 }

@@ -83,7 +83,7 @@ function replaces(known: Doubt, other: Doubt): boolean {
 }
 
 /** What a doubts file must be newer than. */
-export interface Horizon {
+export interface FreshnessBound {
   readonly time: TaiNs;
   /** The number of recoveries that the evidence shows. */
   readonly recoveries: number;
@@ -97,12 +97,16 @@ export interface DoubtSources {
   readonly inLog: readonly Doubt[];
 }
 
-export function findingsOf({ file, inLog }: DoubtSources, query: DoubtQuery, horizon: Horizon): Findings {
+export function findingsOf(
+  { file, inLog }: DoubtSources,
+  query: DoubtQuery,
+  bound: FreshnessBound,
+): Findings {
   const proven = file?.doubts ?? [];
   const further = inLog.filter((doubt) => !proven.some((one) => isSameDoubt(one, doubt)));
   const unproven = doubtsAbout(further, query);
   return {
-    state: file === null ? 'missing' : stateOf(file, horizon),
+    state: file === null ? 'missing' : stateOf(file, bound),
     asOf: file?.asOf ?? null,
     standing: [...doubtsAbout(proven, query), ...unproven],
     unproven,
@@ -110,12 +114,13 @@ export function findingsOf({ file, inLog }: DoubtSources, query: DoubtQuery, hor
   };
 }
 
-function stateOf({ complete, asOf, leaf, recoveries }: VerifiedDoubts, horizon: Horizon): Findings['state'] {
+function stateOf(
+  { complete, asOf, leaf, recoveries }: VerifiedDoubts,
+  bound: FreshnessBound,
+): Findings['state'] {
   if (!complete) return 'unknown';
-  const further = recoveries.length - horizon.recoveries;
-  return asOf < horizon.time || further < 0 || (further === 0 && leaf < horizon.leaf)
-    ? 'outdated'
-    : 'current';
+  const further = recoveries.length - bound.recoveries;
+  return asOf < bound.time || further < 0 || (further === 0 && leaf < bound.leaf) ? 'outdated' : 'current';
 }
 
 export const certificateOf = ({

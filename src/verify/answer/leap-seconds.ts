@@ -43,13 +43,13 @@ export function labelOf({ read, isLeapSecond }: UtcMoment): string {
 const monthOf = ({ measuredAt: { utc } }: Audit): bigint =>
   BigInt(daysFromCivil(Number(utc.slice(0, 4)), Number(utc.slice(5, 7)), 1)) * 86_400n;
 
-const inOrder = (audits: readonly Audit[]): readonly Audit[] =>
+const sortByTime = (audits: readonly Audit[]): readonly Audit[] =>
   audits.toSorted((a, b) => Number(a.measuredAt.earliest - b.measuredAt.earliest));
 
 /** The built-in list, corrected by the audits. A leap second is put at the latest month end that they allow. */
 export function leapTableOf(audits: readonly Audit[]): LeapTable {
   let table = builtinLeapTable;
-  for (const audit of inOrder(audits)) {
+  for (const audit of sortByTime(audits)) {
     const [posixSeconds, { taiMinusUtc }] = [monthOf(audit), audit.measuredAt];
     if (taiMinusUtcAtPosix(posixSeconds, table) === taiMinusUtc) continue;
     const [first, ...later] = table.entries;
@@ -61,11 +61,11 @@ export function leapTableOf(audits: readonly Audit[]): LeapTable {
 }
 
 /** The last audit of the month of this second or of an earlier month, and the first audit of a later month. */
-function around(
+function auditsAroundMonth(
   posixSeconds: bigint,
   audits: readonly Audit[],
 ): readonly [Audit | undefined, Audit | undefined] {
-  const sorted = inOrder(audits);
+  const sorted = sortByTime(audits);
   return [
     sorted.findLast((audit) => monthOf(audit) <= posixSeconds),
     sorted.find((audit) => monthOf(audit) > posixSeconds),
@@ -76,7 +76,7 @@ function around(
  * Converts the moment to TAI. If no audit of its month is given and a leap second may precede it, the interval covers both possibilities.
  */
 export function taiOf({ read, posixSeconds }: UtcMoment, audits: readonly Audit[]): TaiInterval {
-  const [earlier, later] = around(posixSeconds, audits);
+  const [earlier, later] = auditsAroundMonth(posixSeconds, audits);
   const offset = taiMinusUtcAtPosix(posixSeconds, leapTableOf(audits));
   const isStated = earlier === undefined || posixSeconds < nextMonthPosix(monthOf(earlier));
   // An audit before a leap second says that one is announced, but not in which direction. All so far were inserted.
@@ -93,7 +93,7 @@ export function taiOf({ read, posixSeconds }: UtcMoment, audits: readonly Audit[
 
 /** Whether audits on both sides of the end of a month show that no second was inserted there. */
 export function isLeapSecondRefuted({ posixSeconds }: UtcMoment, audits: readonly Audit[]): boolean {
-  const [earlier, later] = around(posixSeconds, audits);
+  const [earlier, later] = auditsAroundMonth(posixSeconds, audits);
   if (earlier === undefined || later === undefined) return false;
   return later.measuredAt.taiMinusUtc <= earlier.measuredAt.taiMinusUtc;
 }
@@ -102,7 +102,7 @@ export function isLeapSecondRefuted({ posixSeconds }: UtcMoment, audits: readonl
  * Reads a time that a person typed. It may be 23:59:60 UTC at the end of any month: the audits decide whether that second existed.
  * @param read converts with the built-in list, and throws for a time that it cannot read
  */
-export function typedMoment(
+export function parseTypedMoment(
   text: string,
   read: (text: string) => TaiNs,
 ): { readonly atUtc: TaiInterval; readonly isLeapSecond: boolean } {

@@ -110,7 +110,7 @@ export function verifyCertificateBundle(
   const { policy, membership } = trust;
   const receiptTrust = { policy, verifier, ...(membership === undefined ? {} : { membership }) };
   const first = verifyReceipt(receipt, receiptTrust);
-  if (!first.ok) return fromReceipt(first.reasons, first.detail);
+  if (!first.ok) return toBundleRefusal(first.reasons, first.detail);
   const { bundle } = first;
   if (certificate && !equalBytes(certificate, bundle.certificate)) {
     return refuse([
@@ -122,7 +122,7 @@ export function verifyCertificateBundle(
   // Verify again, now that the statement has named the measuring node, whose own time-stamp does not count.
   const measurer = statement.statement.auditor.node;
   const verdict = verifyReceipt(receipt, receiptTrust, measurer);
-  if (!verdict.ok) return fromReceipt(verdict.reasons, verdict.detail);
+  if (!verdict.ok) return toBundleRefusal(verdict.reasons, verdict.detail);
   const { checkpoint, lines, recoveries } = verdict;
   const contradictions = [
     ...bindingFaults(statement, bundle),
@@ -161,7 +161,7 @@ function bindingFaults({ statement, signer }: VerifiedStatement, bundle: Receipt
       'the certificate states other numbers than the measurement record',
     ],
     [
-      measured !== null && sameWitnesses(measured, statement),
+      measured !== null && sameConfirmation(measured, statement),
       'OTHER_MEASUREMENT',
       'the certificate says otherwise than the measurement record what other nodes and monitors said of the clock',
     ],
@@ -228,16 +228,16 @@ const sameNumbers = (judged: RecordedJudgement, { verdict, result, legs }: TimeA
   judged.tsaHigh === legs.tsaMinusTaa.high &&
   judged.delay === legs.tsaMinusTaa.delay;
 
-const sameWitnesses = (
+const sameConfirmation = (
   { peers, anomaly }: MeasurementRecord,
   { confirmation }: TimeAuditStatement,
 ): boolean => confirmation === null || (confirmation.peers === peers && confirmation.anomaly === anomaly);
 
 /** Whether a statement agrees with its measurement record. */
-export const statesMeasurement = (statement: TimeAuditStatement, measured: MeasurementRecord): boolean =>
+export const matchesMeasurement = (statement: TimeAuditStatement, measured: MeasurementRecord): boolean =>
   sameSubject(measured, statement) &&
   sameNumbers(measured.judgement, statement) &&
-  sameWitnesses(measured, statement) &&
+  sameConfirmation(measured, statement) &&
   measured.policyVersion === statement.policy.version;
 
 const receiptCodes: Readonly<Record<ReceiptReason, BundleRefusalCode>> = {
@@ -254,7 +254,7 @@ const receiptCodes: Readonly<Record<ReceiptReason, BundleRefusalCode>> = {
   noIndependentTime: 'NO_INDEPENDENT_TIME',
 };
 
-export const fromReceipt = (reasons: readonly ReceiptReason[], message: string): BundleRefusal => ({
+export const toBundleRefusal = (reasons: readonly ReceiptReason[], message: string): BundleRefusal => ({
   ok: false,
   codes: reasons.map((reason) => receiptCodes[reason]),
   message,

@@ -88,7 +88,7 @@ export function assembleSignedData(parts: SignedData): Uint8Array {
 }
 
 /** Extracts the signature from the end of a CMS with one signer. Null if the last octets cannot be a DER ECDSA signature. */
-export function lastOctets(der: Uint8Array): Uint8Array | null {
+export function trailingSignature(der: Uint8Array): Uint8Array | null {
   for (let length = SHORTEST_SIGNATURE; length <= LONGEST_SIGNATURE; length++) {
     const at = der.length - length;
     if (der[at - 2] === Tag.octetString && der[at - 1] === length && der[at] === Tag.sequence)
@@ -101,7 +101,7 @@ export function lastOctets(der: Uint8Array): Uint8Array | null {
 export function readSignedData(der: Uint8Array): SignedData {
   let parts: SignedData;
   try {
-    parts = takeApart(der);
+    parts = parseParts(der);
     if (keyAlgorithm(parts.signer.spki) !== algorithm)
       throw new DerError('the signer’s key is not ECDSA P-256');
   } catch (cause) {
@@ -123,7 +123,7 @@ export function requireSignature(data: SignedData, verifier: SignatureVerifier):
   );
 }
 
-function takeApart(der: Uint8Array): SignedData {
+function parseParts(der: Uint8Array): SignedData {
   const contentInfo = DerReader.whole(der, Tag.sequence);
   if (contentInfo.oid() !== oids.signedData) throw new DerError('it is not CMS SignedData');
   const signedData = contentInfo.into(context(0, true)).into(Tag.sequence);

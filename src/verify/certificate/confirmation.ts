@@ -11,7 +11,7 @@ import {
   type PeerVerdict,
   type ReferenceAnomaly,
 } from '../../time/types.js';
-import { oneOf, record } from '../../base/der-form.js';
+import { oneOf, record } from '../../base/der-codec.js';
 
 /** `reference`: a later sample of the reference. `peers`: two later rounds in which a majority of the nodes agreed. */
 export const confirmations = ['reference', 'peers'] as const;

@@ -9,7 +9,7 @@ import { posixSeconds } from '../../base/calendar.js';
 import {
   CmsError,
   assembleSignedData,
-  lastOctets,
+  trailingSignature,
   readSignedData,
   requireSignature,
   signedAttributes,
@@ -43,7 +43,7 @@ const parsed = new WeakMap<Uint8Array, Certificate>();
  * Like `parseCertificate`, but cached. The bytes must never change.
  * @throws CertificateError
  */
-export function keptCertificate(der: Uint8Array): Certificate {
+export function parseCertificateCached(der: Uint8Array): Certificate {
   let certificate = parsed.get(der);
   if (certificate === undefined) parsed.set(der, (certificate = parseCertificate(der)));
   return certificate;
@@ -54,7 +54,11 @@ export function keptCertificate(der: Uint8Array): Certificate {
  * @throws CertificateError, or AlgorithmNotAllowedError if the certificate's key may not sign statements
  */
 export function statementToBeSigned(statementDer: Uint8Array, signerCertificate: Uint8Array): Uint8Array {
-  return signedAttributes(taaOids.timeAuditStatement, statementDer, keptCertificate(signerCertificate));
+  return signedAttributes(
+    taaOids.timeAuditStatement,
+    statementDer,
+    parseCertificateCached(signerCertificate),
+  );
 }
 
 /** CMS SignedData over the statement; `authorities` are the certificates between the signer and the root. */
@@ -67,7 +71,7 @@ export function assembleStatement(
   return assembleSignedData({
     contentType: taaOids.timeAuditStatement,
     content: statementDer,
-    signer: keptCertificate(signerCertificate),
+    signer: parseCertificateCached(signerCertificate),
     authorities: authorities.map(parseCertificate),
     signature,
   });
@@ -196,8 +200,8 @@ function expectedData(
   statementDer: Uint8Array,
   signerCertificate: Uint8Array,
 ): SignedData | null {
-  const signature = lastOctets(cms);
-  const signer = keptCertificate(signerCertificate);
+  const signature = trailingSignature(cms);
+  const signer = parseCertificateCached(signerCertificate);
   if (signature === null || keyAlgorithm(signer.spki) !== 'ecdsa-p256-sha256') return null;
   const contentType = taaOids.timeAuditStatement;
   const data = { contentType, content: statementDer, signer, authorities: [], signature };

@@ -112,11 +112,11 @@ function requireInstants({ measuredAt, validity }: TimeAuditStatement): void {
   const { earliest, latest, taiMinusUtc, utc } = measuredAt;
   check(earliest <= latest, 'it was measured before it was measured');
   check(
-    labelOf(utc) === midpoint(measuredAt) - BigInt(taiMinusUtc) * NS_PER_S,
+    parseUtcLabel(utc) === midpoint(measuredAt) - BigInt(taiMinusUtc) * NS_PER_S,
     'the UTC label does not name the instant of measurement',
   );
   for (const instant of [validity.from, validity.to]) {
-    const label = labelOf(instant.utc);
+    const label = parseUtcLabel(instant.utc);
     // A leap second between the measurement and this instant shifts the label by one second. Only a leap-second table
     // could tell.
     const distance = label === null ? null : instant.tai - label - BigInt(taiMinusUtc) * NS_PER_S;
@@ -133,7 +133,7 @@ const labelPattern = /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)\.(\d{9})Z$/;
  * The UTC nanoseconds that a label names, or null if it is malformed. 23:59:60 counts as the second after :59, so that
  * adding the TAI − UTC from before the leap gives TAI within the inserted second, too.
  */
-function labelOf(text: string): bigint | null {
+function parseUtcLabel(text: string): bigint | null {
   const match = labelPattern.exec(text);
   if (!match) return null;
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = match.slice(1, 7).map(Number);

@@ -19,8 +19,8 @@ import {
   oneOf,
   record,
   text,
-  type DerForm,
-} from '../../base/der-form.js';
+  type DerCodec,
+} from '../../base/der-codec.js';
 import { taaOids } from '../../base/oids.js';
 import { clockConfirmation } from './confirmation.js';
 import { requireConsistent } from './statement-consistency.js';
@@ -53,7 +53,7 @@ const length = int64(durNs);
 const difference = record<Difference>({ low: length, offset: length, high: length, uncertainty: length });
 const instant = record<LabelledInstant>({ tai: int64(taiNs), utc: text });
 
-const source: DerForm<TimeAuditStatement['source']> = enclosed({
+const source: DerCodec<TimeAuditStatement['source']> = enclosed({
   write: ({ oid, name }) => concat([...(oid === null ? [] : [objectId.write(oid)]), text.write(name)]),
   read: (reader) => ({
     oid: reader.nextTag === Tag.oid ? objectId.read(reader) : null,
@@ -61,7 +61,7 @@ const source: DerForm<TimeAuditStatement['source']> = enclosed({
   }),
 });
 
-const distinguishedName: DerForm<string | null> = {
+const distinguishedName: DerCodec<string | null> = {
   write: (name) => (name === null ? new Uint8Array(0) : retag(context(0, false), text.write(name))),
   read: (reader) => {
     const name = reader.optional(context(0, false));
@@ -70,17 +70,17 @@ const distinguishedName: DerForm<string | null> = {
 };
 
 type Legs = TimeAuditStatement['legs'];
-const course = fields<Pick<Legs['tsaMinusTaa'], 'delay' | 'samples' | 'timescale'>>({
+const sampling = fields<Pick<Legs['tsaMinusTaa'], 'delay' | 'samples' | 'timescale'>>({
   delay: length,
   samples: count,
   timescale: oneOf(['tai', 'utc']),
 });
-const tsaMinusTaa: DerForm<Legs['tsaMinusTaa']> = enclosed({
-  write: (leg) => concat([difference.write(leg), course.write(leg)]),
-  read: (reader) => ({ ...difference.read(reader), ...course.read(reader) }),
+const tsaMinusTaa: DerCodec<Legs['tsaMinusTaa']> = enclosed({
+  write: (leg) => concat([difference.write(leg), sampling.write(leg)]),
+  read: (reader) => ({ ...difference.read(reader), ...sampling.read(reader) }),
 });
 
-const extension: DerForm<StatementExtension> = enclosed({
+const extension: DerCodec<StatementExtension> = enclosed({
   write: ({ oid, critical, value }) =>
     concat([objectId.write(oid), ...(critical ? [flag.write(true)] : []), octets.write(value)]),
   read: (reader) => {
@@ -91,7 +91,7 @@ const extension: DerForm<StatementExtension> = enclosed({
   },
 });
 
-const extensions: DerForm<readonly StatementExtension[]> = {
+const extensions: DerCodec<readonly StatementExtension[]> = {
   write: (all) => (all.length === 0 ? new Uint8Array(0) : explicit(0, sequence(...all.map(extension.write)))),
   read: (reader) => {
     const wrapper = reader.intoOptional(context(0, true));

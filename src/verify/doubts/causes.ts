@@ -59,10 +59,10 @@ export function doubtsAfter(known: KnownDoubts, leaf: number, record: CborMap): 
     }
     case 'doubtCorrected': {
       const period = { since: instantIn(record, 'since'), until: instantIn(record, 'until') ?? time };
-      return amended(known, record.get('doubt'), { kind: 'corrected', time, leaf }, period);
+      return amendDoubt(known, record.get('doubt'), { kind: 'corrected', time, leaf }, period);
     }
     case 'doubtWithdrawn':
-      return amended(known, record.get('doubt'), { kind: 'withdrawn', time, leaf }, null);
+      return amendDoubt(known, record.get('doubt'), { kind: 'withdrawn', time, leaf }, null);
     case 'doubtsEntered':
       return afterEntering(known, leaf, record);
     default:
@@ -155,7 +155,7 @@ function afterClockFault(known: KnownDoubts, leaf: number, record: CborMap, head
     // The same fault goes on: the node has certified nothing since it reported it.
     if (!isServing(record.get('from')) && last.until >= period.since) return known;
     if (own.length >= MAX_CLOCK_DOUBTS_EACH)
-      return last.until >= period.until ? known : replaced(known, last, { ...last, until: period.until });
+      return last.until >= period.until ? known : replaceDoubt(known, last, { ...last, until: period.until });
   }
   return withDoubts(known, leaf, [{ ...head, ...period, cause: 'clockFault', node }]);
 }
@@ -182,7 +182,7 @@ function faultPeriod(
 
 // ---- orders about doubts -------------------------------------------------------------------------------------------
 
-function amended(
+function amendDoubt(
   known: KnownDoubts,
   id: CborValue | undefined,
   amendment: Omit<Amendment, 'original'>,
@@ -196,11 +196,11 @@ function amended(
 }
 
 /** The doubts that a `doubtsEntered` record lists. */
-export const enteredIn = (record: CborMap): readonly Doubt[] =>
+export const enteredDoubtsOf = (record: CborMap): readonly Doubt[] =>
   listOf(record.get('doubts')).flatMap((item) => orNull(() => readMap(item, 'doubt', readDoubt)) ?? []);
 
 function afterEntering(known: KnownDoubts, leaf: number, record: CborMap): KnownDoubts {
-  const next = withDoubts(known, leaf, enteredIn(record));
+  const next = withDoubts(known, leaf, enteredDoubtsOf(record));
   const logSize = record.get('logSize');
   // The signers cannot have seen what was recorded after they read the log.
   const isComplete = typeof logSize === 'number' && next.unknownUntil !== null && next.unknownUntil < logSize;
@@ -221,7 +221,7 @@ export function withDoubts(known: KnownDoubts, leaf: number, added: readonly Dou
     const after =
       same === undefined
         ? { ...before, doubts: [...before.doubts, doubt].sort((a, b) => a.id - b.id) }
-        : replaced(before, same, { ...same, devices });
+        : replaceDoubt(before, same, { ...same, devices });
     return countOf(after.doubts) > MAX_DOUBTS ? { ...before, unknownUntil: leaf } : after;
   }, known);
 }
@@ -230,7 +230,7 @@ export function withDoubts(known: KnownDoubts, leaf: number, added: readonly Dou
 export const countOf = (doubts: readonly Doubt[]): number =>
   doubts.reduce((sum, { devices }) => sum + Math.max(1, devices.length), 0);
 
-const replaced = (known: KnownDoubts, old: Doubt, doubt: Doubt): KnownDoubts => ({
+const replaceDoubt = (known: KnownDoubts, old: Doubt, doubt: Doubt): KnownDoubts => ({
   ...known,
   doubts: known.doubts.map((other) => (other === old ? doubt : other)),
 });

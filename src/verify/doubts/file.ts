@@ -8,7 +8,7 @@ import { asBytes, decodeMap, orNull, type CborReader } from '../../base/cbor-rea
 import type { SignatureVerifier } from '../../base/crypto.js';
 import { builtinLeapTable, taiFromPosixNs } from '../../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
-import { fromReceipt, type BundleRefusalCode, type BundleTrust } from '../certificate/bundle.js';
+import { toBundleRefusal, type BundleRefusalCode, type BundleTrust } from '../certificate/bundle.js';
 import type { CheckpointLines } from '../log/checkpoint.js';
 import {
   decodeMembershipSteps,
@@ -19,7 +19,7 @@ import {
 } from '../members/membership-chain.js';
 import { HASH_BYTES, leafHash, verifyInclusion } from '../log/merkle.js';
 import { MAX_NOTE_BYTES } from '../log/note.js';
-import { provenInput, readProven, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
+import { provenLeafBody, readProvenLeaf, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
 import { MAX_PATH_HASHES } from '../log/tlog-proof.js';
 import type { Doubt } from './doubt.js';
 import { decodeDoubtList, readDoubtRootRecord, type DoubtRootRecord, type DoubtTree } from './lists.js';
@@ -46,9 +46,9 @@ export const encodeDoubtsFile = ({ checkpoint, members, record, common, own }: D
     type: 'doubts',
     checkpoint,
     members: members?.map(stepBody),
-    record: provenInput(record),
-    common: provenInput(common),
-    own: provenInput(own),
+    record: provenLeafBody(record),
+    common: provenLeafBody(common),
+    own: provenLeafBody(own),
   });
 
 /**
@@ -79,7 +79,7 @@ export const decodeDoubtsFile = (bytes: Uint8Array): DoubtsFile =>
       return {
         checkpoint: reader.bytes('checkpoint', { max: MAX_NOTE_BYTES }),
         members: reader.has('members') ? readSteps(reader, 'members') : undefined,
-        record: readProven(reader.value('record'), 'doubts.record'),
+        record: readProvenLeaf(reader.value('record'), 'doubts.record'),
         common: reader.map('common', readProvenList),
         own: reader.map('own', readProvenList),
       };
@@ -138,9 +138,9 @@ export function verifyDoubts(
   const { checkpoint, members, record } = read;
   const trust = { policy, verifier, ...(membership ? { membership } : {}) };
   const proven = verifyLeaves({ checkpoint, ...(members ? { members } : {}) }, [record], trust);
-  if (!proven.ok) return fromReceipt(proven.reasons, proven.detail);
+  if (!proven.ok) return toBundleRefusal(proven.reasons, proven.detail);
   const root = readDoubtRootRecord(record.leaf);
-  if (root === null || !isUnder(root, read.common) || !isUnder(root, read.own))
+  if (root === null || !isProvenUnder(root, read.common) || !isProvenUnder(root, read.own))
     return refuse('DOUBTS_ALTERED', 'the lists in the doubts file are not those that the cluster recorded');
   const common = orNull(() => decodeDoubtList(read.common.leaf));
   const own = orNull(() => decodeDoubtList(read.own.leaf));
@@ -162,7 +162,7 @@ export function verifyDoubts(
   };
 }
 
-const isUnder = ({ root, size }: DoubtRootRecord, { leaf, index, path }: ProvenLeaf): boolean =>
+const isProvenUnder = ({ root, size }: DoubtRootRecord, { leaf, index, path }: ProvenLeaf): boolean =>
   verifyInclusion(index, size, leafHash(leaf), path, root);
 
 /**

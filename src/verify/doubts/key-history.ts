@@ -59,7 +59,11 @@ export class KeyHistory {
       this.#currentUnits.set(device, use);
     }
     const issuer =
-      type === 'issuerRenewed' ? renewedIn(record) : type === 'membershipOrder' ? addedIn(record) : null;
+      type === 'issuerRenewed'
+        ? renewedIssuerOf(record)
+        : type === 'membershipOrder'
+          ? addedIssuerOf(record)
+          : null;
     if (issuer === null) return;
     for (const use of this.#issuers) if (use.holder === issuer.id) use.ended ??= ended;
     this.#issuers.push({ holder: issuer.id, what: issuer.issuingKey, leaf, ended: null });
@@ -79,10 +83,10 @@ export class KeyHistory {
 
   /** How the key had been used before this leaf. */
   usesOf(spki: Uint8Array, before = Infinity): KeyUses {
-    const isIt = (key: Uint8Array): boolean => equalBytes(key, spki);
-    const issuers = this.#issuers.filter(({ what, leaf }) => leaf < before && isIt(what));
+    const isSameKey = (key: Uint8Array): boolean => equalBytes(key, spki);
+    const issuers = this.#issuers.filter(({ what, leaf }) => leaf < before && isSameKey(what));
     const units = this.#units.filter(
-      ({ what, leaf }) => leaf < before && this.#unitKeys.get(hexOf(what))?.some(isIt) === true,
+      ({ what, leaf }) => leaf < before && this.#unitKeys.get(hexOf(what))?.some(isSameKey) === true,
     );
     const ends = [...issuers, ...units].map(({ ended }) =>
       ended !== null && ended.leaf < before ? ended.time : null,
@@ -97,13 +101,13 @@ export class KeyHistory {
   }
 }
 
-function renewedIn(record: CborMap): Issuer | null {
+function renewedIssuerOf(record: CborMap): Issuer | null {
   const [id, certificate] = [record.get('renewed'), record.get('certificate')];
   const issuingKey = certificate instanceof Uint8Array ? readUnitCertificate(certificate)?.spki : undefined;
   return typeof id === 'string' && issuingKey !== undefined ? { id, issuingKey } : null;
 }
 
-function addedIn(record: CborMap): Issuer | null {
+function addedIssuerOf(record: CborMap): Issuer | null {
   const statement = record.get('statement');
   if (!(statement instanceof Uint8Array)) return null;
   const order = orNull(() => decodeOrder<MembershipOrder>(statement, Object.values(membershipOrders)).order);

@@ -33,7 +33,7 @@ export interface RecordedJudgement {
 }
 
 /** The device's history at the time of a measurement: a summary of all its earlier records in three values. */
-export interface RecordedStanding {
+export interface RecordedDeviceHistory {
   /** The number of the device's last failed audit; 0 if none failed. */
   readonly lastFailure: number;
   /** How often its permission to issue had been restricted or given back. */
@@ -54,7 +54,7 @@ export interface MeasurementRecord extends AuditSubject {
   /** 16 bytes that the device drew when it connected; null where the record does not say it. */
   readonly session: Uint8Array | null;
   /** Null in records from before state machine version 6. */
-  readonly standing: RecordedStanding | null;
+  readonly standing: RecordedDeviceHistory | null;
 }
 
 /** A record of type `certificate`. */
@@ -84,12 +84,12 @@ export function readMeasurementRecord(leaf: Uint8Array): MeasurementRecord | nul
     peers: textOf(map.get('peers')),
     anomaly: textOf(map.get('anomaly')),
     session: bytesIn(map, 'session', 16),
-    standing: readStanding(map),
+    standing: readDeviceHistory(map),
   };
 }
 
 /** Null if the measurement record lacks these fields. Never throws. */
-export function readStanding(record: CborMap): RecordedStanding | null {
+export function readDeviceHistory(record: CborMap): RecordedDeviceHistory | null {
   const restrictions = record.get('restrictions');
   const lastFailure = record.get('lastFailure') ?? 0;
   if (typeof restrictions !== 'number' || typeof lastFailure !== 'number') return null;

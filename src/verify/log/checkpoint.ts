@@ -160,7 +160,7 @@ export function verifyCheckpoint(
   if (!sameMembership(checkpoint.membership ?? null, policy.membership)) {
     return { ok: false, reasons: ['otherMembership'], checkpoint };
   }
-  const { lines, forged } = verifiedLines(parsed.note, checkpoint, policy, verifier);
+  const { lines, forged } = verifySignatureLines(parsed.note, checkpoint, policy, verifier);
   const reasons = [
     ...(forged ? (['badSignature'] as const) : []),
     ...publicationFaults(policy, lines, measurers),
@@ -223,11 +223,11 @@ export function readCheckpoint(bytes: Uint8Array): { note: Note; checkpoint: Che
  * Whether a note has no lines other than these. Verifiers ignore lines of unknown keys, but a note that is stored for
  * good must not have any: anybody could add them, and they would be copied into every later receipt.
  */
-export const holdsOnly = (note: Uint8Array, { plain, timestamped }: CheckpointLines): boolean =>
+export const hasOnlySignatures = (note: Uint8Array, { plain, timestamped }: CheckpointLines): boolean =>
   readCheckpoint(note)?.note.signatures.length === plain.length + timestamped.length;
 
 /** Lines of unknown keys are ignored, as the note format demands. Each node counts once for each kind of line. */
-function verifiedLines(
+function verifySignatureLines(
   note: Note,
   checkpoint: Checkpoint,
   policy: CheckpointPolicy,

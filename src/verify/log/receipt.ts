@@ -107,8 +107,8 @@ const MAX_CHAIN = 8;
 export function encodeReceipt(bundle: ReceiptBundle): Uint8Array {
   return encode({
     v: RECEIPT_VERSION,
-    issuance: provenInput(bundle.issuance),
-    measurement: provenInput(bundle.measurement),
+    issuance: provenLeafBody(bundle.issuance),
+    measurement: provenLeafBody(bundle.measurement),
     checkpoint: bundle.checkpoint,
     certificate: bundle.certificate,
     chain: bundle.chain,
@@ -184,8 +184,8 @@ function readReceipt(reader: CborReader): ReceiptBundle {
   if (members?.length === 0)
     throw new CborError('outOfRange', 'receipt.members', 'an empty list is left out');
   return {
-    issuance: readProven(reader.value('issuance'), 'receipt.issuance'),
-    measurement: readProven(reader.value('measurement'), 'receipt.measurement'),
+    issuance: readProvenLeaf(reader.value('issuance'), 'receipt.issuance'),
+    measurement: readProvenLeaf(reader.value('measurement'), 'receipt.measurement'),
     checkpoint: reader.bytes('checkpoint', { max: MAX_NOTE_BYTES }),
     certificate: reader.bytes('certificate', { min: 1, max: MAX_DER_BYTES }),
     chain: reader.array(
@@ -198,7 +198,7 @@ function readReceipt(reader: CborReader): ReceiptBundle {
   };
 }
 
-export function readProven(value: CborValue, name: string): ProvenLeaf {
+export function readProvenLeaf(value: CborValue, name: string): ProvenLeaf {
   return readMap(value, name, (reader) => ({
     leaf: reader.bytes('leaf', { max: MAX_LEAF_BYTES }),
     index: reader.uint('index'),
@@ -206,7 +206,7 @@ export function readProven(value: CborValue, name: string): ProvenLeaf {
   }));
 }
 
-export function provenInput({ leaf, index, path }: ProvenLeaf): CborInput {
+export function provenLeafBody({ leaf, index, path }: ProvenLeaf): CborInput {
   return { leaf, index, path };
 }
 

@@ -40,7 +40,7 @@ export function memberFault(clusterId: string, member: MemberFacts): string | nu
 }
 
 function certificateFault({ id, issuingKey, issuingCertificate }: MemberFacts, uri: string): string | null {
-  const read = readable(issuingCertificate);
+  const read = tryParseCertificate(issuingCertificate);
   if (typeof read === 'string') return `issuing certificate of ${id}: ${read}`;
   if (!equalBytes(read.spki, issuingKey)) return `the issuing certificate of ${id} holds another key`;
   if (read.uris.length !== 1 || read.uris[0] !== uri) {
@@ -92,7 +92,7 @@ export function keyFault(
   }
 }
 
-function readable(der: Uint8Array): Certificate | string {
+function tryParseCertificate(der: Uint8Array): Certificate | string {
   try {
     return parseCertificate(der);
   } catch (error) {

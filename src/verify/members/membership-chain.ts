@@ -35,7 +35,7 @@ export { readSignedOrder };
 import { changePeople, peopleOfGenesis, personNamed, type People, type Person } from './people.js';
 import { personOrders, type PersonOrder } from './person-orders.js';
 import {
-  allowanceFault,
+  recoverySignaturesFault,
   decodeRecoveryOrder,
   readSignatures,
   signaturesBody,
@@ -117,7 +117,7 @@ export function followMembership(
     const appointed = followAppointments(people, step.people ?? [], trust.first.clusterId, verifier);
     if (!appointed.ok) return { ok: false, detail: `${where}: ${appointed.detail}` };
     people = appointed.people;
-    const made = madeBy(step, { membership, policy }, people, verifier);
+    const made = verifyStep(step, { membership, policy }, people, verifier);
     if (!made.ok) return { ok: false, detail: `${where}: ${made.detail}` };
     if (made.recovery !== null) recoveries.push(made.recovery);
     policy = policyOfMembership(made.membership, made.recovery === null ? policy : null);
@@ -140,10 +140,10 @@ export function followMembership(
   return { ok: true, membership, policy, recoveries };
 }
 
-type Ordered =
+type OrderResult =
   { readonly ok: true; readonly membership: Membership } | { readonly ok: false; readonly detail: string };
 
-type Made =
+type StepResult =
   | {
       readonly ok: true;
       readonly membership: Membership;
@@ -152,17 +152,17 @@ type Made =
   | { readonly ok: false; readonly detail: string };
 
 /** The members before a change, and the policy for their checkpoints. */
-interface Standing {
+interface MembershipWithPolicy {
   readonly membership: Membership;
   readonly policy: CheckpointPolicy;
 }
 
-function madeBy(
+function verifyStep(
   { order, allowed }: MembershipStep,
-  before: Standing,
+  before: MembershipWithPolicy,
   people: People,
   verifier: SignatureVerifier,
-): Made {
+): StepResult {
   if (allowed !== undefined)
     return recoveredMembership({ order, signatures: allowed }, before, people, verifier);
   const made = orderedMembership(order, before.membership, people, verifier);
@@ -172,14 +172,14 @@ function madeBy(
 /** The membership after a recovery, if an administrator ordered it and enough members signed it. Never throws. */
 export function recoveredMembership(
   recovery: Recovery,
-  { membership, policy }: Standing,
+  { membership, policy }: MembershipWithPolicy,
   people: People,
   verifier: SignatureVerifier,
-): Made {
+): StepResult {
   const { order, signatures } = recovery;
   const unsigned = signerFault(order, people, verifier);
   if (unsigned !== null) return { ok: false, detail: unsigned };
-  const forbidden = allowanceFault(recovery, policy, verifier);
+  const forbidden = recoverySignaturesFault(recovery, policy, verifier);
   if (forbidden !== null) return { ok: false, detail: forbidden };
   const made = recoveryOf(order, membership);
   if (!made.ok) return made;
@@ -212,7 +212,7 @@ export function recoveryOf(
   }
 }
 
-type Appointed =
+type AppointmentResult =
   { readonly ok: true; readonly people: People } | { readonly ok: false; readonly detail: string };
 
 /**
@@ -224,13 +224,13 @@ function followAppointments(
   orders: readonly SignedOrder[],
   cluster: string,
   verifier: SignatureVerifier,
-): Appointed {
+): AppointmentResult {
   let known = people;
   for (const order of orders) {
     const by = personNamed(known, order.signer);
     if (by === undefined || !isSignedBy(order, by.spki, verifier))
       return { ok: false, detail: `an appointment is not signed by a person who is known: ${order.signer}` };
-    const made = appointedBy(order, known, by, cluster);
+    const made = applyPersonOrder(order, known, by, cluster);
     if (!made.ok) return made;
     known = made.people;
   }
@@ -238,7 +238,12 @@ function followAppointments(
 }
 
 /** The people after one order about them. Does not check its signature. */
-export function appointedBy(order: SignedOrder, people: People, by: Person, cluster: string): Appointed {
+export function applyPersonOrder(
+  order: SignedOrder,
+  people: People,
+  by: Person,
+  cluster: string,
+): AppointmentResult {
   try {
     const head = decodeOrder<PersonOrder>(order.statement, Object.values(personOrders));
     if (head.cluster !== cluster)
@@ -266,13 +271,13 @@ export function orderedMembership(
   before: Membership,
   people: People,
   verifier: SignatureVerifier,
-): Ordered {
+): OrderResult {
   const unsigned = signerFault(order, people, verifier);
   return unsigned === null ? membershipAfter(order, before) : { ok: false, detail: unsigned };
 }
 
 /** Like `orderedMembership` without checking the signature, for an order that was checked when it was applied. */
-export function membershipAfter({ statement }: SignedOrder, before: Membership): Ordered {
+export function membershipAfter({ statement }: SignedOrder, before: Membership): OrderResult {
   try {
     const { cluster, order } = decodeOrder<MembershipOrder>(statement, Object.values(membershipOrders));
     if (cluster !== before.clusterId)

@@ -131,7 +131,7 @@ export function criticalSites(
 }
 
 /** A sentence for the operator: what the loss of a site would do. */
-export function survival(membership: Membership): string {
+export function describeSiteLoss(membership: Membership): string {
   const critical = criticalSites(membership);
   return critical.length === 0
     ? 'the loss of any one site leaves the service running'
@@ -181,7 +181,7 @@ export function changeMembership(membership: Membership, order: MembershipOrder)
       const members = membership.members.map((other) =>
         other === member ? { ...member, kind: 'full' as const } : other,
       );
-      return next(membership, { members });
+      return nextMembership(membership, { members });
     }
   }
 }
@@ -238,13 +238,13 @@ function withMember(membership: Membership, member: Member): MembershipChange {
   if (seen !== undefined) {
     return fault('NAME_OR_KEY_USED', `the name or a key of ${member.id} is, or was, that of ${seen.id}`);
   }
-  return next(membership, { members: [...members, member] });
+  return nextMembership(membership, { members: [...members, member] });
 }
 
 function withoutMember(membership: Membership, node: string, version?: number): MembershipChange {
   const left = memberOf(membership, node);
   if (left === undefined) return unknown(node);
-  return next(
+  return nextMembership(
     membership,
     {
       members: membership.members.filter((member) => member !== left),
@@ -254,7 +254,7 @@ function withoutMember(membership: Membership, node: string, version?: number): 
   );
 }
 
-function next(
+function nextMembership(
   before: Membership,
   change: Partial<Membership>,
   version: number = before.version + 1,

@@ -45,7 +45,7 @@ export const personNamed = (people: People, name: string): Person | undefined =>
   people.find((person) => person.name === name);
 
 /** Finds the person who has or once had this key. */
-export function personWith(people: People, spki: Uint8Array): Person | undefined {
+export function personWithKey(people: People, spki: Uint8Array): Person | undefined {
   const digest = sha256(spki);
   return people.find(
     (person) =>
@@ -74,7 +74,7 @@ const fault = (name: PersonFault, detail: string): PeopleChange => ({ ok: false,
 /** The people after an order given by `by`, or why it is refused. Never throws; deterministic. */
 export function changePeople(people: People, order: PersonOrder, by: Person): PeopleChange {
   if (order.command === 'registerPerson' || order.command === 'registerSubscriberPerson') {
-    return by.role === 'admin' ? registered(people, newcomerOf(order)) : notTheirs(by, 'appoints');
+    return by.role === 'admin' ? registerPerson(people, newcomerOf(order)) : roleRefusal(by, 'appoints');
   }
   const person = personNamed(people, order.name);
   if (person === undefined) return fault('PERSON_UNKNOWN', `nobody is registered as ${order.name}`);
@@ -82,20 +82,20 @@ export function changePeople(people: People, order: PersonOrder, by: Person): Pe
   switch (order.command) {
     case 'suspendPerson':
       // Suspension only restricts, so people may suspend themselves, for example when their key was stolen.
-      if (!own && by.role !== 'admin' && by.role !== 'security-officer') return notTheirs(by, 'suspends');
+      if (!own && by.role !== 'admin' && by.role !== 'security-officer') return roleRefusal(by, 'suspends');
       return suspended(people, person);
     case 'restorePerson':
       if (own) return fault('OWN_AFFAIRS', 'nobody restores themselves; another administrator does');
-      if (by.role !== 'admin') return notTheirs(by, 'restores');
+      if (by.role !== 'admin') return roleRefusal(by, 'restores');
       if (!person.suspended) return fault('NOT_SUSPENDED', `${person.name} is not suspended`);
-      return replaced(people, withStanding(person, false));
+      return replacePerson(people, withSuspension(person, false));
     case 'rotatePerson':
-      if (!own && by.role !== 'admin') return notTheirs(by, 'replaces the key of');
-      return rotated(people, person, order.spki);
+      if (!own && by.role !== 'admin') return roleRefusal(by, 'replaces the key of');
+      return rotateKey(people, person, order.spki);
   }
 }
 
-const notTheirs = (by: Person, does: string): PeopleChange =>
+const roleRefusal = (by: Person, does: string): PeopleChange =>
   fault('ROLE_NOT_ALLOWED', `an order that ${does} somebody else is not for the role ${by.role}`);
 
 const newcomerOf = (order: Extract<PersonOrder, { command: `register${string}` }>): Person => ({
@@ -106,7 +106,7 @@ const newcomerOf = (order: Extract<PersonOrder, { command: `register${string}` }
   formerKeys: [],
 });
 
-function registered(people: People, newcomer: Person): PeopleChange {
+function registerPerson(people: People, newcomer: Person): PeopleChange {
   const { name, role, spki } = newcomer;
   if (!isIdentityName(name)) return fault('PERSON_NOT_ALLOWED', 'the name is not one of an identity');
   const known = personNamed(people, name);
@@ -133,11 +133,11 @@ function suspended(people: People, person: Person): PeopleChange {
       `${person.name} is the only administrator left who can order anything; appoint another one first`,
     );
   }
-  return replaced(people, withStanding(person, true));
+  return replacePerson(people, withSuspension(person, true));
 }
 
 /** Sets `suspended` and clears `unconfirmed`. */
-const withStanding = ({ unconfirmed: _lifted, ...person }: Person, isSuspended: boolean): Person => ({
+const withSuspension = ({ unconfirmed: _lifted, ...person }: Person, isSuspended: boolean): Person => ({
   ...person,
   suspended: isSuspended,
 });
@@ -146,24 +146,24 @@ const withStanding = ({ unconfirmed: _lifted, ...person }: Person, isSuspended: 
 export const unconfirmed = (people: People, name: string): People =>
   people.map((person) => (person.name === name ? { ...person, unconfirmed: true } : person));
 
-function rotated(people: People, person: Person, spki: Uint8Array): PeopleChange {
+function rotateKey(people: People, person: Person, spki: Uint8Array): PeopleChange {
   if (person.formerKeys.length >= MAX_FORMER_KEYS)
     return fault('TOO_MANY_PEOPLE', `${person.name} had ${MAX_FORMER_KEYS} keys, which is the most`);
   const unusable = keyRefusal(people, spki);
   const formerKeys = [...person.formerKeys, sha256(person.spki)];
-  return unusable ?? replaced(people, { ...person, spki, formerKeys });
+  return unusable ?? replacePerson(people, { ...person, spki, formerKeys });
 }
 
 function keyRefusal(people: People, spki: Uint8Array): PeopleChange | null {
   const unusable = commandKeyFault(spki);
   if (unusable !== null) return fault('PERSON_NOT_ALLOWED', unusable);
-  const owner = personWith(people, spki);
+  const owner = personWithKey(people, spki);
   return owner === undefined
     ? null
     : fault('KEY_USED', `this key is, or was, that of ${owner.name}; make a new one`);
 }
 
-const replaced = (people: People, changed: Person): PeopleChange => ({
+const replacePerson = (people: People, changed: Person): PeopleChange => ({
   ok: true,
   people: people.map((person) => (person.name === changed.name ? changed : person)),
 });

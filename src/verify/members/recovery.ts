@@ -112,7 +112,7 @@ export const decodeRecovery = (bytes: Uint8Array): Recovery =>
  *   attested, the previous members must have signed as well. Otherwise somebody with an administrator's key and one
  *   stolen log key could add a node of their own and continue with it
  */
-export function allowanceFault(
+export function recoverySignaturesFault(
   { order, signatures }: Recovery,
   policy: CheckpointPolicy,
   verifier: SignatureVerifier,
@@ -126,15 +126,15 @@ export function allowanceFault(
       return `the signature with the key of ${node} is wrong`;
   }
   const signers = new Set(signatures.map(({ node }) => node));
-  const lacking = shortOf(policy, signers);
+  const lacking = quorumShortfall(policy, signers);
   if (lacking !== null) return `members allow it with ${lacking}`;
-  const before = policy.previous === null ? null : shortOf(policy.previous, signers);
+  const before = policy.previous === null ? null : quorumShortfall(policy.previous, signers);
   return before === null
     ? null
     : `no checkpoint attests the last change of the members, so that the members of before allow it too, with ${before}`;
 }
 
-function shortOf(
+function quorumShortfall(
   { nodes, quorum, distinctSites }: CheckpointPolicy,
   signers: ReadonlySet<string>,
 ): string | null {

@@ -1,19 +1,19 @@
 /** Selects the audits that answer for a moment, and finds a failed audit between them. */
 
 import type { TaiInterval } from '../../time/types.js';
-import type { Evidence, FailedAudit, Pass } from './evidence.js';
+import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
 
 export interface AuditsAround {
   /** The last passed audit before the moment, and the next one after it. */
-  readonly before: Pass | null;
-  readonly after: Pass | null;
+  readonly before: PassedAudit | null;
+  readonly after: PassedAudit | null;
   /** The last audit certified before the moment. It may be older than `before`, and it alone gave permission at that time. */
-  readonly inForce: Pass | null;
+  readonly inForce: PassedAudit | null;
 }
 
 export function auditsAround({ passes }: Evidence, { earliest, latest }: TaiInterval): AuditsAround {
   const before = passes.findLast(({ measured }) => measured.earliest <= earliest) ?? null;
-  const isNext = ({ sequence, measured }: Pass): boolean =>
+  const isNext = ({ sequence, measured }: PassedAudit): boolean =>
     sequence > (before?.sequence ?? 0) && measured.latest >= latest;
   return {
     before,
@@ -27,15 +27,15 @@ export function auditsAround({ passes }: Evidence, { earliest, latest }: TaiInte
  * omitted is still found, only without its time.
  */
 export function failureBetween(
-  { failures, sightings }: Evidence,
-  from: Pass | null,
-  to: Pass | null,
+  { failures, histories }: Evidence,
+  from: PassedAudit | null,
+  to: PassedAudit | null,
 ): FailedAudit | null {
   const isBetween = (sequence: number): boolean =>
     sequence > (from?.sequence ?? 0) && sequence < (to?.sequence ?? Infinity);
-  const told = failures.filter(({ sequence }) => isBetween(sequence));
-  const named = sightings.map(({ lastFailure }) => lastFailure).filter(isBetween);
-  const first = Math.min(...told.map(({ sequence }) => sequence), ...named);
+  const recorded = failures.filter(({ sequence }) => isBetween(sequence));
+  const named = histories.map(({ lastFailure }) => lastFailure).filter(isBetween);
+  const first = Math.min(...recorded.map(({ sequence }) => sequence), ...named);
   if (first === Infinity) return null;
-  return { sequence: first, time: told.find(({ sequence }) => sequence === first)?.time ?? null };
+  return { sequence: first, time: recorded.find(({ sequence }) => sequence === first)?.time ?? null };
 }

@@ -11,7 +11,7 @@ import { asBytes, decodeMap, readMap } from '../../base/cbor-reader.js';
 import { MAX_DOUBTS_FILE_BYTES } from '../doubts/file.js';
 import { readSteps, stepBody, type MembershipStep } from '../members/membership-chain.js';
 import { MAX_NOTE_BYTES } from '../log/note.js';
-import { provenInput, readProven, type ProvenLeaf } from '../log/receipt.js';
+import { provenLeafBody, readProvenLeaf, type ProvenLeaf } from '../log/receipt.js';
 import type { SaltedUnits } from './units.js';
 
 export const BRACKET_VERSION = 1;
@@ -55,7 +55,7 @@ export const encodeBracket = ({
     checkpoint,
     members: members?.map(stepBody),
     receipts,
-    records: records.map(provenInput),
+    records: records.map(provenLeafBody),
     units: units === null ? undefined : { salt: units.salt, body: units.body },
     doubts,
   });
@@ -77,7 +77,7 @@ export const decodeBracket = (bytes: Uint8Array): Bracket =>
           (value, path) => asBytes(value, { min: 1, max: MAX_RECEIPT_BYTES }, path),
           MAX_BRACKET_RECEIPTS,
         ),
-        records: reader.array('records', (value, path) => readProven(value, path), MAX_BRACKET_RECORDS),
+        records: reader.array('records', (value, path) => readProvenLeaf(value, path), MAX_BRACKET_RECORDS),
         units: reader.has('units')
           ? readMap(reader.value('units'), 'bracket.units', (units) => ({
               salt: units.bytes('salt', { length: 16 }),

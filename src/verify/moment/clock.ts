@@ -3,7 +3,7 @@
 import type { TaiInterval } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { failureBetween, type AuditsAround } from './audits.js';
-import type { Evidence, FailedAudit, Pass } from './evidence.js';
+import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
 
 export type ClockAnswer =
   /** `sameSession` is false if the TSA's program restarted in between, since it may then have read another clock. */
@@ -62,7 +62,7 @@ export function judgeClock(
   return { answer: isLeased ? { vouched: true, by: 'lease' } : no(gap ?? 'NO_AUDIT_AFTER'), failure };
 }
 
-function gapBetween(before: Pass, after: Pass) {
+function gapBetween(before: PassedAudit, after: PassedAudit) {
   const [a, b] = [before.standing, after.standing];
   if (before.recoveries !== after.recoveries) return 'RECOVERY_BETWEEN';
   if (a === null || b === null) return 'AUDITS_TOO_OLD';
@@ -71,5 +71,5 @@ function gapBetween(before: Pass, after: Pass) {
   return equalBytes(a.units ?? none, b.units ?? none) ? null : 'UNITS_CHANGED';
 }
 
-const isSameSession = (a: Pass, b: Pass): boolean =>
+const isSameSession = (a: PassedAudit, b: PassedAudit): boolean =>
   a.session !== null && b.session !== null && equalBytes(a.session, b.session);

@@ -8,13 +8,13 @@ import {
   readCertificateRecord,
   readMeasurementRecord,
   recordOf,
-  type RecordedStanding,
+  type RecordedDeviceHistory,
 } from '../log/audit-records.js';
 import { decodeBracket, type Bracket } from './bracket.js';
 import { equalBytes } from '../../base/bytes.js';
 import { orNull } from '../../base/cbor-reader.js';
 import {
-  fromReceipt,
+  toBundleRefusal,
   verifyCertificateBundle,
   type BundleRefusal,
   type BundleTrust,
@@ -31,7 +31,7 @@ import type { CheckpointLines } from '../log/checkpoint.js';
 import type { SaltedUnits } from './units.js';
 
 /** An audit that was passed and certified. */
-export interface Pass {
+export interface PassedAudit {
   readonly bundle: VerifiedBundle;
   readonly sequence: number;
   /** Leaf index of its measurement; records with a higher index came later. */
@@ -43,7 +43,7 @@ export interface Pass {
   readonly issued: bigint;
   readonly leaseEnd: bigint;
   readonly session: Uint8Array | null;
-  readonly standing: RecordedStanding | null;
+  readonly standing: RecordedDeviceHistory | null;
   /** Whether the device signed its readings with this key. */
   readonly isSignedWith: (spki: Uint8Array) => boolean;
 }
@@ -56,7 +56,7 @@ export interface FailedAudit {
 }
 
 /** The device history that a measurement records, whatever its verdict, with the time of that record. */
-interface Sighting extends RecordedStanding {
+interface DatedDeviceHistory extends RecordedDeviceHistory {
   readonly time: bigint;
 }
 
@@ -68,10 +68,10 @@ export interface Evidence {
   /** The recoveries of the cluster before its checkpoints, oldest first. */
   readonly recoveries: readonly RecoveredBoundary[];
   /** Sorted by audit number. */
-  readonly passes: readonly Pass[];
+  readonly passes: readonly PassedAudit[];
   readonly failures: readonly FailedAudit[];
   readonly restrictions: readonly Restriction[];
-  readonly sightings: readonly Sighting[];
+  readonly histories: readonly DatedDeviceHistory[];
   readonly units: readonly SaltedUnits[];
 }
 
@@ -96,12 +96,12 @@ export function readEvidence(
   trust: BundleTrust,
   verifier: SignatureVerifier,
 ): Evidence | EvidenceRefusal | BundleRefusal {
-  const brackets = files.flatMap((file) => bracketIn(file) ?? []);
+  const brackets = files.flatMap((file) => tryDecodeBracket(file) ?? []);
   if (!brackets.every(isUnderOneCheckpoint))
     return refuse('NOT_ONE_CHECKPOINT', 'the receipts in the bracket are not under its own checkpoint');
   const proofs: StampedProof[] = [];
-  const passes: Pass[] = [];
-  for (const receipt of files.flatMap((file) => bracketIn(file)?.receipts ?? [file])) {
+  const passes: PassedAudit[] = [];
+  for (const receipt of files.flatMap((file) => tryDecodeBracket(file)?.receipts ?? [file])) {
     const bundle = verifyCertificateBundle(null, receipt, trust, verifier);
     if (!bundle.ok) return bundle;
     passes.push(passOf(bundle, verifier));
@@ -112,7 +112,7 @@ export function readEvidence(
     });
   }
   for (const bracket of brackets) {
-    const proven = provenBy(bracket, trust, verifier);
+    const proven = verifyBracketRecords(bracket, trust, verifier);
     if (!proven.ok) return proven;
     proofs.push(proven);
   }
@@ -122,7 +122,7 @@ export function readEvidence(
       'the cluster went on with one member between the parts of this evidence, and numbers may have repeated; fetch all of it anew under one checkpoint (taactl cert get DEVICE --at TIME)',
     );
   passes.sort((a, b) => a.sequence - b.sequence);
-  return gathered(
+  return assembleEvidence(
     passes,
     brackets.flatMap(({ records }) => records),
     brackets.flatMap(({ units }) => units ?? []),
@@ -130,8 +130,8 @@ export function readEvidence(
   );
 }
 
-function gathered(
-  passes: readonly Pass[],
+function assembleEvidence(
+  passes: readonly PassedAudit[],
   records: readonly ProvenLeaf[],
   units: readonly SaltedUnits[],
   proofs: readonly StampedProof[],
@@ -161,7 +161,7 @@ function gathered(
     passes,
     failures: measured.filter(({ judgement }) => judgement.verdict === 'fail'),
     restrictions,
-    sightings: measured.flatMap(({ standing, time }) =>
+    histories: measured.flatMap(({ standing, time }) =>
       standing === null || time === null ? [] : [{ ...standing, time }],
     ),
     units,
@@ -179,9 +179,9 @@ const isUnderOneCheckpoint = ({ checkpoint, receipts }: Bracket): boolean =>
     return read === null || equalBytes(read.checkpoint, checkpoint);
   });
 
-const bracketIn = (file: Uint8Array): Bracket | null => orNull(() => decodeBracket(file));
+const tryDecodeBracket = (file: Uint8Array): Bracket | null => orNull(() => decodeBracket(file));
 
-function passOf(bundle: VerifiedBundle, verifier: SignatureVerifier): Pass {
+function passOf(bundle: VerifiedBundle, verifier: SignatureVerifier): PassedAudit {
   const { measuredAt, lease } = bundle.statement;
   const { measurement, issuance } = bundle.receipt;
   const record = readMeasurementRecord(measurement.leaf);
@@ -206,7 +206,7 @@ function recoveriesBefore(leaf: Uint8Array, recoveries: readonly RecoveredBounda
 }
 
 /** Every audit has a leaf of its own, so numbers can grow faster than the log only where a recovery made them jump. */
-export const hasGap = (passes: readonly Pick<Pass, 'sequence' | 'leaf' | 'recoveries'>[]): boolean =>
+export const hasGap = (passes: readonly Pick<PassedAudit, 'sequence' | 'leaf' | 'recoveries'>[]): boolean =>
   passes.some((next, i) => {
     const first = passes[i - 1];
     return first?.recoveries === next.recoveries && next.sequence - first.sequence > next.leaf - first.leaf;
@@ -223,7 +223,7 @@ function areReadingsSigned(measurement: Uint8Array, spki: Uint8Array, verifier: 
 }
 
 /** Verifies that the further records of a bracket are in its log. */
-function provenBy(
+function verifyBracketRecords(
   { checkpoint, members, records }: Bracket,
   { policy, membership }: BundleTrust,
   verifier: SignatureVerifier,
@@ -232,7 +232,7 @@ function provenBy(
   const verdict = verifyLeaves({ checkpoint, ...(members ? { members } : {}) }, records, trust);
   return verdict.ok
     ? { ok: true, checkpoint, recoveries: verdict.recoveries, lines: verdict.lines }
-    : fromReceipt(verdict.reasons, verdict.detail);
+    : toBundleRefusal(verdict.reasons, verdict.detail);
 }
 
 /**

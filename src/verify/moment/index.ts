@@ -44,7 +44,7 @@ import {
   type Evidence,
   type EvidenceRefusal,
   type FailedAudit,
-  type Pass,
+  type PassedAudit,
 } from './evidence.js';
 import { judgeIssuing, type IssuingAnswer } from './issuing.js';
 import { judgeSigner, type SignerAnswer } from './signer.js';
@@ -96,7 +96,7 @@ export interface JudgedMoment extends Judged, MomentParts {
 }
 
 /** The question cannot be answered, whatever the evidence. */
-export interface QuestionRefusal {
+export interface MomentQueryRefusal {
   readonly ok: false;
   readonly codes: readonly ('TOKEN_UNREADABLE' | 'TOKEN_ALTERED' | 'NO_SUCH_SECOND')[];
   readonly message: string;
@@ -105,7 +105,7 @@ export interface QuestionRefusal {
 }
 
 export type MomentRefusal =
-  BundleRefusal | EvidenceRefusal | DoubtsRefusal | OtherDeviceRefusal | QuestionRefusal;
+  BundleRefusal | EvidenceRefusal | DoubtsRefusal | OtherDeviceRefusal | MomentQueryRefusal;
 
 /**
  * @param files receipts of one device or its bracket, and its doubts file, in any order. Of several doubts files the newest counts
@@ -120,8 +120,8 @@ export function judgeMoment(
   verifier: SignatureVerifier,
   inLog: readonly Doubt[] = [],
 ): JudgedMoment | MomentRefusal {
-  const question = readQuestion(asked);
-  if ('ok' in question) return question;
+  const query = readMomentQuery(asked);
+  if ('ok' in query) return query;
   const evidence = readEvidence(
     files.filter((file) => !isDoubtsFile(file)),
     trust,
@@ -130,7 +130,7 @@ export function judgeMoment(
   if (!evidence.ok) return evidence;
   const doubtsFile = newestDoubts(files.flatMap(doubtsFilesIn), evidence.device, trust, verifier);
   if (doubtsFile?.ok === false) return doubtsFile;
-  const { when, token } = question;
+  const { when, token } = query;
   const statements = evidence.passes.map(({ bundle }) => bundle.statement);
   if ('read' in when && when.isLeapSecond && isLeapSecondRefuted(when, statements)) return noSuchSecond;
   const moment = 'read' in when ? taiOf(when, statements) : when;
@@ -149,12 +149,12 @@ export function judgeMoment(
   };
   const findings = findingsAbout(parts, evidence, { file: doubtsFile, inLog });
   const isExplained = findings.state === 'current' || findings.standing.length > 0;
-  const unexplained = isExplained ? null : causeIn(evidence, around);
+  const unexplained = isExplained ? null : doubtCauseOf(evidence, around);
   const answers = [clockAnswer(parts), issuingAnswer(parts), signerAnswer(parts)];
   if (unexplained !== null) answers.push('notShown');
   return {
     ok: true,
-    ...conclude(answers, missingIn(parts), findings, evidence.signedAt),
+    ...conclude(answers, missingEvidenceOf(parts), findings, evidence.signedAt),
     unexplained,
     ...parts,
     device: evidence.device,
@@ -163,12 +163,12 @@ export function judgeMoment(
   };
 }
 
-export interface Question {
+export interface MomentQuery {
   readonly when: TaiInterval | UtcMoment;
   readonly token: TimeStampToken | null;
 }
 
-export function readQuestion(asked: Asked): Question | QuestionRefusal {
+export function readMomentQuery(asked: Asked): MomentQuery | MomentQueryRefusal {
   if ('at' in asked) return { when: asked.at, token: null };
   if ('atUtc' in asked) return { when: utcMomentOf(asked.atUtc, asked.isLeapSecond), token: null };
   const token = readToken(asked.token);
@@ -179,7 +179,7 @@ export function readQuestion(asked: Asked): Question | QuestionRefusal {
   return { when: { read: token.made, posixSeconds: BigInt(token.seconds), isLeapSecond: false }, token };
 }
 
-const noSuchSecond: QuestionRefusal = {
+const noSuchSecond: MomentQueryRefusal = {
   ok: false,
   codes: ['NO_SUCH_SECOND'],
   message:
@@ -192,14 +192,14 @@ export const isDoubtsFile = (file: Uint8Array): boolean => orNull(() => decodeDo
 const doubtsFilesIn = (file: Uint8Array): readonly Uint8Array[] =>
   isDoubtsFile(file) ? [file] : [orNull(() => decodeBracket(file))?.doubts ?? []].flat();
 
-function missingIn({ after, failure, issuing }: MomentParts): readonly Missing[] {
+function missingEvidenceOf({ after, failure, issuing }: MomentParts): readonly Missing[] {
   // A failed audit also counts as the next audit, because a device may never pass again.
   const hasNext = after !== null || failure?.time != null;
   const isSettled = issuing.permitted && issuing.settled;
   return [...(hasNext ? [] : (['nextAudit'] as const)), ...(isSettled ? [] : (['settlement'] as const))];
 }
 
-function causeIn(
+function doubtCauseOf(
   { restrictions, recoveries }: Evidence,
   { inForce, before, after }: AuditsAround,
 ): JudgedMoment['unexplained'] {
@@ -231,7 +231,7 @@ function findingsAbout(
   );
 }
 
-function unitsAt(audit: Pass | null, { units }: Evidence): readonly UnitCertificate[] {
+function unitsAt(audit: PassedAudit | null, { units }: Evidence): readonly UnitCertificate[] {
   const hash = audit?.standing?.units ?? null;
   const given = hash === null ? [] : units.flatMap((one) => unitsOf(hash, one) ?? []);
   return given.flatMap((der) => readUnitCertificate(der) ?? []);

@@ -6,7 +6,7 @@
 
 import type { TaiInterval } from '../../time/types.js';
 import { failureBetween, type AuditsAround } from './audits.js';
-import type { Evidence, FailedAudit, Pass } from './evidence.js';
+import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
 import { STOPS_SETTLE_AFTER, type Restriction } from './restriction.js';
 
 export type IssuingAnswer =
@@ -43,17 +43,21 @@ export function judgeIssuing(
   if (failure !== null && (failure.time === null || failure.time <= latest)) return no('AUDIT_FAILED');
   if (latest > leaseEnd(evidence, inForce, after)) return no('LEASE_ENDED');
   const count = after?.standing?.restrictions;
-  if (count !== undefined && inForce.standing !== null && !isToldUntil(count, evidence, inForce))
+  if (count !== undefined && inForce.standing !== null && !hasRestrictionsUpTo(count, evidence, inForce))
     return no('RESTRICTED_BETWEEN');
-  const settled = evidence.sightings.some(
+  const settled = evidence.histories.some(
     ({ time, restrictions }) =>
-      time >= latest + STOPS_SETTLE_AFTER && isToldUntil(restrictions, evidence, inForce),
+      time >= latest + STOPS_SETTLE_AFTER && hasRestrictionsUpTo(restrictions, evidence, inForce),
   );
   return { answer: { permitted: true, settled }, failure };
 }
 
 /** The restriction that was recorded after the audit and had taken effect by `latest`, if any. */
-function restrictionAt({ restrictions }: Evidence, audit: Pass, latest: bigint): Restriction | undefined {
+function restrictionAt(
+  { restrictions }: Evidence,
+  audit: PassedAudit,
+  latest: bigint,
+): Restriction | undefined {
   // A refused key matters only if it signed this audit: replacing a key suspends the old one while the device continues.
   const concerns = ({ spki }: Restriction): boolean => spki === null || audit.isSignedWith(spki);
   // Ignore a further record of a stop that had already ended when the audit was passed.
@@ -67,7 +71,7 @@ function restrictionAt({ restrictions }: Evidence, audit: Pass, latest: bigint):
 }
 
 /** The end of the permission. Each later audit extends it if it was certified before the permission ended. */
-function leaseEnd({ passes }: Evidence, inForce: Pass, after: Pass | null): bigint {
+function leaseEnd({ passes }: Evidence, inForce: PassedAudit, after: PassedAudit | null): bigint {
   let end = inForce.leaseEnd;
   for (const pass of passes)
     if (pass.sequence > inForce.sequence && pass.sequence <= (after?.sequence ?? Infinity))
@@ -79,10 +83,10 @@ function leaseEnd({ passes }: Evidence, inForce: Pass, after: Pass | null): bigi
  * Whether the evidence has the record of every restriction after the audit, up to number `count`. One recorded late may have taken effect
  * early.
  */
-function isToldUntil(count: number, { restrictions }: Evidence, { standing }: Pass): boolean {
+function hasRestrictionsUpTo(count: number, { restrictions }: Evidence, { standing }: PassedAudit): boolean {
   if (standing === null) return false;
   const isCounted = (number: number | null): boolean =>
     number !== null && number > standing.restrictions && number <= count;
-  const told = new Set(restrictions.map(({ number }) => number).filter(isCounted));
-  return told.size >= count - standing.restrictions;
+  const given = new Set(restrictions.map(({ number }) => number).filter(isCounted));
+  return given.size >= count - standing.restrictions;
 }

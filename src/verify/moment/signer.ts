@@ -7,7 +7,7 @@ import {
   type TimeStampToken,
   type UnitCertificate,
 } from '../time-stamp-token.js';
-import type { Pass } from './evidence.js';
+import type { PassedAudit } from './evidence.js';
 import { unitsOf, type SaltedUnits } from './units.js';
 
 export type SignerAnswer =
@@ -38,7 +38,7 @@ export type SignerAnswer =
 
 export function judgeSigner(
   token: TimeStampToken,
-  before: Pass | null,
+  before: PassedAudit | null,
   given: readonly SaltedUnits[],
 ): SignerAnswer {
   const no = (

@@ -59,9 +59,9 @@ export const damaged = (cause: string): TokenFault =>
 
 /** @param details what the TSA said; it is not signed */
 export function rejection(details: readonly string[]): TokenFault {
-  const said = safeText(details.join(', ').slice(0, 200));
+  const statusText = safeText(details.join(', ').slice(0, 200));
   return notAToken(
-    `the file is a response in which the TSA refused to issue a time-stamp token (${said}), and holds none`,
-    `このファイルは TSA がタイムスタンプの発行を拒否した応答（${said}）であり、トークンを含みません`,
+    `the file is a response in which the TSA refused to issue a time-stamp token (${statusText}), and holds none`,
+    `このファイルは TSA がタイムスタンプの発行を拒否した応答（${statusText}）であり、トークンを含みません`,
   );
 }

@@ -6,7 +6,7 @@ import {
   encodeMessage,
   type CheckpointMessage,
   type SignedHead,
-} from '../../../src/audit/lines.js';
+} from '../../../src/audit/cosignature-messages.js';
 import { CborError } from '../../../src/base/cbor.js';
 import {
   cosignatureMessage,

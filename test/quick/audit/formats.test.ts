@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { Ledger } from '../../../src/audit/ledger.js';
-import { decodeMessage, encodeMessage } from '../../../src/audit/lines.js';
+import { decodeMessage, encodeMessage } from '../../../src/audit/cosignature-messages.js';
 import { MemoryLedgerStore } from '../../support/audit/memory-ledger-store.js';
 import { decodeBundle, encodeBundle } from '../../../src/audit/tiles.js';
 import { decode, encode } from '../../../src/base/cbor.js';

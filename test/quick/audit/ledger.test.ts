@@ -3,7 +3,7 @@ import type { ExecutionContext } from 'ava';
 import { LedgerError } from '../../../src/audit/errors.js';
 import { Ledger } from '../../../src/audit/ledger.js';
 import { MemoryLedgerStore } from '../../support/audit/memory-ledger-store.js';
-import type { LedgerImage } from '../../../src/audit/storage.js';
+import type { LedgerSnapshot } from '../../../src/audit/storage.js';
 import type { Done, LedgerReader } from '../../../src/audit/tile-reader.js';
 import { EMPTY_ROOT, leafHash, verifyInclusion } from '../../../src/verify/log/merkle.js';
 import { Random } from '../../support/verify/random.js';
@@ -22,15 +22,15 @@ function now<T>(call: (done: Done<T>) => void): T {
   return outcome.value as T;
 }
 
-function flush(ledger: Ledger, store: MemoryLedgerStore, image?: LedgerImage): void {
+function flush(ledger: Ledger, store: MemoryLedgerStore, image?: LedgerSnapshot): void {
   const parts = ledger.takeWrites();
   store.write({ ...parts, bodies: [], checkpoints: [], ...(image === undefined ? {} : { image }) }, () => {
     ledger.written(parts);
   });
 }
 
-function imageOf(store: MemoryLedgerStore): LedgerImage | null {
-  let found: LedgerImage | null = null;
+function imageOf(store: MemoryLedgerStore): LedgerSnapshot | null {
+  let found: LedgerSnapshot | null = null;
   store.loadImage((_error, image) => (found = image ?? null));
   return found;
 }
@@ -359,7 +359,7 @@ test('an image whose parts do not fit each other is refused', (t) => {
   const image = ledger.image(7, 8n, STATE);
   const edge0 = image.edge[0] as Uint8Array[];
   const edge1 = image.edge[1] as Uint8Array[];
-  const damaged: LedgerImage[] = [
+  const damaged: LedgerSnapshot[] = [
     { ...image, size: 599 },
     { ...image, size: 600 + 65_536 },
     { ...image, size: -1 },

@@ -1,7 +1,7 @@
 /** Signatures that are verified ahead are judged as if they were verified in turn. */
 
 import test from 'ava';
-import { CheckpointsAhead } from '../../../src/auditor/checks/checkpoints-ahead.js';
+import { CheckpointPrefetcher } from '../../../src/auditor/checks/checkpoint-prefetcher.js';
 import { readCheckpoint, verifyCheckpoint } from '../../../src/verify/log/checkpoint.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { ORIGIN, signedNote, testPolicy } from '../../support/verify/log-keys.js';
@@ -25,7 +25,7 @@ test('checkpoints are read once each, in order, and a forged or a lacking signat
     .with(200, noteOf(401, ['osaka']))
     .map((note) => ({ note, size: readCheckpoint(note)?.checkpoint.size ?? 0 }));
   const asked: number[] = [];
-  const ahead = new CheckpointsAhead(
+  const ahead = new CheckpointPrefetcher(
     {
       readCheckpoint: (from, done) => {
         asked.push(from);
@@ -54,7 +54,7 @@ test('checkpoints are read once each, in order, and a forged or a lacking signat
 
 test('a checkpoint that cannot be read is told as such', async (t) => {
   const failure = new Error('damaged');
-  const ahead = new CheckpointsAhead({ readCheckpoint: (_size, done) => done(failure) }, () => policy);
+  const ahead = new CheckpointPrefetcher({ readCheckpoint: (_size, done) => done(failure) }, () => policy);
   t.teardown(() => ahead.close());
   t.is(await new Promise((resolve) => ahead.readCheckpoint(1, resolve)), failure);
 });

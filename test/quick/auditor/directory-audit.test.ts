@@ -8,7 +8,7 @@ import test from 'ava';
 import { Ledger } from '../../../src/audit/ledger.js';
 import { auditDirectory } from '../../../src/auditor/offline/audit.js';
 import { copyInto, requireDataDirectory } from '../../../src/auditor/offline/copy.js';
-import type { AuditorAnswer, AuditorQuestion } from '../../../src/auditor/offline/auditor.js';
+import type { AuditorResponse, AuditorRequest } from '../../../src/auditor/offline/auditor.js';
 import { openDataDirectory } from '../../../src/store/data-directory.js';
 import { keyedCluster } from '../../support/authority/keyed-cluster.js';
 import { asked, hardState, openNode, persist, temporaryDirectory } from '../../support/store/harness.js';
@@ -46,8 +46,8 @@ test('a verification that was interrupted left the copies that LevelDB makes for
   const env = { ...process.env, TMPDIR: join(scratch, 'nowhere') };
   const child = fork(program, { serialization: 'advanced', env });
   t.teardown(() => child.kill());
-  child.send({ options: { path, genesis: null }, scratch } satisfies AuditorQuestion);
-  const [answer] = (await once(child, 'message')) as [AuditorAnswer];
+  child.send({ options: { path, genesis: null }, scratch } satisfies AuditorRequest);
+  const [answer] = (await once(child, 'message')) as [AuditorResponse];
   t.like(answer, { report: { directory: { engine: 'leveldb' } } });
 });
 

@@ -25,7 +25,7 @@ test('the proof that records were lost was called invalid once others stood in t
   for (let i = 0; i < 1000; i++) edge.append(new Uint8Array(32), () => undefined);
   const findings = (note: Uint8Array, size: number, isWhole = true) => {
     const kept = new KeptCheckpoints([{ name: 'kept', note }]);
-    if (size > 1000 && isWhole) kept.pass(edge);
+    if (size > 1000 && isWhole) kept.captureRoot(edge);
     const members = { policyAt: () => alone, policies: [first, alone] };
     return kept.findings(size, members, ({ name }) => gap('beyondLog', name, '')).map(({ code }) => code);
   };

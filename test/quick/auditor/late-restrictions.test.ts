@@ -4,7 +4,7 @@ import test from 'ava';
 import {
   restrictionsAfter,
   restrictionsBetween,
-  type Counted,
+  type RestrictionCount,
 } from '../../../src/auditor/evidence/late-restrictions.js';
 import type { LogSource } from '../../../src/auditor/evidence/receipt.js';
 import { readMeasurementRecord } from '../../../src/verify/log/audit-records.js';
@@ -41,7 +41,7 @@ test('the search finds what reading everything finds, and reads little', async (
       }
     },
   } as LogSource;
-  const counted = leaves.flatMap((leaf, index): Counted[] => {
+  const counted = leaves.flatMap((leaf, index): RestrictionCount[] => {
     const measured = readMeasurementRecord(leaf);
     const restrictions = measured?.device === device ? measured.standing?.restrictions : undefined;
     return restrictions === undefined ? [] : [{ index, restrictions }];
@@ -51,15 +51,15 @@ test('the search finds what reading everything finds, and reads little', async (
   );
   t.is(all.length, 14);
   const sorted = (found: readonly number[]): readonly number[] => [...found].sort((a, b) => a - b);
-  for (const from of [0, 3, 250, 298, 299, 500].map((i) => counted[i] as Counted)) {
-    const last = counted.at(-1) as Counted;
+  for (const from of [0, 3, 250, 298, 299, 500].map((i) => counted[i] as RestrictionCount)) {
+    const last = counted.at(-1) as RestrictionCount;
     const between = all.filter((index) => index > from.index && index < last.index);
     t.deepEqual(sorted(await restrictionsBetween(reader, device, from, last)), between);
     const after = all.filter((index) => index > from.index);
     t.deepEqual(sorted(await restrictionsAfter(reader, device, from, leaves.length)), after);
   }
   read = 0;
-  const [from, to] = [counted[0], counted[280]] as [Counted, Counted];
+  const [from, to] = [counted[0], counted[280]] as [RestrictionCount, RestrictionCount];
   t.is((await restrictionsBetween(reader, device, from, to)).length, 4);
   t.true(read < 400, `${read} leaves were read`);
 });

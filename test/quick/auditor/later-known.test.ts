@@ -1,7 +1,7 @@
 /** Which of the later known corrections say something of a certificate. */
 
 import test from 'ava';
-import { bearsOn } from '../../../src/auditor/evidence/later-known.js';
+import { correctionAppliesTo } from '../../../src/auditor/evidence/later-facts.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { parseUtc } from '../../../src/time/utc-label.js';
 
@@ -23,7 +23,7 @@ test('Circular T: the value before and the one after; common view: of the same n
   ];
   for (const [of, from, to, expected] of rows)
     t.is(
-      bearsOn({ of, fromPosix: posix(from), toPosix: posix(to) }, certified),
+      correctionAppliesTo({ of, fromPosix: posix(from), toPosix: posix(to) }, certified),
       expected,
       `${of ?? 'Circular T'} ${from}`,
     );

@@ -1,7 +1,7 @@
 /** What an auditor concludes from the logs that nodes show. */
 
 import test from 'ava';
-import { auditNode, type ShownLog } from '../../../src/auditor/node-audit.js';
+import { auditNode, type RemoteLog } from '../../../src/auditor/node-audit.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { generateKey, softwareSigner } from '../../../src/pki/signer.js';
 import { hexOf } from '../../../src/base/bytes.js';
@@ -11,7 +11,7 @@ import { NaiveTree } from '../../support/audit/naive-tree.js';
 import { clusterId } from '../../support/authority/cluster.js';
 import { keyedCluster } from '../../support/authority/keyed-cluster.js';
 
-type Body = Awaited<ReturnType<ShownLog['body']>>;
+type Body = Awaited<ReturnType<RemoteLog['body']>>;
 
 /**
  * Three nodes that show as much of one log as they are told to; a checkpoint of all of it was kept.
@@ -36,7 +36,7 @@ function threeNodes(alter: (leaf: Uint8Array) => Uint8Array = (leaf) => leaf) {
   const noteOf = (size: number): Uint8Array =>
     fixture.note(cluster.authority.checkpointPolicy(size), size, tree.root(size), ['n1', 'n2']);
   const bodyOf = (hash: Uint8Array): Body | undefined => bodies.get(hexOf(hash));
-  const shown = (size: number | null, given = Infinity, body = bodyOf): ShownLog => ({
+  const shown = (size: number | null, given = Infinity, body = bodyOf): RemoteLog => ({
     body: (hash) => {
       const found = body(hash);
       return found === undefined ? Promise.reject(new RpcError('NOT_FOUND')) : Promise.resolve(found);

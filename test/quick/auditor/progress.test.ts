@@ -1,10 +1,10 @@
 import test from 'ava';
-import { nowAndThen } from '../../../src/auditor/progress.js';
+import { throttleProgress } from '../../../src/auditor/progress.js';
 
 test('a verification of hours tells where it is every ten seconds, one of seconds nothing', (t) => {
   const told: number[] = [];
   let now = 5_000;
-  const progress = nowAndThen(
+  const progress = throttleProgress(
     (leaves) => told.push(leaves),
     () => now,
   );

@@ -4,7 +4,7 @@ import test from 'ava';
 import type { Approvals } from '../../../src/authority/model.js';
 import type { Order } from '../../../src/authority/orders/index.js';
 import { MAX_WAITING_EACH } from '../../../src/authority/state.js';
-import { WAITS } from '../../../src/authority/approval/waiting-orders.js';
+import { APPROVAL_TIMEOUT } from '../../../src/authority/approval/waiting-orders.js';
 import { concat } from '../../../src/base/bytes.js';
 import { decode, type CborMap, type CborValue } from '../../../src/base/cbor.js';
 import { sha256 } from '../../../src/base/crypto.js';
@@ -103,7 +103,7 @@ test('votes of the wrong person, of nobody, twice, late or on nothing are refuse
   t.is(cluster.propose('n2', vote).leaf, first.leaf, 'replayed, it counts once');
   t.is(approve('bob', waiting).reason, 'SIGNED_ALREADY', 'twice');
   t.is(by('bob', { command: 'withdrawOrder', waiting, reason: '' }).reason, 'ROLE_NOT_ALLOWED');
-  cluster.now += WAITS;
+  cluster.now += APPROVAL_TIMEOUT;
   t.is(approve('eve', waiting).reason, 'ORDER_NOT_WAITING', 'late');
   t.true(cluster.steps.at(-1)?.records.some((record) => record.get('reason') === 'EXPIRED'));
 });
@@ -190,7 +190,7 @@ test('nobody fills the state with orders that wait', (t) => {
   const before = hex(cluster.authority.snapshot());
   cluster.restart();
   t.is(hex(cluster.authority.snapshot()), before);
-  cluster.now += WAITS + 60n * S;
+  cluster.now += APPROVAL_TIMEOUT + 60n * S;
   const ended = cluster.propose('n1', { kind: 'checkpoint' });
   t.is(ended.records.filter((record) => record.get('type') === 'orderLapsed').length, MAX_WAITING_EACH + 1);
 });
@@ -216,7 +216,7 @@ test('whoever votes in whatever order, an order takes effect exactly when three 
       const step = by(name, appoint(`o${i}`, 'operator'));
       if (!step.accepted) continue;
       const waiting = step.records.at(-1)?.get('waiting') as Uint8Array;
-      const until = cluster.now + WAITS;
+      const until = cluster.now + APPROVAL_TIMEOUT;
       orders.push({ waiting, name: `o${i}`, signers: new Set([name]), until, isOpen: true });
       continue;
     }

@@ -3,7 +3,10 @@
 import test from 'ava';
 import { encodeCommand } from '../../../src/authority/commands/commands.js';
 import type { MeasurementFacts } from '../../../src/authority/model.js';
-import { SEAL_LASTS, sealed } from '../../../src/authority/commands/seal.js';
+import {
+  SIGNATURE_VALID_ENTRIES,
+  encodeSignedCommand,
+} from '../../../src/authority/commands/node-signature.js';
 import { readingsStatement, stopStatement } from '../../../src/sdk/core/statements.js';
 import { taiNs } from '../../../src/time/types.js';
 import {
@@ -147,7 +150,7 @@ test('what a node said once was said again in its name, dated anew, as soon as i
   t.true(first.accepted);
   t.is(cluster.applyPayload(said).leaf, first.leaf, 'it is known');
   // These commands need no seal, and each displaces a remembered one.
-  for (let i = 0; i < SEAL_LASTS; i++) cluster.propose('n2', { kind: 'checkpoint' });
+  for (let i = 0; i < SIGNATURE_VALID_ENTRIES; i++) cluster.propose('n2', { kind: 'checkpoint' });
   t.is(cluster.applyPayload(said).reason, 'SEAL_OUTDATED');
 });
 
@@ -169,7 +172,7 @@ test('every member could speak for every other: now a node signs what it says', 
   const open = encodeCommand('n1', nonce, started);
   t.is(cluster.applyPayload(open).reason, 'NOT_SIGNED_BY_NODE');
   const signature = cluster.sealed(encodeCommand('n2', nonce, started)).slice(1, 65);
-  const byAnother = sealed(open, cluster.index, signature);
+  const byAnother = encodeSignedCommand(open, cluster.index, signature);
   t.is(cluster.applyPayload(byAnother).reason, 'NOT_SIGNED_BY_NODE');
   t.is(cluster.applyPayload(cluster.sealed(open)).reason, '');
 });

@@ -271,7 +271,7 @@ test('one signature creates a doubt, two correct or withdraw it, and the key sta
       ['doubtWithdrawn', true],
     ],
   );
-  t.true(cluster.authority.isSpent(keyOf('n2')));
+  t.true(cluster.authority.isKeyRetired(keyOf('n2')));
   signedByTwo(correction);
   t.like(
     doubtsOf(cluster),

@@ -9,12 +9,12 @@ import { readFileSync, readdirSync } from 'node:fs';
 import test from 'ava';
 import { decodeCommand, encodeCommand } from '../../../src/authority/commands/commands.js';
 import { recordCatalogue } from '../../../src/authority/records.js';
-import { openSeal } from '../../../src/authority/commands/seal.js';
+import { decodeSignedCommand } from '../../../src/authority/commands/node-signature.js';
 import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
 import {
-  testimonyKinds,
-  testimonySince6,
-  testimonySince7,
+  nodeCommandKinds,
+  nodeCommandsSince6,
+  nodeCommandsSince7,
 } from '../../../src/authority/commands/node-commands.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
 import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '../../../src/verify/members/recovery.js';
@@ -54,13 +54,17 @@ test('golden commands decode and encode to the same bytes', (t) => {
       const decoded = isConfiguration ? null : decodeCommand(payload, SUPPORTED_VERSION);
       if (decoded?.ok !== true) continue;
       const { node, nonce, command, happened } = decoded.envelope;
-      t.is(hex(encodeCommand(node, nonce, command, happened)), hex(openSeal(payload).payload), command.kind);
+      t.is(
+        hex(encodeCommand(node, nonce, command, happened)),
+        hex(decodeSignedCommand(payload).payload),
+        command.kind,
+      );
       kinds.add(command.kind);
     }
   }
   t.deepEqual(
-    [...testimonyKinds, 'signed'].filter((kind) => !kinds.has(kind)),
-    [...testimonySince6, ...testimonySince7],
+    [...nodeCommandKinds, 'signed'].filter((kind) => !kinds.has(kind)),
+    [...nodeCommandsSince6, ...nodeCommandsSince7],
   );
 });
 
@@ -98,5 +102,5 @@ test('the pages about formats name every record type, command and order', (t) =>
   const internal = readFileSync(fixture('../../docs/internals/node-formats.md'), 'utf8');
   for (const name of [...recordCatalogue.map(({ type }) => type), ...orderNames])
     t.true(evidence.includes(`\`${name}\``), name);
-  for (const name of testimonyKinds) t.true(internal.includes(`\`${name}\``), name);
+  for (const name of nodeCommandKinds) t.true(internal.includes(`\`${name}\``), name);
 });

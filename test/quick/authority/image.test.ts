@@ -1,7 +1,7 @@
 /** The image of the state: what it costs when most of the state is as it was. */
 import test from 'ava';
 import type { Audit } from '../../../src/authority/model.js';
-import { decodeState, encodeState } from '../../../src/authority/state-image.js';
+import { decodeState, encodeState } from '../../../src/authority/snapshot.js';
 import { Cluster, clusterId, factsOf, genesisOf } from '../../support/authority/cluster.js';
 
 test('a node with a thousand devices stood still for a third of a second whenever it wrote an image', (t) => {

@@ -3,7 +3,7 @@
 import type { Order } from '../../../src/authority/orders/index.js';
 import test from 'ava';
 import { raised } from '../../support/authority/people-story.js';
-import { birthAuthority } from '../../../src/authority/authority.js';
+import { bootstrapAuthority } from '../../../src/authority/authority.js';
 import { possibleMeasurers, readCheckpoint, verifyCheckpoint } from '../../../src/verify/log/checkpoint.js';
 import { formatNote } from '../../../src/verify/log/note.js';
 import { followMembership, membershipTrust } from '../../../src/verify/members/membership-chain.js';
@@ -569,7 +569,7 @@ test('an order is the same on nodes that were born apart: nothing depends on who
   });
   t.deepEqual(made[0], made[1]);
   t.deepEqual(
-    birthAuthority(genesisOf(), deps).authority.membership().current,
+    bootstrapAuthority(genesisOf(), deps).authority.membership().current,
     membershipOfGenesis(genesisOf()),
   );
 });

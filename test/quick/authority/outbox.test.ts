@@ -1,32 +1,32 @@
 /** The outbox: what subscribers must be told is on record, and is owed until it has reached them or is too old. */
 
 import test from 'ava';
-import { bornState } from '../../../src/authority/genesis-state.js';
+import { initialState } from '../../../src/authority/genesis-state.js';
 import {
   MAX_ADDRESSED,
   MAX_NOTICES,
   emptyOutbox,
-  lapseNotices,
+  expireNotices,
   noticesTo,
-  owe,
-  tell,
+  enqueueNotice,
+  notify,
 } from '../../../src/authority/subscribers/outbox.js';
-import { decodeState, encodeState } from '../../../src/authority/state-image.js';
-import { Turn } from '../../../src/authority/apply-context.js';
+import { decodeState, encodeState } from '../../../src/authority/snapshot.js';
+import { ApplyContext } from '../../../src/authority/apply-context.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
 import { taiNs } from '../../../src/time/types.js';
 import { hex } from '../../support/verify/random.js';
 import { START, bornAt, clusterId, deps, genesisOf } from '../../support/authority/cluster.js';
 
-function turnAt(version: number): Turn {
+function turnAt(version: number): ApplyContext {
   const genesis = { ...genesisOf(), stateMachineVersion: version };
   const entry = { index: 1, term: 1, time: taiNs(START), payload: new Uint8Array(0) };
-  return new Turn(bornState(genesis).state, genesis, deps, entry, new Uint8Array(32), 1);
+  return new ApplyContext(initialState(genesis).state, genesis, deps, entry, new Uint8Array(32), 1);
 }
 
 test('what is told is a record with its own number, and stays owed in an image of the state', (t) => {
   const turn = turnAt(6);
-  tell(turn, {
+  notify(turn, {
     kind: 'deviceStopped',
     leaf: 0,
     subscribers: ['s-2', 's-1', 's-2'],
@@ -46,7 +46,7 @@ test('an empty outbox is absent from the image, and a cluster at version 5 tells
   const image = decode(bornAt(6).authority.snapshot()) as CborMap;
   t.false(image.has('outbox'));
   const turn = turnAt(5);
-  tell(turn, { kind: 'deviceStopped', leaf: 0, subscribers: 'all', facts: { device: 'd-1' } });
+  notify(turn, { kind: 'deviceStopped', leaf: 0, subscribers: 'all', facts: { device: 'd-1' } });
   t.deepEqual([turn.leaves, turn.events, turn.state.outbox.notices.length], [[], [], 0]);
 });
 
@@ -54,7 +54,7 @@ test('nobody to tell makes no record, and many fit into several', (t) => {
   const turn = turnAt(6);
   const told = (subscribers: readonly string[]): number => {
     const before = turn.leaves.length;
-    tell(turn, { kind: 'deviceStopped', leaf: 0, subscribers, facts: { device: 'd-1' } });
+    notify(turn, { kind: 'deviceStopped', leaf: 0, subscribers, facts: { device: 'd-1' } });
     return turn.leaves.length - before;
   };
   const names = Array.from({ length: 4096 }, (_, i) => `${String(i).padStart(4, '0')}${'x'.repeat(60)}`);
@@ -64,19 +64,20 @@ test('nobody to tell makes no record, and many fit into several', (t) => {
 test('notices end after thirty days, and the oldest ones when there are too many', (t) => {
   const outbox = emptyOutbox();
   const until = (day: number) => taiNs(START + BigInt(day) * 86_400_000_000_000n);
-  for (let i = 0; i < MAX_NOTICES + 5; i++) owe(outbox, { leaf: i, subscribers: null, until: until(i) });
+  for (let i = 0; i < MAX_NOTICES + 5; i++)
+    enqueueNotice(outbox, { leaf: i, subscribers: null, until: until(i) });
   t.deepEqual([outbox.notices.length, outbox.notices[0]?.leaf], [MAX_NOTICES, 5]);
-  lapseNotices(outbox, until(7));
+  expireNotices(outbox, until(7));
   t.deepEqual([outbox.notices[0]?.leaf, outbox.addressed], [8, MAX_NOTICES - 3]);
   const many = Array.from({ length: MAX_ADDRESSED }, (_, i) => `s-${i}`);
-  owe(outbox, { leaf: MAX_NOTICES + 9, subscribers: many, until: until(MAX_NOTICES + 9) });
+  enqueueNotice(outbox, { leaf: MAX_NOTICES + 9, subscribers: many, until: until(MAX_NOTICES + 9) });
   t.deepEqual([outbox.notices.map(({ leaf }) => leaf), outbox.addressed], [[MAX_NOTICES + 9], MAX_ADDRESSED]);
 });
 
 test('a subscriber is owed its own notices and those to everybody, in their order, until they end', (t) => {
   const outbox = emptyOutbox();
   for (const [leaf, subscribers] of [['a'], null, ['a', 'b'], ['b'], null, ['a']].entries())
-    owe(outbox, { leaf, subscribers, until: taiNs(BigInt(leaf)) });
+    enqueueNotice(outbox, { leaf, subscribers, until: taiNs(BigInt(leaf)) });
   const owed = (name: string, from = 0, most = 9) =>
     noticesTo(outbox, name, from, most).map(({ leaf }) => leaf);
   t.deepEqual(
@@ -87,6 +88,6 @@ test('a subscriber is owed its own notices and those to everybody, in their orde
       [1, 4],
     ],
   );
-  lapseNotices(outbox, taiNs(3n));
+  expireNotices(outbox, taiNs(3n));
   t.deepEqual([owed('a'), owed('b'), [...outbox.byAddressee.keys()]], [[4, 5], [4], ['a', null]]);
 });

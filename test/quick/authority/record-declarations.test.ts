@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'ava';
-import { Turn } from '../../../src/authority/apply-context.js';
+import { ApplyContext } from '../../../src/authority/apply-context.js';
 import { orderKind } from '../../../src/authority/orders/kind.js';
 import { headFields } from '../../../src/authority/records/declaration.js';
 import type { FieldTable } from '../../../src/authority/records/fields.js';
@@ -72,9 +72,12 @@ for (const version of [5, 6]) {
 test('every record of some simulated worlds fits its declaration exactly', (t) => {
   const leaves: Uint8Array[] = [];
   // A world does not hand out its log, so the records are collected where they are made.
-  const record = Reflect.get(Turn.prototype, 'record') as (this: Turn, ...given: unknown[]) => number;
-  t.teardown(() => Reflect.set(Turn.prototype, 'record', record));
-  Reflect.set(Turn.prototype, 'record', function (this: Turn, ...given: unknown[]): number {
+  const record = Reflect.get(ApplyContext.prototype, 'record') as (
+    this: ApplyContext,
+    ...given: unknown[]
+  ) => number;
+  t.teardown(() => Reflect.set(ApplyContext.prototype, 'record', record));
+  Reflect.set(ApplyContext.prototype, 'record', function (this: ApplyContext, ...given: unknown[]): number {
     const leaf = record.apply(this, given);
     leaves.push(...this.leaves.slice(-1));
     return leaf;
@@ -115,7 +118,7 @@ test('a tolerant reader gives undefined for a malformed field, and a strict one 
 });
 
 /** Never called: the build fails if one of the marked lines compiles. */
-export function misuse(context: Turn, record: CborMap, run: Uint8Array): unknown {
+export function misuse(context: ApplyContext, record: CborMap, run: Uint8Array): unknown {
   const [extra, happened] = [{ rum: run }, { earliest: 0n, latest: 0n, best: 0n }];
   // @ts-expect-error A key is missing.
   context.record('nodeStopping', {});
@@ -131,20 +134,20 @@ export function misuse(context: Turn, record: CborMap, run: Uint8Array): unknown
   orderKind(format, {
     ...rules,
     // @ts-expect-error The record of an order has an undeclared key.
-    repeats: ({ version }) => ({ version, verson: version }),
-    obey: () => accept(null),
+    recordFields: ({ version }) => ({ version, verson: version }),
+    apply: () => accept(null),
   });
   orderKind(format, {
     ...rules,
     // @ts-expect-error The record of an order has a value of the wrong type.
-    repeats: ({ version }) => ({ version: String(version) }),
-    obey: () => accept(null),
+    recordFields: ({ version }) => ({ version: String(version) }),
+    apply: () => accept(null),
   });
   orderKind(format, {
     ...rules,
-    repeats: () => ({}),
+    recordFields: () => ({}),
     // @ts-expect-error Neither `repeats` nor the effect gives `version`.
-    obey: (_context, _order, given) => accept(given.record()),
+    apply: (_context, _order, given) => accept(given.record()),
   });
   // @ts-expect-error A reader has no undeclared field.
   return fieldsOf('nodeStopping', record).rum;

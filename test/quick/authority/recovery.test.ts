@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { followMembership, membershipTrust } from '../../../src/verify/members/membership-chain.js';
-import { allowanceFault, decodeRecovery } from '../../../src/verify/members/recovery.js';
+import { recoverySignaturesFault, decodeRecovery } from '../../../src/verify/members/recovery.js';
 import { policyOfMembership } from '../../../src/verify/members/membership.js';
 import { verifyCheckpoint } from '../../../src/verify/log/checkpoint.js';
 import { hex } from '../../support/verify/random.js';
@@ -202,5 +202,5 @@ test('a recovery file is read as it was written, and says whose keys it lacks', 
   const cluster = new Cluster();
   const recovery = decodeRecovery(recoveryFile(cluster, { signers: ['n1'] }));
   const policy = policyOfMembership(cluster.authority.membership().current);
-  t.regex(String(allowanceFault(recovery, policy, deps.verifier)), /2 keys from 2 sites/);
+  t.regex(String(recoverySignaturesFault(recovery, policy, deps.verifier)), /2 keys from 2 sites/);
 });

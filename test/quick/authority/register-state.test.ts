@@ -77,11 +77,11 @@ test('a list is unpacked when it is first needed, and packed again only after a 
 
 test('a register that was not looked at writes the image that it was read from; one that was changed, another', (t) => {
   const first = new RegisterState();
-  t.is(first.image(), undefined);
+  t.is(first.snapshot(), undefined);
   first.last = 7;
   first.entries.set(7, full);
   first.documents.set(hex(hash(1)), { hash: hash(1), leaf: 4 });
-  const imageOf = (register: RegisterState) => encode(register.image() ?? {});
+  const imageOf = (register: RegisterState) => encode(register.snapshot() ?? {});
   const second = decodeMap(imageOf(first), 'register', (image) => new RegisterState(image));
   t.deepEqual(imageOf(second), imageOf(first));
   for (const register of [second, first]) {

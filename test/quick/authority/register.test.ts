@@ -2,12 +2,12 @@
 
 import test from 'ava';
 import { taiNs } from '../../../src/time/types.js';
-import { bornState } from '../../../src/authority/genesis-state.js';
+import { initialState } from '../../../src/authority/genesis-state.js';
 import type { Order } from '../../../src/authority/orders/index.js';
 import { MAX_ENTRIES } from '../../../src/authority/entries/entry-rows.js';
-import { nameDocument, openIncident, type NewEntry } from '../../../src/authority/entries/register.js';
-import { decodeState, encodeState } from '../../../src/authority/state-image.js';
-import { Turn } from '../../../src/authority/apply-context.js';
+import { registerDocument, openIncident, type NewEntry } from '../../../src/authority/entries/register.js';
+import { decodeState, encodeState } from '../../../src/authority/snapshot.js';
+import { ApplyContext } from '../../../src/authority/apply-context.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import type { Entry } from '../../../src/register/entry.js';
 import { hex, text } from '../../support/verify/random.js';
@@ -91,7 +91,7 @@ test('an entry that cannot be is refused with the reason, and nothing of the ord
   }
   t.is(by('olga', open()).reason, 'ENTRY_NOT_ALLOWED');
   t.is(by('audrey', open(building)).reason, 'ROLE_NOT_ALLOWED');
-  t.is(cluster.authority.register().image(), undefined);
+  t.is(cluster.authority.register().snapshot(), undefined);
 });
 
 test('nobody changes or closes an entry that is not as they saw it', (t) => {
@@ -195,10 +195,10 @@ test('a cluster at version 5 cannot read these orders', (t) => {
 
 // ---- incidents that begin by themselves ----------------------------------------------------------------------------
 
-function turnIn(version: number): Turn {
-  const { state } = bornState({ ...genesisOf(), stateMachineVersion: version });
+function turnIn(version: number): ApplyContext {
+  const { state } = initialState({ ...genesisOf(), stateMachineVersion: version });
   const entry = { index: 1, term: 1, time: taiNs(1n), payload: text('entry') };
-  return new Turn(state, genesisOf(), deps, entry, sha256(text('entry')), 1);
+  return new ApplyContext(state, genesisOf(), deps, entry, sha256(text('entry')), 1);
 }
 
 test('what happened opens an incident, with a record of its own', (t) => {
@@ -228,8 +228,8 @@ test('entries and documents survive in the image of the state', (t) => {
   const turn = turnIn(6);
   const { state, genesis } = turn;
   openIncident(turn, { cause: 'keyCompromised', leaf: 1 });
-  for (const name of ['b', 'a']) nameDocument(turn, { hash: sha256(text(name)), leaf: 2 ** 33 });
-  nameDocument(turn, { hash: sha256(text('a')), leaf: 7 });
+  for (const name of ['b', 'a']) registerDocument(turn, { hash: sha256(text(name)), leaf: 2 ** 33 });
+  registerDocument(turn, { hash: sha256(text('a')), leaf: 7 });
   const image = encodeState(state, clusterId);
   const restored = decodeState(image, genesis);
   t.deepEqual(encodeState(restored, clusterId), image);

@@ -4,12 +4,12 @@
  */
 
 import test from 'ava';
-import { birthAuthority, restoreAuthority } from '../../../src/authority/authority.js';
+import { bootstrapAuthority, restoreAuthority } from '../../../src/authority/authority.js';
 import { AuthorityError } from '../../../src/authority/errors.js';
 import { MAX_LEAF_BYTES } from '../../../src/audit/tiles.js';
 import type { Applied } from '../../../src/authority/api.js';
 import type { Audit } from '../../../src/authority/model.js';
-import { SNAPSHOT_VERSION } from '../../../src/authority/state-image.js';
+import { SNAPSHOT_VERSION } from '../../../src/authority/snapshot.js';
 import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
 import { taiNs } from '../../../src/time/types.js';
 import { decode, encode, type CborMap } from '../../../src/base/cbor.js';
@@ -44,7 +44,7 @@ test('replayed from the beginning or restored anywhere, the records and the stat
   for (let seed = 1; seed <= runs(8, 2); seed++) {
     const original = story(seed);
     const wanted = hex(original.authority.snapshot());
-    const { authority: replayed, leaves } = birthAuthority(genesisOf(), deps);
+    const { authority: replayed, leaves } = bootstrapAuthority(genesisOf(), deps);
     const restartAt = new Random(seed).below(original.steps.length);
     let authority = replayed;
     let size = leaves.length;

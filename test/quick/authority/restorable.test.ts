@@ -1,8 +1,8 @@
 /** At the edges of what people and nodes can do, the state can still be restored, and an order is either whole or refused. */
 
 import test from 'ava';
-import { ServiceInLog } from '../../../src/auditor/checks/interruptions.js';
-import { MAX_SPENT_KEYS } from '../../../src/authority/members/revoked-keys.js';
+import { InterruptionsInLog } from '../../../src/auditor/checks/interruptions.js';
+import { MAX_RETIRED_KEYS } from '../../../src/authority/members/retired-keys.js';
 import { durNs, taiNs } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import {
@@ -63,7 +63,7 @@ test('a thief who reports invented keys cannot keep the stolen one from being re
   const cluster = born();
   const report = (by: string, spki: Uint8Array) =>
     cluster.order(by, { command: 'compromiseKey', spki, since: null, reason: 'stolen' });
-  for (let n = 0; n < MAX_SPENT_KEYS; n++) {
+  for (let n = 0; n < MAX_RETIRED_KEYS; n++) {
     if (n % 500 === 0) cluster.now = taiNs(cluster.now + 200n * S);
     report('sven', keyOf(`invented ${n}`));
   }
@@ -89,7 +89,7 @@ test('a stop that is dated back during an interruption is no damage to an audito
   });
   t.true(cluster.propose('n2', stop, happened).records[0]?.has('extends'));
   cluster.order('ada', { command: 'resumeService', service: leaf ?? 0, reason: 'over' });
-  const log = new ServiceInLog();
+  const log = new InterruptionsInLog();
   const faults = cluster.leaves.flatMap((bytes, index) => {
     const record = recordOf(bytes) ?? new Map<string, never>();
     return log.follow(index, record.get('type') as string, record)?.fault ?? [];

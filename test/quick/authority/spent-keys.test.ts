@@ -206,7 +206,7 @@ test('a node with a stolen TLS key is shut out, but never so many that nothing c
   const step = cluster.order('sven', compromised('tls n3'));
   t.deepEqual(typesOf(step), ['keyCompromised', 'incident']);
   t.is(step.records[0]?.get('holder'), 'n3');
-  t.true(cluster.authority.isSpent(keyOf('tls n3')));
+  t.true(cluster.authority.isKeyRetired(keyOf('tls n3')));
   t.is(cluster.order('sven', compromised('tls n4')).reason, 'TOO_FEW_REMAIN');
   t.deepEqual(typesOf(cluster.order('sven', compromised('n1'))), ['keyCompromised', 'incident', 'notice']);
 });

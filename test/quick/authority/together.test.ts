@@ -3,14 +3,14 @@
 import test from 'ava';
 import { encodeCommand, type Command } from '../../../src/authority/commands/commands.js';
 import {
-  joined,
-  MOST_TOGETHER,
-  SEAL_LASTS,
-  sealed,
-  sealedTogether,
-  toBeSealed,
-  toBeSealedTogether,
-} from '../../../src/authority/commands/seal.js';
+  joinPayloads,
+  MAX_BATCH_COMMANDS,
+  SIGNATURE_VALID_ENTRIES,
+  encodeSignedCommand,
+  encodeSignedBatch,
+  commandToBeSigned,
+  batchToBeSigned,
+} from '../../../src/authority/commands/node-signature.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { ed25519Spki } from '../../../src/verify/log/checkpoint-policy.js';
 import {
@@ -29,9 +29,9 @@ const nonceOf = (number: number): Uint8Array => new Uint8Array(16).fill(number);
 
 /** Commands of `node`, with the nonces 1, 2, 3 …, as it proposes them. */
 function together(cluster: Cluster, commands: readonly Command[], node = 'n1', signer = node): Uint8Array {
-  const payload = joined(commands.map((command, i) => encodeCommand(node, nonceOf(i + 1), command)));
-  const message = toBeSealedTogether(payload, cluster.index);
-  return sealedTogether(payload, cluster.index, signLine(ed25519Spki(keysOf(signer).logKey), message));
+  const payload = joinPayloads(commands.map((command, i) => encodeCommand(node, nonceOf(i + 1), command)));
+  const message = batchToBeSigned(payload, cluster.index);
+  return encodeSignedBatch(payload, cluster.index, signLine(ed25519Spki(keysOf(signer).logKey), message));
 }
 
 /** By nonce: what each proposer is told. */
@@ -47,14 +47,14 @@ const measure = (device: string, name: string): Command => ({
 });
 
 test('the bytes of a common seal', (t) => {
-  const payload = joined([Uint8Array.of(0xa0), Uint8Array.of(0xa1, 1, 2)]);
+  const payload = joinPayloads([Uint8Array.of(0xa0), Uint8Array.of(0xa1, 1, 2)]);
   t.is(hexOf(payload), '00000001a000000003a10102');
   t.is(
-    hexOf(sealedTogether(payload, 5, new Uint8Array(64).fill(7))),
+    hexOf(encodeSignedBatch(payload, 5, new Uint8Array(64).fill(7))),
     `02${'07'.repeat(64)}0000000000000005${hexOf(payload)}`,
   );
   t.is(
-    hexOf(toBeSealedTogether(payload, 5)),
+    hexOf(batchToBeSigned(payload, 5)),
     `${Buffer.from('taa testimonies v1\0').toString('hex')}0000000000000005${hexOf(payload)}`,
   );
 });
@@ -104,10 +104,10 @@ test('what is committed twice takes effect once, and a seal lasts as long as tha
   cluster.applyPayload(payload);
   const again = cluster.applyPayload(payload);
   t.deepEqual([again.leaves, again.events], [[], []], 'nor is the refusal recorded twice');
-  cluster.index = sealedAt + SEAL_LASTS;
+  cluster.index = sealedAt + SIGNATURE_VALID_ENTRIES;
   t.deepEqual(answersOf(cluster.applyPayload(together(cluster, [stranger]))), ['1 AUDIT_UNKNOWN']);
   const late = together(cluster, [stranger]);
-  cluster.index += SEAL_LASTS;
+  cluster.index += SIGNATURE_VALID_ENTRIES;
   t.deepEqual(answersOf(cluster.applyPayload(late)), ['1 SEAL_OUTDATED']);
 });
 
@@ -119,23 +119,26 @@ test('nobody speaks for another node, and nothing is taken out of what was seale
   t.deepEqual(answersOf(forged), ['1 NOT_SIGNED_BY_NODE', '2 NOT_SIGNED_BY_NODE']);
 
   const payloads = commands.map((command, i) => encodeCommand('n1', nonceOf(i + 1), command));
-  const both = joined(payloads);
+  const both = joinPayloads(payloads);
   const sign = (message: Uint8Array): Uint8Array => signLine(ed25519Spki(keysOf('n1').logKey), message);
-  const signature = sign(toBeSealedTogether(both, cluster.index));
-  for (const other of [joined(payloads.slice(0, 1)), joined([...payloads, ...payloads])])
+  const signature = sign(batchToBeSigned(both, cluster.index));
+  for (const other of [joinPayloads(payloads.slice(0, 1)), joinPayloads([...payloads, ...payloads])])
     t.true(
-      answersOf(cluster.applyPayload(sealedTogether(other, cluster.index, signature))).every((answer) =>
+      answersOf(cluster.applyPayload(encodeSignedBatch(other, cluster.index, signature))).every((answer) =>
         answer.endsWith('NOT_SIGNED_BY_NODE'),
       ),
     );
   const alone = payloads[0] as Uint8Array;
-  t.is(cluster.applyPayload(sealed(alone, cluster.index, signature)).reason, 'NOT_SIGNED_BY_NODE');
-  const single = sign(toBeSealed(joined([alone]), cluster.index));
-  const asSeveral = sealedTogether(joined([alone]), cluster.index, single);
+  t.is(
+    cluster.applyPayload(encodeSignedCommand(alone, cluster.index, signature)).reason,
+    'NOT_SIGNED_BY_NODE',
+  );
+  const single = sign(commandToBeSigned(joinPayloads([alone]), cluster.index));
+  const asSeveral = encodeSignedBatch(joinPayloads([alone]), cluster.index, single);
   t.is(cluster.applyPayload(asSeveral).reason, 'NOT_SIGNED_BY_NODE', 'one seal is no seal of the other kind');
 
-  const mixed = joined([alone, encodeCommand('n2', nonceOf(2), measure(two, 'tsa2'))]);
-  const ofTwo = sealedTogether(mixed, cluster.index, sign(toBeSealedTogether(mixed, cluster.index)));
+  const mixed = joinPayloads([alone, encodeCommand('n2', nonceOf(2), measure(two, 'tsa2'))]);
+  const ofTwo = encodeSignedBatch(mixed, cluster.index, sign(batchToBeSigned(mixed, cluster.index)));
   t.deepEqual(answersOf(cluster.applyPayload(ofTwo)), ['1 accepted', '2 NOT_SIGNED_BY_NODE']);
 });
 
@@ -180,7 +183,7 @@ test('an entry has at most 64 commands: one with more is a single refusal, howev
   };
   const full = Array.from({ length: 64 }, () => unknown);
   t.is(
-    MOST_TOGETHER,
+    MAX_BATCH_COMMANDS,
     full.length,
     'a rule of the log: another number would make other records of the same entries',
   );
@@ -190,6 +193,6 @@ test('an entry has at most 64 commands: one with more is a single refusal, howev
 
   // Four zeros are an empty command, which needs no key.
   const empty = new Uint8Array(4 * 100_000);
-  const flood = cluster.applyPayload(sealedTogether(empty, cluster.index, new Uint8Array(64)));
+  const flood = cluster.applyPayload(encodeSignedBatch(empty, cluster.index, new Uint8Array(64)));
   t.deepEqual([flood.reason, typesOf(flood)], ['MALFORMED', ['refused']]);
 });

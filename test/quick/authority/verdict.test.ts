@@ -2,13 +2,18 @@
 
 import test from 'ava';
 import type { AuditSample, AuditVerdict, MeasurementFacts } from '../../../src/authority/model.js';
-import { DRIFT_ALLOWANCE, decide, judge, type Standard } from '../../../src/authority/audits/verdict.js';
+import {
+  DRIFT_ALLOWANCE,
+  decide,
+  judge,
+  type VerdictCriteria,
+} from '../../../src/authority/audits/verdict.js';
 import { durNs, taiNs } from '../../../src/time/types.js';
 import { Random } from '../../support/verify/random.js';
 import { MS, S, START, factsOf } from '../../support/authority/cluster.js';
 import { runs } from '../../support/runs.js';
 
-const standard: Standard = {
+const standard: VerdictCriteria = {
   policy: { limit: durNs(500n * MS), maxDelay: durNs(100n * MS) },
   taaStop: durNs(50n * MS),
   barred: null,
@@ -119,7 +124,7 @@ test('every doubt makes a measurement inconclusive, and says which', (t) => {
 });
 
 test('a bar keeps a device from passing; that it surely fails is still said', (t) => {
-  const barred: Standard = { ...standard, barred: 'CLIENT_STOPPED' };
+  const barred: VerdictCriteria = { ...standard, barred: 'CLIENT_STOPPED' };
   t.like(judge(facts(), barred), { verdict: 'inconclusive', reason: 'CLIENT_STOPPED' });
   t.is(judge(facts({}, 700n * MS), barred).verdict, 'fail');
 });

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { Picker, Repetitions } from '../../../src/base/cbor-pick.js';
+import { CborKeyPicker, RepetitionDetector } from '../../../src/base/cbor-pick.js';
 import { CborError, decode, encode, type CborInput, type CborMap } from '../../../src/base/cbor.js';
 import { Random } from '../../support/verify/random.js';
 
@@ -34,7 +34,7 @@ const mapOf = (random: Random, depth: number): CborInput =>
 test('picking keys of a map gives what decoding all of it gives for them', (t) => {
   const random = new Random(7);
   const wanted = ['type', 'time', 'device', 'judgement', 'absent'];
-  const picker = new Picker(wanted);
+  const picker = new CborKeyPicker(wanted);
   for (let round = 0; round < 500; round++) {
     const bytes = encode(mapOf(random, 3));
     const all = [...(decode(bytes) as CborMap)].filter(([key]) => wanted.includes(key));
@@ -44,7 +44,7 @@ test('picking keys of a map gives what decoding all of it gives for them', (t) =
 
 test('bytes that end too early are refused, whatever is wanted of them', (t) => {
   const bytes = encode({ type: 'voided', reason: 'a reason', samples: [1, [2, 3]] });
-  const picker = new Picker(['type']);
+  const picker = new CborKeyPicker(['type']);
   for (let length = 0; length < bytes.length; length++)
     t.throws(() => picker.pick(bytes.subarray(0, length)), { instanceOf: CborError });
   t.throws(() => picker.pick(encode('text')), { instanceOf: CborError });
@@ -53,7 +53,7 @@ test('bytes that end too early are refused, whatever is wanted of them', (t) => 
 test('a map repeats the one before it only if nothing but the contents of byte strings differs', (t) => {
   const first = { data: Uint8Array.of(1, 2), list: [Uint8Array.of(3), 7], node: 'n1' };
   const follows = (changes: object): boolean => {
-    const repetitions = new Repetitions();
+    const repetitions = new RepetitionDetector();
     t.false(repetitions.isRepeatedBy(encode(first)));
     return repetitions.isRepeatedBy(encode({ ...first, ...changes }));
   };

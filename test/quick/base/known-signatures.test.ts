@@ -1,13 +1,13 @@
 /** Signatures that verified are not verified again, and nothing else is taken for them. */
 
 import test from 'ava';
-import { rememberingVerifier } from '../../../src/base/known-signatures.js';
+import { cachingVerifier } from '../../../src/base/signature-cache.js';
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 
 test('the signature of a checkpoint was verified again for every receipt', (t) => {
   let checked = 0;
-  const verifier = rememberingVerifier({
+  const verifier = cachingVerifier({
     verify: (_algorithm, _key, _message, signature) => {
       checked += 1;
       return signature[0] === 1;
@@ -24,7 +24,7 @@ test('the signature of a checkpoint was verified again for every receipt', (t) =
 
 test('of many signatures the oldest are forgotten', (t) => {
   let checked = 0;
-  const verifier = rememberingVerifier({ verify: () => (checked += 1) > 0 });
+  const verifier = cachingVerifier({ verify: () => (checked += 1) > 0 });
   const verify = (n: number): boolean => verifier.verify('ed25519', bytes(), bytes(n >> 8, n), bytes());
   for (let n = 0; n < 1_025; n += 1) verify(n);
   verify(1_024);

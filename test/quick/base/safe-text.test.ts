@@ -5,7 +5,7 @@ import { renderFields } from '../../../cmd/shared/output/table.js';
 import { csvOf } from '../../../src/base/csv.js';
 import { safeLines, safeText } from '../../../src/base/safe-text.js';
 import { h, textOf } from '../../../src/console/view/html.js';
-import { journalLine } from '../../../src/host/process/logger.js';
+import { formatLogLine } from '../../../src/host/process/logger.js';
 import { fill, parseTemplate } from '../../../src/notices/template.js';
 
 const NAME = 'Mirai\u202e KK\r\nverdict\u2028pass\u2066\u009b';
@@ -44,7 +44,7 @@ test('JSON, YAML and the journal escape unsafe characters and lose none', (t) =>
     t.regex(printed, /^[\n -~]+$/);
     t.deepEqual(parse(printed), value);
   }
-  const line = journalLine(new Date(0), value, { node: null, isJournald: false });
+  const line = formatLogLine(new Date(0), value, { node: null, isJournald: false });
   t.regex(line, /^[ -~]+\n$/);
   t.like(JSON.parse(line), value);
 });

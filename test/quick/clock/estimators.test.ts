@@ -14,7 +14,7 @@ import {
   criticalRuns,
   estimate,
   fitLine,
-  isBent,
+  isCurved,
   predict,
   tQuantile,
 } from '../../../src/clock/core/regression.js';
@@ -162,8 +162,8 @@ test('noise on a line is taken for a bend by chance only, a parabola always', (t
       }));
       // At the ends it is eight standard deviations above the middle.
       const curved = straight.map(({ t, y, w }) => ({ t, y: y + 8 * ((2 * t) / (n - 1) + 1) ** 2, w }));
-      if (isBent(straight, fitLine(straight))) bent.line++;
-      if (isBent(curved, fitLine(curved))) bent.parabola++;
+      if (isCurved(straight, fitLine(straight))) bent.line++;
+      if (isCurved(curved, fitLine(curved))) bent.parabola++;
     }
     t.true(bent.line > 0.02 * trials && bent.line < 0.12 * trials, `${n} points: ${bent.line} of ${trials}`);
     t.true(bent.parabola > 0.98 * trials, `${n} points: ${bent.parabola} of ${trials}`);

@@ -8,8 +8,8 @@ import { dirname, join } from 'node:path';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
 import { checkHostClock, startClock, type ClockEvent, type ClockService } from '../../../src/clock/index.js';
-import { movesIn } from '../../../src/clock/chronyd/configuration.js';
-import { parseChronyConf, slewThatFits } from '../../../src/clock/core/host-clock/chrony-conf.js';
+import { readClockAdjustments } from '../../../src/clock/chronyd/configuration.js';
+import { parseChronyConf, maxCoveredSlewPpm } from '../../../src/clock/core/host-clock/chrony-conf.js';
 import {
   chronyFloat,
   decodeChronydReply,
@@ -28,7 +28,7 @@ import {
 import { refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
 import { profiles } from '../../../src/clock/core/profile.js';
 import { queryChronyd, type ChronydView } from '../../../src/clock/chronyd/query.js';
-import { judgeStanding, type StandingTest } from '../../../src/clock/core/host-clock/host-standing.js';
+import { checkHostSync, type HostSyncTest } from '../../../src/clock/core/host-clock/host-sync.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { monoNs } from '../../../src/time/types.js';
 import { startReferenceServer } from '../../../src/lab/reference-server.js';
@@ -296,7 +296,7 @@ test('the lines of a chrony configuration that matter, in their order; comments 
     'tabs, letter case, Windows line ends, every kind of comment, and numbers as chronyd reads them',
   );
   // 7 ppm either way and 1 ppm of wander are the 15 ppm that are assumed by default.
-  t.is(slewThatFits(15_000), 7);
+  t.is(maxCoveredSlewPpm(15_000), 7);
 });
 
 test('without chronyd, or without a bound, the host is reported with the remedy', async (t) => {
@@ -350,7 +350,7 @@ test('the slew bound is the last one that chronyd reads, in whatever file: other
   write('self.conf', `include ${where}/self.conf\n`);
   const bound = (...lines: readonly string[]): number => {
     write('chrony.conf', lines.join('\n').replaceAll('@', where));
-    return movesIn(join(where, 'chrony.conf')).maxSlewPpm;
+    return readClockAdjustments(join(where, 'chrony.conf')).maxSlewPpm;
   };
   t.is(bound('server a'), 83_333.333, 'the default of chrony is no bound');
   t.is(bound('maxslewrate 5', 'maxslewrate 7'), 7);
@@ -496,9 +496,9 @@ const viewOf = (commandPort: number): Promise<ChronydView> =>
   queryChronyd('127.0.0.1', commandPort, 2000).view;
 
 /** Asks a chronyd until a test of its standing fails. @returns what it says of the host's clock then */
-async function untilFails(commandPort: number, test: StandingTest): Promise<string> {
+async function untilFails(commandPort: number, test: HostSyncTest): Promise<string> {
   const fails = (view: ChronydView): boolean =>
-    !judgeStanding({ ...view, wallNs: BigInt(Date.now()) * 1_000_000n })[test];
+    !checkHostSync({ ...view, wallNs: BigInt(Date.now()) * 1_000_000n })[test];
   for (const end = Date.now() + 40_000; !fails(await viewOf(commandPort));) {
     if (Date.now() > end) throw new Error(`waited in vain for ${test}`);
     await new Promise((resolve) => setTimeout(resolve, 50));

@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import type { LeapEvent } from '../../../src/clock/core/events.js';
-import { LeapKeeper } from '../../../src/clock/core/leap/leap-keeper.js';
+import { LeapTracker } from '../../../src/clock/core/leap/leap-tracker.js';
 import { freshMemory } from '../../../src/clock/core/memory.js';
 import { effectiveTable, nearLeap, nextPossibleLeap } from '../../../src/clock/core/leap/leap-policy.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { inLaboratory } from '../../../src/host/timekeeping/leap-list.js';
+import { extendForLaboratory } from '../../../src/host/timekeeping/leap-list.js';
 import { builtinLeapTable, posixNsFromTai, withLeap } from '../../../src/time/leap-table.js';
 import type { LeapTable } from '../../../src/time/leap-table.js';
 import { NS_PER_S, taiNs } from '../../../src/time/types.js';
@@ -31,8 +31,8 @@ const at = (label: string, table: LeapTable = builtinLeapTable): TaiNs => {
   return tai;
 };
 
-const keeper = (list: LeapTable, ...entries: readonly (-1 | 0 | 1)[]): LeapKeeper =>
-  new LeapKeeper(
+const keeper = (list: LeapTable, ...entries: readonly (-1 | 0 | 1)[]): LeapTracker =>
+  new LeapTracker(
     { list, entries: entries.map((change) => ({ midnightPosix: JULY_2027, change })) },
     null,
     taiNs(0n),
@@ -80,7 +80,7 @@ test('an operator’s entry counts where the list has ended, and never against i
 // ---- the day -------------------------------------------------------------------------------------------------------
 
 test('the leap state of a reading', (t) => {
-  const rows: [string, LeapKeeper, string, LeapState][] = [
+  const rows: [string, LeapTracker, string, LeapState][] = [
     ['nothing listed', keeper(builtinLeapTable), '2026-11-24T00:00:00Z', 'none'],
     ['expired, weeks before', keeper(expired), '2027-06-28T00:00:01Z', 'infoStale'],
     ['expired, an hour before', keeper(expired), '2027-06-30T23:00:00Z', 'doubtful'],
@@ -107,28 +107,28 @@ test('the leap state of a reading', (t) => {
 
 test('indicators speak on the last day of a month only, and whoever corrects himself is believed', (t) => {
   const leap = keeper(silent);
-  leap.heard('a', 1, true, at('2027-06-29T12:00:00Z'));
+  leap.recordIndicator('a', 1, true, at('2027-06-29T12:00:00Z'));
   t.is(leap.stateAt(at('2027-06-29T12:00:00Z')), 'none', 'a day early');
-  leap.heard('a', 1, false, at('2027-06-30T12:00:00Z'));
+  leap.recordIndicator('a', 1, false, at('2027-06-30T12:00:00Z'));
   t.is(leap.stateAt(at('2027-06-30T12:00:00Z')), 'none', 'anyone could forge that');
-  leap.heard('a', 1, true, at('2027-06-30T12:00:00Z'));
+  leap.recordIndicator('a', 1, true, at('2027-06-30T12:00:00Z'));
   t.is(leap.stateAt(at('2027-06-30T12:00:00Z')), 'infoStale');
-  leap.heard('b', 2, true, at('2027-06-30T12:01:00Z'));
-  t.is(leap.coming(at('2027-06-30T12:01:00Z')).votes.indicator, 'divided');
-  leap.heard('b', 0, true, at('2027-06-30T12:02:00Z'));
-  leap.heard('a', 0, true, at('2027-06-30T12:02:00Z'));
+  leap.recordIndicator('b', 2, true, at('2027-06-30T12:01:00Z'));
+  t.is(leap.nextMidnight(at('2027-06-30T12:01:00Z')).votes.indicator, 'divided');
+  leap.recordIndicator('b', 0, true, at('2027-06-30T12:02:00Z'));
+  leap.recordIndicator('a', 0, true, at('2027-06-30T12:02:00Z'));
   t.is(leap.stateAt(at('2027-06-30T12:02:00Z')), 'none');
-  leap.heard('a', 1, true, at('2027-06-30T12:03:00Z'));
+  leap.recordIndicator('a', 1, true, at('2027-06-30T12:03:00Z'));
   t.is(leap.stateAt(at('2027-07-01T00:00:06Z')), 'none', 'never lowered');
 });
 
 test('a midnight passed in doubt is settled by the reference’s label in the same epoch, a new table, or an operator', (t) => {
   const [before, after] = [at('2027-06-30T23:59:59Z'), at('2027-07-01T00:00:00Z')];
-  const through = (): LeapKeeper => {
+  const through = (): LeapTracker => {
     const leap = keeper(expired);
-    leap.look(before, 3);
+    leap.collectFindings(before, 3);
     t.deepEqual(
-      leap.look(after, 3).map((finding) => finding.kind === 'leap' && finding.phase),
+      leap.collectFindings(after, 3).map((finding) => finding.kind === 'leap' && finding.phase),
       ['doubtful', 'dailyCheck'],
     );
     t.is(leap.stateAt(at('2027-07-01T09:00:00Z')), 'doubtful');
@@ -157,7 +157,7 @@ test('preset, daily check and execution are on record, each once', (t) => {
     const leap = keeper(list);
     const seen: string[] = [];
     for (let tai = at('2027-06-29T22:00:00Z', list); tai < at('2027-07-01T02:00:00Z', list);) {
-      for (const finding of leap.look(tai, 1)) {
+      for (const finding of leap.collectFindings(tai, 1)) {
         if (finding.kind !== 'leap') continue;
         seen.push(`${formatUtc(tai, list).slice(5, 19)} ${finding.phase} ${finding.change}`);
         if (finding.phase === 'executed') t.is(finding.midnight, at('2027-07-01T00:00:00Z', list));
@@ -182,7 +182,7 @@ test('a list that will end is warned of 60 days ahead, weekly, then daily; one t
   const told: string[] = [];
   for (let day = 0n; day < 70n; day += 1n) {
     const tai = taiNs(at('2027-04-25T12:00:00Z') + day * 86_400n * NS_PER_S);
-    for (const finding of leap.look(tai, 1)) {
+    for (const finding of leap.collectFindings(tai, 1)) {
       if (finding.kind !== 'anomaly') continue;
       told.push(`${formatUtc(tai, builtinLeapTable).slice(5, 10)} ${finding.code.slice(9)}`);
     }
@@ -537,7 +537,7 @@ test('a passed doubt is settled by another list', (t) => {
 test('a laboratory works for as long as there are computers to run it, whatever list this program was built with', (t) => {
   const world = new SimulatedWorld({
     seed: 12,
-    table: inLaboratory(builtinLeapTable),
+    table: extendForLaboratory(builtinLeapTable),
     start: at('2036-12-31T23:30:00Z'),
   });
   untilServing(world);
@@ -583,8 +583,8 @@ test('a midnight after the end of the list that the node was not there for is pa
 test('a node that runs, but has no time for weeks, misses midnights like one that is down', (t) => {
   const left = at('2027-05-20T00:00:00Z');
   const running = keeper(expired);
-  running.look(left, 1);
-  const started = new LeapKeeper({ list: expired, entries: [] }, null, left);
+  running.collectFindings(left, 1);
+  const started = new LeapTracker({ list: expired, entries: [] }, null, left);
   for (const [name, node] of Object.entries({ running, started })) {
     for (const [label, doubtful] of [
       ['2027-07-03T00:00:00Z', 1],
@@ -593,7 +593,7 @@ test('a node that runs, but has no time for weeks, misses midnights like one tha
     ] as const) {
       const back = at(label);
       const told = node
-        .look(back, doubtful)
+        .collectFindings(back, doubtful)
         .filter((found) => found.kind === 'leap' && found.phase === 'doubtful');
       t.is(told.length, doubtful, `${name}, ${label}`);
       t.is(node.stateAt(back), 'doubtful', `${name}, ${label}`);

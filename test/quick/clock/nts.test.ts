@@ -19,12 +19,12 @@ import {
 } from '../../../src/clock/core/packets/ntp-packet.js';
 import {
   appendAuthenticator,
-  cookiesIn,
+  parseCookies,
   encodeField,
   fieldTypes,
   placeholdersFor,
   readFields,
-  sealedAnswer,
+  parseEncryptedResponse,
 } from '../../../src/clock/core/packets/nts-fields.js';
 import {
   decodeKeResponse,
@@ -243,7 +243,7 @@ class Server {
     t.false(this.seen.has(name), 'a cookie was sent twice');
     this.seen.add(name);
     const identifier = fields.find(({ type }) => type === fieldTypes.uniqueIdentifier);
-    const opened = sealedAnswer(question, identifier?.body ?? new Uint8Array(0));
+    const opened = parseEncryptedResponse(question, identifier?.body ?? new Uint8Array(0));
     t.deepEqual(
       opened && open(this.keys.clientToServer, opened.nonce, opened.associated, opened.ciphertext),
       new Uint8Array(0),
@@ -366,7 +366,7 @@ test('placeholders are as many as are missing, as long as the answer fits', (t) 
   t.is(placeholdersFor(0, 100), 7);
   t.is(placeholdersFor(0, 512), 0);
   t.is(placeholdersFor(0, 200), 3);
-  t.deepEqual(cookiesIn(encodeField(fieldTypes.cookie, new Uint8Array(100))), [new Uint8Array(100)]);
+  t.deepEqual(parseCookies(encodeField(fieldTypes.cookie, new Uint8Array(100))), [new Uint8Array(100)]);
 });
 
 // ---- a real server ----------------------------------------------------------------------------------------------------

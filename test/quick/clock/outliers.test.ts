@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import type { TransitionEvent } from '../../../src/clock/core/events.js';
-import { OutlierWatch } from '../../../src/clock/core/sources/outlier-monitor.js';
+import { OutlierMonitor } from '../../../src/clock/core/sources/outlier-monitor.js';
 import { profiles } from '../../../src/clock/core/profile.js';
 import type { Sample } from '../../../src/clock/core/sample.js';
 import { monoNs, NS_PER_MS } from '../../../src/time/types.js';
@@ -108,13 +108,13 @@ const sample = (offset: bigint): Sample => ({
 });
 
 test('two addresses that are equally wrong do not have a right one left alone, although they are heard first', (t) => {
-  const watch = new OutlierWatch(15_000n);
+  const watch = new OutlierMonitor(15_000n);
   const [right, wrong] = [sample(0n), sample(20n * NS_PER_MS)];
-  const heard = (address: string, said: Sample): boolean => watch.heard(address, said, 6) !== null;
-  watch.accuse('nict', '192.0.2.1', right);
+  const heard = (address: string, said: Sample): boolean => watch.onSample(address, said, 6) !== null;
+  watch.markSuspect('nict', '192.0.2.1', right);
   t.false(heard('192.0.2.2', wrong));
   t.false(heard('192.0.2.3', wrong));
-  watch.accuse('nict', '192.0.2.2', wrong);
+  watch.markSuspect('nict', '192.0.2.2', wrong);
   const found = [1, 4, 5, 6].map((last) => heard(`192.0.2.${last}`, right));
   t.deepEqual(found, [false, false, false, true]);
 });

@@ -13,8 +13,8 @@ import {
 } from '../../../src/clock/core/packets/ntp-packet.js';
 import type { NtpPacket } from '../../../src/clock/core/packets/ntp-packet.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { judge, packetTests } from '../../../src/clock/core/verdict.js';
-import type { Exchange, JudgeLimits, PacketTest } from '../../../src/clock/core/verdict.js';
+import { validateResponse, packetTests } from '../../../src/clock/core/verdict.js';
+import type { Exchange, ResponseLimits, PacketTest } from '../../../src/clock/core/verdict.js';
 import { aesCmac, macIsGood, makeMac } from '../../../src/clock/mac.js';
 import { monoNs } from '../../../src/time/types.js';
 import { Random } from '../../support/clock/random.js';
@@ -51,7 +51,7 @@ function exchangeOf(packet: Partial<NtpPacket>, other: Partial<Exchange> = {}): 
   };
 }
 
-const limits: JudgeLimits = { profile: profiles['public-nict'], refid: 'NICT', nearLeap: () => false };
+const limits: ResponseLimits = { profile: profiles['public-nict'], refid: 'NICT', nearLeap: () => false };
 
 test('a packet survives encoding, with and without MAC and extension fields', (t) => {
   const random = new Random(1);
@@ -167,16 +167,17 @@ test('the mark of smearing is one only around the end of a month; else it is the
   // NOW is the 24th of November, 0 h UTC.
   const refused = [0n, 5n, 6n, 7n, 8n, 9n, 20n].filter(
     (days) =>
-      judge(exchangeOf(marked(NOW + days * DAY + 1n)), { ...limits, refid: null }).kind === 'rejected',
+      validateResponse(exchangeOf(marked(NOW + days * DAY + 1n)), { ...limits, refid: null }).kind ===
+      'rejected',
   );
   t.deepEqual(refused, [6n, 7n]);
 });
 
 test('each test of the verdict fails alone, by name', (t) => {
-  const base = judge(exchangeOf({}), limits);
+  const base = validateResponse(exchangeOf({}), limits);
   t.is(base.kind, 'accepted');
   const ms = (count: number): bigint => BigInt(count) * 1_000_000n;
-  const cases: [PacketTest, Exchange, JudgeLimits?][] = [
+  const cases: [PacketTest, Exchange, ResponseLimits?][] = [
     ['wellFormed', exchangeOf({}, { bytes: new Uint8Array(47) })],
     ['originMatches', exchangeOf({ origin: NONCE + 1n })],
     ['withinWindow', exchangeOf({}, { m4: monoNs(2_000_000_001n) })],
@@ -200,13 +201,13 @@ test('each test of the verdict fails alone, by name', (t) => {
     ['awayFromLeap', exchangeOf({}), { ...limits, nearLeap: () => true }],
   ];
   for (const [name, exchange, other] of cases) {
-    const judgement = judge(exchange, other ?? limits);
+    const judgement = validateResponse(exchange, other ?? limits);
     t.is(judgement.kind === 'rejected' ? judgement.failed : judgement.kind, name);
     if (judgement.kind !== 'rejected' || name === 'wellFormed') continue;
     const failed = packetTests.filter((test) => !judgement.verdict[test]);
     if (name !== 'withinWindow' && name !== 'timestampsSet') t.deepEqual(failed, [name]);
   }
-  const slow = judge(
+  const slow = validateResponse(
     exchangeOf({ transmit: ntpFromPosixNs(NOW + ms(4001)) }, { m4: monoNs(5_100_000_000n) }),
     limits,
   );
@@ -222,18 +223,18 @@ test('a kiss counts only if it answers our question, and its time stamps are nev
     transmit: 0n,
     reference: 0n,
   };
-  const real = judge(exchangeOf(kiss), limits);
+  const real = validateResponse(exchangeOf(kiss), limits);
   t.deepEqual(real, { kind: 'kiss', code: 'DENY', authenticated: false });
-  const forged = judge(exchangeOf({ ...kiss, origin: 1n }), limits);
+  const forged = validateResponse(exchangeOf({ ...kiss, origin: 1n }), limits);
   t.is(forged.kind === 'rejected' ? forged.failed : null, 'originMatches');
-  const unsigned = judge(exchangeOf(kiss, { authentication: 'bad' }), limits);
+  const unsigned = validateResponse(exchangeOf(kiss, { authentication: 'bad' }), limits);
   t.is(unsigned.kind === 'rejected' ? unsigned.failed : null, 'authentic');
 });
 
 test('an unsynchronised server was taken for one that refuses service: stratum 0 without a kiss code is no kiss', (t) => {
   const silent = { stratum: 0, leap: 3, refid: 0, receive: 0n, transmit: 0n, reference: 0n };
   const outcome = (packet: Partial<NtpPacket>): string => {
-    const judgement = judge(exchangeOf({ ...silent, ...packet }), limits);
+    const judgement = validateResponse(exchangeOf({ ...silent, ...packet }), limits);
     return judgement.kind === 'rejected' ? judgement.failed : 'code' in judgement ? judgement.code : 'taken';
   };
   t.is(outcome({}), 'synchronised', 'as chronyd answers while it has no source');
@@ -246,9 +247,9 @@ test('an unsynchronised server was taken for one that refuses service: stratum 0
 });
 
 test('a server that serves its own clock, or smoothed time, is refused at any date; one behind a server of the same host is not', (t) => {
-  const leased: JudgeLimits = { profile: profiles.leased, refid: null, nearLeap: () => false };
+  const leased: ResponseLimits = { profile: profiles.leased, refid: null, nearLeap: () => false };
   const outcome = (packet: Partial<NtpPacket>, other = leased): string => {
-    const judgement = judge(exchangeOf({ stratum: 2, rootDelay: 10, ...packet }), other);
+    const judgement = validateResponse(exchangeOf({ stratum: 2, rootDelay: 10, ...packet }), other);
     return judgement.kind === 'rejected' ? judgement.failed : judgement.kind;
   };
   const cases: [string, Partial<NtpPacket>, string][] = [
@@ -284,7 +285,7 @@ test('mutated and random datagrams: never a throw, and never accepted unless the
     } else {
       bytes = random.bytes(random.below(200));
     }
-    const judgement = judge(exchangeOf({}, { bytes }), limits);
+    const judgement = validateResponse(exchangeOf({}, { bytes }), limits);
     if (judgement.kind === 'rejected') continue;
     accepted++;
     if (new DataView(bytes.buffer, bytes.byteOffset).getBigUint64(24) !== NONCE) {

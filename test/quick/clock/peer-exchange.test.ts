@@ -492,7 +492,7 @@ test('VMClock: the marker counts, and only between two looks that belong togethe
   t.is(parseVmClock(vmclock({ sequence: 3 })).kind, 'changing');
   const marker = new DisruptionMarker();
   const look = (first: Uint8Array, second = first): string | null =>
-    marker.look(parseVmClock(first), parseVmClock(second));
+    marker.check(parseVmClock(first), parseVmClock(second));
   t.is(look(vmclock({ marker: 7n })), null, 'the first look has nothing to compare with');
   t.is(look(vmclock({ marker: 7n, sequence: 8 })), null, 'an update that disrupts nothing');
   t.is(look(vmclock({ marker: 9n, sequence: 9 })), null, 'being written');

@@ -37,11 +37,11 @@ test('what is shown is true, for 20,000 oscillators behind paths of any delay an
     const longest = random.pick([NS_PER_MS / 10n, NS_PER_MS, 20n * NS_PER_MS]);
     let mono = random.ns(0n, 10n ** 15n);
     for (let samples = random.below(12); samples >= 0; samples--) {
-      proof.take(exchange(mono, random.ns(0n, longest), random.ns(0n, longest), rate));
+      proof.add(exchange(mono, random.ns(0n, longest), random.ns(0n, longest), rate));
       mono += longest * 2n + random.ns(0n, 10n * MINUTE);
     }
     const [proposed, rho] = [rate + random.ns(-40_000n, 40_000n), random.ns(2_000n, 50_000n)];
-    if (!proof.shows(proposed, rho)) continue;
+    if (!proof.proves(proposed, rho)) continue;
     shown++;
     const off = rate > proposed ? rate - proposed : proposed - rate;
     if (off > rho) t.fail(`${rate.toString()} ppb is not within ${proposed.toString()} ± ${rho.toString()}`);
@@ -53,11 +53,11 @@ test('how long it takes: 15 ppm behind a round trip of 8 ms within half an hour,
   const [rate, leg] = [17_000n, 4n * NS_PER_MS];
   const proof = new RateProof(15n * MINUTE);
   const showsAfter = (minutes: bigint): boolean => {
-    proof.take(exchange(minutes * MINUTE, leg, leg, rate));
-    return proof.shows(rate, 15_000n);
+    proof.add(exchange(minutes * MINUTE, leg, leg, rate));
+    return proof.proves(rate, 15_000n);
   };
   t.false(showsAfter(0n), 'one sample says nothing about a rate');
   t.false(showsAfter(5n));
   t.true(showsAfter(30n));
-  t.false(proof.shows(rate + 20_000n, 15_000n));
+  t.false(proof.proves(rate + 20_000n, 15_000n));
 });

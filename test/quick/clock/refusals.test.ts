@@ -2,7 +2,7 @@
 import test from 'ava';
 import type { RejectionTest } from '../../../src/clock/core/events.js';
 import { refusalReasons, refusalText } from '../../../src/clock/core/sources/refusal-reasons.js';
-import { RefusalWatch } from '../../../src/clock/core/sources/refusal-monitor.js';
+import { RefusalMonitor } from '../../../src/clock/core/sources/refusal-monitor.js';
 import { profiles } from '../../../src/clock/core/profile.js';
 import { NS_PER_S, monoNs } from '../../../src/time/types.js';
 import { SimulatedWorld } from '../../support/clock/simulated-world.js';
@@ -47,7 +47,7 @@ test('an unsynchronised server was on record as one that refuses service, at eac
 
 test('a lost response, a few refused ones, or one silent address of two are nothing to tell', (t) => {
   const at = (seconds: number) => monoNs(BigInt(seconds) * NS_PER_S);
-  const watch = new RefusalWatch();
+  const watch = new RefusalMonitor();
   const refusals = (test: RejectionTest, ...seconds: readonly number[]): readonly number[] =>
     seconds.filter((second) => watch.refused(test, at(second)));
   t.deepEqual(refusals('stratumAllowed', 0, 1, 2, 3), [], 'for three seconds');

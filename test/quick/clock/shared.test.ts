@@ -7,7 +7,7 @@ import test from 'ava';
 import { decodeMemory, encodeMemory, freshMemory } from '../../../src/clock/core/memory.js';
 import type { ClockMemory } from '../../../src/clock/core/memory.js';
 import { readingAt } from '../../../src/clock/core/reading.js';
-import type { Published } from '../../../src/clock/core/reading.js';
+import type { PublishedClockState } from '../../../src/clock/core/reading.js';
 import { MemoryWriter, interpretMemory, loadMemory, memoryText } from '../../../src/clock/memory-file.js';
 import { SharedStateReader, SharedStateWriter, createSharedState } from '../../../src/clock/shared-state.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
@@ -21,7 +21,7 @@ import { runs } from '../../support/runs.js';
 const T0 = 1_795_478_437_000_000_000n;
 const second = 1_000_000_000n;
 
-function published(n: bigint): Published {
+function published(n: bigint): PublishedClockState {
   return {
     state: 'synchronised',
     epoch: 3,
@@ -54,7 +54,7 @@ test('what is published is what is read, known or not', (t) => {
   t.is(reader.read().state, 'unsynchronised');
   writer.publish(published(17n));
   t.deepEqual(reader.read(), published(17n));
-  const unknown: Published = {
+  const unknown: PublishedClockState = {
     ...published(1n),
     state: 'quarantined',
     known: null,
@@ -143,7 +143,7 @@ test.serial('under a writer that hardly rests, no reader ever sees half of a sta
 });
 
 test('without any help of the worker: the bound grows, the state falls, and it never says more than the worker did', (t) => {
-  const state: Published = {
+  const state: PublishedClockState = {
     ...published(0n),
     known: {
       bound: { mono: monoNs(0n), lo: T0 - 50_000n, hi: T0 + 50_000n, ratePpb: 0n, rhoPpb: 50_000n },
@@ -198,7 +198,7 @@ test('without any help of the worker: the bound grows, the state falls, and it n
 });
 
 test('best is inside its bound by widening: a served time that the bound left behind is not hidden', (t) => {
-  const state: Published = {
+  const state: PublishedClockState = {
     ...published(0n),
     known: {
       bound: { mono: monoNs(0n), lo: T0 - 100n, hi: T0 + 100n, ratePpb: 0n, rhoPpb: 0n },

@@ -1,6 +1,6 @@
 /** How the addresses of a source are found: all of a name, again after a while, and trouble told when there is none. */
 import test from 'ava';
-import { AddressBook } from '../../../src/clock/source-link.js';
+import { AddressResolver } from '../../../src/clock/source-link.js';
 import type { LinkHost } from '../../../src/clock/source-link.js';
 
 interface Heard {
@@ -27,7 +27,7 @@ async function untilLater(heard: Heard, count: number): Promise<void> {
 
 test('an address is its own name, looked up again after an hour', async (t) => {
   const heard = listening();
-  new AddressBook('nict', heard.host).follow('127.0.0.1');
+  new AddressResolver('nict', heard.host).follow('127.0.0.1');
   await untilLater(heard, 1);
   t.deepEqual(heard.inputs, [{ kind: 'addresses', source: 'nict', addresses: ['127.0.0.1'] }]);
   t.is(heard.later[0]?.ms, 3_600_000);
@@ -38,14 +38,14 @@ test('an address is its own name, looked up again after an hour', async (t) => {
 
 test('several addresses are one source', async (t) => {
   const heard = listening();
-  new AddressBook('nict', heard.host).follow('127.0.0.1', '::1');
+  new AddressResolver('nict', heard.host).follow('127.0.0.1', '::1');
   await untilLater(heard, 1);
   t.deepEqual(heard.inputs, [{ kind: 'addresses', source: 'nict', addresses: ['127.0.0.1', '::1'] }]);
 });
 
 test('a name without an address is trouble, tried again soon, and addresses that were found before stay', async (t) => {
   const heard = listening();
-  const book = new AddressBook('nict', heard.host);
+  const book = new AddressResolver('nict', heard.host);
   // No label of a name may be this long: the look-up fails on this host, without asking anyone.
   book.follow('a'.repeat(300));
   await untilLater(heard, 1);
@@ -56,7 +56,7 @@ test('a name without an address is trouble, tried again soon, and addresses that
 
 test('a name that is no longer followed is not looked up again', async (t) => {
   const heard = listening();
-  const book = new AddressBook('nts', heard.host);
+  const book = new AddressResolver('nts', heard.host);
   book.follow('127.0.0.1');
   await untilLater(heard, 1);
   book.clear();
@@ -68,13 +68,13 @@ test('a name that is no longer followed is not looked up again', async (t) => {
 
 test('of a name whose server has keys of its own one address is used, of the family that gave the keys, and it stays', async (t) => {
   const heard = listening();
-  const book = new AddressBook('nts', heard.host);
-  book.stayWith('127.0.0.1', '::1');
+  const book = new AddressResolver('nts', heard.host);
+  book.pin('127.0.0.1', '::1');
   while (heard.inputs.length < 1) await new Promise((resolve) => setTimeout(resolve, 2));
   t.deepEqual(heard.inputs, [{ kind: 'addresses', source: 'nts', addresses: ['127.0.0.1'] }]);
   await new Promise((resolve) => setTimeout(resolve, 20));
   t.is(heard.later.length, 0, 'another look-up could give another server');
-  book.stayWith('a'.repeat(300), '::1');
+  book.pin('a'.repeat(300), '::1');
   await untilLater(heard, 1);
   t.is(heard.later[0]?.ms, 5_000);
 });

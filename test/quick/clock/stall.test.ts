@@ -5,7 +5,7 @@ import { Worker } from 'node:worker_threads';
 import test from 'ava';
 import { readMono } from '../../../src/clock/monotonic.js';
 import { SharedStateReader, createSharedState } from '../../../src/clock/shared-state.js';
-import { watchForStall } from '../../../src/clock/stall-watch.js';
+import { startStallMonitor } from '../../../src/clock/stall-monitor.js';
 
 const MS = 1_000_000n;
 
@@ -38,7 +38,7 @@ test('a blocked worker is seen within a second of its last sign of life, once', 
   // Instants at which this thread looked: on a busy host it may itself be kept from running.
   const looks: bigint[] = [];
   const seen: { silentForNs: bigint; lastBeat: bigint }[] = [];
-  const unwatch = watchForStall(
+  const unwatch = startStallMonitor(
     () => {
       looks.push(readMono());
       return reader.heartbeat();

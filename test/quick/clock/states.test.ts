@@ -1,7 +1,7 @@
 import test from 'ava';
 import { Random } from '../../support/clock/random.js';
 import { SimulatedWorld, symmetricPath } from '../../support/clock/simulated-world.js';
-import { AddressWatch } from '../../../src/clock/core/sources/address-monitor.js';
+import { AddressMonitor } from '../../../src/clock/core/sources/address-monitor.js';
 import {
   afterKiss,
   fullBudget,
@@ -13,7 +13,12 @@ import {
 } from '../../../src/clock/core/budget.js';
 import { Discipline } from '../../../src/clock/core/discipline.js';
 import { machineStep } from '../../../src/clock/core/machine.js';
-import type { Assessment, Machine, MachineEvent, MachineLimits } from '../../../src/clock/core/machine.js';
+import type {
+  Assessment,
+  ClockMachine,
+  MachineEvent,
+  MachineLimits,
+} from '../../../src/clock/core/machine.js';
 import { freshMemory } from '../../../src/clock/core/memory.js';
 import { isServing } from '../../../src/clock/core/peer-relation.js';
 import { SourcePolling } from '../../../src/clock/core/sources/polling.js';
@@ -39,7 +44,7 @@ const ready: Assessment = {
   aboveHighWater: true,
   inDoubt: false,
 };
-const machine = (state: ClockState, other: Partial<Machine> = {}): Machine => ({
+const machine = (state: ClockState, other: Partial<ClockMachine> = {}): ClockMachine => ({
   state,
   epoch: 4,
   disruptions: [],
@@ -464,7 +469,7 @@ test('after an answer that leaves something open the next question comes soon, a
       const address = polling.due(mono, mono, false, 0.5);
       if (address === null) continue;
       asked.push(`${address}${(mono / second).toString()}`);
-      polling.askAgain(doubt, mono, mono);
+      polling.scheduleFollowUp(doubt, mono, mono);
     }
   };
   run(0n, 1000n, 'late');
@@ -479,7 +484,7 @@ test('after an answer that leaves something open the next question comes soon, a
   rested.setAddresses(['a']);
   const again = [0n, 16n, 32n].map((at) => {
     t.is(rested.due(at * second, at * second, false, 0.5), at > 16n ? null : 'a');
-    return at < 32n && rested.askAgain('displaced', at * second, at * second);
+    return at < 32n && rested.scheduleFollowUp('displaced', at * second, at * second);
   });
   t.deepEqual(again, [true, false, false], 'a displaced one: once, then it is told');
   asked.length = 0;
@@ -631,16 +636,16 @@ test('samples that can come from one address only, where two are needed: nobody 
 });
 
 test('two addresses of which one never answers: told after as many samples as would have been enough', (t) => {
-  const watch = new AddressWatch({ samplesNeeded: 8, addressesNeeded: 2 });
-  t.is(watch.look({ samples: 0, addresses: 0, known: null }), null, 'names are still being looked up');
-  t.is(watch.look({ samples: 7, addresses: 1, known: 2 }), null);
+  const watch = new AddressMonitor({ samplesNeeded: 8, addressesNeeded: 2 });
+  t.is(watch.check({ samples: 0, addresses: 0, known: null }), null, 'names are still being looked up');
+  t.is(watch.check({ samples: 7, addresses: 1, known: 2 }), null);
   t.regex(
-    watch.look({ samples: 8, addresses: 1, known: 2 }) ?? '',
+    watch.check({ samples: 8, addresses: 1, known: 2 }) ?? '',
     /^8 samples came from 1 address, the others do not/,
   );
   t.true(watch.isShort);
-  t.is(watch.look({ samples: 9, addresses: 1, known: 2 }), null, 'once');
-  t.is(watch.look({ samples: 10, addresses: 2, known: 2 }), null);
+  t.is(watch.check({ samples: 9, addresses: 1, known: 2 }), null, 'once');
+  t.is(watch.check({ samples: 10, addresses: 2, known: 2 }), null);
   t.false(watch.isShort);
 });
 

@@ -8,8 +8,8 @@ import { CopiedHistory } from '../../../src/auditor/offline/copied-history.js';
 import { jsonOf } from '../../../src/compliance/core/table-json.js';
 import { gatherTable } from '../../../src/compliance/gather.js';
 import { schemes } from '../../../src/compliance/core/schemes/index.js';
-import { GrowingStretch } from '../../../src/history/stretch.js';
-import { historyIn, StretchFiles } from '../../../src/store/index.js';
+import { SegmentBuilder } from '../../../src/history/segment.js';
+import { historyDirectoryOf, SegmentFiles } from '../../../src/store/index.js';
 import { Story } from '../../support/compliance/story.js';
 
 const LENGTH = 16;
@@ -24,9 +24,9 @@ function storyOf(days: number): Story {
 }
 
 function keepHistory(directory: string, leaves: readonly Uint8Array[]): void {
-  const files = new StretchFiles(historyIn(directory), LENGTH);
+  const files = new SegmentFiles(historyDirectoryOf(directory), LENGTH);
   for (let first = 0; first + LENGTH <= leaves.length; first += LENGTH) {
-    const stretch = new GrowingStretch(first);
+    const stretch = new SegmentBuilder(first);
     for (const leaf of leaves.slice(first, first + LENGTH)) stretch.add(leaf);
     files.write(stretch);
   }
@@ -67,7 +67,7 @@ test('a copy gives the same table whatever its history is like, and reads only w
   t.is(await leavesRead(), leaves.length);
   keepHistory(directory, leaves);
   t.is(await leavesRead(), 3);
-  const file = join(historyIn(directory), '00000000');
+  const file = join(historyDirectoryOf(directory), '00000000');
   const whole = readFileSync(file);
   writeFileSync(file, whole.fill(0, Math.floor(whole.length / 2)));
   t.is(await leavesRead(), 3 + LENGTH);

@@ -11,9 +11,9 @@ import { isPaper } from '../../../src/compliance/core/remedies.js';
 import { rowsOf, tasksOf } from '../../../src/compliance/core/table.js';
 import { jsonOf } from '../../../src/compliance/core/table-json.js';
 import { PASSED } from '../../../src/register/drills.js';
-import { ELSEWHERE } from '../../../src/register/entry.js';
+import { UNREGISTERED_PERSON } from '../../../src/register/entry.js';
 import { entryKindNames, entryKinds, stagesOf } from '../../../src/register/kinds.js';
-import { standingOf } from '../../../src/register/standing.js';
+import { entryStatusOf } from '../../../src/register/entry-status.js';
 import { durNs, taiNs } from '../../../src/time/types.js';
 import { CommonViewFiles } from '../../../src/authority/common-view-files.js';
 import { orderWith } from '../../support/authority/clock-evidence-story.js';
@@ -175,7 +175,11 @@ test('a business audit is valid for a year from the day on which it was held, wh
   story.needTwo();
   story.complete('business-audit', { responsible: 'outsider', from: 17_987, until: 47_481 });
   t.is(await story.faults('O6.3'), 'red: Business audit: held on 2019-04-01, expired on 2020-04-01');
-  story.complete('business-audit', { responsible: ELSEWHERE, until: 47_481, documents: [file('report')] });
+  story.complete('business-audit', {
+    responsible: UNREGISTERED_PERSON,
+    until: 47_481,
+    documents: [file('report')],
+  });
   t.like((await story.row('O6.3')).findings.at(-1), {
     says: { en: 'Business audit: held on 2026-11-18, valid until 2027-11-19' },
     ...{ colour: 'green', basis: 'signed', signers: ['ada', 'sven'] },
@@ -250,7 +254,7 @@ test('a drill that failed stands as failed in the register, and one that was kil
   t.regex(await story.faults('O8.2'), /^amber: .*without an outcome/);
   const failed = story.cluster.authority.register().entries.get(story.drill('drill-restore', 'failed'));
   t.is(
-    failed && standingOf({ ...failed, erased: [false], files: ['protocol-1.txt'] }, story.today),
+    failed && entryStatusOf({ ...failed, erased: [false], files: ['protocol-1.txt'] }, story.today),
     'failed',
   );
 });

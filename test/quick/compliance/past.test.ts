@@ -2,16 +2,16 @@
 
 import test from 'ava';
 import { encode } from '../../../src/base/cbor.js';
-import { Past } from '../../../src/compliance/core/past.js';
+import { PastRecords } from '../../../src/compliance/core/past-records.js';
 import { Random } from '../../support/verify/random.js';
 
 /** What `ask` returns once nothing is unanswered, and how many records were read for it. @param devices of each record */
-function settled<T>(devices: readonly string[], ask: (past: Past) => T) {
+function settled<T>(devices: readonly string[], ask: (past: PastRecords) => T) {
   const log = devices.map((device, index) => ({
     ...{ index, device },
     leaf: encode({ v: 1, type: 'measurement', time: 1_800_000_000_000_000_000n, device }),
   }));
-  const past = new Past();
+  const past = new PastRecords();
   for (let [questions, read] = [0, 0]; ;) {
     const answer = ask(past);
     if (past.unanswered.length === 0) return { answer, questions, read };
@@ -25,7 +25,7 @@ function settled<T>(devices: readonly string[], ask: (past: Past) => T) {
 }
 
 const namesOf = (count: number): readonly string[] => Array.from({ length: count }, (_, n) => `d-${n}`);
-const newestOfAll = (names: readonly string[]) => (past: Past) =>
+const newestOfAll = (names: readonly string[]) => (past: PastRecords) =>
   names.map(past.newestOfEach('measurement', names.length)).map((record) => record?.leaf ?? -1);
 
 test('each device has its own newest record, however unevenly they take turns', (t) => {

@@ -5,7 +5,7 @@ import type { NodeReport } from '../../../src/authority/members/node-report.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { schemeNames, schemes } from '../../../src/compliance/core/schemes/index.js';
 import { colourAt, rowsOf } from '../../../src/compliance/core/table.js';
-import { ComplianceWatch } from '../../../src/host/monitors/compliance.js';
+import { ComplianceMonitor } from '../../../src/host/monitors/compliance.js';
 import type { DrillDays } from '../../../src/register/drills.js';
 import { entryKindNames, entryKinds, stagesOf } from '../../../src/register/kinds.js';
 import { durNs, taiNs } from '../../../src/time/types.js';
@@ -79,7 +79,7 @@ test('the paper of a building is green at its site, then amber, then red, with a
   const story = new Story();
   const entry = story.open('fire-alarm', { sites: ['osaka'], until: story.today + 40 });
   const told: string[] = [];
-  const watch = new ComplianceWatch(story.look, {
+  const watch = new ComplianceMonitor(story.look, {
     notify: ({ code, message }) => code === 'ENTRY_DUE' && told.push(message),
   });
   t.teardown(() => watch.close());
@@ -110,7 +110,7 @@ test('the paper of a building is green at its site, then amber, then red, with a
 test('the entry of somebody who left is told to the others, until a successor is named', async (t) => {
   const story = new Story();
   const entry = story.open('training');
-  const watch = new ComplianceWatch(story.look, { notify: () => undefined });
+  const watch = new ComplianceMonitor(story.look, { notify: () => undefined });
   t.teardown(() => watch.close());
   story.order({ command: 'suspendPerson', name: 'olga', reason: 'left' });
   await watch.refresh();

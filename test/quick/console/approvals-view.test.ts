@@ -2,10 +2,10 @@
 
 import test from 'ava';
 import { flat, textOf, type Child, type Tag } from '../../../src/console/view/html.js';
-import { approvalsCard, type Shown } from '../../../src/console/view/register/approvals.js';
+import { approvalsCard, type LoadedOrder } from '../../../src/console/view/register/approvals.js';
 import type { Visit } from '../../../src/console/view/visit.js';
 
-const waiting: Shown = {
+const waiting: LoadedOrder = {
   ...{ order: 7, command: 'setClusterPolicy', signer: 'ada', approvedBy: [], approvers: ['bob'], missing: 1 },
   until: '2026-12-26T00:00:00Z',
   seen: {

@@ -8,7 +8,7 @@ import { recordOf } from '../../../src/console/routes/log.js';
 import { textOf } from '../../../src/console/view/html.js';
 import type { Language } from '../../../src/console/view/language.js';
 import type { LogRecord, Proof } from '../../../src/console/view/log/api.js';
-import { circumstances, happened } from '../../../src/console/view/log/sentences.js';
+import { describeProvenance, describeRecord } from '../../../src/console/view/log/sentences.js';
 import { inJapanese } from '../../../src/console/view/log/types.js';
 import { verifyRecord } from '../../../src/console/view/log/verifier.js';
 import { AuditedDevice } from '../../support/verify/audited-device.js';
@@ -21,7 +21,7 @@ const records = tsa.cluster.leaves.map((bytes, leaf) => recordOf(leaf, bytes));
 const names = { types: [], nodes: [], people: [], devices: [{ id: tsa.device, name: 'tsa-1' }] };
 
 const said = (record: LogRecord | undefined, language: Language): string =>
-  record === undefined ? '' : textOf(happened(record, names, language));
+  record === undefined ? '' : textOf(describeRecord(record, names, language));
 const last = (type: string) => records.findLast((record) => record.type === type);
 
 test('a record is told in sentences, with the name of its device', (t) => {
@@ -37,7 +37,7 @@ test('a record is told in sentences, with the name of its device', (t) => {
   t.is(last('stopOrder')?.fields['statement.command'], 'stopClient');
   const certificate = last('certificate');
   t.regex(
-    certificate === undefined ? '' : textOf(circumstances(certificate, 10, 'en')),
+    certificate === undefined ? '' : textOf(describeProvenance(certificate, 10, 'en')),
     /It refers to Record \d+\. It is kept for at least 10 years\.$/,
   );
 });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { label, posixMs } from '../../../src/console/routes/instants.js';
-import { clockPast, clocks } from '../../../src/console/view/clocks/api.js';
+import { clockHistory, clocks } from '../../../src/console/view/clocks/api.js';
 import { overview } from '../../../src/console/view/overview/api.js';
 import * as tsas from '../../../src/console/view/tsas/api.js';
 import * as evidenceApi from '../../../src/console/view/tsas/evidence-api.js';
@@ -48,11 +48,11 @@ test.serial('an auditor sees every device, and a subscriber only its own', async
   const window = { span: DAY, end: 0 };
   for (const asked of [
     () => own.ask(tsas.device, { device: rivalDevice }),
-    () => own.ask(tsas.devicePast, { ...window, device: rivalDevice, failed: false }),
+    () => own.ask(tsas.deviceHistory, { ...window, device: rivalDevice, failed: false }),
     () => own.ask(evidenceApi.evidenceFile, { device: rivalDevice, at: '2026-11-24T12:00:00Z' }),
   ])
     t.is(await refusalOf(asked()), 'failed NOT_FOUND');
-  t.is(await refusalOf(own.ask(clockPast, { ...window, node: 'n1' })), 'denied ROLE_NOT_ALLOWED');
+  t.is(await refusalOf(own.ask(clockHistory, { ...window, node: 'n1' })), 'denied ROLE_NOT_ALLOWED');
 });
 
 for (const role of ['admin', 'subscriber'] as const)
@@ -61,7 +61,7 @@ for (const role of ['admin', 'subscriber'] as const)
     async (t) => {
       const { ask } = await consoleOf(t, world, await nodeOf(t, world), role);
       const year = { device, span: YEAR, end: 0 };
-      const { points, audits } = await ask(tsas.devicePast, { ...year, failed: false });
+      const { points, audits } = await ask(tsas.deviceHistory, { ...year, failed: false });
       t.deepEqual(
         audits.map(({ sequence }) => sequence),
         [5, 4, 3, 2, 1],
@@ -70,7 +70,7 @@ for (const role of ['admin', 'subscriber'] as const)
         points.filter(({ failed }) => failed > 0).map(({ found }) => (found?.high ?? 0) >= 7e8),
         [true],
       );
-      const failures = (await ask(tsas.devicePast, { ...year, failed: true })).audits;
+      const failures = (await ask(tsas.deviceHistory, { ...year, failed: true })).audits;
       t.deepEqual(
         failures.map(({ result }) => result),
         ['failed'],
@@ -108,7 +108,7 @@ test.serial('one excursion of a clock is seen at every zoom from a year to a sec
     [HOUR / 2, excursion + HOUR / 4, 0, 181],
     [SECOND, excursion + 500, 0, 1],
   ] as const) {
-    const past = await ask(clockPast, { node: 'n1', span, end });
+    const past = await ask(clockHistory, { node: 'n1', span, end });
     t.is(past.step, step);
     const points = past.clocks.flatMap((clock) => clock.points);
     t.true(points.length <= most, `${points.length} points`);

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
-import { orderIn } from '../../../src/authority/orders/index.js';
+import { decodeOrderStatement } from '../../../src/authority/orders/index.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { openInBrowser } from '../../../src/console/opener.js';
 import { session, TOKEN_HEADER } from '../../../src/console/view/api.js';
@@ -102,7 +102,7 @@ test.serial(
     keyboard.write(`${numberIn(question)}\n`);
     t.deepEqual(await ordered, { leaf: 7, missing: 0 });
     t.deepEqual(
-      submitted.map((statement) => question.includes(hexOf(orderIn(statement).nonce))),
+      submitted.map((statement) => question.includes(hexOf(decodeOrderStatement(statement).nonce))),
       [true],
     );
   },

@@ -6,18 +6,18 @@ import { join } from 'node:path';
 import { concernKinds, concerns } from '../../../src/authority/concerns/table.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { parseCertificate } from '../../../src/base/x509.js';
-import { clientsAt, deviceOf } from '../../../src/console/routes/devices.js';
+import { listClients, deviceOf } from '../../../src/console/routes/devices.js';
 import { label } from '../../../src/console/routes/instants.js';
 import { survey } from '../../../src/console/routes/survey.js';
-import { clockPast } from '../../../src/console/view/clocks/api.js';
+import { clockHistory } from '../../../src/console/view/clocks/api.js';
 import { textOf } from '../../../src/console/view/html.js';
 import { languages, type Language } from '../../../src/console/view/language.js';
 import { overview } from '../../../src/console/view/overview/api.js';
 import { overviewView } from '../../../src/console/view/overview/page.js';
 import { openEntries } from '../../../src/console/view/register/api.js';
-import { entryTable, whyRed } from '../../../src/console/view/register/page.js';
+import { entryTable, redExplanation } from '../../../src/console/view/register/page.js';
 import { listNotices, reportFile } from '../../../src/console/view/reports/api.js';
-import { devicePast } from '../../../src/console/view/tsas/api.js';
+import { deviceHistory } from '../../../src/console/view/tsas/api.js';
 import { auditTable } from '../../../src/console/view/tsas/device.js';
 import type { Visit } from '../../../src/console/view/visit.js';
 import { DAY } from '../../../src/console/view/window.js';
@@ -199,7 +199,7 @@ test.serial('staff see the incident with its cause, the doubt, and the certifica
 
   for (const role of ['admin', 'subscriber'] as const) {
     const own = await consoleOf(t, world, node, role);
-    const past = await own.ask(devicePast, { device: world.device, span: DAY, end: 0, failed: false });
+    const past = await own.ask(deviceHistory, { device: world.device, span: DAY, end: 0, failed: false });
     t.deepEqual([past.doubts.length, ...past.audits.map(({ doubts }) => doubts.length)], [1, 1, 1, 0, 0]);
     t.regex(textOf(auditTable(past.audits, world.device, 'en')), /In doubt.*In doubt.*Certified.*Certified/);
   }
@@ -232,7 +232,9 @@ test.serial('below version 7 a history says that doubts are unknown', async (t) 
   const node = await nodeOf(t, world);
   t.regex((await commandLine(t, node)('client', 'history', 'tsa1')).out, /Not all doubts are known/);
   const { ask } = await consoleOf(t, world, node, 'subscriber');
-  t.false((await ask(devicePast, { device: world.device, span: DAY, end: 0, failed: false })).areDoubtsKnown);
+  t.false(
+    (await ask(deviceHistory, { device: world.device, span: DAY, end: 0, failed: false })).areDoubtsKnown,
+  );
 });
 
 test.serial(
@@ -255,7 +257,7 @@ test.serial(
       /Clocks jumped by about 200\sms within the last day: n1, n2/,
     );
     const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'admin');
-    const { events } = await ask(clockPast, { node: '', span: DAY, end: 0 });
+    const { events } = await ask(clockHistory, { node: '', span: DAY, end: 0 });
     t.deepEqual([...new Set(events.map(({ node }) => node))].sort(), ['n1', 'n2'], 'all nodes on one page');
     world.wait(86_401n * S);
     t.notRegex((await overviewOf(t, world, 'admin')).said(), /jumped/);
@@ -344,13 +346,13 @@ test.serial(
     });
     t.teardown(() => connection.close());
     const found = await survey(connection);
-    const [client] = await clientsAt(connection, found);
+    const [client] = await listClients(connection, found);
     t.is(client && deviceOf(client, found).state, 'certified');
   },
 );
 
 test('a laboratory says why its criteria are red', (t) => {
   const criteria = { title: { en: '', ja: '' }, time: '', sections: [], tasks: [] };
-  t.regex(textOf(whyRed(criteria, true, 'en')), /^Red is expected in a laboratory.*papers/);
-  t.is(textOf(whyRed(criteria, false, 'en')), '');
+  t.regex(textOf(redExplanation(criteria, true, 'en')), /^Red is expected in a laboratory.*papers/);
+  t.is(textOf(redExplanation(criteria, false, 'en')), '');
 });

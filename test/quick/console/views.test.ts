@@ -2,9 +2,9 @@ import test from 'ava';
 import type { HostClockCode } from '../../../src/clock/chronyd/host-check.js';
 import type { AnomalyCode } from '../../../src/clock/core/events.js';
 import type { TransitionReason } from '../../../src/clock/core/machine.js';
-import { assess, type Inside } from '../../../src/console/routes/assessment.js';
+import { assess, type StaffOverviewFacts } from '../../../src/console/routes/assessment.js';
 import { deviceOf } from '../../../src/console/routes/devices.js';
-import { surveyOf, type Clock, type Seen, type Status } from '../../../src/console/routes/survey.js';
+import { surveyOf, type Clock, type SurveyedNode, type Status } from '../../../src/console/routes/survey.js';
 import { anomalies, transitionReasons } from '../../../src/console/view/clocks/events.js';
 import { clocksView, eventTable } from '../../../src/console/view/clocks/page.js';
 import type { Device } from '../../../src/console/view/devices.js';
@@ -12,9 +12,9 @@ import { length, momentText, signed, span, time } from '../../../src/console/vie
 import { flat, h, textOf, type Child, type Tag } from '../../../src/console/view/html.js';
 import { languages } from '../../../src/console/view/language.js';
 import { overviewView } from '../../../src/console/view/overview/page.js';
-import { withGaps } from '../../../src/console/view/past.js';
+import { withGaps } from '../../../src/console/view/history-panel.js';
 import { listView } from '../../../src/console/view/tsas/list.js';
-import { moved, SECOND, windowIn, YEAR, zoomed } from '../../../src/console/view/window.js';
+import { moveWindow, SECOND, parseWindow, YEAR, zoomWindow } from '../../../src/console/view/window.js';
 import { serviceDefinition } from '../../../src/wire/descriptor.js';
 import type { Client } from '../../../src/wire/gen/taa/v1/Client.js';
 import type { GetClockResponse } from '../../../src/wire/gen/taa/v1/GetClockResponse.js';
@@ -25,7 +25,7 @@ import { contradiction } from '../../support/console/world.js';
 const { GetStatus, GetClock, ListClients } = serviceDefinition('taa.v1.AdminService');
 const NOW = 1_800_000_000_000_000_000n;
 const names = ['fukuoka', 'osaka', 'tokyo'];
-const inside: Inside = {
+const inside: StaffOverviewFacts = {
   limits: { alarm: 1e7, stop: 5e7 },
   waitingOrders: 0,
   interruptions: [],
@@ -35,7 +35,7 @@ const inside: Inside = {
 };
 
 /** A healthy member under the leader tokyo, but for what is given. */
-function seen(node: string, status: GetStatusResponse = {}, clock: GetClockResponse = {}): Seen {
+function seen(node: string, status: GetStatusResponse = {}, clock: GetClockResponse = {}): SurveyedNode {
   const role = node === 'tokyo' ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER';
   const nodes = names.map((name) => ({ node: name, site: name, recentlyActive: true }));
   const now = {
@@ -248,11 +248,11 @@ test('of 500 devices a page of 50 is drawn, trouble first, and one is found as a
 test('a window stays between a second and a year, and never ends in the future', (t) => {
   const now = 2e12;
   const past = { from: now - 12_000, to: now - 10_000 };
-  t.deepEqual(zoomed(past, 1 / 4, now), { span: SECOND, end: now - 10_500 });
-  t.deepEqual(zoomed({ from: now - YEAR / 2, to: now }, 4, now), { span: YEAR, end: 0 });
-  t.deepEqual(moved(past, -0.5, now), { span: 2_000, end: now - 11_000 });
-  t.deepEqual(moved(past, 9, now), { span: 2_000, end: 0 });
-  t.deepEqual(windowIn({ span: '1', end: '-5' }), { span: SECOND, end: 0 });
+  t.deepEqual(zoomWindow(past, 1 / 4, now), { span: SECOND, end: now - 10_500 });
+  t.deepEqual(zoomWindow({ from: now - YEAR / 2, to: now }, 4, now), { span: YEAR, end: 0 });
+  t.deepEqual(moveWindow(past, -0.5, now), { span: 2_000, end: now - 11_000 });
+  t.deepEqual(moveWindow(past, 9, now), { span: 2_000, end: 0 });
+  t.deepEqual(parseWindow({ span: '1', end: '-5' }), { span: SECOND, end: 0 });
 });
 
 test('no line is drawn across a time without measurements', (t) => {

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { findPackageRoot } from '../../../src/files/package-root.js';
-import { askReadiness } from '../../../src/host/monitors/readiness-probe.js';
+import { probeReadiness } from '../../../src/host/monitors/readiness-probe.js';
 import { container } from '../../support/cluster/pod.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { httpServer, type Answer } from '../../support/host/delivery/http-servers.js';
@@ -37,7 +37,7 @@ test('the probe asks the address in taad.yaml, and says why a node is not ready'
   answer = [503, {}, 'NO_QUORUM\n'];
   t.deepEqual(await probe(), [1, 'NO_QUORUM\n']);
   server.close();
-  t.regex((await askReadiness(file)).text, /does not answer at 127\.0\.0\.1:\d+ .*ECONNREFUSED/);
+  t.regex((await probeReadiness(file)).text, /does not answer at 127\.0\.0\.1:\d+ .*ECONNREFUSED/);
   configure('');
-  await t.throwsAsync(askReadiness(file), { message: /listen\.metrics .* is missing; add it/ });
+  await t.throwsAsync(probeReadiness(file), { message: /listen\.metrics .* is missing; add it/ });
 });

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { makeDirectory } from '../../../src/files/atomic-file.js';
-import { makeDirectoryNow, writeNewFile } from '../../../src/files/new-file.js';
+import { makeDirectorySync, writeNewFile } from '../../../src/files/new-file.js';
 
 const root = mkdtempSync(join(tmpdir(), 'taa-files-'));
 test.after.always(() => rmSync(root, { recursive: true, force: true }));
@@ -49,7 +49,7 @@ test.serial('a genesis was whole on disk, but a power cut could take its name', 
 test.serial('a data directory was durable, but not the directories that lead to it', async (t) => {
   for (const [volume, make] of [
     ['one', makeDirectory],
-    ['two', makeDirectoryNow],
+    ['two', makeDirectorySync],
   ] as const) {
     const path = join(root, volume, 'taad', 'data');
     const parents = [root, join(root, volume), join(root, volume, 'taad')];
@@ -80,7 +80,7 @@ test('a file in the way of a directory is named', async (t) => {
   const file = join(root, 'in-the-way');
   writeNewFile(file, '', 0o644);
   for (const path of [file, join(file, 'below')]) {
-    t.throws(() => makeDirectoryNow(path), { message: /EEXIST.*in-the-way'$/ });
+    t.throws(() => makeDirectorySync(path), { message: /EEXIST.*in-the-way'$/ });
     await t.throwsAsync(makeDirectory(path), { message: /EEXIST.*in-the-way'$/ });
   }
 });

@@ -3,10 +3,10 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import test from 'ava';
 import { readInstant } from '../../../src/files/written-instant.js';
-import { readLength } from '../../../src/files/written-length.js';
+import { readDuration } from '../../../src/files/written-duration.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { taiNs } from '../../../src/time/types.js';
-import { formatNs } from '../../../src/time/length-text.js';
+import { formatNs } from '../../../src/time/duration-text.js';
 import { formatSpan, utc } from '../../../src/operator/time-text.js';
 
 const lengths: Readonly<Record<string, bigint>> = {
@@ -33,16 +33,16 @@ const lengths: Readonly<Record<string, bigint>> = {
 };
 
 test('lengths in the usual ways', (t) => {
-  for (const [text, ns] of Object.entries(lengths)) t.is(BigInt(readLength(text)), ns, text);
+  for (const [text, ns] of Object.entries(lengths)) t.is(BigInt(readDuration(text)), ns, text);
 });
 
 test('the program reads the lengths that it prints', (t) => {
   for (const ns of [1n, 1_500n, 500_000_000n, 3_600_000_000_000n, 90_000_000_000n, 86_400_000_000_001n])
-    for (const text of [formatNs(ns), formatSpan(ns)]) t.is(BigInt(readLength(text)), ns, text);
+    for (const text of [formatNs(ns), formatSpan(ns)]) t.is(BigInt(readDuration(text)), ns, text);
 });
 
 test('a length that could mean two is refused with both', (t) => {
-  const says = (text: string, message: RegExp) => t.throws(() => readLength(text), { message }, text);
+  const says = (text: string, message: RegExp) => t.throws(() => readDuration(text), { message }, text);
   says('500', /"500" is not a length of time without a unit; write e\.g\. 500ms or 500s/);
   says('1:30', /could be hours or minutes; write e\.g\. 1h30m or 1m30s/);
   says('1,500ms', /has a comma/);

@@ -8,9 +8,9 @@ import { languages } from '../../../src/authority/subscribers/details.js';
 import type { CborMap } from '../../../src/base/cbor.js';
 import type { Concern } from '../../../src/history/concerns/concern.js';
 import { ConcernLog, concernRecordTypes } from '../../../src/history/concerns/concern-log.js';
-import { Holdings } from '../../../src/host/backends/subscriber-index.js';
+import { SubscriberIndex } from '../../../src/host/backends/subscriber-index.js';
 import { messageOf } from '../../../src/notices/index.js';
-import { noticeIn, valuesOf } from '../../../src/notices/values.js';
+import { readNoticeRecord, valuesOf } from '../../../src/notices/values.js';
 import { withoutNames } from '../../../src/report/rendering/names.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
@@ -36,7 +36,7 @@ function onConsole({ cluster: { leaves } }: MonthLog, subscriber: string): Promi
     entries: (start: number, count: number) => Promise.resolve(leaves.slice(start, start + count)),
     body: () => Promise.reject(new RpcError('NOT_FOUND')),
   };
-  return new Holdings(log, fakeHistory(leaves)).concerns(subscriber);
+  return new SubscriberIndex(log, fakeHistory(leaves)).concerns(subscriber);
 }
 
 const noticesIn = ({ records }: Step, subscriber: string): readonly CborMap[] =>
@@ -215,7 +215,7 @@ test('the owner of a stolen unit is told which key it was, and the period in dou
     const step = log.cluster.steps.at(-1) as Step;
     t.deepEqual(noticesIn(step, 's-2'), []);
     return noticesIn(step, 's-1').flatMap((record) => {
-      const notice = noticeIn(1, record);
+      const notice = readNoticeRecord(1, record);
       const reader = { language, leapTable: builtinLeapTable, nameOf: () => 'tsa-1' };
       return notice === null
         ? []

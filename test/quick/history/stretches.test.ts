@@ -1,9 +1,9 @@
 import test from 'ava';
 import { instantOf, resultOf, rowsFrom, type AuditRow } from '../../../src/history/audit-row.js';
-import { auditsIn, type AuditQuestion } from '../../../src/history/past-audits.js';
-import { outlineOf, StoredStretch } from '../../../src/history/stored-stretch.js';
-import { GrowingStretch, type Stretch } from '../../../src/history/stretch.js';
-import { trendIn } from '../../../src/history/trend.js';
+import { queryAudits, type AuditQuery } from '../../../src/history/past-audits.js';
+import { readSegmentOutline, StoredSegment } from '../../../src/history/stored-segment.js';
+import { SegmentBuilder, type Segment } from '../../../src/history/segment.js';
+import { queryTrend } from '../../../src/history/trend.js';
 import { durNs } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { MS, S } from '../../support/authority/cluster.js';
@@ -12,7 +12,7 @@ import { recover, releasing } from '../../support/report/concern-stories.js';
 import { MonthLog } from '../../support/report/month-log.js';
 import { AuditedDevice } from '../../support/verify/audited-device.js';
 
-const ALL: Omit<AuditQuestion, 'device'> = {
+const ALL: Omit<AuditQuery, 'device'> = {
   period: { from: 0n, to: 1n << 62n },
   from: 0,
   failed: false,
@@ -40,23 +40,25 @@ const story = audited();
 const rows = rowsFrom(story.leaves.map((leaf, index) => ({ index, leaf })));
 
 /** The log in stretches of this length, as they are written and read. */
-function stretchesOf(leaves: readonly Uint8Array[], length: number): readonly Stretch[] {
-  const stretches: Stretch[] = [];
+function stretchesOf(leaves: readonly Uint8Array[], length: number): readonly Segment[] {
+  const stretches: Segment[] = [];
   for (let first = 0; first < leaves.length; first += length) {
-    const growing = new GrowingStretch(first);
+    const growing = new SegmentBuilder(first);
     for (const leaf of leaves.slice(first, first + length)) growing.add(leaf);
     const parts = growing.encode();
     const read = (part: number): Uint8Array => parts[part] ?? new Uint8Array(0);
     // The last one is still growing.
-    stretches.push(growing.end < first + length ? growing : new StoredStretch(outlineOf(read), read));
+    stretches.push(
+      growing.end < first + length ? growing : new StoredSegment(readSegmentOutline(read), read),
+    );
   }
   return stretches;
 }
 
 for (const length of [1, 2, 7, 1000]) {
   const stretches = stretchesOf(story.leaves, length);
-  const ask = (question: Partial<AuditQuestion>) =>
-    auditsIn(stretches, { ...ALL, device: story.device, ...question });
+  const ask = (question: Partial<AuditQuery>) =>
+    queryAudits(stretches, { ...ALL, device: story.device, ...question });
 
   test(`stretches of ${length} leaves give the rows that the whole log gives`, (t) => {
     t.deepEqual(ask({}), { audits: rows, next: null });
@@ -83,7 +85,7 @@ for (const length of [1, 2, 7, 1000]) {
   });
 
   test(`stretches of ${length} leaves find records by what they are about`, (t) => {
-    const find = (filter: Parameters<Stretch['leavesAbout']>[0]): readonly number[] =>
+    const find = (filter: Parameters<Segment['leavesAbout']>[0]): readonly number[] =>
       stretches.flatMap((stretch) => stretch.leavesAbout(filter));
     const naive = (isMeant: (record: ReadonlyMap<string, unknown>) => boolean): readonly number[] =>
       story.leaves.flatMap((leaf, index) => (isMeant(recordOf(leaf) ?? new Map()) ? [index] : []));
@@ -105,13 +107,13 @@ for (const length of [1, 2, 7, 1000]) {
 }
 
 test('a stored stretch is read for what it mentions, and for nothing else', (t) => {
-  const growing = new GrowingStretch(0);
+  const growing = new SegmentBuilder(0);
   for (const leaf of story.leaves) growing.add(leaf);
   const parts = growing.encode();
-  const outline = outlineOf((part) => parts[part] as Uint8Array);
-  const isRead = (filter: Parameters<Stretch['leavesAbout']>[0]): boolean => {
+  const outline = readSegmentOutline((part) => parts[part] as Uint8Array);
+  const isRead = (filter: Parameters<Segment['leavesAbout']>[0]): boolean => {
     let reads = 0;
-    const stored = new StoredStretch(outline, (part) => ((reads += 1), parts[part] as Uint8Array));
+    const stored = new StoredSegment(outline, (part) => ((reads += 1), parts[part] as Uint8Array));
     t.deepEqual(stored.leavesAbout(filter), growing.leavesAbout(filter));
     return reads > 0;
   };
@@ -125,12 +127,12 @@ test('a stored stretch is read for what it mentions, and for nothing else', (t) 
 });
 
 test('the audits of a device that has none there are not looked for among the subjects', (t) => {
-  const growing = new GrowingStretch(0);
+  const growing = new SegmentBuilder(0);
   for (const leaf of story.leaves) growing.add(leaf);
   const parts = growing.encode();
   const asked = new Set<number>();
   const read = (part: number): Uint8Array => (asked.add(part), parts[part] ?? new Uint8Array(0));
-  const stored = new StoredStretch(outlineOf(read), read);
+  const stored = new StoredSegment(readSegmentOutline(read), read);
   t.deepEqual(stored.leavesAbout({ type: 'certificate', device: 'd-another' }), []);
   t.deepEqual([...asked], [0]);
   for (const type of ['measurement', 'certificate', 'voided', 'stopOrder']) {
@@ -143,7 +145,7 @@ test('the audits of a device that has none there are not looked for among the su
 test('an audit that waits for its certificate has not failed', (t) => {
   const open = story.leaves.slice(0, rows[0]?.end?.leaf);
   const ask = (failed: boolean) =>
-    auditsIn(stretchesOf(open, 2), { ...ALL, device: story.device, failed }).audits.map(resultOf);
+    queryAudits(stretchesOf(open, 2), { ...ALL, device: story.device, failed }).audits.map(resultOf);
   t.deepEqual(ask(false), ['waiting']);
   t.deepEqual(ask(true), []);
 });
@@ -162,7 +164,7 @@ test('the trend of a device counts each audit once in its step, however the log 
   }));
   for (const length of [1, 7, 1000])
     t.deepEqual(
-      trendIn(stretchesOf(story.leaves, length), question).map(
+      queryTrend(stretchesOf(story.leaves, length), question).map(
         ({ range: _range, bound: _bound, ...counts }) => counts,
       ),
       expected,
@@ -178,7 +180,7 @@ test('the trend of a clock has the same extremes by minutes and by days, from st
   }
   const stretches = stretchesOf(clock.cluster.leaves, 3);
   const ranges = (step: bigint) =>
-    trendIn(stretches, { of: { node: 'n1' }, period: ALL.period, step, start: 0, end: Infinity }).map(
+    queryTrend(stretches, { of: { node: 'n1' }, period: ALL.period, step, start: 0, end: Infinity }).map(
       ({ range }) => [range?.lowest, range?.highest],
     );
   t.deepEqual(ranges(300n * S), [
@@ -204,7 +206,7 @@ test('audits on both sides of the jump at a recovery are read with their ends', 
     stored[0]?.auditsOf(device).map(({ kind }) => kind),
     Array(5).fill('measured'),
   );
-  const { audits } = auditsIn(stored, { ...ALL, device });
+  const { audits } = queryAudits(stored, { ...ALL, device });
   t.deepEqual(audits, rowsFrom(leaves.map((leaf, index) => ({ index, leaf }))));
   t.true((audits[2]?.sequence ?? 0) > 10_000_000);
 });

@@ -1,16 +1,20 @@
 /** Certificates that end are told of in time, with what to do. */
 
 import test from 'ava';
-import { certificateEnds, endWarnings, EndsTeller } from '../../../src/host/keys/certificate-expiry.js';
+import {
+  certificateExpiries,
+  expiryWarnings,
+  CertificateExpiryReporter,
+} from '../../../src/host/keys/certificate-expiry.js';
 import { born, genesisFixture } from '../../support/verify/genesis-fixture.js';
 
 const [member] = genesisFixture().genesis.members;
 /** It holds for two years. */
 const certificate = member?.issuingCertificate ?? new Uint8Array(0);
-const endsOn = (day: number) => certificateEnds('tokyo', [certificate], certificate, born + day * 86_400);
+const endsOn = (day: number) => certificateExpiries('tokyo', [certificate], certificate, born + day * 86_400);
 
 test('nobody heard of certificates that ended until nothing could be ordered any more', (t) => {
-  const told = (day: number) => endWarnings(endsOn(day));
+  const told = (day: number) => expiryWarnings(endsOn(day));
   t.deepEqual(told(0), []);
   t.deepEqual(told(670), []);
   t.deepEqual(told(671), [
@@ -18,7 +22,7 @@ test('nobody heard of certificates that ended until nothing could be ordered any
     'the issuing certificate of tokyo expires in 59 days: certify its key anew and put that in force (taactl ca renew-issuing, taactl node renew-issuing)',
   ]);
   t.regex(told(731).join('\n'), /issuing certificate of tokyo has expired: certify its key anew/);
-  t.deepEqual(certificateEnds('tokyo', [certificate], null, born), [
+  t.deepEqual(certificateExpiries('tokyo', [certificate], null, born), [
     { node: 'tokyo', certificate: 'tls', daysLeft: 730 },
   ]);
 });
@@ -26,14 +30,14 @@ test('nobody heard of certificates that ended until nothing could be ordered any
 test('the journal names the node from 60 days on daily, raises an alarm at 30, and in the last week every hour', (t) => {
   const told: string[] = [];
   let hour = 0;
-  const teller = new EndsTeller(() => endsOn(hour / 24).slice(0, 1), {
+  const teller = new CertificateExpiryReporter(() => endsOn(hour / 24).slice(0, 1), {
     notify: ({ severity, code, message }) =>
       told.push(`${severity} ${code} ${/of tokyo (.*):/.exec(message)?.[1] ?? message}`),
   });
   t.teardown(() => teller.close());
   const until = (day: number): readonly string[] => {
     told.length = 0;
-    for (; hour < day * 24; hour++) teller.look(hour * 3_600_000);
+    for (; hour < day * 24; hour++) teller.check(hour * 3_600_000);
     return [...told];
   };
   t.deepEqual(until(670), []);

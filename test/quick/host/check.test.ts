@@ -17,15 +17,19 @@ import { clusterFiles } from '../../../src/lab/cluster-files.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { checkConfiguration } from '../../../src/host/config/check.js';
 import { readConfig } from '../../../src/host/config/index.js';
-import { requireFits } from '../../../src/host/config/genesis-file.js';
+import { requireConfigFitsGenesis } from '../../../src/host/config/genesis-file.js';
 import { recover, recoveryOutline } from '../../../src/host/backup/recover.js';
-import { allowRecovery, orderRecovery, readOutline } from '../../../src/operator/recovering.js';
+import { signRecovery, orderRecovery, readOutline } from '../../../src/operator/recovery-file.js';
 import { openKeyDirectory } from '../../../src/pki/key-store.js';
 import { chooseEngine, openDataDirectory } from '../../../src/store/index.js';
 import { NS_PER_S, taiNs } from '../../../src/time/types.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
-import { membershipOfGenesis, survival, type MemberRole } from '../../../src/verify/members/membership.js';
+import {
+  membershipOfGenesis,
+  describeSiteLoss,
+  type MemberRole,
+} from '../../../src/verify/members/membership.js';
 import { decodeRecovery } from '../../../src/verify/members/recovery.js';
 import { genesisOf } from '../../support/authority/cluster.js';
 
@@ -132,20 +136,20 @@ test('where every site had lost its data, the cluster would have begun a second 
     return { ...verified, genesis: { ...verified.genesis, createdAt } };
   };
   const config = readConfig(configuration);
-  t.notThrows(() => requireFits(config, aged(28n)));
-  t.throws(() => requireFits(config, aged(32n)), {
+  t.notThrows(() => requireConfigFitsGenesis(config, aged(28n)));
+  t.throws(() => requireConfigFitsGenesis(config, aged(32n)), {
     message: /is empty, and the genesis is of 20.*node replace/,
   });
   mkdirSync(config.dataDirectory, { recursive: true });
   writeFileSync(join(config.dataDirectory, 'VERSION'), '');
-  t.notThrows(() => requireFits(config, aged(4000n)), 'it has run');
+  t.notThrows(() => requireConfigFitsGenesis(config, aged(4000n)), 'it has run');
 });
 
 test('a witness carries the votes over the loss of a site, but does not measure', (t) => {
   const kinds = (...roles: readonly MemberRole[]): string => {
     const membership = membershipOfGenesis(genesisOf());
     const members = membership.members.map((member, i) => ({ ...member, kind: roles[i] as MemberRole }));
-    return survival({ ...membership, members });
+    return describeSiteLoss({ ...membership, members });
   };
   t.regex(kinds('full', 'full', 'witness'), /any one site leaves the service running/);
   t.regex(kinds('full', 'witness', 'witness'), /the loss of site tokyo stops .* two of them of kind full/);
@@ -171,7 +175,7 @@ test('where there is a data directory its members count: after a recovery the su
   let file = orderRecovery(outline, 'fire', files.administrator);
   for (const name of ['n1', 'n2']) {
     const keys = openKeyDirectory({ directory: join(directory, 'nodes', name, 'keys'), passphrase: null });
-    file = await allowRecovery(decodeRecovery(file), name, keys.signer('log'), genesis);
+    file = await signRecovery(decodeRecovery(file), name, keys.signer('log'), genesis);
   }
   writeFileSync(join(directory, 'recovery'), file);
   await recover(configuration, join(directory, 'recovery'));

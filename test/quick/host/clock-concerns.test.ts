@@ -3,8 +3,8 @@
 import test from 'ava';
 import type { AnomalyEvent, ClockService, ClockStatus } from '../../../src/clock/index.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { budgetConcern, ClockConcerns } from '../../../src/host/timekeeping/concerns.js';
-import { wrongClock } from '../../../src/host/timekeeping/host-clock.js';
+import { budgetWarning, ClockWarnings } from '../../../src/host/timekeeping/warnings.js';
+import { wrongClockFinding } from '../../../src/host/timekeeping/host-clock.js';
 import type { ClockState } from '../../../src/time/types.js';
 import { NS_PER_S, monoNs } from '../../../src/time/types.js';
 import { SimulatedWorld } from '../../support/clock/simulated-world.js';
@@ -32,10 +32,10 @@ test('the third start within minutes waited for the budget without a word: the s
     world = new SimulatedWorld({ ...options, memory: world.discipline.memory(true), start: world.truth });
   };
   served();
-  t.is(budgetConcern(statusOf(world), true), null);
+  t.is(budgetWarning(statusOf(world), true), null);
   restart();
   served();
-  const warned = budgetConcern(statusOf(world), true);
+  const warned = budgetWarning(statusOf(world), true);
   t.false(warned?.isWaiting);
   t.regex(
     warned?.message ?? '',
@@ -43,7 +43,7 @@ test('the third start within minutes waited for the budget without a word: the s
   );
   restart();
   world.run(60n * NS_PER_S);
-  const waits = budgetConcern(statusOf(world), false);
+  const waits = budgetWarning(statusOf(world), false);
   t.true(waits?.isWaiting);
   t.regex(waits?.message ?? '', /^this node serves time in about 1\d minutes: .*Do not restart it/);
 });
@@ -56,13 +56,13 @@ test('a clock that waits for its budget is told in the journal once, a refused s
     status: () => Promise.resolve({ sources, toSynchronisationNs: wait, delayOfRestartNs: wait }),
     reading: () => ({ state }),
   } as unknown as ClockService;
-  const concerns = new ClockConcerns(clock, {
+  const concerns = new ClockWarnings(clock, {
     notify: ({ severity, code, message }) => journal.push(`${severity} ${code} ${message}`),
   });
   t.teardown(() => concerns.close());
   t.deepEqual(concerns.warnings, []);
-  await concerns.look();
-  await concerns.look();
+  await concerns.check();
+  await concerns.check();
   const told =
     'this node serves time in about 10 minutes: the questions that its references allow are used up ' +
     '(nict may be asked 0 more times now), as after several starts in a row or an outage. ' +
@@ -70,7 +70,7 @@ test('a clock that waits for its budget is told in the journal once, a refused s
   t.deepEqual(journal, [`warning CLOCK_SOURCE ${told}`]);
   t.deepEqual(concerns.warnings, [told]);
   [state, wait] = ['synchronised', 0n];
-  await concerns.look();
+  await concerns.check();
   t.deepEqual(concerns.warnings, []);
   const anomaly = (code: AnomalyEvent['code'], detail: string): AnomalyEvent => ({
     kind: 'anomaly',
@@ -81,15 +81,15 @@ test('a clock that waits for its budget is told in the journal once, a refused s
     tai: null,
     epoch: 1,
   });
-  concerns.happened(anomaly('sourceRefused', 'no usable time from 192.0.2.1: no answer'));
+  concerns.onAnomaly(anomaly('sourceRefused', 'no usable time from 192.0.2.1: no answer'));
   t.deepEqual(concerns.warnings, ['nict: no usable time from 192.0.2.1: no answer']);
-  concerns.happened(anomaly('sourceUsable', ''));
+  concerns.onAnomaly(anomaly('sourceUsable', ''));
   t.deepEqual(concerns.warnings, []);
 });
 
 test('a host clock that was an hour ahead was no alarm', (t) => {
   const at = (seconds: number, uncertaintyNs = 1_000_000n) =>
-    wrongClock({ offsetNs: BigInt(seconds * 1e3) * 1_000_000n, uncertaintyNs });
+    wrongClockFinding({ offsetNs: BigInt(seconds * 1e3) * 1_000_000n, uncertaintyNs });
   t.is(at(3600)?.code, 'hostClockWrong');
   t.regex(
     at(3600)?.detail ?? '',

@@ -4,7 +4,7 @@ import test from 'ava';
 import type { AnomalyEvent, ClockEvent, ClockService } from '../../../src/clock/index.js';
 import type { NodeCore } from '../../../src/node/node.js';
 import type { ClockConfig } from '../../../src/host/config/clock.js';
-import { ClockRecords } from '../../../src/host/timekeeping/records.js';
+import { ClockRecorder } from '../../../src/host/timekeeping/records.js';
 import { monoNs } from '../../../src/time/types.js';
 
 const anomaly = (code: AnomalyEvent['code'], source: string | null, detail: string): ClockEvent => ({
@@ -23,7 +23,7 @@ function told(events: readonly ClockEvent[]) {
   const journal: string[] = [];
   const fatal: Error[] = [];
   const silent = (): (() => void) => () => undefined;
-  new ClockRecords(
+  new ClockRecorder(
     {
       nodeCommands: { clockAnomaly: (code: string) => records.push(code) },
       fail: (error: Error) => fatal.push(error),

@@ -52,7 +52,7 @@ peers: []
 clock: { profile: lab, sources: [{ name: n, address: "192.0.2.1:123", role: reference }] }
 store: { ${store} }
 `,
-  ).upkeep;
+  ).maintenance;
 
 test('a number in quotes was "not possible", though it was in the range that the message named', (t) => {
   const says = (store: string, message: RegExp) => t.throws(() => withStore(store), { message }, store);

@@ -7,7 +7,7 @@ import { clusterFiles } from '../../../src/lab/cluster-files.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { readConfig, type NodeConfig } from '../../../src/host/config/index.js';
 import { openCredentials } from '../../../src/host/keys/credentials.js';
-import { contentsOf, CredentialsRenewal } from '../../../src/host/keys/credentials-renewal.js';
+import { credentialsFingerprint, CredentialsRenewal } from '../../../src/host/keys/credentials-renewal.js';
 import { operatorMessage } from '../../../src/host/process/failure.js';
 import { readGenesis } from '../../../src/host/config/genesis-file.js';
 import { generateKey, spkiOf } from '../../../src/pki/signer.js';
@@ -41,7 +41,7 @@ async function world(t: ExecutionContext, change: (config: NodeConfig) => NodeCo
     config,
     genesis,
     tls: openCredentials(config, genesis).tls,
-    contents: await contentsOf(config),
+    contents: await credentialsFingerprint(config),
     registeredKey: () => registered,
     use: (tls) => used.push(tls),
     notifier: { notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message}`) },
@@ -66,8 +66,8 @@ async function world(t: ExecutionContext, change: (config: NodeConfig) => NodeCo
     issue: (day: number, keyFile = key): string => certificateFor(files, 'tokyo', keyFile, until(day)),
     /** Two looks: what is the same at both is taken. */
     look: async (): Promise<void> => {
-      await renewal.look();
-      await renewal.look();
+      await renewal.poll();
+      await renewal.poll();
     },
     register: (spki: Uint8Array): void => {
       registered = spki;
@@ -102,7 +102,7 @@ test('a file that is half written, and a key that follows its certificate, are w
   const { certificate, key, directory, issue, renewal, look, ends, told, used } = await world(t);
   const next = issue(100);
   writeFileSync(certificate, next.slice(0, 300));
-  await renewal.look();
+  await renewal.poll();
   writeFileSync(certificate, next);
   await look();
   t.is(ends(), 100);

@@ -3,7 +3,7 @@
 import { tmpdir } from 'node:os';
 import test from 'ava';
 import {
-  DiskWatch,
+  DiskMonitor,
   diskSpace,
   spaceWarnings,
   type DiskSpace,
@@ -23,14 +23,14 @@ test('little space is less than a tenth, or less than 4 GiB', (t) => {
 test('disks filled at all sites together, and the first sign was the end of the nodes', async (t) => {
   const told: string[] = [];
   let space: DiskSpace | null = { free: 50 * GIB, total: 100 * GIB };
-  const watch = new DiskWatch(
+  const watch = new DiskMonitor(
     () => (space === null ? Promise.reject(new Error('EIO')) : Promise.resolve(space)),
     () => [],
     { notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message}`) },
   );
   t.teardown(() => watch.close());
   const minutes = async (count: number): Promise<void> => {
-    for (let i = 0; i < count; i++) await watch.look();
+    for (let i = 0; i < count; i++) await watch.check();
   };
   await minutes(1);
   t.is(watch.space?.free, 50 * GIB);
@@ -52,17 +52,17 @@ test('disks filled at all sites together, and the first sign was the end of the 
 test('a disk began to fail, and the node that went on said nothing of it', async (t) => {
   const told: string[] = [];
   const unreadable: string[] = [];
-  const watch = new DiskWatch(
+  const watch = new DiskMonitor(
     () => Promise.resolve({ free: 50 * GIB, total: 100 * GIB }),
     () => unreadable,
     { notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message}`) },
   );
   t.teardown(() => watch.close());
-  await watch.look();
+  await watch.check();
   t.deepEqual(watch.warnings, []);
   unreadable.push('the disk cannot read guard (EIO)');
-  await watch.look();
-  await watch.look();
+  await watch.check();
+  await watch.check();
   t.is(told.length, 1);
   t.regex(told[0] ?? '', /^warning STORAGE_READ_FAILED the disk cannot read guard \(EIO\): check the disk/);
   t.is(watch.warnings.length, 1, 'for as long as the process runs');

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { hexOf } from '../../../src/base/bytes.js';
 import { encode, type CborObject } from '../../../src/base/cbor.js';
-import { Holdings } from '../../../src/host/backends/subscriber-index.js';
+import { SubscriberIndex } from '../../../src/host/backends/subscriber-index.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { fakeHistory } from '../../support/history/fake-history.js';
 
@@ -27,7 +27,7 @@ function logOf() {
   };
   const record = (fields: CborObject, node = 'n1'): number =>
     leaves.push(encode({ v: 1, node, time: 0, ...fields })) - 1;
-  return { log, record, holdings: new Holdings(log, fakeHistory(leaves)) };
+  return { log, record, holdings: new SubscriberIndex(log, fakeHistory(leaves)) };
 }
 
 test('reports are held once they are confirmed, and no record is read twice', async (t) => {

@@ -6,7 +6,7 @@ import { checkHostClock } from '../../../src/clock/index.js';
 import type { ClockService } from '../../../src/clock/index.js';
 import type { NodeCore } from '../../../src/node/node.js';
 import type { ClockConfig } from '../../../src/host/config/clock.js';
-import { HostClockWatch } from '../../../src/host/timekeeping/host-clock.js';
+import { HostClockMonitor } from '../../../src/host/timekeeping/host-clock.js';
 import { chronydClient, chronydServer, chronyTest } from '../../support/clock/chronyd-process.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
@@ -24,8 +24,8 @@ chronyTest(
     await until('chronyd is synchronised', async () => (await checkHostClock(asked)).length === 0);
 
     const told: string[] = [];
-    const watch = (): HostClockWatch => {
-      const started = new HostClockWatch(
+    const watch = (): HostClockMonitor => {
+      const started = new HostClockMonitor(
         { nodeCommands: { clockAnomaly: (code: string) => told.push(code) } } as unknown as NodeCore,
         {} as unknown as ClockService,
         { hostClock: { chronyd: command, configuration }, rhoFloorPpb: 15_000 } as unknown as ClockConfig,

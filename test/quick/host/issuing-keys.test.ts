@@ -3,13 +3,13 @@
 import { existsSync, linkSync, mkdirSync, readdirSync, renameSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { keyDigest } from '../../../src/authority/members/revoked-keys.js';
+import { keyDigest } from '../../../src/authority/members/retired-keys.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import type { NodeConfig } from '../../../src/host/config/index.js';
-import { issuingFilesIn, openKeys } from '../../../src/host/keys/credentials.js';
+import { readIssuingFiles, openKeys } from '../../../src/host/keys/credentials.js';
 import { IssuingKeys } from '../../../src/host/keys/issuing-keys.js';
 import { operatorMessage } from '../../../src/host/process/failure.js';
-import { openKeyDirectory, succeedKeyFile } from '../../../src/pki/key-store.js';
+import { openKeyDirectory, rotateKeyFile } from '../../../src/pki/key-store.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const message = Uint8Array.of(1, 2, 3);
@@ -20,7 +20,7 @@ function world(t: ExecutionContext) {
     openKeyDirectory({ directory, passphrase: null }).generate(name, 'ecdsa-p256');
   const old = make('issuing');
   const config = { keys: { directory, passphraseFile: null } } as unknown as NodeConfig;
-  const read = () => issuingFilesIn(openKeys(config));
+  const read = () => readIssuingFiles(openKeys(config));
   const told: string[] = [];
   const log = { inForce: old, toDestroy: [] as string[], destroyed: [] as string[] };
   const started = (): IssuingKeys => {
@@ -50,8 +50,8 @@ function world(t: ExecutionContext) {
     return keys;
   };
   const looks = async (keys: IssuingKeys): Promise<void> => {
-    await keys.look();
-    await keys.look();
+    await keys.poll();
+    await keys.poll();
   };
   /** An order puts the key in force. */
   const order = (spki: Uint8Array): void => {
@@ -118,16 +118,16 @@ test('killed at any moment, the present key is never lost, and no copy of the ol
   const present = (): string =>
     keyDigest(openKeyDirectory({ directory, passphrase: null }).signer('issuing').spki);
   linkSync(file('issuing'), file('issuing.spent'));
-  succeedKeyFile(directory, 'issuing', 'issuing.next');
+  rotateKeyFile(directory, 'issuing', 'issuing.next');
   t.is(present(), keyDigest(old), 'killed before the rename, and the next key was taken away');
   const next = make('issuing.next');
   linkSync(file('issuing'), file('issuing.spent'));
-  succeedKeyFile(directory, 'issuing', 'issuing.next');
+  rotateKeyFile(directory, 'issuing', 'issuing.next');
   t.is(present(), keyDigest(next), 'killed before the rename');
   const third = make('issuing.next');
   linkSync(file('issuing'), file('issuing.spent'));
   renameSync(file('issuing.next'), file('issuing'));
-  succeedKeyFile(directory, 'issuing', 'issuing.next');
+  rotateKeyFile(directory, 'issuing', 'issuing.next');
   t.is(present(), keyDigest(third), 'killed after the rename');
   t.deepEqual(readdirSync(directory), ['issuing.key']);
 });

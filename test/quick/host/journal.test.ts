@@ -2,13 +2,13 @@
 
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import test from 'ava';
-import { journalLine, leadsToJournald } from '../../../src/host/process/logger.js';
-import { LeaderWatch } from '../../../src/host/monitors/leader.js';
+import { formatLogLine, isJournaldStream } from '../../../src/host/process/logger.js';
+import { LeaderMonitor } from '../../../src/host/monitors/leader.js';
 import { nodeId, term } from '../../../src/raft/types.js';
 
 test('a line begins as it always did, and ends with level and node', (t) => {
   t.is(
-    journalLine(
+    formatLogLine(
       new Date(0),
       { severity: 'alarm', code: 'X', message: 'a\n<6>b' },
       { node: 'tokyo', isJournald: false },
@@ -19,7 +19,7 @@ test('a line begins as it always did, and ends with level and node', (t) => {
 
 test('journald is told the priority, and nobody else', (t) => {
   const priority = (severity: string, code = 'X'): string =>
-    journalLine(new Date(0), { severity, code }, { node: null, isJournald: true }).slice(0, 4);
+    formatLogLine(new Date(0), { severity, code }, { node: null, isJournald: true }).slice(0, 4);
   t.deepEqual(
     [priority('info'), priority('warning'), priority('alarm'), priority('alarm', 'FATAL')],
     ['<6>{', '<4>{', '<3>{', '<2>{'],
@@ -28,7 +28,7 @@ test('journald is told the priority, and nobody else', (t) => {
   t.teardown(() => closeSync(descriptor));
   const { dev, ino } = fstatSync(descriptor, { bigint: true });
   t.deepEqual(
-    [`${dev}:${ino}`, `${dev}:${ino + 1n}`, undefined].map((stream) => leadsToJournald(descriptor, stream)),
+    [`${dev}:${ino}`, `${dev}:${ino + 1n}`, undefined].map((stream) => isJournaldStream(descriptor, stream)),
     [true, false, false],
   );
 });
@@ -39,14 +39,14 @@ function toldOf(
 ): readonly string[] {
   const told: string[] = [];
   let [now = [0, null, 0] as const] = seen;
-  const watch = new LeaderWatch({
+  const watch = new LeaderMonitor({
     status: () => ({ id: nodeId('n1'), leader: now[1] === null ? null : nodeId(now[1]), term: term(now[2]) }),
     notifier: {
       notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message.split(':')[0]}`),
     },
     now: () => now[0] * 1000,
   });
-  for (now of seen) watch.look();
+  for (now of seen) watch.check();
   watch.close();
   return told;
 }

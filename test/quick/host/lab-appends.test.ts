@@ -1,14 +1,14 @@
 import test from 'ava';
 import { MAX_LAB_ITEMS } from '../../../src/authority/commands/node-commands.js';
 import type { CommandResult } from '../../../src/node/proposing/proposals.js';
-import { LabAppends } from '../../../src/host/backends/lab-appends.js';
+import { LabAppendBatcher } from '../../../src/host/backends/lab-appends.js';
 
 /** Laboratory appends whose commands and ends of turns the test holds in its hands. */
 class Bench {
   readonly commands: { items: readonly Uint8Array[]; done: (result: CommandResult) => void }[] = [];
   readonly answers: string[] = [];
   #turn: (() => void)[] = [];
-  readonly #appends = new LabAppends(
+  readonly #appends = new LabAppendBatcher(
     (items, done) => this.commands.push({ items, done }),
     (task) => this.#turn.push(task),
   );

@@ -10,7 +10,7 @@ import type { ClockService, LeapKnowledge } from '../../../src/clock/index.js';
 import type { NodeCore } from '../../../src/node/node.js';
 import { leapRefusal } from '../../../src/node/sessions/admission.js';
 import { ConfigError } from '../../../src/host/config/section.js';
-import { LeapList, readLeapList } from '../../../src/host/timekeeping/leap-list.js';
+import { LeapListFile, readLeapList } from '../../../src/host/timekeeping/leap-list.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { monoNs, taiNs, type ClockReading, type LeapState } from '../../../src/time/types.js';
 import { withInsertion } from '../../support/authority/clock-evidence-story.js';
@@ -40,7 +40,7 @@ test('a changed file and a changed approval reach clock and core; an unreadable 
   const notifier = { notify: ({ code }: { readonly code: string }) => alarms.push(code) };
   const atStart = readLeapList(file);
   writeFileSync(file, leapSecondsList(withInsertion));
-  const list = new LeapList(file, atStart, core, clock, notifier);
+  const list = new LeapListFile(file, atStart, core, clock, notifier);
   t.teardown(() => {
     list.close();
     rmSync(directory, { recursive: true });

@@ -1,21 +1,21 @@
 /** Two members that do not reach each other are told of while a third still leads both. */
 
 import test from 'ava';
-import { PeerWatch } from '../../../src/host/monitors/peers.js';
+import { PeerMonitor } from '../../../src/host/monitors/peers.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 
 test('a firewall between two followers showed nowhere until the leader was lost, and with it the service', (t) => {
   const told: string[] = [];
   let members = ['tokyo', 'osaka'];
   let now = 0;
-  const watch = new PeerWatch(
+  const watch = new PeerMonitor(
     () => members,
     { notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message}`) },
     () => now,
   );
   t.teardown(() => watch.close());
   const fails = (peer: string, lane: 'control' | 'append' = 'control'): void =>
-    watch.happened({
+    watch.onEvent({
       kind: 'lost',
       peer,
       lane,
@@ -24,7 +24,7 @@ test('a firewall between two followers showed nowhere until the leader was lost,
     });
   const after = (seconds: number): void => {
     now += seconds * 1000;
-    watch.look();
+    watch.check();
   };
 
   fails('osaka');
@@ -38,7 +38,7 @@ test('a firewall between two followers showed nowhere until the leader was lost,
   t.regex(told[0] ?? '', /^warning PEER_UNREACHABLE nothing is heard from osaka: UNREACHABLE: certificate/);
   t.is(watch.warnings.length, 1);
 
-  watch.happened({ kind: 'opened', peer: 'osaka', lane: 'control' });
+  watch.onEvent({ kind: 'opened', peer: 'osaka', lane: 'control' });
   t.is(told[1], 'info PEER_UNREACHABLE osaka is heard again');
   t.deepEqual(watch.warnings, []);
 

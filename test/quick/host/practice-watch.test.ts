@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { bytesOf, hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { PracticeWatch } from '../../../src/host/monitors/practice-statement.js';
+import { PracticeMonitor } from '../../../src/host/monitors/practice-statement.js';
 import { encodeVersion, nextVersion } from '../../../src/practice/version.js';
 import { durNs } from '../../../src/time/types.js';
 import { Cluster, genesisOf } from '../../support/authority/cluster.js';
@@ -26,7 +26,7 @@ async function watching(t: ExecutionContext, patience: number) {
     return sha256(bytes);
   };
   const told: string[] = [];
-  const watch = new PracticeWatch(
+  const watch = new PracticeMonitor(
     {
       authority: () => cluster.authority,
       identity: terms,
@@ -39,7 +39,7 @@ async function watching(t: ExecutionContext, patience: number) {
       notifier: { notify: ({ severity, code }) => void told.push(`${severity} ${code}`) },
       changed: () => undefined,
     },
-    { look: 5, calm: 5, worried: 5, patience },
+    { checkInterval: 5, fetchInterval: 5, retryInterval: 5, alarmAfter: patience },
   );
   t.teardown(() => {
     watch.close();
@@ -58,8 +58,8 @@ async function watching(t: ExecutionContext, patience: number) {
     const version = { ...nextVersion(null, { ...said, url }, written, terms), stated, page, before: null };
     register([stored(encodeVersion(version)), page]);
   };
-  const until = async (isSo: () => boolean): Promise<void> => {
-    for (let i = 0; i < 6_000 && !isSo(); i++) await delay(10);
+  const until = async (isReached: () => boolean): Promise<void> => {
+    for (let i = 0; i < 6_000 && !isReached(); i++) await delay(10);
   };
   const page = (state: string): Promise<void> => until(() => watch.examined?.page === state);
   return { web, cluster, watch, told, stored, register, publish, until, page };

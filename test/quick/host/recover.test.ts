@@ -15,11 +15,11 @@ import {
   type RecoveryErrorCode,
 } from '../../../src/host/backup/recover.js';
 import {
-  allowRecovery,
+  signRecovery,
   orderRecovery,
   readOutline,
-  withdrawAllowance,
-} from '../../../src/operator/recovering.js';
+  removeRecoverySignature,
+} from '../../../src/operator/recovery-file.js';
 import { openKeyDirectory } from '../../../src/pki/key-store.js';
 import { decodeMembership, incarnationOf } from '../../../src/raft/membership.js';
 import { logIndex, term, type Entry } from '../../../src/raft/types.js';
@@ -93,7 +93,7 @@ async function stage(t: ExecutionContext) {
   const ordered = async (signers: readonly string[], change: object = {}): Promise<string> => {
     const outline = { ...(parse(await recoveryOutline(configuration('tokyo'))) as object), ...change };
     let file = orderRecovery(readOutline('outline', stringify(outline)), 'fire', files.administrator);
-    for (const name of signers) file = await allowRecovery(decodeRecovery(file), name, keyOf(name), genesis);
+    for (const name of signers) file = await signRecovery(decodeRecovery(file), name, keyOf(name), genesis);
     const path = join(directory, `recovery-${Math.random()}`);
     writeFileSync(path, file);
     return path;
@@ -106,7 +106,7 @@ test('one wrong signature spoiled the file for good: a member signs again, or it
   const path = await ordered(['osaka']);
   const read = () => decodeRecovery(new Uint8Array(readFileSync(path)));
   const allow = async (name: string, key: string, by: typeof genesis | null = genesis): Promise<void> => {
-    writeFileSync(path, await allowRecovery(read(), name, keyOf(key), by));
+    writeFileSync(path, await signRecovery(read(), name, keyOf(key), by));
   };
   await t.throwsAsync(allow('osaka-2', 'osaka'), { message: /is the log key of osaka, not of osaka-2/ });
 
@@ -120,8 +120,8 @@ test('one wrong signature spoiled the file for good: a member signs again, or it
 
   await allow('nobody', 'fukuoka', null);
   await t.throwsAsync(recover(configuration('tokyo'), path), { message: /nobody, .* is no member/ });
-  writeFileSync(path, withdrawAllowance(read(), 'nobody'));
-  t.throws(() => withdrawAllowance(read(), 'nobody'), { message: /carries no signature/ });
+  writeFileSync(path, removeRecoverySignature(read(), 'nobody'));
+  t.throws(() => removeRecoverySignature(read(), 'nobody'), { message: /carries no signature/ });
   t.regex(await recover(configuration('tokyo'), path), /tokyo goes on alone/);
 });
 

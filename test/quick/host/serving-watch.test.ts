@@ -1,7 +1,7 @@
 /** A node that hears its leader is not ready for that alone. */
 
 import test from 'ava';
-import { ServingWatch } from '../../../src/host/monitors/replication.js';
+import { ReplicationMonitor } from '../../../src/host/monitors/replication.js';
 import type { Raft, ReadResult } from '../../../src/raft/driver-api.js';
 import { logIndex, nodeId } from '../../../src/raft/types.js';
 import { S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
@@ -17,7 +17,7 @@ test('a node that heard its leader and was not heard was ready for minutes, hund
     status: () => ({ leader: leader === null ? null : nodeId(leader) }),
     readIndex: (done: (result: ReadResult) => void) => done(answer),
   } as unknown as Raft;
-  const watch = new ServingWatch({
+  const watch = new ReplicationMonitor({
     raft: () => raft,
     isCatchingUp: () => isCatchingUp,
     peers: () => [
@@ -32,7 +32,7 @@ test('a node that heard its leader and was not heard was ready for minutes, hund
   const after = (seconds: number): string | undefined => {
     for (let i = 0; i < seconds; i++) {
       now += 1000;
-      watch.look();
+      watch.check();
     }
     return watch.impairment?.detail;
   };
@@ -64,7 +64,7 @@ test('consensus does not notice that one direction is lost: the question for the
   cluster.until(isWell, 60n * S, 'all are well');
   const unheard = cluster.nodes.find((node) => node !== cluster.leader) as SmallNode;
   const others = cluster.nodes.filter((node) => node !== unheard);
-  const watch = new ServingWatch({
+  const watch = new ReplicationMonitor({
     raft: () => unheard.core?.raft ?? null,
     isCatchingUp: () => false,
     peers: () => [],
@@ -75,7 +75,7 @@ test('consensus does not notice that one direction is lost: the question for the
   t.teardown(() => watch.close());
   const after = (seconds: number): string | undefined => {
     for (let i = 0; i < seconds; i++) {
-      watch.look();
+      watch.check();
       cluster.append(1);
       cluster.run(S);
     }

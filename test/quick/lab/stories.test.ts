@@ -3,9 +3,20 @@
 import test from 'ava';
 import { leapListOf, withNextLeap } from '../../../src/lab/lab-time.js';
 import type { LeapPassage } from '../../../src/lab/leap-passage.js';
-import type { NodeAnswer, SeenCertificate, Sight, TsaSight } from '../../../src/lab/sight.js';
-import { extended, leapStory, storyOf, trailFrom, type PlainLever } from '../../../src/lab/stories.js';
-import { together } from '../../../src/lab/words.js';
+import type {
+  NodeAnswer,
+  SeenCertificate,
+  LabObservation,
+  TsaObservation,
+} from '../../../src/lab/observation.js';
+import {
+  extendTrail,
+  narrateLeapSecond,
+  narrate,
+  startTrail,
+  type SimpleControl,
+} from '../../../src/lab/narration.js';
+import { joinMessages } from '../../../src/lab/messages.js';
 import {
   builtinLeapTable,
   parseLeapTable,
@@ -34,11 +45,11 @@ interface Differences {
   readonly nodes?: Partial<NodeAnswer>;
   readonly stopped?: string;
   readonly isMoved?: boolean;
-  readonly honest?: Partial<TsaSight>;
-  readonly wrong?: Partial<TsaSight>;
+  readonly honest?: Partial<TsaObservation>;
+  readonly wrong?: Partial<TsaObservation>;
 }
 
-function sight({ nodes, stopped, isMoved = false, honest, wrong }: Differences = {}): Sight {
+function sight({ nodes, stopped, isMoved = false, honest, wrong }: Differences = {}): LabObservation {
   const time = { tai: leap.sinceTai, taiMinusUtc: NEW };
   const clock = { clock: 'serving', epoch: 1, samples: 9, time, leapList: '', hears: NODES } as const;
   const answer = { leader: 'tokyo', term: 1, records: 10, isWell: true, ...clock, ...nodes };
@@ -61,9 +72,9 @@ function sight({ nodes, stopped, isMoved = false, honest, wrong }: Differences =
   };
 }
 
-function told(lever: PlainLever, ...sights: readonly Differences[]): string {
-  const { ending, sentences } = storyOf(sights.map(sight).reduce(extended, trailFrom(lever, sight())));
-  return `${ending}: ${together(sentences).en}`;
+function told(lever: SimpleControl, ...sights: readonly Differences[]): string {
+  const { ending, sentences } = narrate(sights.map(sight).reduce(extendTrail, startTrail(lever, sight())));
+  return `${ending}: ${joinMessages(sentences).en}`;
 }
 
 test('the certificates are said to go on only by one that was measured after the loss', (t) => {
@@ -103,7 +114,7 @@ test('each way in which a leap second can go wrong is found', (t) => {
     reading: null,
     recorded: NODES,
   };
-  t.is(leapStory(right).ending, 'goesOn');
+  t.is(narrateLeapSecond(right).ending, 'goesOn');
   const faults: readonly (readonly [Partial<LeapPassage>, string])[] = [
     [{ recorded: ['osaka'] }, 'The log has no record of it by Tokyo and Fukuoka.'],
     [{ after: sight({ nodes: { epoch: 2 } }) }, 'was disrupted'],
@@ -117,8 +128,8 @@ test('each way in which a leap second can go wrong is found', (t) => {
     [{ certificates: [certificate(5, -500, OLD)] }, 'Certificate 5 is dated wrongly'],
   ];
   for (const [fault, words] of faults) {
-    const { ending, sentences } = leapStory({ ...right, ...fault });
-    t.true(ending === 'wrong' && together(sentences).en.includes(words), words);
+    const { ending, sentences } = narrateLeapSecond({ ...right, ...fault });
+    t.true(ending === 'wrong' && joinMessages(sentences).en.includes(words), words);
   }
 });
 

@@ -1,11 +1,11 @@
 /** Which clients are let in when all come at once, in virtual time. */
 
 import test from 'ava';
-import { Arrivals, type ArrivalLimits } from '../../../src/node/sessions/admission-queue.js';
+import { AdmissionQueue, type AdmissionLimits } from '../../../src/node/sessions/admission-queue.js';
 import { durNs, monoNs, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
 import { Scheduler } from '../../support/simulation/scheduler.js';
 
-const LIMITS: ArrivalLimits = {
+const LIMITS: AdmissionLimits = {
   places: 2,
   patience: durNs(200n * NS_PER_MS),
   longestPause: durNs(5n * NS_PER_S),
@@ -21,7 +21,7 @@ interface Client {
 
 function entrance(limits = LIMITS) {
   const scheduler = new Scheduler();
-  const arrivals = new Arrivals(
+  const arrivals = new AdmissionQueue(
     { after: (delay, task) => scheduler.after(Number(delay), task) },
     () => monoNs(BigInt(Math.round(scheduler.now))),
     limits,

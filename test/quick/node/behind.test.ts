@@ -102,7 +102,7 @@ test('what a snapshot left out is fetched on when another snapshot turned out no
     origin,
     answer: (asked) => ({ kind: 'none', to: asked.kind }),
   });
-  catchUp.needed(1101);
+  catchUp.requestSnapshot(1101);
   run(1);
   t.true(catchUp.behind);
   // Another leader's log reached further back.

@@ -31,7 +31,7 @@ function pull(seconds: number, answerTo: (request: number) => { bytes: number; d
     },
     () => ({ kind: 'askBundles', index: 0, count: 1 }),
   );
-  request.go();
+  request.sendNext();
   while (scheduler.step(seconds * S));
   return answers;
 }

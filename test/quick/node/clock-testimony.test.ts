@@ -1,11 +1,11 @@
 /** What a node may say of its clock depends on the version of the state machine that is in force. */
 
 import test from 'ava';
-import type { Testimony as Statement } from '../../../src/authority/commands/node-commands.js';
+import type { NodeCommand as Statement } from '../../../src/authority/commands/node-commands.js';
 import { OwnMeasurements } from '../../../src/node/sessions/own-measurements.js';
 import type { Proposals } from '../../../src/node/proposing/proposals.js';
 import type { Spool } from '../../../src/node/proposing/spool.js';
-import { Testimony } from '../../../src/node/proposing/node-commands.js';
+import { NodeCommands } from '../../../src/node/proposing/node-commands.js';
 import { monoNs } from '../../../src/time/types.js';
 
 test('anomalies that version 6 brought are on record from version 6 on; those before it always', (t) => {
@@ -16,7 +16,7 @@ test('anomalies that version 6 brought are on record from version 6 on; those be
   const submit: Proposals['submit'] = () => undefined;
   const ways = { proposals: { submit }, signedProposals: { submit, submitBatched: () => undefined } };
   const measured = new OwnMeasurements(() => monoNs(0n));
-  const testimony = new Testimony('n1', random(16), random, ways, spool, () => version, measured);
+  const nodeCommands = new NodeCommands('n1', random(16), random, ways, spool, () => version, measured);
   const recorded = (): readonly string[] => {
     records.length = 0;
     for (const code of [
@@ -26,7 +26,7 @@ test('anomalies that version 6 brought are on record from version 6 on; those be
       'hostLeapSmeared',
       'sourceUnresolved',
     ])
-      testimony.clockAnomaly(code, 'nict', 'why');
+      nodeCommands.clockAnomaly(code, 'nict', 'why');
     return records.map((record) => (record.kind === 'clockAnomaly' ? record.code : record.kind));
   };
   t.deepEqual(recorded(), ['sourceUnresolved']);

@@ -5,16 +5,16 @@
 
 import test from 'ava';
 import { OLDEST_VERSION } from '../../../src/authority/state.js';
-import type { Testimony as Statement } from '../../../src/authority/commands/node-commands.js';
+import type { NodeCommand as Statement } from '../../../src/authority/commands/node-commands.js';
 import type { ClockService } from '../../../src/clock/index.js';
 import { ClockEventCounts } from '../../../src/host/timekeeping/counts.js';
-import { ClockWatch } from '../../../src/node/cluster-time/clock-watch.js';
-import type { Notifier } from '../../../src/node/environment.js';
+import { ClockStateMonitor } from '../../../src/node/cluster-time/clock-monitor.js';
+import type { Logger } from '../../../src/node/environment.js';
 import type { Proposals } from '../../../src/node/proposing/proposals.js';
-import type { SealedProposals } from '../../../src/node/proposing/sealed-proposals.js';
+import type { SignedProposals } from '../../../src/node/proposing/signed-proposals.js';
 import type { Spool } from '../../../src/node/proposing/spool.js';
 import { OwnMeasurements } from '../../../src/node/sessions/own-measurements.js';
-import { Testimony } from '../../../src/node/proposing/node-commands.js';
+import { NodeCommands } from '../../../src/node/proposing/node-commands.js';
 import { NS_PER_MS, NS_PER_S, monoNs } from '../../../src/time/types.js';
 import type { ClockState } from '../../../src/time/types.js';
 import { SimulatedWorld } from '../../support/clock/simulated-world.js';
@@ -27,20 +27,20 @@ type Transition = Extract<Statement, { kind: 'clockTransition' }>;
 class WatchedClock {
   readonly world: SimulatedWorld;
   readonly records: Statement[] = [];
-  readonly notices: Parameters<Notifier['notify']>[0][] = [];
-  readonly #watch = new ClockWatch({ notify: (notice) => this.notices.push(notice) });
-  readonly #testimony: Testimony;
+  readonly notices: Parameters<Logger['notify']>[0][] = [];
+  readonly #watch = new ClockStateMonitor({ notify: (notice) => this.notices.push(notice) });
+  readonly #nodeCommands: NodeCommands;
   #told = 0;
 
   constructor(options: WorldOptions) {
     this.world = new SimulatedWorld(options);
     const spool = { record: (statement: Statement) => this.records.push(statement) } as unknown as Spool;
     const random = (length: number): Uint8Array => new Uint8Array(length);
-    this.#testimony = new Testimony(
+    this.#nodeCommands = new NodeCommands(
       'n1',
       random(16),
       random,
-      { proposals: {} as unknown as Proposals, sealed: {} as unknown as SealedProposals },
+      { proposals: {} as unknown as Proposals, signedProposals: {} as unknown as SignedProposals },
       spool,
       () => OLDEST_VERSION,
       new OwnMeasurements(() => monoNs(0n)),
@@ -54,10 +54,10 @@ class WatchedClock {
       world.run(100n * NS_PER_MS);
       // The reading shows a change before its event is delivered.
       const reading = world.reading(heartbeat === undefined ? world.mono : monoNs(heartbeat));
-      this.#watch.look(reading, this.#testimony);
+      this.#watch.check(reading, this.#nodeCommands);
       if (heartbeat !== undefined) continue;
       for (const event of world.events.slice(this.#told))
-        if (event.kind === 'transition') this.#watch.changed(event, reading, this.#testimony);
+        if (event.kind === 'transition') this.#watch.changed(event, reading, this.#nodeCommands);
       this.#told = world.events.length;
     }
   }

@@ -13,14 +13,14 @@ test('who knocks again and again is told once, then once a minute as a number, a
   );
   const knock = (identity: string): void => {
     const denial: Denial = { identity, reason: 'NOT_A_MEMBER', address: `192.0.2.1:${now / S}` };
-    denials.happened(denial);
+    denials.add(denial);
   };
   for (; now < 90n * S; now += S) {
     knock('nagoya');
-    denials.look();
+    denials.flush();
   }
   knock('sapporo');
-  for (; now < 300n * S; now += S) denials.look();
+  for (; now < 300n * S; now += S) denials.flush();
   knock('nagoya');
   t.deepEqual(told, [
     '0 nagoya 192.0.2.1:0 1',

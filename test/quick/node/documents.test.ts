@@ -2,7 +2,11 @@
 
 import test from 'ava';
 import { RegisterState } from '../../../src/authority/entries/register-state.js';
-import { Documents, isSpread, type Spread } from '../../../src/node/catch-up/documents.js';
+import {
+  DocumentReplicator,
+  isReplicated,
+  type ReplicationProgress,
+} from '../../../src/node/catch-up/documents.js';
 import { decodeSnapshotMessage, isAboutDocuments } from '../../../src/node/catch-up/snapshot-messages.js';
 import { durNs, monoNs, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
 import { hex } from '../../support/verify/random.js';
@@ -18,7 +22,10 @@ const FIRST_LOOK = 3;
 class World {
   readonly scheduler = new Scheduler();
   readonly register = new RegisterState();
-  readonly nodes = new Map<string, { readonly store: MemoryDocuments; readonly documents: Documents }>();
+  readonly nodes = new Map<
+    string,
+    { readonly store: MemoryDocuments; readonly documents: DocumentReplicator }
+  >();
   readonly away = new Set<string>();
   /** Nodes that have not applied yet what the others have. */
   readonly behind = new Set<string>();
@@ -32,7 +39,7 @@ class World {
 
   start(node: string, store: MemoryDocuments): void {
     const timers = this.scheduler.timersFor(newLife(), 1);
-    const documents = new Documents({
+    const documents = new DocumentReplicator({
       store,
       node,
       register: () => this.register,
@@ -76,9 +83,11 @@ class World {
   }
 
   /** Who has it, and whether `n1` was told that a majority does. */
-  spread(hash: Uint8Array, seconds: number): Spread | null {
-    const told: Spread[] = [];
-    this.at('n1').documents.spread([hash], durNs(BigInt(seconds) * NS_PER_S), (spread) => told.push(spread));
+  spread(hash: Uint8Array, seconds: number): ReplicationProgress | null {
+    const told: ReplicationProgress[] = [];
+    this.at('n1').documents.replicate([hash], durNs(BigInt(seconds) * NS_PER_S), (spread) =>
+      told.push(spread),
+    );
     this.run(seconds + 1);
     return told[0] ?? null;
   }
@@ -95,7 +104,7 @@ test('a document comes to a majority before an order may name it, at a pace that
   world.run(1);
   t.deepEqual(world.holders(hash), ['n1']);
   const spread = world.spread(hash, 5);
-  t.true(spread !== null && isSpread(spread));
+  t.true(spread !== null && isReplicated(spread));
   t.deepEqual(world.holders(hash), names);
   const before = world.received.get('n2') ?? 0;
   t.true(before < 3_300_000, `${before} bytes for one document`);

@@ -23,7 +23,7 @@ for (const found of [...diskFiles, 'program'] as const) {
     if (found === 'program') node.core?.fail(new Error('EIO: nobody caught it'));
     else node.disk.faults.fails = found;
     for (let i = 0; i < 100 && cluster.fatal.length === 0; i += 1) {
-      cluster.leader?.core?.testimony.labAppend([new Uint8Array([i])], () => undefined);
+      cluster.leader?.core?.nodeCommands.labAppend([new Uint8Array([i])], () => undefined);
       cluster.run(S / 20n);
     }
     // The cluster of this test goes on only as long as nobody complains.

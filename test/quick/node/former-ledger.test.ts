@@ -203,7 +203,7 @@ test('a repair that ends while the old ledger is being left waits for the new on
   node.suspect = { message: 'LOG_HOLE: entries are missing', repair };
   cluster.boot(node);
   cluster.until(() => finish !== null, 20n * S, 'its log is repaired');
-  node.core?.catchUp.needed(firstIndex(node) + 1);
+  node.core?.catchUp.requestSnapshot(firstIndex(node) + 1);
   cluster.until(() => begun !== null, 20n * S, 'somebody has the records');
   const before = node.core?.catchUp;
   (finish as (() => void) | null)?.();

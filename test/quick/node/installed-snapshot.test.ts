@@ -64,14 +64,14 @@ for (const [what, records] of [
     cluster.append(1);
     cluster.run(10n * MS);
     const last = appliedBy(node) + MANY;
-    for (let i = 0; i < MANY; i += 1) cluster.leader?.core?.testimony.labAppend(records, () => undefined);
+    for (let i = 0; i < MANY; i += 1) cluster.leader?.core?.nodeCommands.labAppend(records, () => undefined);
     while (appliedBy(node) < last) cluster.scheduler.step(Infinity);
 
     // It stands still before it could write them; what it reads first when it goes on is the snapshot.
     node.life.pausedUntil = Infinity;
     const snapshot = snapshotFor(cluster, last + 1, node.head.size);
     const { catchUp, members } = node.core as NonNullable<SmallNode['core']>;
-    catchUp.needed(last + 2);
+    catchUp.requestSnapshot(last + 2);
     for (const message of snapshot)
       catchUp.receive(members.peers()[0] as string, encodeSnapshotMessage(message));
     cluster.scheduler.goOn(node.life);

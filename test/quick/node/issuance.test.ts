@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { Issuance } from '../../../src/node/sessions/issuance.js';
-import type { Testimony } from '../../../src/node/proposing/node-commands.js';
+import type { NodeCommands } from '../../../src/node/proposing/node-commands.js';
 import type { Environment } from '../../../src/node/environment.js';
 import { equalBytes } from '../../../src/base/bytes.js';
 import {
@@ -43,9 +43,9 @@ test('an audit that was voided while its certificate was being signed, or makes 
           signed.push(() => done(null, sign(keyOf('n1'), message))),
       },
     } as unknown as Environment;
-    const testimony = { issue: () => (issued += 1) } as unknown as Testimony;
+    const nodeCommands = { issue: () => (issued += 1) } as unknown as NodeCommands;
     const listener = { mayIssue: () => true, isOwn: () => true, step: () => undefined };
-    new Issuance(environment, cluster.authority, 'n1', runOf('n1'), testimony, listener).advance();
+    new Issuance(environment, cluster.authority, 'n1', runOf('n1'), nodeCommands, listener).advance();
     t.is(signed.length, 1);
     meanwhile(cluster, device);
     for (const done of signed) done();

@@ -1,7 +1,7 @@
 /** When something happened is told by what the clock knew before it lost its ground. */
 
 import test from 'ava';
-import { LastKnown } from '../../../src/node/cluster-time/last-known.js';
+import { LastKnownTime } from '../../../src/node/cluster-time/last-known.js';
 import { NS_PER_S, monoNs, taiNs } from '../../../src/time/types.js';
 import type { ClockReading } from '../../../src/time/types.js';
 
@@ -25,14 +25,14 @@ const reading = (seconds: bigint, epoch: number, tai: bigint | null): ClockReadi
 });
 
 test('before anything was known, nothing is said', (t) => {
-  const known = new LastKnown();
+  const known = new LastKnownTime();
   t.deepEqual(known.at(reading(1n, 1, null)), { earliest: taiNs(-WIDEST), latest: taiNs(WIDEST) });
 });
 
 test('a fault is dated by the epoch that it ended, until what came after it was looked at', (t) => {
-  const known = new LastKnown();
+  const known = new LastKnownTime();
   const tai = 1_000n * NS_PER_S;
-  known.look(reading(1n, 1, tai));
+  known.update(reading(1n, 1, tai));
   t.is(known.at(reading(2n, 1, tai + NS_PER_S)).earliest, taiNs(tai + NS_PER_S - 10n), 'as it is read now');
   const carried = {
     earliest: taiNs(tai + NS_PER_S - 1_000_011n),
@@ -40,8 +40,8 @@ test('a fault is dated by the epoch that it ended, until what came after it was 
   };
   t.deepEqual(known.at(reading(2n, 2, null)), carried, 'nothing is known any more');
   t.deepEqual(known.at(reading(2n, 2, tai + 3600n * NS_PER_S)), carried, 'something else is known already');
-  known.look(reading(2n, 2, null));
+  known.update(reading(2n, 2, null));
   t.deepEqual(known.at(reading(2n, 2, null)), carried);
-  known.look(reading(2n, 2, tai + 3600n * NS_PER_S));
+  known.update(reading(2n, 2, tai + 3600n * NS_PER_S));
   t.is(known.at(reading(2n, 2, tai + 3600n * NS_PER_S)).latest, taiNs(tai + 3600n * NS_PER_S + 10n));
 });

@@ -1,7 +1,7 @@
 /** The keeper of the members: what it makes of what is ordered, and when a node believes that it is none any more. */
 
 import test from 'ava';
-import { MembersKeeper, type Participants } from '../../../src/node/membership/reconciler.js';
+import { MembershipReconciler, type Participants } from '../../../src/node/membership/reconciler.js';
 import type { PeerDirectory } from '../../../src/node/peer-network.js';
 import { decodeMembership, type MembershipTarget } from '../../../src/raft/membership.js';
 import type { ChangeResult } from '../../../src/raft/driver-api.js';
@@ -54,7 +54,7 @@ function stage(node: string, cluster = new Cluster()) {
       answer = done;
     },
   };
-  const keeper = new MembersKeeper(
+  const keeper = new MembershipReconciler(
     {
       node,
       genesis: cluster.genesis,

@@ -1,9 +1,9 @@
 import test from 'ava';
 import { OwnMeasurements } from '../../../src/node/sessions/own-measurements.js';
 import type { CommandResult, Proposals } from '../../../src/node/proposing/proposals.js';
-import type { SealedProposals } from '../../../src/node/proposing/sealed-proposals.js';
+import type { SignedProposals } from '../../../src/node/proposing/signed-proposals.js';
 import type { Spool } from '../../../src/node/proposing/spool.js';
-import { Testimony } from '../../../src/node/proposing/node-commands.js';
+import { NodeCommands } from '../../../src/node/proposing/node-commands.js';
 import { durNs, monoNs } from '../../../src/time/types.js';
 import { factsOf } from '../../support/authority/cluster.js';
 
@@ -28,17 +28,25 @@ test('a node knows what it measured until the audit has its outcome, and what wa
 test('what a client had refused again and again was remembered for a day', (t) => {
   const measured = new OwnMeasurements(() => monoNs(0n));
   const submit: Proposals['submit'] = (_nonce, _payload, _patience, done) => done(result);
-  const submitWithOthers: SealedProposals['submitWithOthers'] = (group) => {
+  const submitBatched: SignedProposals['submitBatched'] = (group) => {
     for (const { done } of group) done(result);
   };
-  const ways = { proposals: { submit }, signedProposals: { submit, submitBatched: submitWithOthers } };
+  const ways = { proposals: { submit }, signedProposals: { submit, submitBatched } };
   const random = (length: number): Uint8Array => new Uint8Array(length);
-  const testimony = new Testimony('n1', random(16), random, ways, {} as unknown as Spool, () => 5, measured);
+  const nodeCommands = new NodeCommands(
+    'n1',
+    random(16),
+    random,
+    ways,
+    {} as unknown as Spool,
+    () => 5,
+    measured,
+  );
   const facts = factsOf('d-1', 'tsa1', 1, 0n);
   let result: CommandResult = { status: 'refused', reason: 'REQUEST_FORGOTTEN', detail: '' };
-  testimony.measure(facts, () => undefined);
+  nodeCommands.measure(facts, () => undefined);
   t.false(measured.has(facts));
   result = { status: 'unknown', leader: null };
-  testimony.measure(facts, () => undefined);
+  nodeCommands.measure(facts, () => undefined);
   t.true(measured.has(facts), 'it may still be committed');
 });

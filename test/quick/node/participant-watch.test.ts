@@ -1,14 +1,14 @@
 /** What only a leader sees of the other participants reaches the operator: in the journal once, in the status while it lasts. */
 
 import test from 'ava';
-import { ParticipantWatch } from '../../../src/node/membership/participant-watch.js';
+import { ParticipantMonitor } from '../../../src/node/membership/participant-monitor.js';
 import { logIndex, nodeId } from '../../../src/raft/types.js';
-import type { AdminDoor } from '../../../src/rpc/backend.js';
+import type { AdminBackend } from '../../../src/rpc/backend.js';
 import { durNs } from '../../../src/time/types.js';
 import { doorsOf } from '../../support/node/served.js';
 import { S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
 
-const statusOf = (node: SmallNode): ReturnType<AdminDoor['status']> => doorsOf(node).admin.status();
+const statusOf = (node: SmallNode): ReturnType<AdminBackend['status']> => doorsOf(node).admin.status();
 
 test('a node whose disk lost what it had acknowledged is to be replaced: its leader and it itself say so, once each', (t) => {
   // Its ledger begins anew from the log: one that knew more than the log would not let it start.
@@ -38,11 +38,11 @@ test('a node whose disk lost what it had acknowledged is to be replaced: its lea
 
 test('an older copy of a directory, and then the newest one, was called a log that had everything and ends there', (t) => {
   const told: string[] = [];
-  const watch = new ParticipantWatch('n1', { notify: ({ message }) => told.push(message) });
+  const watch = new ParticipantMonitor('n1', { notify: ({ message }) => told.push(message) });
   const [acknowledged, older] = [logIndex(2552), logIndex(2310)];
-  watch.happened({ kind: 'matchRegressed', peer: nodeId('n2'), from: acknowledged, to: older });
-  watch.happened({ kind: 'tailLost', from: acknowledged, to: older });
-  watch.happened({ kind: 'tailLost', from: acknowledged, to: acknowledged });
+  watch.onEvent({ kind: 'matchRegressed', peer: nodeId('n2'), from: acknowledged, to: older });
+  watch.onEvent({ kind: 'tailLost', from: acknowledged, to: older });
+  watch.onEvent({ kind: 'tailLost', from: acknowledged, to: acknowledged });
   t.regex(told[0] ?? '', /^n2 came back .*; it had acknowledged entry 2552, and its log ended at 2310$/);
   t.regex(told[1] ?? '', /^n1 came back .*; it had acknowledged entry 2552, and its log ends at 2310$/);
   t.regex(
@@ -53,7 +53,7 @@ test('an older copy of a directory, and then the newest one, was called a log th
 
 test('a learner that stays behind is told once, however often consensus finds it so', (t) => {
   const told: string[] = [];
-  const watch = new ParticipantWatch('n1', {
+  const watch = new ParticipantMonitor('n1', {
     notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message}`),
   });
   for (const [peer, match] of [
@@ -63,7 +63,7 @@ test('a learner that stays behind is told once, however often consensus finds it
     ['n4', 12],
   ] as const) {
     const lastIndex = logIndex(900);
-    watch.happened({
+    watch.onEvent({
       kind: 'learnerBehind',
       peer: nodeId(peer),
       rounds: 0,

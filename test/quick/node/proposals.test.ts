@@ -1,5 +1,5 @@
 import test from 'ava';
-import { sealed } from '../../../src/authority/commands/seal.js';
+import { encodeSignedCommand } from '../../../src/authority/commands/node-signature.js';
 import { MAX_WAITING_BYTES, Proposals, type CommandResult } from '../../../src/node/proposing/proposals.js';
 import type { ProposeResult, ReadResult } from '../../../src/raft/driver-api.js';
 import { logIndex, type LogIndex } from '../../../src/raft/types.js';
@@ -128,7 +128,8 @@ test('an answer ends the wait once', (t) => {
 test('a stolen leader answered for a command that it kept back, with one of its own under the same nonce', (t) => {
   const bench = new Bench();
   const [nonce, said] = [Uint8Array.of(1), Uint8Array.of(0xa5, 7)];
-  const seal = (applied: number): Uint8Array => sealed(said, applied, new Uint8Array(64).fill(applied));
+  const seal = (applied: number): Uint8Array =>
+    encodeSignedCommand(said, applied, new Uint8Array(64).fill(applied));
   const told: CommandResult['status'][] = [];
   bench.proposals.submit(nonce, seal(2), durNs(NS_PER_S), ({ status }) => told.push(status));
   bench.proposals.applied({ kind: 'accepted', nonce, leaf: null }, entry(Uint8Array.of(0xa5, 8)));

@@ -2,16 +2,16 @@
 
 import test from 'ava';
 import {
-  PATIENCE,
-  PublicationWatch,
+  PUBLICATION_TIMEOUT,
+  PublicationMonitor,
   whyUnpublished,
-  type Cosigner,
-} from '../../../src/node/health/publication-watch.js';
+  type VoterStatus,
+} from '../../../src/node/health/publication-monitor.js';
 import { monoNs, NS_PER_S } from '../../../src/time/types.js';
 import { S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
 
 test('what is published goes on, however late, is not stalled; what stands still for half a minute is', (t) => {
-  const watch = new PublicationWatch();
+  const watch = new PublicationMonitor();
   const at = (seconds: number) => monoNs(BigInt(seconds) * NS_PER_S);
   t.false(watch.isStalled(10, 10, at(0)));
   t.false(watch.isStalled(10, 10, at(100)), 'nothing is due');
@@ -19,17 +19,17 @@ test('what is published goes on, however late, is not stalled; what stands still
     t.false(watch.isStalled(second, Math.floor(second / 20), at(second)), 'it goes on');
   }
   t.false(watch.isStalled(300, 9, at(200)));
-  t.true(watch.isStalled(300, 9, at(200 + Number(PATIENCE / NS_PER_S))));
+  t.true(watch.isStalled(300, 9, at(200 + Number(PUBLICATION_TIMEOUT / NS_PER_S))));
   t.false(watch.isStalled(300, 300, at(300)));
 });
 
 test('after the first start nobody was named as missing: all had signed, and no clock knew the time yet', (t) => {
-  const voter = (name: string, signed: boolean, serves: boolean | null): Cosigner => ({
+  const voter = (name: string, signed: boolean, serves: boolean | null): VoterStatus => ({
     name,
     signed,
     serves,
   });
-  const why = (...voters: readonly Cosigner[]): string =>
+  const why = (...voters: readonly VoterStatus[]): string =>
     whyUnpublished(voters).replace(/; "serves in.*wait/, '');
   t.is(
     whyUnpublished([voter('tokyo', true, false), voter('osaka', true, false), voter('nagoya', true, false)]),

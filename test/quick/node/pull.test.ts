@@ -37,7 +37,7 @@ test('a snapshot that a quorum did not publish is not installed; that of the nex
     image: ownImage,
     answer: (asked, peer) => (peer === 'n2' ? forged : large).answer(asked),
   });
-  catchUp.needed(APPLIED);
+  catchUp.requestSnapshot(APPLIED);
   run(5);
   t.is(state.asked.filter(({ kind }) => kind === 'askSnapshot').length, 2);
   t.true(isLarge(state.installed));
@@ -52,7 +52,7 @@ test('a stolen member could give a log’s beginning an earlier term, by which t
       return answer.kind === 'snapshot' ? { ...answer, term: 1 } : answer;
     },
   });
-  catchUp.needed(APPLIED);
+  catchUp.requestSnapshot(APPLIED);
   run(5);
   t.is(state.installed?.term, 7);
   t.is(state.installed?.kept.term, 7, 'and it is handed on so');
@@ -66,7 +66,7 @@ test('a snapshot whose peer goes away is fetched on from another one, from where
       return isGone ? null : large.answer(asked);
     },
   });
-  catchUp.needed(APPLIED);
+  catchUp.requestSnapshot(APPLIED);
   run(10);
   t.true(isLarge(state.installed));
   t.deepEqual([...new Set(placesOf(state.asked))], eachOnce);
@@ -90,7 +90,7 @@ test('one lost answer made a node begin anew, with the newer snapshot of a peer 
       return null;
     },
   });
-  catchUp.needed(APPLIED);
+  catchUp.requestSnapshot(APPLIED);
   run(30);
   t.true(isLarge(state.installed));
   t.deepEqual([...new Set(placesOf(state.asked))], eachOnce);
@@ -98,10 +98,10 @@ test('one lost answer made a node begin anew, with the newer snapshot of a peer 
 
 test('the rest of a snapshot that logs no longer meet is not fetched', (t) => {
   const { catchUp, state, run } = nodeIn({ image: ownImage, answer: (asked) => large.answer(asked) });
-  catchUp.needed(APPLIED);
+  catchUp.requestSnapshot(APPLIED);
   // The second part is on its way.
   run(0.15);
-  catchUp.needed(APPLIED + 2);
+  catchUp.requestSnapshot(APPLIED + 2);
   run(5);
   t.deepEqual(placesOf(state.asked), eachOnce.slice(0, 2));
   t.is(state.installed, null);
@@ -116,7 +116,7 @@ test('records that arrive from another leader while a snapshot comes in are no s
       return large.answer(asked);
     },
   });
-  catchUp.needed(APPLIED);
+  catchUp.requestSnapshot(APPLIED);
   run(10);
   t.is(state.diverged, null);
   t.true(isLarge(state.installed));
@@ -129,7 +129,7 @@ test('a peer that still lacks records itself makes no node believe that its hist
     image: ownImage,
     answer: (asked, peer) => (peer === 'n2' ? beingFilled : large).answer(asked),
   });
-  catchUp.needed(APPLIED);
+  catchUp.requestSnapshot(APPLIED);
   run(10);
   t.is(state.diverged, null);
   t.true(isLarge(state.installed));
@@ -141,7 +141,7 @@ test('a node pulls at the rate that its operator set', (t) => {
     rate: MIB / 8,
     answer: (asked) => large.answer(asked),
   });
-  catchUp.needed(APPLIED);
+  catchUp.requestSnapshot(APPLIED);
   run(7.5);
   t.is(state.installed, null);
   run(2);

@@ -1,9 +1,9 @@
 /** What a learner must be before it votes, and a voter before leadership is handed to it. */
 
 import test from 'ava';
-import { isReady, type Condition } from '../../../src/node/health/readiness.js';
+import { isReady, type ReadinessFacts } from '../../../src/node/health/readiness.js';
 
-const MEMBER: Condition = {
+const MEMBER: ReadinessFacts = {
   kind: 'full',
   ledgerComplete: true,
   diverged: false,
@@ -11,7 +11,7 @@ const MEMBER: Condition = {
   backlog: 0,
   clockServes: true,
 };
-const NEWCOMER: Condition = { ...MEMBER, kind: undefined, publishedSize: 7 };
+const NEWCOMER: ReadinessFacts = { ...MEMBER, kind: undefined, publishedSize: 7 };
 
 test('a newcomer whose tree is not the one that the others signed became a voter that never cosigned', (t) => {
   t.true(isReady(NEWCOMER));

@@ -1,8 +1,8 @@
 /** Reports are made without anybody asking: by one node, also if some are down, and never twice. */
 
 import test from 'ava';
-import { isTurnOf, reportTasks, type ReportTask } from '../../../src/node/report-schedule.js';
-import { hashFound, isToBeMade } from '../../../src/host/reporting/monthly-reports.js';
+import { isScheduledFor, reportTasks, type ReportTask } from '../../../src/node/report-schedule.js';
+import { hashOfDerived, isToBeMade } from '../../../src/host/reporting/monthly-reports.js';
 import { reportKey } from '../../../src/authority/subscribers/reports.js';
 import { parseMonth } from '../../../src/time/month.js';
 import { taiNs } from '../../../src/time/types.js';
@@ -27,7 +27,8 @@ class Nodes {
     const situation = { reports: authority.reports(), subscribers, members, born: genesis.createdAt };
     return reportTasks({ ...situation, reportDay: 20, now: taiNs(now), taiMinusUtc: 37 }).filter(
       (task) =>
-        isTurnOf(node, task, taiNs(now)) && !this.#done.has(`${node} ${JSON.stringify(task, stringOf)}`),
+        isScheduledFor(node, task, taiNs(now)) &&
+        !this.#done.has(`${node} ${JSON.stringify(task, stringOf)}`),
     );
   }
 
@@ -37,7 +38,7 @@ class Nodes {
     const { subscriber, month, number } = task;
     const size = task.kind === 'confirm' ? task.size : cluster.leaves.length;
     const derived = await this.log.derive('2026-11', subscriber, size);
-    const hash = hashFound(derived);
+    const hash = hashOfDerived(derived);
     const name = { subscriber, month, number, hash };
     const before = cluster.authority.reports().made.get(reportKey(task));
     if (task.kind === 'confirm') cluster.propose(node, { kind: 'reportDerived', ...name });

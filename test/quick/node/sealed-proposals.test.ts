@@ -1,9 +1,9 @@
 /** What a node says in its own name: alone and at once, or together with what was said meanwhile. */
 
 import test from 'ava';
-import { openSeal, openTogether } from '../../../src/authority/commands/seal.js';
+import { decodeSignedCommand, decodeSignedBatch } from '../../../src/authority/commands/node-signature.js';
 import { Proposals, type CommandResult } from '../../../src/node/proposing/proposals.js';
-import { SealedProposals, type Said } from '../../../src/node/proposing/sealed-proposals.js';
+import { SignedProposals, type UnsignedCommand } from '../../../src/node/proposing/signed-proposals.js';
 import { logIndex } from '../../../src/raft/types.js';
 import { durNs, NS_PER_MS, NS_PER_S, type MonoNs } from '../../../src/time/types.js';
 import { newLife, Scheduler } from '../../support/simulation/scheduler.js';
@@ -24,21 +24,21 @@ class Desk {
     () => BigInt(this.scheduler.now) as MonoNs,
     () => undefined,
   );
-  readonly #sealed = new SealedProposals(
+  readonly #sealed = new SignedProposals(
     this.#proposals,
-    { testify: (_message, done) => done(null, new Uint8Array(64)) },
+    { signCommand: (_message, done) => done(null, new Uint8Array(64)) },
     () => this.version,
     () => this.applied,
   );
 
-  #said(number: number): Said {
+  #said(number: number): UnsignedCommand {
     const nonce = new Uint8Array(16).fill(number);
     const done = ({ status }: CommandResult): void => void this.told.push(`${number} ${status}`);
-    return { nonce, payload: Uint8Array.of(0xa5, number), patience: durNs(NS_PER_S), done };
+    return { nonce, payload: Uint8Array.of(0xa5, number), timeout: durNs(NS_PER_S), done };
   }
 
   say(...group: readonly number[]): void {
-    this.#sealed.submitWithOthers(group.map((number) => this.#said(number)));
+    this.#sealed.submitBatched(group.map((number) => this.#said(number)));
   }
 
   run(ms: number): void {
@@ -53,7 +53,7 @@ class Desk {
   }
 
   numbersIn(entry: Uint8Array): readonly number[] {
-    const payloads = openTogether(entry)?.payloads ?? [openSeal(entry).payload];
+    const payloads = decodeSignedBatch(entry)?.payloads ?? [decodeSignedCommand(entry).payload];
     return payloads.map((payload) => payload[1] ?? -1);
   }
 
@@ -125,7 +125,7 @@ test('what a node far behind has sealed is too old when it is committed: it seal
     [1, 2],
     [1, 2],
   ]);
-  t.is(openTogether(desk.entries[1] as Uint8Array)?.seal?.applied, 9_000);
+  t.is(decodeSignedBatch(desk.entries[1] as Uint8Array)?.seal?.applied, 9_000);
   desk.apply(1);
   t.deepEqual(desk.told, ['1 accepted', '2 accepted']);
 

@@ -8,9 +8,9 @@ import { statementCodec } from '../../../src/authority/audits/statements.js';
 import type { ClockService } from '../../../src/clock/index.js';
 import type { NodeCore } from '../../../src/node/node.js';
 import { Receipts } from '../../../src/node/sessions/receipts.js';
-import { ServedNode } from '../../../src/host/backends/node.js';
-import type { ServedNodeOptions } from '../../../src/host/backends/node.js';
-import type { LogDoor } from '../../../src/rpc/backend.js';
+import { NodeBackendAdapter } from '../../../src/host/backends/node.js';
+import type { NodeBackendOptions } from '../../../src/host/backends/node.js';
+import type { LogBackend } from '../../../src/rpc/backend.js';
 import { taaOids } from '../../../src/base/oids.js';
 import { parseCertificate } from '../../../src/base/x509.js';
 import { assembleSignedData, signedAttributes } from '../../../src/verify/certificate/cms.js';
@@ -18,7 +18,7 @@ import { decodeReceipt } from '../../../src/verify/log/receipt.js';
 import { genesisFixture } from '../../support/verify/genesis-fixture.js';
 
 /** @param outcome of the audit that is asked for */
-function logOf(outcome: AuditOutcome | null): LogDoor {
+function logOf(outcome: AuditOutcome | null): LogBackend {
   const core = {
     options: { genesis: { lab: false }, environment: {} },
     authority: { audit: () => ({ outcome }) },
@@ -27,9 +27,9 @@ function logOf(outcome: AuditOutcome | null): LogDoor {
     },
   } as unknown as NodeCore;
   const clock = { status: () => new Promise(() => undefined) } as unknown as ClockService;
-  const served = new ServedNode(core, clock, {} as ServedNodeOptions);
+  const served = new NodeBackendAdapter(core, clock, {} as NodeBackendOptions);
   served.close();
-  return served.doors.log;
+  return served.backend.log;
 }
 
 test('who asked for the receipt of an audit that was not passed was told to try again, for ever', async (t) => {

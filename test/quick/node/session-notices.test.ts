@@ -37,7 +37,7 @@ function stage(leaves: number[]) {
       details: (_hash: unknown, done: (to: null) => void) => done(null),
       write: (notice: number, _to: unknown, done: (letter: unknown) => void) => done({ notice }),
     },
-    testimony: {
+    nodeCommands: {
       noticeAcknowledged: (_device: string, said: SignedNotice, done: () => void) => {
         proposed.push(said);
         waiting.push(() => {
@@ -63,8 +63,8 @@ function stage(leaves: number[]) {
 test('each notice is sent once in a session, and one acknowledgement at a time stands for all before it', (t) => {
   const leaves = [3, 5, 8];
   const { session, sent, proposed, acknowledge, commit } = stage(leaves);
-  session.look();
-  session.look();
+  session.sendNext();
+  session.sendNext();
   t.deepEqual(sent, [3, 5, 8]);
   for (const notice of [3, 5, 8, 77]) acknowledge(notice);
   t.deepEqual(

@@ -166,7 +166,7 @@ test('a long wait for what no peer has yet is not taken for a slow line: the nex
   const asked: number[] = [];
   const send = (): boolean => {
     asked.push(scheduler.now);
-    if (scheduler.now < 30 * S) timers.after(durNs(NS_PER_MS), () => request.useless());
+    if (scheduler.now < 30 * S) timers.after(durNs(NS_PER_MS), () => request.tryNextPeer());
     else if (answered === null) timers.after(durNs(NS_PER_MS), () => request.answered((answered = 0)));
     return true;
   };

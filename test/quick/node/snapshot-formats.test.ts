@@ -3,7 +3,11 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { logIndex, term } from '../../../src/raft/types.js';
-import { decodeKept, encodeKept, type RecordedState } from '../../../src/audit/kept-snapshot.js';
+import {
+  decodeKeptSnapshot,
+  encodeKeptSnapshot,
+  type RecordedState,
+} from '../../../src/audit/kept-snapshot.js';
 import {
   decodeSnapshotMessage,
   encodeSnapshotMessage,
@@ -81,18 +85,18 @@ test('the golden snapshot reads back, and is what is written today', (t) => {
 
 test('the golden kept snapshot reads back, is what is written today, and nothing else is taken for one', (t) => {
   const bytes = golden('kept-snapshot.cbor');
-  t.deepEqual(decodeKept(bytes), kept);
-  t.deepEqual(encodeKept(kept), bytes);
-  for (let end = 0; end < bytes.length; end++) t.is(decodeKept(bytes.subarray(0, end)), null);
+  t.deepEqual(decodeKeptSnapshot(bytes), kept);
+  t.deepEqual(encodeKeptSnapshot(kept), bytes);
+  for (let end = 0; end < bytes.length; end++) t.is(decodeKeptSnapshot(bytes.subarray(0, end)), null);
   const { index, leaf, leafIndex } = kept;
   const later = { v: 2, index, term: kept.term, leaf, leafIndex, snapshot: encodeSnapshot(body) };
-  t.deepEqual(decodeKept(encode({ ...later, v: 1 })), kept);
-  t.is(decodeKept(encode(later)), null);
+  t.deepEqual(decodeKeptSnapshot(encode({ ...later, v: 1 })), kept);
+  t.is(decodeKeptSnapshot(encode(later)), null);
 });
 
 test('a snapshot is kept with the proof that it came with', (t) => {
   const proof = { note: Uint8Array.of(1), path: [hash(1), hash(2)], consistency: [hash(3)] };
-  t.deepEqual(decodeKept(encodeKept({ ...kept, proof })), { ...kept, proof });
+  t.deepEqual(decodeKeptSnapshot(encodeKeptSnapshot({ ...kept, proof })), { ...kept, proof });
 });
 
 test('a step of the members may hold appointments and allowances: no such snapshot could be read', (t) => {
@@ -103,7 +107,10 @@ test('a step of the members may hold appointments and allowances: no such snapsh
   const offer = messages[1] as Extract<SnapshotMessage, { kind: 'snapshot' }>;
   const message = { ...offer, proof: { ...offer.proof, publication } };
   t.deepEqual(decodeSnapshotMessage(encodeSnapshotMessage(message)), message);
-  t.deepEqual(decodeKept(encodeKept({ ...kept, proof: publication })), { ...kept, proof: publication });
+  t.deepEqual(decodeKeptSnapshot(encodeKeptSnapshot({ ...kept, proof: publication })), {
+    ...kept,
+    proof: publication,
+  });
 });
 
 test('the golden messages read back, and are what is written today', (t) => {

@@ -20,7 +20,10 @@ test('with the keys of one node a device could be kept from being audited by all
   const facts = honest.core?.authority.audit(device, 1)?.facts;
   if (facts === undefined) throw new Error('unreachable');
   let result: CommandResult | null = null;
-  stolen.core?.testimony.measure({ ...facts, request: Number.MAX_SAFE_INTEGER }, (said) => (result = said));
+  stolen.core?.nodeCommands.measure(
+    { ...facts, request: Number.MAX_SAFE_INTEGER },
+    (said) => (result = said),
+  );
   cluster.until(() => result !== null, 10n * S, 'the forged measurement is answered');
   t.like(result, { status: 'refused', reason: 'NOT_SIGNED_BY_DEVICE' });
   const next = (honest.core?.authority.device(device)?.lastSequence ?? 0) + 1;

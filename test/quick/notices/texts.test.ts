@@ -6,7 +6,7 @@ import { languages } from '../../../src/authority/subscribers/details.js';
 import type { CborMap } from '../../../src/base/cbor.js';
 import { builtinText, messageOf } from '../../../src/notices/index.js';
 import { TemplateError, fill, parseTemplate } from '../../../src/notices/template.js';
-import { noticeIn, plainValuesOf, valuesOf } from '../../../src/notices/values.js';
+import { readNoticeRecord, plainValuesOf, valuesOf } from '../../../src/notices/values.js';
 import { variablesOf } from '../../../src/notices/variables.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { parseUtc } from '../../../src/time/utc-label.js';
@@ -29,7 +29,7 @@ function read(
   language: 'ja' | 'en',
   name = 'tsa1',
 ) {
-  const notice = noticeIn(42, record(kind, facts));
+  const notice = readNoticeRecord(42, record(kind, facts));
   if (notice === null) throw new Error('no notice');
   const reader = { language, leapTable: builtinLeapTable, nameOf: () => name };
   return messageOf(kind, language, null, {
@@ -129,14 +129,14 @@ test('programs get plain values', (t) => {
     ['since', at('2026-12-23T20:00:00Z')],
     ['failures', 3],
   ] as const;
-  const notice = noticeIn(1, record('deviceRecovered', facts));
+  const notice = readNoticeRecord(1, record('deviceRecovered', facts));
   t.deepEqual(notice && plainValuesOf(notice, builtinLeapTable), {
     device: 'd-1',
     since: '2026-12-23T20:00:00.000000000Z',
     failures: '3',
   });
   t.is(
-    noticeIn(
+    readNoticeRecord(
       1,
       new Map([
         ['type', 'notice'],

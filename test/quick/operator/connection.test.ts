@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import test from 'ava';
 import { followLog } from '../../../cmd/taactl/cli/follow.js';
-import { signAndSubmit } from '../../../src/operator/ordering.js';
+import { signAndSubmit } from '../../../src/operator/submit-order.js';
 import { Connection } from '../../../src/operator/connection.js';
 import { LogReader } from '../../../src/operator/log-reader.js';
 import { generateKey, softwareSigner } from '../../../src/pki/signer.js';

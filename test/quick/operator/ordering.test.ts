@@ -1,5 +1,5 @@
 import test from 'ava';
-import { expiryOf } from '../../../src/operator/ordering.js';
+import { expiryOf } from '../../../src/operator/submit-order.js';
 
 const [MINUTE, HOUR] = [60n * 10n ** 9n, 3600n * 10n ** 9n];
 

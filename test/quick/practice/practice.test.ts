@@ -7,8 +7,8 @@ import { englishDraft } from '../../../src/practice/draft-en.js';
 import { japaneseDraft } from '../../../src/practice/draft-ja.js';
 import { items } from '../../../src/practice/items.js';
 import { pageOf } from '../../../src/practice/page.js';
-import { faultsOf, readSource, statedBy } from '../../../src/practice/source.js';
-import { outdatedIn, variableNames } from '../../../src/practice/terms.js';
+import { faultsOf, readSource, variablesUsedBy } from '../../../src/practice/source.js';
+import { findOutdatedVariables, variableNames } from '../../../src/practice/terms.js';
 import { decodeVersion, encodeVersion, isComplete, nextVersion } from '../../../src/practice/version.js';
 import { said, terms, written } from '../../support/practice/samples.js';
 
@@ -21,7 +21,7 @@ const pageWith = (source: string): string =>
 test('a draft lacks only what the operator knows, and both languages state the same values', (t) => {
   for (const draft of [japaneseDraft, englishDraft]) {
     t.deepEqual([...new Set(problems(draft))], ['something is still to be filled in']);
-    t.deepEqual([...statedBy(readSource(draft))].sort(), [...variableNames].sort());
+    t.deepEqual([...variablesUsedBy(readSource(draft))].sort(), [...variableNames].sort());
   }
   t.is(problems(japaneseDraft).length, problems(englishDraft).length);
   t.deepEqual([problems(japanese), problems(english)], [[], []]);
@@ -79,15 +79,15 @@ test('the values in force stand in the text, in the words of its language', (t) 
 
 test('a version is outdated by the values that it states, and by no others', (t) => {
   const changed = { ...terms, limit: 1n, lease: 1n, sites: ['osaka', 'tokyo'] };
-  t.deepEqual(outdatedIn(first.stated, terms), []);
-  t.deepEqual(outdatedIn(first.stated, changed), ['limit', 'lease']);
+  t.deepEqual(findOutdatedVariables(first.stated, terms), []);
+  t.deepEqual(findOutdatedVariables(first.stated, changed), ['limit', 'lease']);
   const silent = nextVersion(
     null,
     said,
     [{ language: 'en', source: english.replace('{lease}', 'a while') }],
     terms,
   );
-  t.deepEqual(outdatedIn(silent.stated, changed), ['limit']);
+  t.deepEqual(findOutdatedVariables(silent.stated, changed), ['limit']);
 });
 
 test('a version is read as it was written, and another document is none', (t) => {

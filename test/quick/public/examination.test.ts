@@ -9,7 +9,7 @@ import { nodeVerifier } from '../../../src/base/crypto.js';
 import { encodePem } from '../../../src/pki/pem.js';
 import type { Presentation } from '../../../src/verify/answer/text.js';
 import { examine, recognise } from '../../../src/public/examination.js';
-import { answerOf } from '../../../src/public/finding-words.js';
+import { answerOf } from '../../../src/public/outcome-messages.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { taiNs } from '../../../src/time/types.js';
 import { formatUtc } from '../../../src/time/utc-label.js';

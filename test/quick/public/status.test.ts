@@ -4,12 +4,12 @@ import { createPrivateKey } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { publicStatusOf, type Heard } from '../../../src/operator/public-status.js';
+import { publicStatusOf, type CollectedStatus } from '../../../src/operator/public-status.js';
 import { bytesOf } from '../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { protectKey } from '../../../src/pki/key-protection.js';
 import { encodePem } from '../../../src/pki/pem.js';
-import { statusAnswer } from '../../../src/public/status-words.js';
+import { statusAnswer } from '../../../src/public/status-messages.js';
 import { verifyStatus } from '../../../src/public/status.js';
 import { taiFromDate } from '../../../src/time/leap-table.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
@@ -57,7 +57,7 @@ test('the state of the service follows from its members, and names nobody whom i
     { node: 'c', site: 'osaka', kind: 'witness' },
     { node: 'd', site: 'sapporo', kind: 'witness' },
   ];
-  const of = (well: string, interruptions: Heard['interruptions'] = [], ill = '') => {
+  const of = (well: string, interruptions: CollectedStatus['interruptions'] = [], ill = '') => {
     const views = members
       .filter(({ node }) => (well + ill).includes(node))
       .map(({ node }) => ({ node, impairments: ill.includes(node) ? ['NO_QUORUM'] : [] }));

@@ -41,7 +41,7 @@ test('a log that gave up its front knows the term of its base and nothing below 
       log.termRuns.flatMap((run) => [Number(run.firstIndex), Number(run.term)]),
       [...runs],
     );
-    t.is(Number(log.agreeableUpTo(8, term(0))), to, 'below its base it cannot say where logs agree');
+    t.is(Number(log.lastPossibleMatch(8, term(0))), to, 'below its base it cannot say where logs agree');
   }
   t.throws(() => log.compactTo(at(8)), { message: /inside the log/ });
   log.append([entry(9, 4)]);

@@ -54,7 +54,7 @@ test('where two logs can agree skips whole terms', (t) => {
     [0, 0, 0],
   ];
   for (const [index, of, expected] of cases) {
-    t.is(Number(log.agreeableUpTo(index, term(of))), expected, `${index}/${of}`);
+    t.is(Number(log.lastPossibleMatch(index, term(of))), expected, `${index}/${of}`);
   }
 });
 

@@ -4,7 +4,7 @@
  */
 
 import test from 'ava';
-import type { CoreImage } from '../../../src/raft/core/state.js';
+import type { LoadedCore } from '../../../src/raft/core/state.js';
 import { loadCore } from '../../../src/raft/loading.js';
 import { encodeMembership } from '../../../src/raft/membership.js';
 import { MemoryLogStore } from '../../support/raft/memory-log-store.js';
@@ -23,13 +23,13 @@ const entries = [1, 1, 2, 2, 2].map((of, place): Entry => ({
 }));
 
 /** A start with the snapshot. @returns what the core would begin with; undefined if the power went before */
-function start(store: MemoryLogStore, installed: LogBase): CoreImage | undefined {
+function start(store: MemoryLogStore, installed: LogBase): LoadedCore | undefined {
   const membership = {
     asOf: installed.index,
     index: logIndex(0),
     membership: votersNamed(['n1', 'n2', 'n3']),
   };
-  let found: CoreImage | undefined;
+  let found: LoadedCore | undefined;
   loadCore(
     { store, appliedIndex: installed.index, installed, membership },
     () => true,

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { entryOf } from '../../../src/register/entry-list.js';
 import { entryKindNames, entryKinds, stagesOf } from '../../../src/register/kinds.js';
-import { standingOf } from '../../../src/register/standing.js';
+import { entryStatusOf } from '../../../src/register/entry-status.js';
 import type { Entry } from '../../../src/register/entry.js';
 
 /** Rows of the accreditation criteria whose evidence is a document of people and buildings, at least in part. */
@@ -65,12 +65,12 @@ test('an entry is complete, then due soon, then expired', (t) => {
     closed: null,
     outcome: null,
   };
-  t.is(standingOf(entry, 20_001), 'complete');
-  t.is(standingOf(entry, 20_340), 'soon');
-  t.is(standingOf(entry, 20_366), 'soon');
-  t.is(standingOf(entry, 20_367), 'expired');
-  t.is(standingOf({ ...entry, due: 20_000 }, 20_001), 'overdue');
-  t.is(standingOf({ ...entry, documents: [], erased: [] }, 20_001), 'incomplete');
-  t.is(standingOf({ ...entry, erased: [true] }, 20_001), 'incomplete');
-  t.is(standingOf({ ...entry, closed: 1n }, 30_000), 'closed');
+  t.is(entryStatusOf(entry, 20_001), 'complete');
+  t.is(entryStatusOf(entry, 20_340), 'soon');
+  t.is(entryStatusOf(entry, 20_366), 'soon');
+  t.is(entryStatusOf(entry, 20_367), 'expired');
+  t.is(entryStatusOf({ ...entry, due: 20_000 }, 20_001), 'overdue');
+  t.is(entryStatusOf({ ...entry, documents: [], erased: [] }, 20_001), 'incomplete');
+  t.is(entryStatusOf({ ...entry, erased: [true] }, 20_001), 'incomplete');
+  t.is(entryStatusOf({ ...entry, closed: 1n }, 30_000), 'closed');
 });

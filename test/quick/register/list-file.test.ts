@@ -1,9 +1,13 @@
 /** Lists of entries as people write them: what cannot be read in one way only is refused with its line. */
 
 import test from 'ava';
-import { responsibleAs, sitesAs, subscribersAs } from '../../../src/operator/register/entry-names.js';
+import {
+  resolveResponsible,
+  resolveSites,
+  resolveSubscribers,
+} from '../../../src/operator/register/entry-names.js';
 import { parseDay, plainFields } from '../../../cmd/taactl/commands/register/entry-options.js';
-import { rowsIn } from '../../../src/operator/register/list-file.js';
+import { parseEntryList } from '../../../src/operator/register/list-file.js';
 import { documentOf } from '../../../src/operator/documents.js';
 import { entryOf } from '../../../src/register/entry-list.js';
 import { decodeTexts, MAX_NOTE } from '../../../src/register/texts.js';
@@ -11,28 +15,30 @@ import { text } from '../../support/verify/random.js';
 import { textsDocument } from '../../../src/operator/register/entry-documents.js';
 
 test('of two columns with one meaning, the last one won', (t) => {
-  t.throws(() => rowsIn('a.csv', text('種類,件名,発行日,開始日\ntraining,研修,2026-04-01,\n')), {
+  t.throws(() => parseEntryList('a.csv', text('種類,件名,発行日,開始日\ntraining,研修,2026-04-01,\n')), {
     message: 'a.csv, line 1: "発行日" and "開始日" both mean from; keep one of them',
   });
-  t.throws(() => rowsIn('a.yaml', text('- kind: training\n  title: A\n- title: B\n  Name: C\n')), {
+  t.throws(() => parseEntryList('a.yaml', text('- kind: training\n  title: A\n- title: B\n  Name: C\n')), {
     message: 'a.yaml, line 3: "title" and "Name" both mean title; keep one of them',
   });
   const wide = 'No,#,kind,title,file,file,file,note,remarks\n1,1,training,A,a.pdf,,b.pdf,one,two\n';
-  t.like(rowsIn('a.csv', text(wide)), [{ line: 2, cells: { files: 'a.pdf\nb.pdf', note: 'one\ntwo' } }]);
+  t.like(parseEntryList('a.csv', text(wide)), [
+    { line: 2, cells: { files: 'a.pdf\nb.pdf', note: 'one\ntwo' } },
+  ]);
 });
 
 test('a comma in a title cut it short', (t) => {
-  t.throws(() => rowsIn('a.csv', text('kind,title\ntraining,A\ntraining,Course, spring\n')), {
+  t.throws(() => parseEntryList('a.csv', text('kind,title\ntraining,A\ntraining,Course, spring\n')), {
     message: /^a\.csv, line 3: it has more cells than the 2 of the header; put quotes/,
   });
-  t.like(rowsIn('a.csv', text('kind,title\ntraining,"Course, spring",,\n')), [
+  t.like(parseEntryList('a.csv', text('kind,title\ntraining,"Course, spring",,\n')), [
     { cells: { title: 'Course, spring' } },
   ]);
 });
 
 test('the header decides the separator, whatever the cells and a title hold', (t) => {
   const sites = 'tokyo;osaka;fukuoka;sapporo';
-  const rows = (list: string) => rowsIn('a.csv', text(list)).map(({ cells }) => cells);
+  const rows = (list: string) => parseEntryList('a.csv', text(list)).map(({ cells }) => cells);
   t.like(rows(`Papers; 2027; all; sites\nkind,title,site\n${`a,t,${sites}\n`.repeat(5)}`), [
     { title: 't', sites },
   ]);
@@ -87,16 +93,16 @@ test('a change could empty the title that an opening demands', (t) => {
 const known = { people: ['suzuki', 'Ito', 'ITO'], sites: ['tokyo'], subscribers: ['s-1'] };
 
 test('a registered person in other letters was taken for an outsider, whom nobody tells', (t) => {
-  t.deepEqual(responsibleAs('Suzuki', known), { responsible: 'suzuki', people: '' });
-  t.deepEqual(responsibleAs('ITO', known), { responsible: 'ITO', people: '' });
-  t.deepEqual(responsibleAs('ito', known), { responsible: '-', people: 'ito' });
+  t.deepEqual(resolveResponsible('Suzuki', known), { responsible: 'suzuki', people: '' });
+  t.deepEqual(resolveResponsible('ITO', known), { responsible: 'ITO', people: '' });
+  t.deepEqual(resolveResponsible('ito', known), { responsible: '-', people: 'ito' });
 });
 
 test('sites and subscribers get their own spelling; only a paper may name a subscriber who is to come', (t) => {
-  t.deepEqual(sitesAs(['ＴＯＫＹＯ', 'kobe'], known, true), ['tokyo', 'kobe']);
-  t.true('fault' in sitesAs(['kobe'], known, false));
-  t.deepEqual(subscribersAs(['S-1', 'All'], known, 'incident'), ['s-1', 'all']);
-  t.true('fault' in subscribersAs(['s-2'], known, 'incident'));
-  t.true('fault' in subscribersAs([''], known, 'training'));
-  t.deepEqual(subscribersAs(['s-2'], known, 'training'), ['s-2']);
+  t.deepEqual(resolveSites(['ＴＯＫＹＯ', 'kobe'], known, true), ['tokyo', 'kobe']);
+  t.true('fault' in resolveSites(['kobe'], known, false));
+  t.deepEqual(resolveSubscribers(['S-1', 'All'], known, 'incident'), ['s-1', 'all']);
+  t.true('fault' in resolveSubscribers(['s-2'], known, 'incident'));
+  t.true('fault' in resolveSubscribers([''], known, 'training'));
+  t.deepEqual(resolveSubscribers(['s-2'], known, 'training'), ['s-2']);
 });

@@ -1,11 +1,11 @@
 /** The history of a node gives the same report as reading the whole log, wherever its stretches end. */
 
 import test from 'ava';
-import { auditsIn } from '../../../src/history/past-audits.js';
-import { clocksIn } from '../../../src/history/past-clocks.js';
-import { recordsIn } from '../../../src/history/past-records.js';
-import { outlineOf, StoredStretch } from '../../../src/history/stored-stretch.js';
-import { GrowingStretch } from '../../../src/history/stretch.js';
+import { queryAudits } from '../../../src/history/past-audits.js';
+import { queryClocks } from '../../../src/history/past-clocks.js';
+import { queryRecords } from '../../../src/history/past-records.js';
+import { readSegmentOutline, StoredSegment } from '../../../src/history/stored-segment.js';
+import { SegmentBuilder } from '../../../src/history/segment.js';
 import { equalBytes } from '../../../src/base/bytes.js';
 import { deriveReport } from '../../../src/report/derive.js';
 import { indexedLog } from '../../../src/report/indexed.js';
@@ -29,18 +29,19 @@ test('by its history a node derives the same bytes, also for a log that has grow
   log.audit(device, 'tsa', '2026-12-03');
   const { leaves } = log.cluster;
   const stretches = [0, 40, 41].map((first, i, all) => {
-    const stretch = new GrowingStretch(first);
+    const stretch = new SegmentBuilder(first);
     for (const leaf of leaves.slice(first, all[i + 1])) stretch.add(leaf);
     const parts = stretch.encode();
     const part = (number: number): Uint8Array => parts[number] ?? new Uint8Array(0);
-    return first === 41 ? stretch : new StoredStretch(outlineOf(part), part);
+    return first === 41 ? stretch : new StoredSegment(readSegmentOutline(part), part);
   });
   const found = {
-    rows: (question: Parameters<typeof auditsIn>[1]) =>
-      Promise.resolve(auditsIn(stretches, { ...question, limit: 4 })),
-    records: (question: Parameters<typeof recordsIn>[1]) =>
-      Promise.resolve(recordsIn(stretches, { ...question, limit: 3 })),
-    clocks: (question: Parameters<typeof clocksIn>[1]) => Promise.resolve(clocksIn(stretches, question)),
+    rows: (question: Parameters<typeof queryAudits>[1]) =>
+      Promise.resolve(queryAudits(stretches, { ...question, limit: 4 })),
+    records: (question: Parameters<typeof queryRecords>[1]) =>
+      Promise.resolve(queryRecords(stretches, { ...question, limit: 3 })),
+    clocks: (question: Parameters<typeof queryClocks>[1]) =>
+      Promise.resolve(queryClocks(stretches, question)),
   };
   const read = (start: number, count: number) => Promise.resolve(leaves.slice(start, start + count));
   const month = parseMonth('2026-11') ?? 0;

@@ -1,7 +1,7 @@
 /** Sets of spans behave like sets of whole numbers. */
 
 import test from 'ava';
-import { addSpan, without } from '../../../src/report/core/spans.js';
+import { addSpan, subtractSpans } from '../../../src/report/core/spans.js';
 import type { Span } from '../../../src/report/core/format.js';
 import { taiNs } from '../../../src/time/types.js';
 import { Random } from '../../support/verify/random.js';
@@ -29,6 +29,6 @@ test('spans that are added in any order, and taken from others', (t) => {
   for (let round = 0; round < 60; round++) {
     const [all, others] = [some(), some()];
     const left = new Set([...membersOf(all)].filter((at) => !membersOf(others).has(at)));
-    t.deepEqual(membersOf(without(all, others)), left);
+    t.deepEqual(membersOf(subtractSpans(all, others)), left);
   }
 });

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { reachedAt } from '../../../src/rpc/peers/announced-address.js';
+import { resolveAnnouncedAddress } from '../../../src/rpc/peers/announced-address.js';
 
 test('an announced listener is passed on as people elsewhere can reach it', (t) => {
   const cases = [
@@ -12,5 +12,6 @@ test('an announced listener is passed on as people elsewhere can reach it', (t) 
     ['192.0.2.9', '198.51.100.1', null],
     [undefined, '198.51.100.1', null],
   ] as const;
-  for (const [announced, dialled, reached] of cases) t.is(reachedAt(announced, dialled), reached, announced);
+  for (const [announced, dialled, reached] of cases)
+    t.is(resolveAnnouncedAddress(announced, dialled), reached, announced);
 });

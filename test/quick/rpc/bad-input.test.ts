@@ -10,7 +10,7 @@ import { channelOptions, clientCredentials, secureContextOptions } from '../../.
 import { createPeerNetwork } from '../../../src/rpc/peers/peers.js';
 import { startServers } from '../../../src/rpc/server.js';
 import type { ListenerName } from '../../../src/rpc/access.js';
-import type { LabDoor } from '../../../src/rpc/backend.js';
+import type { LabBackend } from '../../../src/rpc/backend.js';
 import type { Role } from '../../../src/verify/identity.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { Random } from '../../support/verify/random.js';
@@ -124,7 +124,7 @@ test.serial(
 test.serial(
   'only a laboratory takes in its long appends: elsewhere an administrator cannot fill the memory with them',
   async (t) => {
-    const refusalOf = async (options: { readonly lab?: LabDoor }): Promise<string> => {
+    const refusalOf = async (options: { readonly lab?: LabBackend }): Promise<string> => {
       const admin = rawClient(t, await startFake(t, options), 'administration', 'admin');
       return String(await unaryRaw(admin, '/taa.v1.AdminService/GetStatus', Buffer.alloc(5 * 1024 * 1024)));
     };
@@ -197,7 +197,7 @@ for (const listener of ['clients', 'metrics'] as const) {
           },
           clusterId,
           tls,
-          doors: fakeNode().doors,
+          backend: fakeNode().doors,
           peers,
           ...unobserved,
           unready: () => [],

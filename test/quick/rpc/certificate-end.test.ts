@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import type { Role } from '../../../src/verify/identity.js';
-import { whenEnded } from '../../../src/rpc/certificate-end.js';
+import { whenExpired } from '../../../src/rpc/certificate-expiry.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { nowSeconds } from '../../support/pki/material.js';
 import { answerOf, cluster, clusterId, endOf, startFake, until } from '../../support/rpc/fake-node.js';
@@ -41,7 +41,7 @@ test('after the end of its certificate nobody calls any more, and streams end; t
 
 test('a certificate that ends in years ends nothing today', async (t) => {
   let ended = false;
-  const giveUp = whenEnded(nowSeconds() + 10 * 365 * 86_400, () => {
+  const giveUp = whenExpired(nowSeconds() + 10 * 365 * 86_400, () => {
     ended = true;
   });
   await new Promise((resolve) => setTimeout(resolve, 100));

@@ -9,7 +9,7 @@ import test from 'ava';
 import { secureContextOptions } from '../../../src/pki/tls.js';
 import { limitConnections } from '../../../src/rpc/connections.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
-import { HandshakePace } from '../../../src/rpc/handshake-pace.js';
+import { HandshakePacer } from '../../../src/rpc/handshake-pace.js';
 import { cluster, endOf, startFake, until } from '../../support/rpc/fake-node.js';
 
 test('connections beyond the limit are closed as they come; those that stand go on', async (t) => {
@@ -127,7 +127,7 @@ test('the handshake of a client that had given up was begun all the same', async
     afterTurn: (task: () => void) => void setImmediate(task),
     after: (_ms: number, task: () => void) => void setTimeout(task, 20),
   };
-  limitConnections(server, 100, 100, () => new HandshakePace(clock));
+  limitConnections(server, 100, 100, () => new HandshakePacer(clock));
   listener.listen(0, '127.0.0.1');
   await once(listener, 'listening');
   t.teardown(() => listener.close());

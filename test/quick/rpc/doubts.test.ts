@@ -2,7 +2,7 @@
 
 import test, { type ExecutionContext } from 'ava';
 import { nodeVerifier } from '../../../src/base/crypto.js';
-import { ServedDoubts } from '../../../src/host/backends/doubts.js';
+import { NodeDoubtsBackend } from '../../../src/host/backends/doubts.js';
 import { fetchDoubtsFile, listDoubts } from '../../../src/operator/doubts.js';
 import { verifyDoubts } from '../../../src/verify/doubts/file.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
@@ -27,8 +27,8 @@ async function served(t: ExecutionContext, version = 7) {
     if (network.hasQuorum) cluster.propose('n1', { kind: 'doubtRoot' });
     queueMicrotask(() => done({ status: network.hasQuorum ? 'accepted' : 'unknown' }));
   };
-  const doubts = new ServedDoubts(
-    { authority: cluster.authority, testimony: { doubtRoot } },
+  const doubts = new NodeDoubtsBackend(
+    { authority: cluster.authority, nodeCommands: { doubtRoot } },
     {
       checkpoint: (size) => world.log().checkpoint(size),
       inclusionProof: async (leaf, size) => ({ ...(await world.log().inclusionProof(leaf, size)), size }),

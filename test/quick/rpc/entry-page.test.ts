@@ -3,7 +3,7 @@
 import test from 'ava';
 import { entryPage } from '../../../src/rpc/services/entry-page.js';
 import { MAX_NOTE } from '../../../src/register/texts.js';
-import { entriesIn } from '../../../src/operator/register/entries.js';
+import { fetchEntries } from '../../../src/operator/register/entries.js';
 
 const all = Array.from({ length: 1_000 }, (_, n) => ({
   ...{ number: String(2 * n + 1), kind: 'training', readers: 'team', title: '', people: '' },
@@ -21,7 +21,7 @@ test('three hundred long notes were more than a client takes: they come in pages
     sizes.push(Buffer.byteLength(JSON.stringify(value)));
     return { value };
   };
-  const entries = await entriesIn({ call } as never);
+  const entries = await fetchEntries({ call } as never);
   t.deepEqual(
     entries.map(({ number }) => String(number)),
     all.map(({ number }) => number),

@@ -6,7 +6,7 @@ import { generateKey, spkiOf } from '../../../src/pki/signer.js';
 import { encodePem } from '../../../src/pki/pem.js';
 import { channelOptions, clientCredentials, type TlsMaterial } from '../../../src/pki/tls.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
-import { inMemory, type KnownCertificates } from '../../../src/rpc/peers/member-certificates.js';
+import { inMemoryCertificates, type KnownCertificates } from '../../../src/rpc/peers/member-certificates.js';
 import { createPeerNetwork, type PeerEvent } from '../../../src/rpc/peers/peers.js';
 import { startServers } from '../../../src/rpc/server.js';
 import { parseCertificate } from '../../../src/base/x509.js';
@@ -49,7 +49,7 @@ interface NodeOptions {
 }
 
 async function startNode(t: ExecutionContext, { name, ports, tls, met = [] }: NodeOptions) {
-  const known: KnownCertificates = inMemory();
+  const known: KnownCertificates = inMemoryCertificates();
   for (const [peer, shown] of met) known.keep(peer, certificateOf(shown));
   const events: PeerEvent[] = [];
   const network = createPeerNetwork({
@@ -75,7 +75,7 @@ async function startNode(t: ExecutionContext, { name, ports, tls, met = [] }: No
     },
     clusterId,
     tls,
-    doors: fakeNode().doors,
+    backend: fakeNode().doors,
     peers: network,
     ...unobserved,
     unready: () => [],

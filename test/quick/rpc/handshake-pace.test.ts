@@ -1,7 +1,7 @@
 /** How handshakes share the thread with everything else. */
 
 import test from 'ava';
-import { HandshakePace } from '../../../src/rpc/handshake-pace.js';
+import { HandshakePacer } from '../../../src/rpc/handshake-pace.js';
 import { Scheduler } from '../../support/simulation/scheduler.js';
 
 /** A thread on which a handshake takes `costMs`, and whatever else it has to do `otherMs` a turn. */
@@ -14,7 +14,7 @@ function thread(costMs: number, otherMs = 0) {
       now = Math.max(now, scheduler.now);
       task();
     });
-  const pace = new HandshakePace({
+  const pace = new HandshakePacer({
     now: () => now,
     afterTurn: (task) => {
       now += otherMs;

@@ -8,7 +8,7 @@ import type { GetStatusResponse__Output } from '../../../src/wire/gen/taa/v1/Get
 import type { ListClientsResponse__Output } from '../../../src/wire/gen/taa/v1/ListClientsResponse.js';
 import type { SubmitCommandResponse__Output } from '../../../src/wire/gen/taa/v1/SubmitCommandResponse.js';
 import type { TailResponse__Output } from '../../../src/wire/gen/taa/v1/TailResponse.js';
-import type { LabDoor } from '../../../src/rpc/backend.js';
+import type { LabBackend } from '../../../src/rpc/backend.js';
 import type { SignedCommandSubmission } from '../../../src/node/node-api.js';
 import type { LabAcknowledgement } from '../../../src/wire/lab-messages.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
@@ -263,7 +263,7 @@ test.serial(
     let nextLeaf = 100;
     let refusing = false;
     const appended: number[] = [];
-    const lab: LabDoor = {
+    const lab: LabBackend = {
       append(records, done) {
         appended.push(...records.map((record) => record.length));
         const firstLeaf = nextLeaf;

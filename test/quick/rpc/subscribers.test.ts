@@ -6,10 +6,10 @@ import { bracketFromLog } from '../../../src/auditor/evidence/bracket.js';
 import { receiptFromLog } from '../../../src/auditor/evidence/receipt.js';
 import { bytesOf, hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { OwnLog } from '../../../src/operator/own-log.js';
+import { SubscriberLogReader } from '../../../src/operator/subscriber-log-reader.js';
 import type { TlsMaterial } from '../../../src/pki/tls.js';
 import { listenerNames, type ListenerName } from '../../../src/rpc/access.js';
-import { SEARCHED } from '../../../src/rpc/services/own-evidence.js';
+import { MAX_SEARCH_LEAVES } from '../../../src/rpc/services/own-evidence.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { packageDefinition } from '../../../src/wire/descriptor.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
@@ -273,20 +273,20 @@ test.serial('one call of a subscriber searches only so much', async (t) => {
   const { history, log } = node.doors;
   const records = history.records.bind(history);
   const searched: number[] = [];
-  log.size = () => 3 * SEARCHED;
+  log.size = () => 3 * MAX_SEARCH_LEAVES;
   history.records = (question) => {
     searched.push((question.end ?? Infinity) - question.start);
     return records(question);
   };
-  const question = { filter: { device }, start: 0, end: 3 * SEARCHED, limit: 100 };
-  const reader = new OwnLog(connection, device);
+  const question = { filter: { device }, start: 0, end: 3 * MAX_SEARCH_LEAVES, limit: 100 };
+  const reader = new SubscriberLogReader(connection, device);
   const found = await reader.find({ ...question, newest: true });
   t.deepEqual(
     found.map(({ leaf }) => recordOf(leaf)?.get('type')),
     ['measurement', 'certificate', 'measurement', 'stopOrder'],
   );
   t.deepEqual(await reader.find({ ...question, newest: false }), found);
-  t.deepEqual(searched, Array<number>(6).fill(SEARCHED));
+  t.deepEqual(searched, Array<number>(6).fill(MAX_SEARCH_LEAVES));
 });
 
 test.serial(
@@ -318,7 +318,7 @@ test.serial(
     story.order({ command: 'releaseClient', device: story.device, reason: 'repaired' });
     story.wait(3n * DAY);
     audit();
-    const own = new OwnLog((await story.serve(t)).connection, story.device);
+    const own = new SubscriberLogReader((await story.serve(t)).connection, story.device);
     const whole = story.log();
     for (const { at } of times.map(instant))
       t.deepEqual(await bracketFromLog(own, story.device, at), await bracketFromLog(whole, story.device, at));

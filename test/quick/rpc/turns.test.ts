@@ -1,5 +1,5 @@
 import test from 'ava';
-import { Turns } from '../../../src/rpc/fair-queue.js';
+import { FairQueue } from '../../../src/rpc/fair-queue.js';
 
 const { signal } = new AbortController();
 
@@ -9,14 +9,14 @@ function turnsOf(each = 100, together = 100) {
     now: () => clock.time,
     pause: (ms: number) => Promise.resolve(void (clock.time += ms)),
   };
-  return { clock, turns: new Turns({ each, together, share: 0.25, burstMs: 100 }, clock) };
+  return { clock, turns: new FairQueue({ each, together, share: 0.25, burstMs: 100 }, clock) };
 }
 
 test('a subscriber with many questions lets another one go before the second', async (t) => {
   const { turns } = turnsOf();
   const order: string[] = [];
   await Promise.all(
-    ['a', 'a', 'a', 'b', 'c', 'b'].map((who) => turns.take(who, signal, () => order.push(who))),
+    ['a', 'a', 'a', 'b', 'c', 'b'].map((who) => turns.run(who, signal, () => order.push(who))),
   );
   t.is(order.join(''), 'abcaba');
 });
@@ -25,7 +25,7 @@ test('after a burst subscribers get their share of the time, and a quiet while s
   const { clock, turns } = turnsOf();
   const work = (count: number) =>
     Promise.all(
-      Array.from({ length: count }, (_, i) => turns.take(`s${i}`, signal, () => (clock.time += 50))),
+      Array.from({ length: count }, (_, i) => turns.run(`s${i}`, signal, () => (clock.time += 50))),
     );
   await work(2);
   t.is(clock.time, 100, 'without a pause');
@@ -38,16 +38,16 @@ test('too many questions are refused at once; a failed or abandoned one frees it
   const { turns } = turnsOf(2, 3);
   const gone = new AbortController();
   const taken = [
-    turns.take('a', signal, () => Promise.reject(new Error('failed'))),
-    turns.take('a', gone.signal, () => 'for nobody'),
-    turns.take('a', signal, () => 'third'),
-    turns.take('b', signal, () => 'answered'),
-    turns.take('c', signal, () => 'fourth'),
+    turns.run('a', signal, () => Promise.reject(new Error('failed'))),
+    turns.run('a', gone.signal, () => 'for nobody'),
+    turns.run('a', signal, () => 'third'),
+    turns.run('b', signal, () => 'answered'),
+    turns.run('c', signal, () => 'fourth'),
   ];
   gone.abort();
   const ends = (await Promise.allSettled(taken)).map((end) =>
     end.status === 'fulfilled' ? end.value : (end.reason as Error).message.split(':')[0],
   );
   t.deepEqual(ends, ['failed', 'CANCELLED', 'RATE_LIMITED', 'answered', 'OVERLOADED']);
-  t.is(await turns.take('a', signal, () => 'again'), 'again');
+  t.is(await turns.run('a', signal, () => 'again'), 'again');
 });

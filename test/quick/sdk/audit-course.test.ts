@@ -1,7 +1,7 @@
 /** How long an outcome is waited for before the audit is taken to another node. */
 
 import test from 'ava';
-import { AuditCourse } from '../../../src/sdk/core/audit-course.js';
+import { AuditSchedule } from '../../../src/sdk/core/audit-schedule.js';
 import { durNs, monoNs } from '../../../src/time/types.js';
 import { S, policy as usual } from '../../support/sdk/virtual-cluster.js';
 
@@ -10,7 +10,7 @@ const statement = new Uint8Array(1);
 const policy = { ...usual, lease: durNs(60n * S) };
 
 test('an outcome that was waited for in vain is waited for longer elsewhere: all nodes may have become slow', (t) => {
-  const course = new AuditCourse(null, at(0));
+  const course = new AuditSchedule(null, at(0));
   const first = course.begin(0, policy, at(0));
   course.signed(statement, at(0));
   course.finished(first, 'passed', policy, at(1));
@@ -32,7 +32,7 @@ test('an outcome that was waited for in vain is waited for longer elsewhere: all
 test('audits are never planned so rarely that the lease ends between them, unless the policy does so', (t) => {
   const ofPolicy = { ...usual, interval: durNs(10n * S), lease: durNs(60n * S) };
   const planned = (every: bigint | null, policy = ofPolicy): bigint =>
-    new AuditCourse(every === null ? null : durNs(every), at(0)).interval(policy) / S;
+    new AuditSchedule(every === null ? null : durNs(every), at(0)).interval(policy) / S;
   t.is(planned(null), 10n);
   t.is(planned(5n * S), 5n);
   t.is(planned(15n * S), 15n);

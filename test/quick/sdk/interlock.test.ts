@@ -57,7 +57,7 @@ class Story {
   }
 
   opened(): this {
-    this.interlock.noneStands();
+    this.interlock.confirmNoStop();
     this.audit();
     return this;
   }
@@ -129,7 +129,7 @@ const ways: readonly {
     way: 'a stop whose release is first seen at reconnection',
     closes: (s) => s.interlock.stopOrdered({ order: 41, reason: 'contract suspended' }),
     code: 'STOPPED',
-    reopens: (s) => s.interlock.noneStands(),
+    reopens: (s) => s.interlock.confirmNoStop(),
   },
   {
     way: 'a certificate or receipt that does not verify',
@@ -201,7 +201,7 @@ test('it is closed at every start: an audit without a confirmation that no stop 
   const story = new Story();
   t.is(story.state(), 'NOT_CONFIRMED');
   t.false(story.audit());
-  story.interlock.noneStands();
+  story.interlock.confirmNoStop();
   t.is(story.state(), 'NOT_YET_AUDITED');
   t.true(story.audit());
   t.is(story.state(), 'open');
@@ -232,7 +232,7 @@ test('a damaged stop file keeps it closed whatever nodes and audits say', (t) =>
 
 test('the lease counts from the request of the audit, and ends exactly then', (t) => {
   const story = new Story();
-  story.interlock.noneStands();
+  story.interlock.confirmNoStop();
   story.audit(NS_PER_S);
   const until = monoNs(story.machine.mono + 2n * NS_PER_S);
   const permission = story.interlock.assertMayIssue(story.machine.clocks());
@@ -245,7 +245,7 @@ test('the lease counts from the request of the audit, and ends exactly then', (t
 
 test('an answer that comes after its lease ended, or without a lease, opens nothing', (t) => {
   const story = new Story();
-  story.interlock.noneStands();
+  story.interlock.confirmNoStop();
   story.audit(LEASE + 1n);
   t.is(story.state(), 'LEASE_EXPIRED');
   t.false(
@@ -273,7 +273,7 @@ test('a token of the second in which the clock was measured rests on the certifi
     });
   };
   const sequence = (): number => story.interlock.assertMayIssue(story.machine.clocks()).sequence;
-  story.interlock.noneStands();
+  story.interlock.confirmNoStop();
   pass(1, 700n * NS_PER_MS);
   t.is(story.state(), 'NOT_YET_AUDITED');
   story.runs(700n * NS_PER_MS);
@@ -294,7 +294,7 @@ test('a token of the second in which the clock was measured rests on the certifi
 test('a session that is lost and found again does not shorten a running lease', (t) => {
   const story = new Story().opened();
   story.runs(NS_PER_S);
-  story.interlock.noneStands();
+  story.interlock.confirmNoStop();
   t.is(story.state(), 'open');
 });
 
@@ -308,7 +308,7 @@ test('an older pass never shortens what a newer one permits', (t) => {
 test('uptime that jitters within its resolution, and slow reads, are no jump', (t) => {
   const story = new Story();
   const random = new Prng(7);
-  story.interlock.noneStands();
+  story.interlock.confirmNoStop();
   for (let i = 0; i < 2_000; i += 1) {
     story.machine.passes(BigInt(random.between(1, 400)) * NS_PER_MS);
     const { before, uptime } = story.machine.clocks();
@@ -323,7 +323,7 @@ test('uptime that jitters within its resolution, and slow reads, are no jump', (
 test('where the platform has no uptime, a frozen program is still noticed', (t) => {
   const clocks = (mono: bigint): LocalClocks => ({ before: monoNs(mono), uptime: null, after: monoNs(mono) });
   const interlock = new Interlock({ kind: 'none' }, clocks(0n));
-  interlock.noneStands();
+  interlock.confirmNoStop();
   interlock.observe(clocks(9n * NS_PER_S));
   t.is(interlock.takeJump(), null);
   interlock.observe(clocks(20n * NS_PER_S));
@@ -377,7 +377,7 @@ test('whatever happens in whatever order, it opens only by a pass of this epoch 
           model.until = lease;
       },
       () => {
-        story.interlock.noneStands();
+        story.interlock.confirmNoStop();
         if (model.stop || !model.confirmed) closes();
         model.stop = false;
         model.confirmed = true;

@@ -26,7 +26,7 @@ function tsa(has: Set<number>, stored: Set<number> = new Set()) {
   const comes = async (sequence: number, device = 'd-1'): Promise<readonly number[]> => {
     asked.length = 0;
     stored.add(sequence);
-    await missed.before({ device, sequence });
+    await missed.fetchBefore({ device, sequence });
     return [...asked];
   };
   return { missed, stored, state, comes };
@@ -48,7 +48,7 @@ test('a node that was cut off may issue an audit after its successor: it is aske
 test('an audit that failed, which is told without its number, is not asked for with every certificate', async (t) => {
   const { missed, comes } = tsa(new Set());
   await comes(1);
-  missed.told({ sequence: 0, receipt: none });
+  missed.onOutcome({ sequence: 0, receipt: none });
   const with2: number[] = [];
   for (let sequence = 3; sequence <= 20; sequence += 1)
     if ((await comes(sequence)).includes(2)) with2.push(sequence);
@@ -58,9 +58,9 @@ test('an audit that failed, which is told without its number, is not asked for w
 test('an audit that did not pass is not asked for, nor one that nodes have forgotten', async (t) => {
   const { missed, comes } = tsa(new Set());
   await comes(1);
-  missed.told({ sequence: 2, receipt: none });
+  missed.onOutcome({ sequence: 2, receipt: none });
   t.deepEqual(await comes(4), [3]);
-  missed.told({ sequence: 3, receipt: none });
+  missed.onOutcome({ sequence: 3, receipt: none });
   t.deepEqual(await comes(5), []);
   t.deepEqual(await comes(67), [60, 61, 62, 63, 64, 65, 66]);
 });

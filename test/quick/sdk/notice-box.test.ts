@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import test from 'ava';
-import { NoticeBox, type Notice } from '../../../src/sdk/notice-box.js';
+import { NoticeInbox, type Notice } from '../../../src/sdk/notice-inbox.js';
 import { isNoticeSigned } from '../../../src/verify/device-statements.js';
 import type { NoticeMessage, SessionRequest } from '../../../src/wire/messages.js';
 import { equalBytes } from '../../../src/base/bytes.js';
@@ -27,8 +27,8 @@ test('a notice that comes again, also after a restart, is only acknowledged agai
   const store = directoryFor(t);
   const told: number[] = [];
   const sent: SessionRequest[] = [];
-  const open = (): NoticeBox =>
-    new NoticeBox({
+  const open = (): NoticeInbox =>
+    new NoticeInbox({
       store,
       cluster,
       sign: (statement) => sign(keyOf('tsa1'), statement),

@@ -1,8 +1,8 @@
 /** The receipt of a pass: verified, then stored, and only then does the interlock open. */
 
 import test from 'ava';
-import { CertificateQueue, MOST_WAITING } from '../../../src/sdk/core/certificate-queue.js';
-import type { BelievedPass } from '../../../src/sdk/core/certificate-queue.js';
+import { CertificateQueue, MAX_QUEUED_CERTIFICATES } from '../../../src/sdk/core/certificate-queue.js';
+import type { PendingPass } from '../../../src/sdk/core/certificate-queue.js';
 import { durNs, monoNs } from '../../../src/time/types.js';
 import { rarelyAudited, scene } from '../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, policy, run } from '../../support/sdk/virtual-cluster.js';
@@ -101,7 +101,7 @@ test('certificates that wait for the disk are stored when the client is closed, 
 test('a write that fails while the client is closed is tried once more, and not for ever', (t) => {
   let tried = 0;
   const queue = new CertificateQueue(() => (tried += 1));
-  const pass = { certificate: { sequence: 1 } } as BelievedPass;
+  const pass = { certificate: { sequence: 1 } } as PendingPass;
   queue.add(pass);
   queue.finish();
   t.is(tried, 1);
@@ -132,9 +132,9 @@ test('who closes the client while the disk is full is told how many certificates
 test('a disk that stays full costs memory for a thousand certificates, and then the oldest', (t) => {
   const tried: number[] = [];
   const queue = new CertificateQueue(({ sequence }) => tried.push(sequence));
-  const pass = (sequence: number): BelievedPass => ({ certificate: { sequence } }) as BelievedPass;
+  const pass = (sequence: number): PendingPass => ({ certificate: { sequence } }) as PendingPass;
   const lost: (number | undefined)[] = [];
-  for (let sequence = 1; sequence <= MOST_WAITING + 2; sequence += 1) {
+  for (let sequence = 1; sequence <= MAX_QUEUED_CERTIFICATES + 2; sequence += 1) {
     lost.push(queue.add(pass(sequence))?.certificate.sequence);
     queue.notStored(monoNs(0n));
   }
@@ -145,8 +145,8 @@ test('a disk that stays full costs memory for a thousand certificates, and then 
   tried.length = 0;
   queue.finish();
   while (queue.stored() !== null);
-  t.is(tried.length, MOST_WAITING);
-  t.deepEqual([tried[0], tried.at(-1)], [3, MOST_WAITING + 2]);
+  t.is(tried.length, MAX_QUEUED_CERTIFICATES);
+  t.deepEqual([tried[0], tried.at(-1)], [3, MAX_QUEUED_CERTIFICATES + 2]);
 });
 
 test('a disk that was full until the lease ended passed for nodes that cannot be reached', (t) => {

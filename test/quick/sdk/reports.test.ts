@@ -59,7 +59,7 @@ async function deviceAt(t: ExecutionContext, world: TwoSubscribers) {
     const servers = await startServers({
       listen: { peers: any, clients: any, administration: any, metrics: null },
       peers: createPeerNetwork({ node: name, clusterId, ...identity, peers: [], tls }),
-      ...{ clusterId, tls, doors: node.doors, unready: () => [], ...unobserved },
+      ...{ clusterId, tls, backend: node.doors, unready: () => [], ...unobserved },
     });
     t.teardown(() => servers.close(50));
     return { doors: node.doors, endpoint: { node: name, address: `127.0.0.1:${servers.ports.clients}` } };

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { SoleUse } from '../../../src/sdk/sole-use.js';
+import { StoreLockHolder } from '../../../src/sdk/store-lock-holder.js';
 import { StoreLock } from '../../../src/sdk/store-lock.js';
 import { directoryFor } from '../../support/directory-for.js';
 
@@ -77,7 +77,7 @@ test('a client that was closed went on watching a program that had died elsewher
   const place = directoryFor(t);
   await lockOf(t, place, QUICK, elsewhere('gone')).take();
   const before = readFileSync(join(place, 'LOCK'), 'utf8');
-  const use = new SoleUse(new StoreLock(place, { ...QUICK, silentMs: 3_600_000 }), () => undefined);
+  const use = new StoreLockHolder(new StoreLock(place, { ...QUICK, silentMs: 3_600_000 }), () => undefined);
   void use.start();
   await delay(100);
   // A client that went on watching would not return for an hour.

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { asked, DocumentFiles, MAX_DOCUMENT, type DocumentPiece } from '../../../src/store/index.js';
+import { promisifyCall, DocumentFiles, MAX_DOCUMENT, type DocumentPiece } from '../../../src/store/index.js';
 import { concat, equalBytes } from '../../../src/base/bytes.js';
 import type { Document } from '../../../src/node/environment.js';
 import { documentOf } from '../../support/node/memory-documents.js';
@@ -25,7 +25,7 @@ async function storeIn(t: ExecutionContext) {
 }
 
 const add = (store: DocumentFiles, hash: Uint8Array, piece: DocumentPiece): Promise<number> =>
-  asked((done) => store.add(hash, piece, done));
+  promisifyCall((done) => store.add(hash, piece, done));
 
 test('a document comes in pieces, goes on after the end of the process, and is then an ordinary file', async (t) => {
   const { directory, store } = await storeIn(t);
@@ -46,9 +46,9 @@ test('a document comes in pieces, goes on after the end of the process, and is t
   t.true(equalBytes(readFileSync(join(directory, `${hex(hash)}.${hex(salt)}`)), bytes));
   const last = await DocumentFiles.open(directory);
   t.true(last.has(hash));
-  const whole = await asked<Document | null>((done) => last.get(hash, done));
+  const whole = await promisifyCall<Document | null>((done) => last.get(hash, done));
   t.true(whole !== null && equalBytes(concat([whole.salt, whole.bytes]), concat([salt, bytes])));
-  const read = await asked<DocumentPiece | null>((done) => last.read(hash, 2_499_990, 100, done));
+  const read = await promisifyCall<DocumentPiece | null>((done) => last.read(hash, 2_499_990, 100, done));
   t.is(read?.bytes.length, 10);
 });
 
@@ -67,9 +67,9 @@ test('what is not what its hash says is not taken, and can be sent again', async
 test('a file that was damaged on disk counts as missing', async (t) => {
   const { directory, store } = await storeIn(t);
   const { hash, ...document } = documentOf('plan', 1000);
-  await asked((done) => store.put(hash, document, done));
+  await promisifyCall((done) => store.put(hash, document, done));
   writeFileSync(join(directory, readdirSync(directory)[0] ?? ''), 'x');
-  t.is(await asked((done) => store.get(hash, done)), null);
+  t.is(await promisifyCall((done) => store.get(hash, done)), null);
   t.false(store.has(hash));
   t.deepEqual(readdirSync(directory), []);
 });
@@ -77,18 +77,19 @@ test('a file that was damaged on disk counts as missing', async (t) => {
 test('an erased document leaves nothing, and what nobody named goes after two weeks', async (t) => {
   const { directory, store } = await storeIn(t);
   const documents = ['erased', 'named', 'old', 'new'].map((name) => documentOf(name, 10));
-  for (const { hash, ...document } of documents) await asked((done) => store.put(hash, document, done));
+  for (const { hash, ...document } of documents)
+    await promisifyCall((done) => store.put(hash, document, done));
   const [erased, named, old, fresh] = documents.map(({ hash }) => hash) as [
     Uint8Array,
     Uint8Array,
     Uint8Array,
     Uint8Array,
   ];
-  await asked((done) => store.erase(erased, done));
+  await promisifyCall((done) => store.erase(erased, done));
   const longAgo = Date.now() / 1000 - 15 * 86_400;
   for (const file of readdirSync(directory))
     if (!file.startsWith(hex(fresh))) utimesSync(join(directory, file), longAgo, longAgo);
-  await asked((done) => store.tidy((name) => name === hex(named), done));
+  await promisifyCall((done) => store.tidy((name) => name === hex(named), done));
   t.deepEqual(
     [erased, named, old, fresh].map((hash) => store.has(hash)),
     [false, true, false, true],
@@ -98,13 +99,13 @@ test('an erased document leaves nothing, and what nobody named goes after two we
 
 test('whoever sends documents that no order names cannot fill the disk', async (t) => {
   const { directory, store } = await storeIn(t);
-  await asked((done) => store.tidy(() => false, done));
+  await promisifyCall((done) => store.tidy(() => false, done));
   const waiting = join(directory, `${'ab'.repeat(32)}.${'cd'.repeat(16)}`);
   writeFileSync(waiting, '');
   truncateSync(waiting, 2_000_000_000);
   const { hash, salt, bytes } = documentOf('one more', 100);
   const piece = { salt, size: bytes.length, at: 0, bytes };
   await t.throwsAsync(add(store, hash, piece), { message: /wait for an order that names them/ });
-  await asked((done) => store.tidy(() => true, done));
+  await promisifyCall((done) => store.tidy(() => true, done));
   t.is(await add(store, hash, piece), 100);
 });

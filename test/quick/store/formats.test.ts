@@ -14,7 +14,7 @@ import {
   decodeOrigin,
   ORIGIN_KEY,
   IMAGE_KEY,
-  openedValue,
+  decodeSealedValue,
 } from '../../../src/store/ledger/values.js';
 import { decodeBlock, encodeBlock, NO_HASH, type Block } from '../../../src/store/raft-log/block.js';
 import {
@@ -82,8 +82,8 @@ test('hard state, outline and image: the golden ones read back', async (t) => {
   t.deepEqual(await readOutline(store), goldenOutline);
   await store.batch([{ type: 'put', key: MARKER_KEY, value: file('raft-marker') }], false);
   t.deepEqual(await readMarker(store), goldenMarker);
-  t.deepEqual(openedValue(IMAGE_KEY, file('ledger-image'), 'image', decodeImage), goldenImage);
-  t.deepEqual(openedValue(ORIGIN_KEY, file('ledger-origin'), 'origin', decodeOrigin), goldenOrigin);
+  t.deepEqual(decodeSealedValue(IMAGE_KEY, file('ledger-image'), 'image', decodeImage), goldenImage);
+  t.deepEqual(decodeSealedValue(ORIGIN_KEY, file('ledger-origin'), 'origin', decodeOrigin), goldenOrigin);
 });
 
 test('journal: the golden file reads back', async (t) => {
@@ -107,7 +107,7 @@ test('journal: the golden file reads back', async (t) => {
 test('guard, witness and identity: the golden ones read back', async (t) => {
   const guard = await openGuard(pathOf('guard'), incarnation, { readOnly: true });
   t.deepEqual(guard.state, goldenGuard);
-  await guard.abandon();
+  await guard.closeWithoutSaving();
   const witness = await openWitnessFile(pathOf('witness'), incarnation, { readOnly: true });
   t.deepEqual(await asked<WitnessState | null>((done) => witness.load(done)), goldenWitness);
   await witness.close();

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { encodeLabItems } from '../../../src/authority/records.js';
 import { resultOf, type AuditRow } from '../../../src/history/audit-row.js';
-import { auditsIn } from '../../../src/history/past-audits.js';
+import { queryAudits } from '../../../src/history/past-audits.js';
 import { History } from '../../../src/store/history-files/history.js';
 import { leafHash } from '../../../src/verify/log/merkle.js';
 import { taiNs } from '../../../src/time/types.js';
@@ -51,9 +51,9 @@ function follow(history: History): number {
 }
 
 const ask = (history: History): readonly AuditRow[] | null =>
-  history.ask(leaves.slice(history.wanted), (stretches) => {
+  history.query(leaves.slice(history.wanted), (stretches) => {
     const period = { from: 0n, to: 1n << 62n };
-    return auditsIn(stretches, { device, period, from: 0, failed: false, limit: 100 }).audits;
+    return queryAudits(stretches, { device, period, from: 0, failed: false, limit: 100 }).audits;
   });
 
 const results = (rows: readonly AuditRow[] | null): string | undefined => rows?.map(resultOf).join(' ');
@@ -95,14 +95,14 @@ test('the history is kept in files, found again, and made again where one is mis
   t.is(follow(damaged), STRETCH);
   t.deepEqual(ask(damaged), rows);
 
-  damaged.forget();
+  damaged.reset();
   t.deepEqual([damaged.wanted, damaged.newest, readdirSync(directory)], [0, null, []]);
 });
 
 test('each question is answered from the leaves that come with it, whatever came with the one before', (t) => {
   const history = new History(join(temporaryDirectory(), 'history'), STRETCH);
   const seen = (end: number): number | undefined =>
-    history.ask(leaves.slice(history.wanted, end), (stretches) =>
+    history.query(leaves.slice(history.wanted, end), (stretches) =>
       stretches.flatMap((one) => one.leavesAbout({})),
     )?.length;
   t.deepEqual([300, 400, 280].map(seen), [300, 400, 280]);

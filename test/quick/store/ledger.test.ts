@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import type { LedgerImage, LedgerStore, LedgerWrites, WitnessState } from '../../../src/audit/storage.js';
+import type { LedgerSnapshot, LedgerStore, LedgerWrites, WitnessState } from '../../../src/audit/storage.js';
 import type { DetachedBody } from '../../../src/audit/types.js';
 import { stateFormatOf } from '../../../src/store/ledger/compression.js';
 import { openKeyValueStore } from '../../../src/store/engines/kv.js';
@@ -33,7 +33,7 @@ const leaves = (n: number): Uint8Array[] =>
   Array.from({ length: 256 }, (_, i) => new Uint8Array(i % 7).fill(n));
 const nothing: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
 
-const image: LedgerImage = {
+const image: LedgerSnapshot = {
   appliedIndex: 77,
   appliedTime: 1_790_000_000_123_456_789n,
   size: 515,
@@ -50,7 +50,8 @@ const tileOf = (ledger: LedgerStore, level: number, index: number): Promise<Uint
   asked((done) => ledger.readTile(level, index, done));
 const bodyOf = (ledger: LedgerStore, of: Uint8Array): Promise<DetachedBody | null> =>
   asked((done) => ledger.readBody(of, done));
-const imageOf = (ledger: LedgerStore): Promise<LedgerImage | null> => asked((done) => ledger.loadImage(done));
+const imageOf = (ledger: LedgerStore): Promise<LedgerSnapshot | null> =>
+  asked((done) => ledger.loadImage(done));
 const checkpoint = (ledger: LedgerStore, size: number): Promise<Uint8Array | null> =>
   asked((done) => ledger.readCheckpoint(size, done));
 
@@ -134,7 +135,7 @@ test('an image older than the one that was synced is noticed; one that was never
     note: ({ ledgerIndex }: { ledgerIndex: number }): void => void noted.push(ledgerIndex),
   };
   const ledger = await openLedgerStore(databases, guard);
-  const small: LedgerImage = { ...image, size: 3 };
+  const small: LedgerSnapshot = { ...image, size: 3 };
   await write(ledger, { image: { ...small, appliedIndex: 76 } });
   await asked((done) => ledger.sync(done));
   await write(ledger, { image: small });
@@ -213,7 +214,7 @@ test('a power cut took a write of the index that was never synced: the node goes
   const disks = { tree: memoryDisk(), index: memoryDisk() };
   const opened = async () => openLedgerStore(await databasesOn(disks), noGuard);
   const keys = (): string[] => [...disks.index.entries.keys()];
-  const imageAt = (appliedIndex: number): LedgerImage => ({ ...image, size: 3, appliedIndex });
+  const imageAt = (appliedIndex: number): LedgerSnapshot => ({ ...image, size: 3, appliedIndex });
   const body = { hash: hash(8), salt: new Uint8Array(16), bytes: Uint8Array.of(5) };
   const ledger = await opened();
   await write(ledger, { image: imageAt(10) });

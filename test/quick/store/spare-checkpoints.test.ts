@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { sha256 } from '../../../src/base/crypto.js';
-import { SpareCheckpoints } from '../../../src/store/ledger/spare-checkpoints.js';
+import { RedundantCheckpoints } from '../../../src/store/ledger/redundant-checkpoints.js';
 import { checkpointText } from '../../../src/verify/log/checkpoint.js';
 import { Random } from '../../support/verify/random.js';
 
@@ -15,7 +15,7 @@ function note(size: number, members: number): Uint8Array {
 test('whatever was published and synced when: each record stays proven, by the same members and seconds later at most', (t) => {
   const random = new Random(5);
   for (let round = 0; round < 300; round++) {
-    const spare = new SpareCheckpoints();
+    const spare = new RedundantCheckpoints();
     const all: { size: number; members: number; at: number }[] = [];
     const gone = new Set<number>();
     let [size, at, members] = [0, random.below(100_000), 0];
@@ -43,7 +43,7 @@ test('whatever was published and synced when: each record stays proven, by the s
 });
 
 test('a steady stream of them leaves one for each ten seconds', (t) => {
-  const spare = new SpareCheckpoints();
+  const spare = new RedundantCheckpoints();
   let left = 0;
   for (let second = 0; second < 600; second++) {
     spare.add(second + 1, note(second + 1, 0), second * 1000);
@@ -54,7 +54,7 @@ test('a steady stream of them leaves one for each ten seconds', (t) => {
 });
 
 test('what is no checkpoint stays', (t) => {
-  const spare = new SpareCheckpoints();
+  const spare = new RedundantCheckpoints();
   spare.add(1, Uint8Array.of(1), 0);
   spare.add(2, note(2, 0), 0);
   t.deepEqual(spare.take(9), []);

@@ -7,7 +7,7 @@ import test from 'ava';
 import { logIndex } from '../../../src/raft/types.js';
 import { inspectDirectory } from '../../../src/store/inspection.js';
 import { journalEngine } from '../../../src/store/journal/journal.js';
-import { EVERYTHING, openKeyValueStore } from '../../../src/store/engines/kv.js';
+import { ALL_KEYS, openKeyValueStore } from '../../../src/store/engines/kv.js';
 import { blockKey } from '../../../src/store/raft-log/outline.js';
 import {
   diskEngines,
@@ -114,10 +114,10 @@ test.serial(
     const file = join(path, '000000000001.log');
     store = await openKeyValueStore(journalEngine(path));
     await store.clear({ gte: large });
-    await withBadPage(file, 0, () => store.compact(EVERYTHING));
+    await withBadPage(file, 0, () => store.compact(ALL_KEYS));
     t.true(existsSync(file), 'it may be readable later');
     t.deepEqual(await store.get(small), Buffer.of(7));
-    await store.compact(EVERYTHING);
+    await store.compact(ALL_KEYS);
     t.false(existsSync(file));
     t.deepEqual(await store.get(small), Buffer.of(7));
     await store.close();

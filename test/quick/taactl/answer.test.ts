@@ -14,7 +14,7 @@ import { evidenceView } from '../../../src/console/view/tsas/evidence.js';
 import { encodePem } from '../../../src/pki/pem.js';
 import { generateKey } from '../../../src/pki/signer.js';
 import { examine, recognise } from '../../../src/public/examination.js';
-import { answerOf } from '../../../src/public/finding-words.js';
+import { answerOf } from '../../../src/public/outcome-messages.js';
 import { taiNs } from '../../../src/time/types.js';
 import { decodeBracket } from '../../../src/verify/moment/bracket.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';

@@ -2,8 +2,8 @@
 
 import test from 'ava';
 import { statementFields } from '../../../src/operator/orders/text.js';
-import { proposalAt } from '../../../src/operator/orders/proposal.js';
-import { WAITS } from '../../../src/authority/approval/waiting-orders.js';
+import { fetchProposal } from '../../../src/operator/orders/proposal.js';
+import { APPROVAL_TIMEOUT } from '../../../src/authority/approval/waiting-orders.js';
 import { statementOf, type Order } from '../../../src/authority/orders/index.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { encode } from '../../../src/base/cbor.js';
@@ -51,10 +51,10 @@ function nodes(by: typeof ada, ...keys: readonly Uint8Array[]): Connection {
 }
 
 test('an order is shown as that of a person only if every node knows the key that signed it', async (t) => {
-  const shown = await proposalAt(nodes(ada, ada.spki, ada.spki), 7);
+  const shown = await fetchProposal(nodes(ada, ada.spki, ada.spki), 7);
   t.like(shown, { leaf: 7, signer: 'ada', signerKey: hexOf(sha256(ada.spki)) });
   t.is(shown.sha256, hexOf(sha256(shown.statement)));
-  await t.throwsAsync(proposalAt(nodes(mallory, mallory.spki, ada.spki), 7), {
+  await t.throwsAsync(fetchProposal(nodes(mallory, mallory.spki, ada.spki), 7), {
     message: /ada did not sign this order with the key that n2 knows/,
   });
 });
@@ -114,7 +114,7 @@ test('the days of an entry were shown to its approver as moments of 1969', (t) =
 });
 
 test('an order that was given before the cluster had a time is not said to wait until 1970', (t) => {
-  t.regex(waitsUntilText(WAITS), /^the first clock synchronises/);
+  t.regex(waitsUntilText(APPROVAL_TIMEOUT), /^the first clock synchronises/);
   t.is(waitsUntilText(1_798_761_637_000_000_000n), '2027-01-01T00:00:00.000000000Z');
 });
 

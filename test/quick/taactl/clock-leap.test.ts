@@ -3,7 +3,7 @@
 import test from 'ava';
 import { CliError } from '../../../src/operator/errors.js';
 import type { NodeLeap } from '../../../src/operator/clocks.js';
-import { besideLists, stoppedBy } from '../../../src/operator/orders/leap-checks.js';
+import { checkLeapAnnouncement, checkLeapListApproval } from '../../../src/operator/orders/leap-checks.js';
 
 const posix = (day: string): bigint => BigInt(Date.parse(`${day}T00:00:00Z`)) / 1000n;
 
@@ -26,25 +26,25 @@ const node: NodeLeap = {
 };
 
 test('an entry against the list says that nothing will be issued across that midnight, and how to take it back', (t) => {
-  const [said] = besideLists(posix('2027-01-01'), 'insert', [node]);
+  const [said] = checkLeapAnnouncement(posix('2027-01-01'), 'insert', [node]);
   t.regex(said?.join(' ') ?? '', /CONTRADICTION the list says none: nothing is issued .* --change none/);
-  t.deepEqual(besideLists(posix('2027-01-01'), 'none', [node]), []);
-  t.deepEqual(besideLists(posix('2027-07-01'), 'insert', [node]), [], 'the list has ended by then');
-  t.regex(besideLists(posix('2027-04-01'), 'insert', [node]).join(), /if it says something else/);
+  t.deepEqual(checkLeapAnnouncement(posix('2027-01-01'), 'none', [node]), []);
+  t.deepEqual(checkLeapAnnouncement(posix('2027-07-01'), 'insert', [node]), [], 'the list has ended by then');
+  t.regex(checkLeapAnnouncement(posix('2027-04-01'), 'insert', [node]).join(), /if it says something else/);
 });
 
 test('a month that is over is refused if a list covers it; one that passed in doubt can still be settled', (t) => {
-  t.throws(() => besideLists(posix('2025-07-01'), 'insert', [node]), {
+  t.throws(() => checkLeapAnnouncement(posix('2025-07-01'), 'insert', [node]), {
     instanceOf: CliError,
     message: /before 2025-07-01 has passed/,
   });
   const later = { ...node, midnightPosixS: posix('2027-08-01').toString() };
-  t.deepEqual(besideLists(posix('2027-07-01'), 'insert', [later]), []);
+  t.deepEqual(checkLeapAnnouncement(posix('2027-07-01'), 'insert', [later]), []);
 });
 
 test('approving a list names the nodes that have another one and stop issuing', (t) => {
-  t.deepEqual(stoppedBy('a9', [node]), []);
-  const [said] = stoppedBy('b0', [
+  t.deepEqual(checkLeapListApproval('a9', [node]), []);
+  const [said] = checkLeapListApproval('b0', [
     node,
     { ...node, node: 'osaka' },
     { ...node, node: 'kyoto', tableHash: 'b0' },
@@ -54,7 +54,10 @@ test('approving a list names the nodes that have another one and stop issuing', 
 
 test('approving a list before it was installed anywhere stopped every node', (t) => {
   const nodes = [node, { ...node, node: 'osaka' }];
-  t.throws(() => stoppedBy('b0', nodes), { instanceOf: CliError, message: /all would stop issuing/ });
-  t.regex(stoppedBy('b0', nodes, true).join(), /NOT ISSUING/);
-  t.deepEqual(stoppedBy('b0', []), [], 'nobody answers: no reason against an order');
+  t.throws(() => checkLeapListApproval('b0', nodes), {
+    instanceOf: CliError,
+    message: /all would stop issuing/,
+  });
+  t.regex(checkLeapListApproval('b0', nodes, true).join(), /NOT ISSUING/);
+  t.deepEqual(checkLeapListApproval('b0', []), [], 'nobody answers: no reason against an order');
 });

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { factTable } from '../../../cmd/taactl/commands/clock/history.js';
-import { nothingInCommon } from '../../../cmd/taactl/commands/clock/import.js';
+import { explainNoCommonTrack } from '../../../cmd/taactl/commands/clock/import.js';
 import { clockTable, sourceFields } from '../../../cmd/taactl/commands/clock/index.js';
 import { parseCggtts } from '../../../src/time/cggtts.js';
 import { taiNs } from '../../../src/time/types.js';
@@ -128,9 +128,15 @@ test('a delayed record is not said to be older than what it tells of', (t) => {
 test('files of receivers that have no track in common: other frequencies are told from other days', (t) => {
   const file = (version: '02' | '2E', mjd: number) =>
     parseCggtts(cggtts(version, 'TA', [{ satellite: 7, mjd, start: '000200', refSys: 1 }]), 'practice');
-  t.regex(nothingInCommon(file('2E', 61_000), file('2E', 61_001)), /of the same days/);
-  t.regex(nothingInCommon(file('02', 61_000), file('2E', 61_000)), /frequency combination.*version 02.*L3P/);
+  t.regex(explainNoCommonTrack(file('2E', 61_000), file('2E', 61_001)), /of the same days/);
+  t.regex(
+    explainNoCommonTrack(file('02', 61_000), file('2E', 61_000)),
+    /frequency combination.*version 02.*L3P/,
+  );
   const tracks = [{ satellite: 99, mjd: 61_000, start: '000200', refSys: 1 }];
   const mean = parseCggtts(cggtts('2E', 'TAA1', tracks), 'practice');
-  t.regex(nothingInCommon(mean, file('2E', 61_000)), /file of TAA1 has only means of several satellites/);
+  t.regex(
+    explainNoCommonTrack(mean, file('2E', 61_000)),
+    /file of TAA1 has only means of several satellites/,
+  );
 });

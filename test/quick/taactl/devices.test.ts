@@ -1,7 +1,7 @@
 /** How people name a device on the command line. */
 
 import test from 'ava';
-import { devicesMeant, theDevice } from '../../../src/operator/device-lookup.js';
+import { matchDevices, selectDevice } from '../../../src/operator/device-lookup.js';
 import { isOneSentence } from '../../support/taactl/run.js';
 import { twoNodes } from '../../support/taactl/two-nodes.js';
 
@@ -37,18 +37,18 @@ const meant: readonly (readonly [typed: string, devices: readonly string[]])[] =
 test('a device is meant by its id, its name, or the beginning of one', (t) => {
   for (const [typed, expected] of meant)
     t.deepEqual(
-      devicesMeant(devices, typed).map(({ device }) => device),
+      matchDevices(devices, typed).map(({ device }) => device),
       expected,
       JSON.stringify(typed),
     );
 });
 
 test('several devices that a text may mean are listed, a crowd not to its end', (t) => {
-  t.throws(() => theDevice(devices, 'tsa'), {
+  t.throws(() => selectDevice(devices, 'tsa'), {
     message: /^tsa may be any of tsa-1 \(d-0a11\), tsa-10 \(d-0a22\); give more of the name, or the id$/,
   });
   const crowd = Array.from({ length: 500 }, (_, i) => named(`d-${i}`, `clock-${i}`));
-  t.throws(() => theDevice(crowd, 'clock'), { message: /clock-7 \(d-7\) and 492 more;/ });
+  t.throws(() => selectDevice(crowd, 'clock'), { message: /clock-7 \(d-7\) and 492 more;/ });
 });
 
 test('commands about one device knew only opaque ids', async (t) => {

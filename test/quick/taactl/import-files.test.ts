@@ -4,29 +4,34 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { compareFiles, warningsOf } from '../../../cmd/taactl/commands/clock/import.js';
-import { readImports, readInForce, requireRoom } from '../../../cmd/taactl/commands/clock/import-files.js';
+import {
+  readImports,
+  readByRulesInForce,
+  requireBodyFits,
+} from '../../../cmd/taactl/commands/clock/import-files.js';
 import { parseCggtts } from '../../../src/time/cggtts.js';
 import { cggtts, type Track } from '../../support/time/transfer-files.js';
 import { directoryFor } from '../../support/directory-for.js';
-import type { Connected } from '../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../src/operator/connection.js';
 
-const clusterAt = (stateMachineVersion: number): Connected =>
+const clusterAt = (stateMachineVersion: number): ClusterAccess =>
   ({
     connection: { call: () => Promise.resolve({ value: { stateMachineVersion }, node: 'n1' }) },
-  }) as unknown as Connected;
+  }) as unknown as ClusterAccess;
 
 const tracks = [7, 8, 9].map((satellite): Track => ({ satellite, mjd: 61_000, start: '001800', refSys: 1 }));
 const file = cggtts('2E', 'TAA1', tracks, (lines) => `${lines.join('')}CKSUM =`);
 
 test('a file is read by the rules in force, and what an older version refuses comes with the way out', async (t) => {
-  const read = (version: number) => readInForce(clusterAt(version), (rules) => parseCggtts(file, rules));
+  const read = (version: number) =>
+    readByRulesInForce(clusterAt(version), (rules) => parseCggtts(file, rules));
   t.is((await read(6)).tracks.length, 3);
   await t.throwsAsync(read(5), {
     code: 'STATE_MACHINE_OLDER',
     message: /at version 5 and would refuse this: .*header's checksum.*taactl node raise-version 6/,
   });
-  await t.notThrowsAsync(requireRoom(clusterAt(6), 700_000));
-  await t.throwsAsync(requireRoom(clusterAt(5), 700_000), {
+  await t.notThrowsAsync(requireBodyFits(clusterAt(6), 700_000));
+  await t.throwsAsync(requireBodyFits(clusterAt(5), 700_000), {
     message: /700,000 bytes.*524,288.*raise-version 6/,
   });
 });

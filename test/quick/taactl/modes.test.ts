@@ -3,9 +3,9 @@
 import test from 'ava';
 import { describeProgram } from '../../../cmd/taactl/commands/completion/description.js';
 import { watchable } from '../../../cmd/taactl/cli/modes.js';
-import type { Surroundings } from '../../../cmd/taactl/cli/settings.js';
+import type { ProcessContext } from '../../../cmd/taactl/cli/settings.js';
 import { watch } from '../../../cmd/taactl/cli/watch.js';
-import { commandLine } from '../../../cmd/taactl/words.js';
+import { normaliseCommandLine } from '../../../cmd/taactl/words.js';
 import { Connection } from '../../../src/operator/connection.js';
 import { cluster, clusterId } from '../../support/rpc/fake-node.js';
 import { isOneSentence, taactl } from '../../support/taactl/run.js';
@@ -21,7 +21,7 @@ test('every command that is said to be watchable exists', async (t) => {
 });
 
 test('ls and plurals are read where a command stands, and nowhere else', (t) => {
-  const read = (line: string): string => commandLine(line.split(' ')).args.join(' ');
+  const read = (line: string): string => normaliseCommandLine(line.split(' ')).args.join(' ');
   t.is(read('nodes -o json'), 'node list -o json');
   t.is(read('--context people people ls'), '--context people person list');
   t.is(read('--watch clocks'), '--watch clock status');
@@ -100,7 +100,7 @@ async function watched(answers: readonly (readonly [code: number, text: string])
   const interruption = new AbortController();
   const written: string[] = [];
   const write = (text: string) => text !== '' && written.push(text);
-  const surroundings: Surroundings = {
+  const surroundings: ProcessContext = {
     stdout: { write, ...terminal },
     stderr: { write },
     environment: {},

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { stringify } from 'yaml';
-import { membersSeen, survivalOf } from '../../../cmd/taactl/commands/node/list.js';
+import { memberRows, survivalOf } from '../../../cmd/taactl/commands/node/list.js';
 import { statusTable } from '../../../cmd/taactl/commands/status/index.js';
 import { encodePem } from '../../../src/pki/pem.js';
 import type { GetStatusResponse__Output } from '../../../src/wire/gen/taa/v1/GetStatusResponse.js';
@@ -119,7 +119,7 @@ test('a node that says that its log is damaged is suspect, although its leader h
   });
   const leader = answer('tokyo', 'RAFT_ROLE_LEADER', []);
   const damaged = answer('osaka', 'RAFT_ROLE_FOLLOWER', ['LOG_SUSPECT']);
-  const seen = membersSeen(leader.value, [leader, damaged]);
+  const seen = memberRows(leader.value, [leader, damaged]);
   t.deepEqual(
     seen.map(({ node, suspect, lag }) => [node, suspect, lag]),
     [

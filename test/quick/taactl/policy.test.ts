@@ -11,7 +11,7 @@ import {
 import { DEFAULT_AUDIT_POLICY } from '../../../src/authority/policy.js';
 import { NS_PER_MS, NS_PER_S, durNs } from '../../../src/time/types.js';
 import { auditPolicyToProto } from '../../../src/wire/common-mapping.js';
-import type { Connected } from '../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../src/operator/connection.js';
 
 const seconds = (count: number) => durNs(BigInt(count) * NS_PER_S);
 
@@ -49,13 +49,13 @@ test('taaStop is not put below what most clocks can keep', (t) => {
 
 test('a TSA whose own lease was equal to that of the cluster was left behind by a change, and closed between audits', async (t) => {
   const audit = auditPolicyToProto(DEFAULT_AUDIT_POLICY);
-  const cluster = (ownPolicy: readonly string[]): Connected => {
+  const cluster = (ownPolicy: readonly string[]): ClusterAccess => {
     const answers = {
       GetPolicy: { audit },
       ListClients: { clients: [{ device: 'd-1', policy: audit, ownPolicy }] },
     };
     const call = (method: keyof typeof answers) => Promise.resolve({ value: answers[method], node: 'n1' });
-    return { connection: { call, askNewest: () => Promise.resolve() } } as unknown as Connected;
+    return { connection: { call, askNewest: () => Promise.resolve() } } as unknown as ClusterAccess;
   };
   const change = { audit: { interval: seconds(300), lease: seconds(900) } };
   await t.notThrowsAsync(requireHarmless(cluster([]), change));
@@ -71,13 +71,13 @@ test('a limit of 500us that was meant to be 500ms closed every TSA with its next
   });
   t.notThrows(() => requireOffsetsWithin(durNs(10n * NS_PER_MS), offsets), 'one alone may be too far off');
   const client = { ownPolicy: [], lastVerdict: 'VERDICT_PASS', lastLowNs: '-2000000', lastHighNs: '1000000' };
-  const cluster = (own: object): Connected =>
+  const cluster = (own: object): ClusterAccess =>
     ({
       connection: {
         askNewest: () => Promise.resolve(),
         call: () => Promise.resolve({ value: { clients: [{ ...client, ...own }] }, node: 'n1' }),
       },
-    }) as unknown as Connected;
+    }) as unknown as ClusterAccess;
   const change = { audit: { limit: durNs(1_500_000n) } };
   await t.throwsAsync(requireHarmless(cluster({}), change), { message: /±2 ms/ });
   await t.notThrowsAsync(requireHarmless(cluster({ ownPolicy: ['limit'] }), change));
@@ -86,7 +86,7 @@ test('a limit of 500us that was meant to be 500ms closed every TSA with its next
 
 test('a limit that one device cannot meet was accepted for it alone, also as the cluster policy that it falls back to', async (t) => {
   const audit = (limit: bigint) => auditPolicyToProto({ ...DEFAULT_AUDIT_POLICY, limit: durNs(limit) });
-  const clusterWith = (limit: bigint, lastVerdict = 'VERDICT_PASS'): Connected => {
+  const clusterWith = (limit: bigint, lastVerdict = 'VERDICT_PASS'): ClusterAccess => {
     const client = {
       device: 'd-1',
       name: 'tsa-1',
@@ -99,7 +99,7 @@ test('a limit that one device cannot meet was accepted for it alone, also as the
     };
     const answers = { GetPolicy: { audit: audit(limit) }, ListClients: { clients: [client] } };
     const call = (method: keyof typeof answers) => Promise.resolve({ value: answers[method], node: 'n1' });
-    return { connection: { call, askNewest: () => Promise.resolve() } } as unknown as Connected;
+    return { connection: { call, askNewest: () => Promise.resolve() } } as unknown as ClusterAccess;
   };
   const beyond = { message: /±1 us, d-1 would not pass its next audit: .*±2 ms/ };
   const wide = clusterWith(500n * NS_PER_MS);

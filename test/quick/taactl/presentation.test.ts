@@ -10,13 +10,13 @@ import { keepCheckpoint } from '../../../cmd/taactl/commands/audit/verify.js';
 import { parseDuration } from '../../../cmd/taactl/cli/durations.js';
 import { exitCodeOf, messageOf } from '../../../cmd/shared/outcome.js';
 import { printDocument, printStreamed, replaceFile } from '../../../cmd/shared/output/output.js';
-import { parseEndpoints, resolveFlags, type Surroundings } from '../../../cmd/taactl/cli/settings.js';
+import { parseEndpoints, resolveFlags, type ProcessContext } from '../../../cmd/taactl/cli/settings.js';
 import { renderFields, renderTable, widthOf } from '../../../cmd/shared/output/table.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { taactl } from '../../support/taactl/run.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { CliError } from '../../../src/operator/errors.js';
-import { formatNs, readable } from '../../../src/time/length-text.js';
+import { formatNs, formatDurationsInText } from '../../../src/time/duration-text.js';
 import { formatSpan } from '../../../src/operator/time-text.js';
 
 test('columns stay straight with wide characters, and a server cannot steer the terminal', (t) => {
@@ -84,8 +84,11 @@ test('lengths of time: exact, with a unit, or refused', (t) => {
   t.is(formatNs(500_000_000n, true), '+500 ms');
   t.is(formatNs(0n, true), '0 ns');
   t.is(formatSpan(86_400_000_000_000n), '1 d');
-  t.is(readable('no answer from n1 for 691989800 ns, 12 ns'), 'no answer from n1 for 691.9898 ms, 12 ns');
-  t.is(readable('stepped by -1500000000 ns'), 'stepped by -1.5 s');
+  t.is(
+    formatDurationsInText('no answer from n1 for 691989800 ns, 12 ns'),
+    'no answer from n1 for 691.9898 ms, 12 ns',
+  );
+  t.is(formatDurationsInText('stepped by -1500000000 ns'), 'stepped by -1.5 s');
 });
 
 test('what a node answers keeps its texts; enum values read like the documents', (t) => {
@@ -175,7 +178,7 @@ test('flag before environment before context; paths of a context count from its 
     config,
     'current-context: a\ncontexts:\n  - { name: a, endpoints: "n=h:1", ca: ca.crt, key: /k }\n  - { name: b, ca: /b.crt }\n',
   );
-  const around = (environment: Record<string, string>): Surroundings => ({
+  const around = (environment: Record<string, string>): ProcessContext => ({
     stdout: { write: () => true },
     stderr: { write: () => true },
     environment: { HOME: home, ...environment },

@@ -1,13 +1,13 @@
 /** Which orders `taactl recovery release` makes of what was found out. */
 
 import test from 'ava';
-import type { DeviceFindings, Findings } from '../../../src/procedures/recovery/findings.js';
+import type { DeviceFindings, RecoveryFindings } from '../../../src/procedures/recovery/findings.js';
 import { reviewText } from '../../../cmd/taactl/commands/recovery/text.js';
 import { statementOf } from '../../../src/authority/orders/index.js';
-import { readOutline } from '../../../src/operator/recovering.js';
+import { readOutline } from '../../../src/operator/recovery-file.js';
 import { taiNs } from '../../../src/time/types.js';
 import { MAX_STATEMENT } from '../../../src/verify/orders.js';
-import { planOf } from '../../../src/procedures/recovery/release.js';
+import { planRelease } from '../../../src/procedures/recovery/release.js';
 
 const at = taiNs(1_800_000_000_000_000_000n);
 
@@ -17,7 +17,7 @@ const held = (name: string, more: Partial<DeviceFindings> = {}): DeviceFindings 
   ...more,
 });
 
-const findings = (version: number, devices: readonly DeviceFindings[]): Findings => ({
+const findings = (version: number, devices: readonly DeviceFindings[]): RecoveryFindings => ({
   recovery: { leaf: 9, survivor: 'n1', lostFrom: at, at, firstAudit: version < 7 ? null : 1_000_000 },
   ...{ version, needsSecondMember: false, earlierPrograms: [], silentNodes: [], incident: 1, people: [] },
   ...{ devices, unknownDevices: [], confirmation: '0000-0000' },
@@ -35,10 +35,10 @@ const devices = [
 const namesOf = (some: readonly { readonly name: string }[]): string[] => some.map(({ name }) => name);
 
 test('all devices are those of which nothing speaks against a release; a name overrules only a lost receipt', (t) => {
-  const all = planOf(findings(7, devices), null, 'checked');
+  const all = planRelease(findings(7, devices), null, 'checked');
   t.deepEqual(namesOf(all.released), ['plain', 'begun', 'stopped']);
   t.deepEqual(namesOf(all.skipped), ['obeying', 'restricted', 'waiting']);
-  t.deepEqual(namesOf(planOf(findings(7, devices), devices, 'checked').skipped), [
+  t.deepEqual(namesOf(planRelease(findings(7, devices), devices, 'checked').skipped), [
     'obeying',
     'waiting',
     'free',
@@ -46,7 +46,7 @@ test('all devices are those of which nothing speaks against a release; a name ov
 });
 
 test('before version 7 a release is a stop and its release, and never ends a stop that people ordered', (t) => {
-  const { orders } = planOf(findings(6, devices), null, 'checked');
+  const { orders } = planRelease(findings(6, devices), null, 'checked');
   t.deepEqual(
     orders.map((order) => `${order.command} ${'device' in order ? order.device : ''}`),
     ['stopClient d-plain', 'releaseClient d-plain', 'releaseClient d-begun'],
@@ -55,7 +55,7 @@ test('before version 7 a release is a stop and its release, and never ends a sto
 
 test('the most devices that a cluster can have are released by orders that fit into statements', (t) => {
   const many = Array.from({ length: 4_096 }, (_, i) => held(String(i).padStart(16, '0')));
-  const { orders } = planOf(findings(7, many), null, 'checked');
+  const { orders } = planRelease(findings(7, many), null, 'checked');
   t.is(
     new Set(orders.flatMap((order) => (order.command === 'releaseHeld' ? order.devices : []))).size,
     many.length,
@@ -69,7 +69,7 @@ test('the most devices that a cluster can have are released by orders that fit i
 
 test('a lost stop behind an older one that stands does not keep the hold from ending, and is explained', (t) => {
   const both = findings(7, [held('both', { stop: 'older', lostStop: { order: '7', reason: 'newer' } })]);
-  t.deepEqual(namesOf(planOf(both, null, 'checked').released), ['both']);
+  t.deepEqual(namesOf(planRelease(both, null, 'checked').released), ['both']);
   t.regex(reviewText(both), /both: it obeys a lost stop, and an older one stands/);
 });
 

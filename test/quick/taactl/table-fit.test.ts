@@ -2,17 +2,21 @@
 
 import test from 'ava';
 import { withPlainNumbers } from '../../../cmd/shared/output/plain-numbers.js';
-import { renderTable, widthOf, withinColumns, type Column } from '../../../cmd/shared/output/table.js';
+import { renderTable, widthOf, withMaxWidth, type TableColumn } from '../../../cmd/shared/output/table.js';
 import { taactl } from '../../support/taactl/run.js';
 
 type Row = readonly string[];
-const column = (i: number, more: Partial<Column<Row>> = {}): Column<Row> => ({
+const column = (i: number, more: Partial<TableColumn<Row>> = {}): TableColumn<Row> => ({
   title: `c${i}`,
   value: (row) => row[i] ?? '',
   ...more,
 });
-const within = (width: number, columns: readonly Column<Row>[], ...rows: readonly Row[]): readonly string[] =>
-  withinColumns(width, () => renderTable(columns, rows))
+const within = (
+  width: number,
+  columns: readonly TableColumn<Row>[],
+  ...rows: readonly Row[]
+): readonly string[] =>
+  withMaxWidth(width, () => renderTable(columns, rows))
     .trimEnd()
     .split('\n');
 

@@ -10,7 +10,7 @@ import { readInstant } from '../../../src/files/written-instant.js';
 import { generateKey } from '../../../src/pki/signer.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { taiNs } from '../../../src/time/types.js';
-import { typedMoment, utcMomentOf } from '../../../src/verify/answer/leap-seconds.js';
+import { parseTypedMoment, utcMomentOf } from '../../../src/verify/answer/leap-seconds.js';
 import { decodeDoubtsFile, encodeDoubtsFile } from '../../../src/verify/doubts/file.js';
 import {
   answerOfRefusal,
@@ -335,7 +335,7 @@ function aroundNewYear(inserted: boolean) {
     tsa.wait(S);
   }
   const ask = async (text: string) => {
-    const asked = typedMoment(text, (written) => readInstant(written, builtinLeapTable));
+    const asked = parseTypedMoment(text, (written) => readInstant(written, builtinLeapTable));
     const bracket = await bracketFromLog(tsa.log(), tsa.device, utcMomentOf(asked.atUtc, asked.isLeapSecond));
     return judgeMoment([bracket], asked, tsa.trust, nodeVerifier);
   };

@@ -3,9 +3,9 @@
 import { chmodSync, copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { decodeClockWord } from '../../../src/node/cluster-time/cluster-time.js';
+import { decodeClockGossip } from '../../../src/node/cluster-time/cluster-time.js';
 import { readMemberFile } from '../../../src/operator/genesis-making.js';
-import { readOutline } from '../../../src/operator/recovering.js';
+import { readOutline } from '../../../src/operator/recovery-file.js';
 import { openKeyDirectory } from '../../../src/pki/key-store.js';
 import { decodeMessage } from '../../../src/raft/codec.js';
 import { StopStore } from '../../../src/sdk/stop-store.js';
@@ -66,7 +66,7 @@ test('messages of consensus: each kind reads back', (t) => {
 });
 
 test('a clock word reads back', (t) => {
-  t.deepEqual(decodeClockWord(file('clock/word.cbor')), clockWord);
+  t.deepEqual(decodeClockGossip(file('clock/word.cbor')), clockWord);
 });
 
 test('a TSA signs its readings and its stop; the node takes these readings and no others', (t) => {

@@ -7,7 +7,7 @@ import {
   type LedgerFindingCode,
   type LedgerReport,
 } from '../../../src/auditor/checks/ledger-verification.js';
-import type { LedgerImage, LedgerStore } from '../../../src/audit/storage.js';
+import type { LedgerSnapshot, LedgerStore } from '../../../src/audit/storage.js';
 import type { TreeHead } from '../../../src/audit/types.js';
 import { EMPTY_ROOT } from '../../../src/verify/log/merkle.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
@@ -25,7 +25,7 @@ const leaves = (() => {
 
 const heads = new Map<number, TreeHead>();
 const store = new MemoryLedgerStore();
-const image = ((): LedgerImage => {
+const image = ((): LedgerSnapshot => {
   const ledger = Ledger.restore(null, store);
   for (const leaf of leaves) {
     ledger.append(leaf);
@@ -68,7 +68,7 @@ function verify(
   return verifyLedger(calls, { ...trusting, ...expectations });
 }
 
-const imageAs = (change: Partial<LedgerImage>): Partial<LedgerStore> => ({
+const imageAs = (change: Partial<LedgerSnapshot>): Partial<LedgerStore> => ({
   loadImage: (done) => done(null, { ...image, ...change }),
 });
 const tileAs = (

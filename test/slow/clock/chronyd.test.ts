@@ -3,14 +3,14 @@
  * the truth is known here to a few hundred nanoseconds, by other means than NTP.
  */
 import type { ExecutionContext } from 'ava';
-import { startClock, wallMinusMonoSharply } from '../../../src/clock/index.js';
+import { startClock, measureWallOffsetRange } from '../../../src/clock/index.js';
 import type { ClockEvent, ClockOptions, ClockService } from '../../../src/clock/index.js';
 import { profiles } from '../../../src/clock/core/profile.js';
 import { halfWidthOf } from '../../../src/clock/core/reading.js';
 import { makeSample } from '../../../src/clock/core/sample.js';
 import type { Sample } from '../../../src/clock/core/sample.js';
-import { judge } from '../../../src/clock/core/verdict.js';
-import { ask } from '../../../src/clock/exchange.js';
+import { validateResponse } from '../../../src/clock/core/verdict.js';
+import { sendNtpRequest } from '../../../src/clock/exchange.js';
 import { unprotected } from '../../../src/clock/protection.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import {
@@ -83,10 +83,10 @@ const SHARP_NS = 2_000n;
  * most looks are interrupted, so it goes on until one was not.
  */
 function sharpTruth(): { lo: bigint; hi: bigint } {
-  let { lo, hi } = wallMinusMonoSharply();
+  let { lo, hi } = measureWallOffsetRange();
   const patience = performance.now() + 5_000;
   for (let i = 0; i < 50 || (hi - lo > SHARP_NS && performance.now() < patience); i++) {
-    const look = wallMinusMonoSharply();
+    const look = measureWallOffsetRange();
     if (look.lo > lo) lo = look.lo;
     if (look.hi < hi) hi = look.hi;
   }
@@ -109,9 +109,9 @@ chronyTest(
     const samples: Sample[] = [];
     const exchange = (): Promise<void> =>
       new Promise((resolve) => {
-        ask(question, {
+        sendNtpRequest(question, {
           onAnswer: (answer) => {
-            const judgement = judge(answer, limits);
+            const judgement = validateResponse(answer, limits);
             if (judgement.kind === 'accepted')
               samples.push(makeSample(answer, judgement.decoded, judgement.times, builtinLeapTable));
             resolve();

@@ -1,7 +1,7 @@
 /** The nodes of a cluster watch each other: who is believed, who stops, who waits for an operator. */
 import test from 'ava';
 import { freshMemory } from '../../../src/clock/core/memory.js';
-import { PeerWatch, peerTuning } from '../../../src/clock/core/peers.js';
+import { PeerMonitor, peerTuning } from '../../../src/clock/core/peers.js';
 import type { PeersConfig } from '../../../src/clock/core/peers.js';
 import { THIS_NODE } from '../../../src/clock/core/own-view.js';
 import { OscillatorTrack, isServing } from '../../../src/clock/core/peer-relation.js';
@@ -70,14 +70,14 @@ test('three honest clocks at the edge of their assumptions agree, two rounds a s
 });
 
 test('a disruption gives up the round under way: what was asked before it says nothing about the time after', (t) => {
-  const watch = new PeerWatch(voters('osaka'), monoNs(0n));
-  t.is(watch.due(monoNs(0n))?.number, 1);
-  watch.forget();
+  const watch = new PeerMonitor(voters('osaka'), monoNs(0n));
+  t.is(watch.beginRoundIfDue(monoNs(0n))?.number, 1);
+  watch.reset();
   t.is(
-    watch.close(monoNs(peerTuning.windowNs), () => t.fail('nothing is left to be judged')),
+    watch.finishRoundIfOver(monoNs(peerTuning.windowNs), () => t.fail('nothing is left to be judged')),
     null,
   );
-  t.is(watch.due(monoNs(peerTuning.roundNs))?.number, 2);
+  t.is(watch.beginRoundIfDue(monoNs(peerTuning.roundNs))?.number, 2);
 });
 
 test('clocks that agree are compared rarely, more often while an answer is missing, and rarely again once that peer is known to be silent', (t) => {
@@ -106,19 +106,19 @@ test('a peer that asks at the pace of suspicion has this node look, too; one tha
   const { restNs, roundNs, hurryNs, windowNs } = peerTuning;
   /** Whether a round begins when `b` asks for the second time, after this pause. */
   const looks = (pause: bigint): boolean => {
-    const watch = new PeerWatch(voters('b'), monoNs(0n));
-    watch.due(monoNs(0n));
-    watch.forget();
+    const watch = new PeerMonitor(voters('b'), monoNs(0n));
+    watch.beginRoundIfDue(monoNs(0n));
+    watch.reset();
     const first = windowNs;
     watch.askedBy('b', monoNs(first));
     const now = monoNs(first + pause);
-    return watch.askedBy('b', now) && watch.due(now) !== null;
+    return watch.askedBy('b', now) && watch.beginRoundIfDue(now) !== null;
   };
   t.deepEqual([hurryNs, roundNs, restNs].map(looks), [false, true, false]);
-  const watch = new PeerWatch(voters('b'), monoNs(0n));
+  const watch = new PeerMonitor(voters('b'), monoNs(0n));
   watch.askedBy('b', monoNs(0n));
-  watch.due(monoNs(roundNs - hurryNs));
-  watch.forget();
+  watch.beginRoundIfDue(monoNs(roundNs - hurryNs));
+  watch.reset();
   t.false(
     watch.askedBy('b', monoNs(roundNs)),
     'it has just looked: otherwise two would keep each other awake',
@@ -185,7 +185,7 @@ test('an oscillator that was seen to move stays suspect while looks are too coar
     rhoPpb: 100_000n,
   });
   const look = (at: bigint, lo: bigint, hi: bigint, epoch = 1): boolean =>
-    track.look(view(THIS_NODE, 1, 0n, 0n), view('osaka', epoch, lo, hi), monoNs(at)) !== null;
+    track.update(view(THIS_NODE, 1, 0n, 0n), view('osaka', epoch, lo, hi), monoNs(at)) !== null;
   t.false(look(0n, 0n, ms / 10n));
   t.true(look(second, 2n * ms, 3n * ms), 'it moved by 2 ms');
   t.true(look(2n * second, -5n * ms, 8n * ms), 'a look that shows nothing takes nothing back');
@@ -418,7 +418,7 @@ test('a stolen node says at every second round that it stopped for a dispute: on
 });
 
 test('members that change: the newcomer is asked at once and silent only after its own time, those who leave are not asked, the majority is that of the new number', (t) => {
-  const watch = new PeerWatch(voters('b', 'c'), monoNs(0n));
+  const watch = new PeerMonitor(voters('b', 'c'), monoNs(0n));
   const alone: NodeView = {
     name: THIS_NODE,
     epoch: 1,
@@ -432,9 +432,9 @@ test('members that change: the newcomer is asked at once and silent only after i
   /** One round in which nobody answers: who was asked, and who is called silent. */
   const silentRound = () => {
     now += peerTuning.roundNs;
-    const due = watch.due(monoNs(now));
+    const due = watch.beginRoundIfDue(monoNs(now));
     now += peerTuning.windowNs;
-    const outcome = watch.close(monoNs(now), () => alone);
+    const outcome = watch.finishRoundIfOver(monoNs(now), () => alone);
     return {
       asked: due?.peers,
       silent: outcome?.notes.flatMap(({ code, peer }) => (code === 'peerSilent' ? [peer] : [])),
@@ -444,8 +444,8 @@ test('members that change: the newcomer is asked at once and silent only after i
   for (let i = 0; i < 5; i++) silentRound();
   // In the middle of a round: it is given up.
   now += peerTuning.roundNs;
-  t.not(watch.due(monoNs(now)), null);
-  watch.watch(voters('c', 'd', 'e'), monoNs(now));
+  t.not(watch.beginRoundIfDue(monoNs(now)), null);
+  watch.setPeers(voters('c', 'd', 'e'), monoNs(now));
   const first = silentRound();
   t.deepEqual(first.asked, ['c', 'd', 'e']);
   t.deepEqual(first.silent, [], 'c was told before, d and e have not had their time');

@@ -14,7 +14,7 @@ import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import type { RegisteredClient } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { readSpool } from '../../../src/host/spool-file.js';
-import { signAndSubmit } from '../../../src/operator/ordering.js';
+import { signAndSubmit } from '../../../src/operator/submit-order.js';
 import { channelOptions, clientCredentials } from '../../../src/pki/tls.js';
 import type { VerifiedCertificate } from '../../../src/sdk/index.js';
 import { NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';

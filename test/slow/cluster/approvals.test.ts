@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
-import type { Holder } from '../../../src/lab/cluster-files.js';
+import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { readCertificateFile } from '../../../src/operator/credentials.js';
@@ -25,7 +25,7 @@ import { fingerprintOf } from '../../../src/operator/answers.js';
 
 let directory: string;
 let cluster: LabCluster;
-let bob: Holder;
+let bob: CertificateHolder;
 
 const file = (name: string): string => join(directory, name);
 /** Of the order that `approval show` has shown. */

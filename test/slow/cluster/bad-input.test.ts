@@ -16,7 +16,7 @@ import type { ExecutionContext } from 'ava';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import type { RegisteredClient } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { signAndSubmit } from '../../../src/operator/ordering.js';
+import { signAndSubmit } from '../../../src/operator/submit-order.js';
 import { openAuthority } from '../../../src/pki/ca.js';
 import { encodePem, pemContents } from '../../../src/pki/pem.js';
 import { generateKey, softwareSigner, spkiOf } from '../../../src/pki/signer.js';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { hostClock, LabCluster } from '../../../src/lab/lab-cluster.js';
 import type { RegisteredClient } from '../../../src/lab/lab-cluster.js';
-import { signAndSubmit } from '../../../src/operator/ordering.js';
+import { signAndSubmit } from '../../../src/operator/submit-order.js';
 import { CertificateStore } from '../../../src/sdk/index.js';
 import type { Stop, TsaClient, VerdictEvent } from '../../../src/sdk/index.js';
 import { NS_PER_MS } from '../../../src/time/types.js';

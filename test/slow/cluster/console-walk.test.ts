@@ -12,16 +12,16 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { LabTerminal } from '../../../cmd/taad/lab-terminal.js';
 import { consolePages } from '../../../src/console/pages.js';
 import type { RunningConsole } from '../../../src/console/server.js';
-import type { Holder } from '../../../src/lab/cluster-files.js';
+import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
 import { startLabConsole } from '../../../src/lab/lab-console.js';
 import { Laboratory } from '../../../src/lab/laboratory.js';
-import { heldClocks } from '../../../src/lab/sight.js';
+import { heldClocks } from '../../../src/lab/observation.js';
 import { barriersOf, startBrowser } from '../../support/browser.js';
 import type { Ran } from '../../support/taactl/run.js';
 import { commandLine, connection } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
 
-const PATIENCE_MS = 400_000;
+const TIMEOUT_MS = 400_000;
 const DESKTOP = { viewport: { width: 1280, height: 800 }, locale: 'en-GB' };
 const PHONE = { viewport: { width: 360, height: 740 }, locale: 'ja-JP', colorScheme: 'dark' } as const;
 const HOSTILE = '<img src=x> "&amp;" \u202eelpmaxe\u200f';
@@ -60,7 +60,7 @@ test.after.always(async () => {
 
 async function visit(address: string, device: BrowserContextOptions = DESKTOP): Promise<Page> {
   const page = await browser.newPage(device);
-  page.setDefaultTimeout(PATIENCE_MS);
+  page.setDefaultTimeout(TIMEOUT_MS);
   page.on('pageerror', ({ message }) => complaints.push(message));
   page.on('console', (line) => complaints.push(line.text()));
   await page.goto(address);
@@ -97,7 +97,7 @@ async function succeeds(t: ExecutionContext, ...args: string[]): Promise<void> {
 }
 
 /** `taactl console` as a process of that person, and a tab with it. */
-async function consoleOf(t: ExecutionContext, holder: Holder) {
+async function consoleOf(t: ExecutionContext, holder: CertificateHolder) {
   const program = join(import.meta.dirname, '../../../cmd/taactl.js');
   const args = [program, 'console', '--no-open', ...connection(holder, lab.cluster.ports)];
   const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'ignore'] });
@@ -266,7 +266,7 @@ test.serial('each lever does what it says, and the page tells what came of it', 
   t.regex(await pull('Mend the line'), /hear each other again[^]*issued certificate/);
   // The third jump within an hour holds a clock; on a busy machine a dispute may do so sooner.
   t.regex(await pull('Move the reference by 200 ms'), /noticed[^]*(believe a wrong time|wait for a person)/);
-  while (heldClocks(await lab.sight()).length === 0)
+  while (heldClocks(await lab.observe()).length === 0)
     t.regex(await pull('Move the reference'), /noticed that it contradicts their own oscillators/);
   t.regex(await pull('Release the clocks'), /serve time again[^]*issued certificate/);
   t.regex(

@@ -10,7 +10,7 @@ import { directoryFor } from '../../support/directory-for.js';
 
 const TSAS = 100;
 const PROCESSES = 4;
-const PATIENCE_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 /**
  * As a service runs: with a session of its own, and before other programs. Where that is not permitted, nothing else may keep the
@@ -19,7 +19,7 @@ const PATIENCE_MS = 180_000;
 const isService = process.platform === 'linux' && process.getuid?.() === 0;
 
 test.serial('a crowd of TSAs that connected at once cost the cluster its leader', async (t) => {
-  t.timeout(2 * PATIENCE_MS);
+  t.timeout(2 * TIMEOUT_MS);
   const directory = directoryFor(t, 'taa-crowd-');
   const cluster = await LabCluster.start({
     directory,
@@ -43,7 +43,7 @@ test.serial('a crowd of TSAs that connected at once cost the cluster its leader'
 
   const { value: before } = await cluster.status();
   crowd.connect();
-  t.is(await crowd.allServed(PATIENCE_MS), TSAS);
+  t.is(await crowd.allServed(TIMEOUT_MS), TSAS);
   const { value: after } = await cluster.status();
   t.deepEqual([after.term, after.leader], [before.term, before.leader]);
 });

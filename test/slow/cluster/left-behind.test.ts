@@ -14,7 +14,12 @@ import { auditDirectory } from '../../../src/auditor/offline/audit.js';
 import type { LedgerOrigin } from '../../../src/audit/storage.js';
 import { ledgerDatabases } from '../../../src/store/directory-files.js';
 import { engineAt } from '../../../src/store/engines/engine.js';
-import { asked, openDataDirectory, openForInspection, recordedEngine } from '../../../src/store/index.js';
+import {
+  promisifyCall,
+  openDataDirectory,
+  openForInspection,
+  recordedEngine,
+} from '../../../src/store/index.js';
 
 import { journalEngine } from '../../../src/store/journal/journal.js';
 import { openKeyValueStore } from '../../../src/store/engines/kv.js';
@@ -83,11 +88,13 @@ async function copyOfFilling(running: LabCluster, name: string): Promise<string>
   const engine = (await recordedEngine(path)) ?? 'leveldb';
   const { clusterId } = running.files.plan;
   const opened = await openDataDirectory({ path, clusterId, nodeId: name, engine });
-  const origin = await asked<LedgerOrigin | null>((done) => opened.ledger.loadOrigin(done));
+  const origin = await promisifyCall<LedgerOrigin | null>((done) => opened.ledger.loadOrigin(done));
   if (origin === null) throw new Error(`${name} did not begin with a snapshot`);
   const next = { kind: 'bundle', index: 0 } as const;
   const nothing = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
-  await asked<undefined>((done) => opened.ledger.write({ ...nothing, origin: { ...origin, next } }, done));
+  await promisifyCall<undefined>((done) =>
+    opened.ledger.write({ ...nothing, origin: { ...origin, next } }, done),
+  );
   await opened.close();
   const [tree] = ledgerDatabases(join(path, 'ledger'));
   const bundles = await openKeyValueStore(await engineAt(engine, tree));

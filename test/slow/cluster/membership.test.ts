@@ -12,7 +12,7 @@ import test from 'ava';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import type { TaadProcess } from '../../../src/lab/taad-process.js';
-import { signAndSubmit } from '../../../src/operator/ordering.js';
+import { signAndSubmit } from '../../../src/operator/submit-order.js';
 import { type VerifiedCertificate } from '../../../src/sdk/index.js';
 import { trustOfGenesis, verifyCertificateBundle } from '../../../src/verify/certificate/bundle.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
@@ -24,7 +24,7 @@ import { clockOf } from '../../support/cluster/one-node.js';
 import { until } from '../../support/cluster/until.js';
 
 /** For one step: far more than any takes, because the machine may be busy. */
-const PATIENCE_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 const order = (cluster: LabCluster, act: MembershipOrder) =>
   signAndSubmit(cluster.operator, cluster.files.administrator, act);
@@ -76,7 +76,7 @@ test.serial(
         const { membershipVersion, membershipAttested } = await statusOf(cluster);
         return Number(membershipVersion) === 1 && membershipAttested;
       });
-      await fourth.ready(PATIENCE_MS);
+      await fourth.ready(TIMEOUT_MS);
       await more('of four members');
       // No configuration names it: its clock is compared because it is a member.
       await until('its clock to be compared', async () =>

@@ -67,8 +67,8 @@ test.serial(
     await cluster.startNode(site);
     const count = (node: string): number =>
       readdirSync(join(cluster.dataDirectory(node), 'documents')).length;
-    const until = async (isSo: () => boolean): Promise<void> => {
-      for (let i = 0; i < 300 && !isSo(); i++) await delay(200);
+    const until = async (isReached: () => boolean): Promise<void> => {
+      for (let i = 0; i < 300 && !isReached(); i++) await delay(200);
     };
     // Two texts and the plan.
     await until(() => count(site) === 3 && readdirSync(kept).every((name) => !name.endsWith('.part')));

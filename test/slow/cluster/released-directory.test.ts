@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
 import { Ledger } from '../../../src/audit/ledger.js';
-import type { LedgerImage } from '../../../src/audit/storage.js';
+import type { LedgerSnapshot } from '../../../src/audit/storage.js';
 import { encode } from '../../../src/base/cbor.js';
 import type * as StoreModule from '../../../src/store/data-directory.js';
 import { openDataDirectory, type DataDirectory } from '../../../src/store/data-directory.js';
@@ -16,7 +16,7 @@ const leafAt = (index: number): Uint8Array => Buffer.from(`record ${index} of th
 
 /** Appends leaves up to this size, as a node does that carries out entries of this version of the state machine. */
 async function growTo({ ledger: store }: DataDirectory, size: number, version: number): Promise<void> {
-  const ledger = Ledger.restore(await asked<LedgerImage | null>((done) => store.loadImage(done)), store);
+  const ledger = Ledger.restore(await asked<LedgerSnapshot | null>((done) => store.loadImage(done)), store);
   while (ledger.size < size) {
     ledger.append(leafAt(ledger.size));
     if (ledger.size % 300 !== 0 && ledger.size !== size) continue;
@@ -30,7 +30,7 @@ async function growTo({ ledger: store }: DataDirectory, size: number, version: n
 
 /** Every leaf, each checked against the tree. */
 async function leavesIn({ ledger: store }: DataDirectory): Promise<readonly Uint8Array[]> {
-  const ledger = Ledger.restore(await asked<LedgerImage | null>((done) => store.loadImage(done)), store);
+  const ledger = Ledger.restore(await asked<LedgerSnapshot | null>((done) => store.loadImage(done)), store);
   return asked((done) => ledger.leaves(0, ledger.size, done));
 }
 

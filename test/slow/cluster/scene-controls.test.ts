@@ -25,7 +25,7 @@ test.serial('control: without cosigning the scene fails: a certificate below the
   failsFor(t, /VERIFICATION_FAILED: .*BELOW_QUORUM/, [
     { file: 'src/audit/cosigner.js', find: '< policy.quorum)', replace: '< 0)' },
     {
-      file: 'src/audit/note-of-lines.js',
+      file: 'src/audit/checkpoint-note.js',
       find: 'return publicationFaults(',
       replace: 'return true || publicationFaults(',
     },

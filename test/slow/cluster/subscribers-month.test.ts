@@ -7,7 +7,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import type { Holder } from '../../../src/lab/cluster-files.js';
+import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
 import { hostClock, LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { freePorts } from '../../../src/lab/ports.js';
@@ -40,7 +40,7 @@ const mailDirectory = mkdtempSync(join(tmpdir(), 'taa-mail-'));
 process.on('exit', () => {
   for (const each of [directory, mailDirectory]) rmSync(each, { recursive: true, force: true });
 });
-const holders = new Map<string, Holder>();
+const holders = new Map<string, CertificateHolder>();
 const devices = new Map<string, TsaClient>();
 const heard: Record<Subscriber, Notice[]> = { yamada: [], acme: [] };
 /** By how much the clocks of devices are wrong. Nanoseconds. */
@@ -281,7 +281,7 @@ function switchDevicesOn(): void {
         timescale: 'tai',
         now: () => taiNs((right.now() as bigint) + (wrong.get(name) ?? 0n)),
       } as const;
-      const device = cluster.connectTsa(holders.get(name) as Holder, { clock });
+      const device = cluster.connectTsa(holders.get(name) as CertificateHolder, { clock });
       devices.set(
         name,
         device.on('notice', (notice) => heard[id].push(notice)),

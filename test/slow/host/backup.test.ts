@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { parse } from 'yaml';
-import { decodeKept, encodeKept } from '../../../src/audit/kept-snapshot.js';
+import { decodeKeptSnapshot, encodeKeptSnapshot } from '../../../src/audit/kept-snapshot.js';
 import { tilesWith } from '../../../src/audit/tiles.js';
 import { auditDirectory } from '../../../src/auditor/offline/audit.js';
 import type { BackupMade } from '../../../src/authority/commands/node-commands.js';
@@ -24,13 +24,13 @@ import { hexOf } from '../../../src/base/bytes.js';
 import { encode } from '../../../src/base/cbor.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
-import { BackupRecords } from '../../../src/host/backup/records.js';
+import { BackupRecorder } from '../../../src/host/backup/records.js';
 import { recoveryOutline } from '../../../src/host/backup/recover.js';
 import type { CommandResult } from '../../../src/node/proposing/proposals.js';
-import { logKeyIn } from '../../../src/operator/recovering.js';
+import { readLogKey } from '../../../src/operator/recovery-file.js';
 import { openKeyDirectory, readPassphrase } from '../../../src/pki/key-store.js';
 import { decodeHead, encodeHead, type BackupHead } from '../../../src/store/backup/head.js';
-import { asked, requireRecovered } from '../../../src/store/index.js';
+import { promisifyCall, requireRecovered } from '../../../src/store/index.js';
 import { logIndex } from '../../../src/raft/types.js';
 import { taiNs } from '../../../src/time/types.js';
 import { until } from '../../support/cluster/until.js';
@@ -90,7 +90,7 @@ for (const engine of ['leveldb', 'rocksdb'] as const) {
       stage.digest();
       stage.records(300);
       await stage.commit();
-      await asked((done) => stage.node.log.compact(trimmable, done));
+      await promisifyCall((done) => stage.node.log.compact(trimmable, done));
       const published = stage.ledger.size;
       stage.records(300);
       await stage.commit(false);
@@ -220,17 +220,22 @@ test.serial(
 test.serial('a head that somebody made, with the right checksum, is not restored', async (t) => {
   const stage = await backedUp(t);
   const head = decodeHead(readFileSync(join(stage.to, 'head'))) as BackupHead;
-  const kept = decodeKept(head.kept as Uint8Array) as NonNullable<ReturnType<typeof decodeKept>>;
+  const kept = decodeKeptSnapshot(head.kept as Uint8Array) as NonNullable<
+    ReturnType<typeof decodeKeptSnapshot>
+  >;
   const { state } = head.image;
   const forgedRecord = Buffer.from(kept.leaf);
   forgedRecord.set(sha256(state), forgedRecord.indexOf(sha256(kept.state)));
   const atTheEnd = Buffer.from(stage.cluster.propose('tokyo', { kind: 'stateDigest' }).leaves.at(-1) ?? []);
   const forgeries: readonly (readonly [Partial<BackupHead>, RegExp])[] = [
-    [{ kept: encodeKept({ ...kept, state }) }, /does not match the record/],
-    [{ kept: encodeKept({ ...kept, state, leaf: forgedRecord }) }, /another tree|lead to \d+ records/],
+    [{ kept: encodeKeptSnapshot({ ...kept, state }) }, /does not match the record/],
+    [
+      { kept: encodeKeptSnapshot({ ...kept, state, leaf: forgedRecord }) },
+      /another tree|lead to \d+ records/,
+    ],
     [
       {
-        kept: encodeKept({ ...kept, ...head.image, index: head.image.appliedIndex, leaf: atTheEnd }),
+        kept: encodeKeptSnapshot({ ...kept, ...head.image, index: head.image.appliedIndex, leaf: atTheEnd }),
         entries: [],
       },
       /no published record has the digest/,
@@ -407,7 +412,7 @@ test.serial(
   async (t) => {
     const { keysPassphraseFile, copies, ...stage } = await backedUpWithKeys(t);
     writeFileSync(stage.at('wrong.pass'), 'another sentence\n', { mode: 0o600 });
-    t.throws(() => logKeyIn(copies, stage.at('wrong.pass')), { code: 'PASSPHRASE_WRONG' });
+    t.throws(() => readLogKey(copies, stage.at('wrong.pass')), { code: 'PASSPHRASE_WRONG' });
     rmSync(join(stage.data, 'backup'), { recursive: true });
     // A byte of the ciphertext, so that the file is still a well-formed key.
     const lines = readFileSync(join(copies, 'log.key'), 'latin1').split('\n');
@@ -428,12 +433,12 @@ test.serial(
       'it does not go on record',
     );
     t.like(await stage.audit(), { verdict: 'damaged' });
-    t.throws(() => logKeyIn(copies, keysPassphraseFile), { message: /tokyo\/log\.key is damaged/ });
+    t.throws(() => readLogKey(copies, keysPassphraseFile), { message: /tokyo\/log\.key is damaged/ });
     t.regex(
       (await stage.backUp({ keysPassphraseFile })).warned,
       /2 files were damaged, and were written again/,
     );
-    t.notThrows(() => logKeyIn(copies, keysPassphraseFile));
+    t.notThrows(() => readLogKey(copies, keysPassphraseFile));
     t.like(await stage.audit(), { verdict: 'intact' });
   },
 );
@@ -456,9 +461,9 @@ test.serial('the node proposes the record of a backup until the state machine ha
   const proposed: BackupMade[] = [];
   const backupMade = (made: BackupMade, done: (result: CommandResult) => void): void =>
     done({ status: proposed.push(made) === 1 ? 'unknown' : 'accepted' } as CommandResult);
-  const records = new BackupRecords(stage.data, {
+  const records = new BackupRecorder(stage.data, {
     authority: stage.cluster.authority,
-    testimony: { backupMade },
+    nodeCommands: { backupMade },
   });
   t.teardown(() => records.close());
   await until('the answer', () => readdirSync(join(stage.data, 'backup')).length === 1);

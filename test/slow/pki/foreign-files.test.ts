@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { publicKeyIn } from '../../../src/operator/issuing.js';
 import { certificatesIn } from '../../../src/operator/credentials.js';
-import { insteadOf, type Wanted } from '../../../src/pki/foreign-files.js';
+import { explainWrongFile, type ExpectedContent } from '../../../src/pki/foreign-files.js';
 import { readKeyFile } from '../../../src/pki/key-store.js';
 import { spkiOf } from '../../../src/pki/signer.js';
 
@@ -52,8 +52,8 @@ test.before(() => {
 });
 
 /** The command in the message, with the passphrases that openssl would ask for. */
-function commandIn(wanted: Wanted, name: string): string {
-  const said = insteadOf(wanted, file(name), readFileSync(file(name)));
+function commandIn(wanted: ExpectedContent, name: string): string {
+  const said = explainWrongFile(wanted, file(name), readFileSync(file(name)));
   const command = /; convert it: (.+)$/.exec(said)?.[1] ?? `: ${said}; exit 9`;
   const phrases = `-passin pass:staple${wanted === 'key' ? ' -passout pass:staple' : ''}`;
   return command
@@ -122,7 +122,11 @@ const hasSsh = ready && has('ssh-keygen');
     const right = publicKeyIn(file('ssh.pub.pub'));
     run(commandIn('key', 'ssh').replace('-p -m PEM', '-p -P "" -N "" -m PEM'));
     t.deepEqual(spkiOf(readKeyFile(file('ssh.pem.new'), secret)), right);
-    const putty = insteadOf('key', 'id.ppk', Buffer.from('PuTTY-User-Key-File-3: ecdsa-sha2-nistp256\r\n'));
+    const putty = explainWrongFile(
+      'key',
+      'id.ppk',
+      Buffer.from('PuTTY-User-Key-File-3: ecdsa-sha2-nistp256\r\n'),
+    );
     t.regex(
       putty,
       /^holds a private key of PuTTY; convert it: puttygen id\.ppk -O private-openssh -o id\.ppk\.pem && openssl/,
@@ -131,7 +135,7 @@ const hasSsh = ready && has('ssh-keygen');
 );
 
 test('what nothing can be made of is named all the same', (t) => {
-  const says = (text: string | Uint8Array): string => insteadOf('key', 'a.key', Buffer.from(text));
+  const says = (text: string | Uint8Array): string => explainWrongFile('key', 'a.key', Buffer.from(text));
   t.is(says(''), 'is empty; restore it from a copy');
   t.is(says('hello'), 'holds no private key in PEM; name another file');
   t.is(says('<!DOCTYPE html><title>Sign in'), 'holds a web page, not a private key; name another file');

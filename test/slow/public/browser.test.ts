@@ -11,17 +11,17 @@ import { taactl } from '../../support/taactl/run.js';
 import { fixture } from '../../support/verify/fixtures.js';
 import { signingCluster } from '../../support/public/signed-status.js';
 
-const PATIENCE_MS = 100_000;
+const TIMEOUT_MS = 100_000;
 
 test('a browser verifies the golden evidence and a status from a disk, and sends nothing', async (t) => {
-  t.timeout(3 * PATIENCE_MS);
+  t.timeout(3 * TIMEOUT_MS);
   const directory = directoryFor(t, 'taa-pages-');
   const [verifier, index] = [join(directory, 'verify.html'), join(directory, 'index.html')];
   t.is((await taactl(['cert', 'page', '--out', verifier])).code, 0);
   const browser = await startBrowser();
   t.teardown(() => browser.close());
   const page = await browser.newPage({ offline: true, locale: 'en-GB' });
-  page.setDefaultTimeout(PATIENCE_MS);
+  page.setDefaultTimeout(TIMEOUT_MS);
   const remarks: string[] = [];
   page.on('request', (request) => request.isNavigationRequest() || remarks.push(request.url()));
   page.on('console', (line) => remarks.push(line.text()));

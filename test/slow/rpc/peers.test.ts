@@ -89,7 +89,7 @@ async function startMember(t: ExecutionContext, options: MemberOptions): Promise
       },
       clusterId,
       tls,
-      doors: node.doors,
+      backend: node.doors,
       peers: network,
       ...unobserved,
       unready: () => [],

@@ -14,7 +14,7 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import type { LedgerImage } from '../../../src/audit/storage.js';
+import type { LedgerSnapshot } from '../../../src/audit/storage.js';
 import { logIndex } from '../../../src/raft/types.js';
 import { openDataDirectory, recordedEngine, type DataDirectory } from '../../../src/store/data-directory.js';
 import { encodeIdentity, layoutOf, readIdentity } from '../../../src/store/directory-files.js';
@@ -182,7 +182,7 @@ onVolume(
 /** As a program does that cannot read RocksDB. */
 const openWithLevel = (path: string): Promise<DataDirectory> =>
   openDataDirectory({ path, clusterId: 'c1', nodeId: 'n1', engine: 'leveldb' });
-const imageOf = ({ ledger }: DataDirectory): Promise<LedgerImage | null> =>
+const imageOf = ({ ledger }: DataDirectory): Promise<LedgerSnapshot | null> =>
   asked((done) => ledger.loadImage(done));
 
 withBoth(
@@ -240,7 +240,7 @@ const nothing = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
 
 /** A snapshot has come, and older records are still fetched. */
 async function beginFetching({ ledger }: DataDirectory): Promise<void> {
-  const image: LedgerImage = {
+  const image: LedgerSnapshot = {
     appliedIndex: 300,
     appliedTime: 9n,
     size: 600,

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import test from 'ava';
 import { Ledger } from '../../../src/audit/ledger.js';
-import type { LedgerImage, LedgerStore } from '../../../src/audit/storage.js';
+import type { LedgerSnapshot, LedgerStore } from '../../../src/audit/storage.js';
 import { leafHash, verifyConsistency, verifyInclusion } from '../../../src/verify/log/merkle.js';
 import { Random } from '../../support/verify/random.js';
 import { asked, diskEngines, openNode, temporaryDirectory } from '../../support/store/harness.js';
@@ -18,7 +18,7 @@ const leafAt = (index: number): Uint8Array => {
 
 async function fill(store: LedgerStore): Promise<Uint8Array> {
   const ledger = Ledger.restore(null, store);
-  const write = (image?: LedgerImage): Promise<unknown> => {
+  const write = (image?: LedgerSnapshot): Promise<unknown> => {
     const parts = ledger.takeWrites();
     const writes = { ...parts, bodies: [], checkpoints: [], ...(image && { image }) };
     return asked<undefined>((done) => store.write(writes, done)).then(() => ledger.written(parts));
@@ -53,7 +53,7 @@ test('a million leaves on disk: opened within 2 s, and every proof within 5 ms',
   const openedFrom = cpuMs();
   node = await openNode(path, engine);
   const store = node.ledger;
-  const image = await asked<LedgerImage | null>((done) => store.loadImage(done));
+  const image = await asked<LedgerSnapshot | null>((done) => store.loadImage(done));
   const restored = Ledger.restore(image, store);
   const openMs = cpuMs() - openedFrom;
   t.deepEqual(restored.head(), { size: SIZE, root });

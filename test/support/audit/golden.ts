@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import { Ledger } from '../../../src/audit/ledger.js';
-import { encodeMessage, type SignedHead } from '../../../src/audit/lines.js';
+import { encodeMessage, type SignedHead } from '../../../src/audit/cosignature-messages.js';
 import { MemoryLedgerStore } from './memory-ledger-store.js';
 import { encodeBundle } from '../../../src/audit/tiles.js';
 import { encode } from '../../../src/base/cbor.js';

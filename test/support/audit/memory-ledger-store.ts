@@ -4,7 +4,7 @@
  */
 
 import { hexOf } from '../../../src/base/bytes.js';
-import type { LedgerImage, LedgerOrigin, LedgerStore, LedgerWrites } from '../../../src/audit/storage.js';
+import type { LedgerSnapshot, LedgerOrigin, LedgerStore, LedgerWrites } from '../../../src/audit/storage.js';
 import type { DetachedBody, TreeSize } from '../../../src/audit/types.js';
 
 /** Defers one callback; the default runs it at once. */
@@ -14,7 +14,7 @@ const atOnce: Later = (task) => task();
 
 /** What a ledger store holds. */
 export interface LedgerContents {
-  image: LedgerImage | null;
+  image: LedgerSnapshot | null;
   origin: LedgerOrigin | null;
   kept: Uint8Array | null;
   readonly bundles: Map<number, readonly Uint8Array[]>;
@@ -34,7 +34,7 @@ export class MemoryLedgerStore implements LedgerStore {
     this.#later = later;
   }
 
-  loadImage(done: (error: Error | null, image?: LedgerImage | null) => void): void {
+  loadImage(done: (error: Error | null, image?: LedgerSnapshot | null) => void): void {
     this.#later(() => done(null, this.#contents.image));
   }
 

@@ -3,7 +3,11 @@
  * tree that is only counted. Commands go in by name; what came of them comes out.
  */
 
-import { birthAuthority, restoreAuthority, type AuthorityDeps } from '../../../src/authority/authority.js';
+import {
+  bootstrapAuthority,
+  restoreAuthority,
+  type AuthorityDeps,
+} from '../../../src/authority/authority.js';
 import { statementOf, type Order } from '../../../src/authority/orders/index.js';
 import type { Applied, Authority, AuthorityEvent, Configuration } from '../../../src/authority/api.js';
 import { encodeCommand, type Command, type Happened } from '../../../src/authority/commands/commands.js';
@@ -12,7 +16,11 @@ import type { StatementCodec } from '../../../src/authority/audits/statements.js
 import { readingsStatement } from '../../../src/sdk/core/statements.js';
 import { durNs, taiNs } from '../../../src/time/types.js';
 import { OLDEST_VERSION } from '../../../src/authority/state.js';
-import { needsSeal, sealed as seal, toBeSealed } from '../../../src/authority/commands/seal.js';
+import {
+  needsNodeSignature,
+  encodeSignedCommand as seal,
+  commandToBeSigned,
+} from '../../../src/authority/commands/node-signature.js';
 import { ed25519Spki } from '../../../src/verify/log/checkpoint-policy.js';
 import { probeNonce } from '../../../src/verify/device-statements.js';
 import { concat, equalBytes } from '../../../src/base/bytes.js';
@@ -153,18 +161,18 @@ export class Cluster {
   readonly steps: Step[] = [];
 
   /** Signs with the log key of a node. */
-  readonly #testify: (node: string, message: Uint8Array) => Uint8Array;
+  readonly #signCommand: (node: string, message: Uint8Array) => Uint8Array;
 
   constructor(
     genesis: Genesis = genesisOf(),
     using: AuthorityDeps = deps,
-    testify = (node: string, message: Uint8Array): Uint8Array =>
+    signCommand = (node: string, message: Uint8Array): Uint8Array =>
       signLine(ed25519Spki(keysOf(node).logKey), message),
   ) {
-    this.#testify = testify;
+    this.#signCommand = signCommand;
     this.genesis = genesis;
     this.deps = using;
-    const born = birthAuthority(genesis, using);
+    const born = bootstrapAuthority(genesis, using);
     this.authority = born.authority;
     this.leaves = [...born.leaves];
   }
@@ -252,9 +260,12 @@ export class Cluster {
   /** As the node proposes it in whose name it speaks. */
   sealed(payload: Uint8Array): Uint8Array {
     const command = decode(payload) as CborMap;
-    const mustSeal = needsSeal(command.get('kind') as never, command.has('happened'));
+    const mustSeal = needsNodeSignature(command.get('kind') as never, command.has('happened'));
     if (!mustSeal) return payload;
-    const signature = this.#testify(command.get('node') as string, toBeSealed(payload, this.index));
+    const signature = this.#signCommand(
+      command.get('node') as string,
+      commandToBeSigned(payload, this.index),
+    );
     return seal(payload, this.index, signature);
   }
 

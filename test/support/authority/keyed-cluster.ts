@@ -18,10 +18,10 @@ interface Detached {
 export function keyedCluster(stateMachineVersion = 5) {
   const fixture = new MembersFixture();
   const genesis = { ...fixture.genesis, stateMachineVersion };
-  const testify = (node: string, message: Uint8Array): Uint8Array =>
+  const signCommand = (node: string, message: Uint8Array): Uint8Array =>
     fixture.log.get(node)?.signNow(message) ?? new Uint8Array(64);
   const deps = { verifier: nodeVerifier, statements: statementCodec };
-  const cluster = new Cluster(genesis, deps, testify);
+  const cluster = new Cluster(genesis, deps, signCommand);
   let { admin } = fixture.base;
   const none: Detached = { body: new Uint8Array(0), bodySalt: new Uint8Array(0) };
   const signed = (act: Order, detached = none): Extract<Command, { kind: 'signed' }> => {

@@ -112,7 +112,7 @@ export class SimulatedCluster {
     this.#send(() => {
       if (!this.#reachable(from, to)) return;
       const stamp = asked.discipline.stampAt(asked.mono);
-      const answer = { received: stamp, sent: stamp, ...asked.discipline.standing() };
+      const answer = { received: stamp, sent: stamp, ...asked.discipline.ownClockState() };
       if (asked.discipline.askedBy(from, asked.mono)) asked.input({ kind: 'tick' });
       this.#send(() => {
         if (!this.#reachable(from, to)) return;

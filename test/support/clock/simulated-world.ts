@@ -5,7 +5,7 @@
  */
 
 import { Discipline } from '../../../src/clock/core/discipline.js';
-import type { ClockEffect, ClockInput, DisciplineConfig, Moment } from '../../../src/clock/core/inputs.js';
+import type { ClockEffect, ClockInput, DisciplineConfig, InputTime } from '../../../src/clock/core/inputs.js';
 import type { OperatorLeap } from '../../../src/clock/core/leap/leap-policy.js';
 import type { SourceConfig } from '../../../src/clock/core/sources/source.js';
 import type { ClockEvent } from '../../../src/clock/core/events.js';
@@ -95,7 +95,7 @@ export class SimulatedWorld {
   #fraction = 0n;
   /** Wall clock − TAI. */
   #wallOffset: bigint;
-  #answers: { at: bigint; input: (moment: Moment) => ClockInput }[] = [];
+  #answers: { at: bigint; input: (moment: InputTime) => ClockInput }[] = [];
   #floor: TaiNs | null = null;
   #floorEpoch = 0;
 
@@ -140,7 +140,7 @@ export class SimulatedWorld {
   }
 
   input(
-    input: ClockInput extends infer T ? (T extends unknown ? Omit<T, keyof Moment> : never) : never,
+    input: ClockInput extends infer T ? (T extends unknown ? Omit<T, keyof InputTime> : never) : never,
   ): void {
     this.#deliver({ ...input, ...this.#moment() });
   }
@@ -220,7 +220,7 @@ export class SimulatedWorld {
     return source;
   }
 
-  #moment(): Moment {
+  #moment(): InputTime {
     return { mono: this.#mono, wallNs: this.#tai + this.#wallOffset };
   }
 

@@ -74,7 +74,7 @@ export const killAtStep: readonly Alteration[] = [
   },
   {
     file: 'src/host/environment.js',
-    find: 'export async function openWorld(',
+    find: 'export async function openHostEnvironment(',
     replace: `import { readFileSync as testRead, renameSync as testRename } from 'node:fs';
 function testStep(step) {
   const file = process.env.TAA_TEST_KILL_FILE;
@@ -87,7 +87,7 @@ function testStep(step) {
   }
   process.kill(process.pid, 'SIGKILL');
 }
-export async function openWorld(`,
+export async function openHostEnvironment(`,
   },
 ];
 

@@ -1,13 +1,13 @@
 /** taactl as used by a person with a certificate of a laboratory cluster. */
 
-import type { Holder } from '../../../src/lab/cluster-files.js';
+import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { taactl, type Ran } from '../taactl/run.js';
 
 type Ports = ReadonlyMap<string, { readonly administration: number; readonly clients?: number }>;
 
 /** The flags with the nodes' addresses and the person's identity. */
-export function connection(holder: Holder, ports: Ports): readonly string[] {
+export function connection(holder: CertificateHolder, ports: Ports): readonly string[] {
   const listener = holder.identity.includes('/subscriber/') ? 'clients' : 'administration';
   const endpoints = [...ports].map(([node, port]) => `${node}=127.0.0.1:${port[listener] ?? 0}`);
   const { certificate, key, authority } = holder.files;
@@ -18,7 +18,10 @@ export function connection(holder: Holder, ports: Ports): readonly string[] {
 export const commandLine =
   (
     { files, ports: all }: LabCluster,
-    { holder = files.administrator, ports = all }: { readonly holder?: Holder; readonly ports?: Ports } = {},
+    {
+      holder = files.administrator,
+      ports = all,
+    }: { readonly holder?: CertificateHolder; readonly ports?: Ports } = {},
   ) =>
   (...args: string[]): Promise<Ran> =>
     taactl([...args, ...connection(holder, ports), '--genesis', files.genesisFile]);

@@ -11,7 +11,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { parse, stringify } from 'yaml';
 import { runTaactl } from '../../../cmd/taactl/program.js';
-import type { Holder, NodePorts } from '../../../src/lab/cluster-files.js';
+import type { CertificateHolder, NodePorts } from '../../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { TaadProcess } from '../../../src/lab/taad-process.js';
 import { protectKey } from '../../../src/pki/key-protection.js';
@@ -72,12 +72,12 @@ export class Newcomer {
   readonly typed: string[] = [];
   readonly nodes: Map<string, TaadProcess>;
   readonly ports: Map<string, NodePorts>;
-  readonly auditor: Holder;
+  readonly auditor: CertificateHolder;
   /** From `practice publish` until the new pages have been exported. */
   isPublishing = false;
   readonly #cluster: LabCluster;
   readonly #places: Places;
-  readonly #second: Holder;
+  readonly #second: CertificateHolder;
   readonly #values: Record<string, string>;
   readonly #seen = new Set<string>();
   #files = 0;

@@ -7,11 +7,11 @@ import { encodeDetails } from '../../../src/authority/subscribers/details.js';
 import { concat, hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { factsOf } from '../../../src/compliance/core/cluster-facts.js';
-import { secondsOf } from '../../../src/compliance/core/past.js';
+import { secondsOf } from '../../../src/compliance/core/past-records.js';
 import { schemes, type SchemeName } from '../../../src/compliance/core/schemes/index.js';
 import { rowsOf, type JudgedRow, type Table } from '../../../src/compliance/core/table.js';
 import { gatherTable, type FindRecords } from '../../../src/compliance/gather.js';
-import { isAbout, subjectOf } from '../../../src/history/subject.js';
+import { matchesFilter, subjectOf } from '../../../src/history/subject.js';
 import { PASSED } from '../../../src/register/drills.js';
 import type { EntryFields } from '../../../src/register/entry.js';
 import { stagesOf, type EntryKind } from '../../../src/register/kinds.js';
@@ -164,7 +164,7 @@ export class Story {
       Promise.resolve(
         leaves
           .slice(start)
-          .filter(({ about }) => isAbout(about, filter))
+          .filter(({ about }) => matchesFilter(about, filter))
           .slice(...(oldest === true ? [0, limit] : [-limit])),
       );
     const facts = factsOf(this.cluster.authority, false, (hash) => this.sizes.get(hexOf(hash)) ?? 50_000);

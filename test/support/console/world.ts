@@ -7,11 +7,17 @@ import { EventEmitter, once } from 'node:events';
 import type { ExecutionContext } from 'ava';
 import { registerPage } from '../../../src/console/routes/register.js';
 import { reportsPage } from '../../../src/console/routes/reports.js';
-import { terminalOn } from '../../../cmd/shared/console-terminal.js';
+import { createConsoleTerminal } from '../../../cmd/shared/console-terminal.js';
 import { startConsole } from '../../../src/console/server.js';
-import { Failed, TOKEN_HEADER, type Failure, type Flat, type Route } from '../../../src/console/view/api.js';
+import {
+  RequestFailed,
+  TOKEN_HEADER,
+  type Failure,
+  type FlatJson,
+  type Route,
+} from '../../../src/console/view/api.js';
 import { lastResultsOf } from '../../../src/host/metrics/device-counts.js';
-import { ServedRegister } from '../../../src/host/backends/register.js';
+import { NodeRegisterBackend } from '../../../src/host/backends/register.js';
 import type { NodeCore } from '../../../src/node/node.js';
 import { Connection } from '../../../src/operator/connection.js';
 import { softwareSigner } from '../../../src/pki/signer.js';
@@ -47,7 +53,10 @@ export async function nodeOf(t: ExecutionContext, world: TwoSubscribers, name = 
       lastResults: lastResultsOf(authority, view.device),
     }));
   // Entries without texts or documents need nothing of a node but its state.
-  const register = new ServedRegister({ authority, options: { environment: {} } } as unknown as NodeCore);
+  const register = new NodeRegisterBackend({
+    authority,
+    options: { environment: {} },
+  } as unknown as NodeCore);
   node.doors.register.entries = (wish) => register.entries(wish);
   node.doors.doubts.known = () => (authority.stateMachineVersion() < 7 ? null : authority.doubts());
   // As a node below version 7 answers.
@@ -100,7 +109,9 @@ export async function consoleOf(
   const keyboard = new PassThrough();
   const written = new EventEmitter();
   const screen: string[] = [];
-  const terminal = terminalOn(keyboard, { write: (text) => written.emit('text', screen.push(text)) });
+  const terminal = createConsoleTerminal(keyboard, {
+    write: (text) => written.emit('text', screen.push(text)),
+  });
   const pages = [overviewPage, clocksPage, tsasPage(genesis), registerPage, reportsPage(genesis)];
   const running = await startConsole({ reach: { connection, credentials }, terminal, pages, port: 0 });
   t.teardown(async () => {
@@ -119,7 +130,7 @@ export async function consoleOf(
       return screen.at(-1) ?? '';
     },
     /** As a page does. */
-    ask: async <Asked extends Flat, Answer>(
+    ask: async <Asked extends FlatJson, Answer>(
       route: Route<Asked, Answer>,
       asked: Asked,
       signal?: AbortSignal,
@@ -127,7 +138,7 @@ export async function consoleOf(
       const sent = { method: 'POST', headers, body: JSON.stringify(asked), ...(signal && { signal }) };
       const said = JSON.parse((await send(port, `/api/${route.name}`, sent)).text) as
         { answer: Answer } | { failure: Failure };
-      if ('failure' in said) throw new Failed(said.failure);
+      if ('failure' in said) throw new RequestFailed(said.failure);
       return said.answer;
     },
   };
@@ -138,5 +149,5 @@ export const refusalOf = (asked: Promise<unknown>): Promise<string> =>
   asked.then(
     () => 'answered',
     (error: unknown) =>
-      error instanceof Failed ? `${error.failure.kind} ${error.failure.code}` : String(error),
+      error instanceof RequestFailed ? `${error.failure.kind} ${error.failure.code}` : String(error),
   );

@@ -8,9 +8,9 @@ import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import type { Holder } from '../../../src/lab/cluster-files.js';
+import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { signAndSubmit } from '../../../src/operator/ordering.js';
+import { signAndSubmit } from '../../../src/operator/submit-order.js';
 import { epochMs } from './messages.js';
 import type { CrowdErrors, FromClients, ToClients } from './messages.js';
 
@@ -46,7 +46,11 @@ export class Crowd {
   }
 
   /** Starts the processes; nobody connects yet. */
-  static async start(cluster: LabCluster, holders: readonly Holder[], options: CrowdOptions): Promise<Crowd> {
+  static async start(
+    cluster: LabCluster,
+    holders: readonly CertificateHolder[],
+    options: CrowdOptions,
+  ): Promise<Crowd> {
     const { processes: count, directory, sdk = own('../../../src/sdk/index.js'), execArgv = [] } = options;
     const connection = {
       cluster: cluster.files.plan.clusterId,
@@ -94,8 +98,8 @@ export class Crowd {
   }
 
   /** Resolves when all are served, or the patience is used up. @returns how many are */
-  async allServed(patienceMs: number): Promise<number> {
-    const deadline = performance.now() + patienceMs;
+  async allServed(timeoutMs: number): Promise<number> {
+    const deadline = performance.now() + timeoutMs;
     while (this.served < this.#size && performance.now() < deadline) await sleep(LOOK_MS);
     return this.served;
   }
@@ -140,9 +144,9 @@ async function end(process: ChildProcess): Promise<void> {
 export async function registerMany(
   cluster: LabCluster,
   names: readonly string[],
-): Promise<readonly Holder[]> {
+): Promise<readonly CertificateHolder[]> {
   const { administrator, enrol } = cluster.files;
-  const holders: Holder[] = [];
+  const holders: CertificateHolder[] = [];
   for (let from = 0; from < names.length; from += REGISTERED_TOGETHER) {
     const some = names.slice(from, from + REGISTERED_TOGETHER).map((name) => enrol('client', name));
     await Promise.all(

@@ -20,11 +20,11 @@ import {
 import {
   appendAuthenticator,
   carriesIdentifier,
-  cookiesIn,
+  parseCookies,
   encodeField,
   fieldTypes,
   readFields,
-  sealedAnswer,
+  parseEncryptedResponse,
 } from '../../../src/clock/core/packets/nts-fields.js';
 import {
   MAX_COOKIES,
@@ -39,13 +39,13 @@ import {
   PEER_PACKET_COVERED,
 } from '../../../src/clock/core/packets/peer-packet.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { judge, packetTests } from '../../../src/clock/core/verdict.js';
+import { validateResponse, packetTests } from '../../../src/clock/core/verdict.js';
 import { parseVmClock, VMCLOCK_HEAD_BYTES } from '../../../src/clock/core/packets/vmclock.js';
 import { makeMac } from '../../../src/clock/mac.js';
 import { seal } from '../../../src/clock/nts/aead.js';
 import { PeerKeyAgreement, decodeOffer, encodeOffer, type PeerKey } from '../../../src/clock/peer-keys.js';
 import { NtsSession } from '../../../src/clock/nts/session.js';
-import { withKey, type ProtectedQuestion } from '../../../src/clock/protection.js';
+import { withKey, type ProtectedRequest } from '../../../src/clock/protection.js';
 import { LeapTableError, builtinLeapTable, parseLeapTable } from '../../../src/time/leap-table.js';
 import { monoNs } from '../../../src/time/types.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
@@ -94,7 +94,7 @@ const packets: FuzzTarget = {
       must(input.length <= MAX_PACKET_BYTES, 'what is too long is refused');
     }
     const exchange = { m1: monoNs(1_000_000_000n), m4: monoNs(1_010_050_000n), nonce: NONCE, bytes: input };
-    const judgement = judge(
+    const judgement = validateResponse(
       { ...exchange, authentication: 'none' },
       { profile: profiles['public-nict'], refid: null, nearLeap: () => false },
     );
@@ -147,7 +147,7 @@ const ntsFields: FuzzTarget = {
   ],
   run: (input) => {
     const fields = readFields(input, Math.min(48, input.length), 16);
-    const inside = cookiesIn(input);
+    const inside = parseCookies(input);
     if (inside !== null) {
       must(inside.length <= MAX_COOKIES, 'no more cookies than the jar holds');
       must(
@@ -156,7 +156,7 @@ const ntsFields: FuzzTarget = {
       );
     }
     if (input.length < 48) return fields === null ? 'malformed' : 'fields';
-    const sealed = sealedAnswer(input, IDENTIFIER);
+    const sealed = parseEncryptedResponse(input, IDENTIFIER);
     if (sealed === null) return carriesIdentifier(input, IDENTIFIER) ? 'identified' : 'none';
     must(sealed.associated.length < input.length, 'what is associated ends before the authenticator');
     must(sealed.ciphertext.length >= 16, 'there is at least a tag');
@@ -172,7 +172,7 @@ function ntsAnswerRun(): FuzzTarget['run'] {
   const session = new NtsSession();
   const keys = { clientToServer: new Uint8Array(32).fill(1), serverToClient: SERVER_KEY };
   let left = 0;
-  let question: ProtectedQuestion = { packet: new Uint8Array(0), authenticate: () => 'bad' };
+  let question: ProtectedRequest = { packet: new Uint8Array(0), authenticate: () => 'bad' };
   return (input) => {
     if (left === 0) {
       session.establish({ ...keys, cookies: [new Uint8Array(100)] });
@@ -183,7 +183,7 @@ function ntsAnswerRun(): FuzzTarget['run'] {
     // With the identifier of this request, for which the server has sealed nothing.
     const own = input.slice();
     if (own.length >= 84) own.set(question.packet.subarray(52, 84), 52);
-    const opened = sealedAnswer(own, question.packet.subarray(52, 84)) !== null;
+    const opened = parseEncryptedResponse(own, question.packet.subarray(52, 84)) !== null;
     must(question.authenticate(own) === 'bad', 'nothing that was not sealed for this question is authentic');
     must(session.cookiesLeft === 0, 'and no cookie is taken from it');
     return opened ? 'opened in vain' : 'no answer';

@@ -11,7 +11,7 @@ import type { LabAcknowledgement, LabAppend } from '../../../src/wire/lab-messag
 import type { Append, Operation, Read } from './history.js';
 
 /** After this a client stops waiting: the outcome stays open, whatever arrives later. */
-const PATIENCE_MS = 2_000;
+const TIMEOUT_MS = 2_000;
 const PAUSE_MS = 4;
 const PAUSE_AFTER_FAILURE_MS = 60;
 /** Reads choose among this many indexes, of which the last few are beyond what the clients know of. */
@@ -99,7 +99,7 @@ export class Client {
       const stream = this.#stream ?? this.#open();
       stream.write({ firstId: this.#number, records: [Buffer.from(id, 'utf8')] });
     });
-    const tooLong = sleep(PATIENCE_MS, { kind: 'unknown', reason: 'no answer in time' } as const, {
+    const tooLong = sleep(TIMEOUT_MS, { kind: 'unknown', reason: 'no answer in time' } as const, {
       signal: giveUp.signal,
     });
     const outcome = await Promise.race([answer, tooLong]);
@@ -171,7 +171,7 @@ async function readIndex(
     const { value } = await connection.call(
       'GetEntries',
       { start: index, count: 1, linearizable },
-      PATIENCE_MS,
+      TIMEOUT_MS,
     );
     const [leaf] = value.leaves;
     return leaf === undefined ? { kind: 'unknown', reason: 'no leaf' } : contentOf(leaf);

@@ -24,7 +24,7 @@ export interface RecordOptions {
 }
 
 const CLIENTS_PER_NODE = 2;
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 const DELAY_MS = 40;
 const ACKNOWLEDGED_IN_CALM = 10;
 
@@ -117,7 +117,7 @@ class Recorder {
 
   /** Waits until some appends were acknowledged, however slow the machine is: a history of failures alone proves nothing. */
   async #calm(): Promise<void> {
-    const deadline = performance.now() + PATIENCE_MS;
+    const deadline = performance.now() + TIMEOUT_MS;
     const wanted = this.#recording.acknowledged + ACKNOWLEDGED_IN_CALM;
     await sleep(this.#options.calmMs);
     while (this.#recording.acknowledged < wanted && performance.now() < deadline) await sleep(20);
@@ -193,7 +193,7 @@ function leaderOf(cluster: LabCluster): Promise<string> {
 
 /** Retries for a while: after a fault the cluster may need a moment. */
 async function persistently<T>(attempt: () => Promise<T>): Promise<T> {
-  const deadline = performance.now() + PATIENCE_MS;
+  const deadline = performance.now() + TIMEOUT_MS;
   for (;;) {
     try {
       return await attempt();

@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { parse, stringify } from 'yaml';
-import { encodeKept } from '../../../src/audit/kept-snapshot.js';
+import { encodeKeptSnapshot } from '../../../src/audit/kept-snapshot.js';
 import { Ledger } from '../../../src/audit/ledger.js';
 import { auditDirectory } from '../../../src/auditor/offline/audit.js';
 import type { DirectoryReport } from '../../../src/auditor/offline/report.js';
@@ -13,14 +13,14 @@ import { statementOf, type Order } from '../../../src/authority/orders/index.js'
 import { statementCodec } from '../../../src/authority/audits/statements.js';
 import { concat, hexOf } from '../../../src/base/bytes.js';
 import { nodeVerifier, sha256 } from '../../../src/base/crypto.js';
-import { backUp, type BackupOptions, type Telling } from '../../../src/host/backup/index.js';
+import { backUp, type BackupOptions, type BackupOutput } from '../../../src/host/backup/index.js';
 import { restore } from '../../../src/host/backup/restore.js';
 import { clusterFiles } from '../../../src/lab/cluster-files.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { readKeyFile } from '../../../src/pki/key-store.js';
 import { softwareSigner } from '../../../src/pki/signer.js';
 import { logIndex, term } from '../../../src/raft/types.js';
-import { asked, openDataDirectory, type DiskEngine } from '../../../src/store/index.js';
+import { promisifyCall, openDataDirectory, type DiskEngine } from '../../../src/store/index.js';
 import { taiFromDate } from '../../../src/time/leap-table.js';
 import { taiNs } from '../../../src/time/types.js';
 import { nodesOf } from '../../../src/verify/log/checkpoint-policy.js';
@@ -46,7 +46,7 @@ export interface Told {
   readonly warned: string;
 }
 
-async function told(work: (tell: Telling) => Promise<void>): Promise<Told> {
+async function told(work: (tell: BackupOutput) => Promise<void>): Promise<Told> {
   const [said, warned]: [string[], string[]] = [[], []];
   await work({
     say: (line) => said.push(line),
@@ -89,7 +89,7 @@ export async function backupStage(
     genesisBytes: files.genesis,
   });
   t.teardown(() => node.close());
-  await asked((done) => node.log.load(done));
+  await promisifyCall((done) => node.log.load(done));
   mkdirSync(node.directory.documents);
   const ledger = Ledger.restore(null, node.ledger);
   let persisted = 0;
@@ -117,13 +117,15 @@ export async function backupStage(
   const commit = async (isPublished = true): Promise<Uint8Array> => {
     grow();
     const hardState = { term: term(TERM), vote: null, commit: logIndex(cluster.index) };
-    await asked((done) => node.log.persist({ hardState, entries: cluster.entries.slice(persisted) }, done));
+    await promisifyCall((done) =>
+      node.log.persist({ hardState, entries: cluster.entries.slice(persisted) }, done),
+    );
     const bodies = cluster.steps.slice(persisted).flatMap((step) => step.bodies);
     persisted = cluster.index;
     const note = checkpoint();
     const checkpoints = isPublished ? [{ size: ledger.size, note }] : [];
     const image = ledger.image(cluster.index, cluster.now, cluster.authority.snapshot());
-    await asked((done) =>
+    await promisifyCall((done) =>
       node.ledger.write({ ...ledger.takeWrites(), bodies, checkpoints, image, ...kept }, done),
     );
     return note;
@@ -168,7 +170,7 @@ export async function backupStage(
       const before = ledger.image(cluster.index, 0n, cluster.authority.snapshot());
       const { leaves } = cluster.propose('tokyo', { kind: 'stateDigest' });
       const proof = { leaf: leaves.at(-1) as Uint8Array, leafIndex: cluster.leaves.length - 1 };
-      kept = { kept: encodeKept({ ...before, index: before.appliedIndex, term: TERM, ...proof }) };
+      kept = { kept: encodeKeptSnapshot({ ...before, index: before.appliedIndex, term: TERM, ...proof }) };
     },
     /** A client whose registration has details beside the log. */
     register: (name: string): void => {
@@ -194,9 +196,7 @@ export async function backupStage(
       return { name, erase };
     },
     backUp: (more: Partial<BackupOptions> = {}): Promise<Told> =>
-      told((tell) =>
-        backUp({ configFile, to, keysPassphraseFile: null, recordPatienceMs: 0, ...more }, tell),
-      ),
+      told((tell) => backUp({ configFile, to, keysPassphraseFile: null, recordTimeoutMs: 0, ...more }, tell)),
     restore: (file: string, checkpoints: readonly string[] = [], from = to): Promise<Told> =>
       told((tell) => restore({ configFile: file, from, checkpoints }, tell)),
     audit: (path = to): Promise<DirectoryReport> => auditDirectory({ path, genesis: trusted }),

@@ -2,7 +2,7 @@
 
 import { Ledger } from '../../../src/audit/ledger.js';
 import { MemoryLedgerStore } from '../audit/memory-ledger-store.js';
-import type { LedgerImage, LedgerOrigin } from '../../../src/audit/storage.js';
+import type { LedgerSnapshot, LedgerOrigin } from '../../../src/audit/storage.js';
 import { CatchUp } from '../../../src/node/catch-up/catch-up.js';
 import type { LogRepairDeps } from '../../../src/node/catch-up/log-repair.js';
 import {
@@ -27,7 +27,7 @@ export interface World {
   readonly origin?: LedgerOrigin;
   readonly repair?: LogRepairDeps;
   /** What its ledger begins with; empty if left out. */
-  readonly image?: LedgerImage;
+  readonly image?: LedgerSnapshot;
   /** Bytes a second that it pulls. */
   readonly rate?: number;
 }

@@ -3,7 +3,7 @@
 import type { RecordedState } from '../../../src/audit/kept-snapshot.js';
 import { Ledger } from '../../../src/audit/ledger.js';
 import { MemoryLedgerStore } from '../audit/memory-ledger-store.js';
-import type { LedgerImage } from '../../../src/audit/storage.js';
+import type { LedgerSnapshot } from '../../../src/audit/storage.js';
 import type { DetachedBody } from '../../../src/audit/types.js';
 import { decodeSnapshotMessage, type SnapshotMessage } from '../../../src/node/catch-up/snapshot-messages.js';
 import { SnapshotServer } from '../../../src/node/catch-up/snapshot-server.js';
@@ -35,7 +35,7 @@ export interface Contents {
 export class PublishedLedger {
   readonly store = new MemoryLedgerStore();
   readonly ledger = Ledger.restore(null, this.store);
-  readonly image: LedgerImage;
+  readonly image: LedgerSnapshot;
   readonly recorded: RecordedState;
   readonly checkpoint: { readonly size: number; readonly note: Uint8Array };
   readonly #server: SnapshotServer;

@@ -2,20 +2,20 @@
 
 import type { ClockService } from '../../../src/clock/index.js';
 import type { NodeCore } from '../../../src/node/node.js';
-import { DiskWatch } from '../../../src/host/monitors/disk-space.js';
-import { ServedNode } from '../../../src/host/backends/node.js';
-import type { NodeDoors } from '../../../src/rpc/backend.js';
+import { DiskMonitor } from '../../../src/host/monitors/disk-space.js';
+import { NodeBackendAdapter } from '../../../src/host/backends/node.js';
+import type { NodeBackend } from '../../../src/rpc/backend.js';
 import { fakeHistory } from '../history/fake-history.js';
 import type { SmallNode } from './small-cluster.js';
 
-export function doorsOf({ core }: SmallNode): NodeDoors {
-  const disk = new DiskWatch(
+export function doorsOf({ core }: SmallNode): NodeBackend {
+  const disk = new DiskMonitor(
     () => Promise.resolve({ free: 2 ** 40, total: 2 ** 40 }),
     () => [],
     { notify: () => undefined },
   );
   const clock = { status: () => new Promise(() => undefined) } as unknown as ClockService;
-  const served = new ServedNode(core as NodeCore, clock, {
+  const served = new NodeBackendAdapter(core as NodeCore, clock, {
     genesisFile: new Uint8Array(),
     storageEngine: '',
     sourceName: '',
@@ -34,5 +34,5 @@ export function doorsOf({ core }: SmallNode): NodeDoors {
   });
   served.close();
   disk.close();
-  return served.doors;
+  return served.backend;
 }

@@ -120,7 +120,7 @@ export class SmallCluster {
     node.life = life;
     node.ready = false;
     const clock = new SimulatedClock(node.host, life, {
-      looked: () => node.core?.clockLooked(),
+      looked: () => node.core?.clockSampled(),
       changed: (change) => {
         if (node.ready) node.core?.clockChanged(change);
       },
@@ -151,7 +151,7 @@ export class SmallCluster {
           issue: (message, done) => done(null, simulatedSign(member.issuingKey, message)),
           cosign: (message, done) =>
             done(null, simulatedSign(this.#logKeys.get(node.id) as Uint8Array, message)),
-          testify: (message, done) =>
+          signCommand: (message, done) =>
             done(null, simulatedSign(this.#logKeys.get(node.id) as Uint8Array, message)),
         },
         verifier: simulatedVerifier,
@@ -250,7 +250,7 @@ export class SmallCluster {
         return item;
       });
       let answered: string | null = null;
-      this.leader?.core?.testimony.labAppend(items, (result) => (answered = result.status));
+      this.leader?.core?.nodeCommands.labAppend(items, (result) => (answered = result.status));
       this.until(() => answered !== null, 10n * S, 'an append is answered');
       sent += items.length;
     }

@@ -2,7 +2,7 @@
 
 import { englishDraft } from '../../../src/practice/draft-en.js';
 import { japaneseDraft } from '../../../src/practice/draft-ja.js';
-import type { Terms } from '../../../src/practice/terms.js';
+import type { PracticeTerms } from '../../../src/practice/terms.js';
 
 export const filledIn = (draft: string): string =>
   draft.replace(/\[FILL IN: [^\]]*\]|【記入: [^】]*】/g, 'Example');
@@ -15,7 +15,7 @@ export const written = [
 const MS = 1_000_000n;
 const DAY = 86_400_000n * MS;
 
-export const terms: Terms = {
+export const terms: PracticeTerms = {
   cluster: 'taa.example.jp',
   genesis: 'ab'.repeat(32),
   sites: ['tokyo', 'osaka', 'tokyo'],

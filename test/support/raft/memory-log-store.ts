@@ -9,7 +9,7 @@ import {
   requireContiguous,
   type LogBase,
   type LogBatch,
-  type LogImage,
+  type StoredLog,
   type RaftLogStore,
 } from '../../../src/raft/storage.js';
 import { logIndex, term, type Entry, type HardState, type LogIndex } from '../../../src/raft/types.js';
@@ -66,7 +66,7 @@ export class MemoryLogStore implements RaftLogStore {
     this.#life++;
   }
 
-  load(done: (error: Error | null, image?: LogImage) => void): void {
+  load(done: (error: Error | null, image?: StoredLog) => void): void {
     this.#later('load', () => {
       if (this.#failure === null) done(null, this.#image());
       else done(this.#failure);
@@ -139,7 +139,7 @@ export class MemoryLogStore implements RaftLogStore {
     return found;
   }
 
-  #image(): LogImage {
+  #image(): StoredLog {
     const { hardState, base, entries } = this.#disk;
     const termRuns: { firstIndex: LogIndex; term: Entry['term'] }[] = [];
     for (const entry of entries.slice(base.index)) {

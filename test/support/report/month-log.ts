@@ -6,7 +6,7 @@ import { durNs, taiNs, type ClockState, type TaiNs } from '../../../src/time/typ
 import { parseUtc } from '../../../src/time/utc-label.js';
 import { deriveReport, type DerivedReport, type ReportLog } from '../../../src/report/derive.js';
 import { scannedLog } from '../../../src/report/scan.js';
-import type { NoReport } from '../../../src/report/core/month-reading.js';
+import type { NoReport } from '../../../src/report/core/report-builder.js';
 import { parseMonth } from '../../../src/time/month.js';
 import {
   Cluster,

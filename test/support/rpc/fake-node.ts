@@ -7,7 +7,7 @@ import { createPeerNetwork } from '../../../src/rpc/peers/peers.js';
 import { Metrics } from '../../../src/host/metrics/index.js';
 import { startServers } from '../../../src/rpc/server.js';
 import type { RunningServers } from '../../../src/rpc/server.js';
-import type { Caller, LabDoor, NodeDoors } from '../../../src/rpc/backend.js';
+import type { Caller, LabBackend, NodeBackend } from '../../../src/rpc/backend.js';
 import type { SessionPeer } from '../../../src/node/node-api.js';
 import type { RpcLimits } from '../../../src/rpc/limits.js';
 import type { ListenerName } from '../../../src/rpc/access.js';
@@ -63,7 +63,7 @@ export interface FakeSession {
 }
 
 export interface FakeNode {
-  readonly doors: NodeDoors;
+  readonly doors: NodeBackend;
   readonly sessions: FakeSession[];
   readonly denials: { readonly caller: Caller | null; readonly identity: string; readonly reason: string }[];
   /** Whoever was admitted to a call that tells of others. */
@@ -72,16 +72,16 @@ export interface FakeNode {
   append(leaf: Uint8Array): void;
   clockState: ClockState;
   /** What `admission` answers. */
-  refuse: NodeDoors['admission'];
+  refuse: NodeBackend['admission'];
   /** Runs for every message that a session received. */
   onMessage: (session: FakeSession, message: SessionRequest) => void;
-  submit: NodeDoors['admin']['submit'];
+  submit: NodeBackend['admin']['submit'];
   /** Runs before a linearizable read. */
-  current: NodeDoors['log']['current'];
+  current: NodeBackend['log']['current'];
   reading: bigint;
 }
 
-export function fakeNode(lab: LabDoor | null = null): FakeNode {
+export function fakeNode(lab: LabBackend | null = null): FakeNode {
   const leaves: Uint8Array[] = [Uint8Array.of(1), Uint8Array.of(2, 2), Uint8Array.of(3, 3, 3)];
   /** The last leaf is in no published checkpoint yet. */
   const publishedSize = 2;
@@ -388,7 +388,7 @@ export interface TestServers {
 export interface TestServersOptions {
   /** Name in the certificate; n1 by default, for which `client` is made. */
   readonly name?: string;
-  readonly lab?: LabDoor;
+  readonly lab?: LabBackend;
   readonly limits?: Partial<RpcLimits>;
   readonly unready?: () => readonly string[];
   readonly onAcceptError?: AcceptErrorListener;
@@ -412,7 +412,7 @@ export async function startFake(t: ExecutionContext, options: TestServersOptions
     listen: { peers: any, clients: any, administration: any, metrics: any },
     clusterId,
     tls,
-    doors: node.doors,
+    backend: node.doors,
     peers,
     calls: metrics,
     metrics: { contentType: metrics.contentType, render: () => metrics.render(snapshot) },

@@ -7,13 +7,13 @@ import type { ExecutionContext } from 'ava';
 import { subscriberStateOf } from '../../../src/authority/subscribers/subscribers.js';
 import { bytesOf, concat, hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { Holdings } from '../../../src/host/backends/subscriber-index.js';
-import { admission } from '../../../src/node/sessions/admission.js';
+import { SubscriberIndex } from '../../../src/host/backends/subscriber-index.js';
+import { admissionRefusal } from '../../../src/node/sessions/admission.js';
 import { Connection } from '../../../src/operator/connection.js';
 import { parseCertificate } from '../../../src/base/x509.js';
 import { generateKey, spkiOf } from '../../../src/pki/signer.js';
 import type { TlsMaterial } from '../../../src/pki/tls.js';
-import type { LogDoor, RegisterDoor } from '../../../src/rpc/backend.js';
+import type { LogBackend, RegisterBackend } from '../../../src/rpc/backend.js';
 import { parseMonth } from '../../../src/time/month.js';
 import { serviceDefinition } from '../../../src/wire/descriptor.js';
 import { fakeHistory } from '../history/fake-history.js';
@@ -30,7 +30,7 @@ export class TwoSubscribers extends AuditedDevice {
   readonly rivalDevice: string;
   /** By hexadecimal hash. */
   readonly files = new Map<string, Uint8Array>();
-  readonly entries: Awaited<ReturnType<RegisterDoor['entries']>>[number][] = [];
+  readonly entries: Awaited<ReturnType<RegisterBackend['entries']>>[number][] = [];
 
   constructor(version = 6) {
     super(version);
@@ -87,10 +87,10 @@ export class TwoSubscribers extends AuditedDevice {
     const { doors } = node;
     const { authority, leaves } = this.cluster;
     const status = doors.admin.status();
-    node.refuse = (caller, acts) => admission(authority, caller, acts);
+    node.refuse = (caller, acts) => admissionRefusal(authority, caller, acts);
     Object.assign(doors.log, this.#logDoor());
     Object.assign(doors.history, fakeHistory(leaves));
-    const holdings = new Holdings(doors.log, doors.history);
+    const holdings = new SubscriberIndex(doors.log, doors.history);
     doors.holdings.reports = (subscriber) => holdings.reports(subscriber);
     doors.holdings.concerns = (subscriber) => holdings.concerns(subscriber);
     doors.holdings.bodies = (subscriber, devices) => holdings.bodies(subscriber, devices);
@@ -122,7 +122,7 @@ export class TwoSubscribers extends AuditedDevice {
         }));
   }
 
-  #logDoor(): Partial<LogDoor> {
+  #logDoor(): Partial<LogBackend> {
     const log = this.log();
     const { leaves } = this.cluster;
     return {
@@ -141,7 +141,7 @@ export class TwoSubscribers extends AuditedDevice {
     };
   }
 
-  #registerDoor(): Partial<RegisterDoor> {
+  #registerDoor(): Partial<RegisterBackend> {
     return {
       entries: () => Promise.resolve(this.entries),
       documents: () =>

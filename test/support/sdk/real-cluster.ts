@@ -389,7 +389,7 @@ function startNode(cluster: RealCluster, name: string): Promise<RunningServers> 
     listen: { peers: any, clients: any, administration: any, metrics: null },
     clusterId,
     tls,
-    doors: {
+    backend: {
       ...doors,
       log: {
         ...doors.log,

@@ -5,7 +5,7 @@
 
 import { DisciplinedClock } from '../../../src/sdk/core/disciplined-clock.js';
 import type {
-  ClientNotice,
+  ClientNotification,
   ClientEvent,
   ClientPorts,
   LinkFailure,
@@ -408,7 +408,7 @@ const SURVEY = 30n * S;
 /** A TSA: the client's state machine with its effects carried out in virtual time. */
 export class VirtualTsa {
   readonly session: ClientSession;
-  readonly notices: { readonly at: bigint; readonly notice: ClientNotice }[] = [];
+  readonly notices: { readonly at: bigint; readonly notice: ClientNotification }[] = [];
   readonly certificates: VerifiedCertificate[] = [];
   /** What is on the TSA's disk. */
   disk: StoredStop;

@@ -9,7 +9,7 @@ import { boundAt } from '../../../src/clock/core/bound.js';
 import type { Bound } from '../../../src/clock/core/bound.js';
 import { Discipline } from '../../../src/clock/core/discipline.js';
 import type { TransitionEvent } from '../../../src/clock/core/events.js';
-import type { ClockEffect, ClockInput, Moment } from '../../../src/clock/core/inputs.js';
+import type { ClockEffect, ClockInput, InputTime } from '../../../src/clock/core/inputs.js';
 import type { ClockMemory } from '../../../src/clock/core/memory.js';
 import { freshMemory } from '../../../src/clock/core/memory.js';
 import { encodeNtp, ntpFromPosixNs, refidFromText } from '../../../src/clock/core/packets/ntp-packet.js';
@@ -17,7 +17,7 @@ import type { PeerExchange } from '../../../src/clock/core/peer-relation.js';
 import type { PeersConfig } from '../../../src/clock/core/peers.js';
 import { profiles } from '../../../src/clock/core/profile.js';
 import type { ClockProfile } from '../../../src/clock/core/profile.js';
-import { readingAt, type Published } from '../../../src/clock/core/reading.js';
+import { readingAt, type PublishedClockState } from '../../../src/clock/core/reading.js';
 import { builtinLeapTable, posixNsFromTai } from '../../../src/time/leap-table.js';
 import type { ClockReading, ClockState, MonoNs, TaiNs } from '../../../src/time/types.js';
 import { monoNs, taiNs } from '../../../src/time/types.js';
@@ -143,7 +143,7 @@ export class Host {
   }
 }
 
-type Input = ClockInput extends infer T ? (T extends unknown ? Omit<T, keyof Moment> : never) : never;
+type Input = ClockInput extends infer T ? (T extends unknown ? Omit<T, keyof InputTime> : never) : never;
 
 /** The other nodes' clocks, as one node asks them. */
 export interface AskedPeers {
@@ -168,7 +168,7 @@ export class SimulatedClock implements PeerClock {
   readonly #listener: ClockListener;
   readonly #asked: AskedPeers | null;
   /** As of the last input: readers are told nothing newer. */
-  #published: Published;
+  #published: PublishedClockState;
   readonly #wallOffset: bigint;
   #floor: TaiNs | null = null;
   #floorEpoch = 0;
@@ -231,7 +231,7 @@ export class SimulatedClock implements PeerClock {
 
   answer(peer: string): ReturnType<PeerClock['answer']> {
     const stamp = this.#discipline.stampAt(this.mono());
-    const answer = { received: stamp, sent: stamp, ...this.#discipline.standing() };
+    const answer = { received: stamp, sent: stamp, ...this.#discipline.ownClockState() };
     if (this.#discipline.askedBy(peer, this.mono())) {
       this.#input({ kind: 'tick' });
       this.#armTick();
@@ -314,7 +314,7 @@ export class SimulatedClock implements PeerClock {
     );
   }
 
-  #moment(): Moment {
+  #moment(): InputTime {
     const { now } = this.#host.scheduler;
     return { mono: this.mono(), wallNs: WORLD_START_TAI + BigInt(Math.floor(now)) + this.#wallOffset };
   }

@@ -5,7 +5,7 @@
  * that rot.
  */
 import type {
-  LedgerImage,
+  LedgerSnapshot,
   LedgerOrigin,
   LedgerStore,
   LedgerWrites,
@@ -27,7 +27,7 @@ import {
   requireContiguous,
   type LogBase,
   type LogBatch,
-  type LogImage,
+  type StoredLog,
   type RaftLogStore,
 } from '../../../src/raft/storage.js';
 import type { Entry, HardState, Term } from '../../../src/raft/types.js';
@@ -68,7 +68,7 @@ export interface DiskListener {
   readonly persisted: () => void;
   readonly witnessBegun?: () => void;
   readonly witnessSaved: (state: WitnessState) => void;
-  readonly imageWritten: (image: LedgerImage) => void;
+  readonly imageWritten: (image: LedgerSnapshot) => void;
   /** A snapshot takes the place of what the ledger said up to the entry `before`: written, not yet synced. */
   readonly installed?: (origin: LedgerOrigin, before: number) => void;
   readonly ledgerSynced?: () => void;
@@ -106,7 +106,7 @@ export class SimulatedDisk {
   #ledger: LedgerContents = emptyLedger();
   #durable: LedgerContents = emptyLedger();
   /** The image with which the ledger was synced last. */
-  #syncedImage: LedgerImage | null = null;
+  #syncedImage: LedgerSnapshot | null = null;
   /** Synced writes that have begun and not completed. */
   readonly #underWay = new Set<() => void>();
   /** Ends each sync that has begun, of any file: at its time, or when the disk is well again. */
@@ -487,7 +487,7 @@ export class SimulatedDisk {
     });
   }
 
-  #image(): LogImage {
+  #image(): StoredLog {
     const termRuns: { firstIndex: ReturnType<typeof logIndex>; term: Term }[] = [];
     for (const entry of this.#entries.slice(this.#base.index)) {
       if (termRuns.at(-1)?.term !== entry.term) termRuns.push({ firstIndex: entry.index, term: entry.term });
@@ -503,7 +503,7 @@ export class SimulatedDisk {
 }
 
 /** What a start makes of it: as `usableImage` of src/store/ledger/check.ts. */
-function usableImage(ledger: LedgerContents, synced: LedgerImage | null): LedgerImage | null {
+function usableImage(ledger: LedgerContents, synced: LedgerSnapshot | null): LedgerSnapshot | null {
   const { image, origin } = ledger;
   if (image === null) return null;
   if (origin !== null && origin.next !== null)

@@ -5,7 +5,7 @@
  * checks are incremental: their cost does not grow with the length of the world.
  */
 import { createHash } from 'node:crypto';
-import type { LedgerImage, LedgerOrigin, WitnessState } from '../../../src/audit/storage.js';
+import type { LedgerSnapshot, LedgerOrigin, WitnessState } from '../../../src/audit/storage.js';
 import type { TreeHead } from '../../../src/audit/types.js';
 import type { AuthorityEvent } from '../../../src/authority/api.js';
 import type { LogBatch } from '../../../src/raft/storage.js';
@@ -325,7 +325,7 @@ export class Invariants {
   /** OneState: the replicated state after an entry is the same bytes on every node. */
   image(
     node: string,
-    { appliedIndex, state, size }: Pick<LedgerImage, 'appliedIndex' | 'state' | 'size'>,
+    { appliedIndex, state, size }: Pick<LedgerSnapshot, 'appliedIndex' | 'state' | 'size'>,
   ): void {
     this.checks += 1;
     const known = this.#images.get(appliedIndex);

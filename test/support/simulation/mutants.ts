@@ -87,8 +87,8 @@ export const mutants: readonly Mutant[] = [
     'vote replies of an older term count',
     core(
       'step',
-      '    if (message.term === state.term)\n        return !isUsurper(',
-      "    if (message.term === state.term || message.kind === 'voteReply')\n        return !isUsurper(",
+      '    if (message.term === state.term)\n        return !isConflictingLeader(',
+      "    if (message.term === state.term || message.kind === 'voteReply')\n        return !isConflictingLeader(",
     ),
   ),
   consensus(
@@ -121,8 +121,8 @@ export const mutants: readonly Mutant[] = [
   consensus(
     'E17',
     'a candidate whose log lacks entries is voted for (thesis 3.6.1)',
-    core('election', 'const granted = free && lacksNothing(state, request);', 'const granted = free;'),
-    core('election', 'lacksNothing(state, request) &&', ''),
+    core('election', 'const granted = free && isCandidateUpToDate(state, request);', 'const granted = free;'),
+    core('election', 'isCandidateUpToDate(state, request) &&', ''),
   ),
   consensus(
     'E18',
@@ -166,8 +166,8 @@ export const mutants: readonly Mutant[] = [
     'acknowledgements of an earlier leadership count',
     core(
       'step',
-      '    if (message.term === state.term)\n        return !isUsurper(',
-      "    if (message.term === state.term || message.kind === 'appendOk')\n        return !isUsurper(",
+      '    if (message.term === state.term)\n        return !isConflictingLeader(',
+      "    if (message.term === state.term || message.kind === 'appendOk')\n        return !isConflictingLeader(",
     ),
   ),
   consensus('L10', 'what asserts a durable fact leaves before the write that it waits for', {
@@ -331,7 +331,7 @@ export const mutants: readonly Mutant[] = [
     replace: 'const given = applicable({ ...entry, time: entry.time + (this.#mono() % 7n) });',
   }),
   nodes('O3', 'a sample that contradicts what a clock knows has no consequence', {
-    file: 'src/clock/core/sources/answers.js',
+    file: 'src/clock/core/sources/response-handler.js',
     find: "this.#time.disrupt('emptyIntersection', `${name} (${address}) ${verdict.detail}`);",
     replace: '',
   }),

@@ -223,7 +223,7 @@ export class SimulatedNode {
     // A new process has a new monotonic clock, and knows nothing about the time.
     const running = (): NodeCore | null => (this.life === life && this.ready ? this.core : null);
     const listener = {
-      looked: () => running()?.clockLooked(),
+      looked: () => running()?.clockSampled(),
       changed: (change: TransitionEvent) => running()?.clockChanged(change),
     };
     const { genesis, datagrams } = this.#context;
@@ -406,7 +406,7 @@ export class SimulatedNode {
           if (life.alive) invariants.signs(this.id, readCosigned(message));
           done(null, simulatedSign(logKey, message));
         },
-        testify: (message, done) => done(null, simulatedSign(logKey, message)),
+        signCommand: (message, done) => done(null, simulatedSign(logKey, message)),
       },
       verifier: simulatedVerifier,
       clockReading: () => clock.reading(),

@@ -8,7 +8,7 @@ import { profiles } from '../../../src/clock/core/profile.js';
 import { RETRY_MAX } from '../../../src/node/proposing/proposals.js';
 import type { CommandResult } from '../../../src/node/proposing/proposals.js';
 import { durNs } from '../../../src/time/types.js';
-import { bornMembership } from '../../../src/node/membership/initial.js';
+import { initialMembership } from '../../../src/node/membership/initial.js';
 import type { Genesis } from '../../../src/verify/genesis.js';
 import { WAN_TIMING } from '../../../src/raft/timing.js';
 import { nodeId } from '../../../src/raft/types.js';
@@ -144,7 +144,7 @@ export class World {
       description.approvals,
     );
     this.#evidence = new EvidenceCheck(this.#genesis);
-    this.#quorums = new Quorums(this.#nodes, bornMembership(this.#genesis), spares > 0);
+    this.#quorums = new Quorums(this.#nodes, initialMembership(this.#genesis), spares > 0);
     this.#invariants = new Invariants(this.#quorums);
     this.#offsets = [BigInt(this.#prng.between(-40, 40)) * 1_000_000n, 2_000_000_000n, -150_000_000n];
     this.#makeNodes();
@@ -449,7 +449,7 @@ export class World {
     const node = this.#nodes[index];
     if (node?.core == null || !node.isServing) return false;
     const { life } = node;
-    node.core.testimony.labAppend(records, (result) => {
+    node.core.nodeCommands.labAppend(records, (result) => {
       if (life.alive) done(result);
     });
     return true;

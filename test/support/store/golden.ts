@@ -3,11 +3,11 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LedgerImage, LedgerOrigin } from '../../../src/audit/storage.js';
+import type { LedgerSnapshot, LedgerOrigin } from '../../../src/audit/storage.js';
 import { encodeIdentity, type DirectoryIdentity } from '../../../src/store/directory-files.js';
 import { createGuard, openGuard, type GuardState } from '../../../src/store/raft-log/guard.js';
 import { encodeImage, encodeOrigin, IMAGE_KEY, ORIGIN_KEY } from '../../../src/store/ledger/values.js';
-import { encodeFileHead, encodeFrame, type Order } from '../../../src/store/journal/format.js';
+import { encodeFileHead, encodeFrame, type JournalOperation } from '../../../src/store/journal/format.js';
 import { encodeBlock, NO_HASH } from '../../../src/store/raft-log/block.js';
 import {
   blockKey,
@@ -35,7 +35,7 @@ export const goldenOutline: Outline = {
     { firstIndex: logIndex(4_000), term: term(7) },
   ],
 };
-export const goldenImage: LedgerImage = {
+export const goldenImage: LedgerSnapshot = {
   appliedIndex: 300,
   appliedTime: 1_790_000_000_123_456_789n,
   size: 257,
@@ -69,7 +69,7 @@ export const goldenIdentity: DirectoryIdentity = {
 };
 
 /** The second of them changes and removes what the first one put; the third writes an older value again. */
-export const goldenBatches: readonly (readonly Order[])[] = [
+export const goldenBatches: readonly (readonly JournalOperation[])[] = [
   [
     { type: 'put', key: HARD_STATE_KEY, value: encodeHardState(goldenHardState) },
     { type: 'put', key: blockKey(1), value: encodeBlock(NO_HASH, goldenEntries).value },

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { LogBatch, LogImage, RaftLogStore } from '../../../src/raft/storage.js';
+import type { LogBatch, StoredLog, RaftLogStore } from '../../../src/raft/storage.js';
 import { logIndex, term, type Entry, type EntryKind, type HardState } from '../../../src/raft/types.js';
 import { openDataDirectory, type DataDirectory } from '../../../src/store/data-directory.js';
 import { sha256 } from '../../../src/base/crypto.js';
@@ -73,7 +73,7 @@ export function asked<T>(door: Door<T>): Promise<T> {
 
 export const persist = (log: RaftLogStore, batch: LogBatch): Promise<unknown> =>
   asked((done) => log.persist(batch, done));
-export const loaded = (log: RaftLogStore): Promise<LogImage> => asked((done) => log.load(done));
+export const loaded = (log: RaftLogStore): Promise<StoredLog> => asked((done) => log.load(done));
 export const readEntries = (
   log: RaftLogStore,
   from: number,

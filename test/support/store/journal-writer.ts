@@ -5,7 +5,7 @@
 
 import { writeSync } from 'node:fs';
 import { journalEngine } from '../../../src/store/journal/journal.js';
-import { EVERYTHING, openKeyValueStore, type KeyValueStore } from '../../../src/store/engines/kv.js';
+import { ALL_KEYS, openKeyValueStore, type KeyValueStore } from '../../../src/store/engines/kv.js';
 
 const VALUE = new Uint8Array(1 << 20);
 /** Blocks that stay when the front goes. */
@@ -46,6 +46,6 @@ if (process.argv[1] === import.meta.filename) {
   for (let step = Number(process.argv[3]); ; step++) {
     await take(store, step);
     writeSync(1, `${step}\n`);
-    if (step % 10 === 0) await store.compact(EVERYTHING);
+    if (step % 10 === 0) await store.compact(ALL_KEYS);
   }
 }

@@ -1,7 +1,7 @@
 /** A data directory whose content is known, and whether it is still so. Also a program that answers, because an engine may end it. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { LedgerImage, WitnessState } from '../../../src/audit/storage.js';
+import type { LedgerSnapshot, WitnessState } from '../../../src/audit/storage.js';
 import type { DetachedBody } from '../../../src/audit/types.js';
 import { openForInspection, type DataDirectory } from '../../../src/store/data-directory.js';
 import type { DiskEngine } from '../../../src/store/engines/engine.js';
@@ -23,7 +23,7 @@ const bundles = [0, 1].map((index) => ({
   leaves: Array.from({ length: 256 }, () => noise(random(40))),
 }));
 const tiles = [0, 1].map((index) => ({ level: 0, index, hashes: noise(8192) }));
-const image: LedgerImage = {
+const image: LedgerSnapshot = {
   appliedIndex: LOG_ENTRIES,
   appliedTime: 5n,
   size: 513,
@@ -94,7 +94,7 @@ async function difference(node: DataDirectory): Promise<string | null> {
     const body = await asked<DetachedBody | null>((done) => node.ledger.readBody(of, done));
     if (body === null || !isDeepStrictEqual(bare(body.bytes), bare(bytes))) return 'a body differs';
   }
-  const found = await asked<LedgerImage | null>((done) => node.ledger.loadImage(done));
+  const found = await asked<LedgerSnapshot | null>((done) => node.ledger.loadImage(done));
   if (!isDeepStrictEqual(bare(found), bare(image))) return 'the image differs';
   const seen = await asked<WitnessState | null>((done) => node.witness.load(done));
   if (seen?.size !== witness.size || !Buffer.from(seen.root).equals(witness.root))

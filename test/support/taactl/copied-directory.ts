@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ledger } from '../../../src/audit/ledger.js';
-import { birthAuthority } from '../../../src/authority/authority.js';
+import { bootstrapAuthority } from '../../../src/authority/authority.js';
 import { encodeCommand } from '../../../src/authority/commands/commands.js';
 import { statementCodec } from '../../../src/authority/audits/statements.js';
 import type { LogBatch } from '../../../src/raft/storage.js';
@@ -48,7 +48,7 @@ export async function copiedDirectory(seen: Seen = {}) {
   const genesisBytes = signGenesis(fixture.genesis, fixture.base.admin);
   const { genesis, hash } = verifyGenesis(genesisBytes, nodeVerifier);
   const tree = new NaiveTree();
-  const birth = birthAuthority(genesis, { verifier: nodeVerifier, statements: statementCodec });
+  const birth = bootstrapAuthority(genesis, { verifier: nodeVerifier, statements: statementCodec });
   const later = typeof records === 'function' ? await records(birth.leaves) : records;
   const leaves = [...birth.leaves, ...later];
   for (const leaf of leaves) tree.push(leaf);

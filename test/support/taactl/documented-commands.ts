@@ -5,7 +5,7 @@
 
 import { loadCommands } from '../../../cmd/taactl/commands.js';
 import { commandTree } from '../../../cmd/taactl/program.js';
-import { commandLine } from '../../../cmd/taactl/words.js';
+import { normaliseCommandLine } from '../../../cmd/taactl/words.js';
 
 export interface DocumentedCommand {
   readonly text: string;
@@ -60,7 +60,7 @@ async function parse(args: readonly string[]): Promise<string | null> {
     ...{ stdout: stream, stderr: stream, environment: {}, exitCode: 0 },
     interrupted: () => new AbortController().signal,
   };
-  const line = commandLine(args);
+  const line = normaliseCommandLine(args);
   // After everything was validated, and before the command itself.
   const cli = commandTree('0.0.0-test', session, commands, line.words).middleware(() => {
     throw new Understood();

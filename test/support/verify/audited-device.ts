@@ -7,7 +7,7 @@ import type { Order } from '../../../src/authority/orders/index.js';
 import type { MeasurementFacts } from '../../../src/authority/model.js';
 import type { BracketSource } from '../../../src/auditor/evidence/bracket.js';
 import { doubtsFileFromLog } from '../../../src/auditor/evidence/doubts-from-log.js';
-import { birthAuthority } from '../../../src/authority/authority.js';
+import { bootstrapAuthority } from '../../../src/authority/authority.js';
 import { activeStaff } from '../../../src/authority/orders/release-held.js';
 import { encodeMembershipSteps } from '../../../src/verify/members/membership-chain.js';
 import {
@@ -154,7 +154,7 @@ export class AuditedDevice {
     const { cluster } = this;
     const [steps, now] = [[...cluster.steps], cluster.now];
     return () => {
-      const { authority, leaves } = birthAuthority(cluster.genesis, cluster.deps);
+      const { authority, leaves } = bootstrapAuthority(cluster.genesis, cluster.deps);
       Object.assign(cluster, { authority, leaves: [...leaves], index: 0, steps: [] });
       for (const { time, payload } of steps) {
         cluster.now = time;

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { encodeClockWord } from '../../../src/node/cluster-time/cluster-time.js';
+import { encodeClockGossip } from '../../../src/node/cluster-time/cluster-time.js';
 import { encodeMessage } from '../../../src/raft/codec.js';
 import type { Stop } from '../../../src/sdk/core/interlock.js';
 import { readingsStatement, stopStatement } from '../../../src/sdk/core/statements.js';
@@ -88,7 +88,7 @@ export async function golden(): Promise<ReadonlyMap<string, Uint8Array>> {
   return new Map([
     ['instants.txt', ascii(instants.map((tai) => `${instantLine(tai)}\n`).join(''))],
     ['raft-messages.txt', ascii(raft.join(''))],
-    ['clock/word.cbor', encodeClockWord({ ...clockWord, state: 'synchronised' })],
+    ['clock/word.cbor', encodeClockGossip({ ...clockWord, state: 'synchronised' })],
     ['tsa/readings.cbor', readingsStatement(readings)],
     ['tsa/stopped.cbor', stopStatement(readings.cluster, stop.order, INSERTED)],
     ['tsa/STOP', await stopFile()],

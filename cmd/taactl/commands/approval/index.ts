@@ -11,12 +11,17 @@ import { submitOrder } from '../../order/submit.js';
 import type { Proposal } from '../../../../src/operator/orders/proposal.js';
 import { print, withConnection, warnerOf } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import { approvalOf, endingOf, seen, textOf } from '../../../../src/operator/orders/votes.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import {
+  prepareApproval,
+  prepareCancellation,
+  inspectOrder,
+  inspectedOrderFields,
+} from '../../../../src/operator/orders/votes.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { CliError, exitCodes } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
-import { flag, needed, optional } from '../../../shared/options.js';
-import { missingOf, waitsUntilText } from '../../../../src/operator/orders/waiting.js';
+import { flag, requiredString, optionalString } from '../../../shared/options.js';
+import { missingSignatures, waitsUntilText } from '../../../../src/operator/orders/waiting.js';
 
 const order = {
   type: 'number',
@@ -24,7 +29,7 @@ const order = {
   describe: 'number of the order (taactl approval list)',
 } as const;
 
-const waitingOrders = async ({ connection }: Connected): Promise<readonly WaitingOrder__Output[]> => {
+const waitingOrders = async ({ connection }: ClusterAccess): Promise<readonly WaitingOrder__Output[]> => {
   await connection.askNewest();
   return (await connection.call('ListWaitingOrders', {})).value.orders;
 };
@@ -62,11 +67,13 @@ const show = command(
   'show <order>',
   'all that a waiting order says, what it would change, and how to approve it',
   (sub) =>
-    sub.positional('order', order).option('save', optional('new file for what is attached to the order')),
+    sub
+      .positional('order', order)
+      .option('save', optionalString('new file for what is attached to the order')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const waiting = (await waitingOrders(connected)).find((each) => each.leafIndex === String(flags.order));
-      const found = await seen(connected, flags.order);
+      const found = await inspectOrder(connected, flags.order);
       const { leaf, signer, signerKey, signatures, until, sha256 } = found.proposal;
       if (flags.save !== undefined) await save(flags.save, found.file);
       const document = {
@@ -86,13 +93,16 @@ const show = command(
       };
       const deadline = await noticeDeadlineOf(connected, found.proposal);
       print(session, flags, document, () =>
-        renderFields([...textOf(found), ...nextOf(waiting, found.proposal, found.refusal, deadline)]),
+        renderFields([
+          ...inspectedOrderFields(found),
+          ...nextOf(waiting, found.proposal, found.refusal, deadline),
+        ]),
       );
     }),
 );
 
 /** The last moment at which subscribers still get the notice that the policy promises; null if the order needs no notice. */
-async function noticeDeadlineOf({ connection }: Connected, { order }: Proposal): Promise<bigint | null> {
+async function noticeDeadlineOf({ connection }: ClusterAccess, { order }: Proposal): Promise<bigint | null> {
   if ((order.command !== 'suspendService' && order.command !== 'terminateService') || order.from === null)
     return null;
   const { suspensionNoticeNs, terminationNoticeNs } = (await connection.call('GetPolicy', {})).value;
@@ -113,7 +123,7 @@ const nextOf = (
   waiting === undefined
     ? [['waits', 'no longer: it took effect, was ended, or its time has passed']]
     : [
-        ['waits for', `${missingOf(waiting)} more of ${waiting.signatures} signatures`],
+        ['waits for', `${missingSignatures(waiting)} more of ${waiting.signatures} signatures`],
         ['approved by', waiting.approvedBy.join(', ') || '-'],
         ['who can approve', waiting.approvers.join(', ') || 'nobody now'],
         deadlineField(BigInt(waiting.untilTaiNs), noticeDeadline),
@@ -140,7 +150,7 @@ const approve = command(
   (sub) =>
     withDryRun(sub)
       .positional('order', order)
-      .option('sha256', needed('of the order, as approval show tells it: nothing else is signed'))
+      .option('sha256', requiredString('of the order, as approval show tells it: nothing else is signed'))
       .option('force', flag('approve it even if certificates stop until members or lists are there')),
   (flags, session) => {
     let says: Fields = [];
@@ -148,7 +158,7 @@ const approve = command(
       flags,
       session,
       async (connected) => {
-        const approval = await approvalOf(connected, warnerOf(session), flags);
+        const approval = await prepareApproval(connected, warnerOf(session), flags);
         says = approval.notes;
         return approval.order;
       },
@@ -169,7 +179,7 @@ const end = (verb: string, name: 'rejectOrder' | 'withdrawOrder', says: string) 
         flags,
         session,
         async (connected) => {
-          const ending = await endingOf(connected, name, flags);
+          const ending = await prepareCancellation(connected, name, flags);
           ended = ending.notes;
           return ending.order;
         },

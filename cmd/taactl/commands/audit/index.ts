@@ -12,33 +12,39 @@ import { hexOf } from '../../../../src/base/bytes.js';
 import { csvOf } from '../../../../src/base/csv.js';
 import { isErrorReason, reasonInfo } from '../../../../src/wire/reasons.js';
 import { verifyCommand } from './verify.js';
-import { warnOfOtherLabels } from '../clock/answers.js';
+import { warnOfStaleLeapTable } from '../clock/answers.js';
 import { followLog } from '../../cli/follow.js';
 import { printStreamed, replaceFile, type Json } from '../../../shared/output/output.js';
 import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { fieldsOf, renderFields, renderTable, type Column } from '../../../shared/output/table.js';
+import { flattenFields, renderFields, renderTable, type TableColumn } from '../../../shared/output/table.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { command, group } from '../../cli/options.js';
-import { deviceNamed, theDevice } from '../../../../src/operator/device-lookup.js';
+import { lookUpDevice, selectDevice } from '../../../../src/operator/device-lookup.js';
 import { periodOf, periodOptions, type PeriodFlags } from '../../cli/period.js';
 import { wholeNumber, CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
-import { flag, optional } from '../../../shared/options.js';
+import { flag, optionalString } from '../../../shared/options.js';
 
 /** A leaf, raw and decoded. */
-interface SeenRecord {
+interface DecodedRecord {
   readonly index: number;
   readonly leaf: Uint8Array;
   readonly view: RecordView | null;
 }
 
-export const seen = ({ index, leaf }: { readonly index: number; readonly leaf: Uint8Array }): SeenRecord => ({
+export const decodeLeaf = ({
+  index,
+  leaf,
+}: {
+  readonly index: number;
+  readonly leaf: Uint8Array;
+}): DecodedRecord => ({
   index,
   leaf,
   view: viewRecord(leaf),
 });
 
-export const recordJson = ({ index, leaf, view }: SeenRecord): Json => ({
+export const recordJson = ({ index, leaf, view }: DecodedRecord): Json => ({
   leafIndex: String(index),
   leaf: hexOf(leaf),
   record: view,
@@ -80,34 +86,34 @@ const MAX_LINES = 10_000;
 const recordTypeNames = Object.keys(recordTypes);
 
 /** Warns of a full scan: a copied directory has no history index, and nodes may still be building theirs. */
-export const tellOfReading = ({ stderr }: Session): void =>
+export const warnOfLogScan = ({ stderr }: Session): void =>
   void stderr.write('taactl: reading the log, because no history of it is ready; this can take minutes\n');
 
 export interface LogFlags extends GlobalFlags {
   readonly dataDir?: string | undefined;
 }
 
-export const dataDir = optional('read a copied data directory instead of a running node');
+export const dataDir = optionalString('read a copied data directory instead of a running node');
 
 /** The log of a running node or, with --data-dir, of a copied data directory. */
 export async function withLog<T>(
   flags: LogFlags,
   session: Session,
-  work: (log: DirectoryLog, deviceIn: (typed: string) => Promise<string>) => Promise<T>,
+  work: (log: DirectoryLog, resolveDevice: (typed: string) => Promise<string>) => Promise<T>,
 ): Promise<T> {
   if (flags.dataDir !== undefined) {
     const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
     return withDirectoryLog(flags.dataDir, (log) =>
-      work(log, (typed) => Promise.resolve(theDevice(log.devices, typed).device)),
+      work(log, (typed) => Promise.resolve(selectDevice(log.devices, typed).device)),
     );
   }
   const { LogReader } = await import('../../../../src/operator/log-reader.js');
   return withConnection(flags, session, async (connected) => {
     await connected.connection.askNewest();
-    await warnOfOtherLabels(connected, session);
+    await warnOfStaleLeapTable(connected, session);
     return work(
       new LogReader(connected.connection),
-      async (typed) => (await deviceNamed(connected, typed)).device,
+      async (typed) => (await lookUpDevice(connected, typed)).device,
     );
   });
 }
@@ -124,9 +130,9 @@ const tail = command(
         describe: `how many, up to ${MAX_LINES}`,
       })
       .option('from', { type: 'number', describe: 'leaf index to begin at instead' })
-      .option('device', optional('only records about this device: its name or id'))
-      .option('person', optional('only records that this person signed, or that are about them'))
-      .option('node', optional('only records that this node brought into the log'))
+      .option('device', optionalString('only records about this device: its name or id'))
+      .option('person', optionalString('only records that this person signed, or that are about them'))
+      .option('node', optionalString('only records that this node brought into the log'))
       .option('type', { choices: recordTypeNames, describe: 'only records of this type' })
       .option('csv', flag('the table for a spreadsheet'))
       .option('data-dir', dataDir)
@@ -142,26 +148,26 @@ const tail = command(
     const beginning = (size: number): number => Math.min(from ?? Math.max(0, size - lines), size);
     if (flags.follow) {
       if (flags.dataDir !== undefined) throw usageError('--follow needs a running node, not --data-dir');
-      if (isSelective(flags) || flags.csv)
+      if (hasFilter(flags) || flags.csv)
         throw usageError('--follow shows every new record; leave out what selects older ones');
       await follow(flags, session, beginning);
       return;
     }
-    await withLog(flags, session, async (log, deviceIn) => {
+    await withLog(flags, session, async (log, resolveDevice) => {
       const size = await log.size();
       const start = beginning(size);
-      const records: SeenRecord[] = [];
-      if (isSelective(flags))
-        records.push(...(await selected(log, deviceIn, flags, { from, lines, size }, session)));
+      const records: DecodedRecord[] = [];
+      if (hasFilter(flags))
+        records.push(...(await selectRecords(log, resolveDevice, flags, { from, lines, size }, session)));
       else
         for await (const record of log.leaves(start, Math.min(start + lines, size)))
-          records.push(seen(record));
+          records.push(decodeLeaf(record));
       if (flags.csv) {
         session.stdout.write(recordCsv(records));
         return;
       }
       const document = { logSize: String(size), records: records.map(recordJson) };
-      print(session, flags, document, () => (isSelective(flags) ? foundTable : recordTable)(records));
+      print(session, flags, document, () => (hasFilter(flags) ? searchResultTable : recordTable)(records));
     });
   },
 );
@@ -173,23 +179,23 @@ interface SelectiveFlags extends PeriodFlags {
   readonly type?: string | undefined;
 }
 
-const isSelective = ({ device, person, node, type, since, until }: SelectiveFlags): boolean =>
+const hasFilter = ({ device, person, node, type, since, until }: SelectiveFlags): boolean =>
   [device, person, node, type, since, until].some((given) => given !== undefined);
 
 /** The newest records that match the filters or, with --from, the first ones. */
-async function selected(
+async function selectRecords(
   log: DirectoryLog,
-  deviceIn: (typed: string) => Promise<string>,
+  resolveDevice: (typed: string) => Promise<string>,
   flags: SelectiveFlags,
   { from, lines, size }: { readonly from: number | null; readonly lines: number; readonly size: number },
   session: Session,
-): Promise<readonly SeenRecord[]> {
-  const { pastRecords } = await import('../../../../src/auditor/evidence/past.js');
+): Promise<readonly DecodedRecord[]> {
+  const { pastRecords } = await import('../../../../src/auditor/evidence/history-queries.js');
   const { firstAt } = await import('../../../../src/auditor/evidence/receipt.js');
   const period = periodOf(flags);
   const place = (time: bigint | null, otherwise: number): number | Promise<number> =>
     time === null ? otherwise : firstAt(log, time, size);
-  const device = flags.device === undefined ? undefined : await deviceIn(flags.device);
+  const device = flags.device === undefined ? undefined : await resolveDevice(flags.device);
   const records = await pastRecords(
     log,
     {
@@ -199,9 +205,9 @@ async function selected(
       limit: lines,
       newest: from === null,
     },
-    () => tellOfReading(session),
+    () => warnOfLogScan(session),
   );
-  return records.map(seen);
+  return records.map(decodeLeaf);
 }
 
 async function follow(
@@ -213,15 +219,17 @@ async function follow(
   await withConnection(flags, session, async (connected) => {
     const { connection } = connected;
     await connection.askNewest();
-    await warnOfOtherLabels(connected, session);
+    await warnOfStaleLeapTable(connected, session);
     const size = await new LogReader(connection).size();
     await followLog(connection, beginning(size), session.interrupted(), (record) =>
-      printStreamed(session.stdout, flags.output, recordJson(seen(record)), () => lineOf(seen(record))),
+      printStreamed(session.stdout, flags.output, recordJson(decodeLeaf(record)), () =>
+        lineOf(decodeLeaf(record)),
+      ),
     );
   });
 }
 
-const recordColumns: readonly Column<SeenRecord>[] = [
+const recordColumns: readonly TableColumn<DecodedRecord>[] = [
   { title: 'leaf', value: ({ index }) => String(index), right: true },
   { title: 'cluster time (UTC)', value: ({ view }) => timeOf(view) },
   { title: 'type', value: ({ view }) => textOf(view, 'type') || 'unreadable' },
@@ -229,9 +237,9 @@ const recordColumns: readonly Column<SeenRecord>[] = [
   { title: 'says', cut: true, value: ({ view }) => (view === null ? '' : summaryOf(view).slice(0, 120)) },
 ];
 
-const recordTable = (records: readonly SeenRecord[]): string => renderTable(recordColumns, records);
+const recordTable = (records: readonly DecodedRecord[]): string => renderTable(recordColumns, records);
 
-const datedColumns: readonly Column<SeenRecord>[] = [
+const datedColumns: readonly TableColumn<DecodedRecord>[] = [
   // UTC is a detail column, because two times would crowd out the summary.
   ...recordColumns.slice(0, 2).map((column, n) => ({ ...column, detail: n === 1 })),
   {
@@ -242,21 +250,22 @@ const datedColumns: readonly Column<SeenRecord>[] = [
 ];
 
 /** The table of search results. It adds JST, in which people know the time of an event. */
-export const foundTable = (records: readonly SeenRecord[]): string => renderTable(datedColumns, records);
+export const searchResultTable = (records: readonly DecodedRecord[]): string =>
+  renderTable(datedColumns, records);
 
 /** CSV has the summary in full. */
-const csvColumns: readonly Column<SeenRecord>[] = [
+const csvColumns: readonly TableColumn<DecodedRecord>[] = [
   ...datedColumns.slice(0, -1),
   { title: 'says', cut: true, value: ({ view }) => (view === null ? '' : summaryOf(view)) },
 ];
 
-const recordCsv = (records: readonly SeenRecord[]): string =>
+const recordCsv = (records: readonly DecodedRecord[]): string =>
   csvOf([
     csvColumns.map(({ title }) => title),
     ...records.map((record) => csvColumns.map(({ value }) => value(record))),
   ]);
 
-const lineOf = (record: SeenRecord): string => recordTable([record]).split('\n').slice(1).join('\n');
+const lineOf = (record: DecodedRecord): string => recordTable([record]).split('\n').slice(1).join('\n');
 
 const get = command(
   'get <leaf>',
@@ -264,10 +273,10 @@ const get = command(
   (sub) =>
     sub
       .positional('leaf', { type: 'number', demandOption: true, describe: 'leaf index, from 0' })
-      .option('raw', optional('write the leaf as stored (CBOR) to this file'))
+      .option('raw', optionalString('write the leaf as stored (CBOR) to this file'))
       .option(
         'body',
-        optional(
+        optionalString(
           'write its detached body to this file; a second one, the signed statement, to FILE.statement',
         ),
       )
@@ -282,7 +291,7 @@ const get = command(
           'BEYOND_LOG',
           `there is no leaf ${index} in this log of ${await reader.size()}`,
         );
-      const record = seen({ index, leaf });
+      const record = decodeLeaf({ index, leaf });
       if (flags.raw !== undefined) writeFileSync(flags.raw, record.leaf);
       if (flags.body !== undefined) {
         const hashes = bodyFields.map((field) => textOf(record.view, field)).filter((hash) => hash !== '');
@@ -299,7 +308,7 @@ const get = command(
           ['leaf', String(index)],
           ['cluster time', timeOf(record.view)],
           ...happenedOf(record.view),
-          ...fieldsOf(record.view ?? {}, ''),
+          ...flattenFields(record.view ?? {}, ''),
           ...meaningOf(record.view),
         ]),
       );
@@ -313,7 +322,7 @@ const prove = command(
   (sub) =>
     sub
       .positional('leaf', { type: 'number', demandOption: true, describe: 'leaf index, from 0' })
-      .option('raw', optional('write the proven leaf as stored (CBOR) to this file'))
+      .option('raw', optionalString('write the proven leaf as stored (CBOR) to this file'))
       .option('data-dir', dataDir),
   async (flags, session) => {
     const index = wholeNumber('LEAF', flags.leaf, 0);

@@ -4,7 +4,7 @@ import { statSync } from 'node:fs';
 import type { AuditReport } from '../../../../src/auditor/audit-report.js';
 import type { DirectoryReport } from '../../../../src/auditor/offline/report.js';
 import type { KeptCheckpoint } from '../../../../src/auditor/checks/kept-checkpoints.js';
-import { nowAndThen, type TellProgress } from '../../../../src/auditor/progress.js';
+import { throttleProgress, type ProgressCallback } from '../../../../src/auditor/progress.js';
 import { fileKinds } from '../../../../src/files/named-file.js';
 import type { Connection, Endpoint } from '../../../../src/operator/connection.js';
 import { hexOf } from '../../../../src/base/bytes.js';
@@ -15,7 +15,7 @@ import { replaceFile, requireWritable } from '../../../shared/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
 import {
   print,
-  required,
+  requireSetting,
   resolveFlags,
   withConnection,
   type GlobalFlags,
@@ -26,20 +26,20 @@ import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { command } from '../../cli/options.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
-import { optional } from '../../../shared/options.js';
+import { optionalString } from '../../../shared/options.js';
 
 export const verifyCommand = command(
   'verify',
   'verify the whole log: of the running nodes, of a backup, or of a copied data directory',
   (sub) =>
     sub
-      .option('data-dir', optional('a backup or a copied data directory, verified offline'))
+      .option('data-dir', optionalString('a backup or a copied data directory, verified offline'))
       .option('checkpoint', {
         type: 'string',
         array: true,
         describe: 'checkpoint saved earlier; the log must still contain its tree',
       })
-      .option('save-checkpoint', optional('save the verified checkpoint in this file')),
+      .option('save-checkpoint', optionalString('save the verified checkpoint in this file')),
   async (flags, session) => {
     // Check this first, because verifying a long log takes hours.
     if (flags.saveCheckpoint !== undefined) requireWritable('--save-checkpoint', flags.saveCheckpoint);
@@ -58,14 +58,14 @@ type VerifyFlags = GlobalFlags & {
  * @param trusted the genesis; null accepts checkpoints of any log
  * @throws CliError usage for a wrong file, which says nothing about the log
  */
-function keptIn(
+function readSavedCheckpoints(
   { checkpoint: named = [], saveCheckpoint }: VerifyFlags,
   trusted: Genesis | null,
 ): readonly KeptCheckpoint[] {
-  const kept = named.map((name) => readKept('--checkpoint', name, trusted));
+  const kept = named.map((name) => readSavedCheckpoint('--checkpoint', name, trusted));
   if (saveCheckpoint === undefined || named.includes(saveCheckpoint) || !hasContent(saveCheckpoint))
     return kept;
-  return [...kept, readKept('--save-checkpoint', saveCheckpoint, trusted)];
+  return [...kept, readSavedCheckpoint('--save-checkpoint', saveCheckpoint, trusted)];
 }
 
 function hasContent(file: string): boolean {
@@ -73,7 +73,7 @@ function hasContent(file: string): boolean {
   return found?.isFile() === true && found.size > 0;
 }
 
-function readKept(flag: string, name: string, trusted: Genesis | null): KeptCheckpoint {
+function readSavedCheckpoint(flag: string, name: string, trusted: Genesis | null): KeptCheckpoint {
   const note = readFileOf(flag, name, fileKinds.checkpoint);
   const origin = readCheckpoint(note)?.checkpoint.origin;
   if (origin === undefined)
@@ -89,8 +89,8 @@ function readKept(flag: string, name: string, trusted: Genesis | null): KeptChec
   return { name, note };
 }
 
-const leavesVerified =
-  ({ stderr }: Session): TellProgress =>
+const progressReporter =
+  ({ stderr }: Session): ProgressCallback =>
   (leaves) =>
     void stderr.write(`taactl: ${leaves} leaves verified so far\n`);
 
@@ -98,13 +98,13 @@ async function verifyDirectory(flags: VerifyFlags, path: string, session: Sessio
   const { genesis } = resolveFlags(flags, session);
   const { DirectoryAuditor } = await import('../../../../src/auditor/offline/auditor.js');
   const trusted = genesis === undefined ? null : readGenesisFile(genesis);
-  const earlier = keptIn(flags, trusted?.genesis ?? null);
+  const earlier = readSavedCheckpoints(flags, trusted?.genesis ?? null);
   if (trusted === null) {
     session.stderr.write(
       'taactl: no --genesis was given: the directory is checked against its own genesis, which proves only that it is consistent in itself\n',
     );
   }
-  const auditor = new DirectoryAuditor(leavesVerified(session));
+  const auditor = new DirectoryAuditor(progressReporter(session));
   const report = await auditor.audit({ path, genesis: trusted, earlier }).finally(() => auditor.close());
   const { directory, log } = report;
   const document = {
@@ -146,8 +146,8 @@ function replayText({ lastIndex, replayedAfter, replayedTo }: NonNullable<Direct
 
 async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> {
   const resolved = resolveFlags(flags, session);
-  const trusted = readGenesisFile(required(resolved, 'genesis', 'all trust starts from it'));
-  const earlier = keptIn(flags, trusted.genesis);
+  const trusted = readGenesisFile(requireSetting(resolved, 'genesis', 'all trust starts from it'));
+  const earlier = readSavedCheckpoints(flags, trusted.genesis);
   await withConnection(flags, session, async ({ connection, only, credentials }) => {
     if (credentials.identity.clusterId !== trusted.genesis.clusterId) {
       throw usageError(
@@ -162,7 +162,7 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
     }));
     const [primary, ...others] = await reachableFirst(readers);
     if (primary === undefined) throw usageError('--endpoints names no node');
-    const progress = nowAndThen(leavesVerified(session));
+    const progress = throttleProgress(progressReporter(session));
     const report = await auditNode({ genesis: trusted.genesis, primary, others, earlier, progress });
     const document = {
       ...reportJson(report),

@@ -8,28 +8,32 @@ import {
   isNodeName,
   MAX_VOTERS,
   membershipOfGenesis,
-  survival,
+  describeSiteLoss,
 } from '../../../../src/verify/members/membership.js';
 import { parseCertificate } from '../../../../src/base/x509.js';
 import { endsInNumber } from '../../../../src/wire/host-port.js';
 import { warnWithoutSpare } from '../../order/approvers.js';
 import type { Json } from '../../../shared/output/output.js';
 import { requireNoGaps } from '../../../../src/operator/orders/policy-gaps.js';
-import { policyIn } from '../policy/index.js';
-import { print, printFields, required, resolveFlags, type Session } from '../../cli/settings.js';
+import { readPolicyFile } from '../policy/index.js';
+import { print, printFields, requireSetting, resolveFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { readFileOf } from '../../../../src/operator/trust.js';
 import { command, group } from '../../cli/options.js';
 import { wholeNumber, usageError } from '../../../../src/operator/errors.js';
-import { flag, needed, optional } from '../../../shared/options.js';
+import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
-const inTheClear = flag('laboratory: keep keys in the clear');
+const labFlag = flag('laboratory: keep keys in the clear');
 
 /**
  * Reads the passphrase of a key; null in a laboratory, the only place where keys may be unencrypted.
  * @throws CliError usage if the passphrase is missing elsewhere
  */
-async function protection(flag: string, file: string | undefined, lab: boolean): Promise<Uint8Array | null> {
+async function readKeyPassphrase(
+  flag: string,
+  file: string | undefined,
+  lab: boolean,
+): Promise<Uint8Array | null> {
   if (lab && file !== undefined) throw usageError(`${flag} and --lab exclude each other`);
   if (lab) return null;
   if (file === undefined) {
@@ -40,13 +44,13 @@ async function protection(flag: string, file: string | undefined, lab: boolean):
 }
 
 /** Reads the passphrase for a new key. A weak one only causes a warning, because scripts of earlier releases may use one. */
-async function newProtection(
+async function readNewKeyPassphrase(
   { passphraseFile, lab }: { readonly passphraseFile?: string | undefined; readonly lab: boolean },
   session: Session,
 ): Promise<Uint8Array | null> {
-  const passphrase = await protection('--passphrase-file', passphraseFile, lab);
-  const { weaknessOf } = await import('../../../../src/pki/passphrase.js');
-  const weakness = passphrase === null ? null : weaknessOf(passphrase);
+  const passphrase = await readKeyPassphrase('--passphrase-file', passphraseFile, lab);
+  const { passphraseWeakness } = await import('../../../../src/pki/passphrase.js');
+  const weakness = passphrase === null ? null : passphraseWeakness(passphrase);
   if (weakness !== null)
     session.stderr.write(
       `taactl: warning: the passphrase in ${passphraseFile} is weak: ${weakness}. Make the key again with a random one (head -c 32 /dev/urandom | base64)\n`,
@@ -59,13 +63,13 @@ const init = command(
   'make a root key and certificate',
   (sub) =>
     sub
-      .option('out', needed('new directory for ca.crt and ca.key'))
-      .option('name', needed('common name of the authority'))
-      .option('organization', optional('organization in the name'))
+      .option('out', requiredString('new directory for ca.crt and ca.key'))
+      .option('name', requiredString('common name of the authority'))
+      .option('organization', optionalString('organization in the name'))
       .option('years', { type: 'number', default: 10, describe: 'validity' })
-      .option('lab', inTheClear),
+      .option('lab', labFlag),
   async (flags, session) => {
-    const passphrase = await newProtection(flags, session);
+    const passphrase = await readNewKeyPassphrase(flags, session);
     const { initAuthority } = await import('../../../../src/operator/issuing.js');
     const made = initAuthority({
       directory: flags.out,
@@ -83,15 +87,15 @@ const issue = command(
   'issue keys and certificates for a node, a person or a TSA',
   (sub) =>
     sub
-      .option('authority', needed('directory of taactl ca init'))
-      .option('authority-passphrase-file', optional('passphrase of its key'))
-      .option('cluster', needed('cluster id, e.g. taa.example.jp'))
+      .option('authority', requiredString('directory of taactl ca init'))
+      .option('authority-passphrase-file', optionalString('passphrase of its key'))
+      .option('cluster', requiredString('cluster id, e.g. taa.example.jp'))
       .option('role', { choices: roles, demandOption: true, describe: 'what the holder is' })
-      .option('name', needed('name of the holder, unique in its role'))
-      .option('out', needed('directory for the files'))
+      .option('name', requiredString('name of the holder, unique in its role'))
+      .option('out', requiredString('directory for the files'))
       .option('days', { type: 'number', default: 365, describe: 'validity' })
-      .option('public-key', optional('certify this key (PEM), made elsewhere; of a node, its TLS key'))
-      .option('site', optional('node only: its site'))
+      .option('public-key', optionalString('certify this key (PEM), made elsewhere; of a node, its TLS key'))
+      .option('site', optionalString('node only: its site'))
       .option('kind', {
         choices: ['full', 'witness', 'standby'] as const,
         default: 'full' as const,
@@ -107,7 +111,7 @@ const issue = command(
         array: true,
         describe: 'node only: addresses in the TLS certificate',
       })
-      .option('lab', inTheClear),
+      .option('lab', labFlag),
   async (flags, session) => {
     const isMadeHere = flags.publicKey === undefined;
     // With --public-key the TLS key of an existing node gets a new certificate; its other keys identify the member and never change.
@@ -116,12 +120,12 @@ const issue = command(
     if (isNewNode) requireNodeName(flags.name);
     requireNames(flags.site, flags.dns ?? []);
     requireOwnName(flags, flags.dns ?? []);
-    const caPassphrase = await protection(
+    const caPassphrase = await readKeyPassphrase(
       '--authority-passphrase-file',
       flags.authorityPassphraseFile,
       flags.lab,
     );
-    const passphrase = isMadeHere ? await newProtection(flags, session) : null;
+    const passphrase = isMadeHere ? await readNewKeyPassphrase(flags, session) : null;
     const issuing = await import('../../../../src/operator/issuing.js');
     const { formatIdentity } = await import('../../../../src/verify/identity.js');
     const identity = { clusterId: flags.cluster, role: flags.role, name: flags.name };
@@ -154,15 +158,15 @@ const importKey = command(
   'take over a key and its certificate that another program exported as PKCS#12 (.p12, .pfx)',
   (sub) =>
     sub
-      .positional('file', needed('the PKCS#12 file'))
+      .positional('file', requiredString('the PKCS#12 file'))
       .option(
         'import-passphrase-file',
-        needed('passphrase of the PKCS#12 file; --passphrase-file is that of the new key file'),
+        requiredString('passphrase of the PKCS#12 file; --passphrase-file is that of the new key file'),
       )
-      .option('out', needed('directory for the two files'))
-      .option('lab', inTheClear),
+      .option('out', requiredString('directory for the two files'))
+      .option('lab', labFlag),
   async (flags, session) => {
-    const passphrase = await newProtection(flags, session);
+    const passphrase = await readNewKeyPassphrase(flags, session);
     const { readPassphrase } = await import('../../../../src/operator/credentials.js');
     const { importPkcs12 } = await import('../../../../src/operator/pkcs12-import.js');
     const filePassphrase = readPassphrase(flags.importPassphraseFile);
@@ -226,7 +230,7 @@ const genesis = command(
   'make the signed genesis from which a cluster is born; signed with --cert and --key of an admin',
   (sub) =>
     sub
-      .option('cluster', needed('cluster id, e.g. taa.example.jp'))
+      .option('cluster', requiredString('cluster id, e.g. taa.example.jp'))
       .option('members', {
         type: 'string',
         array: true,
@@ -238,18 +242,18 @@ const genesis = command(
         array: true,
         describe: 'certificates of further people who may give orders',
       })
-      .option('policy', optional('YAML with what differs from the default policy'))
+      .option('policy', optionalString('YAML with what differs from the default policy'))
       .option('quorum', { type: 'number', describe: 'cosigners of a published checkpoint (majority)' })
       .option('distinct-sites', {
         type: 'number',
         describe: 'sites that these come from (as many as the loss of any one leaves)',
       })
       .option('lab', flag('make it a laboratory, which can never be changed'))
-      .option('out', needed('file for the genesis')),
+      .option('out', requiredString('file for the genesis')),
   async (flags, session) => {
     const resolved = resolveFlags(flags, session);
-    const certificate = required(resolved, 'cert', 'an admin signs the genesis');
-    const authority = required(resolved, 'ca', 'its root becomes the trust anchor');
+    const certificate = requireSetting(resolved, 'cert', 'an admin signs the genesis');
+    const authority = requireSetting(resolved, 'ca', 'its root becomes the trust anchor');
     const { readCredentials } = await import('../../../../src/operator/credentials.js');
     const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
     const { policyOfGenesis } = await import('../../../../src/authority/policy.js');
@@ -258,7 +262,7 @@ const genesis = command(
     const credentials = readCredentials({
       ca: authority,
       cert: certificate,
-      key: required(resolved, 'key', 'an admin signs the genesis'),
+      key: requireSetting(resolved, 'key', 'an admin signs the genesis'),
       passphraseFile: resolved.passphraseFile ?? null,
     });
     if (!credentials.isKeyEncrypted && !flags.lab) {
@@ -272,7 +276,7 @@ const genesis = command(
       members: flags.members,
       administrators: [certificate, ...(flags.admin ?? [])],
       authority,
-      policy: flags.policy === undefined ? {} : await policyIn(flags.policy),
+      policy: flags.policy === undefined ? {} : await readPolicyFile(flags.policy),
       quorum: countOf('--quorum', flags.quorum),
       distinctSites: countOf('--distinct-sites', flags.distinctSites),
       signer: credentials.person,
@@ -286,7 +290,7 @@ const genesis = command(
       subject: subjectOf(der),
       notAfter: posixLabel(parseCertificate(der).notAfter),
     }));
-    const losses = survival(membershipOfGenesis(made.genesis));
+    const losses = describeSiteLoss(membershipOfGenesis(made.genesis));
     const document: Json = {
       genesis: flags.out,
       cluster: made.genesis.clusterId,
@@ -327,21 +331,25 @@ const renewIssuing = command(
   'certify the issuing key of a node anew, or a new one that is made here; taactl node renew-issuing puts it in force',
   (sub) =>
     sub
-      .positional('public-key', optional('the present key: openssl pkey -in keys/issuing.key -pubout'))
-      .option('authority', needed('directory of taactl ca init'))
-      .option('authority-passphrase-file', optional('passphrase of its key'))
-      .option('cluster', needed('cluster id, e.g. taa.example.jp'))
-      .option('name', needed('name of the node'))
-      .option('out', needed('directory for the files'))
+      .positional('public-key', optionalString('the present key: openssl pkey -in keys/issuing.key -pubout'))
+      .option('authority', requiredString('directory of taactl ca init'))
+      .option('authority-passphrase-file', optionalString('passphrase of its key'))
+      .option('cluster', requiredString('cluster id, e.g. taa.example.jp'))
+      .option('name', requiredString('name of the node'))
+      .option('out', requiredString('directory for the files'))
       .option('days', { type: 'number', default: 365, describe: 'validity' })
-      .option('lab', inTheClear),
+      .option('lab', labFlag),
   async (flags, session) => {
     const issuing = await import('../../../../src/operator/issuing.js');
     requireNodeName(flags.name);
     const ofAuthority = '--authority-passphrase-file';
-    const authorityPassphrase = await protection(ofAuthority, flags.authorityPassphraseFile, flags.lab);
+    const authorityPassphrase = await readKeyPassphrase(
+      ofAuthority,
+      flags.authorityPassphraseFile,
+      flags.lab,
+    );
     const { publicKey } = flags;
-    const passphrase = publicKey === undefined ? await newProtection(flags, session) : null;
+    const passphrase = publicKey === undefined ? await readNewKeyPassphrase(flags, session) : null;
     const { key, ...files } = issuing.issueIssuer({
       authority: issuing.openAuthorityDirectory(flags.authority, authorityPassphrase),
       identity: { clusterId: flags.cluster, role: 'node', name: flags.name },

@@ -7,13 +7,13 @@ export const confirmations: Readonly<Record<string, string>> = {
   peers: 'two later rounds among the nodes',
 };
 
-const peerWords = {
+const peerMessages = {
   agree: 'a majority of the nodes agreed with the clock that measured',
   disagree: 'the other nodes disagreed with the clock that measured',
   unknown: 'too few other nodes answered to confirm the clock that measured',
 } as const;
 
-const anomalyWords = {
+const anomalyMessages = {
   none: 'no monitor source contradicted the reference',
   suspected: 'a monitor source found the reference wrong',
   confirmed: 'the monitor sources found the reference wrong',
@@ -25,10 +25,10 @@ export function confirmationFields({
   confirmation,
 }: TimeAuditStatement): readonly (readonly [string, string])[] {
   if (confirmation === null) return [['clock confirmed by', 'not stated']];
-  const anomaly = clock.unmonitored ? 'no monitor source was heard' : anomalyWords[confirmation.anomaly];
+  const anomaly = clock.unmonitored ? 'no monitor source was heard' : anomalyMessages[confirmation.anomaly];
   return [
     ['clock confirmed by', confirmations[confirmation.by] ?? confirmation.by],
-    ['other nodes', peerWords[confirmation.peers]],
+    ['other nodes', peerMessages[confirmation.peers]],
     ['monitors', anomaly],
   ];
 }

@@ -5,7 +5,7 @@ import { orNull } from '../../../../src/base/cbor-reader.js';
 import { builtinLeapTable, type LeapTable } from '../../../../src/time/leap-table.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
-import { doubtSentences } from '../../../../src/verify/answer/findings-words.js';
+import { doubtSentences } from '../../../../src/verify/answer/findings-messages.js';
 import { leapTableOf } from '../../../../src/verify/answer/leap-seconds.js';
 import { readMeasurementRecord, recordOf } from '../../../../src/verify/log/audit-records.js';
 import { decodeBracket, type Bracket } from '../../../../src/verify/moment/bracket.js';
@@ -17,7 +17,7 @@ import { decodeReceipt, type ProvenLeaf } from '../../../../src/verify/log/recei
 import { readRestriction } from '../../../../src/verify/moment/restriction.js';
 import { decodeUnits } from '../../../../src/verify/moment/units.js';
 import { jsonOf } from '../../cli/answers.js';
-import { asFormat, readEvidenceFile, statementIn } from './files.js';
+import { withFormatErrors, readEvidenceFile, decodeAuditCertificate } from './files.js';
 import { auditText, doubtJson, type Fields } from './moment-text.js';
 import type { Json } from '../../../shared/output/output.js';
 import { subjectOf } from '../../../../src/operator/units.js';
@@ -32,15 +32,15 @@ interface Contents {
 export function contentsOf(file: string): Contents | null {
   const bytes = readEvidenceFile(file);
   const bracket = orNull(() => decodeBracket(bytes));
-  return asFormat(`${file} is damaged`, () => {
-    if (bracket !== null) return listedBracket(bracket);
-    return isDoubtsFile(bytes) ? listedDoubts(doubtsIn(bytes)) : null;
+  return withFormatErrors(`${file} is damaged`, () => {
+    if (bracket !== null) return describeBracket(bracket);
+    return isDoubtsFile(bytes) ? describeDoubtsFile(decodeDoubts(bytes)) : null;
   });
 }
 
 type Listed = Pick<VerifiedDoubts, 'device' | 'doubts' | 'asOf' | 'complete'>;
 
-function doubtsIn(file: Uint8Array): Listed {
+function decodeDoubts(file: Uint8Array): Listed {
   const { record, common, own } = decodeDoubtsFile(file);
   const root = readDoubtRootRecord(record.leaf);
   const [everybody, { device, doubts }] = [decodeDoubtList(common.leaf), decodeDoubtList(own.leaf)];
@@ -50,7 +50,7 @@ function doubtsIn(file: Uint8Array): Listed {
   return { device, doubts: all, asOf: root.time, complete: root.complete };
 }
 
-export function listedDoubts(
+export function describeDoubtsFile(
   { device, doubts, asOf, complete }: Listed,
   leapTable = builtinLeapTable,
 ): Contents {
@@ -72,13 +72,15 @@ export function listedDoubts(
   };
 }
 
-function listedBracket({ checkpoint, receipts, records, units, doubts }: Bracket): Contents {
-  const statements = receipts.map((receipt) => statementIn(decodeReceipt(receipt).certificate).statement);
+function describeBracket({ checkpoint, receipts, records, units, doubts }: Bracket): Contents {
+  const statements = receipts.map(
+    (receipt) => decodeAuditCertificate(decodeReceipt(receipt).certificate).statement,
+  );
   const leapTable = leapTableOf(statements);
-  const listed = records.map((record) => listedRecord(record, leapTable));
+  const listed = records.map((record) => describeRecord(record, leapTable));
   const subjects = (units === null ? [] : (decodeUnits(units.body) ?? [])).map(subjectOf);
   const log = readCheckpoint(checkpoint)?.checkpoint;
-  const carried = doubts === undefined ? null : listedDoubts(doubtsIn(doubts), leapTable);
+  const carried = doubts === undefined ? null : describeDoubtsFile(decodeDoubts(doubts), leapTable);
   return {
     document: {
       kind: 'bracket',
@@ -100,7 +102,7 @@ function listedBracket({ checkpoint, receipts, records, units, doubts }: Bracket
   };
 }
 
-function listedRecord({ leaf, index }: ProvenLeaf, leapTable: LeapTable) {
+function describeRecord({ leaf, index }: ProvenLeaf, leapTable: LeapTable) {
   const time = commonOf(recordOf(leaf)).time ?? null;
   const [measured, restriction] = [readMeasurementRecord(leaf), readRestriction(leaf, index)];
   const summary = measured

@@ -24,7 +24,7 @@ import { usageError } from '../../../../src/operator/errors.js';
 export { isBracket, isSignedData } from '../../../../src/verify/file-kinds.js';
 
 /** A file holds a certificate (DER), or a receipt bundle, which holds one. */
-export interface Given {
+export interface CertificateInput {
   readonly certificate: Uint8Array | null;
   readonly receipt: Uint8Array | null;
 }
@@ -67,7 +67,7 @@ function readDoubtsFile(name: string): Uint8Array {
   );
 }
 
-export function readGiven(file: string): Given {
+export function readCertificateInput(file: string): CertificateInput {
   const bytes = readEvidenceFile(file);
   return bytes[0] === DER_SEQUENCE
     ? { certificate: bytes, receipt: null }
@@ -75,16 +75,16 @@ export function readGiven(file: string): Given {
 }
 
 /** @throws CborError if the file is neither a certificate nor a receipt */
-export const certificateIn = ({ certificate, receipt }: Given): Uint8Array =>
+export const certificateIn = ({ certificate, receipt }: CertificateInput): Uint8Array =>
   certificate ?? decodeReceipt(receipt ?? new Uint8Array(0)).certificate;
 
 /**
  * FILE itself is verified even with --receipt, so the receipt must belong to this certificate.
  * @throws CliError usage if a file is of the wrong kind, which says nothing about the evidence
  */
-export function givenToVerify(file: string, receipt: string | undefined): Given {
-  const given = readGiven(file);
-  const certificate = asFormat(`FILE: ${file} ${NO_EVIDENCE}`, () => certificateIn(given));
+export function readInputToVerify(file: string, receipt: string | undefined): CertificateInput {
+  const given = readCertificateInput(file);
+  const certificate = withFormatErrors(`FILE: ${file} ${NO_EVIDENCE}`, () => certificateIn(given));
   if (given.certificate !== null && !isSignedData(certificate))
     throw usageError(
       `FILE: ${file} is no time-audit certificate; give the .p7m of the audit, or its receipt`,
@@ -93,18 +93,18 @@ export function givenToVerify(file: string, receipt: string | undefined): Given 
   const beside = readFileOf('--receipt', receipt);
   if (isSignedData(withoutArmour(beside)))
     throw usageError(`--receipt: ${receipt} is a certificate; were the two files exchanged?`);
-  asFormat(`--receipt: ${receipt} is not a receipt`, () => decodeReceipt(beside));
+  withFormatErrors(`--receipt: ${receipt} is not a receipt`, () => decodeReceipt(beside));
   return { certificate, receipt: beside };
 }
 
-export interface ReadCertificate {
+export interface DecodedCertificate {
   readonly der: Uint8Array;
   readonly statement: TimeAuditStatement;
   readonly signer: Certificate;
 }
 
 /** Decodes a certificate without verifying it. Call it within `withFormatErrors`. */
-export function statementIn(der: Uint8Array): ReadCertificate {
+export function decodeAuditCertificate(der: Uint8Array): DecodedCertificate {
   const { content, signer } = readSignedData(der);
   return { der, statement: decodeStatement(content), signer };
 }
@@ -113,7 +113,7 @@ export function statementIn(der: Uint8Array): ReadCertificate {
  * @param messagePrefix the start of the error message
  * @throws CliError usage if the bytes cannot be decoded
  */
-export function asFormat<T>(otherwise: string, read: () => T): T {
+export function withFormatErrors<T>(messagePrefix: string, read: () => T): T {
   try {
     return read();
   } catch (cause) {
@@ -124,6 +124,6 @@ export function asFormat<T>(otherwise: string, read: () => T): T {
       cause instanceof StatementError ||
       cause instanceof CertificateError;
     if (!isFormat) throw cause;
-    throw usageError(`${otherwise}: ${cause.message}`, { cause });
+    throw usageError(`${messagePrefix}: ${cause.message}`, { cause });
   }
 }

@@ -7,13 +7,13 @@ import { existsSync } from 'node:fs';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import type { EvidenceSource, FetchedDoubts } from '../../../../src/auditor/evidence/source.js';
-import { describeRefusal } from '../../../../src/verify/answer/words.js';
+import { describeRefusal } from '../../../../src/verify/answer/messages.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
-import { isDoubtsFile, readQuestion, type Asked } from '../../../../src/verify/moment/index.js';
+import { isDoubtsFile, readMomentQuery, type Asked } from '../../../../src/verify/moment/index.js';
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
 import { readEvidenceFile } from './files.js';
-import { answerMoment, askedIn, finalFlag } from './verify.js';
-import { deviceNamed, theDevice } from '../../../../src/operator/device-lookup.js';
+import { answerMoment, momentFromFlags, finalFlag } from './verify.js';
+import { lookUpDevice, selectDevice } from '../../../../src/operator/device-lookup.js';
 import { printAnswer, type Fields } from './moment-text.js';
 import { command } from '../../cli/options.js';
 import { replaceFile } from '../../../shared/output/output.js';
@@ -28,9 +28,9 @@ import {
 import { renderFields } from '../../../shared/output/table.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { flag, needed, optional } from '../../../shared/options.js';
+import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
-interface Wanted extends GlobalFlags {
+interface GetFlags extends GlobalFlags {
   readonly device: string;
   readonly out: string;
   readonly dataDir?: string | undefined;
@@ -44,19 +44,22 @@ export const getCommand = command(
     sub
       .positional('device', deviceId)
       .positional('sequence', { type: 'number', describe: 'number of the audit, from 1' })
-      .option('at', optional('instead of an audit: the audits around this time, 2026-11-24T12:00:00Z'))
+      .option('at', optionalString('instead of an audit: the audits around this time, 2026-11-24T12:00:00Z'))
       .option(
         'token',
-        optional('the same around the time at which this time-stamp token was made (RFC 3161)'),
+        optionalString('the same around the time at which this time-stamp token was made (RFC 3161)'),
       )
       .conflicts('at', 'token')
       .option('doubts-only', flag('fetch only the current doubts file, for evidence that you have'))
       .option('final', finalFlag)
-      .option('out', needed('writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket'))
-      .option('data-dir', optional('from a copied data directory, when no node runs any more')),
+      .option(
+        'out',
+        requiredString('writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket'),
+      )
+      .option('data-dir', optionalString('from a copied data directory, when no node runs any more')),
   async (flags, session) => {
     const { sequence } = flags;
-    const asked = askedIn(flags);
+    const asked = momentFromFlags(flags);
     if ([sequence !== undefined, asked !== null, flags.doubtsOnly].filter(Boolean).length !== 1)
       throw usageError(
         'give the number of an audit, or --at TIME or --token FILE for all about a moment, or --doubts-only',
@@ -80,7 +83,7 @@ function requireReplaceable(name: string): void {
 }
 
 async function withSource<T>(
-  flags: Wanted,
+  flags: GetFlags,
   session: Session,
   work: (source: EvidenceSource) => Promise<T>,
 ): Promise<T> {
@@ -88,12 +91,12 @@ async function withSource<T>(
   if (flags.dataDir !== undefined) {
     const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
     return withDirectoryLog(flags.dataDir, (log) =>
-      work(directorySource(log, theDevice(log.devices, flags.device))),
+      work(directorySource(log, selectDevice(log.devices, flags.device))),
     );
   }
   // Look the device up first: a search for an unknown one would read the whole log.
   return withConnection(flags, session, async (connected) =>
-    work(clusterSource(connected.connection, await deviceNamed(connected, flags.device))),
+    work(clusterSource(connected.connection, await lookUpDevice(connected, flags.device))),
   );
 }
 
@@ -101,7 +104,7 @@ async function withSource<T>(
  * If the existing doubts file is newer or has a doubt that the fetched one lacks, it is kept and the new one is written beside it.
  * @returns the output fields, and the file that was kept
  */
-async function writeDoubts({ out }: Wanted, doubts: FetchedDoubts, genesisFile: Uint8Array) {
+async function writeDoubts({ out }: GetFlags, doubts: FetchedDoubts, genesisFile: Uint8Array) {
   if (!doubts.ok) {
     const fields: Fields = [['doubts file', `not written. ${doubts.message}`]];
     return { fields, document: { doubts: null, doubtsMissing: doubts.message }, kept: [] };
@@ -121,7 +124,7 @@ async function writeDoubts({ out }: Wanted, doubts: FetchedDoubts, genesisFile: 
   return { fields, document: { doubts: name }, kept };
 }
 
-async function getDoubts(flags: Wanted, session: Session): Promise<void> {
+async function getDoubts(flags: GetFlags, session: Session): Promise<void> {
   const [doubts, genesisFile] = await withSource(
     flags,
     session,
@@ -132,7 +135,7 @@ async function getDoubts(flags: Wanted, session: Session): Promise<void> {
   print(session, flags, document, () => renderFields(fields));
 }
 
-async function getReceipt(flags: Wanted, session: Session, sequence: number): Promise<void> {
+async function getReceipt(flags: GetFlags, session: Session, sequence: number): Promise<void> {
   if (!Number.isSafeInteger(sequence) || sequence < 1) throw usageError('SEQUENCE is a whole number from 1');
   const names = { receipt: `${flags.out}.receipt`, certificate: `${flags.out}.p7m` };
   requireNew(Object.values(names));
@@ -151,10 +154,10 @@ async function getReceipt(flags: Wanted, session: Session, sequence: number): Pr
   print(session, flags, { ...names, ...document }, () => renderFields([...Object.entries(names), ...fields]));
 }
 
-async function getBracket(flags: Wanted, session: Session, asked: Asked): Promise<void> {
+async function getBracket(flags: GetFlags, session: Session, asked: Asked): Promise<void> {
   const file = `${flags.out}.bracket`;
   requireNew([file]);
-  const question = readQuestion(asked);
+  const question = readMomentQuery(asked);
   if ('ok' in question) {
     if (!question.codes.includes('TOKEN_ALTERED')) throw usageError(`--token: ${question.message}`);
     const document = { verified: false, reasons: question.codes, answer: 'altered', covered: false };

@@ -2,23 +2,23 @@
 
 import { posixLabel } from '../../../../src/base/calendar.js';
 import type { TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
-import type { LaterKnown } from '../../../../src/auditor/evidence/later-known.js';
+import type { LaterFacts } from '../../../../src/auditor/evidence/later-facts.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import type { Findings } from '../../../../src/verify/answer/findings.js';
 import { leapTableOf } from '../../../../src/verify/answer/leap-seconds.js';
 import type { Line } from '../../../../src/verify/answer/text.js';
-import { describeFindings } from '../../../../src/verify/answer/words.js';
+import { describeFindings } from '../../../../src/verify/answer/messages.js';
 import { trustOfGenesis } from '../../../../src/verify/certificate/bundle.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
 import { jsonOf } from '../../cli/answers.js';
 import { contentsOf } from './contents.js';
 import {
-  asFormat,
+  withFormatErrors,
   certificateIn,
   NO_EVIDENCE,
-  readGiven,
-  statementIn,
-  type ReadCertificate,
+  readCertificateInput,
+  decodeAuditCertificate,
+  type DecodedCertificate,
 } from './files.js';
 import { exportFiles } from './export.js';
 import { getCommand } from './get.js';
@@ -26,16 +26,16 @@ import { pageCommand } from './page.js';
 import { verifyCommand } from './verify.js';
 import { factJson, factTable } from '../clock/history.js';
 import { confirmationFields, confirmations } from './confirmation-text.js';
-import { deviceNamed } from '../../../../src/operator/device-lookup.js';
+import { lookUpDevice } from '../../../../src/operator/device-lookup.js';
 import { findingsJson, lineFields, printFirstLine } from './moment-text.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { fieldsOf, renderFields } from '../../../shared/output/table.js';
+import { flattenFields, renderFields } from '../../../shared/output/table.js';
 import { command, group } from '../../cli/options.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { formatNs } from '../../../../src/time/length-text.js';
-import { flag, needed, optional } from '../../../shared/options.js';
+import { formatNs } from '../../../../src/time/duration-text.js';
+import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 // ---- show ----------------------------------------------------------------------------------------------------------
 
@@ -44,7 +44,7 @@ const show = command(
   'what a certificate, receipt, bracket or doubts file holds, without verifying it',
   (sub) =>
     sub
-      .positional('file', needed('certificate, receipt, bracket or doubts file'))
+      .positional('file', requiredString('certificate, receipt, bracket or doubts file'))
       .option(
         'later',
         flag(
@@ -53,7 +53,7 @@ const show = command(
       )
       .option(
         'export',
-        optional('instead of showing it, write EXPORT.p7m and EXPORT.pem, which OpenSSL verifies'),
+        optionalString('instead of showing it, write EXPORT.p7m and EXPORT.pem, which OpenSSL verifies'),
       ),
   async (flags, session) => {
     const contents = contentsOf(flags.file);
@@ -72,7 +72,7 @@ const show = command(
       return;
     }
     const { statement, signer } = readStatement(flags.file);
-    const later = flags.later ? await askedLater(flags, session, statement) : null;
+    const later = flags.later ? await fetchLaterFindings(flags, session, statement) : null;
     const document: Json = {
       verified: false,
       statement: jsonOf(statement),
@@ -113,29 +113,29 @@ const show = command(
   },
 );
 
-interface Later extends LaterKnown {
+interface LaterFindings extends LaterFacts {
   readonly name: string;
   readonly findings: Findings;
   /** Why the cluster gave no doubts file. */
   readonly lack: string | null;
 }
 
-async function askedLater(
+async function fetchLaterFindings(
   flags: GlobalFlags,
   session: Session,
   statement: TimeAuditStatement,
-): Promise<Later> {
+): Promise<LaterFindings> {
   const { serial, audited, sequence, auditor, measuredAt } = statement;
   const { device } = audited;
   const { LogReader } = await import('../../../../src/operator/log-reader.js');
-  const { laterKnown, laterFindings } = await import('../../../../src/auditor/evidence/later-known.js');
+  const { readLaterFacts, laterFindings } = await import('../../../../src/auditor/evidence/later-facts.js');
   const { clusterSource, currentDoubts } = await import('../../../../src/auditor/evidence/source.js');
   const given = resolveFlags(flags, session).genesis;
   return withConnection(flags, session, async (connected) => {
     const { connection } = connected;
-    const source = clusterSource(connection, await deviceNamed(connected, device));
+    const source = clusterSource(connection, await lookUpDevice(connected, device));
     const certified = { serial, device, sequence, node: auditor.node, measuredAt: measuredAt.earliest };
-    const known = await laterKnown(new LogReader(connection), certified);
+    const known = await readLaterFacts(new LogReader(connection), certified);
     const theirs = verifyGenesis(await source.genesisFile(), nodeVerifier);
     const doubts = await currentDoubts(source, theirs.genesis);
     const { genesis } = given === undefined ? theirs : readGenesisFile(given);
@@ -145,7 +145,7 @@ async function askedLater(
 }
 
 /** Later findings are shown below the statement, which stays as it was signed. */
-function laterTable({ confirmedBy, corrections, lack }: Later, doubts: readonly Line[]): string {
+function laterTable({ confirmedBy, corrections, lack }: LaterFindings, doubts: readonly Line[]): string {
   const confirmed = confirmedBy === null ? 'not on record' : (confirmations[confirmedBy] ?? confirmedBy);
   const head = renderFields([
     ['confirmed by', confirmed],
@@ -159,8 +159,10 @@ function laterTable({ confirmedBy, corrections, lack }: Later, doubts: readonly 
   return corrections.length === 0 ? head : `${head}\n${factTable(corrections)}`;
 }
 
-const readStatement = (file: string): ReadCertificate =>
-  asFormat(`${file} ${NO_EVIDENCE}`, () => statementIn(certificateIn(readGiven(file))));
+const readStatement = (file: string): DecodedCertificate =>
+  withFormatErrors(`${file} ${NO_EVIDENCE}`, () =>
+    decodeAuditCertificate(certificateIn(readCertificateInput(file))),
+  );
 
 function statementTable(statement: TimeAuditStatement, document: Json): string {
   const { result, limits, verdict, measuredAt, source } = statement;
@@ -175,7 +177,7 @@ function statementTable(statement: TimeAuditStatement, document: Json): string {
     ...confirmationFields(statement),
     ['verified', 'no: taactl cert verify does that'],
   ]);
-  return `${head}\n${renderFields(fieldsOf(document, ''))}`;
+  return `${head}\n${renderFields(flattenFields(document, ''))}`;
 }
 
 export const certCommands = group('cert', 'time-audit certificates', 'show, verify, get, page', [

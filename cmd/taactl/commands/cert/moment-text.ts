@@ -8,7 +8,7 @@ import { formatUtc } from '../../../../src/time/utc-label.js';
 import type { Judged } from '../../../../src/verify/answer/answer.js';
 import type { Findings } from '../../../../src/verify/answer/findings.js';
 import type { Line } from '../../../../src/verify/answer/text.js';
-import type { AnswerWords } from '../../../../src/verify/answer/words.js';
+import type { AnswerWords } from '../../../../src/verify/answer/messages.js';
 import type { Doubt, DoubtPeriod } from '../../../../src/verify/doubts/doubt.js';
 import { widestLimit } from '../../../../src/verify/moment/facts.js';
 import type { JudgedMoment } from '../../../../src/verify/moment/index.js';
@@ -17,7 +17,7 @@ import { jsonOf } from '../../cli/answers.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { formatNs } from '../../../../src/time/length-text.js';
+import { formatNs } from '../../../../src/time/duration-text.js';
 import { subjectOf } from '../../../../src/operator/units.js';
 
 export type Fields = readonly (readonly [name: string, value: string])[];

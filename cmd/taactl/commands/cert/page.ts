@@ -4,12 +4,12 @@ import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { command } from '../../cli/options.js';
 import { printFields } from '../../cli/settings.js';
-import { optional } from '../../../shared/options.js';
+import { optionalString } from '../../../shared/options.js';
 
 export const pageCommand = command(
   'page',
   'write one HTML file that verifies certificates in a browser, offline, in English and Japanese',
-  (sub) => sub.option('out', { ...optional('the file'), default: 'verify.html' }),
+  (sub) => sub.option('out', { ...optionalString('the file'), default: 'verify.html' }),
   async (flags, session) => {
     const { verifyPage } = await import('../../../../src/public/pages.js');
     const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');

@@ -8,9 +8,13 @@ import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { fileKinds } from '../../../../src/files/named-file.js';
 import { answerOfRefusal, type Judged } from '../../../../src/verify/answer/answer.js';
 import { judgeCertificate } from '../../../../src/verify/answer/certificate.js';
-import { typedMoment } from '../../../../src/verify/answer/leap-seconds.js';
-import type { Refusal } from '../../../../src/verify/answer/refusal-words.js';
-import { describeCertificate, describeMoment, describeRefusal } from '../../../../src/verify/answer/words.js';
+import { parseTypedMoment } from '../../../../src/verify/answer/leap-seconds.js';
+import type { Refusal } from '../../../../src/verify/answer/refusal-messages.js';
+import {
+  describeCertificate,
+  describeMoment,
+  describeRefusal,
+} from '../../../../src/verify/answer/messages.js';
 import {
   trustOfGenesis,
   verifyCertificateBundle,
@@ -21,20 +25,20 @@ import { verifyDoubts } from '../../../../src/verify/doubts/file.js';
 import type { Genesis } from '../../../../src/verify/genesis.js';
 import { isDoubtsFile, judgeMoment, type Asked } from '../../../../src/verify/moment/index.js';
 import { jsonOf } from '../../cli/answers.js';
-import { listedDoubts } from './contents.js';
-import { doubtsFilesOf, givenToVerify, isBracket, readEvidenceFile } from './files.js';
+import { describeDoubtsFile } from './contents.js';
+import { doubtsFilesOf, readInputToVerify, isBracket, readEvidenceFile } from './files.js';
 import { confirmationFields } from './confirmation-text.js';
 import { parseInstant } from '../../cli/durations.js';
 import { answerJson, auditFields, momentJson, printAnswer, type Fields } from './moment-text.js';
 import { command } from '../../cli/options.js';
 import type { Json } from '../../../shared/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
-import { print, required, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { print, requireSetting, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { formatNs } from '../../../../src/time/length-text.js';
-import { flag, needed, optional } from '../../../shared/options.js';
+import { formatNs } from '../../../../src/time/duration-text.js';
+import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 export const finalFlag = flag(
   'exit with 6 unless the answer is yes; without it a provisional answer exits with 0',
@@ -45,22 +49,28 @@ export const verifyCommand = command(
   'verify evidence offline, against a genesis: a certificate with its receipt, or what it says about a moment',
   (sub) =>
     sub
-      .positional('file', needed('certificate, receipt, doubts file, or the bracket of taactl cert get --at'))
-      .positional('next', optional('receipt of another audit of the same device, or its doubts file'))
-      .option('receipt', optional('the receipt of the certificate'))
-      .option('doubts', optional('the doubts file of the device; by default NAME.doubts beside FILE'))
-      .option('at', optional('was the clock vouched for then, and might the TSA issue? 2026-11-24T12:00:00Z'))
+      .positional(
+        'file',
+        requiredString('certificate, receipt, doubts file, or the bracket of taactl cert get --at'),
+      )
+      .positional('next', optionalString('receipt of another audit of the same device, or its doubts file'))
+      .option('receipt', optionalString('the receipt of the certificate'))
+      .option('doubts', optionalString('the doubts file of the device; by default NAME.doubts beside FILE'))
+      .option(
+        'at',
+        optionalString('was the clock vouched for then, and might the TSA issue? 2026-11-24T12:00:00Z'),
+      )
       .option(
         'token',
-        optional('the same for when this time-stamp token was made (RFC 3161), and who signed it'),
+        optionalString('the same for when this time-stamp token was made (RFC 3161), and who signed it'),
       )
       .option('final', finalFlag)
       .conflicts('at', 'token'),
   (flags, session) => {
-    const genesisFile = required(resolveFlags(flags, session), 'genesis', 'all trust starts from it');
-    const asked = askedIn(flags);
+    const genesisFile = requireSetting(resolveFlags(flags, session), 'genesis', 'all trust starts from it');
+    const asked = momentFromFlags(flags);
     const { genesis, hash } = readGenesisFile(genesisFile);
-    const run: Run = { flags, session, genesis, hash: hexOf(hash), isTheirs: false };
+    const run: Verification = { flags, session, genesis, hash: hexOf(hash), isTheirs: false };
     const named = flags.next === undefined ? [flags.file] : [flags.file, flags.next];
     const [file, next] = named.filter((name) => !isDoubtsFile(readEvidenceFile(name)));
     if (file === undefined) {
@@ -78,22 +88,22 @@ export const verifyCommand = command(
     const used = doubts.map(({ name }) => ['doubts file', name] as const);
     const lists = doubts.map(({ bytes }) => bytes);
     if (next === undefined && flags.token === undefined && !isBracket(readEvidenceFile(file))) {
-      const { certificate, receipt } = givenToVerify(file, flags.receipt);
+      const { certificate, receipt } = readInputToVerify(file, flags.receipt);
       const audit = verifyCertificateBundle(certificate, receipt, trustOfGenesis(genesis), nodeVerifier);
-      if (!audit.ok) refused(run, audit);
+      if (!audit.ok) printRefusal(run, audit);
       else if (asked === null) answerCertificate(run, audit, lists, used);
       else answerMoment(run, [receipt ?? NOTHING, ...lists], asked, detailsOf(audit, used));
       return;
     }
     if (asked === null)
       throw usageError('give --at TIME or --token FILE: several audits answer for a moment');
-    const evidence = [evidenceIn(file, flags.receipt), ...(next === undefined ? [] : [evidenceIn(next)])];
+    const evidence = [readEvidence(file, flags.receipt), ...(next === undefined ? [] : [readEvidence(next)])];
     answerMoment(run, [...evidence, ...lists], asked, { fields: used, document: {} });
   },
 );
 
 /** The context of one verification: where the output goes, and which genesis is trusted. */
-export interface Run {
+export interface Verification {
   readonly flags: GlobalFlags & { readonly final?: boolean | undefined };
   readonly session: Session;
   readonly genesis: Genesis;
@@ -103,7 +113,7 @@ export interface Run {
 }
 
 /** Extra output beside the answer. */
-export interface Details {
+export interface AnswerDetails {
   readonly fields: Fields;
   readonly document: Readonly<Record<string, Json>>;
   /** The name of the device in the register. */
@@ -113,7 +123,7 @@ export interface Details {
 }
 
 /** The moment that the flags name, or null. */
-export function askedIn({
+export function momentFromFlags({
   at,
   token,
 }: {
@@ -122,39 +132,44 @@ export function askedIn({
 }): Asked | null {
   // Use the size limit of a document, so that a whole PDF given by mistake is recognised as one.
   if (token !== undefined) return { token: readFileOf('--token', token, fileKinds.document) };
-  return at === undefined ? null : typedMoment(at, (text) => parseInstant('--at', text));
+  return at === undefined ? null : parseTypedMoment(at, (text) => parseInstant('--at', text));
 }
 
 const NOTHING = new Uint8Array(0);
 
 /** Reads a bracket or a receipt. A certificate alone proves nothing about the log. */
-function evidenceIn(name: string, receipt?: string): Uint8Array {
+function readEvidence(name: string, receipt?: string): Uint8Array {
   const bytes = readEvidenceFile(name);
-  return isBracket(bytes) ? bytes : (givenToVerify(name, receipt).receipt ?? NOTHING);
+  return isBracket(bytes) ? bytes : (readInputToVerify(name, receipt).receipt ?? NOTHING);
 }
 
 /** Prints what the evidence says of the moment. */
-export function answerMoment(run: Run, files: readonly Uint8Array[], asked: Asked, details: Details): void {
+export function answerMoment(
+  run: Verification,
+  files: readonly Uint8Array[],
+  asked: Asked,
+  details: AnswerDetails,
+): void {
   const judged = judgeMoment(files, asked, trustOfGenesis(run.genesis), nodeVerifier, details.inLog);
   if (!judged.ok) {
-    refused(run, judged, details);
+    printRefusal(run, judged, details);
     return;
   }
   const document = { ...details.document, ...verifiedJson(run, judged), moment: momentJson(judged) };
   const fields = [...auditFields(judged), ...details.fields, ...trustFields(run)];
   printAnswer(run.session, run.flags, describeMoment(judged, details.name), document, fields);
-  conclude(run, judged);
+  setExitCode(run, judged);
 }
 
 function answerCertificate(
-  run: Run,
+  run: Verification,
   audit: VerifiedBundle,
   doubts: readonly Uint8Array[],
   used: Fields,
 ): void {
   const judged = judgeCertificate(audit, doubts, trustOfGenesis(run.genesis), nodeVerifier);
   if (!judged.ok) {
-    refused(run, judged, { fields: used, document: {} });
+    printRefusal(run, judged, { fields: used, document: {} });
     return;
   }
   const { document, fields } = detailsOf(audit, used);
@@ -165,22 +180,22 @@ function answerCertificate(
     { ...document, ...verifiedJson(run, judged) },
     [...fields, ...trustFields(run)],
   );
-  conclude(run, judged);
+  setExitCode(run, judged);
 }
 
-function verifyDoubtsFile(run: Run, file: Uint8Array): void {
+function verifyDoubtsFile(run: Verification, file: Uint8Array): void {
   const verified = verifyDoubts(file, trustOfGenesis(run.genesis), nodeVerifier);
   if (!verified.ok) {
-    refused(run, verified);
+    printRefusal(run, verified);
     return;
   }
-  const { document, fields } = listedDoubts(verified);
+  const { document, fields } = describeDoubtsFile(verified);
   print(run.session, run.flags, { ...document, ...verifiedJson(run) }, () =>
     renderFields([...fields, ...trustFields(run)]),
   );
 }
 
-const verifiedJson = ({ genesis, hash, isTheirs }: Run, judged?: Judged) => ({
+const verifiedJson = ({ genesis, hash, isTheirs }: Verification, judged?: Judged) => ({
   verified: true,
   reasons: [],
   ...(judged && answerJson(judged)),
@@ -189,7 +204,7 @@ const verifiedJson = ({ genesis, hash, isTheirs }: Run, judged?: Judged) => ({
   genesisIsTheirs: isTheirs,
 });
 
-function trustFields({ genesis, hash, isTheirs }: Run): Fields {
+function trustFields({ genesis, hash, isTheirs }: Verification): Fields {
   const laboratory = genesis.lab ? ', of a laboratory: no proof of traceability to UTC(NICT)' : '';
   return [
     ['verified', `yes${laboratory}${isTheirs ? ', if the genesis below is the right one' : ''}`],
@@ -200,13 +215,17 @@ function trustFields({ genesis, hash, isTheirs }: Run): Fields {
   ];
 }
 
-function conclude({ flags, session }: Run, { answer }: Judged): void {
+function setExitCode({ flags, session }: Verification, { answer }: Judged): void {
   if (answer === 'altered') session.exitCode = exitCodes.verificationFailed;
   else if (answer !== 'yes' && (answer !== 'provisional' || flags.final === true))
     session.exitCode = exitCodes.notFullyChecked;
 }
 
-function refused({ flags, session, hash }: Run, refusal: Refusal, details?: Details): void {
+function printRefusal(
+  { flags, session, hash }: Verification,
+  refusal: Refusal,
+  details?: AnswerDetails,
+): void {
   const { codes, message } = refusal;
   if (codes.some((code) => code === 'NO_SUCH_SECOND')) throw usageError(`--at: ${message}`);
   const answer = answerOfRefusal(codes);
@@ -221,7 +240,7 @@ function refused({ flags, session, hash }: Run, refusal: Refusal, details?: Deta
   session.exitCode = answer === 'notShown' ? exitCodes.notFullyChecked : exitCodes.verificationFailed;
 }
 
-const detailsOf = (audit: VerifiedBundle, used: Fields): Details => ({
+const detailsOf = (audit: VerifiedBundle, used: Fields): AnswerDetails => ({
   document: documentOf(audit),
   fields: [
     ...fieldsOf(audit),

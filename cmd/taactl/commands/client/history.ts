@@ -8,17 +8,17 @@ import { taiFromDate } from '../../../../src/time/leap-table.js';
 import { taiNs, type TaiNs, DAY } from '../../../../src/time/types.js';
 import { formatJstOf, formatUtcOf } from '../../../../src/time/utc-label.js';
 import { isErrorReason, reasonInfo } from '../../../../src/wire/reasons.js';
-import type { PastAuditQuestion } from '../../../../src/auditor/evidence/past.js';
+import type { PastAuditQuery } from '../../../../src/auditor/evidence/history-queries.js';
 import type { Connection } from '../../../../src/operator/connection.js';
 import type { ListedDoubts } from '../../../../src/operator/doubts.js';
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
-import { dataDir, tellOfReading, type LogFlags } from '../audit/index.js';
-import { warnOfOtherLabels } from '../clock/answers.js';
-import { deviceNamed, theDevice } from '../../../../src/operator/device-lookup.js';
+import { dataDir, warnOfLogScan, type LogFlags } from '../audit/index.js';
+import { warnOfStaleLeapTable } from '../clock/answers.js';
+import { lookUpDevice, selectDevice } from '../../../../src/operator/device-lookup.js';
 import { periodOf, periodOptions } from '../../cli/period.js';
 import type { Json } from '../../../shared/output/output.js';
 import { deviceId, print, withConnection, type Session } from '../../cli/settings.js';
-import { renderTable, type Column } from '../../../shared/output/table.js';
+import { renderTable, type TableColumn } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { flag } from '../../../shared/options.js';
@@ -45,10 +45,10 @@ export const historyCommand = command(
     const given = periodOf(flags, now);
     const to = given.to ?? now;
     const from = given.from ?? taiNs(to - DAY);
-    const question = { device: flags.device, period: { from, to: to - 1n }, failed: flags.failed };
+    const query = { device: flags.device, period: { from, to: to - 1n }, failed: flags.failed };
     const { device, rows, known } = await (flags.dataDir === undefined
-      ? fromCluster(flags, session, question)
-      : fromDirectory(flags.dataDir, session, question));
+      ? fromCluster(flags, session, query)
+      : fromDirectory(flags.dataDir, session, query));
     const audits = rows.map((row) => ({ ...row, doubts: doubtsOfAudit(known?.doubts ?? [], device, row) }));
     const areDoubtsKnown = known?.complete === true;
     if (flags.csv) {
@@ -67,46 +67,46 @@ export const historyCommand = command(
   },
 );
 
-interface Found {
+interface DeviceHistory {
   /** The device's id; the query has the name as the person typed it. */
   readonly device: string;
   readonly rows: readonly AuditRow[];
   readonly known: ListedDoubts | null;
 }
 
-const fromCluster = (flags: LogFlags, session: Session, question: PastAuditQuestion): Promise<Found> =>
+const fromCluster = (flags: LogFlags, session: Session, query: PastAuditQuery): Promise<DeviceHistory> =>
   withConnection(flags, session, async (connected) => {
     const { connection } = connected;
     const { listDoubts } = await import('../../../../src/operator/doubts.js');
     await connection.askNewest();
-    await warnOfOtherLabels(connected, session);
-    const { device } = await deviceNamed(connected, question.device);
-    const rows = await auditsAt(connection, session, { ...question, device });
+    await warnOfStaleLeapTable(connected, session);
+    const { device } = await lookUpDevice(connected, query.device);
+    const rows = await fetchAudits(connection, session, { ...query, device });
     return { device, rows, known: await listDoubts(connection) };
   });
 
-async function auditsAt(
+async function fetchAudits(
   connection: Connection,
   session: Session,
-  question: PastAuditQuestion,
+  query: PastAuditQuery,
 ): Promise<readonly AuditRow[]> {
   // A subscriber cannot scan the log, and so depends on a node's history index.
   if (connection.isOfSubscriber) {
-    const { OwnLog } = await import('../../../../src/operator/own-log.js');
-    return new OwnLog(connection, question.device).audits(question);
+    const { SubscriberLogReader } = await import('../../../../src/operator/subscriber-log-reader.js');
+    return new SubscriberLogReader(connection, query.device).audits(query);
   }
   const { LogReader } = await import('../../../../src/operator/log-reader.js');
-  const { pastAudits } = await import('../../../../src/auditor/evidence/past.js');
-  return pastAudits(new LogReader(connection), question, () => tellOfReading(session));
+  const { pastAudits } = await import('../../../../src/auditor/evidence/history-queries.js');
+  return pastAudits(new LogReader(connection), query, () => warnOfLogScan(session));
 }
 
-async function fromDirectory(path: string, session: Session, question: PastAuditQuestion): Promise<Found> {
+async function fromDirectory(path: string, session: Session, query: PastAuditQuery): Promise<DeviceHistory> {
   const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
-  const { pastAudits } = await import('../../../../src/auditor/evidence/past.js');
+  const { pastAudits } = await import('../../../../src/auditor/evidence/history-queries.js');
   const { DOUBTS_VERSION } = await import('../../../../src/verify/doubts/causes.js');
   return withDirectoryLog(path, async (log) => {
-    const { device } = theDevice(log.devices, question.device);
-    const rows = await pastAudits(log, { ...question, device }, () => tellOfReading(session));
+    const { device } = selectDevice(log.devices, query.device);
+    const rows = await pastAudits(log, { ...query, device }, () => warnOfLogScan(session));
     const { doubts, unknownUntil } = log.authority.doubts();
     const isKept = log.authority.stateMachineVersion() >= DOUBTS_VERSION;
     return { device, rows, known: isKept ? { doubts, complete: unknownUntil === null } : null };
@@ -137,7 +137,7 @@ const labelled = (row: AuditRow) => ({ best: instantOf(row), taiMinusUtc: row.ta
 /** Shortens `2026-12-31T23:59:60.123456789Z` to `2026-12-31 23:59:60`. */
 const readableLabel = (label: string): string => label.slice(0, 19).replace('T', ' ');
 
-const columns: readonly Column<Audit>[] = [
+const columns: readonly TableColumn<Audit>[] = [
   { title: 'time (UTC)', detail: true, value: (row) => readableLabel(formatUtcOf(labelled(row))) },
   { title: 'time (JST)', value: (row) => readableLabel(formatJstOf(labelled(row))) },
   { title: 'result', value: shownResult },

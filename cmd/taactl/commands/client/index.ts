@@ -5,7 +5,7 @@ import type { Order } from '../../../../src/authority/orders/index.js';
 import type { AuditPolicy } from '../../../../src/authority/model.js';
 import type { DurNs } from '../../../../src/time/types.js';
 import { readNamedFile } from '../../../../src/files/named-file.js';
-import type { Details } from '../../../../src/operator/ordering.js';
+import type { Details } from '../../../../src/operator/submit-order.js';
 import { keyCommands } from './keys.js';
 import { historyCommand } from './history.js';
 import { listCommand, showCommand } from './list.js';
@@ -16,9 +16,9 @@ import { requireHarmlessFor } from '../../../../src/operator/orders/policy-gaps.
 import { deviceId } from '../../cli/settings.js';
 import { command, group, reason, type Command, withDryRun } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { flag, needed, optional } from '../../../shared/options.js';
+import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
-const lengths = {
+const durationFlags = {
   limit: 'limit',
   interval: 'interval',
   maxDelay: 'max-delay',
@@ -32,13 +32,13 @@ const register = command(
   'register a device with its key',
   (sub) =>
     withPolicy(withDryRun(sub))
-      .option('client-cert', optional("PEM file with the device's certificate"))
-      .option('identity', optional('taa://<cluster>/client/<name>, with --public-key'))
-      .option('public-key', optional("PEM file with the device's public key"))
-      .option('subscriber', needed('opaque id of the subscriber'))
+      .option('client-cert', optionalString("PEM file with the device's certificate"))
+      .option('identity', optionalString('taa://<cluster>/client/<name>, with --public-key'))
+      .option('public-key', optionalString("PEM file with the device's public key"))
+      .option('subscriber', requiredString('opaque id of the subscriber'))
       .option(
         'details',
-        optional(
+        optionalString(
           'file to keep beside the log, at most 512 KiB; it can never be erased, so it must not name people',
         ),
       )
@@ -46,7 +46,7 @@ const register = command(
   async (flags, session) => {
     const policy = policyFlags(flags);
     const { identity, spki } = await deviceKey(flags);
-    const details = flags.details === undefined ? null : await detailsIn(flags.details);
+    const details = flags.details === undefined ? null : await readDetails(flags.details);
     const act: Order = {
       command: 'registerClient',
       subscriber: flags.subscriber,
@@ -65,12 +65,12 @@ const register = command(
 /** Values that are not given follow the policy of the cluster. */
 const withPolicy = <T>(cli: Argv<T>) =>
   cli
-    .option('limit', optional('audit limit, e.g. 500ms'))
-    .option('interval', optional('time between two audits'))
-    .option('max-delay', optional('longest acceptable round trip'))
-    .option('certificate-life', optional('evidence validity of a certificate'))
-    .option('lease', optional('how long a pass permits issuing'))
-    .option('void-after', optional('when an uncertified measurement is given up'));
+    .option('limit', optionalString('audit limit, e.g. 500ms'))
+    .option('interval', optionalString('time between two audits'))
+    .option('max-delay', optionalString('longest acceptable round trip'))
+    .option('certificate-life', optionalString('evidence validity of a certificate'))
+    .option('lease', optionalString('how long a pass permits issuing'))
+    .option('void-after', optionalString('when an uncertified measurement is given up'));
 
 const setPolicy = command(
   'set-policy <device>',
@@ -99,7 +99,7 @@ const setPolicy = command(
 );
 
 function policyFlags(flags: Readonly<Record<string, unknown>>): Partial<AuditPolicy> {
-  const given = Object.entries(lengths).flatMap(([key, flag]): [string, DurNs][] => {
+  const given = Object.entries(durationFlags).flatMap(([key, flag]): [string, DurNs][] => {
     const value = flags[flag];
     return typeof value === 'string' ? [[key, parseDuration(`--${flag}`, value)]] : [];
   });
@@ -125,8 +125,8 @@ async function deviceKey(flags: {
   return { identity: flags.identity, spki: publicKeyIn(flags.publicKey) };
 }
 
-async function detailsIn(file: string): Promise<Details> {
-  const { detailsOf } = await import('../../../../src/operator/ordering.js');
+async function readDetails(file: string): Promise<Details> {
+  const { detailsOf } = await import('../../../../src/operator/submit-order.js');
   const { MAX_DETAILS } = await import('../../../../src/authority/file-rules.js');
   return detailsOf(
     new Uint8Array(readNamedFile(file, { name: 'a file kept beside the log', most: MAX_DETAILS })),

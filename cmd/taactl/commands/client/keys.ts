@@ -4,14 +4,14 @@
  */
 
 import type { Order } from '../../../../src/authority/orders/index.js';
-import { deviceNamed } from '../../../../src/operator/device-lookup.js';
+import { lookUpDevice } from '../../../../src/operator/device-lookup.js';
 import { submitOrder } from '../../order/submit.js';
 import { deviceId } from '../../cli/settings.js';
 import { command, reason, type Command, withDryRun } from '../../cli/options.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { clientsOf, fingerprintOf } from '../../../../src/operator/answers.js';
-import { needed } from '../../../shared/options.js';
+import { fetchClients, fingerprintOf } from '../../../../src/operator/answers.js';
+import { requiredString } from '../../../shared/options.js';
 
 const add = command(
   'add-key <certificate>',
@@ -19,17 +19,17 @@ const add = command(
   (sub) =>
     withDryRun(sub).positional(
       'certificate',
-      needed("PEM certificate over the new key, for the device's identity"),
+      requiredString("PEM certificate over the new key, for the device's identity"),
     ),
-  (flags, session) => submitOrder(flags, session, (connected) => additionOf(connected, flags.certificate)),
+  (flags, session) => submitOrder(flags, session, (connected) => addKeyOrder(connected, flags.certificate)),
 );
 
-async function additionOf(connected: Connected, file: string): Promise<Order> {
+async function addKeyOrder(connected: ClusterAccess, file: string): Promise<Order> {
   const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
   const { formatIdentity } = await import('../../../../src/verify/identity.js');
   const { certificate, identity } = readCertificateFile(file);
   const uri = formatIdentity(identity);
-  const client = (await clientsOf(connected, '')).find((each) => each.identity === uri);
+  const client = (await fetchClients(connected, '')).find((each) => each.identity === uri);
   if (client === undefined) {
     throw usageError(
       `${file}: no device is registered as ${uri}; its first key comes with taactl client register`,
@@ -38,15 +38,22 @@ async function additionOf(connected: Connected, file: string): Promise<Order> {
   return { command: 'addCredential', device: client.device, spki: certificate.spki };
 }
 
-function judge(verb: string, command: 'suspendCredential' | 'restoreCredential', says: string): Command {
+function keyStateCommand(
+  verb: string,
+  command: 'suspendCredential' | 'restoreCredential',
+  describe: string,
+): Command {
   return (cli, session) =>
     cli.command(
       `${verb} <device> <sha256>`,
-      says,
+      describe,
       (sub) =>
         withDryRun(sub)
           .positional('device', deviceId)
-          .positional('sha256', needed('of the key, as client show tells it; the first 8 digits or more'))
+          .positional(
+            'sha256',
+            requiredString('of the key, as client show tells it; the first 8 digits or more'),
+          )
           .option('reason', reason)
           .option('compromised', {
             type: 'boolean',
@@ -72,8 +79,8 @@ function judge(verb: string, command: 'suspendCredential' | 'restoreCredential',
     );
 }
 
-async function keyOf(connected: Connected, device: string, digits: string): Promise<Uint8Array> {
-  const { keys } = await deviceNamed(connected, device);
+async function keyOf(connected: ClusterAccess, device: string, digits: string): Promise<Uint8Array> {
+  const { keys } = await lookUpDevice(connected, device);
   const [found, another] = keys.filter(({ spki }) => fingerprintOf(spki).startsWith(digits));
   if (found !== undefined && another === undefined) return found.spki;
   const many = found === undefined ? 'no key' : 'more than one key';
@@ -84,10 +91,14 @@ async function keyOf(connected: Connected, device: string, digits: string): Prom
 
 export const keyCommands: readonly Command[] = [
   add,
-  judge(
+  keyStateCommand(
     'suspend-key',
     'suspendCredential',
     'order that a key of a device is no longer accepted, effective at once',
   ),
-  judge('restore-key', 'restoreCredential', 'order that a suspended key of a device is accepted again'),
+  keyStateCommand(
+    'restore-key',
+    'restoreCredential',
+    'order that a suspended key of a device is accepted again',
+  ),
 ];

@@ -6,24 +6,24 @@ import { deviceOf } from '../../../../src/console/routes/devices.js';
 import { survey } from '../../../../src/console/routes/survey.js';
 import {
   deviceAdvice,
-  deviceWords,
-  isTroubled,
-  troubledStates,
+  deviceMessages,
+  isAlertState,
+  alertStates,
   type Device,
 } from '../../../../src/console/view/devices.js';
 import { span } from '../../../../src/console/view/format.js';
 import { textOf } from '../../../../src/console/view/html.js';
 import { jsonOf } from '../../cli/answers.js';
-import { nameOf, deviceNamed } from '../../../../src/operator/device-lookup.js';
+import { nameOf, lookUpDevice } from '../../../../src/operator/device-lookup.js';
 import type { Json } from '../../../shared/output/output.js';
 import { deviceId, print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
-import type { Connected } from '../../../../src/operator/connection.js';
-import { formatNs } from '../../../../src/time/length-text.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
+import { formatNs } from '../../../../src/time/duration-text.js';
 import { formatSpan } from '../../../../src/operator/time-text.js';
-import { fingerprintOf, word, clientsOf } from '../../../../src/operator/answers.js';
-import { unitsOf, unitOf } from '../../../../src/operator/units.js';
+import { fingerprintOf, enumLabel, fetchClients } from '../../../../src/operator/answers.js';
+import { fetchUnits, describeUnit } from '../../../../src/operator/units.js';
 
 /** A device with the nodes that have a session with it; each node only knows its own sessions. */
 export interface ListedClient extends Client__Output {
@@ -31,9 +31,12 @@ export interface ListedClient extends Client__Output {
 }
 
 /** @param typed a device's name or id as a person typed it, or empty for all */
-export async function listedClients(connected: Connected, typed: string): Promise<readonly ListedClient[]> {
-  const one = typed === '' ? null : await deviceNamed(connected, typed);
-  const clients = one === null ? await clientsOf(connected, '') : [one];
+export async function fetchClientsWithSessions(
+  connected: ClusterAccess,
+  typed: string,
+): Promise<readonly ListedClient[]> {
+  const one = typed === '' ? null : await lookUpDevice(connected, typed);
+  const clients = one === null ? await fetchClients(connected, '') : [one];
   const answers = await connected.connection.callAll('ListClients', { device: one?.device ?? '' });
   const isAt = (id: string) => (answer: (typeof answers)[number]) =>
     'value' in answer && answer.value.clients.some((client) => client.device === id && client.connected);
@@ -44,14 +47,17 @@ export async function listedClients(connected: Connected, typed: string): Promis
 }
 
 /** A device with its present state, derived from its audits, keys and restrictions as in the console. */
-interface JudgedClient extends ListedClient {
+interface ClientWithState extends ListedClient {
   readonly judged: Device;
 }
 
-async function judgedClients(connected: Connected, typed: string): Promise<readonly JudgedClient[]> {
+async function fetchClientsWithState(
+  connected: ClusterAccess,
+  typed: string,
+): Promise<readonly ClientWithState[]> {
   const [present, clients] = await Promise.all([
     survey(connected.connection),
-    listedClients(connected, typed),
+    fetchClientsWithSessions(connected, typed),
   ]);
   return clients.map((client) => ({ ...client, judged: deviceOf(client, present) }));
 }
@@ -62,13 +68,13 @@ export const listCommand = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const clients = await judgedClients(connected, '');
+      const clients = await fetchClientsWithState(connected, '');
       print(
         session,
         flags,
         { clients: clients.map(documentOf) },
         () =>
-          renderTable<JudgedClient>(
+          renderTable<ClientWithState>(
             [
               { title: 'device', value: (row) => row.device },
               { title: 'subscriber', detail: true, value: (row) => row.subscriber },
@@ -77,7 +83,7 @@ export const listCommand = command(
               { title: 'connected to', detail: true, value: connectedTo },
               { title: 'audit no.', detail: true, value: (row) => row.lastSequence, right: true },
               { title: 'last audit', value: auditAge, right: true },
-              { title: 'last verdict', value: (row) => word(row.lastVerdict) ?? '-' },
+              { title: 'last verdict', value: (row) => enumLabel(row.lastVerdict) ?? '-' },
               { title: 'TSA - UTC(NICT)', value: lastInterval },
             ],
             clients,
@@ -87,7 +93,7 @@ export const listCommand = command(
 );
 
 /** Keys are shown by their hash, which suspend-key and restore-key take. */
-const documentOf = ({ keys, connected: _one, units: _hash, judged, ...client }: JudgedClient) => ({
+const documentOf = ({ keys, connected: _one, units: _hash, judged, ...client }: ClientWithState) => ({
   ...(jsonOf(client) as Readonly<Record<string, Json>>),
   state: judged.state,
   lastAuditAgeSeconds: judged.auditAgeS === null ? null : Math.floor(judged.auditAgeS),
@@ -98,30 +104,30 @@ const documentOf = ({ keys, connected: _one, units: _hash, judged, ...client }: 
   })),
 });
 
-function stateOf({ judged: { state }, stopAcknowledged }: JudgedClient): string {
-  if (!isTroubled(state)) return 'active';
-  return state === 'stopped' && !stopAcknowledged ? 'stop ordered' : deviceWords.en[state].toLowerCase();
+function stateOf({ judged: { state }, stopAcknowledged }: ClientWithState): string {
+  if (!isAlertState(state)) return 'active';
+  return state === 'stopped' && !stopAcknowledged ? 'stop ordered' : deviceMessages.en[state].toLowerCase();
 }
 
-function auditAge({ judged: { auditAgeS }, lastSequence }: JudgedClient): string {
+function auditAge({ judged: { auditAgeS }, lastSequence }: ClientWithState): string {
   if (auditAgeS === null) return lastSequence === '0' ? 'never' : '-';
   return `${span(auditAgeS, 'en').replace('\u00a0', ' ')} ago`;
 }
 
 /** One paragraph of advice for each state in the list that needs attention. */
-const adviceFor = (clients: readonly JudgedClient[], { connection }: Connected): string =>
-  troubledStates
+const adviceFor = (clients: readonly ClientWithState[], { connection }: ClusterAccess): string =>
+  alertStates
     .filter((state) => clients.some(({ judged }) => judged.state === state))
     .map(
       (state) =>
-        `\n${deviceWords.en[state]}: ${textOf(deviceAdvice(state, 'en', connection.isOfSubscriber))}\n`,
+        `\n${deviceMessages.en[state]}: ${textOf(deviceAdvice(state, 'en', connection.isOfSubscriber))}\n`,
     )
     .join('');
 
 const connectedTo = (client: ListedClient): string => client.connectedTo.join(', ') || '-';
 
 const lastInterval = (client: Client__Output): string =>
-  word(client.lastVerdict) === null
+  enumLabel(client.lastVerdict) === null
     ? '-'
     : `[${formatNs(BigInt(client.lastLowNs), true)}, ${formatNs(BigInt(client.lastHighNs), true)}]`;
 
@@ -131,8 +137,8 @@ export const showCommand = command(
   (sub) => sub.positional('device', deviceId),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      for (const client of await judgedClients(connected, flags.device)) {
-        const units = (await unitsOf(connected, client.units)).map(unitOf);
+      for (const client of await fetchClientsWithState(connected, flags.device)) {
+        const units = (await fetchUnits(connected, client.units)).map(describeUnit);
         print(
           session,
           flags,
@@ -143,7 +149,7 @@ export const showCommand = command(
     }),
 );
 
-function clientFields(client: JudgedClient, units: readonly ReturnType<typeof unitOf>[]): string {
+function clientFields(client: ClientWithState, units: readonly ReturnType<typeof describeUnit>[]): string {
   const { policy, keys } = client;
   return renderFields([
     ['device', client.device],
@@ -154,7 +160,7 @@ function clientFields(client: JudgedClient, units: readonly ReturnType<typeof un
     ['connected to', connectedTo(client)],
     ['last audit', client.lastSequence],
     ['audited', auditAge(client)],
-    ['last verdict', word(client.lastVerdict) ?? '-'],
+    ['last verdict', enumLabel(client.lastVerdict) ?? '-'],
     ['TSA - UTC(NICT)', lastInterval(client)],
     ...auditFields(policy),
     ...keys.map(

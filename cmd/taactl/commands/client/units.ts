@@ -5,22 +5,22 @@
  */
 
 import type { Order } from '../../../../src/authority/orders/index.js';
-import type { Details } from '../../../../src/operator/ordering.js';
+import type { Details } from '../../../../src/operator/submit-order.js';
 import { fileKinds } from '../../../../src/files/named-file.js';
 import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { readUnitCertificate, type UnitCertificate } from '../../../../src/verify/time-stamp-token.js';
 import { unjudgedKey } from '../../../../src/verify/token/algorithms.js';
 import { encodeUnits, MAX_UNITS, type Units } from '../../../../src/verify/moment/units.js';
-import { deviceNamed } from '../../../../src/operator/device-lookup.js';
+import { lookUpDevice } from '../../../../src/operator/device-lookup.js';
 import { submitOrder } from '../../order/submit.js';
 import { deviceId, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { readFileOf } from '../../../../src/operator/trust.js';
 import { type Command, withDryRun } from '../../cli/options.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { unitsOf } from '../../../../src/operator/units.js';
-import { needed } from '../../../shared/options.js';
+import { fetchUnits } from '../../../../src/operator/units.js';
+import { requiredString } from '../../../shared/options.js';
 
 export const unitCommands: readonly Command[] = [
   (cli, session) =>
@@ -36,7 +36,7 @@ export const unitCommands: readonly Command[] = [
         }),
       async (flags) => {
         const added = flags.certificates.flatMap((file) => {
-          const units = certificatesIn(file);
+          const units = readUnitCertificates(file);
           for (const { spki } of units) warnOfKey(session, file, spki);
           return units.map(({ der }) => der);
         });
@@ -55,7 +55,7 @@ export const unitCommands: readonly Command[] = [
           .positional('device', deviceId)
           .positional(
             'sha256',
-            needed('of the certificate, as client show tells it; the first 8 digits or more'),
+            requiredString('of the certificate, as client show tells it; the first 8 digits or more'),
           ),
       async (flags) => {
         const digits = flags.sha256.toLowerCase();
@@ -83,7 +83,7 @@ function warnOfKey({ stderr }: Session, file: string, spki: Uint8Array): void {
 }
 
 /** All certificates in a file, as OpenSSL and Windows write them. */
-function certificatesIn(file: string): readonly UnitCertificate[] {
+function readUnitCertificates(file: string): readonly UnitCertificate[] {
   const bytes = readFileOf('CERTIFICATES', file, fileKinds.pem);
   const text = Buffer.from(bytes).toString('latin1');
   const blocks = [...text.matchAll(/-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----([^-]+)-----END/g)];
@@ -104,11 +104,11 @@ async function submitChange(
   device: string,
   change: (known: Units) => Units,
 ): Promise<void> {
-  const { detailsOf } = await import('../../../../src/operator/ordering.js');
+  const { detailsOf } = await import('../../../../src/operator/submit-order.js');
   let details: Details | null = null;
-  const act = async (connected: Connected): Promise<Order> => {
-    const client = await deviceNamed(connected, device);
-    const units = change(await unitsOf(connected, client.units));
+  const act = async (connected: ClusterAccess): Promise<Order> => {
+    const client = await lookUpDevice(connected, device);
+    const units = change(await fetchUnits(connected, client.units));
     if (units.length > MAX_UNITS)
       throw usageError(`${device} would have ${units.length} time-stamping units, and ${MAX_UNITS} are kept`);
     details = units.length === 0 ? null : detailsOf(encodeUnits(units));

@@ -3,12 +3,15 @@
 import { builtinLeapTable, taiMinusUtcAt } from '../../../../src/time/leap-table.js';
 import { taiNs } from '../../../../src/time/types.js';
 import type { Session } from '../../cli/settings.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { exitCodes } from '../../../../src/operator/errors.js';
 import { type ClockAnswer, askAll } from '../../../../src/operator/clocks.js';
 
 /** Every node's clock. @throws RpcError of the last node when none answers */
-export async function clocksOf(connected: Connected, session: Session): Promise<readonly ClockAnswer[]> {
+export async function fetchClocks(
+  connected: ClusterAccess,
+  session: Session,
+): Promise<readonly ClockAnswer[]> {
   const answers = await askAll(connected);
   const answered = answers.filter((answer) => 'value' in answer);
   const last = answers.at(-1);
@@ -18,7 +21,7 @@ export async function clocksOf(connected: Connected, session: Session): Promise<
 }
 
 /** Warns if this program's leap-second list is out of date. Records carry no TAI − UTC, so their times are converted with that list. */
-export async function warnOfOtherLabels({ connection }: Connected, session: Session): Promise<void> {
+export async function warnOfStaleLeapTable({ connection }: ClusterAccess, session: Session): Promise<void> {
   const { value } = await connection.call('GetClock', {});
   const { bestTaiNs, taiMinusUtcS } = value.now ?? { bestTaiNs: '0', taiMinusUtcS: 0 };
   const own = taiMinusUtcAt(taiNs(BigInt(bestTaiNs)), builtinLeapTable);

@@ -6,17 +6,17 @@ import { taiFromDate } from '../../../../src/time/leap-table.js';
 import { taiNs, type TaiNs } from '../../../../src/time/types.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import type { ClockHistoryFact, Period } from '../../../../src/auditor/clock-charts/history.js';
-import { warnOfOtherLabels } from './answers.js';
+import { warnOfStaleLeapTable } from './answers.js';
 import { formatPs, parseDuration, parseInstant } from '../../cli/durations.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, printFields, withConnection, type Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { formatNs, readable } from '../../../../src/time/length-text.js';
+import { formatNs, formatDurationsInText } from '../../../../src/time/duration-text.js';
 import { utc } from '../../../../src/operator/time-text.js';
-import { needed, optional } from '../../../shared/options.js';
+import { requiredString, optionalString } from '../../../shared/options.js';
 
 const kinds = ['comparison', 'transition', 'anomaly', 'leap', 'run', 'correction'] as const;
 
@@ -29,24 +29,24 @@ const periodOptions = <T>(sub: Argv<T>) =>
     })
     .option(
       'from',
-      optional(
+      optionalString(
         'beginning of the period, e.g. 2026-11-24 or 2026-11-24T12:00:00+09:00 (UTC without a zone), instead of --since',
       ),
     )
-    .option('to', optional('end of the period, not included; default: the newest record'));
+    .option('to', optionalString('end of the period, not included; default: the newest record'));
 
 export const historyCommand = command(
   'history',
   'what the log says of the clocks: comparisons, state changes, anomalies, leap seconds, restarts, later corrections',
   (sub) =>
     periodOptions(sub)
-      .option('node', optional('only this node'))
+      .option('node', optionalString('only this node'))
       .option('kind', { choices: kinds, describe: 'only this kind of fact' }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { node, kind } = flags;
       let isOnRecord = false as boolean;
-      const { period, facts } = await history(connected, session, flags, (fact) => {
+      const { period, facts } = await fetchHistory(connected, session, flags, (fact) => {
         const isOfNode = node === undefined || fact.node === node || isOf(fact, node);
         isOnRecord ||= isOfNode;
         return isOfNode && (kind === undefined || fact.kind === kind);
@@ -66,12 +66,12 @@ export const plotCommand = command(
   'draw offset, bound, limits and state of one clock over a period',
   (sub) =>
     periodOptions(sub)
-      .option('svg', needed('file to write'))
-      .option('node', optional('whose clock; default: the first endpoint')),
+      .option('svg', requiredString('file to write'))
+      .option('node', optionalString('whose clock; default: the first endpoint')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const node = flags.node ?? connected.connection.nodes[0]?.endpoint.node ?? '';
-      const { period, facts } = await history(connected, session, flags, (fact) => fact.node === node);
+      const { period, facts } = await fetchHistory(connected, session, flags, (fact) => fact.node === node);
       if (facts.length === 0) await requireMember(connected, node);
       const { value } = await connected.connection.call('GetClock', {});
       const { clockPlot } = await import('../../../../src/auditor/clock-charts/plot.js');
@@ -101,7 +101,7 @@ export const plotCommand = command(
  * Called when the log has nothing about a node. A former member is in the log, so a name that is not a member's is a typing mistake.
  * @throws CliError usage
  */
-async function requireMember({ connection }: Connected, name: string): Promise<void> {
+async function requireMember({ connection }: ClusterAccess, name: string): Promise<void> {
   const { value } = await connection.call('GetStatus', {});
   const members = value.nodes.map(({ node }) => node);
   if (members.includes(name)) return;
@@ -121,8 +121,8 @@ interface PeriodFlags {
   readonly to?: string | undefined;
 }
 
-async function history(
-  connected: Connected,
+async function fetchHistory(
+  connected: ClusterAccess,
   session: Session,
   flags: PeriodFlags,
   isWanted: (fact: ClockHistoryFact) => boolean,
@@ -130,7 +130,7 @@ async function history(
   const { LogReader } = await import('../../../../src/operator/log-reader.js');
   const { newestTime, readClockHistory } = await import('../../../../src/auditor/clock-charts/history.js');
   await connected.connection.askNewest();
-  await warnOfOtherLabels(connected, session);
+  await warnOfStaleLeapTable(connected, session);
   const reader = new LogReader(connected.connection);
   // Add 1 ns so that the period includes the newest record. A cluster without records has no time yet.
   const to =
@@ -165,20 +165,20 @@ export const factTable = (facts: readonly ClockHistoryFact[]): string =>
       { title: 'leaf', value: ({ leaf }) => String(leaf), right: true },
       { title: 'time (UTC)', value: ({ time }) => utcOrNull(time)?.slice(0, 23) ?? 'not known' },
       { title: 'node', value: ({ node }) => node },
-      { title: 'what', value: whatOf },
-      { title: 'says', value: (fact) => `${readable(saysOf(fact))}${lateness(fact)}` },
+      { title: 'what', value: factLabel },
+      { title: 'says', value: (fact) => `${formatDurationsInText(describeFact(fact))}${delayText(fact)}` },
     ],
     facts,
   );
 
-function lateness({ delayed, committed, time }: ClockHistoryFact): string {
+function delayText({ delayed, committed, time }: ClockHistoryFact): string {
   if (!delayed) return '';
   // Cluster time stands still without a quorum, so the record may be dated before the event that it reports.
   const isAfter = committed !== null && (time === null || committed >= time);
   return `; DELAYED: nobody could commit it then${isAfter ? `, on record since ${utc(committed).slice(0, 23)}` : ''}`;
 }
 
-function whatOf(fact: ClockHistoryFact): string {
+function factLabel(fact: ClockHistoryFact): string {
   switch (fact.kind) {
     case 'comparison':
       return fact.role === 'reference' ? 'TAA - reference' : 'TAA - monitor';
@@ -194,7 +194,7 @@ function whatOf(fact: ClockHistoryFact): string {
   }
 }
 
-function saysOf(fact: ClockHistoryFact): string {
+function describeFact(fact: ClockHistoryFact): string {
   switch (fact.kind) {
     case 'comparison': {
       const level = fact.level === 'ok' ? '' : ` ${fact.level.toUpperCase()}`;
@@ -211,7 +211,7 @@ function saysOf(fact: ClockHistoryFact): string {
       return fact.ended === '' ? fact.phase : `${fact.phase}; the process before it ended ${fact.ended}`;
     case 'leap': {
       if (fact.midnight === null) return fact.says;
-      const change = fact.change === null ? 'IN DOUBT what happens' : wordsOf(fact.change);
+      const change = fact.change === null ? 'IN DOUBT what happens' : leapChangeText(fact.change);
       return `${change} before ${utc(fact.midnight).slice(0, 10)}: ${fact.says}`;
     }
     case 'correction': {
@@ -224,5 +224,5 @@ function saysOf(fact: ClockHistoryFact): string {
   }
 }
 
-const wordsOf = (change: number): string =>
+const leapChangeText = (change: number): string =>
   change === 0 ? 'no leap second' : change > 0 ? '23:59:60 inserted' : '23:59:59 left out';

@@ -7,22 +7,22 @@ import { fileRulesOf, maxBodyOf, MAX_BODY } from '../../../../src/authority/file
 import { fileKinds, readNamedFile } from '../../../../src/files/named-file.js';
 import { LeapTableError } from '../../../../src/time/leap-table.js';
 import { TimeTransferError, type FileRules } from '../../../../src/time/transfer-text.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
 
 /** The first state machine version that accepts the files as they occur in practice. */
-const SINCE = 6;
+const TOLERANT_PARSING_VERSION = 6;
 
 function tooOld(version: number, why: string): CliError {
   return new CliError(
     exitCodes.failed,
     'STATE_MACHINE_OLDER',
-    `the cluster's state machine is at version ${version} and would refuse this: ${why}. Version ${SINCE} accepts it; ` +
-      `once every member runs a program that knows it: taactl node raise-version ${SINCE}`,
+    `the cluster's state machine is at version ${version} and would refuse this: ${why}. Version ${TOLERANT_PARSING_VERSION} accepts it; ` +
+      `once every member runs a program that knows it: taactl node raise-version ${TOLERANT_PARSING_VERSION}`,
   );
 }
 
-export async function versionInForce({ connection }: Connected): Promise<number> {
+export async function versionInForce({ connection }: ClusterAccess): Promise<number> {
   return (await connection.call('GetStatus', {})).value.stateMachineVersion;
 }
 
@@ -30,7 +30,10 @@ export async function versionInForce({ connection }: Connected): Promise<number>
  * @param read parses the file, and has already succeeded under the newest rules
  * @throws CliError if the version in force refuses the file
  */
-export async function readInForce<T>(connected: Connected, read: (rules: FileRules) => T): Promise<T> {
+export async function readByRulesInForce<T>(
+  connected: ClusterAccess,
+  read: (rules: FileRules) => T,
+): Promise<T> {
   const version = await versionInForce(connected);
   try {
     return read(fileRulesOf(version));
@@ -41,7 +44,7 @@ export async function readInForce<T>(connected: Connected, read: (rules: FileRul
 }
 
 /** @throws CliError if the version in force does not accept a detached body of that size */
-export async function requireRoom(connected: Connected, bytes: number): Promise<void> {
+export async function requireBodyFits(connected: ClusterAccess, bytes: number): Promise<void> {
   const version = await versionInForce(connected);
   if (bytes > maxBodyOf(version)) throw tooOld(version, tooLong('the files', bytes, maxBodyOf(version)));
 }
@@ -60,4 +63,4 @@ export function readImports(paths: readonly string[]): readonly Uint8Array[] {
   );
 }
 
-export const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
+export const latin1Text = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');

@@ -6,14 +6,14 @@ import { commonView, isMeanOfSeveral, type CommonView } from '../../../../src/ti
 import { TimeTransferError, type FileRules } from '../../../../src/time/transfer-text.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { formatPs } from '../../cli/durations.js';
-import { readImports, readInForce, requireRoom, textOf } from './import-files.js';
+import { readImports, readByRulesInForce, requireBodyFits, latin1Text } from './import-files.js';
 import { submitOrder } from '../../order/submit.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { needed } from '../../../shared/options.js';
+import { requiredString } from '../../../shared/options.js';
 
 /** Rejects swapped files, which would record the correction permanently with the wrong sign. */
-function requireSides(own: CggttsFile, nict: CggttsFile): void {
+function requireNotSwapped(own: CggttsFile, nict: CggttsFile): void {
   const isNict = ({ laboratory }: CggttsFile): boolean => /^NICT\b/i.test(laboratory);
   if (isNict(nict) && !isNict(own)) return;
   throw usageError(
@@ -23,7 +23,7 @@ function requireSides(own: CggttsFile, nict: CggttsFile): void {
 }
 
 /** Explains why the two files have no track in common. */
-export function nothingInCommon(own: CggttsFile, nict: CggttsFile): string {
+export function explainNoCommonTrack(own: CggttsFile, nict: CggttsFile): string {
   const means = [own, nict].find(({ tracks }) => tracks.every(isMeanOfSeveral));
   if (means !== undefined) {
     return (
@@ -51,7 +51,7 @@ interface Compared {
 }
 
 /** @throws TimeTransferError whose message names the option */
-function readNamed(option: string, text: string, rules: FileRules): CggttsFile {
+function parseOptionFile(option: string, text: string, rules: FileRules): CggttsFile {
   try {
     return parseCggtts(text, rules);
   } catch (error) {
@@ -61,10 +61,10 @@ function readNamed(option: string, text: string, rules: FileRules): CggttsFile {
 }
 
 export function compareFiles(own: string, nict: string, rules: FileRules): Compared {
-  const files = { own: readNamed('--own', own, rules), nict: readNamed('--nict', nict, rules) };
-  requireSides(files.own, files.nict);
+  const files = { own: parseOptionFile('--own', own, rules), nict: parseOptionFile('--nict', nict, rules) };
+  requireNotSwapped(files.own, files.nict);
   const view = commonView(files.own, files.nict, rules);
-  if (view === null) throw usageError(nothingInCommon(files.own, files.nict));
+  if (view === null) throw usageError(explainNoCommonTrack(files.own, files.nict));
   return { files, view };
 }
 
@@ -102,15 +102,15 @@ const importCommonView = command(
   "TAA - UTC(NICT) at a node's site, from CGGTTS files (versions 01, 02 and 2E) of both receivers",
   (sub) =>
     withDryRun(sub)
-      .option('of', needed('node at whose site the receiver stands'))
-      .option('own', needed("CGGTTS file of the site's receiver"))
-      .option('nict', needed('CGGTTS file of NICT for the same days')),
+      .option('of', requiredString('node at whose site the receiver stands'))
+      .option('own', requiredString("CGGTTS file of the site's receiver"))
+      .option('nict', requiredString('CGGTTS file of NICT for the same days')),
   async (flags, session) => {
     const [own = new Uint8Array(0), nict = new Uint8Array(0)] = readImports([flags.own, flags.nict]);
-    const read = (rules: FileRules) => compareFiles(textOf(own), textOf(nict), rules);
+    const read = (rules: FileRules) => compareFiles(latin1Text(own), latin1Text(nict), rules);
     // Parse locally first, so that nothing is signed that no node would accept.
     read('practice');
-    const { detailsOf } = await import('../../../../src/operator/ordering.js');
+    const { detailsOf } = await import('../../../../src/operator/submit-order.js');
     const { CommonViewFiles } = await import('../../../../src/authority/common-view-files.js');
     const body = CommonViewFiles.encode({ own, nict });
     const details = detailsOf(body);
@@ -120,8 +120,8 @@ const importCommonView = command(
       { command: 'importCommonView', of: flags.of, details: details.hash },
       details,
       async (connected) => {
-        await requireRoom(connected, body.length);
-        const { files, view } = await readInForce(connected, read);
+        await requireBodyFits(connected, body.length);
+        const { files, view } = await readByRulesInForce(connected, read);
         return [
           ...comparisonFields(view),
           ...warningsOf('--own', files.own),
@@ -135,12 +135,12 @@ const importCommonView = command(
 const importCircular = command(
   'circular-t',
   'UTC - UTC(NICT) from a BIPM Circular T (text, any layout)',
-  (sub) => withDryRun(sub).option('file', needed('cirt.NNN as published')),
+  (sub) => withDryRun(sub).option('file', requiredString('cirt.NNN as published')),
   async (flags, session) => {
     const [bytes = new Uint8Array(0)] = readImports([flags.file]);
-    const read = (rules: FileRules) => parseCircularT(textOf(bytes), 'NICT', rules);
+    const read = (rules: FileRules) => parseCircularT(latin1Text(bytes), 'NICT', rules);
     read('practice');
-    const { detailsOf } = await import('../../../../src/operator/ordering.js');
+    const { detailsOf } = await import('../../../../src/operator/submit-order.js');
     const details = detailsOf(bytes);
     await submitOrder(
       flags,
@@ -148,8 +148,8 @@ const importCircular = command(
       { command: 'importCircularT', details: details.hash },
       details,
       async (connected) => {
-        await requireRoom(connected, bytes.length);
-        const circular = await readInForce(connected, read);
+        await requireBodyFits(connected, bytes.length);
+        const circular = await readByRulesInForce(connected, read);
         return [
           ['Circular T', String(circular.number)],
           ...circular.values.map(({ mjd, utcMinusUtcKPs }): Field => [

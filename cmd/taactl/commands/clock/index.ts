@@ -7,21 +7,21 @@ import { posixLabel } from '../../../../src/base/calendar.js';
 import type { Instant__Output } from '../../../../src/wire/gen/taa/v1/Instant.js';
 import type { GetClockResponse__Output } from '../../../../src/wire/gen/taa/v1/GetClockResponse.js';
 import { yesNo } from '../../cli/answers.js';
-import { listedClients } from '../client/list.js';
-import { clocksOf } from './answers.js';
+import { fetchClientsWithSessions } from '../client/list.js';
+import { fetchClocks } from './answers.js';
 import { historyCommand, plotCommand } from './history.js';
 import { importCommand } from './import.js';
 import { leapCommand } from './leap.js';
 import { releaseCommand } from './release.js';
 import { print, printFields, withConnection, type Session } from '../../cli/settings.js';
-import { answerJson, column } from '../status/index.js';
+import { answerJson, answerCell } from '../status/index.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command, group } from '../../cli/options.js';
-import type { Connected } from '../../../../src/operator/connection.js';
-import { formatNs } from '../../../../src/time/length-text.js';
-import { statusOfAll, word } from '../../../../src/operator/answers.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
+import { formatNs } from '../../../../src/time/duration-text.js';
+import { fetchAllStatuses, enumLabel } from '../../../../src/operator/answers.js';
 import { boundOf, type ClockAnswer } from '../../../../src/operator/clocks.js';
-import { needed } from '../../../shared/options.js';
+import { requiredString } from '../../../shared/options.js';
 import { refusalReasons } from '../../../../src/clock/core/sources/refusal-reasons.js';
 
 const reasons: Readonly<Record<string, { readonly what: string } | undefined>> = refusalReasons;
@@ -38,26 +38,26 @@ const status = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const answers = await clocksOf(connected, session);
+      const answers = await fetchClocks(connected, session);
       print(session, flags, { nodes: answers.map(answerJson) }, () =>
-        connected.connection.isOfSubscriber ? measuredTable(answers) : clockTable(answers),
+        connected.connection.isOfSubscriber ? subscriberClockTable(answers) : clockTable(answers),
       );
     }),
 );
 
 /** The subscribers' view of the clocks: one row for each reference of each node. */
-function measuredTable(answers: readonly ClockAnswer[]): string {
+function subscriberClockTable(answers: readonly ClockAnswer[]): string {
   const rows = answers.flatMap((answer) => {
     const references = 'value' in answer ? answer.value.sources : [];
     return (references.length === 0 ? [null] : references).map((source) => ({ answer, source }));
   });
   const ofClock = (value: (clock: GetClockResponse__Output) => string) => (row: (typeof rows)[number]) =>
-    column(value)(row.answer);
+    answerCell(value)(row.answer);
   return renderTable(
     [
       { title: 'node', value: ({ answer }) => answer.node },
       { title: 'site', value: ofClock(({ site }) => site) },
-      { title: 'state', value: ofClock(({ state }) => word(state) ?? '') },
+      { title: 'state', value: ofClock(({ state }) => enumLabel(state) ?? '') },
       { title: 'utc', value: ofClock(utcOf) },
       { title: 'source', value: ofClock(({ sourceName }) => sourceName) },
       { title: 'TAA - source', value: ({ source }) => (source === null ? '-' : offsetOf(source)) },
@@ -78,36 +78,40 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
   const clocks = renderTable<ClockAnswer>(
     [
       { title: 'node', value: ({ node }) => node },
-      { title: 'state', value: column(({ state }) => word(state) ?? '') },
-      { title: 'utc', value: column(utcOf), short: column((clock) => utcOf(clock).slice(0, 19)) },
+      { title: 'state', value: answerCell(({ state }) => enumLabel(state) ?? '') },
+      { title: 'utc', value: answerCell(utcOf), short: answerCell((clock) => utcOf(clock).slice(0, 19)) },
       {
         title: 'bound',
-        value: column((clock) => {
+        value: answerCell((clock) => {
           const bound = boundOf(clock);
           return bound === null ? 'unknown' : `±${formatNs(bound)}`;
         }),
         right: true,
       },
-      { title: 'leap', value: column(({ leap }) => word(leap) ?? '') },
+      { title: 'leap', value: answerCell(({ leap }) => enumLabel(leap) ?? '') },
       {
         title: 'leap table',
         detail: true,
-        value: column(({ leapStatus }) => {
+        value: answerCell(({ leapStatus }) => {
           if (leapStatus?.approved === false) return 'NOT APPROVED';
           return leapStatus?.approvedHash === '' ? 'built in' : 'approved';
         }),
       },
-      { title: 'epoch', detail: true, value: column(({ epoch }) => epoch), right: true },
-      { title: 'monitored', detail: true, value: column(({ unmonitored }) => (unmonitored ? 'no' : 'yes')) },
-      { title: 'anomaly', value: column(({ anomaly }) => anomalies[anomaly] ?? anomaly) },
-      { title: 'peers', value: column(({ peers }) => peers) },
-      { title: 'serves in', value: column(servesIn) },
+      { title: 'epoch', detail: true, value: answerCell(({ epoch }) => epoch), right: true },
+      {
+        title: 'monitored',
+        detail: true,
+        value: answerCell(({ unmonitored }) => (unmonitored ? 'no' : 'yes')),
+      },
+      { title: 'anomaly', value: answerCell(({ anomaly }) => anomalies[anomaly] ?? anomaly) },
+      { title: 'peers', value: answerCell(({ peers }) => peers) },
+      { title: 'serves in', value: answerCell(servesIn) },
       {
         title: 'corrected in 24 h',
         detail: true,
-        value: column(({ correctionsNs }) => formatNs(BigInt(correctionsNs))),
+        value: answerCell(({ correctionsNs }) => formatNs(BigInt(correctionsNs))),
       },
-      { title: 'source', detail: true, value: column(({ sourceName }) => sourceName) },
+      { title: 'source', detail: true, value: answerCell(({ sourceName }) => sourceName) },
     ],
     answers,
   );
@@ -117,7 +121,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
   const all = answers.flatMap((answer) =>
     'value' in answer ? answer.value.sources.map((source) => ({ node: answer.node, ...source })) : [],
   );
-  const watched = renderTable(
+  const peerTable = renderTable(
     [
       { title: 'node', value: ({ node }) => node },
       { title: 'peer', value: ({ name }) => name },
@@ -129,7 +133,7 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
     ],
     peers,
   );
-  const asked = renderTable(
+  const sourceTable = renderTable(
     [
       { title: 'node', value: ({ node }) => node },
       { title: 'source', value: ({ name }) => name },
@@ -143,13 +147,13 @@ export function clockTable(answers: readonly ClockAnswer[]): string {
     ],
     all,
   );
-  return [clocks, asked, ...(peers.length === 0 ? [] : [watched])].join('\n');
+  return [clocks, sourceTable, ...(peers.length === 0 ? [] : [peerTable])].join('\n');
 }
 
 /** The time until the clock serves, from polling interval and budget; 'not by itself' if it has no source to ask, or a latch is set. */
 const servesIn = ({ state, toSynchronisationNs }: GetClockResponse__Output): string => {
   if (toSynchronisationNs === '-1') return 'not by itself';
-  if (['synchronised', 'holdover'].includes(word(state) ?? '')) return 'now';
+  if (['synchronised', 'holdover'].includes(enumLabel(state) ?? '')) return 'now';
   const seconds = BigInt(toSynchronisationNs) / 1_000_000_000n;
   return seconds === 0n ? 'at the next answer' : formatNs(seconds * 1_000_000_000n);
 };
@@ -163,13 +167,13 @@ function differenceOf(peer: GetClockResponse__Output['clockPeers'][number]): str
   return `${formatNs((low + high) / 2n, true)} ±${formatNs((high - low + 1n) / 2n)}`;
 }
 
-interface Measured {
+interface LastMeasurement {
   readonly lastOffsetNs: string;
   readonly lastUncertaintyNs: string;
   readonly lastAgeNs: string;
 }
 
-const offsetOf = ({ lastOffsetNs, lastUncertaintyNs, lastAgeNs }: Measured): string =>
+const offsetOf = ({ lastOffsetNs, lastUncertaintyNs, lastAgeNs }: LastMeasurement): string =>
   lastAgeNs === '-1'
     ? 'never'
     : // A clock that does not know the time cannot be compared.
@@ -177,7 +181,7 @@ const offsetOf = ({ lastOffsetNs, lastUncertaintyNs, lastAgeNs }: Measured): str
       ? '-'
       : `${formatNs(BigInt(lastOffsetNs), true)} ±${formatNs(BigInt(lastUncertaintyNs))}`;
 
-const ageOf = ({ lastAgeNs }: Measured): string =>
+const ageOf = ({ lastAgeNs }: LastMeasurement): string =>
   lastAgeNs === '-1' ? '-' : formatNs((BigInt(lastAgeNs) / 1_000_000n) * 1_000_000n);
 
 const knowsTime = (now: Instant__Output | null): now is Instant__Output =>
@@ -194,14 +198,14 @@ const sources = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const answers = await clocksOf(connected, session);
+      const answers = await fetchClocks(connected, session);
       const document = {
         nodes: answers.map((answer) =>
           'value' in answer
             ? {
                 node: answer.node,
                 reachable: true,
-                clockState: word(answer.value.state),
+                clockState: enumLabel(answer.value.state),
                 sources: answer.value.sources.map(sourceJson),
               }
             : answerJson(answer),
@@ -224,9 +228,9 @@ const sources = command(
     }),
 );
 
-type Source = GetClockResponse__Output['sources'][number];
+type ClockSourceStatus = GetClockResponse__Output['sources'][number];
 
-const sourceJson = ({ rejections, refusals, ...source }: Source) => ({
+const sourceJson = ({ rejections, refusals, ...source }: ClockSourceStatus) => ({
   ...source,
   reach: reachOf(source.reach),
   refusals: refusals.map((refusal) => ({ ...refusal })),
@@ -239,9 +243,13 @@ const reachOf = (reach: number): string => reach.toString(2).padStart(8, '0');
 const NO_ADDRESS =
   'none: its name was not resolved, or no NTS keys were agreed; taactl clock history --kind anomaly says why';
 
-export function sourceFields(node: string, clock: GetClockResponse__Output, source: Source): string {
+export function sourceFields(
+  node: string,
+  clock: GetClockResponse__Output,
+  source: ClockSourceStatus,
+): string {
   return renderFields([
-    ['node', `${node} (clock ${word(clock.state) ?? ''})`],
+    ['node', `${node} (clock ${enumLabel(clock.state) ?? ''})`],
     ['source', source.name],
     ['address', source.address || NO_ADDRESS],
     ['role', source.role === 'reference' ? 'reference: steers' : 'monitor: only watches, never steers'],
@@ -269,7 +277,7 @@ export function sourceFields(node: string, clock: GetClockResponse__Output, sour
 const diagram = command(
   'diagram',
   'configuration diagram: sources and their roles, nodes and sites, audited clocks',
-  (sub) => sub.option('svg', needed('file to write')),
+  (sub) => sub.option('svg', requiredString('file to write')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { clockDiagram } = await import('../../../../src/auditor/clock-charts/diagram.js');
@@ -280,14 +288,17 @@ const diagram = command(
     }),
 );
 
-async function diagramInput(connected: Connected, session: Session) {
-  const [clocks, stati] = [await clocksOf(connected, session), await statusOfAll(connected.connection)];
-  const views = stati.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+async function diagramInput(connected: ClusterAccess, session: Session) {
+  const [clocks, statuses] = [
+    await fetchClocks(connected, session),
+    await fetchAllStatuses(connected.connection),
+  ];
+  const views = statuses.flatMap((answer) => ('value' in answer ? [answer.value] : []));
   const clockOf = (node: string) => {
     const answer = clocks.find((candidate) => candidate.node === node);
     return answer !== undefined && 'value' in answer ? answer.value : null;
   };
-  const clients = await listedClients(connected, '');
+  const clients = await fetchClientsWithSessions(connected, '');
   const first = clocks.find((answer) => 'value' in answer);
   return {
     cluster: connected.connection.cluster,
@@ -299,7 +310,7 @@ async function diagramInput(connected: Connected, session: Session) {
         node,
         site,
         kind,
-        state: clock === null ? null : (word(clock.state) ?? ''),
+        state: clock === null ? null : (enumLabel(clock.state) ?? ''),
         unmonitored: clock?.unmonitored ?? false,
         sources: clock?.sources ?? [],
       };

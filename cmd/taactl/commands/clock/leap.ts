@@ -5,17 +5,22 @@ import { parseLeapTable } from '../../../../src/time/leap-table.js';
 import type { FileRules } from '../../../../src/time/transfer-text.js';
 import { daysFromCivil } from '../../../../src/time/utc-label.js';
 import { jsonOf } from '../../cli/answers.js';
-import { clocksOf } from './answers.js';
-import { readInForce } from './import-files.js';
+import { fetchClocks } from './answers.js';
+import { readByRulesInForce } from './import-files.js';
 import { print, withConnection } from '../../cli/settings.js';
-import { answerJson, column } from '../status/index.js';
+import { answerJson, answerCell } from '../status/index.js';
 import { submitOrder } from '../../order/submit.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command, type Command, withDryRun } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { leapOfNodes, type ClockAnswer } from '../../../../src/operator/clocks.js';
-import { day, stoppedBy, changes, besideLists } from '../../../../src/operator/orders/leap-checks.js';
-import { flag, needed } from '../../../shared/options.js';
+import { fetchLeapStatus, type ClockAnswer } from '../../../../src/operator/clocks.js';
+import {
+  day,
+  checkLeapListApproval,
+  changes,
+  checkLeapAnnouncement,
+} from '../../../../src/operator/orders/leap-checks.js';
+import { flag, requiredString } from '../../../shared/options.js';
 
 const show = command(
   ['show', '$0'],
@@ -23,7 +28,7 @@ const show = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const answers = await clocksOf(connected, session);
+      const answers = await fetchClocks(connected, session);
       const document = {
         nodes: answers.map((answer) =>
           'value' in answer
@@ -41,27 +46,27 @@ function leapTable(answers: readonly ClockAnswer[]): string {
       { title: 'node', value: ({ node }) => node },
       {
         title: 'next possible',
-        value: column(({ leapStatus }) => `before ${day(leapStatus?.midnightPosixS)}`),
+        value: answerCell(({ leapStatus }) => `before ${day(leapStatus?.midnightPosixS)}`),
       },
-      { title: 'list', value: column(({ leapStatus }) => leapStatus?.list ?? '') },
-      { title: 'indicators', value: column(({ leapStatus }) => leapStatus?.indicator ?? '') },
-      { title: 'operator', value: column(({ leapStatus }) => leapStatus?.operator ?? '') },
-      { title: 'decision', value: column(({ leapStatus }) => leapStatus?.decision ?? '') },
+      { title: 'list', value: answerCell(({ leapStatus }) => leapStatus?.list ?? '') },
+      { title: 'indicators', value: answerCell(({ leapStatus }) => leapStatus?.indicator ?? '') },
+      { title: 'operator', value: answerCell(({ leapStatus }) => leapStatus?.operator ?? '') },
+      { title: 'decision', value: answerCell(({ leapStatus }) => leapStatus?.decision ?? '') },
       {
         title: 'table',
         detail: true,
-        value: column(({ leapStatus }) => (leapStatus?.tableHash ?? '').slice(0, 8)),
+        value: answerCell(({ leapStatus }) => (leapStatus?.tableHash ?? '').slice(0, 8)),
       },
-      { title: 'ends', value: column(({ leapStatus }) => day(leapStatus?.tableExpiresPosixS)) },
+      { title: 'ends', value: answerCell(({ leapStatus }) => day(leapStatus?.tableExpiresPosixS)) },
       {
         title: 'days left',
         detail: true,
-        value: column(({ leapStatus }) => leapStatus?.tableDaysLeft ?? ''),
+        value: answerCell(({ leapStatus }) => leapStatus?.tableDaysLeft ?? ''),
         right: true,
       },
       {
         title: 'approved',
-        value: column(({ leapStatus }) => {
+        value: answerCell(({ leapStatus }) => {
           if (leapStatus?.approved !== true) return 'NO: this node does not issue';
           return leapStatus.approvedHash === '' ? 'none yet' : 'yes';
         }),
@@ -97,8 +102,8 @@ const approve = command(
   'approve a leap-seconds.list: nodes that use another one stop issuing',
   (sub) =>
     withDryRun(sub)
-      .option('file', needed('the list as published by IERS'))
-      .option('source', needed('e.g. "IERS Bulletin C 73"'))
+      .option('file', requiredString('the list as published by IERS'))
+      .option('source', requiredString('e.g. "IERS Bulletin C 73"'))
       .option(
         'stop-all',
         flag('approve it even if no node has it yet: nothing is issued until it is installed'),
@@ -109,7 +114,7 @@ const approve = command(
       parseLeapTable(Buffer.from(bytes).toString('latin1'), flags.source, rules);
     // Parse locally first, so that no list is signed that no node would accept.
     const table = read('practice');
-    const { detailsOf } = await import('../../../../src/operator/ordering.js');
+    const { detailsOf } = await import('../../../../src/operator/submit-order.js');
     const details = detailsOf(bytes);
     await submitOrder(
       flags,
@@ -117,11 +122,11 @@ const approve = command(
       { command: 'approveLeapTable', details: details.hash, source: flags.source },
       details,
       async (connected) => {
-        await readInForce(connected, read);
+        await readByRulesInForce(connected, read);
         return [
           ['check word', table.hash],
           ['ends', endOfList(table.expiresPosix)],
-          ...stoppedBy(table.hash, await leapOfNodes(connected), flags.stopAll),
+          ...checkLeapListApproval(table.hash, await fetchLeapStatus(connected), flags.stopAll),
         ];
       },
     );
@@ -140,15 +145,15 @@ const enter = command(
   'enter what was announced about the end of a month that the list does not cover',
   (sub) =>
     withDryRun(sub)
-      .option('month', needed('month at whose end it is, e.g. 2027-06'))
+      .option('month', requiredString('month at whose end it is, e.g. 2027-06'))
       .option('change', {
         choices: Object.keys(changes) as (keyof typeof changes)[],
         demandOption: true,
         describe: 'insert 23:59:60, remove 23:59:59, or none',
       })
-      .option('reference', needed('where it was announced, e.g. "IERS Bulletin C 73"')),
+      .option('reference', requiredString('where it was announced, e.g. "IERS Bulletin C 73"')),
   async (flags, session) => {
-    const midnight = endOf(flags.month);
+    const midnight = endOfMonth(flags.month);
     await submitOrder(
       flags,
       session,
@@ -156,14 +161,14 @@ const enter = command(
       null,
       async (connected) => [
         ['midnight', `before ${day(midnight.toString())}`],
-        ...besideLists(midnight, flags.change, await leapOfNodes(connected)),
+        ...checkLeapAnnouncement(midnight, flags.change, await fetchLeapStatus(connected)),
       ],
     );
   },
 );
 
 /** 00:00:00 UTC of the first of the month after. @throws CliError usage */
-function endOf(month: string): bigint {
+function endOfMonth(month: string): bigint {
   const [, year, number] = /^(\d{4})-(0[1-9]|1[0-2])$/.exec(month) ?? [];
   if (year === undefined || number === undefined) {
     throw usageError(`--month: ${JSON.stringify(month)} is not a month; write e.g. 2027-06`);

@@ -5,7 +5,7 @@ import type { ClockRelease } from '../../../../src/authority/model.js';
 import { submitOrder } from '../../order/submit.js';
 import type { GlobalFlags, Session } from '../../cli/settings.js';
 import { withDryRun } from '../../cli/options.js';
-import { needed } from '../../../shared/options.js';
+import { requiredString } from '../../../shared/options.js';
 
 const releases: Readonly<Record<string, ClockRelease>> = {
   latch: 'latch',
@@ -19,14 +19,14 @@ export function releaseCommand(cli: Argv<GlobalFlags>, session: Session): void {
     'let the clock of a node resume after a quarantine, a dispute or a forward jump',
     (sub) =>
       withDryRun(sub)
-        .option('node', needed('whose clock'))
+        .option('node', requiredString('whose clock'))
         .option('what', {
           choices: Object.keys(releases),
           default: 'latch',
           describe:
             'latch: a quarantine, an absurd rate or a dispute; high-water: a mark left by a forward jump; leap: a contradiction',
         })
-        .option('reason', needed('what was found, for the audit log')),
+        .option('reason', requiredString('what was found, for the audit log')),
     async (flags) => {
       const { node, what, reason } = flags;
       await submitOrder(

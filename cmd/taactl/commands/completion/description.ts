@@ -18,25 +18,27 @@ const optionOf = (name: string, given: Options): OptionDescription => ({
   default: ['string', 'number'].includes(typeof given.default) ? String(given.default) : null,
 });
 
-function described(
+function describeCommand(
   head: Pick<CommandDescription, 'words' | 'synopsis' | 'describe'>,
   declare: Declare,
 ): CommandDescription {
   const positionals: OptionDescription[] = [];
   const options: OptionDescription[] = [];
   const commands: CommandDescription[] = [];
-  const heard = {
+  const recorders = {
     positional: (name: string, given: Options) => positionals.push(optionOf(name, given)),
     option: (name: string, given: Options) => options.push(optionOf(name, given)),
     options: (all: Record<string, Options>) =>
       options.push(...Object.entries(all).map(([name, given]) => optionOf(name, given))),
     command: (names: string | readonly string[], describe: string, inner: Declare = () => undefined) => {
       const [word = '', ...rest] = [names].flat()[0]?.split(' ') ?? [];
-      commands.push(described({ words: [...head.words, word], synopsis: rest.join(' '), describe }, inner));
+      commands.push(
+        describeCommand({ words: [...head.words, word], synopsis: rest.join(' '), describe }, inner),
+      );
     },
   };
   // yargs cannot list what was declared, so a proxy records the calls. It ignores the methods that add nothing to the description.
-  const cli = new Proxy(heard as Record<string, ((...args: unknown[]) => unknown) | undefined>, {
+  const cli = new Proxy(recorders as Record<string, ((...args: unknown[]) => unknown) | undefined>, {
     get:
       (methods, name: string) =>
       (...args: unknown[]) => {
@@ -50,7 +52,7 @@ function described(
 }
 
 /** A dummy session: commands are only declared, never run. */
-const nowhere: Session = {
+const dummySession: Session = {
   stdout: { write: () => undefined },
   stderr: { write: () => undefined },
   environment: {},
@@ -61,10 +63,10 @@ const nowhere: Session = {
 export async function describeProgram(): Promise<CommandDescription> {
   const commands = await loadCommands();
   const describe = 'administer and audit a Time Assessment Authority';
-  return described({ words: [], synopsis: 'COMMAND', describe }, (cli) => {
+  return describeCommand({ words: [], synopsis: 'COMMAND', describe }, (cli) => {
     globalOptions(cli)
       .option('help', { type: 'boolean', describe: 'show help' })
       .option('version', { type: 'boolean', describe: 'show the version' });
-    for (const command of commands) command(cli, nowhere);
+    for (const command of commands) command(cli, dummySession);
   });
 }

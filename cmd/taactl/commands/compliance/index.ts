@@ -12,24 +12,24 @@ import { command, group } from '../../cli/options.js';
 import {
   print,
   printFields,
-  required,
+  requireSetting,
   resolveFlags,
   type GlobalFlags,
   type Session,
 } from '../../cli/settings.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
-import type { Source } from '../../../../src/auditor/compliance-source.js';
-import { needed, optional } from '../../../shared/options.js';
+import type { ComplianceSource } from '../../../../src/auditor/compliance-source.js';
+import { requiredString, optionalString } from '../../../shared/options.js';
 import { HOUR_S } from '../../../../src/time/types.js';
 import { languages } from '../../../../src/base/language.js';
 
 const defaultScheme: SchemeName = 'japan-taa';
 
-const ofScheme = <T>(sub: Argv<T>) =>
+const withSchemeOptions = <T>(sub: Argv<T>) =>
   sub
     .option('scheme', { choices: schemeNames, default: defaultScheme, describe: 'the criteria' })
-    .option('data-dir', optional('read a copied data directory instead of asking a node'));
+    .option('data-dir', optionalString('read a copied data directory instead of asking a node'));
 
 const language = { choices: languages, default: languages[0], describe: 'of criteria and findings' } as const;
 
@@ -37,7 +37,7 @@ async function withTable<T>(
   flags: GlobalFlags & { readonly dataDir?: string | undefined },
   session: Session,
   scheme: Scheme,
-  work: (table: Table, source: Source) => T | Promise<T>,
+  work: (table: Table, source: ComplianceSource) => T | Promise<T>,
 ): Promise<T> {
   const { withSource } = await import('./source.js');
   const { gatherTable } = await import('../../../../src/compliance/gather.js');
@@ -59,7 +59,7 @@ async function withTable<T>(
  * Keeps only the wanted rows: `o10` selects O10 H and O10.1 to O10.4, and `f` every row that begins with F.
  * @throws CliError usage
  */
-function narrowed(scheme: Scheme, wanted: readonly string[]): Scheme {
+function filterScheme(scheme: Scheme, wanted: readonly string[]): Scheme {
   const plain = (id: string): string => id.normalize('NFKC').toUpperCase().replaceAll(' ', '');
   const means = (name: string, id: string): boolean =>
     plain(id).startsWith(plain(name)) &&
@@ -80,7 +80,7 @@ const status = command(
   'status [rows..]',
   'each criterion at each site: green with its evidence, amber, or red with its remedy; exit code 1 if one is red',
   (sub) =>
-    ofScheme(sub)
+    withSchemeOptions(sub)
       .positional('rows', {
         type: 'string',
         array: true,
@@ -89,7 +89,7 @@ const status = command(
       .option('language', language),
   async (flags, session) => {
     const rows = flags.rows ?? [];
-    const scheme = narrowed(schemes[flags.scheme], rows);
+    const scheme = filterScheme(schemes[flags.scheme], rows);
     const { detailsOf, overviewOf } = await import('./text.js');
     const { jsonOf } = await import('../../../../src/compliance/core/table-json.js');
     await withTable(flags, session, scheme, (table) => {
@@ -105,7 +105,7 @@ const status = command(
 const papers = command(
   'papers',
   'the papers that are not in the register, as a list (CSV) to fill in for taactl register import',
-  (sub) => ofScheme(sub).option('language', language),
+  (sub) => withSchemeOptions(sub).option('language', language),
   async (flags, session) => {
     const { rowsOf, tasksOf } = await import('../../../../src/compliance/core/table.js');
     await withTable(flags, session, schemes[flags.scheme], (table) => {
@@ -124,7 +124,7 @@ const papers = command(
 const exportCommand = command(
   'export <folder>',
   'the table as pages, with its records, their proofs and the documents: for an examiner',
-  (sub) => ofScheme(sub).positional('folder', needed('a new or empty directory')),
+  (sub) => withSchemeOptions(sub).positional('folder', requiredString('a new or empty directory')),
   async (flags, session) => {
     const { folder } = flags;
     const there = statSync(folder, { throwIfNoEntry: false });
@@ -145,10 +145,10 @@ const verify = command(
   'verify an export offline, with --genesis; says which file has changed, and where',
   (sub) =>
     sub
-      .positional('folder', needed('of taactl compliance export'))
-      .option('fingerprint', optional('as the export printed it')),
+      .positional('folder', requiredString('of taactl compliance export'))
+      .option('fingerprint', optionalString('as the export printed it')),
   async (flags, session) => {
-    const file = required(resolveFlags(flags, session), 'genesis', 'it says whose log this must be');
+    const file = requireSetting(resolveFlags(flags, session), 'genesis', 'it says whose log this must be');
     const expected = flags.fingerprint?.toLowerCase().replaceAll(/[\s:]/g, '');
     if (expected !== undefined && !/^[0-9a-f]{64}$/.test(expected))
       throw usageError('--fingerprint has 64 hexadecimal digits');

@@ -1,34 +1,40 @@
 /** The data for the compliance table, from a running cluster or a copied data directory. Both give the same result. */
 
-import type { Evidence } from '../../../../src/auditor/export/write.js';
+import type { ExportSource } from '../../../../src/auditor/export/write.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { factsOf } from '../../../../src/compliance/core/cluster-facts.js';
 import { historiesIn, withFilingDays } from '../../../../src/compliance/core/entry-history.js';
 import { gather } from '../../../../src/compliance/gather.js';
 import type { Connection } from '../../../../src/operator/connection.js';
 import { LogReader } from '../../../../src/operator/log-reader.js';
-import type { KnownEntry } from '../../../../src/operator/register/entries.js';
+import type { EntryWithTexts } from '../../../../src/operator/register/entries.js';
 import { withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { type Source, sourceAt, recordFinder } from '../../../../src/auditor/compliance-source.js';
+import {
+  type ComplianceSource,
+  clusterComplianceSource,
+  recordFinder,
+} from '../../../../src/auditor/compliance-source.js';
 
 export function withSource<T>(
   flags: GlobalFlags & { readonly dataDir?: string | undefined },
   session: Session,
-  work: (source: Source) => Promise<T>,
+  work: (source: ComplianceSource) => Promise<T>,
 ): Promise<T> {
   if (flags.dataDir !== undefined) return withCopy(flags.dataDir, work);
-  return withConnection(flags, session, async ({ connection }) => work(await sourceAt(connection)));
+  return withConnection(flags, session, async ({ connection }) =>
+    work(await clusterComplianceSource(connection)),
+  );
 }
 
 /** Adds the days on which the entries' documents were filed, which limit how long they are valid. */
 export const withFiling = async (
   connection: Connection,
-  entries: readonly KnownEntry[],
-): Promise<readonly KnownEntry[]> =>
+  entries: readonly EntryWithTexts[],
+): Promise<readonly EntryWithTexts[]> =>
   withFilingDays(entries, await gather(await recordFinder(new LogReader(connection)), historiesIn));
 
 /** Ignores records beyond the copy's last published checkpoint, because nothing in the copy proves them. */
-async function withCopy<T>(path: string, work: (source: Source) => Promise<T>): Promise<T> {
+async function withCopy<T>(path: string, work: (source: ComplianceSource) => Promise<T>): Promise<T> {
   const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
   const { CopiedHistory } = await import('../../../../src/auditor/offline/copied-history.js');
   const { keptSizes } = await import('../../../../src/auditor/offline/copied-documents.js');
@@ -38,7 +44,7 @@ async function withCopy<T>(path: string, work: (source: Source) => Promise<T>): 
     try {
       return await work({
         facts: factsOf(log.authority, log.genesis.lab, keptSizes(path)),
-        find: (question) => history.newest(question),
+        find: (query) => history.newest(query),
         evidence: async () => ({
           ...log,
           genesis: log.genesisFile,
@@ -54,7 +60,7 @@ async function withCopy<T>(path: string, work: (source: Source) => Promise<T>): 
 async function documentsIn(
   path: string,
   named: ReadonlyMap<string, { readonly leaf: number }>,
-): Promise<Evidence['document']> {
+): Promise<ExportSource['document']> {
   const { keptDocuments } = await import('../../../../src/auditor/offline/copied-documents.js');
   const kept = keptDocuments(path);
   return (hash) => {

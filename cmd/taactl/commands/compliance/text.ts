@@ -1,7 +1,7 @@
 /** Renders the compliance table for a terminal. */
 
 import { posixLabel } from '../../../../src/base/calendar.js';
-import { bases, basisWords, type Colour, type Finding } from '../../../../src/compliance/core/finding.js';
+import { bases, basisMessages, type Colour, type Finding } from '../../../../src/compliance/core/finding.js';
 import {
   colourAt,
   countOf,
@@ -16,7 +16,7 @@ import { printable, renderTable } from '../../../shared/output/table.js';
 import type { Language } from '../../../../src/base/language.js';
 
 /** Red is in capitals, so that it stands out without colours. */
-const shown = (colour: Colour | null): string => (colour === 'red' ? 'RED' : (colour ?? '-'));
+const colourText = (colour: Colour | null): string => (colour === 'red' ? 'RED' : (colour ?? '-'));
 
 const evidenceOf = ({ entries, records }: Finding): string =>
   [...entries.map((number) => `entry ${number}`), ...records.map((leaf) => `leaf ${leaf}`)].join(', ');
@@ -24,14 +24,14 @@ const evidenceOf = ({ entries, records }: Finding): string =>
 const basisOf = ({ basis, signers }: Finding, language: Language): string =>
   basis === null
     ? ''
-    : `${basisWords[basis].name[language]}${signers.length === 0 ? '' : ` (${signers.join(', ')})`}`;
+    : `${basisMessages[basis].name[language]}${signers.length === 0 ? '' : ` (${signers.join(', ')})`}`;
 
 const lines = (texts: readonly string[]): string => texts.map((text) => `${printable(text)}\n`).join('');
 
 const summaryOf = (table: Table, language: Language): readonly string[] => [
   `${table.title[language]}: ${countOf(table, 'green')} green, ${countOf(table, 'amber')} amber, ${countOf(table, 'red')} red`,
   `${table.cluster}${table.laboratory ? ' (a laboratory)' : ''}, ${table.time > 0 ? `as of ${posixLabel(table.time)}` : 'which has no time yet'}, ${table.size} records`,
-  `Green rows, by their weakest evidence: ${bases.map((basis) => `${greenBy(table, basis)} ${basisWords[basis].meaning.en}`).join(', ')}`,
+  `Green rows, by their weakest evidence: ${bases.map((basis) => `${greenBy(table, basis)} ${basisMessages[basis].meaning.en}`).join(', ')}`,
 ];
 
 /** The first piece of a row's evidence, and how many more there are. */
@@ -50,9 +50,9 @@ export function overviewOf(table: Table, language: Language): string {
       { title: 'criterion', value: ({ title }) => title[language] },
       ...[null, ...table.sites].map((site) => ({
         title: site ?? 'TAA',
-        value: (row: JudgedRow) => shown(colourAt(row, site)),
+        value: (row: JudgedRow) => colourText(colourAt(row, site)),
       })),
-      { title: 'basis', value: ({ basis }) => (basis === null ? '-' : basisWords[basis].name[language]) },
+      { title: 'basis', value: ({ basis }) => (basis === null ? '-' : basisMessages[basis].name[language]) },
       { title: 'evidence', detail: true, value: firstEvidence },
     ],
     rowsOf(table),
@@ -85,7 +85,7 @@ function taskLines(tasks: readonly Task[], language: Language): readonly string[
     const which =
       rows.length > 4 ? `${rows.slice(0, 3).join(', ')} and ${rows.length - 3} more` : rows.join(', ');
     return [
-      `${shown(colour).padEnd(5)}  ${says[language]} [${which}]`,
+      `${colourText(colour).padEnd(5)}  ${says[language]} [${which}]`,
       ...(isRepeated ? [] : remedy.map((line) => `         ${line}`)),
     ];
   });
@@ -94,13 +94,13 @@ function taskLines(tasks: readonly Task[], language: Language): readonly string[
 export const detailsOf = (table: Table, language: Language): string =>
   lines(
     rowsOf(table).flatMap(({ id, title, colour, findings }) => [
-      `${id}  ${title[language]}: ${shown(colour)}`,
+      `${id}  ${title[language]}: ${colourText(colour)}`,
       ...findings.flatMap((found) => {
         const evidence = [basisOf(found, language), evidenceOf(found)]
           .filter((part) => part !== '')
           .join(': ');
         return [
-          `  ${shown(found.colour).padEnd(5)}  ${found.says[language]}${evidence === '' ? '' : ` [${evidence}]`}`,
+          `  ${colourText(found.colour).padEnd(5)}  ${found.says[language]}${evidence === '' ? '' : ` [${evidence}]`}`,
           ...found.remedy.map((line) => `           ${line}`),
         ];
       }),

@@ -21,12 +21,12 @@ export const consoleCommand = command(
       const { startConsole } = await import('../../../../src/console/server.js');
       const { consolePages } = await import('../../../../src/console/pages.js');
       const { openInBrowser } = await import('../../../../src/console/opener.js');
-      const { terminalOn } = await import('../../../shared/console-terminal.js');
+      const { createConsoleTerminal } = await import('../../../shared/console-terminal.js');
       const pages = consolePages(resolveFlags(flags, session).genesis);
-      const terminal = terminalOn(process.stdin, session.stderr);
+      const terminal = createConsoleTerminal(process.stdin, session.stderr);
       try {
         const running = await startConsole({ reach, terminal, pages, port });
-        const ended = end(session);
+        const ended = waitForShutdown(session);
         const { address } = running;
         print(session, flags, { address }, () => `${address}\n`);
         session.stderr.write(
@@ -47,7 +47,7 @@ export const consoleCommand = command(
 );
 
 /** Resolves on Ctrl-C, a closed terminal or a shutdown, so that the file with the console's address is always removed. */
-function end(session: Session): Promise<void> {
+function waitForShutdown(session: Session): Promise<void> {
   const interrupted = session.interrupted();
   return new Promise((resolve) => {
     const done = (): void => {

@@ -7,12 +7,12 @@ import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import type { StoredDocument__Output } from '../../../../src/wire/gen/taa/v1/StoredDocument.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { sendAll } from '../../../../src/operator/register/entry-documents.js';
-import { needed, optional } from '../../../shared/options.js';
+import { sendDocuments } from '../../../../src/operator/register/entry-documents.js';
+import { requiredString, optionalString } from '../../../shared/options.js';
 
-const hash = needed('hash of the document, or its beginning (taactl document list)');
+const hash = requiredString('hash of the document, or its beginning (taactl document list)');
 
 const add = command(
   'add <file..>',
@@ -21,7 +21,7 @@ const add = command(
   async (flags, session) => {
     const make = await documentMaker(flags, session);
     const documents = flags.file.map((path) => readDocument(path, make));
-    await withConnection(flags, session, (connected) => sendAll(connected, documents));
+    await withConnection(flags, session, (connected) => sendDocuments(connected, documents));
     const rows = documents.map((document) => ({
       name: document.name,
       bytes: document.size,
@@ -40,7 +40,7 @@ const add = command(
   },
 );
 
-async function documentsOf({ connection }: Connected): Promise<readonly StoredDocument__Output[]> {
+async function documentsOf({ connection }: ClusterAccess): Promise<readonly StoredDocument__Output[]> {
   await connection.askNewest();
   return (await connection.call('ListDocuments', {})).value.documents;
 }
@@ -49,8 +49,8 @@ async function documentsOf({ connection }: Connected): Promise<readonly StoredDo
  * A whole hash is accepted even if it is not listed, so that an approver can read a document that only a waiting order names.
  * @throws CliError unless exactly one document matches
  */
-async function documentMeant(
-  connected: Connected,
+async function lookUpDocument(
+  connected: ClusterAccess,
   text: string,
 ): Promise<Pick<StoredDocument__Output, 'hash' | 'name'>> {
   const wanted = text.trim().toLowerCase();
@@ -94,12 +94,14 @@ const get = command(
   'get <hash>',
   'fetch a document, and check that it is what the log names',
   (sub) =>
-    sub.positional('hash', hash).option('out', optional('new file for it; else its name, in this directory')),
+    sub
+      .positional('hash', hash)
+      .option('out', optionalString('new file for it; else its name, in this directory')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { fetchDocument } = await import('../../../../src/operator/documents.js');
       const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
-      const found = await documentMeant(connected, flags.hash);
+      const found = await lookUpDocument(connected, flags.hash);
       const contents = await fetchDocument(connected.connection, new Uint8Array(found.hash));
       // The file name comes from another person, so it is sanitised.
       const safe = found.name.replace(/[\\/\p{Cc}]/gu, '_').replace(/^\.+/, '');
@@ -117,7 +119,7 @@ const erase = command(
   (flags, session) =>
     submitOrder(flags, session, async (connected) => ({
       command: 'eraseDocument',
-      document: new Uint8Array((await documentMeant(connected, flags.hash)).hash),
+      document: new Uint8Array((await lookUpDocument(connected, flags.hash)).hash),
       reason: flags.reason,
     })),
 );

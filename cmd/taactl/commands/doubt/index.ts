@@ -6,12 +6,12 @@ import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import { isSameDoubt } from '../../../../src/verify/doubts/causes.js';
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
-import { certificatesTable, doubtJson, parseEnd, readDoubts } from './text.js';
+import { certificatesTable, doubtJson, parsePeriodBound, readDoubts } from './text.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection, type Session } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
 import {
   doubtSentence,
@@ -19,7 +19,7 @@ import {
   DOUBTS_NOT_KEPT,
   UNKNOWN_DOUBTS,
 } from '../../../../src/operator/orders/doubt-changes.js';
-import { optional } from '../../../shared/options.js';
+import { optionalString } from '../../../shared/options.js';
 import { nameOf } from '../../../../src/operator/device-lookup.js';
 import { requireVersion } from '../../../../src/operator/answers.js';
 
@@ -44,7 +44,7 @@ interface Listing {
 }
 
 /** Staff read the log, which also shows the doubts of earlier versions. Subscribers can query only the doubts in the state. */
-async function listing({ connection }: Connected, session: Session): Promise<Listing> {
+async function fetchListing({ connection }: ClusterAccess, session: Session): Promise<Listing> {
   if (connection.isOfSubscriber) {
     const { listDoubts } = await import('../../../../src/operator/doubts.js');
     const listed = await listDoubts(connection);
@@ -65,7 +65,7 @@ const stateOf = (doubt: Doubt, { missing }: Listing): string =>
   missing.some((other) => isSameDoubt(other, doubt)) ? 'not entered' : (doubt.amendment?.kind ?? 'in force');
 
 /** Returns a function that names the node or devices whose certificates a doubt concerns. */
-async function subjects({ connection }: Connected): Promise<(doubt: Doubt) => string> {
+async function fetchSubjectNamer({ connection }: ClusterAccess): Promise<(doubt: Doubt) => string> {
   const { clients } = (await connection.call('ListClients', { device: '' })).value;
   const names = new Map(clients.map((client) => [client.device, nameOf(client)]));
   return ({ devices, node }) =>
@@ -80,9 +80,9 @@ const list = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const listed = await listing(connected, session);
+      const listed = await fetchListing(connected, session);
       const { doubts, note } = listed;
-      const subjectOf = await subjects(connected);
+      const subjectOf = await fetchSubjectNamer(connected);
       const leap = await approvedLeapTable(connected.connection);
       const document = {
         complete: note === null,
@@ -117,7 +117,7 @@ const show = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const id = numberOf(flags.number);
-      const listed = await listing(connected, session);
+      const listed = await fetchListing(connected, session);
       const doubts = listed.doubts.filter((doubt) => doubt.id === id);
       const [doubt] = doubts;
       if (doubt === undefined) throw unknownDoubt(id);
@@ -126,7 +126,7 @@ const show = command(
       const { connection } = connected;
       // Subscribers can list audits only for 92 days at a time; their monthly reports count the certificates in doubt.
       const certificates = connection.isOfSubscriber ? null : await certificatesInDoubt(connection, doubts);
-      const subjectOf = await subjects(connected);
+      const subjectOf = await fetchSubjectNamer(connected);
       const leap = await approvedLeapTable(connected.connection);
       const { amendment } = doubt;
       const document = {
@@ -159,7 +159,7 @@ const unknownDoubt = (id: number): CliError =>
   new CliError(exitCodes.failed, 'NOT_FOUND', `there is no doubt ${id}; taactl doubt list shows the numbers`);
 
 /** Looks up the doubt that an order will change, so that an order with a wrong number never waits for approval. */
-async function doubtInState({ connection }: Connected, id: number): Promise<Doubt> {
+async function doubtInState({ connection }: ClusterAccess, id: number): Promise<Doubt> {
   const { listDoubts } = await import('../../../../src/operator/doubts.js');
   await connection.askNewest();
   await requireVersion(connection, { command: 'withdrawDoubt', doubt: id, reason: '' });
@@ -180,18 +180,25 @@ const correct = command(
   (sub) =>
     withDryRun(sub)
       .positional('number', doubtNumber)
-      .option('since', optional('new beginning of the period, or "unknown" for none; absent: unchanged'))
-      .option('until', optional('new end of the period; absent: unchanged'))
+      .option(
+        'since',
+        optionalString('new beginning of the period, or "unknown" for none; absent: unchanged'),
+      )
+      .option('until', optionalString('new end of the period; absent: unchanged'))
       .option('reason', reason),
   (flags, session) => {
     const id = numberOf(flags.number);
     let period = '';
-    const correction = async (connected: Connected): Promise<Order> => {
+    const correction = async (connected: ClusterAccess): Promise<Order> => {
       const leap = await approvedLeapTable(connected.connection);
       const isOpen = flags.since?.trim().toLowerCase() === 'unknown';
       const since =
-        flags.since === undefined ? undefined : isOpen ? null : parseEnd('--since', flags.since, leap);
-      const until = flags.until === undefined ? undefined : parseEnd('--until', flags.until, leap);
+        flags.since === undefined
+          ? undefined
+          : isOpen
+            ? null
+            : parsePeriodBound('--since', flags.since, leap);
+      const until = flags.until === undefined ? undefined : parsePeriodBound('--until', flags.until, leap);
       const doubt = await doubtInState(connected, id);
       const next = { since: since === undefined ? doubt.since : since, until: until ?? doubt.until };
       period = periodText(next, leap);

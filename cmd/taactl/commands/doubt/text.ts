@@ -9,10 +9,10 @@ import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import type { Doubt, DoubtPeriod } from '../../../../src/verify/doubts/doubt.js';
 import type { DoubtsInLog } from '../../../../src/verify/doubts/doubts-in-log.js';
-import { written } from '../../cli/durations.js';
+import { parseArgument } from '../../cli/durations.js';
 import type { Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
-import { firstMembers } from '../../../../src/operator/answers.js';
+import { fetchGenesisMembers } from '../../../../src/operator/answers.js';
 
 /** The doubts in the log of the most up-to-date node, and the size of that log. */
 export async function readDoubts(
@@ -21,20 +21,20 @@ export async function readDoubts(
 ): Promise<{ readonly found: DoubtsInLog; readonly size: number }> {
   const { doubtsFromLog } = await import('../../../../src/auditor/evidence/doubts-from-log.js');
   const { LogReader } = await import('../../../../src/operator/log-reader.js');
-  const { tellOfReading } = await import('../audit/index.js');
+  const { warnOfLogScan } = await import('../audit/index.js');
   await connection.askNewest();
   const log = new LogReader(connection);
   const size = await log.size();
-  const first = await firstMembers(connection);
-  return { found: await doubtsFromLog(log, size, first, () => tellOfReading(session)), size };
+  const first = await fetchGenesisMembers(connection);
+  return { found: await doubtsFromLog(log, size, first, () => warnOfLogScan(session)), size };
 }
 
 /**
  * Parses either end of a period, with the leap-second table that verifiers will use.
  * @throws CliError usage
  */
-export const parseEnd = (flag: string, text: string, leap: LeapTable): TaiNs =>
-  written(flag, () => readInstant(text, leap));
+export const parsePeriodBound = (flag: string, text: string, leap: LeapTable): TaiNs =>
+  parseArgument(flag, () => readInstant(text, leap));
 
 const periodJson = ({ since, until }: DoubtPeriod, leap: LeapTable) => ({
   since: since === null ? null : formatUtc(since, leap),

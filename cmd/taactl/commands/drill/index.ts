@@ -3,7 +3,7 @@
 import { parseDuration } from '../../cli/durations.js';
 import { command, group } from '../../cli/options.js';
 import { deviceId } from '../../cli/settings.js';
-import { needed } from '../../../shared/options.js';
+import { requiredString } from '../../../shared/options.js';
 
 const entry = {
   type: 'number',
@@ -22,15 +22,15 @@ const restore = command(
   'restore a backup into a temporary directory (TMPDIR), verify it, and compare it with the cluster',
   (sub) =>
     sub
-      .option('from', needed('a copy of what taad backup wrote'))
+      .option('from', requiredString('a copy of what taad backup wrote'))
       .option('keys', several("copy of a member's directory of keys; together they must allow a recovery"))
       .option('keys-passphrase-file', several('passphrase of these keys: one for all, or one for each'))
       .option('entry', entry),
   async (flags, session) => {
-    const { holdDrill } = await import('./entry.js');
+    const { runDrill } = await import('./entry.js');
     const { restoreDrill } = await import('../../../../src/drills/restore.js');
     const { from, keys = [], keysPassphraseFile: passphraseFiles = [] } = flags;
-    await holdDrill(flags, session, (connected) => restoreDrill(connected, { from, keys, passphraseFiles }));
+    await runDrill(flags, session, (connected) => restoreDrill(connected, { from, keys, passphraseFiles }));
   },
 );
 
@@ -40,9 +40,9 @@ const stop = command(
   (sub) => sub.positional('device', deviceId).option('within', within('5m')).option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { holdDrill } = await import('./entry.js');
+    const { runDrill } = await import('./entry.js');
     const { stopDrill } = await import('../../../../src/drills/stop.js');
-    await holdDrill(flags, session, (connected) => stopDrill(connected, flags.device, withinMs));
+    await runDrill(flags, session, (connected) => stopDrill(connected, flags.device, withinMs));
   },
 );
 
@@ -51,14 +51,14 @@ const siteLoss = command(
   'while you cut a site off and bring it back, watch that the others go on certifying',
   (sub) =>
     sub
-      .positional('site', needed('the site (taactl node list)'))
+      .positional('site', requiredString('the site (taactl node list)'))
       .option('within', within('30m'))
       .option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { holdDrill } = await import('./entry.js');
+    const { runDrill } = await import('./entry.js');
     const { siteLossDrill } = await import('../../../../src/drills/site-loss.js');
-    await holdDrill(flags, session, (connected) => siteLossDrill(connected, flags.site, withinMs));
+    await runDrill(flags, session, (connected) => siteLossDrill(connected, flags.site, withinMs));
   },
 );
 
@@ -69,9 +69,9 @@ const leapSecond = command(
     sub.option('within', { ...within('10m'), describe: 'how long it may take' }).option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { holdDrill } = await import('./entry.js');
+    const { runDrill } = await import('./entry.js');
     const { leapSecondDrill } = await import('../../../../src/drills/leap-second.js');
-    await holdDrill(flags, session, (connected) => leapSecondDrill(connected, withinMs));
+    await runDrill(flags, session, (connected) => leapSecondDrill(connected, withinMs));
   },
 );
 

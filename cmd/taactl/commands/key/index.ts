@@ -8,10 +8,10 @@ import { taiFromDate, type LeapTable } from '../../../../src/time/leap-table.js'
 import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import { DOUBTS_VERSION } from '../../../../src/verify/doubts/causes.js';
-import { certificatesTable, doubtJson, parseEnd } from '../doubt/text.js';
-import { lateNodes } from '../../order/late-nodes.js';
+import { certificatesTable, doubtJson, parsePeriodBound } from '../doubt/text.js';
+import { findLaggingNodes } from '../../order/late-nodes.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
-import { rehearse } from '../../order/submit.js';
+import { printDryRun } from '../../order/submit.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { usageError } from '../../../../src/operator/errors.js';
@@ -19,18 +19,18 @@ import { fingerprintOf } from '../../../../src/operator/answers.js';
 import { doubtSentence } from '../../../../src/operator/orders/doubt-changes.js';
 import {
   type GivenKey,
-  requireKnown,
-  keyGiven,
+  requireSupportedVersion,
+  resolveKey,
   holdersOf,
   usesOf,
-  type Done,
-  stepsAgainst,
-  carryOut,
-  requestFor,
-  type Findings,
+  type StepResult,
+  planSteps,
+  submitSteps,
+  prepareRevocationRequest,
+  type KeyFindings,
   findingsOf,
 } from '../../../../src/procedures/key-compromise.js';
-import { needed, optional } from '../../../shared/options.js';
+import { requiredString, optionalString } from '../../../shared/options.js';
 
 const compromise = command(
   'compromise <lost-key>',
@@ -39,73 +39,82 @@ const compromise = command(
     withDryRun(sub)
       .positional(
         'lost-key',
-        needed(
+        requiredString(
           'file with its certificate or public key; or the first 8 digits or more of its SHA-256, as client show and person list tell it',
         ),
       )
-      .option('since', optional('since when somebody else may have had it; absent: nobody knows'))
+      .option('since', optionalString('since when somebody else may have had it; absent: nobody knows'))
       .option('reason', reason)
       .option(
         'private-key',
-        optional('the private key, for a proof to the authority that issued the certificate'),
+        optionalString('the private key, for a proof to the authority that issued the certificate'),
       )
-      .option('private-key-passphrase-file', optional('passphrase of that key'))
+      .option('private-key-passphrase-file', optionalString('passphrase of that key'))
       .option('out', { type: 'string', default: '.', describe: 'directory for the request to revoke it' }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       await connected.connection.askNewest();
-      const { version, now } = await requireKnown(connected);
+      const { version, now } = await requireSupportedVersion(connected);
       const leap = await approvedLeapTable(connected.connection);
-      const since = flags.since === undefined ? null : parseEnd('--since', flags.since, leap);
+      const since = flags.since === undefined ? null : parsePeriodBound('--since', flags.since, leap);
       // Cluster time stands still between two entries, and this computer's clock may be behind.
       if (since !== null && since > now && since > taiFromDate(Date.now()))
         throw usageError('--since is in the future');
       const sinceText = since === null ? null : formatUtc(since, leap);
-      const key = await keyGiven(connected, flags.lostKey);
+      const key = await resolveKey(connected, flags.lostKey);
       const holders = await holdersOf(connected, key.spki);
       const uses = version < DOUBTS_VERSION ? undefined : await usesOf(connected, key.spki, holders);
-      const steps = await stepsAgainst(connected, holders, {
+      const steps = await planSteps(connected, holders, {
         spki: key.spki,
         since,
         uses,
         reason: flags.reason,
       });
       if (flags.dryRun === true)
-        return rehearse(
+        return printDryRun(
           flags,
           session,
           connected,
           steps.map((each) => ({ ...each, isRepeatable: true })),
         );
-      const request = await requestFor(connected, key, flags, sinceText);
-      const done = await carryOut(connected, steps);
+      const request = await prepareRevocationRequest(connected, key, flags, sinceText);
+      const done = await submitSteps(connected, steps);
       request?.write();
       const last = Math.max(...done.map(({ committed }) => committed?.raftIndex ?? 0));
-      const late = await lateNodes(connected.connection, last);
+      const late = await findLaggingNodes(connected.connection, last);
       const found = await findingsOf(connected, key.spki);
       const untold = version < DOUBTS_VERSION ? holders.units : [];
-      tell(session, flags, { key, since, leap, done, late, found, untold, files: request?.files ?? [] });
+      printResult(session, flags, {
+        key,
+        since,
+        leap,
+        done,
+        late,
+        found,
+        untold,
+        files: request?.files ?? [],
+      });
     }),
 );
 
 export const keyCommands = group('key', 'keys that must not be used any more', 'compromise', [compromise]);
 
-interface Told {
+interface CompromiseResult {
   readonly key: GivenKey;
   readonly since: TaiNs | null;
   readonly leap: LeapTable;
-  readonly done: readonly Done[];
+  readonly done: readonly StepResult[];
   readonly late: readonly string[];
-  readonly found: Findings | null;
+  readonly found: KeyFindings | null;
   /** Devices whose unit had the key, and whose subscribers are not notified by a cluster before version 7. */
   readonly untold: readonly string[];
   readonly files: readonly string[];
 }
 
-function tell(
+function printResult(
   session: Session,
   flags: GlobalFlags,
-  { key, since, leap, done, late, found, untold, files }: Told,
+  { key, since, leap, done, late, found, untold, files }: CompromiseResult,
 ): void {
   const doubtful = found?.certificates ?? null;
   // Reporting a key again, with one signature, does not change the period of the existing doubt.
@@ -127,7 +136,7 @@ function tell(
     subscribersNotToldOf: untold,
     revocationRequest: files,
   };
-  const stateOf = ({ committed }: Done): string =>
+  const stateOf = ({ committed }: StepResult): string =>
     committed === null
       ? 'reported before'
       : committed.waiting === null

@@ -5,7 +5,7 @@ import type { MembershipOrder } from '../../../../src/verify/members/membership-
 import type { Member } from '../../../../src/verify/members/membership.js';
 import { inspectCommand } from './inspect.js';
 import { listCommand } from './list.js';
-import { checkBeforeProposing, rehearse, submitOrder } from '../../order/submit.js';
+import { checkBeforeProposing, printDryRun, submitOrder } from '../../order/submit.js';
 import {
   isAddress,
   print,
@@ -14,14 +14,14 @@ import {
   type Session,
   warnerOf,
 } from '../../cli/settings.js';
-import { unseenLeader } from '../status/index.js';
+import { explainMissingLeader } from '../status/index.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { waitingIn } from '../../order/waiting.js';
+import { noteWaiting } from '../../order/waiting.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
-import { lookAhead } from '../../../../src/operator/orders/membership-checks.js';
+import { checkMembershipOrder } from '../../../../src/operator/orders/membership-checks.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { bestView, leads, statusOfAll, type StatusAnswer } from '../../../../src/operator/answers.js';
-import { flag, needed, optional } from '../../../shared/options.js';
+import { bestView, isLeader, fetchAllStatuses, type StatusAnswer } from '../../../../src/operator/answers.js';
+import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 /** Covers an election, and the time that the old leader waits for it. */
 const TRANSFER_DEADLINE_MS = 15_000;
@@ -29,7 +29,8 @@ const TRANSFER_DEADLINE_MS = 15_000;
 const renewIssuing = command(
   'renew-issuing <certificate>',
   'put a new certificate for the issuing key of a member in force, or a new key; the node takes it up at once',
-  (sub) => withDryRun(sub).positional('certificate', needed('PEM certificate of taactl ca renew-issuing')),
+  (sub) =>
+    withDryRun(sub).positional('certificate', requiredString('PEM certificate of taactl ca renew-issuing')),
   async (flags, session) => {
     const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
     const { certificate, identity } = readCertificateFile(flags.certificate);
@@ -116,13 +117,13 @@ function promote(cli: Argv<GlobalFlags>, session: Session): void {
   );
 }
 
-const nodeName = needed('name of the member');
-const memberFile = needed('member.yaml of taactl ca issue --role node');
+const nodeName = requiredString('name of the member');
+const memberFile = requiredString('member.yaml of taactl ca issue --role node');
 
 /** Validates the address early: the order cannot be changed, and a node at a mistyped address would never be found. */
 const withAddress = <T>(cli: Argv<T>) =>
   cli
-    .option('address', needed('host:port of its peers listener, as the other nodes reach it'))
+    .option('address', requiredString('host:port of its peers listener, as the other nodes reach it'))
     .check(
       ({ address }) =>
         isAddress(address) ||
@@ -143,17 +144,17 @@ async function readMember(file: string, cluster: string, address: string): Promi
 async function submit(
   flags: GlobalFlags & { readonly force?: boolean },
   session: Session,
-  actOf: (cluster: string) => Promise<MembershipOrder>,
+  buildOrder: (cluster: string) => Promise<MembershipOrder>,
 ): Promise<void> {
   await withConnection(flags, session, async (connected) => {
     const { connection, credentials } = connected;
-    const act = await actOf(connection.cluster);
-    await lookAhead(connection, warnerOf(session), act, flags.force);
-    if (flags.dryRun === true) return rehearse(flags, session, connected, [{ order: act }]);
+    const act = await buildOrder(connection.cluster);
+    await checkMembershipOrder(connection, warnerOf(session), act, flags.force);
+    if (flags.dryRun === true) return printDryRun(flags, session, connected, [{ order: act }]);
     await checkBeforeProposing(connection, session, act);
-    const { signAndSubmit } = await import('../../../../src/operator/ordering.js');
+    const { signAndSubmit } = await import('../../../../src/operator/submit-order.js');
     const committed = await signAndSubmit(connection, credentials.person, act);
-    const waiting = waitingIn(committed, session);
+    const waiting = noteWaiting(committed, session);
     const node = 'member' in act ? act.member.id : act.node;
     const document = {
       command: act.command,
@@ -169,14 +170,14 @@ async function submit(
         ['node', node],
         ['record', `leaf ${committed.leaf}`],
         ['committed by', committed.node],
-        ...(waiting?.fields ?? [['next', nextOf(act)] as const]),
+        ...(waiting?.fields ?? [['next', nextStepText(act)] as const]),
       ]),
     );
   });
 }
 
 /** No other membership change is accepted until this one is in force, so a node that is lost meanwhile must be removed. */
-function nextOf(act: MembershipOrder): string {
+function nextStepText(act: MembershipOrder): string {
   const next = 'taactl node list shows when it is in force';
   return act.command === 'promoteNode'
     ? `${next}; if ${act.node} is lost before, taactl node remove ${act.node} takes it out`
@@ -215,10 +216,10 @@ function transfer(cli: Argv<GlobalFlags>, session: Session): void {
   cli.command(
     'transfer-leader [node]',
     'hand leadership over, to the best voter if none is named',
-    (sub) => sub.positional('node', optional('name of the voter that is to lead')),
+    (sub) => sub.positional('node', optionalString('name of the voter that is to lead')),
     (flags) =>
       withConnection(flags, session, async ({ connection }) => {
-        refuseTransfer(await statusOfAll(connection), flags.node ?? null);
+        requireTransferPossible(await fetchAllStatuses(connection), flags.node ?? null);
         const { value, node } = await connection.call(
           'TransferLeadership',
           { node: flags.node ?? '' },
@@ -241,7 +242,7 @@ function preferSite(cli: Argv<GlobalFlags>, session: Session): void {
     'order at which site the leader should be: leadership goes there, and returns there after a failure',
     (sub) =>
       withDryRun(sub)
-        .positional('site', optional('site of a full member'))
+        .positional('site', optionalString('site of a full member'))
         .option('none', flag('anywhere: no site is preferred'))
         .check(({ site = '', none }) => (site === '') === none || 'give either a site, or --none'),
     async (flags) => {
@@ -257,16 +258,16 @@ function preferSite(cli: Argv<GlobalFlags>, session: Session): void {
  * Refuses at once what the leader would refuse only after a timeout, with LEADERSHIP_NOT_TAKEN.
  * @throws CliError
  */
-function refuseTransfer(answers: readonly StatusAnswer[], successor: string | null): void {
+function requireTransferPossible(answers: readonly StatusAnswer[], successor: string | null): void {
   const view = bestView(answers);
   if (view === undefined) return;
-  const unseen = unseenLeader(view, answers);
+  const unseen = explainMissingLeader(view, answers);
   if (unseen !== null) throw new CliError(exitCodes.notReachable, 'NOT_LEADER', unseen);
   if (view.leader === '') {
     const detail = 'nobody leads, so that there is nothing to hand over; taactl status says who is down';
     throw new CliError(exitCodes.notReachable, 'NO_QUORUM', detail);
   }
-  if (successor === null || !leads(view)) return;
+  if (successor === null || !isLeader(view)) return;
   const voters = view.nodes
     .filter(
       ({ node, standing, recentlyActive }) => standing === 'voter' && recentlyActive && node !== view.node,

@@ -8,7 +8,7 @@ import type { Json } from '../../../shared/output/output.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { needed } from '../../../shared/options.js';
+import { requiredString } from '../../../shared/options.js';
 
 /** Entries that one call shows at most. */
 const MAX_ENTRIES = 10_000;
@@ -19,7 +19,7 @@ export function inspectCommand(cli: Argv<GlobalFlags>, session: Session): Argv<G
     'dump and check the consensus log, guard, witness and ledger of a stopped node',
     (sub) =>
       sub
-        .option('dir', needed('the data directory'))
+        .option('dir', requiredString('the data directory'))
         .option('from', { type: 'number', describe: 'first entry to show' })
         .option('to', { type: 'number', describe: 'last entry to show' }),
     async (flags) => {
@@ -67,7 +67,7 @@ function show(flags: GlobalFlags, session: Session, path: string, found: Inspect
             incarnation: hexOf(identity.incarnation),
             engine: identity.engine,
           },
-    hardState: picked(found.hardState, 'term', 'vote', 'commit'),
+    hardState: pickFields(found.hardState, 'term', 'vote', 'commit'),
     trimmedTo: marker === null ? null : String(marker.index),
     log:
       log === null
@@ -75,13 +75,13 @@ function show(flags: GlobalFlags, session: Session, path: string, found: Inspect
         : {
             firstIndex: String(log.firstIndex),
             lastIndex: String(log.lastIndex),
-            terms: log.termRuns.map((run) => picked(run, 'firstIndex', 'term')),
+            terms: log.termRuns.map((run) => pickFields(run, 'firstIndex', 'term')),
           },
-    guard: picked(found.guard, 'term', 'vote', 'lastIndex', 'ledgerIndex'),
-    witness: picked(found.witness, 'size', 'root'),
-    ledger: picked(found.ledger, 'appliedIndex', 'size', 'complete'),
+    guard: pickFields(found.guard, 'term', 'vote', 'lastIndex', 'ledgerIndex'),
+    witness: pickFields(found.witness, 'size', 'root'),
+    ledger: pickFields(found.ledger, 'appliedIndex', 'size', 'complete'),
     entries: found.entries.map(({ time, ...entry }) =>
-      picked({ ...entry, timeTaiNs: time }, 'index', 'term', 'kind', 'timeTaiNs', 'bytes', 'sha256'),
+      pickFields({ ...entry, timeTaiNs: time }, 'index', 'term', 'kind', 'timeTaiNs', 'bytes', 'sha256'),
     ),
   };
   print(session, flags, document, () => table(found, document.verdict));
@@ -89,14 +89,14 @@ function show(flags: GlobalFlags, session: Session, path: string, found: Inspect
 }
 
 /** Picks these fields, in this order. All numbers become decimal strings, and bytes become hex. */
-function picked<T extends object>(value: T | null, ...keys: readonly (keyof T & string)[]): Json {
+function pickFields<T extends object>(value: T | null, ...keys: readonly (keyof T & string)[]): Json {
   if (value === null) return null;
   const shown = (field: unknown): Json =>
     typeof field === 'number' || typeof field === 'bigint' ? String(field) : jsonOf(field);
   return Object.fromEntries(keys.map((key) => [key, shown(value[key])]));
 }
 
-const beside = (process: number): string =>
+const inUseWarning = (process: number): string =>
   `process ${process} runs on it: only what was on disk was seen, and what it was writing may look damaged; stop it to be sure`;
 
 function table(found: Inspection, verdict: string): string {
@@ -105,7 +105,7 @@ function table(found: Inspection, verdict: string): string {
     value === null ? 'cannot be read' : `term ${value.term}, vote ${value.vote ?? 'for nobody'}`;
   const fields = renderFields([
     ['verdict', verdict],
-    ...(usedBy === null ? [] : [['in use', beside(usedBy)] as const]),
+    ...(usedBy === null ? [] : [['in use', inUseWarning(usedBy)] as const]),
     ['node', identity === null ? '-' : `${identity.nodeId} of ${identity.clusterId} (${identity.engine})`],
     ['log', log === null ? 'damaged' : `entries ${log.firstIndex} to ${log.lastIndex}`],
     ['trimmed up to', marker === null ? 'cannot be read' : String(marker.index)],

@@ -5,10 +5,10 @@ import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/
 import type { NodeStatus__Output } from '../../../../src/wire/gen/taa/v1/NodeStatus.js';
 import { jsonOf, yesNo } from '../../cli/answers.js';
 import { print, withConnection } from '../../cli/settings.js';
-import { preferenceOf, unseenLeader } from '../status/index.js';
+import { preferenceOf, explainMissingLeader } from '../status/index.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
-import { bestView, leads, statusOfAll, type StatusAnswer } from '../../../../src/operator/answers.js';
+import { bestView, isLeader, fetchAllStatuses, type StatusAnswer } from '../../../../src/operator/answers.js';
 
 export const listCommand = command(
   'list',
@@ -16,9 +16,9 @@ export const listCommand = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
-      const answers = await statusOfAll(connection);
+      const answers = await fetchAllStatuses(connection);
       const view = bestView(answers);
-      const nodes = view === undefined ? [] : membersSeen(view, answers);
+      const nodes = view === undefined ? [] : memberRows(view, answers);
       const document = {
         seenBy: view?.node ?? null,
         leader: view === undefined || view.leader === '' ? null : view.leader,
@@ -30,7 +30,7 @@ export const listCommand = command(
           problem: view === undefined || view.membershipProblem === '' ? null : view.membershipProblem,
         },
         preferredSite: view === undefined || view.preferredSite === '' ? null : view.preferredSite,
-        criticalSites: view !== undefined && leads(view) ? view.criticalSites : null,
+        criticalSites: view !== undefined && isLeader(view) ? view.criticalSites : null,
         stateMachineVersion: view?.stateMachineVersion ?? null,
         nodes: nodes.map((row) => ({
           ...(jsonOf(row) as Record<string, never>),
@@ -40,13 +40,13 @@ export const listCommand = command(
       print(session, flags, document, () =>
         view === undefined
           ? ''
-          : `${nodeTable(nodes, document.leader)}\n${remarks(view, unseenLeader(view, answers))}`,
+          : `${nodeTable(nodes, document.leader)}\n${remarks(view, explainMissingLeader(view, answers))}`,
       );
     }),
 );
 
 /** A member, with null for what the nodes that answered cannot know. */
-type MemberSeen = Omit<NodeStatus__Output, 'standing' | 'recentlyActive' | 'matchIndex' | 'suspect'> & {
+type MemberRow = Omit<NodeStatus__Output, 'standing' | 'recentlyActive' | 'matchIndex' | 'suspect'> & {
   readonly standing: string | null;
   readonly recentlyActive: boolean | null;
   readonly matchIndex: string | null;
@@ -56,37 +56,37 @@ type MemberSeen = Omit<NodeStatus__Output, 'standing' | 'recentlyActive' | 'matc
 };
 
 /** Only the leader knows the progress of the others. A damaged log is also reported by the node itself. */
-export function membersSeen(
+export function memberRows(
   view: GetStatusResponse__Output,
   answers: readonly StatusAnswer[],
-): readonly MemberSeen[] {
+): readonly MemberRow[] {
   const suspects = answers.flatMap((answer) =>
     'value' in answer && answer.value.impairments.includes('LOG_SUSPECT') ? [answer.node] : [],
   );
   return view.nodes.map((row) => {
-    const isKnown = leads(view) || row.node === view.node;
+    const isKnown = isLeader(view) || row.node === view.node;
     return {
       ...row,
       standing: isKnown ? row.standing : null,
       recentlyActive: isKnown ? row.recentlyActive : null,
       matchIndex: isKnown ? row.matchIndex : null,
-      suspect: suspects.includes(row.node) || (leads(view) ? row.suspect : null),
-      lag: leads(view) ? String(BigInt(view.lastIndex) - BigInt(row.matchIndex)) : null,
+      suspect: suspects.includes(row.node) || (isLeader(view) ? row.suspect : null),
+      lag: isLeader(view) ? String(BigInt(view.lastIndex) - BigInt(row.matchIndex)) : null,
     };
   });
 }
 
-const incarnationOf = ({ incarnation }: Pick<MemberSeen, 'incarnation'>): string =>
+const incarnationOf = ({ incarnation }: Pick<MemberRow, 'incarnation'>): string =>
   hexOf(new Uint8Array(incarnation));
 
-function nodeTable(nodes: readonly MemberSeen[], leader: string | null): string {
+function nodeTable(nodes: readonly MemberRow[], leader: string | null): string {
   const yesNoUnknown = (value: boolean | null): string => (value === null ? UNKNOWN : yesNo(value));
-  return renderTable<MemberSeen>(
+  return renderTable<MemberRow>(
     [
       { title: 'node', value: (row) => row.node },
       { title: 'site', value: (row) => row.site },
       { title: 'kind', value: (row) => row.kind },
-      { title: 'takes part as', value: partOf },
+      { title: 'takes part as', value: participationText },
       { title: 'leads', value: (row) => yesNo(row.node === leader) },
       { title: 'active', value: (row) => yesNoUnknown(row.recentlyActive) },
       { title: 'suspect', value: (row) => yesNoUnknown(row.suspect) },
@@ -103,10 +103,10 @@ function nodeTable(nodes: readonly MemberSeen[], leader: string | null): string 
 const UNKNOWN = 'unknown';
 
 /** The program version reported at the last start, and the newest state machine version that it supports. */
-const programOf = ({ programVersion, supportsVersion }: MemberSeen): string =>
+const programOf = ({ programVersion, supportsVersion }: MemberRow): string =>
   programVersion === '' ? '-' : `${programVersion} (state machine ${supportsVersion})`;
 
-const partOf = ({ inForce, standing }: MemberSeen): string =>
+const participationText = ({ inForce, standing }: MemberRow): string =>
   inForce ? (standing ?? UNKNOWN) || '-' : `joining${standing ? ` (${standing})` : ''}`;
 
 function remarks(view: GetStatusResponse__Output, unseen: string | null): string {
@@ -131,7 +131,7 @@ function changeOf(view: GetStatusResponse__Output): string {
 /** Only the leader knows which members are down. */
 export function survivalOf(view: GetStatusResponse__Output): string {
   const { criticalSites, leader } = view;
-  if (!leads(view))
+  if (!isLeader(view))
     return leader === '' ? `${UNKNOWN}: nobody leads` : `${UNKNOWN}: the leader did not answer`;
   return criticalSites.length === 0
     ? 'yes, any'

@@ -1,7 +1,7 @@
 /** The delivery status in `taactl subscriber show`: which notices are queued and why, and which never arrived. */
 
 import type { Contact } from '../../../../src/authority/subscribers/details.js';
-import { word } from '../../../../src/compliance/core/finding.js';
+import { shellQuote } from '../../../../src/compliance/core/finding.js';
 import type { ListNoticesResponse__Output } from '../../../../src/wire/gen/taa/v1/ListNoticesResponse.js';
 
 type Result = Readonly<Record<'notice' | 'outcome' | 'reply', string>>;
@@ -77,7 +77,7 @@ function newContacts(contacts: readonly ContactState[]): string {
   const isRefusing = ({ last }: ContactState): boolean => last?.outcome === 'refused';
   if (!contacts.some(isRefusing)) return '';
   return contacts
-    .map((each) => ` --${each.way} ${isRefusing(each) ? 'ADDRESS' : word(each.address)}`)
+    .map((each) => ` --${each.way} ${isRefusing(each) ? 'ADDRESS' : shellQuote(each.address)}`)
     .join('');
 }
 
@@ -109,7 +109,7 @@ export function undeliveredFields(
       ? ['to read it', `taactl notice show ${first.notice}`]
       : [
           'to send again',
-          `taactl subscriber set ${word(subscriber)}${newContacts(contacts)} --again ${first.notice}`,
+          `taactl subscriber set ${shellQuote(subscriber)}${newContacts(contacts)} --again ${first.notice}`,
         ],
   ];
 }

@@ -15,9 +15,9 @@ import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { wholeNumber, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { optional } from '../../../shared/options.js';
+import { optionalString } from '../../../shared/options.js';
 
-const subscriber = optional('only this subscriber; default: all of them');
+const subscriber = optionalString('only this subscriber; default: all of them');
 
 // ---- list, show ----------------------------------------------------------------------------------------------------
 
@@ -63,7 +63,7 @@ const show = command(
         demandOption: true,
         describe: 'its number (taactl notice list)',
       })
-      .option('subscriber', optional('as this subscriber reads it; default: in English')),
+      .option('subscriber', optionalString('as this subscriber reads it; default: in English')),
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
       const notice = wholeNumber('NOTICE', flags.notice, 0);
@@ -90,13 +90,13 @@ const send = command(
         demandOption: true,
         describe: 'what it is about',
       })
-      .option('from', optional('when it begins, or is in force: 2027-01-10T03:00+09:00'))
-      .option('until', optional('when it ends, or when the service is expected to recover'))
-      .option('site', optional('only this site is concerned'))
+      .option('from', optionalString('when it begins, or is in force: 2027-01-10T03:00+09:00'))
+      .option('until', optionalString('when it ends, or when the service is expected to recover'))
+      .option('site', optionalString('only this site is concerned'))
       .option('subscriber', subscriber)
-      .option('message', optional('what else they should know, in your words')),
+      .option('message', optionalString('what else they should know, in your words')),
   async (flags, session) => {
-    const { detailsOf } = await import('../../../../src/operator/ordering.js');
+    const { detailsOf } = await import('../../../../src/operator/submit-order.js');
     const { about } = flags;
     const period = {
       interruption: ['from', 'until'],
@@ -133,7 +133,10 @@ const test = command(
   'test',
   'send a test e-mail from every node, through its mail server',
   (sub) =>
-    sub.option('to', optional('recipient; one outside your domain also tests relaying. Default: the sender')),
+    sub.option(
+      'to',
+      optionalString('recipient; one outside your domain also tests relaying. Default: the sender'),
+    ),
   async (flags, session) => {
     const to = flags.to === undefined ? '' : emailOf(flags.to);
     const fault = flags.to === undefined ? null : contactFault({ way: 'email', address: to }, false);
@@ -173,9 +176,12 @@ const setText = command(
     withDryRun(sub)
       .positional('topic', topic)
       .positional('language', language)
-      .positional('file', optional('its first line is the subject; {device} and others stand for values')),
+      .positional(
+        'file',
+        optionalString('its first line is the subject; {device} and others stand for values'),
+      ),
   async (flags, session) => {
-    const { detailsOf } = await import('../../../../src/operator/ordering.js');
+    const { detailsOf } = await import('../../../../src/operator/submit-order.js');
     const text = flags.file === undefined ? null : readNamedText(flags.file, fileKinds.configuration);
     if (text !== null) requireTemplate(flags.file ?? '', () => parseTemplate(flags.topic, text));
     const details = text === null ? null : detailsOf(Buffer.from(text));

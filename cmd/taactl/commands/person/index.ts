@@ -11,14 +11,14 @@ import {
 } from '../../../../src/verify/members/person-orders.js';
 import type { Person__Output } from '../../../../src/wire/gen/taa/v1/Person.js';
 import { yesNo } from '../../cli/answers.js';
-import { toConfirm } from '../../order/approvers.js';
+import { unconfirmedFields } from '../../order/approvers.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { group, reason, type Command, withDryRun } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { fingerprintOf } from '../../../../src/operator/answers.js';
-import { needed, optional } from '../../../shared/options.js';
+import { requiredString, optionalString } from '../../../shared/options.js';
 
 export const personCommands = group(
   'person',
@@ -27,8 +27,8 @@ export const personCommands = group(
   [
     list,
     register,
-    judge('suspend', 'suspendPerson', 'revoke all rights of a person, effective at once'),
-    judge('restore', 'restorePerson', 'give a suspended person the rights back'),
+    personStateCommand('suspend', 'suspendPerson', 'revoke all rights of a person, effective at once'),
+    personStateCommand('restore', 'restorePerson', 'give a suspended person the rights back'),
     rotate,
   ],
 );
@@ -79,7 +79,7 @@ function list(cli: Argv<GlobalFlags>, session: Session): void {
 
 // ---- orders --------------------------------------------------------------------------------------------------------
 
-const personName = needed('name of the person');
+const personName = requiredString('name of the person');
 
 function register(cli: Argv<GlobalFlags>, session: Session): void {
   cli.command(
@@ -89,16 +89,16 @@ function register(cli: Argv<GlobalFlags>, session: Session): void {
       withDryRun(sub)
         .positional(
           'certificate',
-          needed(
+          requiredString(
             'PEM certificate of taactl ca issue --role admin, operator, security-officer, auditor or subscriber',
           ),
         )
         .option(
           'subscriber',
-          optional('for the role subscriber: opaque id of the subscriber whose data they read'),
+          optionalString('for the role subscriber: opaque id of the subscriber whose data they read'),
         ),
     async (flags) => {
-      const person = await personIn(flags.certificate);
+      const person = await readPersonCertificate(flags.certificate);
       await order(flags, session, registrationOf(person, flags.subscriber), person.name);
     },
   );
@@ -119,11 +119,15 @@ function registrationOf({ name, role, spki }: CertifiedPerson, subscriber: strin
   return { command: 'registerSubscriberPerson', name, subscriber, spki };
 }
 
-function judge(verb: string, command: 'suspendPerson' | 'restorePerson', says: string): Command {
+function personStateCommand(
+  verb: string,
+  command: 'suspendPerson' | 'restorePerson',
+  describe: string,
+): Command {
   return (cli, session) =>
     cli.command(
       `${verb} <name>`,
-      says,
+      describe,
       (sub) => withDryRun(sub).positional('name', personName).option('reason', reason),
       (flags) => order(flags, session, { command, name: flags.name, reason: flags.reason }, flags.name),
     );
@@ -137,11 +141,11 @@ function rotate(cli: Argv<GlobalFlags>, session: Session): void {
       withDryRun(sub)
         .positional(
           'certificate',
-          needed("PEM certificate over the person's new key, for the same name and role"),
+          requiredString("PEM certificate over the person's new key, for the same name and role"),
         )
         .option('reason', reason),
     async (flags) => {
-      const { name, spki } = await personIn(flags.certificate);
+      const { name, spki } = await readPersonCertificate(flags.certificate);
       await order(flags, session, { command: 'rotatePerson', name, spki, reason: flags.reason }, name);
     },
   );
@@ -150,7 +154,7 @@ function rotate(cli: Argv<GlobalFlags>, session: Session): void {
 const order = (flags: GlobalFlags, session: Session, given: PersonOrder, name: string): Promise<void> =>
   submitOrder(flags, session, given, null, async ({ connection, credentials }) => [
     ['person', name],
-    ...(await toConfirm(connection, given, credentials.person.name)),
+    ...(await unconfirmedFields(connection, given, credentials.person.name)),
   ]);
 
 interface CertifiedPerson {
@@ -161,7 +165,7 @@ interface CertifiedPerson {
 
 const rolesOfPeople = [...personRoles, 'subscriber'] as const;
 
-async function personIn(file: string): Promise<CertifiedPerson> {
+async function readPersonCertificate(file: string): Promise<CertifiedPerson> {
   const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
   const { certificate, identity } = readCertificateFile(file);
   const role = rolesOfPeople.find((candidate) => candidate === identity.role);

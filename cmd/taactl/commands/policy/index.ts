@@ -15,10 +15,10 @@ import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { formatNs } from '../../../../src/time/length-text.js';
+import { formatNs } from '../../../../src/time/duration-text.js';
 import { formatSpan } from '../../../../src/operator/time-text.js';
-import { peopleOf } from '../../../../src/operator/orders/approvers.js';
-import { needed } from '../../../shared/options.js';
+import { fetchPeople } from '../../../../src/operator/orders/approvers.js';
+import { requiredString } from '../../../shared/options.js';
 
 const show = command(
   'show',
@@ -59,7 +59,7 @@ const change = command(
   'order a change of the policy; it applies to audits measured from then on',
   (sub) =>
     withDryRun(sub)
-      .positional('file', needed('YAML with what is to change'))
+      .positional('file', requiredString('YAML with what is to change'))
       .option('based-on', {
         type: 'number',
         demandOption: true,
@@ -72,22 +72,23 @@ const change = command(
       ),
   async (flags, session) => {
     const { basedOn } = flags;
-    const act = { command: 'setClusterPolicy', basedOn, change: await changeIn(flags.file) } as const;
+    const act = { command: 'setClusterPolicy', basedOn, change: await readPolicyChange(flags.file) } as const;
     await submitOrder(flags, session, act, null, async (connected) => {
       await requireHarmless(connected, act.change);
       const { approvals } = act.change;
-      if (approvals !== undefined) warnWithoutSpare(session, await peopleOf(connected.connection), approvals);
+      if (approvals !== undefined)
+        warnWithoutSpare(session, await fetchPeople(connected.connection), approvals);
       return [['policy', `version ${basedOn + 1}`]];
     });
   },
 );
 
 /** @throws CliError usage */
-async function changeIn(file: string): Promise<PolicyChange> {
+async function readPolicyChange(file: string): Promise<PolicyChange> {
   const { readChange } = await import('../../../../src/authority/policy.js');
   const { encode } = await import('../../../../src/base/cbor.js');
   const { decodeMap, parse } = await import('../../../../src/base/cbor-reader.js');
-  const policy = await policyIn(file);
+  const policy = await readPolicyFile(file);
   if (Object.keys(policy).length === 0) throw usageError(`${file} changes nothing`);
   const read = parse(() => decodeMap(encode(policy), file, readChange));
   if (!read.ok) throw usageError(read.error.message);
@@ -105,7 +106,7 @@ const texts = ['confirmBy', 'policyOid', 'sourceOid', 'sourceName'];
  * Reads a policy file. Durations are written as in flags, such as 500ms.
  * @throws CliError usage for an unknown key or an invalid value
  */
-export async function policyIn(file: string): Promise<CborObject> {
+export async function readPolicyFile(file: string): Promise<CborObject> {
   const { readYamlMap } = await import('../../../../src/operator/genesis-making.js');
   const map = readYamlMap(file);
   const policy: Record<string, CborObject[string]> = {};
@@ -119,22 +120,22 @@ export async function policyIn(file: string): Promise<CborObject> {
       );
     } else if (lengths.includes(key)) policy[key] = parseDuration(`${file}: ${key}`, String(value));
     else if (texts.includes(key)) policy[key] = textOf(file, key, value);
-    else if (key === 'approvals') policy[key] = approvalsIn(file, value);
-    else if (key === 'reportDay') policy[key] = dayIn(file, value);
-    else if (key === 'drillDays') policy[key] = drillDaysIn(file, value);
+    else if (key === 'approvals') policy[key] = parseApprovals(file, value);
+    else if (key === 'reportDay') policy[key] = parseReportDay(file, value);
+    else if (key === 'drillDays') policy[key] = parseDrillDays(file, value);
     else throw unknownKey(file, key, ['audit', ...lengths, ...texts, 'approvals', 'reportDay', 'drillDays']);
   }
   return policy;
 }
 
 /** @throws CliError usage */
-function dayIn(file: string, value: unknown): number {
+function parseReportDay(file: string, value: unknown): number {
   if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= 28) return value;
   throw usageError(`${file}: reportDay is the day of the next month on which reports are made, 1 to 28`);
 }
 
 /** @throws CliError usage */
-function drillDaysIn(file: string, value: unknown): CborObject {
+function parseDrillDays(file: string, value: unknown): CborObject {
   if (typeof value !== 'object' || value === null)
     throw usageError(`${file}: drillDays: write restore: 92 below it`);
   const { least, most } = DRILL_DAYS;
@@ -153,7 +154,7 @@ function drillDaysIn(file: string, value: unknown): CborObject {
  * [admin]}`).
  * @throws CliError usage
  */
-function approvalsIn(file: string, value: unknown): CborObject {
+function parseApprovals(file: string, value: unknown): CborObject {
   if (typeof value !== 'object' || value === null)
     throw usageError(`${file}: approvals: write permits: 2 below it`);
   return Object.fromEntries(

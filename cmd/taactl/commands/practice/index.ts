@@ -3,17 +3,17 @@
 import { existsSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { dayText } from '../../../../src/files/written-day.js';
-import type { Version } from '../../../../src/practice/version.js';
+import type { PracticeVersion } from '../../../../src/practice/version.js';
 import { documentMaker } from '../register/entry-options.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, printFields, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { printable, renderTable } from '../../../shared/output/table.js';
 import { wholeNumber, CliError, exitCodes } from '../../../../src/operator/errors.js';
-import { flag, needed, optional } from '../../../shared/options.js';
+import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
-const directory = needed('directory with policy.ja.md, policy.en.md, or both');
-const out = needed('new directory for the files');
+const directory = requiredString('directory with policy.ja.md, policy.en.md, or both');
+const out = requiredString('new directory for the files');
 
 const writeFiles = async (to: string, files: readonly { name: string; contents: string | Uint8Array }[]) => {
   const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
@@ -26,9 +26,9 @@ const writeFiles = async (to: string, files: readonly { name: string; contents: 
 const printFiles = (session: Session, flags: GlobalFlags, files: readonly string[], next: string): void =>
   print(session, flags, { files: [...files] }, () => `${files.map(printable).join('\n')}\n${next}\n`);
 
-async function writtenFor(session: Session, from: string) {
-  const { writtenIn } = await import('../../../../src/procedures/practice-versions.js');
-  return writtenIn(from, (fault) => session.stderr.write(`${printable(fault)}\n`));
+async function readSourcesForSession(session: Session, from: string) {
+  const { readPracticeSources } = await import('../../../../src/procedures/practice-versions.js');
+  return readPracticeSources(from, (fault) => session.stderr.write(`${printable(fault)}\n`));
 }
 
 const draft = command(
@@ -36,12 +36,12 @@ const draft = command(
   'write a TAA policy to begin with, in Japanese and English; what only you know is marked',
   (sub) => sub.option('out', out).option('published', flag('begin with the newest version of the cluster')),
   async (flags, session) => {
-    const { fileOf, versionsIn } = await import('../../../../src/procedures/practice-versions.js');
+    const { fileOf, fetchVersions } = await import('../../../../src/procedures/practice-versions.js');
     const texts = flags.published
       ? await withConnection(
           flags,
           session,
-          async (connected) => (await versionsIn(connected, Infinity))[0].texts,
+          async (connected) => (await fetchVersions(connected, Infinity))[0].texts,
         )
       : ([
           { language: 'ja', source: (await import('../../../../src/practice/draft-ja.js')).japaneseDraft },
@@ -56,11 +56,11 @@ const draft = command(
 async function printDifference(
   session: Session,
   flags: GlobalFlags,
-  older: Version,
-  newer: Version,
+  older: PracticeVersion,
+  newer: PracticeVersion,
 ): Promise<void> {
   const { differenceOf } = await import('../../../../src/practice/difference.js');
-  const textOf = ({ texts }: Version, of: string): string =>
+  const textOf = ({ texts }: PracticeVersion, of: string): string =>
     texts.find(({ language }) => language === of)?.text ?? '';
   const changes = ['ja', 'en'].flatMap((language) =>
     differenceOf(textOf(older, language), textOf(newer, language)).map(({ heading, lines }) => ({
@@ -81,14 +81,17 @@ const check = command(
   'check <directory>',
   'say what is still missing, and what would differ from the published version',
   (sub) =>
-    sub.positional('directory', directory).option('page', optional('new HTML file: the page as it would be')),
+    sub
+      .positional('directory', directory)
+      .option('page', optionalString('new HTML file: the page as it would be')),
   async (flags, session) => {
-    const written = await writtenFor(session, flags.directory);
-    const { publishedIn, termsOf } = await import('../../../../src/procedures/practice-versions.js');
+    const written = await readSourcesForSession(session, flags.directory);
+    const { fetchPublishedPractice, fetchPracticeTerms } =
+      await import('../../../../src/procedures/practice-versions.js');
     const { versionOf } = await import('./publish.js');
     await withConnection(flags, session, async (connected) => {
-      const last = (await publishedIn(connected))?.newest ?? null;
-      const version = versionOf({}, written, last, await termsOf(connected));
+      const last = (await fetchPublishedPractice(connected))?.newest ?? null;
+      const version = versionOf({}, written, last, await fetchPracticeTerms(connected));
       const { pageOf } = await import('../../../../src/practice/page.js');
       const { writeTogether } = await import('../../../../src/operator/new-files.js');
       if (flags.page !== undefined) writeTogether([{ file: flags.page, contents: pageOf(version) }]);
@@ -104,17 +107,24 @@ const publish = command(
   (sub) =>
     withDryRun(sub)
       .positional('directory', directory)
-      .option('url', optional('where everybody can read it; the nodes watch this page. Default: as before'))
-      .option('from', optional('day (in Japan) from which it is in force; default: at once'))
-      .option('summary', optional('what changed, for its list of revisions'))
-      .option('responsible', optional('who looks at it again once a year. Default: as before')),
+      .option(
+        'url',
+        optionalString('where everybody can read it; the nodes watch this page. Default: as before'),
+      )
+      .option('from', optionalString('day (in Japan) from which it is in force; default: at once'))
+      .option('summary', optionalString('what changed, for its list of revisions'))
+      .option('responsible', optionalString('who looks at it again once a year. Default: as before')),
   async (flags, session) => {
-    const written = await writtenFor(session, flags.directory);
-    const { publication } = await import('./publish.js');
+    const written = await readSourcesForSession(session, flags.directory);
+    const { preparePublication } = await import('./publish.js');
     const make = await documentMaker(flags, session);
-    await submitOrder(flags, session, (connected) => publication(connected, flags, written, make), null, [
-      ['next', 'put the files of taactl practice export on your web server'],
-    ]);
+    await submitOrder(
+      flags,
+      session,
+      (connected) => preparePublication(connected, flags, written, make),
+      null,
+      [['next', 'put the files of taactl practice export on your web server']],
+    );
   },
 );
 
@@ -124,10 +134,11 @@ const list = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { termsOf, versionsIn } = await import('../../../../src/procedures/practice-versions.js');
-      const { outdatedIn } = await import('../../../../src/practice/terms.js');
-      const [newest] = await versionsIn(connected, Infinity);
-      const outdated = [...outdatedIn(newest.stated, await termsOf(connected))];
+      const { fetchPracticeTerms, fetchVersions } =
+        await import('../../../../src/procedures/practice-versions.js');
+      const { findOutdatedVariables } = await import('../../../../src/practice/terms.js');
+      const [newest] = await fetchVersions(connected, Infinity);
+      const outdated = [...findOutdatedVariables(newest.stated, await fetchPracticeTerms(connected))];
       const versions = [newest, ...newest.earlier].map(({ number, from, summary }) => ({
         number,
         from: dayText(from),
@@ -155,12 +166,12 @@ const diff = command(
   (sub) => sub.positional('older', { type: 'number' }).positional('newer', { type: 'number' }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { versionsIn } = await import('../../../../src/procedures/practice-versions.js');
+      const { fetchVersions } = await import('../../../../src/procedures/practice-versions.js');
       const given = (name: 'older' | 'newer') =>
         flags[name] === undefined ? undefined : wholeNumber(name, flags[name], 1);
-      const versions = await versionsIn(connected);
+      const versions = await fetchVersions(connected);
       const newest = versions[0].number;
-      const numbered = (wanted: number): Version => {
+      const numbered = (wanted: number): PracticeVersion => {
         const found = versions.find(({ number }) => number === wanted);
         if (found !== undefined) return found;
         throw new CliError(
@@ -210,13 +221,14 @@ async function writePages(
 const exportCommand = command(
   'export',
   'write the pages for a web server: index.html is the newest version, and the earlier ones lie beside it',
-  (sub) => sub.option('out', needed('directory for the pages: a new one, or that of an earlier export')),
+  (sub) =>
+    sub.option('out', requiredString('directory for the pages: a new one, or that of an earlier export')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { versionsIn } = await import('../../../../src/procedures/practice-versions.js');
+      const { fetchVersions } = await import('../../../../src/procedures/practice-versions.js');
       const { fetchDocument } = await import('../../../../src/operator/documents.js');
       const { pageName } = await import('../../../../src/practice/page.js');
-      const versions = await versionsIn(connected);
+      const versions = await fetchVersions(connected);
       const pages = [];
       for (const { number, page } of versions)
         pages.push({ name: pageName(number), contents: await fetchDocument(connected.connection, page) });

@@ -5,29 +5,29 @@ import { bytesOf } from '../../../../src/base/bytes.js';
 import { dayText } from '../../../../src/files/written-day.js';
 import type { Document } from '../../../../src/operator/documents.js';
 import { pageName, pageOf } from '../../../../src/practice/page.js';
-import type { Terms } from '../../../../src/practice/terms.js';
+import type { PracticeTerms } from '../../../../src/practice/terms.js';
 import {
   encodeVersion,
   MAX_SUMMARY,
   MAX_URL,
   nextVersion,
-  type Version,
+  type PracticeVersion,
 } from '../../../../src/practice/version.js';
 import { MAX_FILES } from '../../../../src/register/entry.js';
 import { entryKinds } from '../../../../src/register/kinds.js';
 import { parseInstant } from '../../cli/durations.js';
-import { responsibleAs, surroundingOf } from '../../../../src/operator/register/entry-names.js';
+import { resolveResponsible, fetchKnownNames } from '../../../../src/operator/register/entry-names.js';
 import { parseDay } from '../register/entry-options.js';
 import { keptDocuments, withTexts } from '../../../../src/operator/register/entries.js';
 import {
-  publishedIn,
-  termsOf,
-  type Published,
-  type Written,
+  fetchPublishedPractice,
+  fetchPracticeTerms,
+  type PublishedPractice,
+  type PracticeSource,
 } from '../../../../src/procedures/practice-versions.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { sendAll, textsDocument } from '../../../../src/operator/register/entry-documents.js';
+import { sendDocuments, textsDocument } from '../../../../src/operator/register/entry-documents.js';
 
 export interface PublishFlags {
   readonly url?: string | undefined;
@@ -45,10 +45,10 @@ const todayInJapan = (): number => Math.floor((Date.now() + JST_MS) / 86_400_000
  */
 export function versionOf(
   flags: PublishFlags,
-  written: readonly Written[],
-  last: Version | null,
-  terms: Terms,
-): Version {
+  written: readonly PracticeSource[],
+  last: PracticeVersion | null,
+  terms: PracticeTerms,
+): PracticeVersion {
   const { summary = '' } = flags;
   if (summary.length > MAX_SUMMARY) throw usageError(`--summary has at most ${MAX_SUMMARY} characters`);
   const from = flags.from === undefined ? todayInJapan() : parseDay('--from', flags.from);
@@ -68,24 +68,24 @@ function urlOf(text: string): string {
 }
 
 /** Sends the version and its page to the nodes. @returns the order that puts them in force @throws CliError usage */
-export async function publication(
-  connected: Connected,
+export async function preparePublication(
+  connected: ClusterAccess,
   flags: PublishFlags,
-  written: readonly Written[],
+  written: readonly PracticeSource[],
   make: (bytes: Uint8Array) => Document,
 ): Promise<Order> {
-  const published = await publishedIn(connected);
+  const published = await fetchPublishedPractice(connected);
   const newest = published?.newest ?? null;
   const entry = published === null ? null : await withTexts(connected, published.entry);
-  const version = versionOf(flags, written, newest, await termsOf(connected));
-  requireNews(version, flags, published);
+  const version = versionOf(flags, written, newest, await fetchPracticeTerms(connected));
+  requirePublishable(version, flags, published);
   const page = make(bytesOf(pageOf(version)));
   const before = newest === null ? null : (entry?.documents[0] ?? null);
   const document = make(encodeVersion({ ...version, page: page.hash, before }));
   const who =
     flags.responsible === undefined
       ? entry
-      : responsibleAs(flags.responsible, await surroundingOf(connected));
+      : resolveResponsible(flags.responsible, await fetchKnownNames(connected));
   // The oldest files drop out of the entry's list; later versions still refer to them.
   const kept = entry === null ? [] : keptDocuments(entry);
   const files = [
@@ -98,7 +98,7 @@ export async function publication(
     { title, people: who?.people ?? '', note: version.summary, files: files.map(({ name }) => name) },
     make,
   );
-  await sendAll(connected, [page, document, texts]);
+  await sendDocuments(connected, [page, document, texts]);
   const fields = {
     responsible: who?.responsible ?? null,
     from: version.from,
@@ -119,13 +119,18 @@ export async function publication(
 }
 
 /** @throws CliError usage */
-function requireNews(version: Version, flags: PublishFlags, published: Published | null): void {
+function requirePublishable(
+  version: PracticeVersion,
+  flags: PublishFlags,
+  published: PublishedPractice | null,
+): void {
   if (version.url === '') throw usageError('give --url: the address at which everybody can read the policy');
   if (published === null && flags.responsible === undefined)
     throw usageError('give --responsible: who looks at the policy again once a year');
   const last = published?.newest ?? null;
   if (last === null) return;
-  const said = ({ url, texts }: Version): string => JSON.stringify([url, texts.map(({ text }) => text)]);
+  const said = ({ url, texts }: PracticeVersion): string =>
+    JSON.stringify([url, texts.map(({ text }) => text)]);
   if (said(last) === said(version))
     throw usageError(
       `version ${last.number} says the same; if you only reviewed it: taactl register change ${published?.entry.number} --from ${dayText(todayInJapan())}`,

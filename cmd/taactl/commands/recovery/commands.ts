@@ -1,22 +1,22 @@
 /** `taactl recovery review` and `release`: bring a recovered cluster, which holds every device, back into service. */
 
-import { theDevice } from '../../../../src/operator/device-lookup.js';
+import { selectDevice } from '../../../../src/operator/device-lookup.js';
 import { command, reason, withDryRun } from '../../cli/options.js';
-import { rehearse } from '../../order/submit.js';
+import { printDryRun } from '../../order/submit.js';
 import {
   print,
-  required,
+  requireSetting,
   resolveFlags,
   withConnection,
   type GlobalFlags,
   type Session,
 } from '../../cli/settings.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
-import type { Findings, KeptReceipts } from '../../../../src/procedures/recovery/findings.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { RecoveryFindings, KeptReceipts } from '../../../../src/procedures/recovery/findings.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
-import type { Plan } from '../../../../src/procedures/recovery/release.js';
-import { flag, optional } from '../../../shared/options.js';
+import type { ReleasePlan } from '../../../../src/procedures/recovery/release.js';
+import { flag, optionalString } from '../../../shared/options.js';
 
 const receipts = {
   type: 'string',
@@ -30,7 +30,7 @@ function keptReceipts(
 ): KeptReceipts | null {
   if (flags.receipts === undefined) return null;
   const { genesis } = readGenesisFile(
-    required(resolveFlags(flags, session), 'genesis', 'receipts are verified by it'),
+    requireSetting(resolveFlags(flags, session), 'genesis', 'receipts are verified by it'),
   );
   return { paths: flags.receipts, genesis };
 }
@@ -38,15 +38,15 @@ function keptReceipts(
 async function release(
   flags: GlobalFlags,
   session: Session,
-  connected: Connected,
-  findings: Findings,
-  plan: Plan,
+  connected: ClusterAccess,
+  findings: RecoveryFindings,
+  plan: ReleasePlan,
 ): Promise<void> {
-  const { carryOut, releasedText } = await import('./release.js');
+  const { executeRelease, releasedText } = await import('./release.js');
   const { openMissingIncident } = await import('../../../../src/procedures/recovery/release.js');
   const { documentMaker } = await import('../register/entry-options.js');
   await openMissingIncident(connected, findings, await documentMaker(flags, session));
-  const result = await carryOut(connected, session, plan);
+  const result = await executeRelease(connected, session, plan);
   const isHeld = (name: string): boolean => findings.devices.some((one) => one.name === name && one.isHeld);
   if (result.waiting.length === 0 && result.skipped.some(({ name }) => isHeld(name)))
     session.exitCode = exitCodes.notFullyChecked;
@@ -66,22 +66,22 @@ export const reviewCommand = command(
     }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { findingsOf } = await import('../../../../src/procedures/recovery/findings.js');
+      const { collectFindings } = await import('../../../../src/procedures/recovery/findings.js');
       const kept = keptReceipts(flags, session);
-      const look = (): Promise<Findings> => findingsOf(connected.connection, kept);
-      const findings = await look();
+      const refreshFindings = (): Promise<RecoveryFindings> => collectFindings(connected.connection, kept);
+      const findings = await refreshFindings();
       const isAdmin = connected.credentials.identity.role === 'admin';
       const isOpen = findings.devices.some(({ isHeld, lostStop }) => isHeld || lostStop !== null);
       const isTerminal =
         session.stdout.isTTY === true && process.stdin.isTTY && !['json', 'yaml'].includes(flags.output);
       if (flags.ask ?? (isTerminal && isAdmin && isOpen)) {
-        const { Guide } = await import('./guide.js');
+        const { RecoveryGuide } = await import('./guide.js');
         await release(
           flags,
           session,
           connected,
           findings,
-          await new Guide(connected, session, look).lead(findings),
+          await new RecoveryGuide(connected, session, refreshFindings).run(findings),
         );
         return;
       }
@@ -98,10 +98,13 @@ export const releaseCommand = command(
       .positional('devices', { type: 'string', array: true, describe: 'names or ids of the devices' })
       .option(
         'list',
-        optional('file with whole names or ids: one on each line, or CSV with a column "device"'),
+        optionalString('file with whole names or ids: one on each line, or CSV with a column "device"'),
       )
       .option('all', flag('all held devices, except those that are known to have been restricted'))
-      .option('confirm', optional('the code that taactl recovery review prints under the people and keys'))
+      .option(
+        'confirm',
+        optionalString('the code that taactl recovery review prints under the people and keys'),
+      )
       .option('receipts', receipts)
       .option('reason', reason),
   (flags, session) => {
@@ -117,21 +120,22 @@ export const releaseCommand = command(
       .toLowerCase()
       .replace(/[^0-9a-z]/g, '');
     return withConnection(flags, session, async (connected) => {
-      const { findingsOf } = await import('../../../../src/procedures/recovery/findings.js');
-      const { listedIn, planOf } = await import('../../../../src/procedures/recovery/release.js');
-      const findings = await findingsOf(connected.connection, keptReceipts(flags, session));
+      const { collectFindings } = await import('../../../../src/procedures/recovery/findings.js');
+      const { readListedDevices, planRelease } =
+        await import('../../../../src/procedures/recovery/release.js');
+      const findings = await collectFindings(connected.connection, keptReceipts(flags, session));
       if (given !== findings.confirmation.replace('-', ''))
         throw usageError(
           '--confirm is not the code of the people and keys as they are now; run taactl recovery review again, and give both commands the same --receipts',
         );
       const named = [
-        ...devices.map((name) => theDevice(findings.devices, name)),
-        ...(list === undefined ? [] : listedIn(list, findings)),
+        ...devices.map((name) => selectDevice(findings.devices, name)),
+        ...(list === undefined ? [] : readListedDevices(list, findings)),
       ];
-      const plan = planOf(findings, all ? null : named, flags.reason);
+      const plan = planRelease(findings, all ? null : named, flags.reason);
       const says = plan.skipped.map(({ name, why }) => ['not released', `${name}: ${why}`] as const);
       if (flags.dryRun === true)
-        await rehearse(
+        await printDryRun(
           flags,
           session,
           connected,

@@ -3,64 +3,68 @@
 import { createInterface } from 'node:readline';
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { namesIn } from '../../../../src/files/device-list.js';
-import { signAndSubmit } from '../../../../src/operator/ordering.js';
-import { theDevice } from '../../../../src/operator/device-lookup.js';
+import { signAndSubmit } from '../../../../src/operator/submit-order.js';
+import { selectDevice } from '../../../../src/operator/device-lookup.js';
 import type { Session } from '../../cli/settings.js';
 import { printable } from '../../../shared/output/table.js';
-import { waitingIn } from '../../order/waiting.js';
+import { noteWaiting } from '../../order/waiting.js';
 import {
   type DeviceFindings,
-  type Findings,
+  type RecoveryFindings,
   lostPeriod,
   reasonToStopAgain,
 } from '../../../../src/procedures/recovery/findings.js';
 import { devicesText, peopleText, summaryText } from './text.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { listedIn, planOf, type Plan } from '../../../../src/procedures/recovery/release.js';
+import {
+  readListedDevices,
+  planRelease,
+  type ReleasePlan,
+} from '../../../../src/procedures/recovery/release.js';
 
-const AGAIN = 'entered again after the recovery';
+const REENTRY_REASON = 'entered again after the recovery';
 
 const notConfirmed = (what: string): CliError =>
   new CliError(exitCodes.notFullyChecked, 'NOT_CONFIRMED', `${what}; no device was released`);
 
-export class Guide {
-  readonly #connected: Connected;
+export class RecoveryGuide {
+  readonly #connected: ClusterAccess;
   readonly #session: Session;
-  readonly #look: () => Promise<Findings>;
+  readonly #refresh: () => Promise<RecoveryFindings>;
   readonly #lines;
   readonly #answers: AsyncIterator<string, undefined>;
 
   /** @param refresh fetches the findings from the cluster again */
-  constructor(connected: Connected, session: Session, look: () => Promise<Findings>) {
+  constructor(connected: ClusterAccess, session: Session, refresh: () => Promise<RecoveryFindings>) {
     this.#connected = connected;
     this.#session = session;
-    this.#look = look;
+    this.#refresh = refresh;
     this.#lines = createInterface({ input: session.stdin ?? process.stdin, terminal: false });
     this.#answers = this.#lines[Symbol.asyncIterator]();
   }
 
   /** @returns the releases that the person wants @throws CliError if the person does not confirm */
-  async lead(findings: Findings): Promise<Plan> {
+  async run(findings: RecoveryFindings): Promise<ReleasePlan> {
     try {
-      this.#say(
+      this.#print(
         `${summaryText(findings)}\nWhatever was stopped, suspended, reported or rejected ${lostPeriod(findings)} is lost.\nAsk your colleagues and the subscribers before you answer.\n`,
       );
-      await this.#people(findings);
-      await this.#stops(findings);
-      const now = await this.#look();
+      await this.#reviewPeople(findings);
+      await this.#reviewStops(findings);
+      const now = await this.#refresh();
       await this.#confirm(now);
-      const named = await this.#chosen(now);
-      if ((await this.#look()).confirmation !== now.confirmation)
+      const named = await this.#chooseDevices(now);
+      if ((await this.#refresh()).confirmation !== now.confirmation)
         throw notConfirmed('people or keys have changed meanwhile; run this command again');
-      return planOf(now, named, 'staff, keys and stops were checked');
+      return planRelease(now, named, 'staff, keys and stops were checked');
     } finally {
       this.#lines.close();
     }
   }
 
-  async #people(findings: Findings): Promise<void> {
-    this.#say(`\nStep 1 of 4: people\n${peopleText(findings)}`);
+  async #reviewPeople(findings: RecoveryFindings): Promise<void> {
+    this.#print(`\nStep 1 of 4: people\n${peopleText(findings)}`);
     const names = await this.#ask(
       'Who of them was suspended in that time? Type the names, or nothing:',
       (answer) =>
@@ -70,11 +74,11 @@ export class Guide {
         }),
     );
     for (const name of new Set(names))
-      await this.#order({ command: 'suspendPerson', name, reason: AGAIN }, `${name} is suspended`);
+      await this.#order({ command: 'suspendPerson', name, reason: REENTRY_REASON }, `${name} is suspended`);
   }
 
-  async #stops(findings: Findings): Promise<void> {
-    this.#say(`\nStep 2 of 4: stops\n${devicesText(findings)}`);
+  async #reviewStops(findings: RecoveryFindings): Promise<void> {
+    this.#print(`\nStep 2 of 4: stops\n${devicesText(findings)}`);
     const stopped = new Set(findings.devices.filter(({ stop }) => stop !== null));
     const stop = async (one: DeviceFindings, reason: string): Promise<void> => {
       if (stopped.has(one)) return;
@@ -83,7 +87,7 @@ export class Guide {
     };
     for (const one of findings.devices.filter(({ lostStop, stop }) => lostStop !== null && stop === null))
       if (
-        await this.#agrees(
+        await this.#askYesNo(
           `${one.name} obeys a lost stop. Enter it again? It works only after that stop is released.`,
         )
       )
@@ -92,39 +96,39 @@ export class Guide {
       'Which other devices were stopped in that time? Type the names, or nothing:',
       (answer) => devicesIn(answer, findings),
     );
-    for (const one of others) await stop(one, AGAIN);
+    for (const one of others) await stop(one, REENTRY_REASON);
   }
 
-  async #confirm(findings: Findings): Promise<void> {
-    this.#say(`\nStep 3 of 4: keys\n${peopleText(findings)}\n${devicesText(findings)}`);
+  async #confirm(findings: RecoveryFindings): Promise<void> {
+    this.#print(`\nStep 3 of 4: keys\n${peopleText(findings)}\n${devicesText(findings)}`);
     const question =
       'Was a key suspended or reported as stolen in that time: one of these, of a time-stamping unit, or of a node?';
-    if (await this.#agrees(question))
+    if (await this.#askYesNo(question))
       throw notConfirmed(
         'enter it again with taactl key compromise KEY --since TIME or taactl client suspend-key, then run this command again',
       );
-    if (await this.#agrees('Was the service suspended or terminated for anybody in that time?'))
+    if (await this.#askYesNo('Was the service suspended or terminated for anybody in that time?'))
       throw notConfirmed(
         'enter it again with taactl service suspend or terminate, then run this command again',
       );
-    if (!(await this.#agrees('Do you confirm that all these people and keys may work?')))
+    if (!(await this.#askYesNo('Do you confirm that all these people and keys may work?')))
       throw notConfirmed('people and keys were not confirmed');
   }
 
   /** Resolves to null for all devices. */
-  #chosen(findings: Findings): Promise<readonly DeviceFindings[] | null> {
-    this.#say('\nStep 4 of 4: release\nA device that is stopped stays stopped.\n');
+  #chooseDevices(findings: RecoveryFindings): Promise<readonly DeviceFindings[] | null> {
+    this.#print('\nStep 4 of 4: release\nA device that is stopped stays stopped.\n');
     return this.#ask(
       'Which devices are released? Type the names, "all", "list FILE", or nothing:',
       (answer) => {
         const [, file] = /^list\s+["']?(.+?)["']?$/i.exec(answer) ?? [];
-        if (file !== undefined) return listedIn(file, findings);
+        if (file !== undefined) return readListedDevices(file, findings);
         return namesIn(answer).join() === 'all' ? null : devicesIn(answer, findings);
       },
     );
   }
 
-  #agrees(question: string): Promise<boolean> {
+  #askYesNo(question: string): Promise<boolean> {
     return this.#ask(`${question} (yes/no)`, (answer) => {
       const word = namesIn(answer).join();
       if (['yes', 'y', 'はい'].includes(word)) return true;
@@ -136,14 +140,14 @@ export class Guide {
   /** Repeats the question until `read` accepts the answer. */
   async #ask<T>(question: string, read: (answer: string) => T): Promise<T> {
     for (;;) {
-      this.#say(`${question} `);
+      this.#print(`${question} `);
       const { value: answer } = await this.#answers.next();
       if (answer === undefined) throw notConfirmed('the input ended before the last question');
       try {
         return read(answer.trim());
       } catch (error) {
         if (!(error instanceof CliError)) throw error;
-        this.#say(`${printable(error.message)}\n`);
+        this.#print(`${printable(error.message)}\n`);
       }
     }
   }
@@ -151,19 +155,19 @@ export class Guide {
   async #order(order: Order, done: string): Promise<void> {
     const { connection, credentials } = this.#connected;
     const committed = await signAndSubmit(connection, credentials.person, order);
-    if (waitingIn(committed, this.#session) !== null)
+    if (noteWaiting(committed, this.#session) !== null)
       throw new CliError(
         exitCodes.waiting,
         'NOT_CONFIRMED',
         `${order.command} waits for approval (taactl approval show ${committed.leaf}); run this command again afterwards`,
       );
-    this.#say(`${done}.\n`);
+    this.#print(`${done}.\n`);
   }
 
-  #say(text: string): void {
+  #print(text: string): void {
     this.#session.stderr.write(text);
   }
 }
 
-const devicesIn = (answer: string, { devices }: Findings): DeviceFindings[] =>
-  namesIn(answer).map((name) => theDevice(devices, name));
+const devicesIn = (answer: string, { devices }: RecoveryFindings): DeviceFindings[] =>
+  namesIn(answer).map((name) => selectDevice(devices, name));

@@ -15,39 +15,39 @@ import {
 } from '../../../../src/verify/members/recovery.js';
 import { releaseCommand, reviewCommand } from './commands.js';
 import { replaceFile } from '../../../shared/output/output.js';
-import { print, required, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { print, requireSetting, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { command, group, reason } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { needed, optional } from '../../../shared/options.js';
+import { requiredString, optionalString } from '../../../shared/options.js';
 
 /** The recovery file is private: together with the survivor's log key, it could publish a second history that verifies. */
-const PRIVATE = 0o600;
+const PRIVATE_MODE = 0o600;
 
 const order = command(
   'order <outline>',
   'order the recovery over what taad recover --config FILE printed; signed with --cert and --key of an admin',
   (sub) =>
     sub
-      .positional('outline', needed('that output, as a file'))
+      .positional('outline', requiredString('that output, as a file'))
       .option('reason', reason)
-      .option('out', needed('the recovery file')),
+      .option('out', requiredString('the recovery file')),
   async (flags, session) => {
     const resolved = resolveFlags(flags, session);
     const { readCredentials } = await import('../../../../src/operator/credentials.js');
-    const { orderRecovery, readOutline } = await import('../../../../src/operator/recovering.js');
+    const { orderRecovery, readOutline } = await import('../../../../src/operator/recovery-file.js');
     const { refuseExisting } = await import('../../../../src/operator/new-files.js');
     refuseExisting([flags.out]);
     const outline = readOutline(flags.outline, readNamedText(flags.outline, fileKinds.configuration));
     const { person } = readCredentials({
-      ca: required(resolved, 'ca', 'it says whom to trust'),
-      cert: required(resolved, 'cert', 'an admin orders a recovery'),
-      key: required(resolved, 'key', 'an admin signs the order'),
+      ca: requireSetting(resolved, 'ca', 'it says whom to trust'),
+      cert: requireSetting(resolved, 'cert', 'an admin orders a recovery'),
+      key: requireSetting(resolved, 'key', 'an admin signs the order'),
       passphraseFile: resolved.passphraseFile ?? null,
     });
-    writeNewFile(flags.out, orderRecovery(outline, flags.reason, person), PRIVATE);
-    tell(session, flags, flags.out);
+    writeNewFile(flags.out, orderRecovery(outline, flags.reason, person), PRIVATE_MODE);
+    printRecovery(session, flags, flags.out);
   },
 );
 
@@ -56,18 +56,18 @@ const sign = command(
   "allow the recovery with a copy of a member's log key: adds that member's signature to the file, or replaces it",
   (sub) =>
     sub
-      .positional('file', needed('the recovery file'))
-      .option('member', needed('name of the member'))
-      .option('keys', needed("copy of the member's directory of keys, which holds log.key"))
-      .option('keys-passphrase-file', optional('passphrase of these keys')),
+      .positional('file', requiredString('the recovery file'))
+      .option('member', requiredString('name of the member'))
+      .option('keys', requiredString("copy of the member's directory of keys, which holds log.key"))
+      .option('keys-passphrase-file', optionalString('passphrase of these keys')),
   async (flags, session) => {
     const resolved = resolveFlags(flags, session);
-    const { allowRecovery, logKeyIn } = await import('../../../../src/operator/recovering.js');
-    const key = logKeyIn(flags.keys, flags.keysPassphraseFile ?? null);
+    const { signRecovery, readLogKey } = await import('../../../../src/operator/recovery-file.js');
+    const key = readLogKey(flags.keys, flags.keysPassphraseFile ?? null);
     const genesis = resolved.genesis === undefined ? null : readGenesisFile(resolved.genesis).genesis;
-    const signed = await allowRecovery(recoveryIn(flags.file), flags.member, key, genesis);
-    await replaceFile(flags.file, signed, PRIVATE);
-    tell(session, flags, flags.file);
+    const signed = await signRecovery(readRecoveryFile(flags.file), flags.member, key, genesis);
+    await replaceFile(flags.file, signed, PRIVATE_MODE);
+    printRecovery(session, flags, flags.file);
   },
 );
 
@@ -76,25 +76,25 @@ const withdraw = command(
   'take out an invalid signature, e.g. of a member that was removed: a single one invalidates the file',
   (sub) =>
     sub
-      .positional('file', needed('the recovery file'))
-      .option('member', needed('in whose name it was signed')),
+      .positional('file', requiredString('the recovery file'))
+      .option('member', requiredString('in whose name it was signed')),
   async (flags, session) => {
-    const { withdrawAllowance } = await import('../../../../src/operator/recovering.js');
-    const left = withdrawAllowance(recoveryIn(flags.file), flags.member);
-    await replaceFile(flags.file, left, PRIVATE);
-    tell(session, flags, flags.file);
+    const { removeRecoverySignature } = await import('../../../../src/operator/recovery-file.js');
+    const left = removeRecoverySignature(readRecoveryFile(flags.file), flags.member);
+    await replaceFile(flags.file, left, PRIVATE_MODE);
+    printRecovery(session, flags, flags.file);
   },
 );
 
 const show = command(
   'show <file>',
   'what a recovery file orders, and whose signatures it carries; verified by taad recover',
-  (sub) => sub.positional('file', needed('the recovery file')),
-  (flags, session) => tell(session, flags, flags.file),
+  (sub) => sub.positional('file', requiredString('the recovery file')),
+  (flags, session) => printRecovery(session, flags, flags.file),
 );
 
 /** @throws CliError usage if the file is not a recovery file */
-function recoveryIn(file: string): Recovery {
+function readRecoveryFile(file: string): Recovery {
   try {
     return decodeRecovery(new Uint8Array(readNamedFile(file, fileKinds.recovery)));
   } catch (cause) {
@@ -105,8 +105,8 @@ function recoveryIn(file: string): Recovery {
   }
 }
 
-function tell(session: Session, flags: GlobalFlags, file: string): void {
-  const { order: signed, signatures } = recoveryIn(file);
+function printRecovery(session: Session, flags: GlobalFlags, file: string): void {
+  const { order: signed, signatures } = readRecoveryFile(file);
   const { cluster, act } = decodeRecoveryOrder(signed.statement);
   const allowedBy = signatures.map(({ node }) => node);
   const document = {

@@ -4,7 +4,7 @@ import type { Json } from '../../../shared/output/output.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import {
   type DeviceFindings,
-  type Findings,
+  type RecoveryFindings,
   second,
   lostPeriod,
   reasonToStopAgain,
@@ -15,7 +15,7 @@ import { fingerprintOf } from '../../../../src/operator/answers.js';
 /** A prefix of the fingerprint, which `taactl key compromise` accepts. */
 const short = (fingerprint: string): string => fingerprint.slice(0, 16);
 
-export function findingsJson({ recovery, people, devices, ...rest }: Findings): Json {
+export function findingsJson({ recovery, people, devices, ...rest }: RecoveryFindings): Json {
   return {
     ...rest,
     recovery: { ...recovery, lostFrom: utc(recovery.lostFrom), at: utc(recovery.at) },
@@ -29,7 +29,7 @@ export function findingsJson({ recovery, people, devices, ...rest }: Findings): 
   };
 }
 
-export function summaryText(findings: Findings): string {
+export function summaryText(findings: RecoveryFindings): string {
   const { recovery, incident, devices, version } = findings;
   const noIncident =
     version < 6
@@ -56,7 +56,7 @@ function warningsOf({
   silentNodes,
   unknownDevices,
   devices,
-}: Findings): string[] {
+}: RecoveryFindings): string[] {
   const about = (names: readonly string[], sentence: string): string[] =>
     names.length === 0 ? [] : [`${names.join(', ')}: ${sentence}`];
   return [
@@ -76,7 +76,7 @@ function warningsOf({
   ];
 }
 
-export const peopleText = ({ people }: Findings): string =>
+export const peopleText = ({ people }: RecoveryFindings): string =>
   renderTable(
     [
       { title: 'person', value: ({ name }) => name },
@@ -114,7 +114,7 @@ function foundOf({ report, lostStop, lostAudits }: DeviceFindings): string {
   return found.join('; ');
 }
 
-export const devicesText = ({ devices }: Findings): string =>
+export const devicesText = ({ devices }: RecoveryFindings): string =>
   renderTable(
     [
       { title: 'device', value: ({ name }) => name },
@@ -128,7 +128,7 @@ export const devicesText = ({ devices }: Findings): string =>
 const quoted = (path: string): string => `'${path.replaceAll("'", `'\\''`)}'`;
 
 /** The steps as commands, for a review that is not interactive. */
-export function stepsText(findings: Findings, receipts: readonly string[]): string {
+export function stepsText(findings: RecoveryFindings, receipts: readonly string[]): string {
   const kept = receipts.length === 0 ? '' : ` --receipts ${receipts.map(quoted).join(' ')}`;
   const { devices, confirmation } = findings;
   const stops = devices
@@ -149,5 +149,5 @@ export function stepsText(findings: Findings, receipts: readonly string[]): stri
   return steps.map((lines, i) => `${i + 1}. ${lines.join('\n')}\n`).join('');
 }
 
-export const reviewText = (findings: Findings, receipts: readonly string[] = []): string =>
+export const reviewText = (findings: RecoveryFindings, receipts: readonly string[] = []): string =>
   [summaryText, peopleText, devicesText, stepsText].map((part) => part(findings, receipts)).join('\n');

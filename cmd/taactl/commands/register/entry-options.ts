@@ -9,25 +9,25 @@ import type { Document } from '../../../../src/operator/documents.js';
 import { LAST_DAY, readers, type EntryFields } from '../../../../src/register/entry.js';
 import { meansNone } from '../../../../src/register/entry-list.js';
 import { parseInstant } from '../../cli/durations.js';
-import { required, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { requireSetting, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
 import { entryNumber } from '../../../../src/operator/register/entries.js';
 import type { DocumentFile } from '../../../../src/operator/register/entry-documents.js';
-import { optional } from '../../../shared/options.js';
+import { optionalString } from '../../../shared/options.js';
 
 const several = (describe: string) => ({ type: 'string', array: true, describe }) as const;
 
 export const entryOptions = {
   site: several('site that it is about; none: the whole TAA'),
   subscriber: several('id of a subscriber that it is about; all: every subscriber'),
-  responsible: optional('who sees to it: the name of a registered person, or anybody else'),
-  from: optional('first day on which it is valid, e.g. 2027-04-01'),
-  until: optional('last day on which it is valid; none takes a day back'),
-  due: optional('day by which the next step has to be taken'),
-  since: optional('since when an incident lasts, if earlier than now'),
-  expected: optional('when an incident is expected to be over; its subscribers are told'),
+  responsible: optionalString('who sees to it: the name of a registered person, or anybody else'),
+  from: optionalString('first day on which it is valid, e.g. 2027-04-01'),
+  until: optionalString('last day on which it is valid; none takes a day back'),
+  due: optionalString('day by which the next step has to be taken'),
+  since: optionalString('since when an incident lasts, if earlier than now'),
+  expected: optionalString('when an incident is expected to be over; its subscribers are told'),
   file: several('document that belongs to it, up to 20 MB each'),
-  note: optional('whatever else there is to say'),
+  note: optionalString('whatever else there is to say'),
   of: { type: 'number', describe: 'entry to which it belongs, as a finding does to an audit' },
   readers: { choices: readers, describe: 'who may read its documents, each with those before' },
 } as const;
@@ -87,7 +87,7 @@ export async function documentMaker(
   session: Session,
 ): Promise<(bytes: Uint8Array) => Document> {
   const { documentOf } = await import('../../../../src/operator/documents.js');
-  const key = required(resolveFlags(given, session), 'key', 'it proves who you are');
+  const key = requireSetting(resolveFlags(given, session), 'key', 'it proves who you are');
   const secret = readNamedFile(key, fileKinds.pem);
   return (bytes) => documentOf(secret, bytes);
 }

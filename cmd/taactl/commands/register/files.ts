@@ -3,9 +3,9 @@
 import { hexOf } from '../../../../src/base/bytes.js';
 import {
   kindsByDocument,
-  LEAST_DOCUMENT,
-  MOST_KINDS_A_FILE,
-} from '../../../../src/register/doubtful-files.js';
+  MIN_DOCUMENT_BYTES,
+  MAX_KINDS_PER_FILE,
+} from '../../../../src/register/implausible-files.js';
 import type { EntryKind } from '../../../../src/register/kinds.js';
 import type { Session } from '../../cli/settings.js';
 import type { DocumentFile } from '../../../../src/operator/register/entry-documents.js';
@@ -21,8 +21,8 @@ export function warnOfFiles(
   for (const [hash, { name, size }] of distinct) {
     const count = kinds.get(hash)?.size ?? 1;
     const faults = [
-      ...(size < LEAST_DOCUMENT ? [`has only ${size} ${size === 1 ? 'byte' : 'bytes'}`] : []),
-      ...(count > MOST_KINDS_A_FILE ? [`stands for ${count} kinds of documents`] : []),
+      ...(size < MIN_DOCUMENT_BYTES ? [`has only ${size} ${size === 1 ? 'byte' : 'bytes'}`] : []),
+      ...(count > MAX_KINDS_PER_FILE ? [`stands for ${count} kinds of documents`] : []),
     ];
     if (faults.length > 0)
       session.stderr.write(

@@ -12,31 +12,31 @@ import type { Entry, EntryFields } from '../../../../src/register/entry.js';
 import { columnNames, entryOf, meansNone, type ListedEntry } from '../../../../src/register/entry-list.js';
 import { MAX_STATEMENT } from '../../../../src/verify/orders.js';
 import {
-  responsibleAs,
-  sitesAs,
-  subscribersAs,
-  surroundingOf,
-  type Surrounding,
+  resolveResponsible,
+  resolveSites,
+  resolveSubscribers,
+  fetchKnownNames,
+  type KnownNames,
 } from '../../../../src/operator/register/entry-names.js';
 import { documentMaker, parseDay, readDocument } from './entry-options.js';
 import { submitOrder } from '../../order/submit.js';
-import { entriesIn } from '../../../../src/operator/register/entries.js';
+import { fetchEntries } from '../../../../src/operator/register/entries.js';
 import { warnOfFiles } from './files.js';
-import { faultAt, rowsIn, type Row } from '../../../../src/operator/register/list-file.js';
-import { numbersIn } from '../../../../src/operator/register/steps.js';
+import { faultAt, parseEntryList, type EntryListRow } from '../../../../src/operator/register/list-file.js';
+import { fetchOpenedNumbers } from '../../../../src/operator/register/steps.js';
 import { command, withDryRun } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import {
-  sendAll,
+  sendDocuments,
   textsDocument,
   type DocumentFile,
 } from '../../../../src/operator/register/entry-documents.js';
-import { flag, needed } from '../../../shared/options.js';
+import { flag, requiredString } from '../../../shared/options.js';
 
 /** The most bytes that an order needs beside its fields, for example for the cluster id. */
-const ENVELOPE = 384;
+const ENVELOPE_BYTES = 384;
 
-interface ReadyEntry {
+interface ParsedRow {
   readonly line: number;
   readonly listed: ListedEntry;
   readonly days: Partial<Record<'from' | 'until' | 'due', number>>;
@@ -54,7 +54,11 @@ function pathFrom(folder: string, written: string): string {
 }
 
 /** @throws CliError usage with the line */
-function readyEntry(file: string, { line, cells }: Row, make: (bytes: Uint8Array) => Document): ReadyEntry {
+function parseRow(
+  file: string,
+  { line, cells }: EntryListRow,
+  make: (bytes: Uint8Array) => Document,
+): ParsedRow {
   const listed = entryOf(cells);
   if ('fault' in listed) throw faultAt(file, line, listed.fault);
   return atLine(file, line, () => {
@@ -62,7 +66,7 @@ function readyEntry(file: string, { line, cells }: Row, make: (bytes: Uint8Array
       meansNone(text) ? [] : [[name, parseDay(name, text)]],
     );
     const files = listed.files.map((path) => readDocument(pathFrom(dirname(file), path), make));
-    return { line, listed, days: Object.fromEntries(days) as ReadyEntry['days'], files };
+    return { line, listed, days: Object.fromEntries(days) as ParsedRow['days'], files };
   });
 }
 
@@ -74,10 +78,10 @@ function atLine<T>(file: string, line: number, read: () => T): T {
   }
 }
 
-function placed(
+function resolveEntry(
   file: string,
-  { line, listed, days, files }: ReadyEntry,
-  surrounding: Surrounding,
+  { line, listed, days, files }: ParsedRow,
+  knownNames: KnownNames,
   isNewSite: boolean,
   make: (bytes: Uint8Array) => Document,
 ): {
@@ -86,11 +90,11 @@ function placed(
   readonly documents: readonly (Document | DocumentFile)[];
 } {
   const { kind, title, note, fields } = listed;
-  const sites = sitesAs(fields.sites ?? [], surrounding, isNewSite);
+  const sites = resolveSites(fields.sites ?? [], knownNames, isNewSite);
   if ('fault' in sites) throw faultAt(file, line, sites.fault);
-  const subscribers = subscribersAs(fields.subscribers ?? [], surrounding, kind);
+  const subscribers = resolveSubscribers(fields.subscribers ?? [], knownNames, kind);
   if ('fault' in subscribers) throw faultAt(file, line, subscribers.fault);
-  const { responsible, people } = responsibleAs(listed.responsible, surrounding);
+  const { responsible, people } = resolveResponsible(listed.responsible, knownNames);
   const texts = atLine(file, line, () =>
     textsDocument({ title, people, note, files: files.map(({ name }) => name) }, make),
   );
@@ -157,9 +161,9 @@ function requireNew(
  */
 function requireShort(file: string, entries: readonly NewEntry[]): void {
   const { length } = encode(openEntry.write({ entries }));
-  if (length > MAX_STATEMENT - ENVELOPE)
+  if (length > MAX_STATEMENT - ENVELOPE_BYTES)
     throw usageError(
-      `${file} names too much for one order (${length} of ${MAX_STATEMENT - ENVELOPE} bytes); split it into two lists`,
+      `${file} names too much for one order (${length} of ${MAX_STATEMENT - ENVELOPE_BYTES} bytes); split it into two lists`,
     );
 }
 
@@ -170,16 +174,16 @@ export const importCommand = command(
     withDryRun(sub)
       .positional(
         'list',
-        needed(`file with the columns ${columnNames.join(', ')}; files are named from its folder`),
+        requiredString(`file with the columns ${columnNames.join(', ')}; files are named from its folder`),
       )
       .option('new-site', flag('accept sites at which no node stands yet'))
       .option('check', flag('only read the list, its dates and files')),
   async (flags, session) => {
     const make = await documentMaker(flags, session);
-    const rows = rowsIn(flags.list, readNamedFile(flags.list, fileKinds.table));
+    const rows = parseEntryList(flags.list, readNamedFile(flags.list, fileKinds.table));
     if (rows.length === 0 || rows.length > MAX_OPENED)
       throw usageError(`${flags.list} has ${rows.length} entries; 1 to ${MAX_OPENED} are opened at once`);
-    const ready = rows.map((row) => readyEntry(flags.list, row, make));
+    const ready = rows.map((row) => parseRow(flags.list, row, make));
     warnOfFiles(
       session,
       ready.map(({ listed, files }) => ({ kind: listed.kind, files })),
@@ -193,14 +197,14 @@ export const importCommand = command(
       session,
       async (connected) => {
         const subscribers = ready.some(({ listed }) => listed.fields.subscribers !== undefined);
-        const surrounding = await surroundingOf(connected, { subscribers });
-        const all = ready.map((entry) => placed(flags.list, entry, surrounding, flags.newSite, make));
-        requireNew(flags.list, all, await entriesIn(connected.connection, { withoutTexts: true }));
+        const knownNames = await fetchKnownNames(connected, { subscribers });
+        const all = ready.map((entry) => resolveEntry(flags.list, entry, knownNames, flags.newSite, make));
+        requireNew(flags.list, all, await fetchEntries(connected.connection, { withoutTexts: true }));
         requireShort(
           flags.list,
           all.map(({ entry }) => entry),
         );
-        await sendAll(
+        await sendDocuments(
           connected,
           all.flatMap(({ documents }) => documents),
         );
@@ -208,7 +212,7 @@ export const importCommand = command(
       },
       null,
       [],
-      numbersIn,
+      fetchOpenedNumbers,
     );
   },
 );

@@ -7,16 +7,16 @@ import { incidentCauses } from '../../../../src/register/incidents.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import { concernsDevice } from '../../../../src/verify/doubts/doubt.js';
-import { foundTable, recordJson, seen, tellOfReading } from '../audit/index.js';
+import { searchResultTable, recordJson, decodeLeaf, warnOfLogScan } from '../audit/index.js';
 import { certificatesTable, doubtJson, readDoubts } from '../doubt/text.js';
 import { command } from '../../cli/options.js';
-import { entryNumbered, type KnownEntry } from '../../../../src/operator/register/entries.js';
+import { fetchEntry, type EntryWithTexts } from '../../../../src/operator/register/entries.js';
 import { print, withConnection, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
 import { doubtSentence } from '../../../../src/operator/orders/doubt-changes.js';
 import {
-  BEFORE,
+  LOOKBACK_NS,
   causeOf,
   earlier,
   doubtsOf,
@@ -24,10 +24,10 @@ import {
   periodOf,
 } from '../../../../src/procedures/incident.js';
 /** The most records shown of each type. The output says where it was cut, and `taactl audit tail` has the rest. */
-const MOST = 100;
+const MAX_PER_TYPE = 100;
 
 /** All record types but the routine ones of audits, sessions and comparisons. */
-const eventful: readonly RecordType[] = [
+const timelineTypes: readonly RecordType[] = [
   ...([
     'incident',
     'entryOpened',
@@ -58,19 +58,19 @@ const eventful: readonly RecordType[] = [
   ...(['clusterPolicy', 'devicePolicy'] as const),
 ];
 
-async function timelineOf(connection: Connection, entry: KnownEntry, from: bigint, session: Session) {
+async function timelineOf(connection: Connection, entry: EntryWithTexts, from: bigint, session: Session) {
   const { LogReader } = await import('../../../../src/operator/log-reader.js');
   const { firstAt } = await import('../../../../src/auditor/evidence/receipt.js');
-  const { pastRecords } = await import('../../../../src/auditor/evidence/past.js');
+  const { pastRecords } = await import('../../../../src/auditor/evidence/history-queries.js');
   const log = new LogReader(connection);
   const size = await log.size();
   const [start, end] = [await firstAt(log, from, size), entry.closed === null ? size : entry.changed + 1];
-  const [records, cut] = [[] as ReturnType<typeof seen>[], [] as RecordType[]];
-  for (const type of eventful) {
-    const question = { filter: { type }, start, end, limit: MOST + 1, newest: false };
-    const found = await pastRecords(log, question, () => type === eventful[0] && tellOfReading(session));
-    if (found.length > MOST) cut.push(type);
-    records.push(...found.slice(0, MOST).map(seen));
+  const [records, cut] = [[] as ReturnType<typeof decodeLeaf>[], [] as RecordType[]];
+  for (const type of timelineTypes) {
+    const query = { filter: { type }, start, end, limit: MAX_PER_TYPE + 1, newest: false };
+    const found = await pastRecords(log, query, () => type === timelineTypes[0] && warnOfLogScan(session));
+    if (found.length > MAX_PER_TYPE) cut.push(type);
+    records.push(...found.slice(0, MAX_PER_TYPE).map(decodeLeaf));
   }
   return { records: records.sort((a, b) => a.index - b.index), cut };
 }
@@ -82,7 +82,7 @@ export const incidentCommand = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { connection } = connected;
-      const entry = await entryNumbered(connected, flags.number);
+      const entry = await fetchEntry(connected, flags.number);
       if (entry.kind !== 'incident')
         throw usageError(
           `entry ${entry.number} is no incident; taactl register list --kind incident shows them`,
@@ -98,7 +98,7 @@ export const incidentCommand = command(
       const leap = await approvedLeapTable(connection);
       const period = periodOf(doubts, entry);
       const began = earlier(entry.since ?? 0n, cause?.time ?? entry.since ?? 0n);
-      const { records, cut } = await timelineOf(connection, entry, began - BEFORE, session);
+      const { records, cut } = await timelineOf(connection, entry, began - LOOKBACK_NS, session);
       const timeText = (time: bigint | null): string | null =>
         time === null ? null : formatUtc(taiNs(time), leap);
       const [since, until] = [timeText(period.since), timeText(period.until)];
@@ -137,12 +137,12 @@ export const incidentCommand = command(
               : [
                   [
                     'cut short',
-                    `only the first ${MOST} of ${cut.join(', ')}; taactl audit tail --type has all`,
+                    `only the first ${MAX_PER_TYPE} of ${cut.join(', ')}; taactl audit tail --type has all`,
                   ] as const,
                 ]),
           ]),
           ...(doubtful === null || doubtful.length === 0 ? [] : [certificatesTable(doubtful)]),
-          foundTable(records),
+          searchResultTable(records),
         ].join('\n'),
       );
     }),

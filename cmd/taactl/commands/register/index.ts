@@ -4,40 +4,40 @@ import type { Order } from '../../../../src/authority/orders/index.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { dayText } from '../../../../src/files/written-day.js';
 import { isDrill, type DrillDays } from '../../../../src/register/drills.js';
-import { ELSEWHERE, outcomes, type Entry } from '../../../../src/register/entry.js';
+import { UNREGISTERED_PERSON, outcomes, type Entry } from '../../../../src/register/entry.js';
 import { entryKindNames, entryKinds, stagesOf, type EntryKind } from '../../../../src/register/kinds.js';
-import { kindNamed, NOT_BY_HAND } from '../../../../src/register/entry-list.js';
-import { lacksOf, lastDay, standingOf } from '../../../../src/register/standing.js';
+import { kindNamed, USE_PRACTICE_PUBLISH } from '../../../../src/register/entry-list.js';
+import { unmetDemandsOf, lastDay, entryStatusOf } from '../../../../src/register/entry-status.js';
 import { taiNs } from '../../../../src/time/types.js';
 import {
-  responsibleAs,
-  sitesAs,
-  subscribersAs,
-  surroundingOf,
+  resolveResponsible,
+  resolveSites,
+  resolveSubscribers,
+  fetchKnownNames,
 } from '../../../../src/operator/register/entry-names.js';
 import { documentMaker, entryOptions, plainFields, readDocument, type EntryFlags } from './entry-options.js';
 import { incidentCommand } from './incident.js';
 import { submitOrder } from '../../order/submit.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import {
-  drillDaysAt,
-  entriesOf,
-  entryNumbered,
+  fetchDrillDays,
+  fetchNewestEntries,
+  fetchEntry,
   keptDocuments,
   today,
   withTexts,
-  type KnownEntry,
+  type EntryWithTexts,
 } from '../../../../src/operator/register/entries.js';
 import { warnOfFiles } from './files.js';
 import { importCommand } from './import.js';
-import { numbersIn } from '../../../../src/operator/register/steps.js';
+import { fetchOpenedNumbers } from '../../../../src/operator/register/steps.js';
 import { print, withConnection, type Session } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
-import { sendAll, textsDocument } from '../../../../src/operator/register/entry-documents.js';
-import { flag, needed, optional } from '../../../shared/options.js';
+import { sendDocuments, textsDocument } from '../../../../src/operator/register/entry-documents.js';
+import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 const number = {
   type: 'number',
@@ -93,15 +93,15 @@ const kinds = command(
 
 const day = (value: number | null): string => (value === null ? '-' : dayText(value));
 
-const documentOf = (entry: KnownEntry, drillDays: DrillDays) => {
+const documentOf = (entry: EntryWithTexts, drillDays: DrillDays) => {
   const instant = (value: bigint | null): string | null => (value === null ? null : utc(taiNs(value)));
   const dated = (value: number | null): string | null => (value === null ? null : dayText(value));
   return {
     number: entry.number,
     kind: entry.kind,
     title: entry.title,
-    standing: standingOf(entry, today(), drillDays),
-    lacks: [...lacksOf(entry)],
+    standing: entryStatusOf(entry, today(), drillDays),
+    lacks: [...unmetDemandsOf(entry)],
     stage: entry.stage,
     of: entry.of,
     sites: [...entry.sites],
@@ -128,10 +128,10 @@ const documentOf = (entry: KnownEntry, drillDays: DrillDays) => {
   };
 };
 
-const responsibleFor = ({ responsible, people }: KnownEntry): string | null =>
-  responsible === ELSEWHERE ? people || '(not here)' : responsible;
+const responsibleFor = ({ responsible, people }: EntryWithTexts): string | null =>
+  responsible === UNREGISTERED_PERSON ? people || '(not here)' : responsible;
 
-const titleOf = ({ title, textsMissing, kind }: KnownEntry): string =>
+const titleOf = ({ title, textsMissing, kind }: EntryWithTexts): string =>
   title !== '' ? title : textsMissing ? '(not here)' : entryKinds[kind].en;
 
 const list = command(
@@ -139,25 +139,26 @@ const list = command(
   'entries that are open, the most urgent first',
   (sub) =>
     sub
-      .option('kind', optional('only this kind'))
-      .option('site', optional('only what is about this site'))
+      .option('kind', optionalString('only this kind'))
+      .option('site', optionalString('only what is about this site'))
       .option('all', flag('also those that were closed within the last 400 days')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const kind = flags.kind === undefined ? null : kindOf(flags.kind);
       const { withFiling } = await import('../compliance/source.js');
-      const entries = (await withFiling(connected.connection, await entriesOf(connected))).filter(
+      const entries = (await withFiling(connected.connection, await fetchNewestEntries(connected))).filter(
         (entry) =>
           (flags.all || entry.closed === null) &&
           (kind === null || entry.kind === kind) &&
           (flags.site === undefined || entry.sites.includes(flags.site)),
       );
-      const drillDays = await drillDaysAt(connected);
+      const drillDays = await fetchDrillDays(connected);
       const urgency = ['failed', 'expired', 'overdue', 'incomplete', 'soon', 'complete', 'closed'];
-      const rank = (entry: KnownEntry): number => urgency.indexOf(standingOf(entry, today(), drillDays));
+      const rank = (entry: EntryWithTexts): number =>
+        urgency.indexOf(entryStatusOf(entry, today(), drillDays));
       const sorted = [...entries].sort((a, b) => rank(a) - rank(b) || a.number - b.number);
       print(session, flags, { entries: sorted.map((entry) => documentOf(entry, drillDays)) }, () =>
-        renderTable<KnownEntry>(
+        renderTable<EntryWithTexts>(
           [
             { title: 'no.', value: (entry) => String(entry.number), right: true },
             { title: 'kind', value: (entry) => entry.kind },
@@ -175,9 +176,9 @@ const list = command(
     }),
 );
 
-function standingText(entry: KnownEntry, drillDays: DrillDays): string {
-  const standing = standingOf(entry, today(), drillDays);
-  const lacks = lacksOf(entry);
+function standingText(entry: EntryWithTexts, drillDays: DrillDays): string {
+  const standing = entryStatusOf(entry, today(), drillDays);
+  const lacks = unmetDemandsOf(entry);
   return lacks.length === 0 || standing === 'closed' ? standing : `${standing}: no ${lacks.join(', no ')}`;
 }
 
@@ -188,11 +189,11 @@ const show = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { withFiling } = await import('../compliance/source.js');
-      const listed = await entryNumbered(connected, flags.number);
+      const listed = await fetchEntry(connected, flags.number);
       const [entry = listed] = await withFiling(connected.connection, [listed]);
       const { stepsOf } = await import('../../../../src/operator/register/steps.js');
       const steps = await stepsOf(connected.connection, entry);
-      const drillDays = await drillDaysAt(connected);
+      const drillDays = await fetchDrillDays(connected);
       const document = documentOf(entry, drillDays);
       const { documents, ...fields } = document;
       print(session, flags, { ...document, steps: steps.map((step) => ({ ...step })) }, () =>
@@ -226,17 +227,17 @@ const show = command(
 // ---- steps ---------------------------------------------------------------------------------------------------------
 
 /** The sites, subscribers and person responsible that flags name. @throws CliError usage */
-async function namesIn(
-  connected: Connected,
+async function resolveNames(
+  connected: ClusterAccess,
   kind: EntryKind,
   flags: EntryFlags & { readonly newSite: boolean },
 ) {
-  const surrounding = await surroundingOf(connected, { subscribers: flags.subscriber !== undefined });
-  const sites = sitesAs(flags.site ?? [], surrounding, flags.newSite);
+  const knownNames = await fetchKnownNames(connected, { subscribers: flags.subscriber !== undefined });
+  const sites = resolveSites(flags.site ?? [], knownNames, flags.newSite);
   if ('fault' in sites) throw usageError(`--site: ${sites.fault}`);
-  const subscribers = subscribersAs(flags.subscriber ?? [], surrounding, kind);
+  const subscribers = resolveSubscribers(flags.subscriber ?? [], knownNames, kind);
   if ('fault' in subscribers) throw usageError(`--subscriber: ${subscribers.fault}`);
-  const who = flags.responsible === undefined ? null : responsibleAs(flags.responsible, surrounding);
+  const who = flags.responsible === undefined ? null : resolveResponsible(flags.responsible, knownNames);
   const named = {
     ...(flags.site === undefined ? {} : { sites }),
     ...(flags.subscriber === undefined ? {} : { subscribers }),
@@ -265,13 +266,13 @@ const open = command(
   'open an entry: a document, an incident, an audit, a drill …',
   (sub) =>
     withDryRun(sub)
-      .positional('kind', needed('its kind (taactl register kinds)'))
-      .option('title', needed('what it is called'))
+      .positional('kind', requiredString('its kind (taactl register kinds)'))
+      .option('title', requiredString('what it is called'))
       .options(entryOptions)
       .option('new-site', newSite),
   async (flags, session) => {
     const kind = kindOf(flags.kind);
-    if (kind === 'taa-policy') throw usageError(NOT_BY_HAND);
+    if (kind === 'taa-policy') throw usageError(USE_PRACTICE_PUBLISH);
     const fields = plainFields(flags);
     if (entryKinds[kind].each === 'site' && flags.site === undefined)
       throw usageError(`a ${kind} belongs to a site; give --site`);
@@ -283,13 +284,13 @@ const open = command(
       flags,
       session,
       async (connected) => {
-        const { named, people = '' } = await namesIn(connected, kind, flags);
+        const { named, people = '' } = await resolveNames(connected, kind, flags);
         const names = files.map(({ name }) => name);
         const texts = textsDocument(
           { title: flags.title, people, note: flags.note ?? '', files: names },
           make,
         );
-        await sendAll(connected, [...files, texts]);
+        await sendDocuments(connected, [...files, texts]);
         const documents = files.map(({ hash }) => hash);
         return {
           command: 'openEntry',
@@ -298,7 +299,7 @@ const open = command(
       },
       null,
       [],
-      numbersIn,
+      fetchOpenedNumbers,
     );
   },
 );
@@ -309,8 +310,8 @@ const change = command(
   (sub) =>
     withDryRun(sub)
       .positional('number', number)
-      .option('stage', optional('its new stage (taactl register kinds -o json)'))
-      .option('title', optional('what it is called'))
+      .option('stage', optionalString('its new stage (taactl register kinds -o json)'))
+      .option('title', optionalString('what it is called'))
       .options(entryOptions)
       .option('new-site', newSite),
   async (flags, session) => {
@@ -321,10 +322,10 @@ const change = command(
     const make = await documentMaker(flags, session);
     const files = (flags.file ?? []).map((path) => readDocument(path, make));
     await submitOrder(flags, session, async (connected) => {
-      const entry = await withTexts(connected, await entryNumbered(connected, flags.number));
+      const entry = await withTexts(connected, await fetchEntry(connected, flags.number));
       checkDays(session, { ...entry, ...plainFields(flags) }, flags);
       warnOfFiles(session, [{ kind: entry.kind, files }]);
-      const { named, people } = await namesIn(connected, entry.kind, flags);
+      const { named, people } = await resolveNames(connected, entry.kind, flags);
       const all = files.length === 0 ? null : [...keptDocuments(entry), ...files];
       const says = {
         title: flags.title ?? entry.title,
@@ -334,7 +335,7 @@ const change = command(
       };
       const isSaid = files.length > 0 || [flags.title, flags.note, people].some((given) => given != null);
       const texts = isSaid ? textsDocument(says, make) : null;
-      await sendAll(connected, texts === null ? files : [...files, texts]);
+      await sendDocuments(connected, texts === null ? files : [...files, texts]);
       return {
         command: 'changeEntry',
         ...stepOf(entry),
@@ -350,7 +351,8 @@ const change = command(
   },
 );
 
-const stepOf = ({ number: entry, kind, changed }: KnownEntry) => ({ entry, kind, after: changed }) as const;
+const stepOf = ({ number: entry, kind, changed }: EntryWithTexts) =>
+  ({ entry, kind, after: changed }) as const;
 
 const close = command(
   'close <number>',
@@ -362,7 +364,7 @@ const close = command(
       .option('reason', reason),
   (flags, session) =>
     submitOrder(flags, session, async (connected): Promise<Order> => {
-      const entry = await entryNumbered(connected, flags.number);
+      const entry = await fetchEntry(connected, flags.number);
       return { command: 'closeEntry', ...stepOf(entry), outcome: flags.outcome, reason: flags.reason };
     }),
 );

@@ -9,18 +9,18 @@ import { languages } from '../../../../src/authority/subscribers/details.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import {
-  derivedAgain,
-  differs,
+  rederiveReport,
+  reportDiffersError,
   fileNameOf,
-  fromLog,
-  fromNode,
-  recordWanted,
+  reportFromLog,
+  reportFromNode,
+  findReportRecord,
 } from '../../../../src/auditor/reports/get.js';
 import {
-  asksAsSubscriber,
+  connectsAsSubscriber,
   print,
   printFields,
-  required,
+  requireSetting,
   resolveFlags,
   withConnection,
   type GlobalFlags,
@@ -29,7 +29,12 @@ import {
 import { renderTable } from '../../../shared/output/table.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { wholeNumber, CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { reportsIn, type Reports, reportsAt, reportsOf } from '../../../../src/auditor/reports/log.js';
+import {
+  listReportRecords,
+  type ReportSource,
+  clusterReportSource,
+  scannedReportSource,
+} from '../../../../src/auditor/reports/log.js';
 import {
   ownReport,
   ownReports,
@@ -38,12 +43,12 @@ import {
 } from '../../../../src/auditor/reports/own-reports.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
-import type { Connected } from '../../../../src/operator/connection.js';
-import { needed, optional } from '../../../shared/options.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
+import { requiredString, optionalString } from '../../../shared/options.js';
 
-const subscriber = needed('opaque id of the subscriber, as its devices are registered with it');
-const month = needed('month in UTC, e.g. 2026-11');
-const dataDir = optional('read a copied data directory instead of a running node');
+const subscriber = requiredString('opaque id of the subscriber, as its devices are registered with it');
+const month = requiredString('month in UTC, e.g. 2026-11');
+const dataDir = optionalString('read a copied data directory instead of a running node');
 const number = { type: 'number', describe: 'number of the report; default: the newest' } as const;
 
 /** @throws CliError usage */
@@ -61,12 +66,13 @@ function monthOf(text: string): Month {
 const list = command(
   'list [subscriber]',
   'the reports on record: number, hash, and who confirmed them',
-  (sub) => sub.positional('subscriber', optional('only of this subscriber')).option('data-dir', dataDir),
+  (sub) =>
+    sub.positional('subscriber', optionalString('only of this subscriber')).option('data-dir', dataDir),
   async (flags, session) => {
     const wanted = flags.subscriber;
-    const all = (await asksAsSubscriber(flags, session))
+    const all = (await connectsAsSubscriber(flags, session))
       ? await withConnection(flags, session, (connected) => ownReports(connected, wanted))
-      : await withReports(flags, session, reportsIn);
+      : await withReports(flags, session, listReportRecords);
     const found = all.filter((each) => wanted === undefined || each.subscriber === wanted);
     const reports = found.map((each) => ({
       month: formatMonth(each.month),
@@ -99,7 +105,7 @@ const statusOf = (row: { readonly confirmedBy: string | null; readonly disputedB
   row.confirmedBy ?? (row.disputedBy === null ? 'not yet' : `DISPUTED by ${row.disputedBy}`);
 
 /** @throws CliError usage */
-const wantedIn = (flags: {
+const wantedFromFlags = (flags: {
   readonly subscriber: string;
   readonly month: string;
   readonly number?: number | undefined;
@@ -110,7 +116,7 @@ const wantedIn = (flags: {
 });
 
 const formats = ['pdf', 'html', 'csv', 'cbor'] as const;
-const usual: (typeof formats)[number] = 'pdf';
+const defaultFormat: (typeof formats)[number] = 'pdf';
 
 const get = command(
   'get <subscriber> <month>',
@@ -122,23 +128,28 @@ const get = command(
       .option('number', number)
       .option('format', {
         choices: formats,
-        default: usual,
+        default: defaultFormat,
         describe: 'of the file',
       })
       .option('language', { choices: languages, describe: "of the pages; default: the subscriber's" })
       .option(
         'issuer',
-        optional('name of the Time Assessment Authority on the pages; default: notices.issuer of the node'),
+        optionalString(
+          'name of the Time Assessment Authority on the pages; default: notices.issuer of the node',
+        ),
       )
-      .option('out', optional('new file; default: report-SUBSCRIBER-MONTH-NUMBER.FORMAT in this directory'))
+      .option(
+        'out',
+        optionalString('new file; default: report-SUBSCRIBER-MONTH-NUMBER.FORMAT in this directory'),
+      )
       .option('data-dir', dataDir),
   async (flags, session) => {
-    const wanted = wantedIn(flags);
-    const { record, contents, receipt, warning } = (await asksAsSubscriber(flags, session))
+    const wanted = wantedFromFlags(flags);
+    const { record, contents, receipt, warning } = (await connectsAsSubscriber(flags, session))
       ? await withConnection(flags, session, (connected) =>
-          fromNode(connected, wanted, flags, () => trustedGenesis(connected, flags, session)),
+          reportFromNode(connected, wanted, flags, () => trustedGenesis(connected, flags, session)),
         )
-      : await withReports(flags, session, (log) => fromLog(log, wanted, flags));
+      : await withReports(flags, session, (log) => reportFromLog(log, wanted, flags));
     const file = flags.out ?? fileNameOf(wanted, record.number, flags.format);
     const beside = receipt === null ? null : { file: `${file}.receipt`, contents: receipt };
     const { writeTogether } = await import('../../../../src/operator/new-files.js');
@@ -161,27 +172,30 @@ const verify = command(
       .positional('subscriber', subscriber)
       .positional('month', month)
       .option('number', number)
-      .option('file', optional('report that somebody has (CBOR), to be compared as well'))
-      .option('receipt', optional('verify --file by this receipt and --genesis instead, without the log'))
+      .option('file', optionalString('report that somebody has (CBOR), to be compared as well'))
+      .option(
+        'receipt',
+        optionalString('verify --file by this receipt and --genesis instead, without the log'),
+      )
       .option('data-dir', dataDir),
   async (flags, session) => {
-    const given = flags.file === undefined ? null : fileGiven(flags.file);
-    const wanted = wantedIn({ ...flags, number: flags.number ?? given?.number });
+    const given = flags.file === undefined ? null : readReportFile(flags.file);
+    const wanted = wantedFromFlags({ ...flags, number: flags.number ?? given?.number });
     if (flags.receipt !== undefined) {
       if (given === null) throw usageError('--file is missing: the report (CBOR) that the receipt signs');
       verifyByReceipt(flags, session, wanted, given.bytes, readFileOf('--receipt', flags.receipt));
       return;
     }
-    if (await asksAsSubscriber(flags, session)) {
+    if (await connectsAsSubscriber(flags, session)) {
       await verifyAsSubscriber(flags, session, wanted, given?.bytes ?? null);
       return;
     }
     await withReports(flags, session, async (log) => {
-      const record = await recordWanted(log, wanted);
-      const derived = await derivedAgain(log, record);
-      if (!equalBytes(derived.hash, record.hash)) throw differs(record, derived);
+      const record = await findReportRecord(log, wanted);
+      const derived = await rederiveReport(log, record);
+      if (!equalBytes(derived.hash, record.hash)) throw reportDiffersError(record, derived);
       if (given !== null && !equalBytes(given.bytes, derived.file))
-        throw anotherFile(flags.file, record.hash);
+        throw wrongFileError(flags.file, record.hash);
       printFields(session, flags, {
         result: 'the log gives the report on record',
         sha256: hexOf(record.hash),
@@ -189,13 +203,13 @@ const verify = command(
         leaf: String(record.leaf),
         madeBy: record.node,
         confirmedBy: record.confirmedBy,
-        ...replacedBy(record, await recordWanted(log, { ...wanted, number: null })),
+        ...replacedBy(record, await findReportRecord(log, { ...wanted, number: null })),
       });
     });
   },
 );
 
-const anotherFile = (file: string | undefined, onRecord: Uint8Array): CliError =>
+const wrongFileError = (file: string | undefined, onRecord: Uint8Array): CliError =>
   new CliError(
     exitCodes.verificationFailed,
     'REPORT_DIFFERS',
@@ -211,7 +225,7 @@ const verifyAsSubscriber = (
 ): Promise<void> =>
   withConnection(flags, session, async (connected) => {
     const signed = await ownReport(connected, wanted, () => trustedGenesis(connected, flags, session));
-    if (given !== null && !equalBytes(given, signed.bytes)) throw anotherFile(flags.file, signed.hash);
+    if (given !== null && !equalBytes(given, signed.bytes)) throw wrongFileError(flags.file, signed.hash);
     const newest = (await ownReports(connected, wanted.subscriber)).findLast(
       (each) => each.month === signed.month,
     );
@@ -241,14 +255,14 @@ function verifyByReceipt(
   receipt: Uint8Array,
 ): void {
   const trusted = readGenesisFile(
-    required(resolveFlags(flags, session), 'genesis', 'all trust starts from it'),
+    requireSetting(resolveFlags(flags, session), 'genesis', 'all trust starts from it'),
   );
   const signed = requireSigned({ bytes, receipt }, wanted, trusted.genesis);
   printFields(session, flags, { ...signedFields(signed), trustedGenesis: hexOf(trusted.hash) });
 }
 
 /** @throws CliError usage */
-function fileGiven(path: string): { readonly bytes: Uint8Array; readonly number: number } {
+function readReportFile(path: string): { readonly bytes: Uint8Array; readonly number: number } {
   const bytes = readFileOf('--file', path, { name: 'a report', most: 20_000_000 });
   try {
     return { bytes, number: decodeReport(bytes).number };
@@ -260,7 +274,7 @@ function fileGiven(path: string): { readonly bytes: Uint8Array; readonly number:
   }
 }
 
-const noteOption = needed('text for the special notes, at most 4,000 bytes');
+const noteOption = requiredString('text for the special notes, at most 4,000 bytes');
 
 const note = command(
   'note <month>',
@@ -269,7 +283,7 @@ const note = command(
     withDryRun(sub)
       .positional('month', month)
       .option('text', noteOption)
-      .option('subscriber', optional('only for this subscriber; default: for all')),
+      .option('subscriber', optionalString('only for this subscriber; default: for all')),
   (flags, session) => submitNote(flags, session, flags.subscriber ?? ''),
 );
 
@@ -282,8 +296,8 @@ const correct = command(
       .positional('month', month)
       .option('text', noteOption),
   async (flags, session) => {
-    const wanted = wantedIn(flags);
-    await withReports(flags, session, (log) => recordWanted(log, wanted));
+    const wanted = wantedFromFlags(flags);
+    await withReports(flags, session, (log) => findReportRecord(log, wanted));
     await submitNote(flags, session, flags.subscriber);
   },
 );
@@ -293,7 +307,7 @@ async function submitNote(
   session: Parameters<typeof submitOrder>[1],
   concerned: string,
 ): Promise<void> {
-  const { detailsOf } = await import('../../../../src/operator/ordering.js');
+  const { detailsOf } = await import('../../../../src/operator/submit-order.js');
   const details = detailsOf(new TextEncoder().encode(flags.text));
   const order: Order = {
     command: 'noteForReport',
@@ -316,16 +330,18 @@ export const reportCommands = group(
 export async function withReports<T>(
   flags: GlobalFlags & { readonly dataDir?: string | undefined },
   session: Session,
-  work: (log: Reports) => Promise<T>,
+  work: (log: ReportSource) => Promise<T>,
 ): Promise<T> {
   if (flags.dataDir !== undefined) {
     const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
-    return withDirectoryLog(flags.dataDir, async (log) => work(await reportsOf(log)));
+    return withDirectoryLog(flags.dataDir, async (log) => work(await scannedReportSource(log)));
   }
-  return withConnection(flags, session, async ({ connection }) => work(await reportsAt(connection)));
+  return withConnection(flags, session, async ({ connection }) =>
+    work(await clusterReportSource(connection)),
+  );
 }
 
-export async function trustedGenesis({ connection }: Connected, flags: GlobalFlags, session: Session) {
+export async function trustedGenesis({ connection }: ClusterAccess, flags: GlobalFlags, session: Session) {
   const given = resolveFlags(flags, session).genesis;
   if (given !== undefined) return readGenesisFile(given).genesis;
   session.stderr.write(

@@ -3,25 +3,25 @@
 import type { Argv } from 'yargs';
 import { taiNs, type TaiNs } from '../../../../src/time/types.js';
 import type { Interruption__Output } from '../../../../src/wire/gen/taa/v1/Interruption.js';
-import { deviceNamed } from '../../../../src/operator/device-lookup.js';
+import { lookUpDevice } from '../../../../src/operator/device-lookup.js';
 import { parseInstant } from '../../cli/durations.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { pageCommand } from './page.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { wholeNumber, usageError } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
-import { flag, optional } from '../../../shared/options.js';
+import { flag, optionalString } from '../../../shared/options.js';
 import type { ServiceScope } from '../../../../src/authority/subscribers/interruption-state.js';
 
 const withScope = <T>(cli: Argv<T>) =>
   cli
     .option('all', flag('everybody, at all sites'))
-    .option('site', optional('the nodes at this site; the others go on'))
-    .option('subscriber', optional('all devices of this subscriber'))
-    .option('device', optional('name or id of one device'))
+    .option('site', optionalString('the nodes at this site; the others go on'))
+    .option('subscriber', optionalString('all devices of this subscriber'))
+    .option('device', optionalString('name or id of one device'))
     .option('reason', reason);
 
 interface ScopeFlags {
@@ -32,7 +32,7 @@ interface ScopeFlags {
 }
 
 /** @throws CliError usage */
-async function scopeOf(connected: Connected, flags: ScopeFlags): Promise<ServiceScope> {
+async function scopeOf(connected: ClusterAccess, flags: ScopeFlags): Promise<ServiceScope> {
   const named = (['site', 'subscriber', 'device'] as const).flatMap((of): ServiceScope[] => {
     const name = flags[of];
     return name === undefined ? [] : [{ of, name }];
@@ -41,7 +41,7 @@ async function scopeOf(connected: Connected, flags: ScopeFlags): Promise<Service
   if (scope === undefined || others.length > 0)
     throw usageError('say what is concerned, once: --all, --site, --subscriber or --device');
   return scope.of === 'device'
-    ? { of: 'device', name: (await deviceNamed(connected, scope.name)).device }
+    ? { of: 'device', name: (await lookUpDevice(connected, scope.name)).device }
     : scope;
 }
 
@@ -53,8 +53,11 @@ const suspend = command(
   'interrupt the service; subscribers are told at once',
   (sub) =>
     withScope(withDryRun(sub))
-      .option('from', optional('when it begins; policy show says how long before subscribers must know'))
-      .option('until', optional('when the service goes on by itself'))
+      .option(
+        'from',
+        optionalString('when it begins; policy show says how long before subscribers must know'),
+      )
+      .option('until', optionalString('when the service goes on by itself'))
       .option('emergency', flag('at once and without notice; opens an incident'))
       .check(
         ({ from, emergency }) =>
@@ -78,7 +81,7 @@ const terminate = command(
   'end the service for good; subscribers are told at once',
   (sub) =>
     withScope(withDryRun(sub)).option('from', {
-      ...optional('from when on; policy show says how much time subscribers need'),
+      ...optionalString('from when on; policy show says how much time subscribers need'),
       demandOption: true,
     }),
   async (flags, session) => {

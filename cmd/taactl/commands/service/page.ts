@@ -8,11 +8,11 @@ import type { Connection } from '../../../../src/operator/connection.js';
 import { NS_PER_S } from '../../../../src/time/types.js';
 import { parseDuration } from '../../cli/durations.js';
 import { command } from '../../cli/options.js';
-import { publicStatusOf, type Heard } from '../../../../src/operator/public-status.js';
-import { printFields, required, resolveFlags, withConnection } from '../../cli/settings.js';
+import { publicStatusOf, type CollectedStatus } from '../../../../src/operator/public-status.js';
+import { printFields, requireSetting, resolveFlags, withConnection } from '../../cli/settings.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { needed, optional } from '../../../shared/options.js';
+import { requiredString, optionalString } from '../../../shared/options.js';
 
 const LEAST_FRESH_SECONDS = 60;
 
@@ -21,9 +21,9 @@ export const pageCommand = command(
   'write the status for everybody, signed and without names of TSAs, for a web server; run it every few minutes',
   (sub) =>
     sub
-      .option('out', needed('directory; index.html, status.json and verify.html in it are replaced'))
+      .option('out', requiredString('directory; index.html, status.json and verify.html in it are replaced'))
       .option('stale-after', {
-        ...optional('from then on the page says that it is out of date'),
+        ...optionalString('from then on the page says that it is out of date'),
         default: '15min',
       }),
   async (flags, session) => {
@@ -32,13 +32,22 @@ export const pageCommand = command(
     const fresh = Number(parseDuration('--stale-after', flags.staleAfter) / NS_PER_S);
     if (fresh < LEAST_FRESH_SECONDS || fresh > MAX_FRESH_SECONDS)
       throw usageError('--stale-after is from 1min to 1d');
-    const file = required(resolveFlags(flags, session), 'genesis', 'visitors verify the signature with it');
+    const file = requireSetting(
+      resolveFlags(flags, session),
+      'genesis',
+      'visitors verify the signature with it',
+    );
     const trusted = readGenesisFile(file);
     await withConnection(flags, session, async ({ connection, credentials }) => {
       // Take the time before asking the nodes, so that their answers are at least this new.
       const made = Math.floor(Date.now() / 1000);
-      const heard = await hear(connection);
-      const status = { genesis: hexOf(trusted.hash), made, stale: made + fresh, ...publicStatusOf(heard) };
+      const collected = await collectStatus(connection);
+      const status = {
+        genesis: hexOf(trusted.hash),
+        made,
+        stale: made + fresh,
+        ...publicStatusOf(collected),
+      };
       const signed = signStatus(status, credentials.tls.chain, (message) =>
         credentials.person.signer.signNow(message),
       );
@@ -66,7 +75,7 @@ export const pageCommand = command(
  * @throws RpcError if the caller is rejected, which says nothing about the service
  * @throws CliError usage if a member is not among the endpoints, and so would be shown as silent
  */
-async function hear(connection: Connection): Promise<Heard> {
+async function collectStatus(connection: Connection): Promise<CollectedStatus> {
   const answers = await connection.callAll('GetStatus', {});
   const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
   const [newest] = views.toSorted((a, b) => Number(b.logSize) - Number(a.logSize));

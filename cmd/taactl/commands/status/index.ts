@@ -9,21 +9,21 @@ import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import { exitCodes } from '../../../../src/operator/errors.js';
 import {
-  word,
+  enumLabel,
   type NodeAnswer,
-  statusOfAll,
+  fetchAllStatuses,
   type StatusAnswer,
   bestView,
-  leads,
+  isLeader,
 } from '../../../../src/operator/answers.js';
 
 /** Explains why the leader's answer is missing, and what to do; null if `view` is the leader's, or there is no leader. */
-export function unseenLeader(
+export function explainMissingLeader(
   view: GetStatusResponse__Output,
   answers: readonly StatusAnswer[],
 ): string | null {
   const { leader } = view;
-  if (leads(view) || leader === '') return null;
+  if (isLeader(view) || leader === '') return null;
   const answer = answers.find(({ node }) => node === leader);
   // The answers are from different moments.
   if (answer !== undefined && 'value' in answer) return 'leadership is changing; ask again in a few seconds';
@@ -54,7 +54,7 @@ export const statusCommand = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
-      const answers = await statusOfAll(connection);
+      const answers = await fetchAllStatuses(connection);
       const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
       const best = bestView(answers);
       const waitingOrders = views.length === 0 ? null : await waitingOrdersOf(connection);
@@ -108,14 +108,19 @@ export function statusTable(
   const table = renderTable<StatusAnswer>(
     [
       { title: 'node', value: ({ node }) => node },
-      { title: 'site', value: column(({ site }) => site) },
-      { title: 'role', value: column(({ role }) => word(role) ?? '') },
-      { title: 'term', detail: true, value: column(({ term }) => term), right: true },
-      { title: 'applied', detail: true, value: column(({ appliedIndex }) => appliedIndex), right: true },
-      { title: 'log size', detail: true, value: column(({ logSize }) => logSize), right: true },
-      { title: 'published', detail: true, value: column(({ publishedSize }) => publishedSize), right: true },
-      { title: 'clock', value: column(({ clockState }) => word(clockState) ?? '') },
-      { title: 'sessions', detail: true, value: column(({ sessions }) => sessions), right: true },
+      { title: 'site', value: answerCell(({ site }) => site) },
+      { title: 'role', value: answerCell(({ role }) => enumLabel(role) ?? '') },
+      { title: 'term', detail: true, value: answerCell(({ term }) => term), right: true },
+      { title: 'applied', detail: true, value: answerCell(({ appliedIndex }) => appliedIndex), right: true },
+      { title: 'log size', detail: true, value: answerCell(({ logSize }) => logSize), right: true },
+      {
+        title: 'published',
+        detail: true,
+        value: answerCell(({ publishedSize }) => publishedSize),
+        right: true,
+      },
+      { title: 'clock', value: answerCell(({ clockState }) => enumLabel(clockState) ?? '') },
+      { title: 'sessions', detail: true, value: answerCell(({ sessions }) => sessions), right: true },
       {
         title: 'state',
         value: (answer) =>
@@ -150,7 +155,7 @@ const notAsked = (
     );
 
 /** A table cell, '-' for a node that did not answer. */
-export const column =
+export const answerCell =
   <T>(value: (answer: T) => string) =>
   (answer: NodeAnswer<T>): string =>
     'value' in answer ? value(answer.value) : '-';

@@ -10,7 +10,7 @@ import {
   type Contact,
   type SubscriberDetails,
 } from '../../../../src/authority/subscribers/details.js';
-import type { Details } from '../../../../src/operator/ordering.js';
+import type { Details } from '../../../../src/operator/submit-order.js';
 import type { Subscriber__Output } from '../../../../src/wire/gen/taa/v1/Subscriber.js';
 import { emailOf, urlOf } from '../notice/addresses.js';
 import {
@@ -24,25 +24,25 @@ import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import type { Connected } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { wholeNumber, CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { flag, needed, optional } from '../../../shared/options.js';
+import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
-const subscriberId = needed('opaque id of the subscriber, as its devices are registered with it');
+const subscriberId = requiredString('opaque id of the subscriber, as its devices are registered with it');
 
 /** How many notices are searched for undelivered ones. */
-const LOOKED_AT = 1_000;
+const MAX_NOTICES_SEARCHED = 1_000;
 
 const several = (describe: string) => ({ type: 'string', array: true, describe }) as const;
 
 /** Null if the subscriber has no details. */
-async function detailsOf({ connection }: Connected, hash: Uint8Array): Promise<SubscriberDetails | null> {
+async function detailsOf({ connection }: ClusterAccess, hash: Uint8Array): Promise<SubscriberDetails | null> {
   if (hash.length === 0) return null;
   const { value } = await connection.call('GetBody', { hash });
   return decodeDetails(new Uint8Array(value.body));
 }
 
-async function subscribersIn({ connection }: Connected): Promise<readonly Subscriber__Output[]> {
+async function fetchSubscribers({ connection }: ClusterAccess): Promise<readonly Subscriber__Output[]> {
   await connection.askNewest();
   return (await connection.call('ListSubscribers', {})).value.subscribers;
 }
@@ -55,14 +55,14 @@ const set = command(
   (sub) =>
     withDryRun(sub)
       .positional('subscriber', subscriberId)
-      .option('name', optional('as it stands in messages and reports'))
+      .option('name', optionalString('as it stands in messages and reports'))
       .option('language', { choices: languages, describe: 'of messages and reports' })
       .option('email', several('e-mail address that is told; replaces all contacts, and may be given again'))
       .option('webhook', several('URL that is told by signed requests; likewise'))
       .option('again', { type: 'number', describe: 'notices from this number on are sent again' })
       .option('forget', flag('leave it without name and contacts; the SDK still tells its devices')),
   async (flags, session) => {
-    const { detailsOf: salted } = await import('../../../../src/operator/ordering.js');
+    const { detailsOf: salted } = await import('../../../../src/operator/submit-order.js');
     const contacts = [
       ...(flags.email ?? []).map((address): Contact => ({ way: 'email', address: emailOf(address) })),
       ...(flags.webhook ?? []).map((address): Contact => ({ way: 'webhook', address: urlOf(address) })),
@@ -77,7 +77,9 @@ const set = command(
       flags,
       session,
       async (connected): Promise<Order> => {
-        const known = (await subscribersIn(connected)).find((each) => each.subscriber === flags.subscriber);
+        const known = (await fetchSubscribers(connected)).find(
+          (each) => each.subscriber === flags.subscriber,
+        );
         const hash = known?.details ?? new Uint8Array(0);
         const before = await detailsOf(connected, hash);
         const name = flags.name ?? before?.name;
@@ -111,7 +113,7 @@ const set = command(
  * @throws CliError usage
  */
 async function resendFrom(
-  { connection }: Connected,
+  { connection }: ClusterAccess,
   again: number,
   known: Subscriber__Output | undefined,
 ): Promise<number> {
@@ -121,10 +123,10 @@ async function resendFrom(
   const settled = Math.min(again, ...(known?.settledBefore ?? []).map(Number));
   if (known === undefined || settled === again) return again;
   const { notices } = (
-    await connection.call('ListNotices', { subscriber: known.subscriber, count: LOOKED_AT })
+    await connection.call('ListNotices', { subscriber: known.subscriber, count: MAX_NOTICES_SEARCHED })
   ).value;
   const isSkipping = notices.some(({ notice }) => Number(notice) >= settled && Number(notice) < again);
-  return isSkipping || notices.length === LOOKED_AT ? settled : again;
+  return isSkipping || notices.length === MAX_NOTICES_SEARCHED ? settled : again;
 }
 
 /** The cluster checks the contacts again, and accepts only https outside a laboratory. */
@@ -157,7 +159,7 @@ const list = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const subscribers = await Promise.all(
-        (await subscribersIn(connected)).map(async ({ subscriber, details, devices }) => ({
+        (await fetchSubscribers(connected)).map(async ({ subscriber, details, devices }) => ({
           subscriber,
           ...(await plainDetails(connected, details)),
           devices,
@@ -181,7 +183,7 @@ const list = command(
     }),
 );
 
-async function plainDetails(connected: Connected, hash: Uint8Array) {
+async function plainDetails(connected: ClusterAccess, hash: Uint8Array) {
   const details = await detailsOf(connected, hash);
   const contacts = (details?.contacts ?? []).map(({ way, address }) => ({ way, address }));
   return { name: details?.name ?? null, language: details?.language ?? null, contacts };
@@ -193,7 +195,7 @@ const show = command(
   (sub) => sub.positional('subscriber', subscriberId),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const found = (await subscribersIn(connected)).find((each) => each.subscriber === flags.subscriber);
+      const found = (await fetchSubscribers(connected)).find((each) => each.subscriber === flags.subscriber);
       if (found === undefined)
         throw new CliError(
           exitCodes.failed,
@@ -201,14 +203,14 @@ const show = command(
           `there is no subscriber ${flags.subscriber}; taactl subscriber list shows them`,
         );
       const { subscriber, details, settledBefore, acknowledgedBefore, devices } = found;
-      const request = { subscriber, count: LOOKED_AT, withDeliveries: true };
+      const request = { subscriber, count: MAX_NOTICES_SEARCHED, withDeliveries: true };
       const { value } = await connected.connection.call('ListNotices', request);
-      const owedFrom = (leaf: string | undefined): readonly string[] =>
+      const pendingFrom = (leaf: string | undefined): readonly string[] =>
         value.notices.map(({ notice }) => notice).filter((notice) => BigInt(notice) >= BigInt(leaf ?? 0));
       const plain = await plainDetails(connected, details);
-      const contacts = contactStates(plain.contacts, (i) => owedFrom(settledBefore[i]), value);
+      const contacts = contactStates(plain.contacts, (i) => pendingFrom(settledBefore[i]), value);
       const undelivered = undeliveredNotices(value, contacts);
-      const notAcknowledged = owedFrom(acknowledgedBefore);
+      const notAcknowledged = pendingFrom(acknowledgedBefore);
       const document = { subscriber, ...plain, contacts, undelivered, devices, notAcknowledged };
       print(session, flags, document, () =>
         renderFields([

@@ -51,6 +51,6 @@ export const parseChronyConf = (text: string): readonly ChronyLine[] => text.spl
  * The fastest slew rate, in parts per million, that an assumed rate error covers. The rate may have been measured at one
  * extreme of the slew and may be at the other one now, hence the half. The oscillator's own wander is subtracted first.
  */
-export function slewThatFits(rhoFloorPpb: number): number {
+export function maxCoveredSlewPpm(rhoFloorPpb: number): number {
   return Math.max(0, (rhoFloorPpb - Number(tuning.rhoWanderPpb)) / 2) / 1000;
 }

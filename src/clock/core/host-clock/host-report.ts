@@ -12,7 +12,7 @@ import { monoNs, type MonoNs } from '../../../time/types.js';
 import { scaleUp } from '../bound.js';
 import { shortAddress, type ChronydSource, type ChronydTracking } from '../packets/chronyd-packets.js';
 import type { SourceRole } from '../events.js';
-import { ABSURD_S, judgeStanding, nsNear, standingTests, updateAge, type HostView } from './host-standing.js';
+import { ABSURD_S, checkHostSync, nsNear, hostSyncTests, updateAge, type HostView } from './host-sync.js';
 import { refidText } from '../packets/ntp-packet.js';
 import { tuning, type ClockProfile } from '../profile.js';
 import type { Sample } from '../sample.js';
@@ -34,7 +34,7 @@ export interface HostReport {
 /** All tests. The first one in this order that fails is reported. */
 export const hostTests = [
   'hostInWindow',
-  ...standingTests,
+  ...hostSyncTests,
   'hostStratumAllowed',
   'hostDistanceSane',
   'hostErrorStated',
@@ -106,10 +106,10 @@ export function judgeHostReport(report: HostReport, limits: HostLimits): HostJud
   const wallNs = m4 + (wallMinusMono.lo + wallMinusMono.hi) / 2n;
   const view: HostView = { tracking, selected, wallNs };
   const { follows, role } = followedBy(report, limits.references);
-  const admitted = nsUp(tracking.rootDelay / 2) + nsUp(tracking.rootDispersion);
+  const statedError = nsUp(tracking.rootDelay / 2) + nsUp(tracking.rootDispersion);
   const verdict: HostVerdict = {
     hostInWindow: m4 >= m1 && m4 - m1 <= profile.windowNs,
-    ...judgeStanding(view),
+    ...checkHostSync(view),
     hostErrorStated: selected?.mode !== 'referenceClock' || tracking.rootDelay > NO_DELAY_STATED_S,
     // A server in local mode is recognised by its high stratum.
     hostStratumAllowed: role === 'monitor' || selected === null || selected.stratum <= profile.maxStratum,
@@ -118,7 +118,7 @@ export function judgeHostReport(report: HostReport, limits: HostLimits): HostJud
       tracking.rootDispersion >= 0 &&
       Math.abs(tracking.correction) < ABSURD_S &&
       !(tracking.rootDelay === RESTART_DEFAULT_S && tracking.rootDispersion === RESTART_DEFAULT_S),
-    hostDistanceSmall: admitted <= profile.maxRootDistanceNs,
+    hostDistanceSmall: statedError <= profile.maxRootDistanceNs,
     hostAwayFromLeap: !limits.nearLeap(wallNs),
   };
   const failed = hostTests.find((name) => !verdict[name]);
@@ -126,20 +126,20 @@ export function judgeHostReport(report: HostReport, limits: HostLimits): HostJud
   return {
     kind: 'accepted',
     verdict,
-    sample: sampleOf(report, admitted + scaleUp(updateAge(view), profile.rhoFloorPpb), limits.table),
+    sample: sampleOf(report, statedError + scaleUp(updateAge(view), profile.rhoFloorPpb), limits.table),
     role,
     follows,
   };
 }
 
-function sampleOf(report: HostReport, admitted: bigint, table: LeapTable): Sample {
+function sampleOf(report: HostReport, statedError: bigint, table: LeapTable): Sample {
   const { m1, m4, tracking, wallMinusMono } = report;
   const correction = nsNear(tracking.correction);
   const rounding = nsUp(tracking.correction) - (correction < 0n ? -correction : correction) + 2n;
   // chronyd's path to its reference may be asymmetric by up to half of this delay. As in any exchange, the asymmetry is unknown but
   // constant.
   const delay = nsUp(tracking.rootDelay);
-  const error = admitted + tuning.minSampleErrorNs + rounding;
+  const error = statedError + tuning.minSampleErrorNs + rounding;
   const middle = (wallMinusMono.lo + wallMinusMono.hi) / 2n + correction;
   const labels = taiFromPosixNs(m4 + middle, table) - (m4 + middle);
   return {

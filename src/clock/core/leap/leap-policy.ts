@@ -30,7 +30,7 @@ export interface LeapKnowledge {
  * Adds earlier entries about other midnights. An entry can be replaced but not removed, so a missing one only means that the
  * log has not been replayed that far yet.
  */
-export function withEarlier(
+export function mergeEarlierEntries(
   { list, entries }: LeapKnowledge,
   earlier: readonly OperatorLeap[],
 ): LeapKnowledge {
@@ -102,7 +102,7 @@ export function inSmearWindow(table: LeapTable, tai: TaiNs): boolean {
 }
 
 /** The leap second of the table that has passed within the last day, or null. */
-export function leapLately(table: LeapTable, tai: TaiNs): TaiNs | null {
+export function recentLeap(table: LeapTable, tai: TaiNs): TaiNs | null {
   const passed = table.entries
     .slice(1)
     .find(({ sinceTai }) => tai >= sinceTai && tai - sinceTai <= tuning.smearWindowNs);

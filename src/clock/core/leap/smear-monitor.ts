@@ -6,13 +6,13 @@
 import type { LeapTable } from '../../../time/leap-table.js';
 import { NS_PER_MS, NS_PER_S, type TaiNs } from '../../../time/types.js';
 import type { Bound } from '../bound.js';
-import { inSmearWindow, isFirmRate, isSmearRate, leapLately } from './leap-policy.js';
+import { inSmearWindow, isFirmRate, isSmearRate, recentLeap } from './leap-policy.js';
 import { looksSmeared, type MonitorView } from '../sources/monitors.js';
 
 /** Tolerance around one second: a smear has barely begun by the first sample after midnight. */
 const NEAR_SECOND_NS = 100n * NS_PER_MS;
 
-export class SmearWatch {
+export class SmearMonitor {
   /** Last rate of the oscillator while no leap second was near, ppb. */
   #rateBefore: number | null;
   readonly #smearing = new Set<string>();
@@ -33,7 +33,7 @@ export class SmearWatch {
    * Takes every rate that was fitted to the reference's samples. @returns a message if the reference seems to smear, otherwise
    * null
    */
-  rate(table: LeapTable, tai: TaiNs, driftPpb: number, skewPpb: number): string | null {
+  checkRate(table: LeapTable, tai: TaiNs, driftPpb: number, skewPpb: number): string | null {
     const isFirm = isFirmRate(skewPpb);
     if (!inSmearWindow(table, tai)) {
       if (isFirm) this.#rateBefore = driftPpb;
@@ -54,19 +54,19 @@ export class SmearWatch {
    * @param offsetNs served time − sample
    */
   hasMissedLeap(table: LeapTable, tai: TaiNs, address: string, offsetNs: bigint): boolean {
-    const leap = leapLately(table, tai);
+    const leap = recentLeap(table, tai);
     const off = offsetNs < 0n ? -offsetNs : offsetNs;
     const fromSecond = off > NS_PER_S ? off - NS_PER_S : NS_PER_S - off;
     return leap !== null && fromSecond <= NEAR_SECOND_NS && (this.#agreed.get(address) ?? leap) <= leap;
   }
 
   /** Records that a sample of this address agreed with the clock. */
-  agreed(address: string, tai: TaiNs): void {
+  recordAgreement(address: string, tai: TaiNs): void {
     this.#agreed.set(address, tai);
   }
 
   /** Whether a monitor source smears, and whether that is new. It is reported once per monitor and leap second. */
-  monitor(
+  checkMonitor(
     table: LeapTable,
     tai: TaiNs,
     view: MonitorView,

@@ -87,7 +87,7 @@ export function placeholdersFor(cookiesLeft: number, cookieBytes: number): numbe
 }
 
 /** The part of a request that its authenticator covers: header and fields. */
-export function questionBody(
+export function encodeRequestBody(
   header: Uint8Array,
   uniqueIdentifier: Uint8Array,
   cookie: Uint8Array,
@@ -118,13 +118,13 @@ export function appendAuthenticator(
 }
 
 /** The inputs of AEAD decryption, from a response. */
-export interface SealedAnswer {
+export interface EncryptedResponse {
   readonly associated: Uint8Array;
   readonly nonce: Uint8Array;
   readonly ciphertext: Uint8Array;
 }
 
-function sealedParts({ body }: ExtensionField): { nonce: Uint8Array; ciphertext: Uint8Array } | null {
+function parseAuthenticator({ body }: ExtensionField): { nonce: Uint8Array; ciphertext: Uint8Array } | null {
   if (body.length < 4) return null;
   const view = new DataView(body.buffer, body.byteOffset, body.byteLength);
   const nonceBytes = view.getUint16(0);
@@ -149,7 +149,10 @@ export function carriesIdentifier(datagram: Uint8Array, uniqueIdentifier: Uint8A
 }
 
 /** The encrypted part of a response to the request with this identifier; null if the datagram is not such a response. */
-export function sealedAnswer(datagram: Uint8Array, uniqueIdentifier: Uint8Array): SealedAnswer | null {
+export function parseEncryptedResponse(
+  datagram: Uint8Array,
+  uniqueIdentifier: Uint8Array,
+): EncryptedResponse | null {
   const fields = readFields(datagram, NTP_HEADER_BYTES, MIN_FIELD_BYTES);
   const authenticator = fields?.find(({ type }) => type === fieldTypes.authenticator);
   if (fields === null || authenticator === undefined) return null;
@@ -158,12 +161,12 @@ export function sealedAnswer(datagram: Uint8Array, uniqueIdentifier: Uint8Array)
   const [identifier] = identifiers;
   if (identifiers.length !== 1 || identifier === undefined || identifier.at > authenticator.at) return null;
   if (!sameBytes(identifier.body, uniqueIdentifier)) return null;
-  const parts = sealedParts(authenticator);
+  const parts = parseAuthenticator(authenticator);
   return parts === null ? null : { associated: datagram.subarray(0, authenticator.at), ...parts };
 }
 
 /** The cookies in the decrypted part of a response; null if it is malformed. Other fields are skipped. */
-export function cookiesIn(plaintext: Uint8Array): readonly Uint8Array[] | null {
+export function parseCookies(plaintext: Uint8Array): readonly Uint8Array[] | null {
   const fields = readFields(plaintext, 0, FIELD_HEADER_BYTES);
   if (fields === null) return null;
   return fields

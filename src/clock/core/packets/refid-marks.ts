@@ -29,7 +29,7 @@ export const isSmeared = ({ refid }: Pick<NtpPacket, 'refid'>, posixNs: bigint):
 export const isLocalClock = (refid: number): boolean =>
   refid >>> 8 === LOCAL_CLOCK && refid !== CHRONY_SMOOTHED;
 
-export function followsNothing({
+export function isFreeRunning({
   refid,
   stratum,
   rootDelay,

@@ -37,7 +37,7 @@ export class DisruptionMarker {
   #marker: bigint | null = null;
 
   /** @returns a message if the marker has changed; null if not, or if that is not certain yet */
-  look(first: VmClockHead, second: VmClockHead): string | null {
+  check(first: VmClockHead, second: VmClockHead): string | null {
     if (first.kind !== 'stable' || second.kind !== 'stable' || first.sequence !== second.sequence)
       return null;
     const before = this.#marker;

@@ -14,7 +14,7 @@ export interface AddressFacts {
   readonly known: number | null;
 }
 
-export class AddressWatch {
+export class AddressMonitor {
   readonly #limits: Pick<MachineLimits, 'samplesNeeded' | 'addressesNeeded'>;
   #isShort = false;
   /** Number of samples taken while too few addresses were known. They do not show whether the other addresses answer. */
@@ -30,14 +30,14 @@ export class AddressWatch {
   }
 
   /** @returns a message with the problem and its remedy, once for each occurrence; otherwise null */
-  look({ samples, addresses, known }: AddressFacts): string | null {
+  check({ samples, addresses, known }: AddressFacts): string | null {
     const { samplesNeeded, addressesNeeded } = this.#limits;
     const wasShort = this.#isShort;
-    const cannotBe = known !== null && known < addressesNeeded;
-    if (cannotBe || samples < this.#before) this.#before = samples;
-    this.#isShort = addresses < addressesNeeded && (cannotBe || samples - this.#before >= samplesNeeded);
+    const tooFewKnown = known !== null && known < addressesNeeded;
+    if (tooFewKnown || samples < this.#before) this.#before = samples;
+    this.#isShort = addresses < addressesNeeded && (tooFewKnown || samples - this.#before >= samplesNeeded);
     if (!this.#isShort || wasShort) return null;
-    const found = cannotBe
+    const found = tooFewKnown
       ? `the references have ${known} address${known === 1 ? '' : 'es'}`
       : `${samples} samples came from ${addresses} address${addresses === 1 ? '' : 'es'}, the others do not answer`;
     return (

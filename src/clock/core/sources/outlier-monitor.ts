@@ -12,7 +12,7 @@ import type { Sample } from '../sample.js';
 /** This many other addresses must contradict the suspect one. So at least this many stay in use. */
 export const OTHERS_NEEDED = 2;
 
-interface Accused {
+interface SuspectAddress {
   readonly source: string;
   readonly address: string;
   readonly said: Bound;
@@ -25,9 +25,9 @@ export interface Outlier {
   readonly others: readonly string[];
 }
 
-export class OutlierWatch {
+export class OutlierMonitor {
   readonly #rhoPpb: bigint;
-  #accused: Accused | null = null;
+  #suspect: SuspectAddress | null = null;
   readonly #against = new Set<string>();
   readonly #agreeing = new Set<string>();
 
@@ -38,18 +38,18 @@ export class OutlierWatch {
 
   /** Too few other addresses have answered since one became suspect. */
   get lacksOthers(): boolean {
-    return this.#accused !== null && this.#against.size + this.#agreeing.size < OTHERS_NEEDED;
+    return this.#suspect !== null && this.#against.size + this.#agreeing.size < OTHERS_NEEDED;
   }
 
   /** A sample of this address contradicted the bound. */
-  accuse(source: string, address: string, sample: Sample): void {
+  markSuspect(source: string, address: string, sample: Sample): void {
     this.forget();
-    this.#accused = { source, address, said: boundFromSample(sample, sample.m4, 0n, this.#rhoPpb) };
+    this.#suspect = { source, address, said: boundFromSample(sample, sample.m4, 0n, this.#rhoPpb) };
   }
 
   /** Drops the suspicion: earlier samples cannot be compared with later ones. */
   forget(): void {
-    this.#accused = null;
+    this.#suspect = null;
     this.#against.clear();
     this.#agreeing.clear();
   }
@@ -60,14 +60,14 @@ export class OutlierWatch {
    * @param answering number of addresses that answer, including the suspect one
    * @returns the wrong address, once it is known to be wrong; otherwise null
    */
-  heard(address: string, sample: Sample, answering: number): Outlier | null {
-    const accused = this.#accused;
-    if (accused === null) return null;
-    if (address === accused.address) {
+  onSample(address: string, sample: Sample, answering: number): Outlier | null {
+    const suspect = this.#suspect;
+    if (suspect === null) return null;
+    if (address === suspect.address) {
       this.forget();
       return null;
     }
-    const contradicts = intersectSample(accused.said, sample) === null;
+    const contradicts = intersectSample(suspect.said, sample) === null;
     (contradicts ? this.#against : this.#agreeing).add(address);
     const others = [...this.#against];
     // A majority of all addresses that answer, not only of those that have answered since. Two that are wrong in the same way
@@ -75,6 +75,6 @@ export class OutlierWatch {
     const isMost = 2 * others.length > Math.max(answering, others.length + this.#agreeing.size + 1);
     if (others.length < OTHERS_NEEDED || !isMost) return null;
     this.forget();
-    return { source: accused.source, address: accused.address, others };
+    return { source: suspect.source, address: suspect.address, others };
   }
 }

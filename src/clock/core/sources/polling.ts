@@ -5,35 +5,35 @@
 
 import {
   afterKiss,
-  easedOff,
+  relaxBackOff,
   fullBudget,
   hasToSpare,
   isLow,
-  leftAlone,
+  excludeAddress,
   mayAsk,
   noBackOff,
   refill,
   spend,
   waitFor,
-  withinPace,
+  limitBackOff,
   type BackOff,
   type Budget,
 } from '../budget.js';
 import type { SourceMemory } from '../memory.js';
 import type { ClockProfile } from '../profile.js';
-import type { Doubt } from '../tracker.js';
+import type { SampleDoubt } from '../tracker.js';
 
 /** Retry interval while the source has no address yet, so that its first request does not wait for a whole polling interval. */
 const NO_ADDRESS_NS = 100_000_000n;
 
 /** After this many responses without a RATE, the server is assumed to accept twice as many requests. */
-const ANSWERS_TO_EASE_OFF = 24;
+const RESPONSES_TO_RELAX = 24;
 
 /** One in this many polls goes to a skipped address, to notice when it answers again. */
-const TURNS_TO_RETRY = 8;
+const POLLS_PER_RETRY = 8;
 
 /** Maximum number of follow-up requests in a row after a doubtful sample. */
-const mostAgain = { late: 3, displaced: 1 } as const satisfies Record<Doubt['kind'], number>;
+const maxFollowUps = { late: 3, displaced: 1 } as const satisfies Record<SampleDoubt['kind'], number>;
 
 export class SourcePolling {
   readonly #profile: ClockProfile;
@@ -44,7 +44,7 @@ export class SourcePolling {
   /** Addresses whose last request gave no sample, in the order of these requests. */
   #silent: readonly string[] = [];
   /** Polls since a skipped address was last retried. */
-  #turnsWithout = 0;
+  #pollsSinceRetry = 0;
   #nextMono: bigint;
   /** When this run sent its last request; null if none. */
   #askedMono: bigint | null = null;
@@ -53,11 +53,11 @@ export class SourcePolling {
   #canWait = true;
   #exhausted = false;
   /** The next request follows up a doubtful sample. */
-  #asksAgain = false;
+  #isFollowUp = false;
   /** Number of follow-up requests in a row. */
-  #askedAgain = 0;
+  #followUps = 0;
   /** Responses since the last RATE, or since the back-off factor last changed. */
-  #quietAnswers = 0;
+  #responsesSinceRate = 0;
 
   constructor(profile: ClockProfile, memory: SourceMemory | undefined, mono: bigint, wallNs: bigint) {
     this.#profile = profile;
@@ -65,7 +65,7 @@ export class SourcePolling {
     // The memory written at start records the present as the time of the last request, because one may be sent before the next write.
     this.#budget =
       memory === undefined ? fullBudget(profile, wallNs) : refill(memory.budget, profile, wallNs);
-    this.#backOff = withinPace(memory?.backOff ?? noBackOff, profile);
+    this.#backOff = limitBackOff(memory?.backOff ?? noBackOff, profile);
     this.#nextMono =
       memory === undefined ? mono : mono + this.#restOfPause(wallNs - memory.budget.updatedWallNs);
   }
@@ -117,15 +117,15 @@ export class SourcePolling {
   kiss(code: string, address: string, mono: bigint, wallNs: bigint): void {
     const { pollFactor } = this.#backOff;
     this.#backOff = afterKiss(this.#backOff, code, address, this.#profile, wallNs);
-    if (code === 'RATE') this.#quietAnswers = 0;
+    if (code === 'RATE') this.#responsesSinceRate = 0;
     // Postpone the next request, which was scheduled with the shorter interval.
     const next = mono + this.#interval();
     if (this.#backOff.pollFactor > pollFactor && next > this.#nextMono) this.#nextMono = next;
   }
 
   /** Excludes an address for a day because its server gives a wrong time. */
-  leaveAlone(address: string, wallNs: bigint): void {
-    this.#backOff = leftAlone(this.#backOff, address, wallNs);
+  exclude(address: string, wallNs: bigint): void {
+    this.#backOff = excludeAddress(this.#backOff, address, wallNs);
   }
 
   /** There was no usable response from this address. */
@@ -136,10 +136,10 @@ export class SourcePolling {
   /** The server responded with a sample. */
   answered(address: string): void {
     this.#silent = this.#silent.filter((other) => other !== address);
-    this.#quietAnswers++;
-    if (this.#quietAnswers < ANSWERS_TO_EASE_OFF) return;
-    this.#quietAnswers = 0;
-    this.#backOff = easedOff(this.#backOff);
+    this.#responsesSinceRate++;
+    if (this.#responsesSinceRate < RESPONSES_TO_RELAX) return;
+    this.#responsesSinceRate = 0;
+    this.#backOff = relaxBackOff(this.#backOff);
   }
 
   /**
@@ -158,8 +158,8 @@ export class SourcePolling {
   #startInterval(wallNs: bigint): bigint {
     if (this.#backOff.pollFactor > 1) return this.#interval();
     const { startPollNs, addressesNeeded } = this.#profile;
-    const inTurn = this.#takingTurns(wallNs).length;
-    return startPollNs / BigInt(Math.max(1, Math.min(inTurn, addressesNeeded)));
+    const rotation = this.#rotation(wallNs).length;
+    return startPollNs / BigInt(Math.max(1, Math.min(rotation, addressesNeeded)));
   }
 
   /** A source without a sample for this long counts as silent: three intervals, but at least the time in the profile. */
@@ -192,8 +192,8 @@ export class SourcePolling {
       this.#nextMono = mono + NO_ADDRESS_NS;
       return null;
     }
-    this.#askedAgain = this.#asksAgain ? this.#askedAgain + 1 : 0;
-    this.#asksAgain = false;
+    this.#followUps = this.#isFollowUp ? this.#followUps + 1 : 0;
+    this.#isFollowUp = false;
     this.#budget = refill(this.#budget, this.#profile, wallNs);
     const interval = startingUp ? this.#startInterval(wallNs) : this.#interval();
     const jitter = (interval * BigInt(Math.round((random * 2 - 1) * this.#profile.jitterPermille))) / 1000n;
@@ -224,13 +224,13 @@ export class SourcePolling {
    *
    * @returns whether it was scheduled
    */
-  askAgain(doubt: Doubt['kind'], mono: bigint, wallNs: bigint): boolean {
-    if (this.#askedAgain >= mostAgain[doubt] || this.#backOff.pollFactor > 1) return false;
+  scheduleFollowUp(doubt: SampleDoubt['kind'], mono: bigint, wallNs: bigint): boolean {
+    if (this.#followUps >= maxFollowUps[doubt] || this.#backOff.pollFactor > 1) return false;
     this.#budget = refill(this.#budget, this.#profile, wallNs);
     if (!hasToSpare(this.#budget, this.#profile)) return false;
     const soon = mono + this.#profile.startPollNs;
     if (soon < this.#nextMono) this.#nextMono = soon;
-    this.#asksAgain = true;
+    this.#isFollowUp = true;
     return true;
   }
 
@@ -238,18 +238,18 @@ export class SourcePolling {
    * Time needed for this many requests at a start, given this source's interval and budget, if all are answered. Null while there is no
    * address to poll.
    */
-  timeFor(questions: number, mono: bigint, wallNs: bigint): bigint | null {
+  timeFor(requests: number, mono: bigint, wallNs: bigint): bigint | null {
     if (!this.#addresses.some((address) => mayAsk(this.#backOff, address, wallNs))) return null;
-    if (questions <= 0) return 0n;
+    if (requests <= 0) return 0n;
     const first = this.#nextMono > mono ? this.#nextMono - mono : 0n;
-    const paced = first + BigInt(questions - 1) * this.#startInterval(wallNs);
-    const afforded = this.affordedIn(questions, wallNs);
+    const paced = first + BigInt(requests - 1) * this.#startInterval(wallNs);
+    const afforded = this.affordedIn(requests, wallNs);
     return paced > afforded ? paced : afforded;
   }
 
   /** Time until the budget allows this many requests, whatever their interval. */
-  affordedIn(questions: number, wallNs: bigint): bigint {
-    return waitFor(refill(this.#budget, this.#profile, wallNs), this.#profile, questions);
+  affordedIn(requests: number, wallNs: bigint): bigint {
+    return waitFor(refill(this.#budget, this.#profile, wallNs), this.#profile, requests);
   }
 
   /** Addresses that may be asked and answered their last request with a sample. */
@@ -265,24 +265,26 @@ export class SourcePolling {
    * The addresses in rotation. Silent ones are skipped unless too few addresses answer: a host without IPv6 may have been given several
    * IPv6 addresses in a row, and between two responses the bound would grow too wide to serve.
    */
-  #takingTurns(wallNs: bigint): readonly string[] {
+  #rotation(wallNs: bigint): readonly string[] {
     const answering = this.answering(wallNs);
     return answering.length >= this.#wanted ? answering : this.#askable(wallNs);
   }
 
   #nextAddress(wallNs: bigint): string | null {
     const askable = this.#askable(wallNs);
-    const inTurn = this.#takingTurns(wallNs);
-    const passedOver = this.#silent.find((address) => askable.includes(address) && !inTurn.includes(address));
-    if (passedOver !== undefined && ++this.#turnsWithout >= TURNS_TO_RETRY) {
-      this.#turnsWithout = 0;
-      return this.#inTurn([passedOver]);
+    const rotation = this.#rotation(wallNs);
+    const passedOver = this.#silent.find(
+      (address) => askable.includes(address) && !rotation.includes(address),
+    );
+    if (passedOver !== undefined && ++this.#pollsSinceRetry >= POLLS_PER_RETRY) {
+      this.#pollsSinceRetry = 0;
+      return this.#nextInRotation([passedOver]);
     }
-    return this.#inTurn(inTurn);
+    return this.#nextInRotation(rotation);
   }
 
   /** The next candidate in the order of the addresses. */
-  #inTurn(candidates: readonly string[]): string | null {
+  #nextInRotation(candidates: readonly string[]): string | null {
     for (let tried = 0; tried < this.#addresses.length; tried++) {
       const address = this.#addresses[this.#cursor % this.#addresses.length];
       this.#cursor++;

@@ -3,10 +3,10 @@
 import type { MonoNs } from '../../../time/types.js';
 import type { SourceMemory } from '../memory.js';
 import type { SourcePolling } from './polling.js';
-import { Source, type SourceConfig, type SourceStatus } from './source.js';
+import { TimeSource, type SourceConfig, type SourceStatus } from './source.js';
 
 export class SourceSet {
-  readonly #sources: ReadonlyMap<string, Source>;
+  readonly #sources: ReadonlyMap<string, TimeSource>;
   /** State of a small random generator, good enough for jitter. */
   #random: number;
 
@@ -19,11 +19,11 @@ export class SourceSet {
   ) {
     this.#random = seed >>> 0;
     this.#sources = new Map(
-      configs.map((config) => [config.name, new Source(config, memories[config.name], mono, wallNs)]),
+      configs.map((config) => [config.name, new TimeSource(config, memories[config.name], mono, wallNs)]),
     );
   }
 
-  get(name: string): Source | undefined {
+  get(name: string): TimeSource | undefined {
     return this.#sources.get(name);
   }
 
@@ -49,14 +49,14 @@ export class SourceSet {
     startingUp: boolean,
     wanted: number,
     canWait: boolean,
-  ): readonly { readonly source: Source; readonly address: string | null }[] {
+  ): readonly { readonly source: TimeSource; readonly address: string | null }[] {
     return [...this.#sources.values()].map((source) => {
       const steers = source.role === 'reference';
       const address = source.polling.due(
         mono,
         wallNs,
         steers && startingUp,
-        this.#draw(),
+        this.#nextRandom(),
         steers ? wanted : 1,
         !steers || canWait,
       );
@@ -113,8 +113,8 @@ export class SourceSet {
   }
 
   /** Sources from which a sample was accepted lately. */
-  heardLately(now: MonoNs): readonly Source[] {
-    return [...this.#sources.values()].filter((source) => source.heardLately(now));
+  recentlyActive(now: MonoNs): readonly TimeSource[] {
+    return [...this.#sources.values()].filter((source) => source.hasRecentSample(now));
   }
 
   memory(): Readonly<Record<string, SourceMemory>> {
@@ -126,7 +126,7 @@ export class SourceSet {
   }
 
   /** Numerical Recipes' linear congruential generator. */
-  #draw(): number {
+  #nextRandom(): number {
     this.#random = (Math.imul(this.#random, 1_664_525) + 1_013_904_223) >>> 0;
     return this.#random / 2 ** 32;
   }

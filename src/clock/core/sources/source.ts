@@ -3,17 +3,17 @@
 import type { LeapTable } from '../../../time/leap-table.js';
 import type { MonoNs } from '../../../time/types.js';
 import { questionsLeft } from '../budget.js';
-import type { RejectionTest, SourceRole, TroubleCode } from '../events.js';
+import type { RejectionTest, SourceRole, SourceFaultCode } from '../events.js';
 import { judgeHostReport, type HostReport, type HostTest } from '../host-clock/host-report.js';
 import { nearLeap } from '../leap/leap-policy.js';
 import type { SourceMemory } from '../memory.js';
 import type { MonitorView } from './monitors.js';
 import { SourcePolling } from './polling.js';
-import { RefusalWatch } from './refusal-monitor.js';
+import { RefusalMonitor } from './refusal-monitor.js';
 import type { ClockProfile } from '../profile.js';
 import { makeSample, type Sample } from '../sample.js';
 import type { Comparison } from '../tracker.js';
-import { judge, type Exchange, type PacketTest } from '../verdict.js';
+import { validateResponse, type Exchange, type PacketTest } from '../verdict.js';
 
 export interface SourceConfig {
   /** Unique; names the source in records and in the memory. */
@@ -58,21 +58,21 @@ export interface SourceStatus {
 }
 
 /** The result of judging one datagram. */
-export type Answer =
+export type SourceResponse =
   | { readonly kind: 'sample'; readonly sample: Sample; readonly authenticated: boolean }
   | { readonly kind: 'kiss'; readonly code: string; readonly authenticated: boolean }
   | { readonly kind: 'rejected'; readonly test: PacketTest | HostTest };
 
-export class Source {
+export class TimeSource {
   readonly config: SourceConfig;
   readonly polling: SourcePolling;
-  readonly refusals = new RefusalWatch();
+  readonly refusals = new RefusalMonitor();
   /** For a monitor: its last interval, and how many samples in a row have contradicted this clock. */
   monitor: MonitorView | undefined = undefined;
   #role: SourceRole;
   /** The source that chronyd followed last. */
   #follows: string | null = null;
-  #trouble: TroubleCode | null = null;
+  #fault: SourceFaultCode | null = null;
   readonly #rejectedBy = new Map<RejectionTest, number>();
   #accepted = 0;
   #last: { readonly comparison: Comparison | null; readonly delay: bigint; readonly mono: MonoNs } | null =
@@ -88,9 +88,13 @@ export class Source {
     this.polling = new SourcePolling(config.profile, memory, mono, wallNs);
   }
 
-  judge(exchange: Exchange, table: LeapTable): Answer {
+  judge(exchange: Exchange, table: LeapTable): SourceResponse {
     const { profile, refid } = this.config;
-    const judgement = judge(exchange, { profile, refid, nearLeap: (posixNs) => nearLeap(table, posixNs) });
+    const judgement = validateResponse(exchange, {
+      profile,
+      refid,
+      nearLeap: (posixNs) => nearLeap(table, posixNs),
+    });
     switch (judgement.kind) {
       case 'rejected':
         return { kind: 'rejected', test: judgement.failed };
@@ -113,7 +117,7 @@ export class Source {
   }
 
   /** Judges a report of the host's chronyd. An accepted report may change the role of this source. */
-  judgeHost(report: HostReport, table: LeapTable): Answer {
+  judgeHost(report: HostReport, table: LeapTable): SourceResponse {
     const { profile, references = [] } = this.config;
     const judgement = judgeHostReport(report, {
       profile,
@@ -130,9 +134,9 @@ export class Source {
   }
 
   /** Sets the source's current fault; null clears it. @returns whether the fault is new and should be reported */
-  newTrouble(trouble: TroubleCode | null): boolean {
-    const isNew = trouble !== null && trouble !== this.#trouble;
-    this.#trouble = trouble;
+  setFault(fault: SourceFaultCode | null): boolean {
+    const isNew = fault !== null && fault !== this.#fault;
+    this.#fault = fault;
     return isNew;
   }
 
@@ -160,7 +164,7 @@ export class Source {
   }
 
   /** Whether a sample was accepted lately. */
-  heardLately(now: MonoNs): boolean {
+  hasRecentSample(now: MonoNs): boolean {
     return this.#last !== null && now - this.#last.mono <= this.polling.staleAfter();
   }
 

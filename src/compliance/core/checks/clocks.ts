@@ -5,30 +5,30 @@ import type { DeviceFacts } from '../cluster-facts.js';
 import {
   amber,
   dateOf,
-  FEW,
+  MAX_NAMED_ITEMS,
   finding,
   green,
   millisecondsOf,
-  ofEachNode,
+  perNodeCheck,
   policyChange,
   policyRecord,
   red,
   signedBy,
-  someOf,
+  abbreviatedList,
   YEAR,
   type Check,
   type Finding,
-  type Scene,
+  type CheckContext,
 } from '../finding.js';
 import { signaturesIn } from '../entry-history.js';
-import type { PastRecord } from '../past.js';
+import type { PastRecord } from '../past-records.js';
 import { RESTART } from '../remedies.js';
 
 /** How many recent comparisons are searched. Monitors and the host clock are compared too, some more often than the reference. */
 const COMPARISONS = 128;
 const levels: Readonly<Record<string, Finding['colour']>> = { ok: 'green', alarm: 'amber' };
 
-export const clocksTraceable = ofEachNode(({ past, now }, { id }) => {
+export const clocksTraceable = perNodeCheck(({ past, now }, { id }) => {
   const remedy = ['taactl clock status', 'taactl clock sources'];
   const record = past.newestWhere(
     { type: 'clockComparison', node: id },
@@ -56,9 +56,9 @@ export const clocksTraceable = ofEachNode(({ past, now }, { id }) => {
   return [finding(colour, `TAA clock − ${stated}`, `TAA 時計 − ${stated}`, { records: [record], remedy })];
 });
 
-export const clocksStopThemselves: Check = (scene) => {
-  const limit = millisecondsOf(scene.facts.policy.taaStop);
-  const more = { records: [policyRecord(scene)] };
+export const clocksStopThemselves: Check = (context) => {
+  const limit = millisecondsOf(context.facts.policy.taaStop);
+  const more = { records: [policyRecord(context)] };
   return [
     green(
       `a node whose clock may be off by ${limit} measures nothing`,
@@ -68,13 +68,13 @@ export const clocksStopThemselves: Check = (scene) => {
   ];
 };
 
-export const sourceNamed: Check = (scene) => {
-  const { sourceName: name, sourceOid: oid } = scene.facts.policy;
-  const changed = scene.past.newest({ type: 'clusterPolicy' });
+export const sourceNamed: Check = (context) => {
+  const { sourceName: name, sourceOid: oid } = context.facts.policy;
+  const changed = context.past.newest({ type: 'clusterPolicy' });
   // The name and the OID are declared by people, not observed. The genesis has a single signer.
-  const signers = changed === undefined ? [] : signaturesIn(scene.past)(changed).signers;
-  const more = { records: [policyRecord(scene)], remedy: [policyChange(scene)], ...signedBy(signers) };
-  if (scene.facts.laboratory)
+  const signers = changed === undefined ? [] : signaturesIn(context.past)(changed).signers;
+  const more = { records: [policyRecord(context)], remedy: [policyChange(context)], ...signedBy(signers) };
+  if (context.facts.laboratory)
     return [
       amber('a laboratory is not linked to UTC(NICT)', '試験環境は UTC(NICT) に結び付いていません', {
         records: [{ leaf: 0 }],
@@ -107,26 +107,30 @@ export const faultsRecorded: Check = ({ past }) => {
 };
 
 /** How many comparisons are searched while cluster time stands still: about an hour's worth from three nodes. */
-const WHILE_TIME_STANDS = 1_024;
+const MAX_COMPARISONS_WITHOUT_TIME = 1_024;
 
 /**
  * The time of a leap-second check. A node checks at start-up, before it knows the time. If no leader knows it either, cluster time is 0 or
  * still that of the last run, so the check is dated by the first later comparison with a newer cluster time.
  */
-function timeOfCheck({ past, now }: Scene, { leaf, time, fields }: PastRecord): number {
+function timeOfCheck({ past, now }: CheckContext, { leaf, time, fields }: PastRecord): number {
   const knewTime = fields('leapCheck').clock.best > 0n;
   if (now - time <= 2 * DAY_S || (knewTime && time > 0)) return time;
   return (
-    past.firstWhere({ type: 'clockComparison' }, leaf, WHILE_TIME_STANDS, (next) => next.time > time)?.time ??
-    (time > 0 ? time : now)
+    past.firstWhere(
+      { type: 'clockComparison' },
+      leaf,
+      MAX_COMPARISONS_WITHOUT_TIME,
+      (next) => next.time > time,
+    )?.time ?? (time > 0 ? time : now)
   );
 }
 
-export const leapSecondsChecked = ofEachNode((scene, { id }) => {
-  const { past, now } = scene;
+export const leapSecondsChecked = perNodeCheck((context, { id }) => {
+  const { past, now } = context;
   const record = past.newest({ type: 'leapCheck', node: id });
   const look = { records: [record], remedy: ['taactl clock leap show'] };
-  const checked = record === undefined ? -Infinity : timeOfCheck(scene, record);
+  const checked = record === undefined ? -Infinity : timeOfCheck(context, record);
   // A node checks when it starts.
   if (record === undefined || now - checked > 2 * DAY_S)
     return [
@@ -169,10 +173,10 @@ const noDevice = red('no device is registered', '対象機器が登録されて�
 
 const withDevices =
   (check: Check): Check =>
-  (scene) =>
-    scene.facts.devices.length === 0 ? [noDevice] : check(scene);
+  (context) =>
+    context.facts.devices.length === 0 ? [noDevice] : check(context);
 
-const lately = (type: 'measurement' | 'certificate', en: string, ja: string): Check =>
+const recentRecordCheck = (type: 'measurement' | 'certificate', en: string, ja: string): Check =>
   withDevices(({ past, now }) => {
     const record = past.newest({ type });
     const more = { records: [record], remedy: ['taactl client list'] };
@@ -183,12 +187,12 @@ const lately = (type: 'measurement' | 'certificate', en: string, ja: string): Ch
     ];
   });
 
-const anyMeasured = lately('measurement', 'measurement of a device', '対象機器の計測');
+const anyMeasured = recentRecordCheck('measurement', 'measurement of a device', '対象機器の計測');
 
 /** Checks every device, because one measured device does not show that the others are served. */
-export const devicesMeasured: Check = (scene) => {
-  const { facts, past, now } = scene;
-  const found = anyMeasured(scene);
+export const devicesMeasured: Check = (context) => {
+  const { facts, past, now } = context;
+  const found = anyMeasured(context);
   if (found.some(({ colour }) => colour !== 'green')) return found;
   const measurementOf = past.newestOfEach('measurement', facts.devices.length);
   const silent = facts.devices
@@ -198,8 +202,8 @@ export const devicesMeasured: Check = (scene) => {
   return [
     ...found,
     amber(
-      `not measured in the last 24 hours, and not stopped: ${someOf(silent)}`,
-      `停止中でないのに直近 24 時間の計測がない機器：${someOf(silent)}`,
+      `not measured in the last 24 hours, and not stopped: ${abbreviatedList(silent)}`,
+      `停止中でないのに直近 24 時間の計測がない機器：${abbreviatedList(silent)}`,
       {
         remedy: ['taactl client list'],
       },
@@ -207,7 +211,7 @@ export const devicesMeasured: Check = (scene) => {
   ];
 };
 
-export const certificatesIssued = lately('certificate', 'certificate', '時刻差証明書の発行');
+export const certificatesIssued = recentRecordCheck('certificate', 'certificate', '時刻差証明書の発行');
 
 /** Twice the maximum number of devices. */
 const ACKNOWLEDGEMENTS = 8_192;
@@ -220,27 +224,27 @@ export const devicesStoppable = withDevices(({ facts, past, now }) => {
   const olderThan = (age: number): readonly string[] =>
     facts.devices.map(({ id }) => id).filter((id) => now - (last.get(id)?.time ?? 0) > age);
   const drill = (ids: readonly string[]) => ({
-    remedy: ids.slice(0, FEW).map((id) => `taactl drill stop ${id}`),
+    remedy: ids.slice(0, MAX_NAMED_ITEMS).map((id) => `taactl drill stop ${id}`),
   });
   const [never, soon] = [olderThan(YEAR), olderThan(YEAR - 30 * DAY_S)];
   if (never.length > 0)
     return [
       red(
-        `no stop acknowledged within a year: ${someOf(never)}; agree a time for one with the subscriber`,
-        `1 年以内に停止の確認応答がない機器：${someOf(never)}。加入者と日時を決めて訓練してください`,
+        `no stop acknowledged within a year: ${abbreviatedList(never)}; agree a time for one with the subscriber`,
+        `1 年以内に停止の確認応答がない機器：${abbreviatedList(never)}。加入者と日時を決めて訓練してください`,
         drill(never),
       ),
     ];
   if (soon.length > 0)
     return [
       amber(
-        `the last stop is almost a year ago: ${someOf(soon)}`,
-        `前回の停止からまもなく 1 年になる機器：${someOf(soon)}`,
+        `the last stop is almost a year ago: ${abbreviatedList(soon)}`,
+        `前回の停止からまもなく 1 年になる機器：${abbreviatedList(soon)}`,
         drill(soon),
       ),
     ];
   const { length } = facts.devices;
-  const records = facts.devices.slice(0, FEW).map(({ id }) => last.get(id));
+  const records = facts.devices.slice(0, MAX_NAMED_ITEMS).map(({ id }) => last.get(id));
   return [
     green(
       `every device (${length}) acknowledged a stop within a year`,
@@ -294,11 +298,11 @@ export const everyDeviceMeasured = withDevices(({ facts, past, now }) => {
   });
 });
 
-export const limitsWithinSecond = withDevices((scene) => {
+export const limitsWithinSecond = withDevices((context) => {
   const isWide = ({ limit }: DeviceFacts): boolean => limit > NS_PER_S;
-  const wide = scene.facts.devices.filter(isWide).map(({ id }) => id);
+  const wide = context.facts.devices.filter(isWide).map(({ id }) => id);
   const more = {
-    records: [policyRecord(scene)],
+    records: [policyRecord(context)],
     remedy: [`taactl client set-policy ${wide[0] ?? ''} --limit 1s`],
   };
   return [
@@ -309,8 +313,8 @@ export const limitsWithinSecond = withDevices((scene) => {
           more,
         )
       : red(
-          `audited against more than a second: ${someOf(wide)}`,
-          `許容値が 1 秒を超える機器：${someOf(wide)}`,
+          `audited against more than a second: ${abbreviatedList(wide)}`,
+          `許容値が 1 秒を超える機器：${abbreviatedList(wide)}`,
           more,
         ),
   ];

@@ -11,25 +11,25 @@ import {
   policyRecord,
   red,
   sinceVersion6,
-  someOf,
+  abbreviatedList,
   YEAR,
   type Check,
   type Finding,
-  type Scene,
+  type CheckContext,
 } from '../finding.js';
-import { secondsOf, type PastRecord } from '../past.js';
+import { secondsOf, type PastRecord } from '../past-records.js';
 import { ADD_NODE, BACKUP, REGISTER_ADMIN } from '../remedies.js';
-import { explainedAfter, explaining } from './incidents.js';
+import { explainedAfter, incidentCommands } from './incidents.js';
 import { withoutSafeguards } from './node-reports.js';
 import { DAY_S } from '../../../time/types.js';
 
 const READ_AS_AUDITOR =
   'taactl audit verify --cert AUDITOR_CERTIFICATE --key AUDITOR_KEY --passphrase-file AUDITOR_PASSPHRASE_FILE';
 
-export const severalSign = sinceVersion6((scene) => {
-  const { policy, people } = scene.facts;
+export const severalSign = sinceVersion6((context) => {
+  const { policy, people } = context.facts;
   const { signatures, approvers } = policy;
-  const records = [policyRecord(scene)];
+  const records = [policyRecord(context)];
   // If there are fewer people than required signatures, the cluster accepts fewer signatures.
   const able = people.filter(
     ({ role, suspended }) => !suspended && [...approvers, 'admin'].includes(role),
@@ -49,7 +49,7 @@ export const severalSign = sinceVersion6((scene) => {
       red(
         'one person alone can permit anything; put "approvals: { permits: 2 }" into the policy',
         '1 人の署名だけで許可の指示を出せます。ポリシーに「approvals: { permits: 2 }」を設定してください',
-        { records, remedy: [policyChange(scene)] },
+        { records, remedy: [policyChange(context)] },
       ),
   ].filter((fault) => fault !== false);
   if (faults.length > 0) return faults;
@@ -113,21 +113,24 @@ export const recordsHavePeriods: Check = () => {
 };
 
 /** The newest of the records within a year. The register forgets the follow-up of older ones. */
-const lastOf = ({ now }: Scene, records: readonly (PastRecord | undefined)[]): PastRecord | undefined =>
+const lastOf = (
+  { now }: CheckContext,
+  records: readonly (PastRecord | undefined)[],
+): PastRecord | undefined =>
   records
     .flatMap((one) => (one !== undefined && now - one.time <= YEAR ? [one] : []))
     .sort((a, b) => b.leaf - a.leaf)[0];
 
-export const logTamperEvident: Check = (scene) => {
-  const { facts, past } = scene;
+export const logTamperEvident: Check = (context) => {
+  const { facts, past } = context;
   const types = ['forkEvidence', 'diverged', 'membershipAnomaly'] as const;
   const doubt = lastOf(
-    scene,
+    context,
     types.map((type) => past.newest({ type })),
   );
-  if (doubt !== undefined && explainedAfter(scene, doubt.leaf).length === 0) {
+  if (doubt !== undefined && explainedAfter(context, doubt.leaf).length === 0) {
     const what = `${doubt.reader.text('type')}, ${dateOf(doubt.time)}`;
-    const remedy = ['taactl audit verify', ...explaining()];
+    const remedy = ['taactl audit verify', ...incidentCommands()];
     return [
       red(`nodes disagreed about the log (${what})`, `ノード間でログが食い違いました（${what}）`, {
         records: [doubt],
@@ -148,16 +151,16 @@ export const logTamperEvident: Check = (scene) => {
 
 // ---- disasters -----------------------------------------------------------------------------------------------------
 
-const votersOf = ({ facts }: Scene) => facts.members.filter(({ kind }) => kind !== 'standby');
+const votersOf = ({ facts }: CheckContext) => facts.members.filter(({ kind }) => kind !== 'standby');
 
-export const survivesSiteLoss: Check = (scene) => {
-  const voters = votersOf(scene);
-  const critical = sitesOf(scene.facts).filter((lost) => {
+export const survivesSiteLoss: Check = (context) => {
+  const voters = votersOf(context);
+  const critical = sitesOf(context.facts).filter((lost) => {
     const left = voters.filter(({ site }) => site !== lost);
     return 2 * left.length <= voters.length || !left.some(({ kind }) => kind === 'full');
   });
   const more = {
-    records: [scene.past.newest({ type: 'membershipChanged' }) ?? { leaf: 0 }],
+    records: [context.past.newest({ type: 'membershipChanged' }) ?? { leaf: 0 }],
     remedy: [ADD_NODE],
   };
   return [
@@ -168,8 +171,8 @@ export const survivesSiteLoss: Check = (scene) => {
           more,
         )
       : red(
-          `the service ends with the loss of ${someOf(critical)}`,
-          `${someOf(critical)} を失うとサービスが止まります`,
+          `the service ends with the loss of ${abbreviatedList(critical)}`,
+          `${abbreviatedList(critical)} を失うとサービスが止まります`,
           more,
         ),
   ];
@@ -183,10 +186,10 @@ const BACKUPS = 32;
 
 const until = ({ fields }: PastRecord): number => secondsOf(fields('backupMade').until);
 
-function backedUpElsewhere(scene: Scene, newest: PastRecord): Finding {
+function backedUpElsewhere(context: CheckContext, newest: PastRecord): Finding {
   const isRecent = (record: PastRecord): boolean => until(newest) - until(record) <= BACKUP_AGE.amber;
-  const elsewhere = scene.facts.members
-    .flatMap(({ id }) => scene.past.records({ type: 'backupMade', node: id }, BACKUPS))
+  const elsewhere = context.facts.members
+    .flatMap(({ id }) => context.past.records({ type: 'backupMade', node: id }, BACKUPS))
     .find((record) => record.fields('backupMade').sharesVolume === false && isRecent(record));
   if (elsewhere !== undefined)
     return green(
@@ -196,7 +199,7 @@ function backedUpElsewhere(scene: Scene, newest: PastRecord): Finding {
     );
   if (!newest.fields('backupMade').has('sharesVolume'))
     return withoutSafeguards(
-      scene,
+      context,
       'whether a backup lies on another volume than its node',
       'バックアップがノードとは別のボリュームにあるかどうか',
       BACKUP,
@@ -209,14 +212,14 @@ function backedUpElsewhere(scene: Scene, newest: PastRecord): Finding {
 }
 
 /** One node's backup covers the whole log, but each node's keys need their own copy. */
-export const backedUp = sinceVersion6((scene) => {
-  const { facts, past, now } = scene;
+export const backedUp = sinceVersion6((context) => {
+  const { facts, past, now } = context;
   const lastOfNode = (node: string) => past.newest({ type: 'backupMade', node });
   const [newest] = facts.members
     .flatMap(({ id }) => lastOfNode(id) ?? [])
     .sort((a, b) => until(b) - until(a));
   if (newest === undefined)
-    return votersOf(scene).map(({ id, site }) =>
+    return votersOf(context).map(({ id, site }) =>
       red(`${id}: no backup is on record`, `${id}：バックアップの記録がありません`, {
         site,
         remedy: [BACKUP_WITH_KEYS],
@@ -231,8 +234,8 @@ export const backedUp = sinceVersion6((scene) => {
       `検証済みのバックアップは ${date} までを含みます`,
       { records: [newest], remedy: [BACKUP] },
     ),
-    backedUpElsewhere(scene, newest),
-    ...votersOf(scene).map(({ id, site }) => {
+    backedUpElsewhere(context, newest),
+    ...votersOf(context).map(({ id, site }) => {
       const record = lastOfNode(id);
       const more = { site, records: [record], remedy: [BACKUP_WITH_KEYS] };
       return record?.fields('backupMade').keysCopied === true

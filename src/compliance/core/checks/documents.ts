@@ -1,22 +1,22 @@
 /** Checks that a register entry has a plausible document file. */
 
 import { hexOf } from '../../../base/bytes.js';
-import { LEAST_DOCUMENT, MOST_KINDS_A_FILE } from '../../../register/doubtful-files.js';
+import { MIN_DOCUMENT_BYTES, MAX_KINDS_PER_FILE } from '../../../register/implausible-files.js';
 import type { EntryFacts } from '../cluster-facts.js';
-import { amber, red, type Finding, type Scene } from '../finding.js';
-import { mending } from './entry-evidence.js';
+import { amber, red, type Finding, type CheckContext } from '../finding.js';
+import { entryRemedy } from './entry-evidence.js';
 
 /** Returns null if some file is large enough and is not reused for too many entry kinds. A size of 0 means unknown. */
-export function documentFault(scene: Scene, entry: EntryFacts): Finding | null {
-  const more = mending(scene, entry, '--file FILE');
+export function documentFault(context: CheckContext, entry: EntryFacts): Finding | null {
+  const more = entryRemedy(context, entry, '--file FILE');
   const files = entry.documents
     .map((hash, n) => ({
       size: entry.sizes[n] ?? 0,
-      kinds: scene.kindsByDocument.get(hexOf(hash))?.size ?? 1,
+      kinds: context.kindsByDocument.get(hexOf(hash))?.size ?? 1,
     }))
     .filter((_, n) => entry.erased[n] !== true);
   if (files.length === 0) return red('it has no document', '文書がありません', more);
-  const substantial = files.filter(({ size }) => size === 0 || size >= LEAST_DOCUMENT);
+  const substantial = files.filter(({ size }) => size === 0 || size >= MIN_DOCUMENT_BYTES);
   if (substantial.length === 0) {
     const size = Math.max(...files.map((file) => file.size));
     return amber(
@@ -26,7 +26,7 @@ export function documentFault(scene: Scene, entry: EntryFacts): Finding | null {
     );
   }
   const kinds = Math.min(...substantial.map((file) => file.kinds));
-  return kinds <= MOST_KINDS_A_FILE
+  return kinds <= MAX_KINDS_PER_FILE
     ? null
     : amber(
         `its file stands for ${kinds} kinds of documents; add the part that concerns this one`,

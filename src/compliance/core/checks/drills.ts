@@ -3,9 +3,9 @@
 import { hexOf } from '../../../base/bytes.js';
 import { DRILL_DAYS, drillDaysOf, PASSED, type DrillKind } from '../../../register/drills.js';
 import { entryKinds } from '../../../register/kinds.js';
-import { SOON } from '../../../register/standing.js';
+import { DUE_SOON_DAYS } from '../../../register/entry-status.js';
 import { dayOf, lastStepOf, type EntryHistory, type Step } from '../entry-history.js';
-import { amber, dateOf, dayText, green, red, type Finding, type Scene } from '../finding.js';
+import { amber, dateOf, dayText, green, red, type Finding, type CheckContext } from '../finding.js';
 import { evidenceOf } from './entry-evidence.js';
 
 const commands: Readonly<Record<DrillKind, string>> = {
@@ -16,7 +16,7 @@ const commands: Readonly<Record<DrillKind, string>> = {
 };
 
 /** Fills in the device id if there is only one device, so that the command matches that device's own finding. */
-const drillCommand = ({ facts }: Scene, kind: DrillKind): string =>
+const drillCommand = ({ facts }: CheckContext, kind: DrillKind): string =>
   commands[kind].replace('DEVICE', (facts.devices.length === 1 && facts.devices[0]?.id) || 'DEVICE');
 
 interface Attempt {
@@ -51,7 +51,7 @@ export function attemptsIn(history: EntryHistory): readonly Attempt[] {
 }
 
 /** The attempts, oldest first. A pass whose entry was withdrawn is left out; a failure always stays. */
-const attemptsOf = ({ histories }: Scene, kind: DrillKind): readonly Attempt[] =>
+const attemptsOf = ({ histories }: CheckContext, kind: DrillKind): readonly Attempt[] =>
   [...histories.values()]
     .filter((history) => history.kind === kind)
     .flatMap((history) => {
@@ -60,17 +60,17 @@ const attemptsOf = ({ histories }: Scene, kind: DrillKind): readonly Attempt[] =
     })
     .sort((a, b) => a.step.leaf - b.step.leaf);
 
-export function drillFinding(scene: Scene, kind: DrillKind): Finding {
-  const attempts = attemptsOf(scene, kind);
+export function drillFinding(context: CheckContext, kind: DrillKind): Finding {
+  const attempts = attemptsOf(context, kind);
   const ended = attempts.findLast(({ outcome }) => outcome !== 'begun');
   const newest = ended?.outcome === 'failed' ? ended : attempts.at(-1);
-  if (newest === undefined) return neverRun(scene, kind);
+  if (newest === undefined) return neverRun(context, kind);
   const { entry, step, outcome } = newest;
   const date = dateOf(step.time);
-  const isOpen = scene.facts.entries.some(
+  const isOpen = context.facts.entries.some(
     (one) => one.number === entry && one.closed === null && one.stage === 'planned',
   );
-  const again = `${drillCommand(scene, kind)}${isOpen ? ` --entry ${entry}` : ''}`;
+  const again = `${drillCommand(context, kind)}${isOpen ? ` --entry ${entry}` : ''}`;
   const more = { entries: [entry], records: [step], remedy: [again] };
   if (outcome === 'failed') return red(`failed on ${date}`, `${date} の訓練は不合格でした`, more);
   if (outcome === 'begun')
@@ -79,8 +79,8 @@ export function drillFinding(scene: Scene, kind: DrillKind): Finding {
       `${date} に開始した訓練の結果がありません`,
       more,
     );
-  const today = dayOf(scene.now);
-  const last = dayOf(step.time) + (drillDaysOf(kind, scene.facts.policy.drillDays) ?? DRILL_DAYS.most);
+  const today = dayOf(context.now);
+  const last = dayOf(step.time) + (drillDaysOf(kind, context.facts.policy.drillDays) ?? DRILL_DAYS.most);
   const failures = attempts.filter(
     (one) => one.outcome === 'failed' && dayOf(one.step.time) + DRILL_DAYS.most >= today,
   ).length;
@@ -92,34 +92,34 @@ export function drillFinding(scene: Scene, kind: DrillKind): Finding {
           `${date} に合格（1 年以内の不合格 ${failures} 回）`,
         ];
   const end = dayText(last);
-  if (!isNeeded(scene, kind)) return green(en, ja, more);
+  if (!isNeeded(context, kind)) return green(en, ja, more);
   if (last < today) return red(`${en}, expired on ${end}`, `${ja}、${end} に期限が切れました`, more);
-  return last <= today + SOON
+  return last <= today + DUE_SOON_DAYS
     ? amber(`${en}, expires on ${end}`, `${ja}、${end} に期限が切れます`, more)
     : green(`${en}, valid until ${end}`, `${ja}、${end} まで有効です`, more);
 }
 
-const isNeeded = ({ facts }: Scene, kind: DrillKind): boolean =>
+const isNeeded = ({ facts }: CheckContext, kind: DrillKind): boolean =>
   entryKinds[kind].needed || drillDaysOf(kind, facts.policy.drillDays) !== undefined;
 
-function neverRun(scene: Scene, kind: DrillKind): Finding {
-  const command = drillCommand(scene, kind);
-  const entries = scene.facts.entries.filter(
+function neverRun(context: CheckContext, kind: DrillKind): Finding {
+  const command = drillCommand(context, kind);
+  const entries = context.facts.entries.filter(
     (entry) => entry.kind === kind && (entry.outcome ?? 'done') === 'done',
   );
   const declared = entries.findLast(({ stage }) => stage === 'held');
   if (declared !== undefined)
     return amber('declared, not run', '申告のみで、実行されていません', {
-      ...evidenceOf(scene, declared),
+      ...evidenceOf(context, declared),
       remedy: [command],
     });
   const planned = entries.findLast(({ closed }) => closed === null);
   if (planned === undefined)
-    return isNeeded(scene, kind)
+    return isNeeded(context, kind)
       ? red('not in the register', '台帳にありません', { remedy: [command] })
       : green('the policy asks for none', 'ポリシーはこの訓練を求めていません', {});
-  const more = { ...evidenceOf(scene, planned), remedy: [`${command} --entry ${planned.number}`] };
-  return planned.due !== null && planned.due >= dayOf(scene.now)
+  const more = { ...evidenceOf(context, planned), remedy: [`${command} --entry ${planned.number}`] };
+  return planned.due !== null && planned.due >= dayOf(context.now)
     ? amber(`planned for ${dayText(planned.due)}`, `${dayText(planned.due)} に実施予定です`, more)
     : red('planned, not run', '計画のみで、実行されていません', more);
 }

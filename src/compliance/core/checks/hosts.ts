@@ -4,14 +4,14 @@ import type { ComparedClock } from '../../../authority/members/node-report.js';
 import { NS_PER_S, DAY_S } from '../../../time/types.js';
 import { isLoopback, isOfNict } from '../addresses.js';
 import { amber, dateOf, finding, green, millisecondsOf, red, YEAR, type Finding } from '../finding.js';
-import { closing, opening, REPORT_NOW, RESTART } from '../remedies.js';
+import { closeCommand, openingCommands, REPORT_NOW, RESTART } from '../remedies.js';
 import { evidenceOf } from './entry-evidence.js';
-import { byReport, withoutSafeguards } from './node-reports.js';
+import { dailyReportCheck, withoutSafeguards } from './node-reports.js';
 import { entriesAt } from './register.js';
 
 const RECONFIGURE = ['sudoedit /etc/taad/taad.yaml', RESTART];
 
-export const sourceRoles = byReport(({ sources }) => {
+export const sourceRoles = dailyReportCheck(({ sources }) => {
   const named = (role: string): string =>
     sources
       .flatMap((source) => (source.role === role ? [`${source.name} (${source.address})`] : []))
@@ -29,7 +29,7 @@ const COMMON_VIEW_LASTS = 45 * DAY_S;
 const COMMON_VIEWS = 320;
 
 /** A server's name proves nothing. Only its address, or a comparison with NICT's own data, shows that it gives UTC(NICT). */
-export const referenceIsNict = byReport(({ sources }, { past, now, facts }, node) => {
+export const referenceIsNict = dailyReportCheck(({ sources }, { past, now, facts }, node) => {
   const references = sources.filter(({ role }) => role === 'reference');
   const others = references.filter(({ address }) => !address.split(' ').every(isOfNict));
   const addresses = (others.length === 0 ? references : others).map(({ address }) => address).join(', ');
@@ -71,11 +71,15 @@ export const referenceIsNict = byReport(({ sources }, { past, now, facts }, node
 });
 
 /** Notices name subscribers and their faults, and whoever has the mail account can send false ones. */
-export const mailProtected = byReport(({ safeguards }, scene) => {
+export const mailProtected = dailyReportCheck(({ safeguards }, context) => {
   const more = { remedy: RECONFIGURE };
   switch (safeguards?.mail) {
     case undefined:
-      return withoutSafeguards(scene, 'whether its mail is sent with TLS', 'メール送信に TLS を使うかどうか');
+      return withoutSafeguards(
+        context,
+        'whether its mail is sent with TLS',
+        'メール送信に TLS を使うかどうか',
+      );
     case 'unconfigured':
       return [];
     case 'tls':
@@ -100,7 +104,7 @@ export const mailProtected = byReport(({ safeguards }, scene) => {
 });
 
 /** A site is only a label in the genesis, so this check detects nodes that share a machine by their loopback peer address. */
-export const sitesApart = byReport(({ listeners }) => {
+export const sitesApart = dailyReportCheck(({ listeners }) => {
   const address = listeners.find((one) => one.function === 'peers')?.address ?? '';
   return isLoopback(address.replace(/:\d+$/, ''))
     ? amber(
@@ -110,7 +114,7 @@ export const sitesApart = byReport(({ listeners }) => {
     : [];
 });
 
-export const algorithms = byReport(({ algorithms: { list, tls, exceptions } }) =>
+export const algorithms = dailyReportCheck(({ algorithms: { list, tls, exceptions } }) =>
   exceptions.length === 0
     ? green(
         `connections use only ${tls.join(', ')}, of ${list}`,
@@ -126,7 +130,7 @@ export const algorithms = byReport(({ algorithms: { list, tls, exceptions } }) =
 
 const UPDATES = { amber: 60 * DAY_S, red: 90 * DAY_S };
 
-export const hostUpdated = byReport(({ program, host: { system, updated } }, { now }) => {
+export const hostUpdated = dailyReportCheck(({ program, host: { system, updated } }, { now }) => {
   const versions = `taad ${program.version}, Node ${program.node}, ${system}`;
   if (updated === undefined)
     return amber(
@@ -141,7 +145,7 @@ export const hostUpdated = byReport(({ program, host: { system, updated } }, { n
   );
 });
 
-export const listenersApart = byReport(({ listeners }) => {
+export const listenersApart = dailyReportCheck(({ listeners }) => {
   const open = listeners
     .filter((one) => one.function !== 'clients' && /^(0\.0\.0\.0|\[::\]):/.test(one.address))
     .map((one) => one.function)
@@ -159,7 +163,7 @@ export const listenersApart = byReport(({ listeners }) => {
 /** FTP, Telnet, the portmapper, rexec, rlogin, rsh, and Docker without TLS: no host of a TAA needs them. */
 const UNSAFE_PORTS = [21, 23, 111, 512, 513, 514, 2375];
 
-export const serviceConfined = byReport(({ host: { privileged, confined, otherPorts } }) => {
+export const serviceConfined = dailyReportCheck(({ host: { privileged, confined, otherPorts } }) => {
   const remedy = [
     'sudo cp /usr/lib/taad/deploy/taad.service /etc/systemd/system/',
     'sudo systemctl daemon-reload',
@@ -186,8 +190,8 @@ export const serviceConfined = byReport(({ host: { privileged, confined, otherPo
 });
 
 /** Ignores file changes older than a year, because the register soon forgets the closed entries that explain them. */
-export const filesAccountedFor = byReport(({ files: { count, changed } }, scene) => {
-  if (changed === undefined || scene.now - changed.at > YEAR) {
+export const filesAccountedFor = dailyReportCheck(({ files: { count, changed } }, context) => {
+  if (changed === undefined || context.now - changed.at > YEAR) {
     const [en, ja] =
       changed === undefined
         ? ['its first report', '最初の報告']
@@ -201,8 +205,8 @@ export const filesAccountedFor = byReport(({ files: { count, changed } }, scene)
   const date = dateOf(changed.at);
   // An older change does not explain this one, even if its entry was corrected or closed since.
   const installedAt = (number: number): number =>
-    scene.histories.get(number)?.steps.find(({ stage }) => stage === 'installed')?.leaf ?? 0;
-  const entry = entriesAt(scene, 'software-change', 'installed').find(
+    context.histories.get(number)?.steps.find(({ stage }) => stage === 'installed')?.leaf ?? 0;
+  const entry = entriesAt(context, 'software-change', 'installed').find(
     ({ number }) => installedAt(number) > changed.after,
   );
   return entry === undefined
@@ -210,13 +214,13 @@ export const filesAccountedFor = byReport(({ files: { count, changed } }, scene)
         `its files changed by ${date}, and no change of software says why`,
         `${date} までにファイルが変わりましたが、変更の記録がありません`,
         {
-          remedy: [...opening({ kind: 'software-change' }), closing('NUMBER')],
+          remedy: [...openingCommands({ kind: 'software-change' }), closeCommand('NUMBER')],
         },
       )
     : green(
         `its files changed by ${date}, as the register says`,
         `${date} までのファイルの変更は台帳に記録されています`,
-        evidenceOf(scene, entry),
+        evidenceOf(context, entry),
       );
 });
 
@@ -242,7 +246,7 @@ function clockFinding({ name, difference }: ComparedClock): Finding {
   );
 }
 
-export const logClocks = byReport(({ hostClock, hostFindings, otherClocks }) => [
+export const logClocks = dailyReportCheck(({ hostClock, hostFindings, otherClocks }) => [
   ...[hostClock, ...otherClocks].map(clockFinding),
   ...hostFindings.map((code) =>
     amber(

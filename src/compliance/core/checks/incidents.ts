@@ -11,30 +11,30 @@ import {
   green,
   red,
   sinceVersion6,
-  someOf,
+  abbreviatedList,
   YEAR,
   type Check,
   type Finding,
-  type Scene,
+  type CheckContext,
 } from '../finding.js';
-import type { PastRecord } from '../past.js';
-import { closing } from '../remedies.js';
+import type { PastRecord } from '../past-records.js';
+import { closeCommand } from '../remedies.js';
 import { evidenceOf } from './entry-evidence.js';
 
 /** How many records of each event type are read. */
 const EVENTS = 256;
 
-const incidentsOf = ({ histories }: Scene): readonly EntryHistory[] =>
+const incidentsOf = ({ histories }: CheckContext): readonly EntryHistory[] =>
   [...histories.values()].filter(({ kind }) => kind === 'incident');
 
 const isOpen = (incident: EntryHistory): boolean => lastStepOf(incident).closing === undefined;
 
-const incidentEvidence = (scene: Scene, incident: EntryHistory) =>
-  evidenceOf(scene, { number: incident.number, changed: lastStepOf(incident).leaf });
+const incidentEvidence = (context: CheckContext, incident: EntryHistory) =>
+  evidenceOf(context, { number: incident.number, changed: lastStepOf(incident).leaf });
 
 /** Incidents that people opened after `leaf` and did not withdraw. Automatic incidents have another cause and are left out. */
-export const reportedAfter = (scene: Scene, leaf: number): readonly EntryHistory[] =>
-  incidentsOf(scene).filter(
+export const reportedAfter = (context: CheckContext, leaf: number): readonly EntryHistory[] =>
+  incidentsOf(context).filter(
     (incident) =>
       incident.cause === undefined &&
       incident.steps[0].leaf > leaf &&
@@ -42,8 +42,8 @@ export const reportedAfter = (scene: Scene, leaf: number): readonly EntryHistory
   );
 
 /** The incidents of `reportedAfter` that were closed with a document. */
-export const explainedAfter = (scene: Scene, leaf: number): readonly EntryHistory[] =>
-  reportedAfter(scene, leaf).filter(
+export const explainedAfter = (context: CheckContext, leaf: number): readonly EntryHistory[] =>
+  reportedAfter(context, leaf).filter(
     (incident) => !isOpen(incident) && (fieldsOf(incident).documents ?? []).length > 0,
   );
 
@@ -51,20 +51,20 @@ export const explainedAfter = (scene: Scene, leaf: number): readonly EntryHistor
  * The commands that open and close an incident.
  * @param options extra options for `register open`
  */
-export const explaining = (options = ''): readonly string[] => [
+export const incidentCommands = (options = ''): readonly string[] => [
   `taactl register open incident --title TITLE${options} --responsible NAME --file FILE`,
-  closing('NUMBER'),
+  closeCommand('NUMBER'),
 ];
 
 /** The cluster itself observed the cause of an automatic incident, so closing it as mistaken explains nothing. */
 const isDismissed = (incident: EntryHistory): boolean =>
   (lastStepOf(incident).closing?.outcome ?? 'done') !== 'done';
 
-const causedBy = (scene: Scene, { leaf }: PastRecord): EntryHistory | undefined =>
-  incidentsOf(scene).find((incident) => incident.cause?.leaf === leaf && !isDismissed(incident));
+const causedBy = (context: CheckContext, { leaf }: PastRecord): EntryHistory | undefined =>
+  incidentsOf(context).find((incident) => incident.cause?.leaf === leaf && !isDismissed(incident));
 
 /** Keys that were refused for a device as stolen, but never reported with `taactl key compromise`, which opens the incident. */
-function unreportedDeviceKeys({ past }: Scene, reported: readonly PastRecord[]): readonly Finding[] {
+function unreportedDeviceKeys({ past }: CheckContext, reported: readonly PastRecord[]): readonly Finding[] {
   const known = new Set(reported.map(({ fields }) => hexOf(fields('keyCompromised').spki)));
   return past.records({ type: 'credential' }, EVENTS).flatMap((record) => {
     if (record.fields('credential').change !== 'compromised') return [];
@@ -83,16 +83,16 @@ function unreportedDeviceKeys({ past }: Scene, reported: readonly PastRecord[]):
   });
 }
 
-const compromisesHandled = sinceVersion6((scene) => {
-  const reported = scene.past.records({ type: 'keyCompromised' }, EVENTS);
+const compromisesHandled = sinceVersion6((context) => {
+  const reported = context.past.records({ type: 'keyCompromised' }, EVENTS);
   const findings = reported.flatMap((record): readonly Finding[] => {
     const date = dateOf(record.time);
     // No incident is opened automatically while the register is full.
-    const incident = causedBy(scene, record) ?? explainedAfter(scene, record.leaf)[0];
+    const incident = causedBy(context, record) ?? explainedAfter(context, record.leaf)[0];
     const more =
       incident === undefined
-        ? { records: [], remedy: explaining() }
-        : { ...incidentEvidence(scene, incident), remedy: [closing(incident.number)] };
+        ? { records: [], remedy: incidentCommands() }
+        : { ...incidentEvidence(context, incident), remedy: [closeCommand(incident.number)] };
     const evidence = { ...more, records: [record, ...more.records] };
     if (incident === undefined || isOpen(incident))
       return [
@@ -102,7 +102,7 @@ const compromisesHandled = sinceVersion6((scene) => {
           evidence,
         ),
       ];
-    return scene.now - record.time > YEAR
+    return context.now - record.time > YEAR
       ? []
       : [
           green(
@@ -112,7 +112,7 @@ const compromisesHandled = sinceVersion6((scene) => {
           ),
         ];
   });
-  findings.push(...unreportedDeviceKeys(scene, reported));
+  findings.push(...unreportedDeviceKeys(context, reported));
   if (findings.length > 0) return findings;
   return [
     green(
@@ -124,30 +124,34 @@ const compromisesHandled = sinceVersion6((scene) => {
 });
 
 /** A recovery may have lost records of anybody, so its incident concerns every subscriber. */
-const recoveryReported = sinceVersion6((scene) => {
-  const record = scene.past.newest({ type: 'recovery' });
+const recoveryReported = sinceVersion6((context) => {
+  const record = context.past.newest({ type: 'recovery' });
   if (record === undefined) return [];
   const date = dateOf(record.time);
   const incident =
-    causedBy(scene, record) ??
-    reportedAfter(scene, record.leaf).find((one) => fieldsOf(one).subscribers?.includes(EVERYBODY));
+    causedBy(context, record) ??
+    reportedAfter(context, record.leaf).find((one) => fieldsOf(one).subscribers?.includes(EVERYBODY));
   if (incident === undefined)
     return [
       red(
         `the cluster was recovered with its records up to ${date}, and no incident has told all subscribers that later ones may be lost`,
         `${date} までの記録からクラスタを復旧しましたが、以降の記録が失われた可能性を全加入者に知らせる障害の記録がありません`,
-        { records: [record], remedy: explaining(` --subscriber ${EVERYBODY}`) },
+        { records: [record], remedy: incidentCommands(` --subscriber ${EVERYBODY}`) },
       ),
     ];
-  const evidence = incidentEvidence(scene, incident);
-  const more = { ...evidence, records: [record, ...evidence.records], remedy: [closing(incident.number)] };
+  const evidence = incidentEvidence(context, incident);
+  const more = {
+    ...evidence,
+    records: [record, ...evidence.records],
+    remedy: [closeCommand(incident.number)],
+  };
   const [en, ja] = [
     `the cluster was recovered with its records up to ${date}`,
     `${date} までの記録からクラスタを復旧しました`,
   ];
   if (isOpen(incident))
     return [amber(`${en}; that incident is open`, `${ja}。その障害の記録は未了です`, more)];
-  return scene.now - lastStepOf(incident).time > YEAR
+  return context.now - lastStepOf(incident).time > YEAR
     ? []
     : [green(`${en}; that incident is closed`, `${ja}。その障害の記録は完了しています`, more)];
 });
@@ -157,8 +161,8 @@ const noneHeld: Check = ({ facts, past }) => {
   if (held.length === 0) return [];
   return [
     amber(
-      `held since a recovery, and not served: ${someOf(held)}`,
-      `復旧後に保留されたままで、サービスを受けられない機器：${someOf(held)}`,
+      `held since a recovery, and not served: ${abbreviatedList(held)}`,
+      `復旧後に保留されたままで、サービスを受けられない機器：${abbreviatedList(held)}`,
       {
         records: [past.newest({ type: 'recovery' })],
         remedy: ['taactl recovery review'],
@@ -192,37 +196,37 @@ const doubtsKnown = sinceVersion6(({ facts, past }) => {
 });
 
 /** Makes a check that reports the open or dismissed incidents with the given cause, and nothing if there are none. */
-const openBecause = (code: string, en: string, ja: string) =>
-  sinceVersion6((scene) =>
-    incidentsOf(scene)
+const openIncidentsCheck = (code: string, en: string, ja: string) =>
+  sinceVersion6((context) =>
+    incidentsOf(context)
       .filter((incident) => incident.cause?.code === code)
       .flatMap((incident) => {
         const date = dateOf(incident.steps[0].time);
-        if (isDismissed(incident) && explainedAfter(scene, incident.steps[0].leaf).length === 0)
+        if (isDismissed(incident) && explainedAfter(context, incident.steps[0].leaf).length === 0)
           return amber(
             `${en} on ${date}, and that incident was dismissed without an explanation`,
             `${date} の${ja}について、障害の記録が説明なしに取り下げられています`,
-            { ...incidentEvidence(scene, incident), remedy: explaining() },
+            { ...incidentEvidence(context, incident), remedy: incidentCommands() },
           );
         if (!isOpen(incident)) return [];
         return amber(
           `${en} on ${date}, and that incident is open`,
           `${date} の${ja}について、障害の記録が未了です`,
           {
-            ...incidentEvidence(scene, incident),
-            remedy: [closing(incident.number)],
+            ...incidentEvidence(context, incident),
+            remedy: [closeCommand(incident.number)],
           },
         );
       }),
   );
 
 /** One person alone can declare an emergency, so it counts as explained only once its incident is closed. */
-const emergenciesExplained = openBecause(
+const emergenciesExplained = openIncidentsCheck(
   'emergencyStop',
   'the service was stopped without notice',
   '予告なしの停止',
 );
-const clockFaultsExplained = openBecause(
+const clockFaultsExplained = openIncidentsCheck(
   'clockOutOfTolerance',
   'a clock left its stated accuracy',
   '時計の精度逸脱',

@@ -11,7 +11,7 @@ import * as practice from './practice.js';
 import * as subscribers from './subscribers.js';
 
 /** Makes a check that is always amber, for a criterion that the software cannot demonstrate. */
-const unshown =
+const alwaysAmber =
   (en: string, ja: string): Check =>
   () => [amber(en, ja)];
 
@@ -24,11 +24,11 @@ export const checks = {
   ...subscribers,
   ...incidentChecks,
   subscribersTold,
-  jisUnshown: unshown(
+  jisUnshown: alwaysAmber(
     'conformity to JIS X 5094 is not claimed clause by clause; the examiner judges it',
     'JIS X 5094 への箇条ごとの適合は主張しません。審査で判断されます',
   ),
-  deviceUnshown: unshown(
+  deviceUnshown: alwaysAmber(
     'this happens inside the TSA, where an audit of its clock does not look',
     'TSA 内部の事項であり、時刻監査では確認できません',
   ),

@@ -2,10 +2,10 @@
 
 import type { PosixSeconds } from '../../../base/calendar.js';
 import { dayOf } from '../entry-history.js';
-import { amber, dateOf, finding, green, red, sinceVersion6, YEAR, type Scene } from '../finding.js';
-import type { PastRecord } from '../past.js';
-import { opening, REPORT_NOW, RESTART } from '../remedies.js';
-import { byReport, newestReports, withoutSafeguards } from './node-reports.js';
+import { amber, dateOf, finding, green, red, sinceVersion6, YEAR, type CheckContext } from '../finding.js';
+import type { PastRecord } from '../past-records.js';
+import { openingCommands, REPORT_NOW, RESTART } from '../remedies.js';
+import { dailyReportCheck, newestReports, withoutSafeguards } from './node-reports.js';
 import { workSince } from './register.js';
 import { DAY_S } from '../../../time/types.js';
 
@@ -13,14 +13,14 @@ const ENCRYPT = 'openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -ite
 const NEW_PASSPHRASE = "sudo -u taad sh -c 'umask 077; head -c 32 /dev/urandom | base64 > PASSPHRASE_FILE'";
 
 /** All three keys are replaced only after each has been encrypted, so that a failure leaves a node that can start. */
-const encrypting = (passin: string): readonly string[] => [
+const encryptionCommands = (passin: string): readonly string[] => [
   NEW_PASSPHRASE,
   `sudo -u taad sh -ec 'umask 077; cd /etc/taad/keys; for k in *.key; do ${ENCRYPT}${passin} -passout file:PASSPHRASE_FILE -in $k -out $k.new; done; for k in *.key; do mv $k.new $k; done'`,
   'sudoedit /etc/taad/taad.yaml',
   RESTART,
 ];
 
-export const keysEncrypted = byReport(({ keys, safeguards }, scene) => {
+export const keysEncrypted = dailyReportCheck(({ keys, safeguards }, context) => {
   const names = keys.map(({ name }) => name).join(', ');
   const [en, ja] = [
     `its keys (${names}) are files encrypted with AES-256 under a passphrase`,
@@ -31,15 +31,15 @@ export const keysEncrypted = byReport(({ keys, safeguards }, scene) => {
     return red(
       `its keys (${clear}) lie in the clear; encrypt them, and name a PASSPHRASE_FILE on another volume as keys.passphraseFile in taad.yaml`,
       `鍵（${clear}）が平文です。暗号化し、別のボリュームに置いた PASSPHRASE_FILE を taad.yaml の keys.passphraseFile に設定してください`,
-      { remedy: encrypting('') },
+      { remedy: encryptionCommands('') },
     );
   if (safeguards?.passphrase === undefined)
-    return withoutSafeguards(scene, `${en}; where that lies`, `${ja}。パスフレーズの保管場所`);
+    return withoutSafeguards(context, `${en}; where that lies`, `${ja}。パスフレーズの保管場所`);
   if (safeguards.passphrase.weak)
     return amber(
       `${en} that is easy to guess; name a new PASSPHRASE_FILE on another volume as keys.passphraseFile in taad.yaml`,
       `${ja}が、パスフレーズが弱すぎます。別のボリュームに新しい PASSPHRASE_FILE を作り、taad.yaml の keys.passphraseFile に設定してください`,
-      { remedy: encrypting(' -passin file:OLD_PASSPHRASE_FILE') },
+      { remedy: encryptionCommands(' -passin file:OLD_PASSPHRASE_FILE') },
     );
   if (safeguards.passphrase.besideKeys)
     return amber(
@@ -81,7 +81,7 @@ const renewal = (key: string, cluster: string, node: string): readonly string[] 
         REPORT_NOW,
       ];
 
-export const keysInTime = byReport(({ keys }, { now, facts }, node) =>
+export const keysInTime = dailyReportCheck(({ keys }, { now, facts }, node) =>
   keys.flatMap(({ name, algorithm, from = 0, until }) => {
     if (until === undefined) return [];
     const isTooLong = name === 'tls' && until - from > LONGEST_TLS;
@@ -107,47 +107,47 @@ const MADE_AHEAD = 90;
 const newestOf = (events: readonly (KeyEvent | undefined)[]): KeyEvent | undefined =>
   events.flatMap((event) => event ?? []).sort((a, b) => b.leaf - a.leaf)[0];
 
-const membershipOrder = ({ past }: Scene, orders: readonly string[]): PastRecord | undefined =>
+const membershipOrder = ({ past }: CheckContext, orders: readonly string[]): PastRecord | undefined =>
   past
     .records({ type: 'membershipOrder' }, ORDERS)
     .find(({ fields }) => orders.includes(fields('membershipOrder').order));
 
 /** Key replacements, each of which introduces one key and retires another. A TLS key change shows only in the daily reports. */
-const replacements = (scene: Scene): readonly (KeyEvent | undefined)[] => [
-  scene.past
+const replacements = (context: CheckContext): readonly (KeyEvent | undefined)[] => [
+  context.past
     .records({ type: 'issuerRenewed' }, ORDERS)
     .find(({ fields }) => fields('issuerRenewed').has('replaces')),
-  ...newestReports(scene).map(({ report }) => {
+  ...newestReports(context).map(({ report }) => {
     const changed = report.safeguards?.tlsKey.changed;
     return changed && { leaf: changed.after, time: changed.at };
   }),
 ];
 
 /** Covers later keys only; the ceremony for the initial keys is a required register entry. */
-export const newKeysWitnessed = sinceVersion6((scene) => {
-  const newest = newestOf([...replacements(scene), membershipOrder(scene, ['addNode', 'replaceNode'])]);
+export const newKeysWitnessed = sinceVersion6((context) => {
+  const newest = newestOf([...replacements(context), membershipOrder(context, ['addNode', 'replaceNode'])]);
   if (newest === undefined) return [];
   const date = dateOf(newest.time);
   return [
-    workSince(scene, 'key-ceremony', newest.leaf, dayOf(newest.time) - MADE_AHEAD) ??
+    workSince(context, 'key-ceremony', newest.leaf, dayOf(newest.time) - MADE_AHEAD) ??
       red(
         `a node got a new key on ${date}, and no key ceremony was signed since`,
         `${date} にノードの鍵が新しくなりましたが、その後に署名された鍵生成の記録がありません`,
         {
           records: [newest],
-          remedy: opening({ kind: 'key-ceremony' }),
+          remedy: openingCommands({ kind: 'key-ceremony' }),
         },
       ),
   ];
 });
 
 /** A node destroys its own copy of an issuing key, but only people can attest that all other copies are gone. */
-export const endedKeysDestroyed = sinceVersion6((scene) => {
-  const { past, now } = scene;
+export const endedKeysDestroyed = sinceVersion6((context) => {
+  const { past, now } = context;
   const last = newestOf([
     past.newest({ type: 'keyCompromised' }),
-    ...replacements(scene),
-    membershipOrder(scene, ['removeNode', 'replaceNode']),
+    ...replacements(context),
+    membershipOrder(context, ['removeNode', 'replaceNode']),
     past.records({ type: 'person' }, ORDERS).find(({ fields }) => fields('person').act === 'rotated'),
   ]);
   // After a year the register forgets the entry that records the destruction.
@@ -159,13 +159,13 @@ export const endedKeysDestroyed = sinceVersion6((scene) => {
     ];
   const date = dateOf(last.time);
   return [
-    workSince(scene, 'key-destruction', last.leaf, dayOf(last.time) - 1) ??
+    workSince(context, 'key-destruction', last.leaf, dayOf(last.time) - 1) ??
       red(
         `a key ended on ${date}, and its destruction is not in the register`,
         `${date} に使用を終えた鍵の廃棄が台帳にありません`,
         {
           records: [last],
-          remedy: opening({ kind: 'key-destruction' }),
+          remedy: openingCommands({ kind: 'key-destruction' }),
         },
       ),
   ];

@@ -2,22 +2,30 @@
 
 import { readNodeReport, SAFEGUARDS_SINCE, type NodeReport } from '../../../authority/members/node-report.js';
 import type { MemberFacts } from '../cluster-facts.js';
-import { amber, ofEachNode, red, sinceVersion6, type Check, type Finding, type Scene } from '../finding.js';
-import type { PastRecord } from '../past.js';
+import {
+  amber,
+  perNodeCheck,
+  red,
+  sinceVersion6,
+  type Check,
+  type Finding,
+  type CheckContext,
+} from '../finding.js';
+import type { PastRecord } from '../past-records.js';
 import { REPORT_NOW } from '../remedies.js';
 import { DAY_S } from '../../../time/types.js';
 
 /** Two days, so that one missed daily report is tolerated. */
-export const REPORT_LASTS = 2 * DAY_S;
+export const MAX_REPORT_AGE = 2 * DAY_S;
 
-export interface Reported {
+export interface MemberReport {
   readonly member: MemberFacts;
   readonly record: PastRecord;
   readonly report: NodeReport;
 }
 
 /** The newest daily report of each member that has one, whatever its age. */
-export const newestReports = ({ facts, past }: Scene): readonly Reported[] =>
+export const newestReports = ({ facts, past }: CheckContext): readonly MemberReport[] =>
   facts.members.flatMap((member) =>
     past
       .records({ type: 'nodeReport', node: member.id }, 1)
@@ -25,17 +33,17 @@ export const newestReports = ({ facts, past }: Scene): readonly Reported[] =>
   );
 
 /** Runs a check on each node's newest daily report. A missing or outdated report gives a red finding. */
-export const byReport = (
-  check: (report: NodeReport, scene: Scene, node: string) => Finding | readonly Finding[],
+export const dailyReportCheck = (
+  check: (report: NodeReport, context: CheckContext, node: string) => Finding | readonly Finding[],
 ): Check =>
   sinceVersion6(
-    ofEachNode((scene, { id }) => {
-      const record = scene.past.newest({ type: 'nodeReport', node: id });
-      if (record === undefined || scene.now - record.time > REPORT_LASTS) {
+    perNodeCheck((context, { id }) => {
+      const record = context.past.newest({ type: 'nodeReport', node: id });
+      if (record === undefined || context.now - record.time > MAX_REPORT_AGE) {
         const more = { records: [record], remedy: [REPORT_NOW] };
         return [red('no daily report in the last two days', '直近 2 日間の日次報告がありません', more)];
       }
-      return [check(readNodeReport(record.reader), scene, id)].flat().map((found) => ({
+      return [check(readNodeReport(record.reader), context, id)].flat().map((found) => ({
         ...found,
         basis: found.basis ?? 'observed',
         records: [record.leaf, ...found.records],
@@ -47,7 +55,12 @@ export const byReport = (
  * An amber finding for a fact that state machine version 6 does not record.
  * @param remedy the command that records the fact once the version is raised
  */
-export function withoutSafeguards({ facts }: Scene, en: string, ja: string, remedy = REPORT_NOW): Finding {
+export function withoutSafeguards(
+  { facts }: CheckContext,
+  en: string,
+  ja: string,
+  remedy = REPORT_NOW,
+): Finding {
   return facts.version < SAFEGUARDS_SINCE
     ? amber(
         `${en} is not recorded before version ${SAFEGUARDS_SINCE} of the state machine`,

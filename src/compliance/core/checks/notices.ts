@@ -10,24 +10,24 @@ import { fieldsOf, lastStepOf } from '../entry-history.js';
 import {
   amber,
   dateOf,
-  FEW,
+  MAX_NAMED_ITEMS,
   finding,
   green,
   sinceVersion6,
-  someOf,
-  word,
+  abbreviatedList,
+  shellQuote,
   YEAR,
   type Finding,
-  type Scene,
+  type CheckContext,
 } from '../finding.js';
-import type { PastRecord } from '../past.js';
-import { explainedAfter, explaining } from './incidents.js';
+import type { PastRecord } from '../past-records.js';
+import { explainedAfter, incidentCommands } from './incidents.js';
 import { DAY_S } from '../../../time/types.js';
 
 /** How many notice, delivery and registration records are read. If a year has more, only the newest are judged. */
 const RECORDS = 8_192;
 /** How long a notice can be resent. */
-const OWED = 30 * DAY_S;
+const RESEND_PERIOD = 30 * DAY_S;
 
 export const noSubscriber = amber('there is no subscriber yet', 'まだ加入者がいません');
 
@@ -43,7 +43,7 @@ interface Attempts {
   readonly start: number;
 }
 
-export function deliveryAttempts({ facts, past }: Scene): Attempts {
+export function deliveryAttempts({ facts, past }: CheckContext): Attempts {
   const records = past.records({ type: 'noticesSent' }, RECORDS).toReversed();
   const details = new Map(facts.subscribers.map((subscriber) => [subscriber.id, subscriber.details]));
   const [delivered, refused, latest] = [
@@ -68,7 +68,7 @@ export function deliveryAttempts({ facts, past }: Scene): Attempts {
 }
 
 /** Maps each subscriber to the leaf of its first device registration (0 if too old). Earlier notices were not meant for it. */
-function arrivals({ facts, past }: Scene): ReadonlyMap<string, number> {
+function firstRegistrations({ facts, past }: CheckContext): ReadonlyMap<string, number> {
   const leaves = new Map(
     past
       .records({ type: 'registration' }, RECORDS)
@@ -82,14 +82,14 @@ function arrivals({ facts, past }: Scene): ReadonlyMap<string, number> {
 
 /** By subscriber, the notices of the last year that none of its contacts has accepted; oldest first. */
 function undelivered(
-  scene: Scene,
+  context: CheckContext,
   { delivered, start }: Attempts,
 ): ReadonlyMap<string, readonly PastRecord[]> {
-  const since = arrivals(scene);
+  const since = firstRegistrations(context);
   const lacking = new Map<string, PastRecord[]>([...since.keys()].sort().map((id) => [id, []]));
-  for (const notice of scene.past.records({ type: 'notice' }, RECORDS).toReversed()) {
+  for (const notice of context.past.records({ type: 'notice' }, RECORDS).toReversed()) {
     const { leaf, time, fields } = notice;
-    if (leaf < start || scene.now - time > YEAR) continue;
+    if (leaf < start || context.now - time > YEAR) continue;
     for (const id of fields('notice').subscribers ?? since.keys())
       if (leaf > (since.get(id) ?? Infinity) && !delivered.has(deliveryKey(leaf, id)))
         lacking.get(id)?.push(notice);
@@ -98,10 +98,10 @@ function undelivered(
 }
 
 /** Whether an expired notice is made up for by an incident that names the subscriber and files the letter sent instead. */
-const isMadeUpFor = (scene: Scene, subscriber: string, { leaf, time }: PastRecord): boolean =>
-  explainedAfter(scene, leaf).some(
+const isMadeUpFor = (context: CheckContext, subscriber: string, { leaf, time }: PastRecord): boolean =>
+  explainedAfter(context, leaf).some(
     (incident) =>
-      lastStepOf(incident).time >= time + OWED &&
+      lastStepOf(incident).time >= time + RESEND_PERIOD &&
       fieldsOf(incident).subscribers?.some((id) => id === subscriber || id === EVERYBODY),
   );
 
@@ -132,23 +132,23 @@ interface Case {
   readonly notice: PastRecord | undefined;
 }
 
-function casesOf(scene: Scene, attempts: Attempts): readonly Case[] {
-  const contactsOf = new Map(scene.facts.subscribers.map(({ id, contacts }) => [id, contacts]));
+function casesOf(context: CheckContext, attempts: Attempts): readonly Case[] {
+  const contactsOf = new Map(context.facts.subscribers.map(({ id, contacts }) => [id, contacts]));
   const refusing = new Set(
     attempts.latest.flatMap(({ subscriber, outcome }) => (outcome === 'refused' ? [subscriber] : [])),
   );
-  return [...undelivered(scene, attempts)].flatMap(([subscriber, notices]) => {
+  return [...undelivered(context, attempts)].flatMap(([subscriber, notices]) => {
     const contacts = contactsOf.get(subscriber) ?? [];
     const lapsed = notices.find(
-      (notice) => scene.now - notice.time >= OWED && !isMadeUpFor(scene, subscriber, notice),
+      (notice) => context.now - notice.time >= RESEND_PERIOD && !isMadeUpFor(context, subscriber, notice),
     );
-    const notice = notices.find(({ time }) => scene.now - time < OWED);
+    const notice = notices.find(({ time }) => context.now - time < RESEND_PERIOD);
     const faultNow = (): Fault | null => {
       if (contacts.length === 0) return 'noContact';
       if (notice !== undefined && notice.leaf < Math.min(...contacts)) return 'lost';
       if (refusing.has(subscriber)) return 'refusing';
       if (notice === undefined) return null;
-      return scene.now - notice.time > DAY_S || attempts.refused.has(deliveryKey(notice.leaf, subscriber))
+      return context.now - notice.time > DAY_S || attempts.refused.has(deliveryKey(notice.leaf, subscriber))
         ? 'late'
         : 'onItsWay';
     };
@@ -161,7 +161,7 @@ function casesOf(scene: Scene, attempts: Attempts): readonly Case[] {
 }
 
 function remedyOf({ fault, subscriber, notice }: Case): readonly string[] {
-  const [id, again] = [word(subscriber), notice === undefined ? '' : ` --again ${notice.leaf}`];
+  const [id, again] = [shellQuote(subscriber), notice === undefined ? '' : ` --again ${notice.leaf}`];
   switch (fault) {
     case 'noContact':
       return [`taactl subscriber set ${id} --name COMPANY --email ADDRESS${again}`];
@@ -171,7 +171,7 @@ function remedyOf({ fault, subscriber, notice }: Case): readonly string[] {
     case 'late':
       return [`taactl subscriber show ${id}`];
     case 'lapsed':
-      return explaining(` --subscriber ${id}`);
+      return incidentCommands(` --subscriber ${id}`);
     case 'onItsWay':
       return [];
   }
@@ -179,7 +179,10 @@ function remedyOf({ fault, subscriber, notice }: Case): readonly string[] {
 
 function findingOf(fault: Fault, cases: readonly Case[]): Finding {
   const [en, ja] = sentences[fault];
-  const [who, shown] = [someOf(cases.map(({ subscriber }) => subscriber)), cases.slice(0, FEW)];
+  const [who, shown] = [
+    abbreviatedList(cases.map(({ subscriber }) => subscriber)),
+    cases.slice(0, MAX_NAMED_ITEMS),
+  ];
   const oldest = Math.min(...cases.map(({ notice }) => notice?.time ?? Infinity));
   const since = Number.isFinite(oldest) ? dateOf(oldest) : null;
   return finding(
@@ -190,11 +193,11 @@ function findingOf(fault: Fault, cases: readonly Case[]): Finding {
   );
 }
 
-export const subscribersTold = sinceVersion6((scene) => {
-  const { length } = subscribersOf(scene.facts);
+export const subscribersTold = sinceVersion6((context) => {
+  const { length } = subscribersOf(context.facts);
   if (length === 0) return [noSubscriber];
-  const attempts = deliveryAttempts(scene);
-  const cases = casesOf(scene, attempts);
+  const attempts = deliveryAttempts(context);
+  const cases = casesOf(context, attempts);
   if (cases.length > 0)
     return [...new Set(cases.map(({ fault }) => fault))].map((fault) =>
       findingOf(
@@ -206,7 +209,7 @@ export const subscribersTold = sinceVersion6((scene) => {
     green(
       `every subscriber (${length}) has a contact, and no notice of the last year is outstanding`,
       `全 ${length} 加入者に連絡先があり、直近 1 年の通知に未達のものはありません`,
-      { records: [scene.past.newest({ type: 'subscriber' }), [...attempts.delivered.values()].at(-1)] },
+      { records: [context.past.newest({ type: 'subscriber' }), [...attempts.delivered.values()].at(-1)] },
     ),
   ];
 });

@@ -7,14 +7,14 @@ import {
   green,
   red,
   sinceVersion6,
-  someOf,
+  abbreviatedList,
   type Check,
   type Finding,
-  type Scene,
+  type CheckContext,
 } from '../finding.js';
-import type { PastRecord } from '../past.js';
+import type { PastRecord } from '../past-records.js';
 import { EXPORT_POLICY, REPORT_NOW } from '../remedies.js';
-import { newestReports, REPORT_LASTS, withoutSafeguards } from './node-reports.js';
+import { newestReports, MAX_REPORT_AGE, withoutSafeguards } from './node-reports.js';
 import { entryFindings } from './register.js';
 
 interface Examination extends ExaminedPractice {
@@ -23,21 +23,21 @@ interface Examination extends ExaminedPractice {
   readonly url: string | undefined;
 }
 
-const republishing = (options = ''): readonly string[] => [
+const republishCommands = (options = ''): readonly string[] => [
   'taactl practice draft --published --out NEW_DIR',
   `taactl practice publish NEW_DIR --summary TEXT${options}`,
   EXPORT_POLICY,
 ];
 
 /** Runs a check on the nodes' examinations of the currently registered version, newest first. */
-const byExaminations = (
-  check: (newest: Examination, all: readonly Examination[], scene: Scene) => Finding,
+const examinationCheck = (
+  check: (newest: Examination, all: readonly Examination[], context: CheckContext) => Finding,
 ): Check =>
-  sinceVersion6((scene) => {
-    const standing = entryFindings(scene, 'taa-policy');
-    const entry = scene.facts.entries.find(({ number }) => standing[0]?.entries.includes(number));
+  sinceVersion6((context) => {
+    const standing = entryFindings(context, 'taa-policy');
+    const entry = context.facts.entries.find(({ number }) => standing[0]?.entries.includes(number));
     if (entry === undefined) return standing;
-    const all = examinationsOf(scene, entry.changed);
+    const all = examinationsOf(context, entry.changed);
     const [newest] = all;
     const unexamined = amber(
       'no node has examined this version of the TAA policy lately',
@@ -46,22 +46,22 @@ const byExaminations = (
         remedy: [REPORT_NOW],
       },
     );
-    return [...standing, newest === undefined ? unexamined : check(newest, all, scene)];
+    return [...standing, newest === undefined ? unexamined : check(newest, all, context)];
   });
 
-const examinationsOf = (scene: Scene, step: number): readonly Examination[] =>
-  newestReports(scene)
+const examinationsOf = (context: CheckContext, step: number): readonly Examination[] =>
+  newestReports(context)
     .flatMap(({ record, report: { practice, safeguards } }) =>
-      practice?.step === step && scene.now - record.time <= REPORT_LASTS
+      practice?.step === step && context.now - record.time <= MAX_REPORT_AGE
         ? [{ ...practice, record, url: safeguards?.policyUrl }]
         : [],
     )
     .sort((a, b) => b.record.leaf - a.record.leaf);
 
-export const policyWhole = byExaminations(({ version, outdated, record }) => {
+export const policyWhole = examinationCheck(({ version, outdated, record }) => {
   const more = {
     records: [record],
-    remedy: republishing(),
+    remedy: republishCommands(),
   };
   if (version === 0)
     return red(
@@ -76,21 +76,21 @@ export const policyWhole = byExaminations(({ version, outdated, record }) => {
         more,
       )
     : amber(
-        `version ${version} states values that are not in force: ${someOf(outdated)}`,
-        `第 ${version} 版の記載が現行の設定値と異なります：${someOf(outdated)}`,
+        `version ${version} states values that are not in force: ${abbreviatedList(outdated)}`,
+        `第 ${version} 版の記載が現行の設定値と異なります：${abbreviatedList(outdated)}`,
         more,
       );
 });
 
 /** Not every node can reach the web, so the newest examination that fetched a page decides. */
-export const policyOnPage = byExaminations((newest, all, scene) => {
+export const policyOnPage = examinationCheck((newest, all, context) => {
   const { page, record, url } = all.find((one) => one.page !== 'unreachable') ?? newest;
   const more = { records: [record], remedy: [EXPORT_POLICY] };
   switch (page) {
     case 'registered':
       return url === undefined
         ? withoutSafeguards(
-            scene,
+            context,
             'a node found the registered page; its address',
             'ノードは登録されたページを取得できました。そのアドレス',
           )
@@ -111,7 +111,7 @@ export const policyOnPage = byExaminations((newest, all, scene) => {
 });
 
 function servedAt(url: string, record: PastRecord): Finding {
-  const more = { records: [record], remedy: republishing(' --url URL') };
+  const more = { records: [record], remedy: republishCommands(' --url URL') };
   const { hostname = '', protocol = '' } = URL.parse(url) ?? {};
   if (!isPublic(hostname))
     return amber(

@@ -6,18 +6,18 @@ import { subscribersOf } from '../cluster-facts.js';
 import {
   amber,
   dateOf,
-  FEW,
+  MAX_NAMED_ITEMS,
   finding,
   green,
   policyChange,
   policyRecord,
   red,
   sinceVersion6,
-  someOf,
-  word,
-  type Scene,
+  abbreviatedList,
+  shellQuote,
+  type CheckContext,
 } from '../finding.js';
-import type { PastRecord } from '../past.js';
+import type { PastRecord } from '../past-records.js';
 import { deliveryAttempts, deliveryKey, noSubscriber } from './notices.js';
 
 const daysOf = (ns: bigint): number => Math.floor(Number(ns / NS_PER_S) / DAY_S);
@@ -25,8 +25,8 @@ const daysOf = (ns: bigint): number => Math.floor(Number(ns / NS_PER_S) / DAY_S)
 /** The criteria give no number. With less notice, a subscriber could not move to another service. */
 const LEAST_TERMINATION_DAYS = 30;
 
-export const noticePeriodsEnforced = sinceVersion6((scene) => {
-  const { suspensionNotice, terminationNotice } = scene.facts.policy;
+export const noticePeriodsEnforced = sinceVersion6((context) => {
+  const { suspensionNotice, terminationNotice } = context.facts.policy;
   const [pause, end] = [daysOf(suspensionNotice), daysOf(terminationNotice)];
   const isShort = pause < 1 || end < LEAST_TERMINATION_DAYS;
   const [en, ja] = isShort
@@ -40,7 +40,7 @@ export const noticePeriodsEnforced = sinceVersion6((scene) => {
       isShort ? 'amber' : 'green',
       `save in an emergency, a suspension is refused without ${pause} days' notice, the end of the service without ${end}${en}`,
       `緊急時を除き、一時停止は ${pause} 日前、終了は ${end} 日前の通知がなければ拒否されます${ja}`,
-      { records: [policyRecord(scene)], remedy: [policyChange(scene)] },
+      { records: [policyRecord(context)], remedy: [policyChange(context)] },
     ),
   ];
 });
@@ -63,16 +63,18 @@ export const subscribersHaveAccess = sinceVersion6(({ facts, past }) => {
           `every subscriber (${all.length}) has somebody who can fetch this`,
           `全 ${all.length} 加入者に、これを取得できる担当者がいます`,
           {
-            records: named.slice(0, FEW).map(({ name }) => past.newest({ type: 'person', person: name })),
+            records: named
+              .slice(0, MAX_NAMED_ITEMS)
+              .map(({ name }) => past.newest({ type: 'person', person: name })),
           },
         )
       : amber(
-          `nobody can fetch this for ${someOf(without)}`,
-          `これを取得できる担当者がいない加入者：${someOf(without)}`,
+          `nobody can fetch this for ${abbreviatedList(without)}`,
+          `これを取得できる担当者がいない加入者：${abbreviatedList(without)}`,
           {
             remedy: without
-              .slice(0, FEW)
-              .map((id) => `taactl person register SUBSCRIBER_CERTIFICATE --subscriber ${word(id)}`),
+              .slice(0, MAX_NAMED_ITEMS)
+              .map((id) => `taactl person register SUBSCRIBER_CERTIFICATE --subscriber ${shellQuote(id)}`),
           },
         ),
   ];
@@ -81,18 +83,18 @@ export const subscribersHaveAccess = sinceVersion6(({ facts, past }) => {
 /** The time allowed after the report day for confirming and sending the reports. */
 const REPORT_GRACE = 2 * DAY_S;
 
-export const reportsDelivered = sinceVersion6((scene) => {
-  const { facts, now } = scene;
+export const reportsDelivered = sinceVersion6((context) => {
+  const { facts, now } = context;
   const dueOn = (month: number): number =>
     Number(beginningOf(month + 1)) + (facts.policy.reportDay - 1) * DAY_S;
   const previous = monthAt(BigInt(now)) - 1;
   const month = now > dueOn(previous) + REPORT_GRACE ? previous : previous - 1;
-  const owed = subscribersBefore(scene, Number(beginningOf(month + 1)));
+  const owed = subscribersBefore(context, Number(beginningOf(month + 1)));
   const name = formatMonth(month);
   if (owed.length === 0)
     return [amber('no monthly report has been due yet', 'まだ月次レポートの期日が来ていません')];
-  const confirmed = confirmedReports(scene, name);
-  const { delivered } = deliveryAttempts(scene);
+  const confirmed = confirmedReports(context, name);
+  const { delivered } = deliveryAttempts(context);
   const lacking = owed.filter((id) => !confirmed.has(id));
   // A report's notice is the leaf directly after its confirmation.
   const untold = [...confirmed].filter(
@@ -103,14 +105,16 @@ export const reportsDelivered = sinceVersion6((scene) => {
   if (lacking.length > 0)
     return [
       red(
-        `no confirmed report on ${name}, due on ${due}: ${someOf(lacking)}`,
-        `${name} のレポート（期日 ${due}）が未確定の加入者：${someOf(lacking)}`,
+        `no confirmed report on ${name}, due on ${due}: ${abbreviatedList(lacking)}`,
+        `${name} のレポート（期日 ${due}）が未確定の加入者：${abbreviatedList(lacking)}`,
         { remedy: ['taactl report list'] },
       ),
     ];
   if (first !== undefined) {
-    const who = someOf(untold.map(([id]) => id));
-    const remedy = [`taactl subscriber set ${word(first[0])} --email ADDRESS --again ${first[1].leaf + 1}`];
+    const who = abbreviatedList(untold.map(([id]) => id));
+    const remedy = [
+      `taactl subscriber set ${shellQuote(first[0])} --email ADDRESS --again ${first[1].leaf + 1}`,
+    ];
     return [
       red(`the report on ${name} has not reached ${who}`, `${name} のレポートが届いていない加入者：${who}`, {
         remedy,
@@ -118,7 +122,7 @@ export const reportsDelivered = sinceVersion6((scene) => {
     ];
   }
   const records = [...confirmed]
-    .slice(0, FEW)
+    .slice(0, MAX_NAMED_ITEMS)
     .flatMap(([id, record]) => [record, delivered.get(deliveryKey(record.leaf + 1, id))]);
   return [
     green(
@@ -130,14 +134,14 @@ export const reportsDelivered = sinceVersion6((scene) => {
 });
 
 /** Subscribers with a device registered before `time`. Devices missing from the latest registrations are assumed to be older. */
-function subscribersBefore({ facts, past }: Scene, time: number): readonly string[] {
+function subscribersBefore({ facts, past }: CheckContext, time: number): readonly string[] {
   const later = past.records({ type: 'registration' }, LATEST).filter((record) => record.time >= time);
   const young = new Set(later.map(({ fields }) => fields('registration').device));
   return subscribersOf({ ...facts, devices: facts.devices.filter(({ id }) => !young.has(id)) });
 }
 
 /** Each subscriber's first confirmed report, which a pending correction does not undo. A one-node cluster confirms its own. */
-function confirmedReports({ facts, past }: Scene, month: string): ReadonlyMap<string, PastRecord> {
+function confirmedReports({ facts, past }: CheckContext, month: string): ReadonlyMap<string, PastRecord> {
   const type = facts.members.length === 1 ? 'report' : 'reportConfirmed';
   const records = past.records({ type }, LATEST + 3 * subscribersOf(facts).length);
   return new Map(

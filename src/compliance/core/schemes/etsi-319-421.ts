@@ -4,11 +4,11 @@
  */
 
 import type { CheckName } from '../checks/index.js';
-import type { Part, Row, Scheme } from '../scheme.js';
+import type { SoftwareRole, Row, Scheme } from '../scheme.js';
 
 const row = (
   id: string,
-  software: Part,
+  software: SoftwareRole,
   en: string,
   ja: string,
   ...checks: [CheckName, ...CheckName[]]

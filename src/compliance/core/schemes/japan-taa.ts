@@ -5,7 +5,7 @@
 
 import { entryKindNames, entryKinds } from '../../../register/kinds.js';
 import type { CheckName } from '../checks/index.js';
-import type { Part, Row, Scheme } from '../scheme.js';
+import type { SoftwareRole, Row, Scheme } from '../scheme.js';
 
 /** These rows require that the business audit was disclosed, not merely held. */
 const disclosed = ['O6 H', 'O6.4'];
@@ -19,7 +19,7 @@ const entriesFor = (id: string): Row['entries'] =>
 
 const row = (
   id: string,
-  software: Part,
+  software: SoftwareRole,
   en: string,
   ja: string,
   ...checks: [CheckName, ...CheckName[]]

@@ -1,10 +1,10 @@
-import { route, type Nothing } from '../api.js';
+import { route, type EmptyQuery } from '../api.js';
 import type { ClockLimits, ClockNow } from '../clock-state.js';
-import type { PastAnswer } from '../past.js';
+import type { HistoryAnswer } from '../history-panel.js';
 import type { Window } from '../window.js';
 
 /** Lengths are in ns. */
-export interface Source {
+export interface ClockSourceView {
   readonly name: string;
   readonly role: string;
   /** Null before the first sample. */
@@ -21,7 +21,7 @@ export interface Source {
 
 export interface NodeClock extends ClockNow {
   readonly sourceName: string;
-  readonly sources: readonly Source[];
+  readonly sources: readonly ClockSourceView[];
 }
 
 export interface Clocks {
@@ -30,7 +30,7 @@ export interface Clocks {
   readonly limits: ClockLimits | null;
 }
 
-export const clocks = route<Nothing, Clocks>('clocks');
+export const clocks = route<EmptyQuery, Clocks>('clocks');
 
 /** One comparison with a reference, or the aggregate of all comparisons in a step. */
 export interface ClockPoint {
@@ -53,7 +53,7 @@ export type ClockEvent = {
   | { readonly kind: 'started' }
 );
 
-export interface ClockPast extends PastAnswer {
+export interface ClockHistory extends HistoryAnswer {
   readonly clocks: readonly { readonly node: string; readonly points: readonly ClockPoint[] }[];
   /** Newest first. */
   readonly events: readonly ClockEvent[];
@@ -62,4 +62,4 @@ export interface ClockPast extends PastAnswer {
 }
 
 /** An empty `node` means all nodes. */
-export const clockPast = route<Window & { node: string }, ClockPast>('clocks/past');
+export const clockHistory = route<Window & { node: string }, ClockHistory>('clocks/past');

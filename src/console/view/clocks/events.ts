@@ -1,7 +1,7 @@
 /** Turns the codes and nanosecond values of clock records into readable sentences. */
 
 import { length } from '../format.js';
-import { translated, type Language } from '../language.js';
+import { translate, type Language } from '../language.js';
 
 type Sentences = Readonly<Record<string, readonly [en: string, ja: string]>>;
 
@@ -143,7 +143,7 @@ export const anomalies = {
 
 /** A code that only a later program knows is shown as it is. */
 export const eventText = (sentences: Sentences, code: string, language: Language): string =>
-  translated(
+  translate(
     Object.fromEntries(
       Object.entries(sentences).map(([key, [en, ja]]) => [key, language === 'ja' ? ja : en]),
     ),

@@ -2,42 +2,42 @@
 
 import { stateBadge, type ClockLimits } from '../clock-state.js';
 import { length, momentText, signed, span, time } from '../format.js';
-import { h, theirs, type Child, type Tag } from '../html.js';
-import { translated, type Language } from '../language.js';
-import { badge, card, choices, empty, heading, link, note, table, type Column } from '../parts.js';
-import { Past, withGaps, type LabelledPlot } from '../past.js';
+import { h, untrustedText, type Child, type Tag } from '../html.js';
+import { translate, type Language } from '../language.js';
+import { badge, card, choices, empty, heading, link, note, table, type TableColumn } from '../components.js';
+import { HistoryPanel, withGaps, type LabelledPlot } from '../history-panel.js';
 import type { Visit } from '../visit.js';
 import {
-  clockPast,
+  clockHistory,
   clocks,
   type ClockEvent,
-  type ClockPast,
+  type ClockHistory,
   type ClockPoint,
   type Clocks,
-  type Source,
+  type ClockSourceView,
 } from './api.js';
 import { anomalies, detailText, eventText, transitionReasons } from './events.js';
-import { words } from './words.js';
+import { messages } from './messages.js';
 
 export function open(visit: Visit): void {
   let node = visit.params['node'] ?? '';
-  const past: Past<ClockPast> | null =
+  const past: HistoryPanel<ClockHistory> | null =
     visit.session.role === 'subscriber'
       ? null
-      : new Past(
+      : new HistoryPanel(
           visit,
           () => ({ node }),
-          (window) => visit.ask(clockPast, { ...window, node }),
+          (window) => visit.request(clockHistory, { ...window, node }),
           () => live.redraw(),
         );
   const choose = (chosen: string): void => {
     node = chosen;
-    visit.remember({ node });
+    visit.replaceParams({ node });
     past?.show();
     live.redraw();
   };
   const load = async (): Promise<Clocks> => {
-    const answer = await visit.ask(clocks, {});
+    const answer = await visit.request(clocks, {});
     past?.follow();
     return answer;
   };
@@ -48,13 +48,13 @@ export function open(visit: Visit): void {
 export function clocksView(
   { nodes, limits }: Clocks,
   node: string,
-  past: Past<ClockPast> | null,
+  past: HistoryPanel<ClockHistory> | null,
   choose: (node: string) => void,
   language: Language,
 ): Child {
-  const say = words[language];
+  const say = messages[language];
   const shown = nodes.filter(({ name }) => node === '' || name === node);
-  const options = [['', say.all] as const, ...nodes.map(({ name }) => [name, theirs(name)] as const)];
+  const options = [['', say.all] as const, ...nodes.map(({ name }) => [name, untrustedText(name)] as const)];
   const keys = [
     ['accent', 'band', say.served],
     ['muted', 'line', say.samples],
@@ -62,10 +62,10 @@ export function clocksView(
     ['warn', 'dashes', say.alarm],
     ['bad', 'dashes', say.stop],
   ] as const;
-  const plots = ({ clocks: all, events }: ClockPast): readonly LabelledPlot[] =>
+  const plots = ({ clocks: all, events }: ClockHistory): readonly LabelledPlot[] =>
     all.map(({ node: name, points }) => ({
       label: `${say.past}: ${name}`,
-      title: theirs(name),
+      title: untrustedText(name),
       plot: {
         ...clockPlot(
           points,
@@ -92,16 +92,16 @@ export function clocksView(
 }
 
 function nodeTable(nodes: Clocks['nodes'], language: Language): Tag {
-  const say = words[language];
+  const say = messages[language];
   return table<Clocks['nodes'][number]>(
     say.now,
     [
-      { title: say.node, cell: ({ name }) => h('strong', {}, theirs(name)) },
+      { title: say.node, cell: ({ name }) => h('strong', {}, untrustedText(name)) },
       {
         title: say.state,
         cell: ({ clock }) => (clock === null ? badge('bad', say.silent) : stateBadge(clock.state, language)),
       },
-      { title: say.roles.reference, cell: ({ clock }) => clock !== null && theirs(clock.sourceName) },
+      { title: say.roles.reference, cell: ({ clock }) => clock !== null && untrustedText(clock.sourceName) },
       {
         title: say.bound,
         number: true,
@@ -151,16 +151,21 @@ function clockPlot(
   };
 }
 
-type NodeSource = Source & { readonly node: string };
+type NodeSource = ClockSourceView & { readonly node: string };
 
 function sourceTable(sources: readonly NodeSource[], language: Language): Tag {
-  const say = words[language];
-  const named = ({ name, way }: Source): Child => [
-    theirs(name),
+  const say = messages[language];
+  const named = ({ name, way }: ClockSourceView): Child => [
+    untrustedText(name),
     way !== null &&
-      h('span', { class: 'aside' }, theirs(way.address), way.authenticated && ` · ${say.authenticated}`),
+      h(
+        'span',
+        { class: 'aside' },
+        untrustedText(way.address),
+        way.authenticated && ` · ${say.authenticated}`,
+      ),
   ];
-  const ofWay: readonly Column<Source>[] = [
+  const ofWay: readonly TableColumn<ClockSourceView>[] = [
     { title: say.delay, number: true, cell: ({ last, way }) => (last && way ? length(way.delay) : '–') },
     {
       title: say.used,
@@ -171,9 +176,9 @@ function sourceTable(sources: readonly NodeSource[], language: Language): Tag {
   return table<NodeSource>(
     say.sources,
     [
-      { title: say.node, cell: ({ node }) => theirs(node) },
+      { title: say.node, cell: ({ node }) => untrustedText(node) },
       { title: say.source, cell: named },
-      { title: say.role, cell: ({ role }) => translated(say.roles, role) },
+      { title: say.role, cell: ({ role }) => translate(say.roles, role) },
       {
         title: say.offset,
         number: true,
@@ -189,20 +194,23 @@ function sourceTable(sources: readonly NodeSource[], language: Language): Tag {
 
 const eventTones = { anomaly: 'warn', recovery: 'good', started: 'quiet' } as const;
 
-export function eventTable({ events, hasMoreEvents }: ClockPast, language: Language): Child {
-  const say = words[language];
+export function eventTable({ events, hasMoreEvents }: ClockHistory, language: Language): Child {
+  const say = messages[language];
   const what = (event: ClockEvent): Tag =>
     event.kind === 'transition'
       ? stateBadge(event.to, language)
       : badge(eventTones[event.kind], say[event.kind]);
   const why = (event: ClockEvent): Child =>
     event.kind !== 'started' && [
-      theirs(eventText(event.kind === 'transition' ? transitionReasons : anomalies, event.code, language)),
-      event.detail !== '' && h('div', { class: 'muted', lang: 'en' }, theirs(detailText(event.detail))),
+      untrustedText(
+        eventText(event.kind === 'transition' ? transitionReasons : anomalies, event.code, language),
+      ),
+      event.detail !== '' &&
+        h('div', { class: 'muted', lang: 'en' }, untrustedText(detailText(event.detail))),
     ];
-  const shown: readonly Column<ClockEvent>[] = [
+  const shown: readonly TableColumn<ClockEvent>[] = [
     { title: say.time, cell: ({ label }) => time(label) },
-    { title: say.node, cell: ({ node }) => h('span', { class: 'time' }, theirs(node)) },
+    { title: say.node, cell: ({ node }) => h('span', { class: 'time' }, untrustedText(node)) },
     { title: say.event, cell: what },
     { title: say.detail, cell: why },
     { title: say.record, number: true, cell: ({ leaf }) => link(leaf, 'log', { leaf }) },

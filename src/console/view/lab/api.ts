@@ -1,10 +1,10 @@
 /** The API of the laboratory page. Only a laboratory's console serves these routes (src/lab/lab-console.ts). */
 
-import { route, type Nothing } from '../api.js';
-import type { InBoth } from '../language.js';
+import { route, type EmptyQuery } from '../api.js';
+import type { Bilingual } from '../language.js';
 
 /** The slot of each control on the page. A control shares its slot with the one that undoes it. */
-export const leverPlaces = {
+export const controlSlots = {
   'stop-node': 'node',
   'start-node': 'node',
   'cut-link': 'link',
@@ -17,36 +17,36 @@ export const leverPlaces = {
   'release-clocks': 'release',
 } as const;
 
-export type Lever = keyof typeof leverPlaces;
+export type LabControl = keyof typeof controlSlots;
 
-export interface Offer {
-  readonly lever: Lever;
+export interface ControlOffer {
+  readonly lever: LabControl;
   /** Why the control cannot be used now; null if it can. */
-  readonly hindrance: InBoth<string> | null;
+  readonly hindrance: Bilingual<string> | null;
 }
 
-export interface Story {
+export interface Narration {
   /**
    * `misled`: certificates continue, based on a false reference. `stopped`: issuance has stopped, as it should. `wrong`: something
    * forbidden happened. `overtaken`: another control was used first.
    */
   readonly ending: 'watching' | 'goesOn' | 'misled' | 'stopped' | 'wrong' | 'overtaken';
-  readonly sentences: readonly InBoth<string>[];
+  readonly sentences: readonly Bilingual<string>[];
 }
 
-export interface Told extends Story {
+export interface ControlNarration extends Narration {
   /** A sequence number that counts the uses of controls. */
   readonly number: number;
-  readonly lever: Lever;
+  readonly lever: LabControl;
 }
 
-export interface SceneNode {
+export interface LabNodeView {
   readonly name: string;
   /** `searching` and `held` describe the node's clock; `alone` means that it has no leader. */
   readonly state: 'leads' | 'follows' | 'alone' | 'searching' | 'held' | 'silent' | 'stopped';
 }
 
-export interface SceneTsa {
+export interface LabTsaView {
   readonly name: string;
   readonly mayIssue: boolean;
   /** The number of the TSA's newest certificate. */
@@ -55,20 +55,20 @@ export interface SceneTsa {
   readonly offset: string | null;
 }
 
-export interface Scene {
+export interface LabView {
   /** A UTC label from a node's clock; null while no clock serves time. */
   readonly time: string | null;
   readonly isReferenceMoved: boolean;
   readonly isLinkCut: boolean;
-  readonly nodes: readonly SceneNode[];
-  readonly honest: SceneTsa;
-  readonly wrong: SceneTsa;
+  readonly nodes: readonly LabNodeView[];
+  readonly honest: LabTsaView;
+  readonly wrong: LabTsaView;
   /** Why no certificate will be issued until a control is used. */
-  readonly obstacle: InBoth<string> | null;
-  readonly offers: readonly Offer[];
+  readonly obstacle: Bilingual<string> | null;
+  readonly offers: readonly ControlOffer[];
   /** Newest first. */
-  readonly stories: readonly Told[];
+  readonly stories: readonly ControlNarration[];
 }
 
-export const look = route<Nothing, Scene>('lab/look');
-export const pull = route<{ lever: Lever }, Pick<Offer, 'hindrance'>>('lab/pull');
+export const labState = route<EmptyQuery, LabView>('lab/look');
+export const useControl = route<{ lever: LabControl }, Pick<ControlOffer, 'hindrance'>>('lab/pull');

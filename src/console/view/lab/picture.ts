@@ -3,9 +3,9 @@
 import { timeText } from '../format.js';
 import { h, textOf, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
-import type { Tone } from '../parts.js';
-import type { Scene, SceneNode, SceneTsa } from './api.js';
-import { placeOf, words } from './words.js';
+import type { Tone } from '../components.js';
+import type { LabView, LabNodeView, LabTsaView } from './api.js';
+import { siteNameOf, messages } from './messages.js';
 
 type Point = readonly [x: number, y: number];
 
@@ -16,7 +16,7 @@ const [TOKYO, OSAKA, FUKUOKA]: readonly [Point, Point, Point] = [
   [298, 212],
 ];
 
-const tones: Readonly<Record<SceneNode['state'], Tone>> = {
+const tones: Readonly<Record<LabNodeView['state'], Tone>> = {
   leads: 'good',
   follows: 'good',
   alone: 'warn',
@@ -49,8 +49,8 @@ const arrow = (x: number, from: number, to: number, isWhole: boolean): Child => 
   isWhole && h('path', { d: `M${x - 5} ${to - 8}h10l-5 8z` }),
 ];
 
-function cluster({ nodes, isLinkCut, time }: Scene, language: Language): Child {
-  const say = words[language];
+function cluster({ nodes, isLinkCut, time }: LabView, language: Language): Child {
+  const say = messages[language];
   const [tokyo, osaka, fukuoka] = nodes.map(({ state }) => state !== 'stopped');
   return [
     h('rect', { x: 1, y: 70, width: 378, height: 212, rx: 14, class: 'frame' }),
@@ -61,15 +61,15 @@ function cluster({ nodes, isLinkCut, time }: Scene, language: Language): Child {
     [TOKYO, OSAKA, FUKUOKA].map((at, index) => {
       const node = nodes[index];
       if (node === undefined) return null;
-      return box(at, 128, tones[node.state], [placeOf(node.name)[language], say.nodes[node.state]]);
+      return box(at, 128, tones[node.state], [siteNameOf(node.name)[language], say.nodes[node.state]]);
     }),
     isLinkCut && text([190, 204], 'state bad', `× ${say.cut}`),
     text([190, 267], 'clock', time === null ? say.noTime : timeText(time)),
   ];
 }
 
-function tsa(x: number, { name, mayIssue, certificate, offset }: SceneTsa, language: Language): Child {
-  const say = words[language];
+function tsa(x: number, { name, mayIssue, certificate, offset }: LabTsaView, language: Language): Child {
+  const say = messages[language];
   const given = mayIssue && certificate !== null ? say.certificate(certificate) : say.noCertificate;
   return [
     box([x, 366], 178, mayIssue ? 'good' : 'bad', [
@@ -82,15 +82,15 @@ function tsa(x: number, { name, mayIssue, certificate, offset }: SceneTsa, langu
   ];
 }
 
-export function picture(scene: Scene, language: Language): Tag {
-  const say = words[language];
-  const { isReferenceMoved } = scene;
+export function picture(labView: LabView, language: Language): Tag {
+  const say = messages[language];
+  const { isReferenceMoved } = labView;
   const parts = [
     box([190, 19], 230, isReferenceMoved ? 'warn' : 'quiet', [isReferenceMoved ? say.moved : say.reference]),
     arrow(190, 36, 70, true),
-    cluster(scene, language),
-    tsa(90, scene.honest, language),
-    tsa(290, scene.wrong, language),
+    cluster(labView, language),
+    tsa(90, labView.honest, language),
+    tsa(290, labView.wrong, language),
   ];
   const attributes = {
     class: 'lab-picture',

@@ -1,13 +1,13 @@
 /** The API of the Log page. */
 
-import { fileRoute, route, type Nothing } from '../api.js';
+import { fileRoute, route, type EmptyQuery } from '../api.js';
 
 /** Empty: any. */
 export const filterNames = ['type', 'device', 'node', 'person', 'until'] as const;
 export type Filter = Readonly<Record<(typeof filterNames)[number], string>>;
 
 /** The values that the filters offer. */
-export interface Known {
+export interface FilterOptions {
   readonly types: readonly string[];
   readonly nodes: readonly string[];
   readonly people: readonly string[];
@@ -47,7 +47,7 @@ export type ProofVerdict =
     }
   | { readonly ok: false; readonly detail: string };
 
-export const known = route<Nothing, Known>('log/known');
+export const filterOptions = route<EmptyQuery, FilterOptions>('log/known');
 
 /** Finds records, newest first. `end` is the exclusive upper leaf (0: the end of the log); `older` is the next page's `end` (0: none). */
 export const findRecords = route<

@@ -2,13 +2,20 @@
 
 import { count, time } from '../format.js';
 import { h, type Child } from '../html.js';
-import { button, card, empty, field, heading, link, table, toolbar } from '../parts.js';
+import { button, card, empty, field, heading, link, table, toolbar } from '../components.js';
 import type { Visit } from '../visit.js';
-import { filterNames, findRecords, known, type Filter, type Known, type LogRecord } from './api.js';
+import {
+  filterNames,
+  findRecords,
+  filterOptions,
+  type Filter,
+  type FilterOptions,
+  type LogRecord,
+} from './api.js';
 import { openRecord } from './record.js';
-import { happened } from './sentences.js';
+import { describeRecord } from './sentences.js';
 import { typeName } from './types.js';
-import { words } from './words.js';
+import { messages } from './messages.js';
 
 const EVERY_MS = 2_000;
 
@@ -18,8 +25,8 @@ const given = (values: Readonly<Record<string, string>>) =>
   Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ''));
 
 /** The search runs only on submit, so that the options can be browsed with the keyboard. */
-function filterForm(visit: Visit, names: Known, filter: Filter, isSubscriber: boolean): Child {
-  const say = words[visit.language];
+function filterForm(visit: Visit, names: FilterOptions, filter: Filter, isSubscriber: boolean): Child {
+  const say = messages[visit.language];
   const choice = (
     name: keyof Filter,
     options: readonly (readonly [value: string, text: string])[],
@@ -66,15 +73,15 @@ function filterForm(visit: Visit, names: Known, filter: Filter, isSubscriber: bo
   );
 }
 
-function recordTable({ language }: Visit, names: Known, records: readonly LogRecord[]): Child {
-  const { columns, records: label } = words[language];
+function recordTable({ language }: Visit, names: FilterOptions, records: readonly LogRecord[]): Child {
+  const { columns, records: label } = messages[language];
   return table<LogRecord>(
     label,
     [
       { title: columns.leaf, cell: ({ leaf }) => link(leaf, 'log', { leaf }) },
       { title: columns.time, cell: (record) => record.time !== null && time(record.time) },
       { title: columns.type, cell: ({ type }) => h('span', { class: 'kind' }, typeName(type, language)) },
-      { title: columns.says, cell: (record) => happened(record, names, language) },
+      { title: columns.says, cell: (record) => describeRecord(record, names, language) },
     ],
     records,
     ({ leaf }) => leaf,
@@ -88,21 +95,21 @@ export function open(visit: Visit): void {
 }
 
 function openList(visit: Visit): void {
-  const say = words[visit.language];
+  const say = messages[visit.language];
   const isSubscriber = visit.session.role === 'subscriber';
   const asked = Object.fromEntries(filterNames.map((name) => [name, visit.params[name] ?? ''])) as Filter;
   const end = numberIn(visit.params['end']) ?? 0;
   const isNewest = end === 0 && asked.until === '';
   // New records are followed only on request, because moving rows are hard to read and lose the focus.
   const follows = isNewest && visit.params['follow'] === 'yes';
-  let loaded: Known | undefined;
+  let loaded: FilterOptions | undefined;
   const load = async () => {
-    const names = (loaded ??= await visit.ask(known, {}));
+    const names = (loaded ??= await visit.request(filterOptions, {}));
     // A subscriber must query one device at a time.
     const filter =
       isSubscriber && asked.device === '' ? { ...asked, device: names.devices[0]?.id ?? '' } : asked;
     const found =
-      isSubscriber && filter.device === '' ? null : await visit.ask(findRecords, { ...filter, end });
+      isSubscriber && filter.device === '' ? null : await visit.request(findRecords, { ...filter, end });
     return { names, filter, found };
   };
   visit.live(

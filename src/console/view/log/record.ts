@@ -1,13 +1,13 @@
 /** The view of a single record, including the in-browser verification of its inclusion proof. */
 
 import { count } from '../format.js';
-import { h, theirs, type Child } from '../html.js';
-import { banner, button, card, code, facts, heading, link, note } from '../parts.js';
+import { h, untrustedText, type Child } from '../html.js';
+import { banner, button, card, code, facts, heading, link, note } from '../components.js';
 import type { Visit } from '../visit.js';
-import { known, oneRecord, proofFile, proofOf, type LogRecord, type ProofVerdict } from './api.js';
-import { circumstances, happened } from './sentences.js';
+import { filterOptions, oneRecord, proofFile, proofOf, type LogRecord, type ProofVerdict } from './api.js';
+import { describeProvenance, describeRecord } from './sentences.js';
 import { typeName } from './types.js';
-import { words } from './words.js';
+import { messages } from './messages.js';
 
 type Checked =
   | { readonly is: 'awaited' }
@@ -18,7 +18,7 @@ type Checked =
 async function check(visit: Visit, leaf: number, bytes: string): Promise<Checked> {
   try {
     const [proof, { verifyRecord }] = await Promise.all([
-      visit.ask(proofOf, { leaf }),
+      visit.request(proofOf, { leaf }),
       import('./verifier.js'),
     ]);
     return { is: 'judged', verdict: verifyRecord(leaf, bytes, proof), isOwnGenesis: proof.isOwnGenesis };
@@ -28,13 +28,18 @@ async function check(visit: Visit, leaf: number, bytes: string): Promise<Checked
 }
 
 function proofView(visit: Visit, leaf: number, checked: Checked, again: () => void): Child {
-  const say = words[visit.language];
+  const say = messages[visit.language];
   if (checked.is === 'awaited') return note(say.verifying);
   if (checked.is === 'missing')
-    return banner('warn', say.unproven, h('p', {}, theirs(checked.why)), button(say.again, again));
+    return banner('warn', say.unproven, h('p', {}, untrustedText(checked.why)), button(say.again, again));
   const { verdict, isOwnGenesis } = checked;
   if (!verdict.ok)
-    return banner('bad', say.refuted, h('p', {}, theirs(verdict.detail)), h('p', {}, say.refutedRemedy));
+    return banner(
+      'bad',
+      say.refuted,
+      h('p', {}, untrustedText(verdict.detail)),
+      h('p', {}, say.refutedRemedy),
+    );
   return [
     banner('good', say.verified, say.within(count(verdict.size), verdict.signers.join(', '))),
     verdict.recovered.length > 0 && note(say.recovered(verdict.recovered.join(', '))),
@@ -51,15 +56,18 @@ const fieldList = ({ fields }: LogRecord): Child =>
   facts(
     Object.keys(fields)
       .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
-      .map((name) => [theirs(name), h('span', { class: 'mono' }, theirs(fields[name] ?? ''))]),
+      .map((name) => [untrustedText(name), h('span', { class: 'mono' }, untrustedText(fields[name] ?? ''))]),
   );
 
 export function openRecord(visit: Visit, leaf: number): void {
   const { language } = visit;
-  const say = words[language];
+  const say = messages[language];
   let checked: Checked = { is: 'awaited' };
   const load = async () => {
-    const [names, record] = await Promise.all([visit.ask(known, {}), visit.ask(oneRecord, { leaf })]);
+    const [names, record] = await Promise.all([
+      visit.request(filterOptions, {}),
+      visit.request(oneRecord, { leaf }),
+    ]);
     checked = { is: 'awaited' };
     void check(visit, leaf, record.bytes).then((found) => {
       checked = found;
@@ -73,8 +81,8 @@ export function openRecord(visit: Visit, leaf: number): void {
       heading(say.record(leaf), typeName(record.type, language), link(say.back, 'log')),
       card(
         say.whatItSays,
-        h('p', { class: 'sentences' }, happened(record, names, language)),
-        note(circumstances(record, record.years, language)),
+        h('p', { class: 'sentences' }, describeRecord(record, names, language)),
+        note(describeProvenance(record, record.years, language)),
       ),
       card(
         say.proof,

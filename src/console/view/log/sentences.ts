@@ -3,12 +3,12 @@
 import { stateText } from '../clock-state.js';
 import { anomalies, detailText, eventText, transitionReasons } from '../clocks/events.js';
 import { length, signed, time } from '../format.js';
-import { theirs, type Child } from '../html.js';
-import { translated, type Language } from '../language.js';
-import { badge, code, link, type Tone } from '../parts.js';
-import type { Known, LogRecord } from './api.js';
+import { untrustedText, type Child } from '../html.js';
+import { translate, type Language } from '../language.js';
+import { badge, code, link, type Tone } from '../components.js';
+import type { FilterOptions, LogRecord } from './api.js';
 import { inJapanese } from './types.js';
-import { words } from './words.js';
+import { messages } from './messages.js';
 
 const verdictTones: Readonly<Record<string, Tone>> = { pass: 'good', fail: 'bad' };
 
@@ -33,38 +33,48 @@ const spaced = (sentences: readonly Child[], language: Language): Child =>
   sentences.filter((one) => one !== false).map((one, at) => [at > 0 && language === 'en' && ' ', one]);
 
 /** What happened, to whom, by whom and why. */
-export function happened({ type, says, fields }: LogRecord, { devices }: Known, language: Language): Child {
-  const say = words[language];
+export function describeRecord(
+  { type, says, fields }: LogRecord,
+  { devices }: FilterOptions,
+  language: Language,
+): Child {
+  const say = messages[language];
   const { device: id, node = '', sequence = '', signer, identity } = fields;
   const named = (one: string): Child =>
-    link(theirs(devices.find((each) => each.id === one)?.name ?? one), 'tsas', { device: one });
+    link(untrustedText(devices.find((each) => each.id === one)?.name ?? one), 'tsas', { device: one });
   const device = id === undefined ? null : named(id);
   const verdict = fields['judgement.verdict'];
   if (type === 'measurement' && verdict !== undefined) {
     const end = (name: string): string => signed(Number(fields[`judgement.${name}`]));
-    const outcome = badge(verdictTones[verdict] ?? 'warn', translated(say.verdicts, verdict));
-    return say.measured(theirs(node), device, end('low'), end('high'), sequence, outcome);
+    const outcome = badge(verdictTones[verdict] ?? 'warn', translate(say.verdicts, verdict));
+    return say.measured(untrustedText(node), device, end('low'), end('high'), sequence, outcome);
   }
-  if (type === 'certificate') return say.certified(theirs(node), device, sequence);
+  if (type === 'certificate') return say.certified(untrustedText(node), device, sequence);
   const { source = '', from = '', to = '' } = fields;
   if (type === 'clockComparison')
     return say.compared(
-      theirs(node),
-      theirs(source),
+      untrustedText(node),
+      untrustedText(source),
       signed(Number(fields['offset'])),
       length(Number(fields['uncertainty'])),
     );
-  const detail = (fields['detail'] ?? '') !== '' && say.closer(theirs(detailText(fields['detail'] ?? '')));
+  const detail =
+    (fields['detail'] ?? '') !== '' && say.closer(untrustedText(detailText(fields['detail'] ?? '')));
   if (type === 'clockAnomaly')
     return spaced(
-      [theirs(eventText(anomalies, fields['code'] ?? '', language)), say.atNode(theirs(node)), detail],
+      [
+        untrustedText(eventText(anomalies, fields['code'] ?? '', language)),
+        say.atNode(untrustedText(node)),
+        detail,
+      ],
       language,
     );
   if (type === 'clockTransition') {
-    const state = (name: string): Child => theirs(stateText(name, language).toLowerCase());
+    const state = (name: string): Child => untrustedText(stateText(name, language).toLowerCase());
     const why =
-      fields['reason'] !== undefined && theirs(eventText(transitionReasons, fields['reason'], language));
-    return spaced([say.moved(theirs(node), state(from), state(to)), why, detail], language);
+      fields['reason'] !== undefined &&
+      untrustedText(eventText(transitionReasons, fields['reason'], language));
+    return spaced([say.moved(untrustedText(node), state(from), state(to)), why, detail], language);
   }
   const general = (language === 'ja' ? inJapanese[type]?.[1] : undefined) ?? (says || say.unknown);
   const isOfNode = /^(node|clock|leapCheck|backup|diverged)/.test(type);
@@ -77,34 +87,34 @@ export function happened({ type, says, fields }: LogRecord, { devices }: Known, 
   return spaced(
     [
       general,
-      isOfNode && signer === undefined && say.atNode(theirs(node)),
+      isOfNode && signer === undefined && say.atNode(untrustedText(node)),
       device !== null && say.about(device),
-      device === null && identity !== undefined && say.ofIdentity(theirs(identity)),
-      signer !== undefined && say.signed(theirs(signer)),
+      device === null && identity !== undefined && say.ofIdentity(untrustedText(identity)),
+      signer !== undefined && say.signed(untrustedText(signer)),
       type.startsWith('doubt') &&
         fields['doubt'] !== undefined &&
         say.ofDoubt(link(fields['doubt'], 'log', { leaf: fields['doubt'] })),
       listed.length > 0 && say.about(listed),
       command !== undefined && say.ordered(code(command)),
-      particular.length > 0 && say.closer(theirs(particular.join(', '))),
-      reason !== '' && say.because(theirs(reason)),
+      particular.length > 0 && say.closer(untrustedText(particular.join(', '))),
+      reason !== '' && say.because(untrustedText(reason)),
     ],
     language,
   );
 }
 
 /** Describes who recorded the record and when, what it refers to, and how long it is kept. */
-export function circumstances(
+export function describeProvenance(
   { fields, time: at }: LogRecord,
   years: number | null,
   language: Language,
 ): Child {
-  const say = words[language];
+  const say = messages[language];
   const { node = '' } = fields;
   const others = references.map((name) => fields[name] ?? '').filter((leaf) => /^\d+$/.test(leaf));
   return spaced(
     [
-      at !== null && node !== '' && say.recorded(theirs(node), time(at)),
+      at !== null && node !== '' && say.recorded(untrustedText(node), time(at)),
       ...others.map((leaf) => say.refers(link(say.record(Number(leaf)), 'log', { leaf }))),
       years !== null && years > 0 && say.kept(years),
     ],

@@ -1,6 +1,6 @@
-import { route, type Nothing } from '../api.js';
+import { route, type EmptyQuery } from '../api.js';
 import type { ClockLimits, ClockNow } from '../clock-state.js';
-import type { TroubledState } from '../devices.js';
+import type { AlertState } from '../devices.js';
 import type { Matter } from '../matters.js';
 
 export interface Member {
@@ -16,7 +16,7 @@ export interface Link {
   readonly state: 'up' | 'down' | 'unknown';
 }
 
-export interface NodeSaying {
+export interface NodeMessage {
   readonly node: string;
   /** In the node's own words, which include the remedy. */
   readonly says: string;
@@ -31,7 +31,7 @@ export type Concern =
   | { readonly kind: 'clock'; readonly nodes: readonly string[]; readonly state: string }
   | { readonly kind: 'uncertain'; readonly nodes: readonly string[] }
   /** Nodes whose messages differ only in names and numbers. */
-  | { readonly kind: 'impaired' | 'warning'; readonly sayings: readonly NodeSaying[] }
+  | { readonly kind: 'impaired' | 'warning'; readonly sayings: readonly NodeMessage[] }
   /** Within the last day. `last` is the time of the newest, and `jumpNs` the largest difference that a record names. */
   | {
       readonly kind: 'disrupted';
@@ -45,7 +45,7 @@ export type Concern =
   | { readonly kind: 'untold'; readonly what: 'own' | 'incidents' | 'disruptions' | 'notKept' | 'notEntered' }
   | {
       readonly kind: 'devices';
-      readonly state: TroubledState;
+      readonly state: AlertState;
       readonly count: number;
       readonly first: readonly { readonly id: string; readonly name: string }[];
     }
@@ -84,4 +84,4 @@ export interface Overview {
   readonly otherMatters: readonly Matter[];
 }
 
-export const overview = route<Nothing, Overview>('overview');
+export const overview = route<EmptyQuery, Overview>('overview');

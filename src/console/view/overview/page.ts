@@ -3,19 +3,19 @@
 import { stateBadge, stateText, type ClockLimits } from '../clock-state.js';
 import { deviceAdvice, deviceTones } from '../devices.js';
 import { count, length, time } from '../format.js';
-import { h, theirs, type Child, type Tag } from '../html.js';
+import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
 import { matterFacts, matterItem, matterTitle, type Matter } from '../matters.js';
-import { badge, banner, card, columns, figures, heading, link, type Tone } from '../parts.js';
+import { badge, banner, card, columns, figures, heading, link, type Tone } from '../components.js';
 import { legend } from '../plot.js';
 import type { Visit } from '../visit.js';
-import { overview, type Concern, type Member, type NodeSaying, type Overview, type Verdict } from './api.js';
+import { overview, type Concern, type Member, type NodeMessage, type Overview, type Verdict } from './api.js';
 import { siteMap } from './site-map.js';
-import { words } from './words.js';
+import { messages } from './messages.js';
 
 export function open(visit: Visit): void {
   visit.live(
-    () => visit.ask(overview, {}),
+    () => visit.request(overview, {}),
     (answer) => overviewView(answer, visit.language),
     2_000,
   );
@@ -36,7 +36,7 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
 };
 
 export function overviewView(shown: Overview, language: Language): Child {
-  const say = words[language];
+  const say = messages[language];
   const { verdict, members, links, devices, concerns, otherMatters } = shown;
   const answering = members.filter(({ clock }) => clock !== null);
   const bounds = answering.flatMap(({ clock }) => clock?.bound ?? []);
@@ -89,7 +89,8 @@ function matterList(matters: readonly Matter[], language: Language): Child {
   const rest = matters.slice(FIRST_MATTERS);
   return [
     list(matters.slice(0, FIRST_MATTERS)),
-    rest.length > 0 && h('details', {}, h('summary', {}, words[language].earlier(rest.length)), list(rest)),
+    rest.length > 0 &&
+      h('details', {}, h('summary', {}, messages[language].earlier(rest.length)), list(rest)),
   ];
 }
 
@@ -113,20 +114,22 @@ function concernItem(concern: Concern, language: Language, isOfSubscriber: boole
         ),
       ),
     h('p', {}, remedy),
-    'sayings' in concern && otherSayings(concern.sayings, language),
+    'sayings' in concern && otherNodeMessages(concern.sayings, language),
   );
 }
 
-const inEnglish = (says: string): Tag => h('span', { lang: 'en' }, theirs(says));
+const inEnglish = (says: string): Tag => h('span', { lang: 'en' }, untrustedText(says));
 
 /** The other nodes' messages, collapsed; shown only if they differ from the first. */
-const otherSayings = ([first, ...others]: readonly NodeSaying[], language: Language): Child =>
+const otherNodeMessages = ([first, ...others]: readonly NodeMessage[], language: Language): Child =>
   others.some(({ says }) => says !== first?.says) &&
   h(
     'details',
     {},
-    h('summary', {}, words[language].otherNodes),
-    others.map(({ node, says }) => h('div', {}, theirs(node), words[language].colon, inEnglish(says))),
+    h('summary', {}, messages[language].otherNodes),
+    others.map(({ node, says }) =>
+      h('div', {}, untrustedText(node), messages[language].colon, inEnglish(says)),
+    ),
   );
 
 function concernText(
@@ -134,25 +137,25 @@ function concernText(
   language: Language,
   isOfSubscriber: boolean,
 ): readonly [what: Child, remedy: Child] {
-  const say = words[language];
+  const say = messages[language];
   const clocksOf = (nodes: readonly string[]): Child =>
     listed(
-      nodes.map((node) => link(theirs(node), 'clocks', { node })),
+      nodes.map((node) => link(untrustedText(node), 'clocks', { node })),
       say.comma,
     );
   switch (concern.kind) {
     case 'noLeader':
       return say.noLeader;
     case 'silent': {
-      const [what, remedy] = say.silentNode(theirs(concern.node));
+      const [what, remedy] = say.silentNode(untrustedText(concern.node));
       return [what, isOfSubscriber ? say.silentToYou : remedy];
     }
     case 'notAsked':
-      return say.notAsked(theirs(concern.node));
+      return say.notAsked(untrustedText(concern.node));
     case 'cut':
-      return say.cut(theirs(concern.between[0]), theirs(concern.between[1]));
+      return say.cut(untrustedText(concern.between[0]), untrustedText(concern.between[1]));
     case 'fragile':
-      return say.fragile(listed(concern.sites.map(theirs), say.comma));
+      return say.fragile(listed(concern.sites.map(untrustedText), say.comma));
     case 'clock': {
       const [what, remedy] = say.clock(clocksOf(concern.nodes), stateText(concern.state, language));
       return [what, concern.state === 'quarantined' ? say.quarantined : remedy];
@@ -169,13 +172,13 @@ function concernText(
     case 'warning': {
       const nodes = [...new Set(concern.sayings.map(({ node }) => node))];
       return [
-        say[concern.kind](listed(nodes.map(theirs), say.comma)),
+        say[concern.kind](listed(nodes.map(untrustedText), say.comma)),
         inEnglish(concern.sayings[0]?.says ?? ''),
       ];
     }
     case 'devices': {
       const { state, first } = concern;
-      const names = first.map(({ id, name }) => link(theirs(name), 'tsas', { device: id }));
+      const names = first.map(({ id, name }) => link(untrustedText(name), 'tsas', { device: id }));
       const more =
         concern.count > first.length && link(say.more(concern.count - first.length), 'tsas', { state });
       return [
@@ -184,7 +187,7 @@ function concernText(
       ];
     }
     case 'interrupted':
-      return say.interrupted(theirs(concern.reason));
+      return say.interrupted(untrustedText(concern.reason));
     case 'orders':
     case 'incidents': {
       const [what, remedy] = say[concern.kind](concern.count);
@@ -204,8 +207,8 @@ function clockItem({ name, clock }: Member, limits: ClockLimits | null, language
   return h(
     'li',
     { key: name, class: 'clock' },
-    link(theirs(name), 'clocks', { node: name }),
-    clock === null ? badge('bad', words[language].silent) : stateBadge(clock.state, language),
+    link(untrustedText(name), 'clocks', { node: name }),
+    clock === null ? badge('bad', messages[language].silent) : stateBadge(clock.state, language),
     h('strong', {}, bound === null ? '–' : `±${length(bound)}`),
     limits !== null && gauge(bound, limits),
   );

@@ -3,7 +3,7 @@
 import { h, type Tag } from '../html.js';
 import type { Language } from '../language.js';
 import type { Link, Member } from './api.js';
-import { words } from './words.js';
+import { messages } from './messages.js';
 
 const [WIDTH, HEIGHT] = [400, 250];
 /** Longer names are cut in the picture; the list of clocks has them whole. */
@@ -26,7 +26,7 @@ export function siteMap(
   leader: string | null,
   language: Language,
 ): Tag {
-  const say = words[language];
+  const say = messages[language];
   const at = (name: string) =>
     placeOf(
       members.findIndex((member) => member.name === name),

@@ -1,10 +1,10 @@
 /** The API of the Register and compliance page. */
 
-import { fileRoute, orderRoute, route, type Nothing } from '../api.js';
-import type { InBoth } from '../language.js';
+import { fileRoute, orderRoute, route, type EmptyQuery } from '../api.js';
+import type { Bilingual } from '../language.js';
 import type { Matter } from '../matters.js';
 
-export interface Waiting {
+export interface WaitingOrderView {
   readonly order: number;
   readonly command: string;
   readonly signer: string;
@@ -16,7 +16,7 @@ export interface Waiting {
 }
 
 /** The content of a waiting order whose signature has been verified. */
-export interface Seen {
+export interface OrderContent {
   readonly sha256: string;
   /** Why the cluster would refuse it if it were approved now. */
   readonly refusal: string | null;
@@ -33,7 +33,7 @@ export const standings = ['failed', 'expired', 'overdue', 'incomplete', 'soon', 
 
 export interface Entry {
   readonly number: number;
-  readonly kind: InBoth<string>;
+  readonly kind: Bilingual<string>;
   readonly title: string;
   /** For an incident: its cause, whom it concerns, and since when. */
   readonly incident: (Matter & { readonly stage: string }) | null;
@@ -55,7 +55,7 @@ export interface Finding {
   readonly basis: Basis | null;
   readonly signers: readonly string[];
   readonly colour: Colour;
-  readonly says: InBoth<string>;
+  readonly says: Bilingual<string>;
   readonly remedy: readonly string[];
   readonly records: readonly number[];
   readonly entries: readonly number[];
@@ -63,7 +63,7 @@ export interface Finding {
 
 export interface Criterion {
   readonly id: string;
-  readonly title: InBoth<string>;
+  readonly title: Bilingual<string>;
   readonly colour: Colour;
   /** The weakest kind of its evidence. */
   readonly basis: Basis | null;
@@ -71,21 +71,21 @@ export interface Criterion {
 }
 
 export interface Criteria {
-  readonly title: InBoth<string>;
+  readonly title: Bilingual<string>;
   /** Of the last record; null while the cluster has never known the time. */
   readonly time: string | null;
-  readonly sections: readonly { readonly title: InBoth<string>; readonly rows: readonly Criterion[] }[];
+  readonly sections: readonly { readonly title: Bilingual<string>; readonly rows: readonly Criterion[] }[];
   /** The distinct findings that are not green, in the order in which to fix them. */
   readonly tasks: readonly (Finding & { readonly rows: readonly string[]; readonly isPaper: boolean })[];
 }
 
-export const waitingOrders = route<Nothing, readonly Waiting[]>('register/waiting');
-export const seenOrder = route<{ readonly order: number }, Seen>('register/order');
+export const waitingOrders = route<EmptyQuery, readonly WaitingOrderView[]>('register/waiting');
+export const orderContent = route<{ readonly order: number }, OrderContent>('register/order');
 export const openEntries = route<
-  Nothing,
+  EmptyQuery,
   { readonly entries: readonly Entry[]; readonly laboratory: boolean }
 >('register/entries');
-export const criteria = route<Nothing, Criteria>('register/criteria');
+export const criteria = route<EmptyQuery, Criteria>('register/criteria');
 export const documentFile = fileRoute<{ readonly hash: string; readonly name: string }>('register/document');
 
 /** Signs only if the order has this hash, which is that of the order shown on the page. */

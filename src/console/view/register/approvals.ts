@@ -1,30 +1,33 @@
 /** The card of waiting orders: what each would change, and the votes that the user can cast. */
 
 import { time } from '../format.js';
-import { h, theirs, type Child } from '../html.js';
+import { h, untrustedText, type Child } from '../html.js';
 import { spelledOut } from '../log/types.js';
-import { banner, button, card, empty, facts, link, table } from '../parts.js';
+import { banner, button, card, empty, facts, link, table } from '../components.js';
 import type { OrderDialog, Visit } from '../visit.js';
-import { approve, reject, withdraw, type Seen, type Waiting } from './api.js';
-import { words } from './words.js';
+import { approve, reject, withdraw, type OrderContent, type WaitingOrderView } from './api.js';
+import { messages } from './messages.js';
 
-export interface Shown extends Waiting {
+export interface LoadedOrder extends WaitingOrderView {
   /** The order's content, or the reason why it cannot be shown. */
-  readonly seen: Seen | string;
+  readonly seen: OrderContent | string;
 }
 
-function contents({ language }: Visit, seen: Seen | string): Child {
-  const say = words[language];
-  if (typeof seen === 'string') return banner('bad', say.unseen, theirs(seen));
-  const all = facts(seen.fields.map(([name, value]) => [theirs(name), theirs(value)]));
+function contents({ language }: Visit, seen: OrderContent | string): Child {
+  const say = messages[language];
+  if (typeof seen === 'string') return banner('bad', say.unseen, untrustedText(seen));
+  const all = facts(seen.fields.map(([name, value]) => [untrustedText(name), untrustedText(value)]));
   if (seen.changes.length === 0) return all;
   return [
-    table<Seen['changes'][number]>(
+    table<OrderContent['changes'][number]>(
       say.difference,
       [
-        { title: say.changes.what, cell: ({ what }) => theirs(what) },
-        { title: say.changes.from, cell: ({ from }) => (from === null ? '–' : h('del', {}, theirs(from))) },
-        { title: say.changes.to, cell: ({ to }) => (to === null ? '–' : h('ins', {}, theirs(to))) },
+        { title: say.changes.what, cell: ({ what }) => untrustedText(what) },
+        {
+          title: say.changes.from,
+          cell: ({ from }) => (from === null ? '–' : h('del', {}, untrustedText(from))),
+        },
+        { title: say.changes.to, cell: ({ to }) => (to === null ? '–' : h('ins', {}, untrustedText(to))) },
       ],
       seen.changes,
       ({ what }) => what,
@@ -33,9 +36,9 @@ function contents({ language }: Visit, seen: Seen | string): Child {
   ];
 }
 
-function votes(visit: Visit, { order, signer, approvers, seen }: Shown, done: () => void): Child {
+function votes(visit: Visit, { order, signer, approvers, seen }: LoadedOrder, done: () => void): Child {
   if (typeof seen === 'string') return null;
-  const say = words[visit.language];
+  const say = messages[visit.language];
   const vote = (kind: 'primary' | 'danger', dialog: Omit<OrderDialog, 'title'>): Child =>
     button(
       dialog.action,
@@ -47,12 +50,12 @@ function votes(visit: Visit, { order, signer, approvers, seen }: Shown, done: ()
       action,
       explanation: say.endHow,
       reason: say.reason,
-      send: (reason) => visit.ask(route, { order, reason }),
+      send: (reason) => visit.request(route, { order, reason }),
     });
   const { person } = visit.session;
   if (signer === person) return h('div', { class: 'actions' }, ending(say.withdraw, withdraw));
   if (!approvers.includes(person)) return null;
-  const send = () => visit.ask(approve, { order, sha256: seen.sha256 });
+  const send = () => visit.request(approve, { order, sha256: seen.sha256 });
   return h(
     'div',
     { class: 'actions' },
@@ -62,9 +65,9 @@ function votes(visit: Visit, { order, signer, approvers, seen }: Shown, done: ()
 }
 
 /** @param done called when a vote is over, whatever became of it */
-export function approvalsCard(visit: Visit, orders: readonly Shown[], done: () => void): Child {
-  const say = words[visit.language];
-  const itemOf = (shown: Shown): Child => {
+export function approvalsCard(visit: Visit, orders: readonly LoadedOrder[], done: () => void): Child {
+  const say = messages[visit.language];
+  const itemOf = (shown: LoadedOrder): Child => {
     const { order, command, signer, missing, until, approvedBy, approvers, seen } = shown;
     return h(
       'li',
@@ -79,13 +82,13 @@ export function approvalsCard(visit: Visit, orders: readonly Shown[], done: () =
       h(
         'p',
         {},
-        say.given(theirs(signer), missing, until === null ? say.lapsesAtFirstTime : time(until)),
-        approvedBy.length > 0 && say.approvedBy(theirs(approvedBy.join(', '))),
-        say.approvers(approvers.length > 0 ? theirs(approvers.join(', ')) : say.nobody),
+        say.given(untrustedText(signer), missing, until === null ? say.lapsesAtFirstTime : time(until)),
+        approvedBy.length > 0 && say.approvedBy(untrustedText(approvedBy.join(', '))),
+        say.approvers(approvers.length > 0 ? untrustedText(approvers.join(', ')) : say.nobody),
       ),
       typeof seen !== 'string' &&
         seen.refusal !== null &&
-        banner('warn', say.wouldBeRefused, h('span', { lang: 'en' }, theirs(seen.refusal))),
+        banner('warn', say.wouldBeRefused, h('span', { lang: 'en' }, untrustedText(seen.refusal))),
       contents(visit, seen),
       votes(visit, shown, done),
     );

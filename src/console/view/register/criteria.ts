@@ -1,15 +1,15 @@
 /** The cards that show the open compliance tasks, and each criterion with its evidence. */
 
-import { h, theirs, type Child } from '../html.js';
+import { h, untrustedText, type Child } from '../html.js';
 import type { Language } from '../language.js';
-import { badge, card, empty, link, type Tone } from '../parts.js';
+import { badge, card, empty, link, type Tone } from '../components.js';
 import type { Basis, Colour, Criteria, Finding } from './api.js';
-import { words } from './words.js';
+import { messages } from './messages.js';
 
 const tones = { green: 'good', amber: 'warn', red: 'bad' } as const satisfies Record<Colour, Tone>;
 
 const mark = (colour: Colour, language: Language): Child =>
-  badge(tones[colour], words[language].colours[colour]);
+  badge(tones[colour], messages[language].colours[colour]);
 
 const bases = {
   en: {
@@ -34,7 +34,7 @@ const commands = (lines: readonly string[]): Child =>
   h(
     'pre',
     { dir: 'ltr' },
-    lines.map((line) => h('div', {}, theirs(line))),
+    lines.map((line) => h('div', {}, untrustedText(line))),
   );
 
 /** @param rows the criteria that it bears on */
@@ -43,12 +43,12 @@ function findingItem(
   language: Language,
   rows: readonly string[] = [],
 ): Child {
-  const say = words[language];
+  const say = messages[language];
   const beside = [
     ...rows,
     ...(basis === null
       ? []
-      : [[bases[language][basis][1], signers.length > 0 && theirs(` (${signers.join(', ')})`)]]),
+      : [[bases[language][basis][1], signers.length > 0 && untrustedText(` (${signers.join(', ')})`)]]),
     ...entries.map(say.entry),
     ...records.map((leaf) => link(say.record(leaf), 'log', { leaf })),
   ];
@@ -59,7 +59,7 @@ function findingItem(
     h(
       'div',
       {},
-      h('p', {}, theirs(says[language])),
+      h('p', {}, untrustedText(says[language])),
       beside.length > 0 &&
         h(
           'p',
@@ -72,7 +72,7 @@ function findingItem(
 }
 
 export function tasksCard({ tasks }: Criteria, language: Language): Child {
-  const say = words[language];
+  const say = messages[language];
   const papers = tasks.filter(({ isPaper }) => isPaper);
   const isTogether = papers.length > 1;
   const together = h(
@@ -91,7 +91,7 @@ export function tasksCard({ tasks }: Criteria, language: Language): Child {
         h(
           'ul',
           {},
-          papers.map(({ says }) => h('li', {}, theirs(says[language]))),
+          papers.map(({ says }) => h('li', {}, untrustedText(says[language]))),
         ),
       ),
     ),

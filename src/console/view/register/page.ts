@@ -1,8 +1,8 @@
 /** What a person has to do for the accreditation: orders to approve, entries that are due, criteria that are not met. */
 
 import { time } from '../format.js';
-import { h, theirs, type Child } from '../html.js';
-import { translated, type Language } from '../language.js';
+import { h, untrustedText, type Child } from '../html.js';
+import { translate, type Language } from '../language.js';
 import { matterFacts } from '../matters.js';
 import {
   badge,
@@ -19,21 +19,21 @@ import {
   table,
   type Figure,
   type Tone,
-} from '../parts.js';
+} from '../components.js';
 import type { Visit } from '../visit.js';
 import {
   criteria,
   documentFile,
   openEntries,
-  seenOrder,
+  orderContent,
   waitingOrders,
   type Criteria,
   type Entry,
-  type Seen,
+  type OrderContent,
 } from './api.js';
-import { approvalsCard, type Shown } from './approvals.js';
+import { approvalsCard, type LoadedOrder } from './approvals.js';
 import { criteriaCards, tasksCard } from './criteria.js';
-import { words } from './words.js';
+import { messages } from './messages.js';
 
 const views = ['todo', 'criteria', 'entries'] as const;
 
@@ -50,11 +50,11 @@ const tones = {
   complete: 'good',
 } as const satisfies Record<Entry['standing'], Tone>;
 
-const whyOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+const errorText = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 export function entryTable(visit: Visit, label: string, entries: readonly Entry[]): Child {
   const { language } = visit;
-  const { columns, standings, lacks, stages } = words[language];
+  const { columns, standings, lacks, stages } = messages[language];
   return table<Entry>(
     label,
     [
@@ -64,29 +64,32 @@ export function entryTable(visit: Visit, label: string, entries: readonly Entry[
         cell: ({ title, kind, incident }) =>
           incident !== null
             ? [
-                theirs(incident.title[language]),
+                untrustedText(incident.title[language]),
                 h('div', { class: 'muted' }, matterFacts(incident, language)),
               ]
             : title === ''
               ? kind[language]
-              : [theirs(title), h('div', { class: 'muted' }, kind[language])],
+              : [untrustedText(title), h('div', { class: 'muted' }, kind[language])],
       },
       {
         title: columns.standing,
         cell: (entry) => [
           // An open incident needs a person even if no field of it is missing.
           entry.incident !== null && tones[entry.standing] !== 'bad'
-            ? badge('warn', translated(stages, entry.incident.stage))
+            ? badge('warn', translate(stages, entry.incident.stage))
             : badge(tones[entry.standing], standings[entry.standing]),
-          entry.lacks.map((lack) => h('div', { class: 'muted' }, translated(lacks, lack))),
+          entry.lacks.map((lack) => h('div', { class: 'muted' }, translate(lacks, lack))),
         ],
       },
       { title: columns.next, cell: ({ next }) => next !== null && h('span', { class: 'time' }, next) },
-      { title: columns.responsible, cell: ({ responsible }) => responsible !== '' && theirs(responsible) },
+      {
+        title: columns.responsible,
+        cell: ({ responsible }) => responsible !== '' && untrustedText(responsible),
+      },
       {
         title: columns.documents,
         cell: ({ documents }) =>
-          documents.map((one) => button(theirs(one.name), () => visit.save(documentFile, one))),
+          documents.map((one) => button(untrustedText(one.name), () => visit.save(documentFile, one))),
       },
     ],
     entries,
@@ -95,7 +98,7 @@ export function entryTable(visit: Visit, label: string, entries: readonly Entry[
 }
 
 function summary({ language }: Visit, waiting: number, due: number, judged: Criteria | string | null): Child {
-  const say = words[language].figures;
+  const say = messages[language].figures;
   const rows = typeof judged === 'object' ? judged?.sections.flatMap((section) => section.rows) : undefined;
   const figure = (name: string, value: number | undefined, tone: Tone): Figure => ({
     name,
@@ -111,22 +114,23 @@ function summary({ language }: Visit, waiting: number, due: number, judged: Crit
 }
 
 /** Explains to newcomers that a new cluster is expected to be red, because most criteria require papers. */
-export function whyRed({ tasks }: Criteria, laboratory: boolean, language: Language): Child {
-  const say = words[language].whyRed;
+export function redExplanation({ tasks }: Criteria, laboratory: boolean, language: Language): Child {
+  const say = messages[language].whyRed;
   const papers = tasks.filter(({ isPaper }) => isPaper).length;
   if (laboratory) return banner('quiet', say.laboratory, h('p', {}, say.laboratoryWhy));
   return papers > 1 && banner('quiet', say.papers(papers), h('p', {}, say.papersWhy));
 }
 
 /** Caches each order's content. The cache is cleared when an order leaves the list, as that may alter what the others change. */
-function orderLoader(visit: Visit): () => Promise<readonly Shown[]> {
-  const seen = new Map<number, Seen>();
+function orderLoader(visit: Visit): () => Promise<readonly LoadedOrder[]> {
+  const seen = new Map<number, OrderContent>();
   return async () => {
-    const waiting = await visit.ask(waitingOrders, {});
+    const waiting = await visit.request(waitingOrders, {});
     if ([...seen.keys()].some((number) => waiting.every(({ order }) => order !== number))) seen.clear();
-    const shown: Shown[] = [];
+    const shown: LoadedOrder[] = [];
     for (const each of waiting) {
-      const found = seen.get(each.order) ?? (await visit.ask(seenOrder, { order: each.order }).catch(whyOf));
+      const found =
+        seen.get(each.order) ?? (await visit.request(orderContent, { order: each.order }).catch(errorText));
       if (typeof found !== 'string') seen.set(each.order, found);
       shown.push({ ...each, seen: found });
     }
@@ -136,7 +140,7 @@ function orderLoader(visit: Visit): () => Promise<readonly Shown[]> {
 
 export function open(visit: Visit): void {
   const { language } = visit;
-  const say = words[language];
+  const say = messages[language];
   const loadOrders = orderLoader(visit);
   let view = views.find((name) => name === visit.params['view']) ?? 'todo';
   /** The evaluated criteria or an error message; null until the first answer. Orders are shown without waiting for it. */
@@ -144,12 +148,15 @@ export function open(visit: Visit): void {
   let judgeAt = 0;
   const judge = async (): Promise<void> => {
     judgeAt = Infinity;
-    judged = await visit.ask(criteria, {}).catch(whyOf);
+    judged = await visit.request(criteria, {}).catch(errorText);
     judgeAt = typeof judged === 'string' ? 0 : Date.now() + JUDGE_EVERY_MS;
     live.redraw();
   };
   const load = async () => {
-    const [orders, { entries, laboratory }] = await Promise.all([loadOrders(), visit.ask(openEntries, {})]);
+    const [orders, { entries, laboratory }] = await Promise.all([
+      loadOrders(),
+      visit.request(openEntries, {}),
+    ]);
     if (Date.now() >= judgeAt) void judge();
     return {
       orders,
@@ -160,7 +167,7 @@ export function open(visit: Visit): void {
   };
   const ofCriteria = (draw: typeof tasksCard): Child => {
     if (judged === null) return note(say.judging);
-    if (typeof judged === 'string') return banner('warn', say.unjudged, theirs(judged));
+    if (typeof judged === 'string') return banner('warn', say.unjudged, untrustedText(judged));
     return [
       draw(judged, language),
       note(judged.time === null ? say.noTime : say.asOf(judged.title[language], time(judged.time))),
@@ -168,7 +175,7 @@ export function open(visit: Visit): void {
   };
   const choose = (chosen: typeof view): void => {
     view = chosen;
-    visit.remember({ view });
+    visit.replaceParams({ view });
     live.redraw();
   };
   const live = visit.live(
@@ -185,7 +192,7 @@ export function open(visit: Visit): void {
         ),
       ),
       summary(visit, orders.length, due.length, judged),
-      typeof judged === 'object' && judged !== null && whyRed(judged, laboratory, language),
+      typeof judged === 'object' && judged !== null && redExplanation(judged, laboratory, language),
       view === 'todo' && [
         approvalsCard(visit, orders, () => live.refresh()),
         card(

@@ -1,6 +1,6 @@
 /** The API of the Reports and notices page. Subscribers get only their own. */
 
-import { fileRoute, route, type Nothing } from '../api.js';
+import { fileRoute, route, type EmptyQuery } from '../api.js';
 
 export interface Report {
   readonly subscriber: string;
@@ -27,7 +27,7 @@ export interface Notice {
 export const formats = ['pdf', 'html', 'csv', 'cbor', 'receipt'] as const;
 
 /** Newest first. */
-export const listReports = route<Nothing, readonly Report[]>('reports/list');
+export const listReports = route<EmptyQuery, readonly Report[]>('reports/list');
 
 /** The newest notices as the subscriber reads them. An empty `subscriber` gives the notices to anybody, in English. */
 export const listNotices = route<

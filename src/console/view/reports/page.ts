@@ -1,7 +1,7 @@
 /** The Reports and notices page, which lists what subscribers have been sent. */
 
 import { time } from '../format.js';
-import { h, theirs, type Child } from '../html.js';
+import { h, untrustedText, type Child } from '../html.js';
 import {
   badge,
   button,
@@ -13,18 +13,18 @@ import {
   note,
   select,
   table,
-  type Column,
-} from '../parts.js';
+  type TableColumn,
+} from '../components.js';
 import type { Visit } from '../visit.js';
 import { formats, listNotices, listReports, reportFile, type Notice, type Report } from './api.js';
-import { words } from './words.js';
+import { messages } from './messages.js';
 
 /** The number of reports shown at first: a year's worth for one subscriber. */
 const FIRST_REPORTS = 12;
 
 export function reportTable(visit: Visit, reports: readonly Report[], isSubscriber: boolean): Child {
   const { language } = visit;
-  const say = words[language];
+  const say = messages[language];
   const standing = ({ confirmedBy, disputedBy }: Report): Child => {
     if (confirmedBy !== null) return badge('good', say.confirmed(confirmedBy));
     return disputedBy === null ? badge('quiet', say.unconfirmed) : badge('bad', say.disputed(disputedBy));
@@ -44,9 +44,9 @@ export function reportTable(visit: Visit, reports: readonly Report[], isSubscrib
           name,
         );
       });
-  const whose: Column<Report> = {
+  const whose: TableColumn<Report> = {
     title: say.columns.subscriber,
-    cell: ({ subscriber }) => theirs(subscriber),
+    cell: ({ subscriber }) => untrustedText(subscriber),
   };
   return table<Report>(
     say.reports,
@@ -62,29 +62,29 @@ export function reportTable(visit: Visit, reports: readonly Report[], isSubscrib
 }
 
 export function noticeTable({ language }: Visit, notices: readonly Notice[], isSubscriber: boolean): Child {
-  const say = words[language];
-  const letter = ({ notice, subject, text }: Notice): Child =>
+  const say = messages[language];
+  const noticeBody = ({ notice, subject, text }: Notice): Child =>
     h(
       'details',
       { class: 'notice' },
-      h('summary', {}, theirs(subject)),
-      h('div', { class: 'letter' }, theirs(text)),
+      h('summary', {}, untrustedText(subject)),
+      h('div', { class: 'letter' }, untrustedText(text)),
       !isSubscriber && note(link(say.record(notice), 'log', { leaf: notice })),
     );
   return table<Notice>(
     say.notices,
     [
       { title: say.columns.time, cell: (notice) => (notice.time === null ? '–' : time(notice.time)) },
-      { title: say.columns.notice, cell: letter },
+      { title: say.columns.notice, cell: noticeBody },
       {
         title: say.columns.device,
         cell: ({ device }) =>
-          device === null ? '–' : link(theirs(device.name), 'tsas', { device: device.id }),
+          device === null ? '–' : link(untrustedText(device.name), 'tsas', { device: device.id }),
       },
       {
         title: say.columns.to,
         cell: ({ subscribers }) =>
-          subscribers.length === 0 ? say.everybody : theirs(subscribers.join(', ')),
+          subscribers.length === 0 ? say.everybody : untrustedText(subscribers.join(', ')),
       },
     ],
     notices,
@@ -93,7 +93,7 @@ export function noticeTable({ language }: Visit, notices: readonly Notice[], isS
 }
 
 export function open(visit: Visit): void {
-  const say = words[visit.language];
+  const say = messages[visit.language];
   const isSubscriber = visit.session.role === 'subscriber';
   let subscriber = isSubscriber ? '' : (visit.params['subscriber'] ?? '');
   let most = FIRST_REPORTS;
@@ -101,7 +101,7 @@ export function open(visit: Visit): void {
   let loaded: readonly Report[] | undefined;
   const choose = (chosen: string): void => {
     subscriber = chosen;
-    visit.remember({ subscriber });
+    visit.replaceParams({ subscriber });
     live.refresh();
   };
   const showAll = (): void => {
@@ -110,8 +110,8 @@ export function open(visit: Visit): void {
   };
   const live = visit.live(
     async () => ({
-      all: (loaded ??= await visit.ask(listReports, {})),
-      ...(await visit.ask(listNotices, { subscriber })),
+      all: (loaded ??= await visit.request(listReports, {})),
+      ...(await visit.request(listNotices, { subscriber })),
     }),
     ({ all, notices, hasMore }) => {
       const reports = all.filter((each) => subscriber === '' || each.subscriber === subscriber);

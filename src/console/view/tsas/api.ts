@@ -1,12 +1,12 @@
-import { orderRoute, route, type Nothing } from '../api.js';
+import { orderRoute, route, type EmptyQuery } from '../api.js';
 import type { Device } from '../devices.js';
-import type { InBoth } from '../language.js';
+import type { Bilingual } from '../language.js';
 import type { Matter } from '../matters.js';
-import type { PastAnswer } from '../past.js';
+import type { HistoryAnswer } from '../history-panel.js';
 import type { Period } from '../plot.js';
 import type { Window } from '../window.js';
 
-export const devices = route<Nothing, readonly Device[]>('tsas');
+export const devices = route<EmptyQuery, readonly Device[]>('tsas');
 
 /** Lengths are in ns. */
 export interface DeviceDetails extends Device {
@@ -44,13 +44,13 @@ export interface Audit {
   readonly moment: string;
   readonly node: string;
   readonly result: 'passed' | 'failed' | 'inconclusive' | 'voided' | 'waiting';
-  readonly reason: InBoth<string> | null;
+  readonly reason: Bilingual<string> | null;
   /** The numbers of the doubts about its certificate. */
   readonly doubts: readonly number[];
   readonly found: Device['found'];
 }
 
-export interface DevicePast extends PastAnswer {
+export interface DeviceHistory extends HistoryAnswer {
   readonly points: readonly AuditPoint[];
   /** The newest of the period, newest first. */
   readonly audits: readonly Audit[];
@@ -60,7 +60,7 @@ export interface DevicePast extends PastAnswer {
   readonly areDoubtsKnown: boolean;
 }
 
-export const devicePast = route<Window & { device: string; failed: boolean }, DevicePast>('tsas/past');
+export const deviceHistory = route<Window & { device: string; failed: boolean }, DeviceHistory>('tsas/past');
 
 export const stop = orderRoute<{ device: string; reason: string }>('tsas/stop');
 export const release = orderRoute<{ device: string; reason: string }>('tsas/release');

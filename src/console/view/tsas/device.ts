@@ -1,8 +1,15 @@
 /** The page of one TSA: its status, its audit history, and the orders to stop or release it. */
 
-import { deviceAdvice, deviceBadge, deviceTones, deviceWords, foundText, isTroubled } from '../devices.js';
+import {
+  deviceAdvice,
+  deviceBadge,
+  deviceTones,
+  deviceMessages,
+  foundText,
+  isAlertState,
+} from '../devices.js';
 import { count, length, momentText, signed, span, time } from '../format.js';
-import { address, h, theirs, type Child, type Tag } from '../html.js';
+import { address, h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
 import { matterFacts, matterTitle } from '../matters.js';
 import {
@@ -22,22 +29,22 @@ import {
   note,
   table,
   toolbar,
-  type Column,
-} from '../parts.js';
-import { Past, withGaps } from '../past.js';
+  type TableColumn,
+} from '../components.js';
+import { HistoryPanel, withGaps } from '../history-panel.js';
 import type { Plot } from '../plot.js';
 import type { Visit } from '../visit.js';
 import * as api from './api.js';
 import { auditAgeText, certificateText } from './list.js';
-import { words } from './words.js';
+import { messages } from './messages.js';
 
 export function openDevice(visit: Visit, device: string): void {
-  const say = words[visit.language];
+  const say = messages[visit.language];
   let failed = visit.params['failed'] === 'true';
-  const past = new Past(
+  const past = new HistoryPanel(
     visit,
     () => ({ device, failed: String(failed) }),
-    (window) => visit.ask(api.devicePast, { ...window, device, failed }),
+    (window) => visit.request(api.deviceHistory, { ...window, device, failed }),
     () => live.redraw(),
   );
   const which = (): Tag =>
@@ -55,18 +62,18 @@ export function openDevice(visit: Visit, device: string): void {
     );
   const live = visit.live(
     async () => {
-      const details = await visit.ask(api.device, { device });
+      const details = await visit.request(api.device, { device });
       past.follow();
       return details;
     },
     (details) => [
       h('p', { class: 'back' }, link(say.back, 'tsas')),
       heading(
-        theirs(details.name),
+        untrustedText(details.name),
         null,
         orderButton(visit, details, () => live.refresh()),
       ),
-      standing(details, visit.language, visit.session.role === 'subscriber'),
+      deviceStatus(details, visit.language, visit.session.role === 'subscriber'),
       past.answer !== null && doubtBanners(past.answer.doubts, visit.language),
       historyCard(past, details.limit, visit.language),
       columns(aboutCard(details, visit.language), momentCard(visit, details)),
@@ -79,37 +86,39 @@ export function openDevice(visit: Visit, device: string): void {
 
 function orderButton(visit: Visit, { id, name, stop, isHeld }: api.DeviceDetails, onDone: () => void): Child {
   if (isHeld && stop !== null) return null;
-  const say = words[visit.language];
+  const say = messages[visit.language];
   const [command, route, { action, title, explanation }] =
     stop === null
       ? (['stopClient', api.stop, say.stop] as const)
       : (['releaseClient', api.release, say.release] as const);
-  const send = (reason: string) => visit.ask(route, { device: id, reason });
+  const send = (reason: string) => visit.request(route, { device: id, reason });
   const order = (): void =>
     visit.attempt(
-      visit.order({ title: title(theirs(name)), explanation, action, reason: say.reason, send }).then(onDone),
+      visit
+        .order({ title: title(untrustedText(name)), explanation, action, reason: say.reason, send })
+        .then(onDone),
     );
   return (
     visit.session.mayOrder.includes(command) && button(action, order, stop === null ? 'danger' : 'primary')
   );
 }
 
-export function standing(details: api.DeviceDetails, language: Language, isOfSubscriber: boolean): Child {
+export function deviceStatus(details: api.DeviceDetails, language: Language, isOfSubscriber: boolean): Child {
   const { state, stop, isHeld, leaseLeftS, found } = details;
-  const say = words[language];
+  const say = messages[language];
   return [
-    isTroubled(state) &&
+    isAlertState(state) &&
       state !== 'stopped' &&
       banner(
         deviceTones[state],
-        deviceWords[language][state],
+        deviceMessages[language][state],
         h('p', {}, deviceAdvice(state, language, isOfSubscriber)),
       ),
     stop !== null &&
       !isHeld &&
       banner(
         'warn',
-        say.stoppedFor(theirs(stop.reason)),
+        say.stoppedFor(untrustedText(stop.reason)),
         h('p', {}, stop.acknowledged ? say.acknowledged : say.unacknowledged),
       ),
     figures([
@@ -128,13 +137,13 @@ export function standing(details: api.DeviceDetails, language: Language, isOfSub
 /** Further doubts get no banner, but still appear in the plot and the table. */
 const MOST_BANNERS = 3;
 
-const doubtBanners = (doubts: api.DevicePast['doubts'], language: Language): Child =>
+const doubtBanners = (doubts: api.DeviceHistory['doubts'], language: Language): Child =>
   doubts
     .slice(0, MOST_BANNERS)
     .map((doubt) => banner('warn', matterTitle(doubt, language), h('p', {}, matterFacts(doubt, language))));
 
-function historyCard(past: Past<api.DevicePast>, limit: number, language: Language): Tag {
-  const say = words[language];
+function historyCard(past: HistoryPanel<api.DeviceHistory>, limit: number, language: Language): Tag {
+  const say = messages[language];
   const total = (what: 'count' | 'failed' | 'undecided'): string =>
     count(past.answer?.points.reduce((sum, point) => sum + point[what], 0) ?? 0);
   const totals = say.totals(total('count'), total('failed'), total('undecided'));
@@ -187,13 +196,13 @@ export function auditPlot(points: readonly api.AuditPoint[], limit: number): Omi
 }
 
 function aboutCard(details: api.DeviceDetails, language: Language): Tag {
-  const say = words[language];
+  const say = messages[language];
   return card(
     say.about,
     facts([
       [say.id, code(details.id)],
-      [say.subscriber, theirs(details.subscriber)],
-      [say.connectedTo, theirs(details.connectedTo.join(', ') || '–')],
+      [say.subscriber, untrustedText(details.subscriber)],
+      [say.connectedTo, untrustedText(details.connectedTo.join(', ') || '–')],
       [say.interval, span(details.interval / 1e9, language)],
       [say.lease, span(details.lease / 1e9, language)],
       [say.lastSequence, details.lastSequence === 0 ? '–' : String(details.lastSequence)],
@@ -203,7 +212,7 @@ function aboutCard(details: api.DeviceDetails, language: Language): Tag {
 }
 
 function momentCard(visit: Visit, { id, now }: api.DeviceDetails): Tag {
-  const say = words[visit.language];
+  const say = messages[visit.language];
   return card(
     say.ofMoment,
     h('p', { class: 'muted' }, say.momentHow),
@@ -225,7 +234,7 @@ const resultTones = {
 } as const;
 
 export function auditTable(audits: readonly api.Audit[], device: string, language: Language): Tag {
-  const say = words[language];
+  const say = messages[language];
   const result = ({ result: kind, reason, doubts }: api.Audit): Child => [
     doubts.length === 0
       ? badge(resultTones[kind], say.results[kind])
@@ -238,11 +247,11 @@ export function auditTable(audits: readonly api.Audit[], device: string, languag
       { href: address('tsas', { device, at: moment }), 'aria-label': say.evidenceOf(sequence) },
       say.evidence,
     );
-  const shown: readonly Column<api.Audit>[] = [
+  const shown: readonly TableColumn<api.Audit>[] = [
     { title: say.audit, cell: ({ sequence, leaf }) => link(sequence, 'log', { leaf }) },
     { title: say.time, cell: ({ label }) => time(label) },
     { title: say.result, cell: result },
-    { title: say.node, cell: ({ node }) => theirs(node) },
+    { title: say.node, cell: ({ node }) => untrustedText(node) },
     { title: say.found, number: true, cell: ({ found }) => foundText(found) },
     { title: say.evidence, number: true, cell: evidence },
   ];

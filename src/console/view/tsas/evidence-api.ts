@@ -2,8 +2,8 @@
 
 import { fileRoute, route } from '../api.js';
 import type { Device } from '../devices.js';
-import type { InBoth } from '../language.js';
-import type { Tone } from '../parts.js';
+import type { Bilingual } from '../language.js';
+import type { Tone } from '../components.js';
 
 /** `at` is a time as the user typed it. */
 export type Moment = { readonly device: string; readonly at: string };
@@ -16,19 +16,19 @@ export interface Evidence {
   /** As in the JSON of taactl cert verify. */
   readonly answer: string;
   readonly tone: Tone;
-  readonly title: InBoth<string>;
-  readonly scope: InBoth<string> | null;
+  readonly title: Bilingual<string>;
+  readonly scope: Bilingual<string> | null;
   readonly lines: readonly {
-    readonly label: InBoth<string>;
-    readonly text: InBoth<string>;
+    readonly label: Bilingual<string>;
+    readonly text: Bilingual<string>;
     readonly tone: Tone;
   }[];
   readonly hasDoubtsFile: boolean;
-  readonly before: EvidentAudit | null;
-  readonly after: EvidentAudit | null;
+  readonly before: EvidenceAudit | null;
+  readonly after: EvidenceAudit | null;
 }
 
-export interface EvidentAudit {
+export interface EvidenceAudit {
   readonly sequence: number;
   readonly label: string;
   readonly node: string;

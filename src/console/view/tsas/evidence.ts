@@ -2,21 +2,32 @@
 
 import { foundText } from '../devices.js';
 import { time } from '../format.js';
-import { h, theirs, type Child } from '../html.js';
-import { inBoth, type Language } from '../language.js';
-import { badge, banner, button, card, facts, heading, link, note, table, type Column } from '../parts.js';
+import { h, untrustedText, type Child } from '../html.js';
+import { bilingual, type Language } from '../language.js';
+import {
+  badge,
+  banner,
+  button,
+  card,
+  facts,
+  heading,
+  link,
+  note,
+  table,
+  type TableColumn,
+} from '../components.js';
 import type { Visit } from '../visit.js';
 import {
   doubtsFile,
   evidence,
   evidenceFile,
   type Evidence,
-  type EvidentAudit,
+  type EvidenceAudit,
   type Moment,
 } from './evidence-api.js';
-import { words } from './words.js';
+import { messages } from './messages.js';
 
-const evidenceWords = inBoth({
+const evidenceMessages = bilingual({
   en: {
     download: 'Download the evidence',
     downloadDoubts: 'Download the doubts file',
@@ -49,14 +60,14 @@ type Save = (file: typeof evidenceFile) => void;
 
 export function openEvidence(visit: Visit, moment: Moment): void {
   visit.live(
-    () => visit.ask(evidence, moment),
+    () => visit.request(evidence, moment),
     (answer) => evidenceView(answer, moment.device, (file) => visit.save(file, moment), visit.language),
     null,
   );
 }
 
 export function evidenceView(shown: Evidence, device: string, save: Save, language: Language): Child {
-  const [say, own] = [words[language], evidenceWords[language]];
+  const [say, own] = [messages[language], evidenceMessages[language]];
   const lines = shown.lines.map(
     ({ label, text, tone }) =>
       [tone === 'quiet' ? label[language] : badge(tone, label[language]), text[language]] as const,
@@ -64,17 +75,17 @@ export function evidenceView(shown: Evidence, device: string, save: Save, langua
   const audits = (['before', 'after'] as const).flatMap((side) =>
     shown[side] ? [{ ...shown[side], side }] : [],
   );
-  const ofAudit: readonly Column<EvidentAudit & { readonly side: 'before' | 'after' }>[] = [
+  const ofAudit: readonly TableColumn<EvidenceAudit & { readonly side: 'before' | 'after' }>[] = [
     { title: say.audit, cell: ({ side, sequence }) => [sequence, h('span', { class: 'aside' }, own[side])] },
     { title: say.time, cell: ({ label }) => time(label) },
-    { title: say.node, cell: ({ node }) => theirs(node) },
+    { title: say.node, cell: ({ node }) => untrustedText(node) },
     { title: say.found, number: true, cell: ({ found }) => foundText(found) },
   ];
   return [
-    h('p', { class: 'back' }, link(['← ', theirs(shown.name)], 'tsas', { device })),
+    h('p', { class: 'back' }, link(['← ', untrustedText(shown.name)], 'tsas', { device })),
     heading(
       say.ofMoment,
-      [theirs(shown.name), ' · ', time(shown.moment)],
+      [untrustedText(shown.name), ' · ', time(shown.moment)],
       button(own.download, () => save(evidenceFile), 'primary'),
       shown.hasDoubtsFile && button(own.downloadDoubts, () => save(doubtsFile)),
     ),

@@ -1,13 +1,13 @@
 /** The searchable list of TSAs, with those that need attention first. */
 
-import { deviceBadge, deviceStates, deviceWords, foundText, type Device } from '../devices.js';
+import { deviceBadge, deviceStates, deviceMessages, foundText, type Device } from '../devices.js';
 import { count, span } from '../format.js';
-import { h, theirs, type Child, type Tag } from '../html.js';
+import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
-import { choices, empty, field, heading, link, table, toolbar, type Column } from '../parts.js';
+import { choices, empty, field, heading, link, table, toolbar, type TableColumn } from '../components.js';
 import type { Visit } from '../visit.js';
 import { devices } from './api.js';
-import { words } from './words.js';
+import { messages } from './messages.js';
 
 /** Rows per page, so that rendering does not grow with the number of devices. */
 const PAGE = 50;
@@ -23,11 +23,11 @@ export function openList(visit: Visit): void {
   let filter: Filter = { text: visit.params['text'] ?? '', state: visit.params['state'] ?? '', page: 0 };
   const change = (changed: Partial<Filter>): void => {
     filter = { ...filter, page: 0, ...changed };
-    visit.remember({ text: filter.text, state: filter.state });
+    visit.replaceParams({ text: filter.text, state: filter.state });
     live.redraw();
   };
   const live = visit.live(
-    () => visit.ask(devices, {}),
+    () => visit.request(devices, {}),
     (all) => listView(all, filter, change, visit.language),
     2_000,
   );
@@ -55,7 +55,7 @@ export function listView(
   change: (changed: Partial<Filter>) => void,
   language: Language,
 ): Child {
-  const say = words[language];
+  const say = messages[language];
   const found = matching(all, filter);
   const pages = Math.ceil(found.length / PAGE);
   const page = Math.max(0, Math.min(filter.page, pages - 1));
@@ -63,10 +63,10 @@ export function listView(
   const states = deviceStates.flatMap((state) => {
     const { length } = all.filter((device) => device.state === state);
     return length > 0 || state === filter.state
-      ? [[state, `${deviceWords[language][state]} ${count(length)}`] as const]
+      ? [[state, `${deviceMessages[language][state]} ${count(length)}`] as const]
       : [];
   });
-  const turn = (text: string, to: number): Tag =>
+  const pageButton = (text: string, to: number): Tag =>
     h(
       'button',
       { type: 'button', disabled: to < 0 || to >= pages, onClick: () => change({ page: to }) },
@@ -98,8 +98,8 @@ export function listView(
             { role: 'status' },
             say.shown(page * PAGE + 1, page * PAGE + rows.length, count(found.length)),
           ),
-          turn(say.previous, page - 1),
-          turn(say.next, page + 1),
+          pageButton(say.previous, page - 1),
+          pageButton(say.next, page + 1),
         ),
     ),
   ];
@@ -107,19 +107,22 @@ export function listView(
 
 /** The cluster remembers only the last few audits; the history knows of older certificates. */
 export function certificateText({ certificate, state }: Device, language: Language): string {
-  const say = words[language];
+  const say = messages[language];
   if (certificate !== null) return say.ago(span(certificate.ageS, language));
   return state === 'new' || state === 'unknown' ? '–' : say.notRecent;
 }
 
 export const auditAgeText = ({ auditAgeS }: Device, language: Language): string =>
-  auditAgeS === null ? '–' : words[language].ago(span(auditAgeS, language));
+  auditAgeS === null ? '–' : messages[language].ago(span(auditAgeS, language));
 
-function columnsIn(language: Language): readonly Column<Device>[] {
-  const say = words[language];
+function columnsIn(language: Language): readonly TableColumn<Device>[] {
+  const say = messages[language];
   return [
-    { title: say.name, cell: ({ id, name }) => link(h('strong', {}, theirs(name)), 'tsas', { device: id }) },
-    { title: say.subscriber, cell: ({ subscriber }) => theirs(subscriber) },
+    {
+      title: say.name,
+      cell: ({ id, name }) => link(h('strong', {}, untrustedText(name)), 'tsas', { device: id }),
+    },
+    { title: say.subscriber, cell: ({ subscriber }) => untrustedText(subscriber) },
     { title: say.state, cell: ({ state }) => deviceBadge(state, language) },
     { title: say.found, number: true, cell: ({ found }) => foundText(found) },
     { title: say.lastAudit, number: true, cell: (device) => auditAgeText(device, language) },

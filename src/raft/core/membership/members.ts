@@ -6,7 +6,7 @@
  * have no effect; a reply counts only if it comes from the very participant that the membership names.
  */
 
-import type { Standing } from '../../driver-api.js';
+import type { ParticipantStanding } from '../../driver-api.js';
 import type { Learner, Membership, Voter } from '../../membership.js';
 import type { Incarnation, NodeId } from '../../types.js';
 import type { VoterSets } from '../quorum.js';
@@ -15,7 +15,7 @@ import type { VoterSets } from '../quorum.js';
  * `unknown` does not mean hostile. A node that was down does not know who joined meanwhile: it must hear their vote
  * requests, and follow them when they lead (thesis 4.1), or it would never catch up. Their *replies* do not count.
  */
-export type Acquaintance = 'member' | 'unknown' | 'retired';
+export type SenderStatus = 'member' | 'unknown' | 'retired';
 
 export class Members {
   readonly membership: Membership;
@@ -26,7 +26,7 @@ export class Members {
   /** All other voters; while joint, those of both sets. */
   readonly voterPeers: readonly NodeId[];
   /** How this node itself takes part. */
-  readonly standing: Standing;
+  readonly standing: ParticipantStanding;
   readonly priority: number;
   /** Whether some voter's incarnation is not recorded yet, which happens only during bootstrap. */
   readonly unbound: boolean;
@@ -46,7 +46,7 @@ export class Members {
     this.voterPeers = others(this.#voters.keys());
     this.peers = others([...this.#voters.keys(), ...this.#learners.keys()]);
     this.unbound = [...this.#voters.values()].some((voter) => voter.incarnation === null);
-    const mine = this.acquaintance(self, incarnation) === 'member';
+    const mine = this.senderStatus(self, incarnation) === 'member';
     this.standing = mine ? this.standingOf(self) : 'outside';
     this.priority = this.#voters.get(self)?.priority ?? 0;
   }
@@ -63,13 +63,13 @@ export class Members {
     return this.#learners.get(id);
   }
 
-  standingOf(id: NodeId): Standing {
+  standingOf(id: NodeId): ParticipantStanding {
     const voter = this.#voters.get(id);
     if (voter !== undefined) return voter.kind === 'full' ? 'voter' : 'witness';
     return this.#learners.get(id)?.kind ?? 'outside';
   }
 
-  acquaintance(id: NodeId, incarnation: Incarnation): Acquaintance {
+  senderStatus(id: NodeId, incarnation: Incarnation): SenderStatus {
     const named = this.#voters.get(id) ?? this.#learners.get(id);
     if (named !== undefined && named.incarnation === incarnation) return 'member';
     for (const one of this.membership.retired) {

@@ -104,7 +104,7 @@ export function problemOfChange(from: Membership, target: MembershipTarget): str
     if (added && becomes.replaces !== null && !target.voters.some((one) => one.id === becomes.replaces)) {
       return `${id} is to replace ${becomes.replaces}, which is no voter`;
     }
-    const later = problemOf({ ...promoting(target, learner), outgoing: null });
+    const later = problemOf({ ...promoteLearner(target, learner), outgoing: null });
     if (later !== null) return `once ${id} is promoted, ${later}`;
   }
   return null;
@@ -113,7 +113,7 @@ export function problemOfChange(from: Membership, target: MembershipTarget): str
 export type StagingLearner = Extract<Learner, { kind: 'staging' }>;
 
 /** The target in which a staging learner has become a voter, and the voter that it replaces is gone. */
-export function promoting(from: MembershipTarget, learner: StagingLearner): MembershipTarget {
+export function promoteLearner(from: MembershipTarget, learner: StagingLearner): MembershipTarget {
   const { id, site, incarnation, becomes } = learner;
   const { kind, priority, replaces } = becomes;
   const staying = from.voters.filter((voter) => voter.id !== replaces);
@@ -137,21 +137,21 @@ const sameVoters = (a: readonly Voter[], b: readonly Voter[]): boolean =>
 export function firstStep(from: Membership, target: MembershipTarget): Membership {
   const { voters, learners } = target;
   if (!sameVoters(from.voters, voters)) {
-    const retired = retiring(from.retired, { voters: [], learners: from.learners }, target);
+    const retired = retireRemoved(from.retired, { voters: [], learners: from.learners }, target);
     return { voters, learners, outgoing: from.voters, retired };
   }
-  return { voters, learners, outgoing: null, retired: retiring(from.retired, from, target) };
+  return { voters, learners, outgoing: null, retired: retireRemoved(from.retired, from, target) };
 }
 
 /** The membership that follows a joint one: only its incoming voters remain. */
 export function leaveJoint(joint: Membership): Membership {
   const { voters, outgoing, learners, retired } = joint;
   const before = { voters: outgoing ?? [], learners: [] };
-  return { voters, learners, outgoing: null, retired: retiring(retired, before, joint) };
+  return { voters, learners, outgoing: null, retired: retireRemoved(retired, before, joint) };
 }
 
 /** Participants that are in `before` and not in `after` are retired: they can never come back. */
-function retiring(
+function retireRemoved(
   retired: readonly Retired[],
   before: MembershipTarget,
   after: MembershipTarget,

@@ -12,13 +12,13 @@ import type { ChangeResult, ChangeRefusal } from '../../driver-api.js';
 import { encodeMembership, type Membership, type MembershipTarget, type Voter } from '../../membership.js';
 import { logIndex, type Entry, type LogIndex, type NodeId } from '../../types.js';
 import { assert } from '../assert.js';
-import { firstStep, leaveJoint, newVoters, problemOfChange, promoting } from './membership-rules.js';
+import { firstStep, leaveJoint, newVoters, problemOfChange, promoteLearner } from './membership-rules.js';
 import { appendOwn } from '../own-entries.js';
 import type { Progress } from '../progress.js';
 import { quorumValue } from '../quorum.js';
 import { quorumHeardAt, wantRound } from '../reads/rounds.js';
-import type { CoreState, Leading } from '../state.js';
-import { leaveOffice, mayStay } from '../transfer.js';
+import type { CoreState, LeaderState } from '../state.js';
+import { resign, mayKeepLeading } from '../transfer.js';
 
 /** A learner without progress for that many election timeouts is reported. */
 const BEHIND_AFTER_TIMEOUTS = 10;
@@ -28,7 +28,7 @@ export function configEntry(state: CoreState, index: LogIndex, membership: Membe
   return { index, term, kind: 'config', time: log.lastTime, payload: encodeMembership(membership) };
 }
 
-function appendConfig(state: CoreState, leading: Leading, membership: Membership): LogIndex {
+function appendConfig(state: CoreState, leading: LeaderState, membership: Membership): LogIndex {
   const index = logIndex(state.log.lastIndex + 1);
   appendOwn(state, leading, [configEntry(state, index, membership)], 0);
   return index;
@@ -52,9 +52,9 @@ export function bindingMembership({ memberships, votedAs, config }: CoreState): 
 }
 
 /** @returns why no change can begin now, or null */
-function obstacle(state: CoreState, leading: Leading): readonly [ChangeRefusal, string] | null {
+function timingRefusal(state: CoreState, leading: LeaderState): readonly [ChangeRefusal, string] | null {
   const { memberships, commit } = state;
-  if (state.transfer !== null || !mayStay(state)) return ['notYet', 'the leader is handing over'];
+  if (state.transfer !== null || !mayKeepLeading(state)) return ['notYet', 'the leader is handing over'];
   if (commit < leading.termStart) return ['notYet', 'the leader has not committed an entry of its term yet'];
   if (memberships.index > commit || memberships.members.joint || state.change !== null) {
     return ['changeUnderWay', `the change at entry ${memberships.index} is not finished`];
@@ -63,23 +63,23 @@ function obstacle(state: CoreState, leading: Leading): readonly [ChangeRefusal, 
 }
 
 export function changeMembership(state: CoreState, request: number, target: MembershipTarget): void {
-  const say = (result: ChangeResult): void => {
+  const reply = (result: ChangeResult): void => {
     state.out.push({ kind: 'changed', request, result });
   };
   const { leading } = state;
   if (leading === null) {
-    say({ status: 'notLeader', leader: state.leader });
+    reply({ status: 'notLeader', leader: state.leader });
     return;
   }
-  const refusal = obstacle(state, leading) ?? unfit(state, leading, target);
-  if (refusal === null) begin(state, leading, target, request);
-  else say({ status: 'refused', reason: refusal[0], problem: refusal[1] });
+  const refusal = timingRefusal(state, leading) ?? targetRefusal(state, leading, target);
+  if (refusal === null) beginChange(state, leading, target, request);
+  else reply({ status: 'refused', reason: refusal[0], problem: refusal[1] });
 }
 
 /** @returns why this target cannot be reached, or null */
-function unfit(
+function targetRefusal(
   state: CoreState,
-  leading: Leading,
+  leading: LeaderState,
   target: MembershipTarget,
 ): readonly [ChangeRefusal, string] | null {
   const { membership } = state.memberships.members;
@@ -90,7 +90,7 @@ function unfit(
       return ['notCaughtUp', `${id} is not a learner that has caught up: add it as a staging learner`];
     }
   }
-  return absence(state, leading, target.voters);
+  return quorumRefusal(state, leading, target.voters);
 }
 
 /**
@@ -98,9 +98,9 @@ function unfit(
  * taken back: the joint configuration could not elect a leader any more.
  * @returns why these voters could not go on, or null
  */
-function absence(
+function quorumRefusal(
   state: CoreState,
-  leading: Leading,
+  leading: LeaderState,
   voters: readonly Voter[],
 ): readonly [ChangeRefusal, string] | null {
   const { config, now } = state;
@@ -109,7 +109,7 @@ function absence(
     return ['noQuorum', 'no majority of the voters to be is heard'];
   }
   const isThere = (id: NodeId): boolean =>
-    id === config.id || leading.progress.get(id)?.isThere(now, config.electionMin) === true;
+    id === config.id || leading.progress.get(id)?.isResponsive(now, config.electionMin) === true;
   if (quorumValue(sets, (id) => (isThere(id) ? 1 : 0)) === 0) {
     return ['notYet', 'this leader is new, and no majority of the voters to be has answered it'];
   }
@@ -125,7 +125,12 @@ function hasCaughtUp(state: CoreState, peer: Progress | undefined): boolean {
   return peer.catchUp.caughtUp && state.now - peer.contactAt < state.config.electionMin;
 }
 
-function begin(state: CoreState, leading: Leading, target: MembershipTarget, request: number | null): void {
+function beginChange(
+  state: CoreState,
+  leading: LeaderState,
+  target: MembershipTarget,
+  request: number | null,
+): void {
   const step = firstStep(state.memberships.members.membership, target);
   if (request !== null) state.change = { request, term: state.term, index: null };
   const index = appendConfig(state, leading, step);
@@ -133,7 +138,7 @@ function begin(state: CoreState, leading: Leading, target: MembershipTarget, req
 }
 
 /** The commit index moved: goes on with the reads and the membership change that waited for it. */
-export function afterCommit(state: CoreState, leading: Leading): void {
+export function afterCommit(state: CoreState, leading: LeaderState): void {
   const { memberships, commit } = state;
   wantRound(state, leading);
   if (memberships.index > commit) return;
@@ -141,7 +146,7 @@ export function afterCommit(state: CoreState, leading: Leading): void {
   if (joint) {
     const index = appendConfig(state, leading, leaveJoint(membership));
     if (state.change !== null) state.change.index = index;
-  } else if (!mayStay(state)) leaveOffice(state, leading);
+  } else if (!mayKeepLeading(state)) resign(state, leading);
 }
 
 /**
@@ -151,29 +156,29 @@ export function afterCommit(state: CoreState, leading: Leading): void {
 export function settleChange(state: CoreState): void {
   const { change, applied, log } = state;
   if (change === null) return;
-  const say = (result: ChangeResult): void => {
+  const reply = (result: ChangeResult): void => {
     state.change = null;
     state.out.push({ kind: 'changed', request: change.request, result });
   };
   if (change.index !== null && applied >= change.index) {
     const stands = log.termAt(change.index) === change.term;
-    say(stands ? { status: 'applied', index: change.index } : { status: 'unknown' });
-  } else if (state.leading === null || state.term !== change.term) say({ status: 'unknown' });
+    reply(stands ? { status: 'applied', index: change.index } : { status: 'unknown' });
+  } else if (state.leading === null || state.term !== change.term) reply({ status: 'unknown' });
 }
 
 /** Called when a learner answers: updates its progress, and promotes it to a voter if it has caught up. */
-export function tendLearner(state: CoreState, leading: Leading, peer: Progress): void {
+export function advanceLearner(state: CoreState, leading: LeaderState, peer: Progress): void {
   const learner = state.memberships.members.learner(peer.id);
   if (learner === undefined) return;
   peer.catchUp.progressed(peer.match, state.log.lastIndex, state.now, state.config.electionMin);
   if (learner.kind !== 'staging' || !peer.ready || !hasCaughtUp(state, peer)) return;
-  if (obstacle(state, leading) !== null) return;
-  const target = promoting(state.memberships.members.membership, learner);
-  if (unfit(state, leading, target) === null) begin(state, leading, target, null);
+  if (timingRefusal(state, leading) !== null) return;
+  const target = promoteLearner(state.memberships.members.membership, learner);
+  if (targetRefusal(state, leading, target) === null) beginChange(state, leading, target, null);
 }
 
 /** Reports staging learners that do not catch up. They are not promoted; the operator decides what to do. */
-export function reportBehind(state: CoreState, leading: Leading): void {
+export function reportBehind(state: CoreState, leading: LeaderState): void {
   const { learners } = state.memberships.members.membership;
   for (const { id, kind } of learners) {
     const peer = leading.progress.get(id);

@@ -1,16 +1,16 @@
 /** How leaders and followers handle linearizable reads. The queues and their invariants are in ./reads.ts. */
 
 import { logIndex, type NodeId } from '../../types.js';
-import { answerPatience } from '../config.js';
+import { answerTimeout } from '../config.js';
 import type { ReadReply, ReadRequest } from '../messages.js';
 import { answer, type Reader } from './reads.js';
 import { wantRound } from './rounds.js';
-import { send, type CoreState, type Leading } from '../state.js';
+import { send, type CoreState, type LeaderState } from '../state.js';
 
 /** Handles reads of local callers that arrived together. */
 export function onRead(state: CoreState, requests: readonly number[]): void {
   const { leading, leader, reads } = state;
-  const deadline = state.now + answerPatience(state.config);
+  const deadline = state.now + answerTimeout(state.config);
   if (leading !== null) {
     leaderRead(state, leading, { from: 'local', requests, deadline });
   } else if (leader === null) {
@@ -26,7 +26,7 @@ export function onRead(state: CoreState, requests: readonly number[]): void {
  * The leader is alive but has not answered: the request or its reply was lost, as happens while a restarted node is still connecting. The
  * request is sent again under the same number, so a second reply is ignored.
  */
-export function askAgain(state: CoreState, leader: NodeId): void {
+export function resendReadRequests(state: CoreState, leader: NodeId): void {
   const { now, term, config, reads } = state;
   for (const request of reads.unanswered(now - 2 * config.heartbeat, now))
     send(state, leader, { kind: 'readRequest', term, request });
@@ -38,7 +38,7 @@ export function onReadRequest(state: CoreState, from: NodeId, { request }: ReadR
 }
 
 /** Refused during a leadership transfer (pitfall E15), and while no quorum could confirm it. */
-function leaderRead(state: CoreState, leading: Leading, reader: Reader): void {
+function leaderRead(state: CoreState, leading: LeaderState, reader: Reader): void {
   const refused = state.transfer !== null || leading.quorumLost || !state.mayLead;
   if (refused) refuse(state, reader);
   else if (!state.reads.wait(reader)) refuse(state, reader);

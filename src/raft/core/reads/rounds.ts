@@ -6,10 +6,10 @@
 import type { NodeId } from '../../types.js';
 import { compactIfDue, updateFloor } from '../compaction.js';
 import { quorumValue, type VoterSets } from '../quorum.js';
-import { send, type CoreState, type Leading } from '../state.js';
+import { send, type CoreState, type LeaderState } from '../state.js';
 
 /** A round of heartbeats; also confirms the reads that wait for one. */
-export function heartbeat(state: CoreState, leading: Leading): void {
+export function heartbeat(state: CoreState, leading: LeaderState): void {
   updateFloor(state, leading);
   const { term, commit, compaction } = state;
   leading.heartbeatAt = state.now + state.config.heartbeat;
@@ -21,7 +21,7 @@ export function heartbeat(state: CoreState, leading: Leading): void {
     leading.rememberAt = leading.heartbeatAt;
     leading.committedAtRounds = [commit, leading.committedAtRounds[0]];
   }
-  if (opened(state, leading)) state.reads.roundBegan(round, commit);
+  if (hasCommittedInTerm(state, leading)) state.reads.roundBegan(round, commit);
   const message = { kind: 'heartbeat', term, commit, floor: compaction.floor, round } as const;
   for (const peer of leading.progress.values()) {
     if (remembered) peer.roundBegan(round);
@@ -34,15 +34,16 @@ export function heartbeat(state: CoreState, leading: Leading): void {
 /**
  * Before an entry of its own term is committed, a leader does not know what its predecessors had committed (pitfall R1).
  */
-const opened = (state: CoreState, leading: Leading): boolean => state.commit >= leading.termStart;
+const hasCommittedInTerm = (state: CoreState, leading: LeaderState): boolean =>
+  state.commit >= leading.termStart;
 
 /** One round at a time: reads that arrive while one is under way share the next. */
-export function wantRound(state: CoreState, leading: Leading): void {
-  if (opened(state, leading) && state.reads.wantRound) heartbeat(state, leading);
+export function wantRound(state: CoreState, leading: LeaderState): void {
+  if (hasCommittedInTerm(state, leading) && state.reads.wantRound) heartbeat(state, leading);
 }
 
 /** Called whenever a peer answered a round. */
-export function confirmReads(state: CoreState, leading: Leading): void {
+export function confirmReads(state: CoreState, leading: LeaderState): void {
   const { config, memberships, reads } = state;
   if (!reads.confirming) return;
   const round = quorumValue(memberships.members.sets, (id) => {
@@ -66,7 +67,7 @@ export function confirmReads(state: CoreState, leading: Leading): void {
 /** The latest instant at which a majority of each set had been heard, this node included. */
 export function quorumHeardAt(
   state: CoreState,
-  leading: Leading,
+  leading: LeaderState,
   sets: VoterSets = state.memberships.members.sets,
 ): number {
   const { config, now } = state;

@@ -5,14 +5,14 @@ import type { SubscriberDetails } from '../../../../src/authority/subscribers/de
 import type { NoticeSent } from '../../../../src/authority/commands/node-commands.js';
 import { Dispatcher } from '../../../../src/host/delivery/dispatcher.js';
 import { oldestWaitingAge } from '../../../../src/host/delivery/index.js';
-import type { Attempt, Envelope, Transport } from '../../../../src/host/delivery/transport.js';
-import type { Letter } from '../../../../src/node/sessions/notice-renderer.js';
-import { OWED_FOR } from '../../../../src/authority/subscribers/outbox.js';
+import type { DeliveryAttempt, Envelope, Transport } from '../../../../src/host/delivery/transport.js';
+import type { RenderedNotice } from '../../../../src/node/sessions/notice-renderer.js';
+import { NOTICE_LIFETIME } from '../../../../src/authority/subscribers/outbox.js';
 import { taiNs } from '../../../../src/time/types.js';
 
 const HOUR = 3_600_000;
 
-const letter = (notice: number): Letter => ({
+const letter = (notice: number): RenderedNotice => ({
   notice,
   topic: 'deviceStopped',
   subject: `notice ${notice}`,
@@ -23,7 +23,7 @@ const letter = (notice: number): Letter => ({
 /** Subscribers with one contact each, and what a node has on record of them. A name that begins with `hook` has a webhook. */
 function cluster(
   names: readonly string[],
-  answer: (envelope: Envelope, now: number) => Attempt | Promise<Attempt>,
+  answer: (envelope: Envelope, now: number) => DeliveryAttempt | Promise<DeliveryAttempt>,
   files: (now: number) => Envelope['files'] | null = () => [],
 ) {
   const record: NoticeSent[] = [];
@@ -209,7 +209,7 @@ test('files that never come hold up the later letters for minutes, not for a mon
   dispatcher.close();
 });
 
-const accountFaults: readonly Attempt[] = [
+const accountFaults: readonly DeliveryAttempt[] = [
   { kind: 'unavailable', isPermanent: true, reply: 'mail server 530 5.7.57', cause: 'not authenticated' },
   { kind: 'blocked', reply: 'mail server 554 5.7.1', cause: 'relay denied' },
 ];
@@ -287,7 +287,7 @@ test('a new cause is recorded at once, but a server cannot fill the log with cau
 
 test('a mail server that takes ten minutes gets each message once, and holds up no webhook', async (t) => {
   const names = [...Array.from({ length: 20 }, (_, i) => `mail-${i}`), 'hook'];
-  const answers: ((attempt: Attempt) => void)[] = [];
+  const answers: ((attempt: DeliveryAttempt) => void)[] = [];
   const { record, sent, notices, open, pass } = cluster(names, ({ subscriber }, now) =>
     subscriber === 'hook' || now >= 600_000 ? delivered : new Promise((resolve) => answers.push(resolve)),
   );
@@ -354,7 +354,7 @@ test('after a recovery the subscriber gets the number that has jumped, and the l
 });
 
 test('the age of the oldest waiting notice counts contacts, and not the SDK', (t) => {
-  const madeAt = (time: bigint) => ({ leaf: 0, subscribers: null, until: taiNs(time + OWED_FOR) });
+  const madeAt = (time: bigint) => ({ leaf: 0, subscribers: null, until: taiNs(time + NOTICE_LIFETIME) });
   const ageOf = (...contacts: readonly (readonly bigint[])[]): bigint =>
     oldestWaitingAge(
       {

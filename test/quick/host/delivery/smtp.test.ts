@@ -7,10 +7,10 @@ import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { sendTestMail } from '../../../../src/host/delivery/mail-test.js';
-import type { Variables } from '../../../../src/host/delivery/proxy.js';
+import type { EnvironmentVariables } from '../../../../src/host/delivery/proxy.js';
 import { greetingOf, SmtpClient } from '../../../../src/host/delivery/smtp-client.js';
 import { MAX_ATTACHED_BYTES, SmtpTransport } from '../../../../src/host/delivery/smtp.js';
-import type { Attachment, Attempt, Envelope } from '../../../../src/host/delivery/transport.js';
+import type { Attachment, DeliveryAttempt, Envelope } from '../../../../src/host/delivery/transport.js';
 import type { SmtpConfig } from '../../../../src/host/config/notices.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { readMail, type Mail } from '../../../support/host/read-mail.js';
@@ -30,7 +30,10 @@ async function mailServer(t: ExecutionContext, options?: SmtpServerOptions) {
     ...{ tls: 'none', ca: null, greeting: null, accountFile: null, oauth2: null },
     sender: '"時刻監査局, TAA" <notices@taa.example>',
   };
-  const transport = (changes: Partial<SmtpConfig> = {}, variables: Variables = {}): SmtpTransport => {
+  const transport = (
+    changes: Partial<SmtpConfig> = {},
+    variables: EnvironmentVariables = {},
+  ): SmtpTransport => {
     const changed = { ...config, ...changes };
     const made = new SmtpTransport(changed, 'taa.example', new SmtpClient(changed, variables));
     t.teardown(() => made.close());
@@ -48,7 +51,7 @@ const envelope: Envelope = {
   files: [],
 };
 
-const causeOf = (attempt: Attempt): string => ('cause' in attempt ? attempt.cause : attempt.kind);
+const causeOf = (attempt: DeliveryAttempt): string => ('cause' in attempt ? attempt.cause : attempt.kind);
 
 const file = (name: string, size: number): Attachment => ({
   name,
@@ -109,7 +112,7 @@ test('a report is not stripped of its files because the account is at fault', as
 });
 
 /** The command, the server's reply, what it means, and what the log says. */
-const replies: readonly (readonly [Stage, string, Attempt['kind'], string])[] = [
+const replies: readonly (readonly [Stage, string, DeliveryAttempt['kind'], string])[] = [
   // The operator's own account is at fault.
   ['MAIL', '530 5.7.57 Client not authenticated to send mail', 'unavailable', 'mail server 530 5.7.57'],
   ['MAIL', '553 5.7.1 Sender address rejected: not owned by user', 'unavailable', 'mail server 553 5.7.1'],
@@ -301,7 +304,8 @@ async function withOAuth(t: ExecutionContext, expiresIn: number | string = 3_599
     ...{ tokenUrl: `${endpoint.origin}/tenant/oauth2/v2.0/token`, clientId: 'client-1', clientSecretFile },
     ...{ scope: 'https://mail.example/.default', user: 'box@taa.example' },
   };
-  const open = (variables?: Variables) => transport({ tls: 'starttls', ca: ca.file, oauth2 }, variables);
+  const open = (variables?: EnvironmentVariables) =>
+    transport({ tls: 'starttls', ca: ca.file, oauth2 }, variables);
   /** The next message needs a new connection, and so a new AUTH. */
   const hangUp = (): void => {
     server.replies.MAIL = () => {

@@ -1,10 +1,10 @@
 /** Who is responsible for an entry that is due gets a letter, through an SMTP server on loopback. */
 
 import test from 'ava';
-import { ComplianceWatch } from '../../../../src/host/monitors/compliance.js';
+import { ComplianceMonitor } from '../../../../src/host/monitors/compliance.js';
 import { rootSection } from '../../../../src/host/config/section.js';
 import { readNotices } from '../../../../src/host/config/notices.js';
-import { StaffMail } from '../../../../src/host/delivery/staff-mail.js';
+import { StaffReminders } from '../../../../src/host/delivery/staff-mail.js';
 import { freePorts } from '../../../../src/lab/ports.js';
 import { Story } from '../../../support/compliance/story.js';
 import { readMail } from '../../../support/host/read-mail.js';
@@ -29,8 +29,8 @@ staff: [{ name: olga, email: ops@taa.example }, { email: desk@taa.example }]`);
   story.open('training', { responsible: '-', until: story.today + 10 });
   const told: string[] = [];
   const notifier = { notify: ({ message }: { readonly message: string }) => told.push(message) };
-  const mail = new StaffMail(config, notifier);
-  const watch = new ComplianceWatch(story.look, notifier, (compliance) => mail.tell(compliance));
+  const mail = new StaffReminders(config, notifier);
+  const watch = new ComplianceMonitor(story.look, notifier, (compliance) => mail.remind(compliance));
   t.teardown(() => watch.close());
   await watch.refresh();
   t.regex(told.join('\n'), /ops@taa\.example cannot be told/);

@@ -2,8 +2,8 @@
 
 import { generateKeyPairSync, sign, verify } from 'node:crypto';
 import test from 'ava';
-import { proxyFor, type Variables } from '../../../../src/host/delivery/proxy.js';
-import type { Attempt } from '../../../../src/host/delivery/transport.js';
+import { proxyFor, type EnvironmentVariables } from '../../../../src/host/delivery/proxy.js';
+import type { DeliveryAttempt } from '../../../../src/host/delivery/transport.js';
 import { WebhookTransport } from '../../../../src/host/delivery/webhook.js';
 import { freePorts } from '../../../../src/lab/ports.js';
 import { directoryFor } from '../../../support/directory-for.js';
@@ -24,7 +24,11 @@ const asNamed = ({ url }: ReceivedRequest): Answer => [
   'x'.repeat(100_000),
 ];
 
-const send = (address: string, ca: string | null = null, variables: Variables = {}): Promise<Attempt> =>
+const send = (
+  address: string,
+  ca: string | null = null,
+  variables: EnvironmentVariables = {},
+): Promise<DeliveryAttempt> =>
   new WebhookTransport({
     cluster: 'taa.example',
     node: 'tokyo1',
@@ -41,7 +45,7 @@ const send = (address: string, ca: string | null = null, variables: Variables = 
     files: [],
   });
 
-const causeOf = (attempt: Attempt): string => ('cause' in attempt ? attempt.cause : attempt.kind);
+const causeOf = (attempt: DeliveryAttempt): string => ('cause' in attempt ? attempt.cause : attempt.kind);
 
 test('a request says what happened, and anybody who has the log key of the node can verify it', async (t) => {
   const { requests, origin } = await httpServer(t, asNamed);

@@ -2,10 +2,10 @@
  * One history of a cluster: from its birth or from a restore until every site is lost. Each has machines and a network of its own, and the
  * invariants of consensus hold within it.
  */
-import { birthAuthority } from '../../../../src/authority/authority.js';
-import { bornMembership } from '../../../../src/node/membership/initial.js';
+import { bootstrapAuthority } from '../../../../src/authority/authority.js';
+import { initialMembership } from '../../../../src/node/membership/initial.js';
 import { recoveryEntries } from '../../../../src/node/membership/recovery-entries.js';
-import { applicable } from '../../../../src/raft/configuration.js';
+import { toApplicableEntry } from '../../../../src/raft/configuration.js';
 import { decodeMembership, incarnationOf } from '../../../../src/raft/membership.js';
 import { logIndex, nodeId, term, type Entry, type HardState } from '../../../../src/raft/types.js';
 import { durNs, NS_PER_MS, taiNs } from '../../../../src/time/types.js';
@@ -79,7 +79,7 @@ export class History {
     const alone = restored.at(-1);
     const quorums = new Quorums(
       this.nodes,
-      alone ? decodeMembership(alone.payload) : bornMembership(genesis),
+      alone ? decodeMembership(alone.payload) : initialMembership(genesis),
       true,
     );
     this.#quorums = quorums;
@@ -174,13 +174,13 @@ export class History {
 
 /** What the administrator, the holders of the log keys and `taad recover` do. */
 function recover({ genesis, prng, reference }: Surroundings, { node, entries }: Backup): Recovered {
-  const { authority, leaves } = birthAuthority(genesis, {
+  const { authority, leaves } = bootstrapAuthority(genesis, {
     verifier: simulatedVerifier,
     statements: simulatedStatements,
   });
   let size = leaves.length;
   for (const entry of entries) {
-    const given = applicable(entry);
+    const given = toApplicableEntry(entry);
     if (given !== null) size += authority.apply(given, size).leaves.length;
   }
   const { index: lastIndex, term: lastTerm, time: lastTime } = entries.at(-1) as Entry;

@@ -258,7 +258,7 @@ export class RecoveryWorld {
   #outgrowLog(): void {
     const records = Array.from({ length: 10 }, () => new Uint8Array(30));
     for (let left = 40; left > 0; left--) {
-      this.#history.leader?.core?.testimony.labAppend(records, () => undefined);
+      this.#history.leader?.core?.nodeCommands.labAppend(records, () => undefined);
       this.#runFor(25 * MS);
     }
   }

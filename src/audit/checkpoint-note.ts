@@ -1,0 +1,37 @@
+/** Builds the signed note of a checkpoint from verified cosignatures. */
+
+import type { CheckpointPolicy } from '../verify/log/checkpoint-policy.js';
+import {
+  checkpointText,
+  cosignatureLine,
+  plainLine,
+  possibleMeasurers,
+  publicationFaults,
+  type Checkpoint,
+} from '../verify/log/checkpoint.js';
+import { formatNote, type NoteSignature } from '../verify/log/note.js';
+import type { ValidCosignatures } from './peer-cosignatures.js';
+
+/** Whether these cosignatures are enough to publish a checkpoint, whichever node measured. */
+export function isPublishable(policy: CheckpointPolicy, lines: readonly ValidCosignatures[]): boolean {
+  const found = {
+    plain: lines.map(({ node }) => node.name),
+    timestamped: lines
+      .filter(({ stamped }) => stamped)
+      .map(({ node, head }) => ({ node: node.name, seconds: head.stamp?.seconds ?? 0 })),
+  };
+  return publicationFaults(policy, found, possibleMeasurers(policy)).length === 0;
+}
+
+export function noteOf(
+  policy: CheckpointPolicy,
+  checkpoint: Checkpoint,
+  lines: readonly ValidCosignatures[],
+): Uint8Array {
+  const signatures: NoteSignature[] = lines.map(({ node, head }) => plainLine(policy, node, head.plain));
+  for (const { node, head, stamped } of lines) {
+    if (stamped && head.stamp !== null)
+      signatures.push(cosignatureLine(node, head.stamp.seconds, head.stamp.signature));
+  }
+  return formatNote({ text: checkpointText(checkpoint), signatures });
+}

@@ -1,0 +1,172 @@
+/** Encodes and decodes devices and their audits, which make up nearly all of a snapshot. */
+
+import { durNs, taiNs, type DurNs } from '../../time/types.js';
+import { encodeOnce, type CborInput, type CborObject, type EncodedCbor } from '../../base/cbor.js';
+import type { CborReader } from '../../base/cbor-reader.js';
+import { confirmations } from '../../verify/certificate/confirmation.js';
+import { leafOrNull, orNull } from '../snapshot-readers.js';
+import type {
+  Audit,
+  AuditOutcome,
+  Credential,
+  Device,
+  Judgement,
+  PolicyTerms,
+  DeviceStanding,
+  Stop,
+} from '../model.js';
+import { encodeAuditPolicy, readAuditOverrides, readAuditPolicy } from '../policy.js';
+import {
+  MAX_CREDENTIALS,
+  MAX_SESSIONS,
+  REMEMBERED_AUDITS,
+  type DeviceState,
+  type SessionState,
+} from '../state.js';
+import { factsBody, readFacts } from './measurement-facts.js';
+
+export function deviceBody({ device, sessions, recent }: DeviceState): CborObject {
+  const { subscriber, identity, credentials, policy, stop, held, lastSequence, standing } = device;
+  return {
+    subscriber,
+    identity,
+    credentials: credentialsBody(credentials),
+    policy: policyBody(policy),
+    stop: stop === null ? null : { ...stop },
+    held,
+    lastSequence,
+    standing: standing && { ...standing },
+    sessions: sessions.map(({ id, node, lastRequest }) => ({ id, node, lastRequest })),
+    recent: recent.map(auditBody),
+  };
+}
+
+/**
+ * Caches the encoding of a value, because little changes between snapshots. This is safe because values of the state are replaced, never
+ * modified.
+ */
+function encodedOnce<T extends object>(body: (value: T) => CborInput): (value: T) => EncodedCbor {
+  const known = new WeakMap<T, EncodedCbor>();
+  return (value) => {
+    const encoded = known.get(value) ?? encodeOnce(body(value));
+    known.set(value, encoded);
+    return encoded;
+  };
+}
+
+const credentialsBody = encodedOnce((credentials: readonly Credential[]) =>
+  credentials.map(({ spki, suspended, compromised }) => ({ spki, suspended, compromised })),
+);
+
+const policyBody = encodedOnce(encodeAuditPolicy);
+
+/** Finished audits make up nearly all of the state. */
+export const auditBody = encodedOnce((audit: Audit) => ({
+  ...audit,
+  facts: factsBody(audit.facts),
+  judgement: { ...audit.judgement },
+  policy: policyBody(audit.policy),
+  terms: { ...audit.terms },
+  outcome: audit.outcome === null ? null : { ...audit.outcome },
+  confirmedBy: audit.confirmedBy ?? undefined,
+}));
+
+// ---- reading -------------------------------------------------------------------------------------------------------
+
+export function readDevice(reader: CborReader, id: string): DeviceState {
+  const device: Device = {
+    id,
+    subscriber: reader.text('subscriber'),
+    identity: reader.text('identity'),
+    credentials: reader.maps('credentials', readCredential, MAX_CREDENTIALS),
+    policy: reader.map('policy', readAuditOverrides),
+    stop: orNull(reader, 'stop', readStop),
+    ...(reader.optionalBool('held') === true ? { held: true } : {}),
+    lastSequence: reader.uint('lastSequence'),
+    standing: reader.optionalMap('standing', readStanding),
+  };
+  return {
+    device,
+    sessions: reader.maps('sessions', readSession, MAX_SESSIONS),
+    recent: reader.maps('recent', readAudit, REMEMBERED_AUDITS),
+  };
+}
+
+const readCredential = (reader: CborReader): Credential => ({
+  spki: reader.bytes('spki'),
+  suspended: reader.bool('suspended'),
+  compromised: reader.optionalBool('compromised') === true ? true : undefined,
+});
+
+const readStanding = (reader: CborReader): DeviceStanding => ({
+  lastFailure: reader.uint('lastFailure'),
+  restrictions: reader.uint('restrictions'),
+  units: reader.value('units') === null ? null : reader.bytes('units', { length: 32 }),
+});
+
+const readStop = (reader: CborReader): Stop => ({
+  leaf: reader.uint('leaf'),
+  reason: reader.text('reason'),
+  acknowledgedLeaf: leafOrNull(reader, 'acknowledgedLeaf'),
+  service: reader.optionalUint('service'),
+  recovery: reader.optionalUint('recovery'),
+});
+
+const readSession = (reader: CborReader): SessionState => ({
+  id: reader.bytes('id', { length: 16 }),
+  node: reader.text('node'),
+  lastRequest: reader.int('lastRequest'),
+});
+
+export function readAudit(reader: CborReader): Audit {
+  return {
+    device: reader.text('device'),
+    sequence: reader.uint('sequence'),
+    node: reader.text('node'),
+    leaf: reader.uint('leaf'),
+    leafHash: reader.bytes('leafHash', { length: 32 }),
+    facts: reader.map('facts', (facts) => readFacts(facts)),
+    judgement: reader.map('judgement', readJudgement),
+    policy: reader.map('policy', readAuditPolicy),
+    policyVersion: reader.uint('policyVersion'),
+    terms: reader.map('terms', readTerms),
+    deadline: taiNs(reader.int64('deadline')),
+    stage: reader.oneOf('stage', ['measured', 'confirmed', 'issued']),
+    confirmedBy: reader.optionalOneOf('confirmedBy', confirmations) ?? null,
+    outcome: orNull(reader, 'outcome', readAuditOutcome),
+    certificate: reader.value('certificate') === null ? null : reader.bytes('certificate'),
+  };
+}
+
+const readTerms = (reader: CborReader): PolicyTerms => ({
+  policyOid: reader.text('policyOid'),
+  sourceOid: reader.text('sourceOid'),
+  sourceName: reader.text('sourceName'),
+});
+
+function readJudgement(reader: CborReader): Judgement {
+  const length = (key: string): DurNs => durNs(reader.int64(key));
+  return {
+    verdict: reader.oneOf('verdict', ['pass', 'fail', 'inconclusive']),
+    reason: reader.text('reason'),
+    tsaLow: length('tsaLow'),
+    tsaHigh: length('tsaHigh'),
+    delay: length('delay'),
+    low: length('low'),
+    high: length('high'),
+  };
+}
+
+function readAuditOutcome(reader: CborReader): AuditOutcome {
+  const kind = reader.oneOf('kind', ['certified', 'failed', 'inconclusive', 'voided']);
+  switch (kind) {
+    case 'certified':
+      return { kind, leaf: reader.uint('leaf') };
+    case 'failed':
+      return { kind };
+    case 'inconclusive':
+      return { kind, reason: reader.text('reason') };
+    case 'voided':
+      return { kind, leaf: reader.uint('leaf'), reason: reader.text('reason') };
+  }
+}

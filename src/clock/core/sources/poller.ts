@@ -1,0 +1,119 @@
+/**
+ * Decides which source to poll, and when. At a start requests are frequent and use a reserved share of the budget. Later they are only as
+ * frequent as the bound requires. No address is polled more often than its operator allows.
+ */
+
+import { NS_PER_S } from '../../../time/types.js';
+import { AddressMonitor } from './address-monitor.js';
+import type { SourceFaultCode } from '../events.js';
+import { OTHERS_NEEDED } from './outlier-monitor.js';
+import type { ClockProfile } from '../profile.js';
+import type { SourceSet } from './source-set.js';
+import type { Timekeeper } from '../timekeeper.js';
+
+export class SourcePoller {
+  readonly #time: Timekeeper;
+  readonly #sources: SourceSet;
+  readonly #pollNs: bigint;
+  readonly #lacksOthers: () => boolean;
+  readonly #addresses: AddressMonitor;
+
+  /** @param lacksOthers whether an address has disrupted the clock and too few others have answered since */
+  constructor(
+    time: Timekeeper,
+    sources: SourceSet,
+    { pollNs }: Pick<ClockProfile, 'pollNs'>,
+    lacksOthers: () => boolean,
+  ) {
+    this.#time = time;
+    this.#sources = sources;
+    this.#pollNs = pollNs;
+    this.#lacksOthers = lacksOthers;
+    this.#addresses = new AddressMonitor(time.limits);
+  }
+
+  /** A source's name was resolved. */
+  onAddresses(name: string, addresses: readonly string[]): void {
+    const source = this.#sources.get(name);
+    source?.polling.setAddresses(addresses);
+    if (addresses.length > 0) source?.setFault(null);
+  }
+
+  /** Reports that a source cannot be polled at all, once per fault. */
+  onSourceFault(name: string, code: SourceFaultCode, detail: string): void {
+    if (this.#sources.get(name)?.setFault(code) === true) this.#time.out.anomaly(code, name, detail);
+  }
+
+  /**
+   * Time until there are enough samples to serve time, if every request is answered: from the polling intervals and budgets of
+   * the references, which are asked in parallel. 0 while time is served; null if an operator must act, a peer contradicts this
+   * clock, or no reference can be asked.
+   */
+  timeToSynchronisation(): bigint | null {
+    const { isServing, waitsForOperator, inDoubt, limits, tracker, now } = this.#time;
+    if (isServing) return 0n;
+    if (waitsForOperator || inDoubt || this.#addresses.isShort) return null;
+    const missing = Math.max(1, limits.samplesNeeded - tracker.samples);
+    return this.#sources.timeFor(missing, now.mono, now.wallNs);
+  }
+
+  /**
+   * How long the polling budgets would delay service after a restart now. Budgets persist, so repeated restarts use them up. Null if no
+   * reference can be polled.
+   */
+  delayOfRestart(): bigint | null {
+    const { limits, now } = this.#time;
+    return this.#sources.affordedIn(limits.samplesNeeded, now.mono, now.wallNs);
+  }
+
+  checkAddresses(): void {
+    const { samples, addresses } = this.#time.tracker;
+    const detail = this.#addresses.check({ samples, addresses, known: this.#sources.referenceAddresses() });
+    if (detail !== null) this.#time.out.anomaly('tooFewAddresses', null, detail);
+  }
+
+  /** Sends all requests that are due. */
+  pollDueSources(): void {
+    const { now, out } = this.#time;
+    const due = this.#sources.due(
+      now.mono,
+      now.wallNs,
+      this.#isStartingUp(),
+      this.#addressesWanted(),
+      // With a long path to the reference the bound may grow too wide to serve within the longer interval. The clock would
+      // start again each time, and the budget would never be refilled.
+      this.#time.canServeFor((this.#pollNs * 4n) / 3n),
+    );
+    for (const { source, address } of due) {
+      const { name, profile } = source.config;
+      if (address !== null) {
+        out.push({ kind: 'ask', source: name, address });
+        // Where requests are scarce, each one is stored, so that a crash loop cannot exceed the budget.
+        if (profile.startPollNs >= NS_PER_S) out.requestPersist();
+      }
+      if (source.budgetJustExhausted()) {
+        const detail = 'the polling budget is used up; polling waits until it refills';
+        out.anomaly('budgetExhausted', name, detail);
+      }
+    }
+  }
+
+  /**
+   * Whether samples are still missing, so that requests are sent at the interval of a start and from its share of the budget.
+   */
+  #isStartingUp(): boolean {
+    const { machine, isServing, tracker, limits } = this.#time;
+    if (machine.rateHeld || machine.state === 'quarantined' || isServing) return false;
+    return tracker.samples < limits.samplesNeeded;
+  }
+
+  /** Number of addresses that must answer before silent ones are skipped. */
+  #addressesWanted(): number {
+    const { isServing, limits, tracker } = this.#time;
+    if (isServing) return 1;
+    // With fewer, all addresses but two would be skipped after an outage. If one of the two is wrong, it would disrupt the clock at every
+    // second poll.
+    if (this.#lacksOthers()) return OTHERS_NEEDED + 1;
+    return tracker.addresses < limits.addressesNeeded ? limits.addressesNeeded : 1;
+  }
+}

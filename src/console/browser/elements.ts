@@ -1,0 +1,12 @@
+/** The elements of index.html that are drawn into. */
+
+const at = (selector: string) => document.querySelector(selector) as HTMLElement;
+
+export const elements = {
+  header: at('header'),
+  main: at('main'),
+  trouble: at('#trouble'),
+  page: at('#page'),
+  toast: at('#toast'),
+  dialog: at('dialog') as HTMLDialogElement,
+};

@@ -1,0 +1,101 @@
+/** Reads one device's audit history for a period: aggregates for the plot, and the newest audits as rows. */
+
+import { doubtsOfAudit } from '../../history/audit-doubts.js';
+import { instantOf, reasonOf, resultOf } from '../../history/audit-row.js';
+import type { Connection } from '../../operator/connection.js';
+import { listDoubts } from '../../operator/doubts.js';
+import { LogReader } from '../../operator/log-reader.js';
+import { reportMessagesIn } from '../../report/rendering/messages.js';
+import { concernsDevice, isWithdrawn, type Doubt } from '../../verify/doubts/doubt.js';
+import type { TrendStep__Output } from '../../wire/gen/taa/v1/TrendStep.js';
+import type { PastAuditMessage } from '../../wire/past-audits.js';
+import type { RequestFields } from '../route.js';
+import { translate } from '../view/language.js';
+import type { Audit, DeviceHistory } from '../view/tsas/api.js';
+import type { Window } from '../view/window.js';
+import { label, posixMs } from './instants.js';
+import { matterOfDoubt } from './matters.js';
+import { survey } from './survey.js';
+import { gridOf, NS_PER_MS, periodOf, placeOf, slicesOf, trendOf } from './trend.js';
+
+const MOST_ROWS = 12;
+
+export async function readDeviceHistory(
+  query: RequestFields<Window & { device: string; failed: boolean }>,
+  connection: Connection,
+): Promise<DeviceHistory> {
+  const [device, failed] = [query.text('device'), query.flag('failed')];
+  const { period, now } = periodOf(query, await survey(connection));
+  const grid = gridOf(period, 1);
+  const steps: TrendStep__Output[] = [];
+  const rows: PastAuditMessage[] = [];
+  for (const slice of slicesOf(grid).toReversed()) {
+    const found = await trendOf(connection, slice, { device });
+    steps.unshift(...found);
+    const from = beginningOfNewest(found, failed, MOST_ROWS - rows.length);
+    if (from === null) continue;
+    const audits = await new LogReader(connection).audits({
+      device,
+      failed,
+      period: { from, to: slice.to - 1n },
+    });
+    rows.push(...audits.slice(-MOST_ROWS).reverse());
+  }
+  const listed = await listDoubts(connection);
+  const doubts = listed?.doubts.filter((doubt) => !isWithdrawn(doubt) && concernsDevice(doubt, device)) ?? [];
+  const shown = doubts.flatMap((doubt) => {
+    const [from, to] = [doubt.since === null ? 0 : posixMs(doubt.since), posixMs(doubt.until)];
+    const isShown = doubt.devices.length > 0 || (from <= period.to && period.from <= to);
+    return isShown ? [{ ...matterOfDoubt(doubt, new Map()), devices: [], period: { from, to } }] : [];
+  });
+  return {
+    period,
+    now,
+    doubts: shown.reverse(),
+    areDoubtsKnown: listed?.complete === true,
+    step: steps.some(({ count }) => count > 1) ? Number(grid.step / NS_PER_MS) : 0,
+    points: steps.map((step) => ({
+      at: placeOf(step, grid, period),
+      label: label(BigInt(step.fromTaiNs) + grid.step / 2n),
+      found: step.measured ? { low: Number(step.lowestNs), high: Number(step.highestNs) } : null,
+      count: step.count,
+      failed: step.faults,
+      undecided: step.undecided,
+    })),
+    audits: rows.slice(0, MOST_ROWS).map((row) => auditOf(row, doubtsOfAudit(doubts, device, row))),
+  };
+}
+
+/** The start of the newest steps that hold `wanted` audits, or all audits if there are fewer; null if there are none to fetch. */
+function beginningOfNewest(
+  steps: readonly TrendStep__Output[],
+  failed: boolean,
+  wanted: number,
+): bigint | null {
+  let [from, found] = [null as bigint | null, 0];
+  for (const step of steps.toReversed()) {
+    if (found >= wanted) break;
+    const count = failed ? step.faults + step.undecided : step.count;
+    if (count > 0) from = BigInt(step.fromTaiNs);
+    found += count;
+  }
+  return from;
+}
+
+function auditOf(row: PastAuditMessage, doubts: readonly Doubt[]): Audit {
+  const { sequence, leaf, node, found } = row;
+  const code = reasonOf(row);
+  const reason = {
+    en: translate(reportMessagesIn('en').reasons, code),
+    ja: translate(reportMessagesIn('ja').reasons, code),
+  };
+  return {
+    ...{ sequence, leaf, node },
+    label: label(instantOf(row)),
+    moment: label((row.end?.recorded ?? row.recorded) + NS_PER_MS),
+    result: resultOf(row),
+    reason: code === '' ? null : reason,
+    doubts: doubts.map(({ id }) => id),
+    found: found && { low: Number(found.low), high: Number(found.high) },
+  };
+}

@@ -1,0 +1,273 @@
+import type { Child } from '../html.js';
+import { bilingual } from '../language.js';
+import { code } from '../components.js';
+
+type ConcernText = readonly [what: Child, remedy: Child];
+
+const tsas = (count: number): string => (count === 1 ? 'One TSA' : `${count} TSAs`);
+
+export const messages = bilingual({
+  en: {
+    title: 'Overview',
+    laboratory: 'A laboratory: its reference is not UTC(NICT).',
+    verdicts: {
+      well: 'All is well: the service runs, and survives the loss of any one site.',
+      attention: 'The service runs, and something needs a person.',
+      doubts: 'The service runs, but some earlier certificates are in doubt.',
+      fragile: 'The service runs, but one more loss stops it.',
+      interrupted: 'The service is interrupted by order.',
+      noTime: 'No certificates: no node that answers can vouch for the time.',
+      noMajority: 'No certificates: the nodes that answer have no leader.',
+      ownWell: 'All is well: nothing about your TSAs needs you.',
+      ownAttention: 'Something concerns your TSAs: see below.',
+      ownDoubts: 'Some of your certificates are in doubt.',
+      ownUnknown: 'It cannot be told now whether all is well.',
+    },
+    issuing: 'TSAs that may issue',
+    answering: 'Nodes that answer',
+    worst: 'Largest uncertainty',
+    records: 'Records in the log',
+    of: (some: string, all: string) => `${some} of ${all}`,
+    sites: 'Who hears whom',
+    leader: 'leader',
+    silent: 'No answer',
+    links: { up: 'hear each other', down: 'do not hear each other', unknown: 'not known' },
+    clocks: 'How well each clock knows the time',
+    alarm: (limit: string) => `alarm at ${limit}`,
+    stop: (limit: string) => `stops measuring at ${limit}`,
+    scale: 'uncertainty (logarithmic)',
+    concerns: 'What needs a person',
+    ownConcerns: 'What concerns you now',
+    otherMatters: 'Planned, and earlier within the last 400 days',
+    earlier: (count: number) => `${count} earlier`,
+    otherNodes: 'What the other nodes say',
+    more: (count: number) => ` and ${count} more`,
+    comma: ', ',
+    colon: ': ',
+    noLeader: [
+      'The nodes have no leader',
+      'An election takes seconds. If this stays, bring back a majority of the nodes, or the links between them.',
+    ] as ConcernText,
+    silentNode: (node: Child): ConcernText => [
+      [node, ' does not answer'],
+      ['See whether taad runs there, and what its journal says: ', code('journalctl -u taad')],
+    ],
+    silentToYou: 'Your TSAs use the other nodes. If this stays, check your network, then tell the TAA.',
+    notAsked: (node: Child): ConcernText => [
+      [node, ' is a member, and is not asked'],
+      ['Add its administration listener to ', code('--endpoints'), ' or to your context.'],
+    ],
+    cut: (a: Child, b: Child): ConcernText => [
+      [a, ' and ', b, ' do not hear each other'],
+      'Both run. Check the network and the firewalls between them, for TCP and UDP.',
+    ],
+    fragile: (sites: Child): ConcernText => [
+      ['Losing any of these sites stops the service: ', sites],
+      'Put off maintenance there. Bring back what is down, or add a member at another site.',
+    ],
+    clock: (nodes: Child, state: string): ConcernText => [
+      ['Clock ', state.toLowerCase(), ': ', nodes],
+      'The sources and events say why. A clock recovers by itself once its reference answers and agrees.',
+    ],
+    quarantined: ['Find out why its reference was doubted, then: ', code('taactl clock release')] as Child,
+    uncertain: (nodes: Child): ConcernText => [
+      ['Clock uncertainty beyond the alarm limit: ', nodes],
+      'Check the delay to the reference.',
+    ],
+    disrupted: (nodes: Child, jump: string | null, last: Child): ConcernText => [
+      [
+        jump === null ? 'Clocks were disrupted' : `Clocks jumped by about ${jump}`,
+        ' within the last day: ',
+        nodes,
+      ],
+      [
+        'The last time was ',
+        last,
+        '. Find out why, even if they are synchronised again: if all clocks jump together, their reference has moved.',
+      ],
+    ],
+    impaired: (nodes: Child): Child => ['Cannot do all of its work: ', nodes],
+    warning: (nodes: Child): Child => ['Warning from ', nodes],
+    devices: {
+      compromised: (count: number) => `${tsas(count)} with a stolen key and no other`,
+      failed: (count: number) => `${tsas(count)} failed the audit`,
+      held: (count: number) => `${tsas(count)} held after a recovery`,
+      silent: (count: number) => `${tsas(count)} silent`,
+      expired: (count: number) => `${tsas(count)} without a running lease`,
+      stopped: (count: number) => `${tsas(count)} stopped`,
+      suspended: (count: number) => `${tsas(count)} with a suspended key and no other`,
+      outdated: (count: number) => `${tsas(count)} whose lease is not known`,
+    },
+    incidents: (count: number): ConcernText => [
+      count === 1 ? 'One incident is open' : `${count} incidents are open`,
+      [
+        'Record what was done, and close each when it is over: ',
+        code('taactl register list --kind incident'),
+      ],
+    ],
+    doubts: (count: number): ConcernText => [
+      count === 1
+        ? 'One doubt about certificates is in force'
+        : `${count} doubts about certificates are in force`,
+      ['A doubt stays until it is withdrawn. All of them: ', code('taactl doubt list')],
+    ],
+    untold: {
+      own: [
+        'Restrictions, doubts and incidents cannot be listed now',
+        'The node is still preparing its index, or runs an older program. Your notices tell what has happened.',
+      ] as ConcernText,
+      incidents: [
+        'Open incidents cannot be listed now',
+        'The node is catching up, or runs an older program.',
+      ] as ConcernText,
+      disruptions: [
+        'Recent disruptions of the clocks cannot be listed now',
+        'The node is still preparing its index of the log.',
+      ] as ConcernText,
+      notKept: [
+        'It is not known whether certificates are in doubt',
+        ['The cluster keeps doubts from state machine version 7 on: ', code('taactl node raise-version 7')],
+      ] as ConcernText,
+      notEntered: [
+        'The log may hold causes of doubt that are not entered yet',
+        ['Enter them from the log: ', code('taactl doubt enter')],
+      ] as ConcernText,
+    },
+    interrupted: (reason: Child): ConcernText => [
+      ['Service is interrupted: ', reason],
+      [code('taactl service list'), ' says for whom, and until when.'],
+    ],
+    orders: (count: number): ConcernText => [
+      count === 1 ? 'One order waits for signatures' : `${count} orders wait for signatures`,
+      ['Read, then approve or reject: ', code('taactl approval list')],
+    ],
+  },
+  ja: {
+    title: '概要',
+    laboratory: '実験環境です。基準時刻は UTC(NICT) ではありません。',
+    verdicts: {
+      well: 'すべて正常です。どの拠点を 1 つ失っても、サービスは続きます。',
+      attention: 'サービスは稼働中ですが、対応が必要な項目があります。',
+      doubts: 'サービスは稼働中ですが、過去の証明書の一部に疑義があります。',
+      fragile: 'サービスは稼働中ですが、あと 1 拠点を失うと停止します。',
+      interrupted: '指示により、サービスを休止しています。',
+      noTime: '証明書を発行できません。時刻を保証できるノードが応答していません。',
+      noMajority: '証明書を発行できません。応答したノードにはリーダーがいません。',
+      ownWell: 'すべて正常です。お客様の TSA に必要な対応はありません。',
+      ownAttention: 'お客様の TSA について、ご確認いただきたい事項があります。',
+      ownDoubts: 'お客様の証明書の一部に疑義があります。',
+      ownUnknown: '現在、問題がないかどうかを確認できません。',
+    },
+    issuing: '発行できる TSA',
+    answering: '応答しているノード',
+    worst: '不確かさの最大値',
+    records: 'ログの記録数',
+    of: (some, all) => `${some} / ${all}`,
+    sites: '拠点間の疎通',
+    leader: 'リーダー',
+    silent: '応答なし',
+    links: { up: '疎通あり', down: '疎通なし', unknown: '不明' },
+    clocks: '各時計の不確かさ',
+    alarm: (limit) => `警報 ${limit}`,
+    stop: (limit) => `測定停止 ${limit}`,
+    scale: '不確かさ（対数目盛）',
+    concerns: '対応が必要な項目',
+    ownConcerns: 'ご確認いただきたい事項',
+    otherMatters: '今後の予定と、過去 400 日間の事項',
+    earlier: (count) => `以前の ${count} 件`,
+    otherNodes: 'ほかのノードの内容',
+    more: (count) => ` ほか ${count} 台`,
+    comma: '、',
+    colon: '：',
+    noLeader: [
+      'リーダーがいません',
+      '選出は数秒で終わります。続く場合は、過半数のノードとその間の回線を復旧してください。',
+    ],
+    silentNode: (node) => [
+      [node, ' が応答しません'],
+      ['taad が動いているか、ジャーナルとあわせて確認してください：', code('journalctl -u taad')],
+    ],
+    silentToYou: 'TSA はほかのノードを使います。続く場合は、ネットワークを確認のうえ TAA にご連絡ください。',
+    notAsked: (node) => [
+      ['メンバー ', node, ' が問い合わせ先にありません'],
+      ['管理用リスナーを ', code('--endpoints'), ' またはコンテキストに追加してください。'],
+    ],
+    cut: (a, b) => [
+      [a, ' と ', b, ' の間で通信できません'],
+      'どちらも稼働中です。両者間のネットワークとファイアウォール（TCP と UDP）を確認してください。',
+    ],
+    fragile: (sites) => [
+      ['次の拠点のどれかを失うとサービスが停止します：', sites],
+      'その拠点の保守は延期してください。停止中のノードを復旧するか、別の拠点にメンバーを追加します。',
+    ],
+    clock: (node, state) => [
+      [node, ' の時計：', state],
+      '原因は時刻源と事象の一覧で確認できます。基準時刻源が正しく応答すれば自動で回復します。',
+    ],
+    quarantined: ['基準時刻源が疑われた原因を確かめてから解除します：', code('taactl clock release')],
+    uncertain: (node) => [
+      [node, ' の時計が警報の限度を超えています'],
+      '基準時刻源までの遅延を確認してください。',
+    ],
+    impaired: (node) => [node, ' の機能が一部停止しています'],
+    warning: (node) => [node, ' からの警告'],
+    disrupted: (nodes, jump, last) => [
+      [
+        jump === null
+          ? '過去 1 日以内に時計の乱れを検出しました：'
+          : `過去 1 日以内に時刻が約 ${jump} 跳びました：`,
+        nodes,
+      ],
+      [
+        '最後の発生は ',
+        last,
+        ' です。再び同期していても原因を調べてください。すべての時計が同時に跳んだ場合は、基準時刻源がずれています。',
+      ],
+    ],
+    devices: {
+      compromised: (count) => `${count} 台の TSA は、すべての鍵が危殆化しています`,
+      failed: (count) => `${count} 台の TSA が監査で不合格です`,
+      held: (count) => `${count} 台の TSA が復旧後の保留中です`,
+      silent: (count) => `${count} 台の TSA の監査が途絶えています`,
+      expired: (count) => `${count} 台の TSA のリースが切れています`,
+      stopped: (count) => `${count} 台の TSA が停止中です`,
+      suspended: (count) => `${count} 台の TSA は、鍵が一時停止されています`,
+      outdated: (count) => `${count} 台の TSA のリースを確認できません`,
+    },
+    incidents: (count) => [
+      `${count} 件の障害が未完了です`,
+      ['対応を記録し、終息したものは完了にしてください：', code('taactl register list --kind incident')],
+    ],
+    doubts: (count) => [
+      `証明書に ${count} 件の疑義があります`,
+      ['疑義は、撤回されるまで残ります。一覧：', code('taactl doubt list')],
+    ],
+    untold: {
+      own: [
+        '制限、疑義、障害の一覧を現在取得できません',
+        'ノードが索引を準備中か、古いプログラムで動いています。起きたことは通知で確認できます。',
+      ],
+      incidents: [
+        '未完了の障害を現在取得できません',
+        'ノードがログに追いついていないか、古いプログラムで動いています。',
+      ],
+      disruptions: ['最近の時計の乱れを現在取得できません', 'ノードがログの索引を準備しています。'],
+      notKept: [
+        '証明書に疑義があるかを確認できません',
+        ['疑義は、状態機械の版 7 から管理されます：', code('taactl node raise-version 7')],
+      ],
+      notEntered: [
+        '未登録の疑義がログに残っている可能性があります',
+        ['ログから登録してください：', code('taactl doubt enter')],
+      ],
+    },
+    interrupted: (reason) => [
+      ['サービスを休止しています：', reason],
+      ['対象と期間は ', code('taactl service list'), ' で確認できます。'],
+    ],
+    orders: (count) => [
+      `${count} 件の指示が署名を待っています`,
+      ['内容を確認して、承認または却下してください：', code('taactl approval list')],
+    ],
+  },
+});

@@ -1,0 +1,97 @@
+/** The messages of the shell that surrounds every page. */
+
+import { bilingual } from './language.js';
+
+export const shellMessages = bilingual({
+  en: {
+    product: 'Time Assessment Authority',
+    skip: 'Skip to the content',
+    pages: 'Pages',
+    language: 'Language',
+    dark: 'Dark colours',
+    pause: 'Pause updates',
+    paused: 'Updates are paused',
+    loading: 'Loading…',
+    retry: 'Try again',
+    cancel: 'Cancel',
+    close: 'Close',
+    unsigned: 'Nothing is signed until you confirm it in the terminal.',
+    confirm: 'Confirm in the terminal',
+    confirmHow:
+      'The terminal in which the console runs shows what will be signed. Read it, and type its number there.',
+    withdrawn: 'If you had confirmed it already, the order may still take effect.',
+    roles: {
+      admin: 'administrator',
+      operator: 'operator',
+      'security-officer': 'security officer',
+      auditor: 'auditor',
+      subscriber: 'subscriber',
+    },
+    failures: {
+      unreachable: { title: 'The cluster does not answer', remedy: 'The console goes on trying.' },
+      denied: {
+        title: 'You are not permitted to do this',
+        remedy: 'The console has the rights of your certificate, like taactl.',
+      },
+      failed: { title: 'That did not work', remedy: '' },
+      closed: {
+        title: 'The console is closed',
+        remedy: 'Start it again with taactl console, and open the new address.',
+      },
+      stranger: {
+        title: 'This tab has no key to the console',
+        remedy: 'Open the whole address that the terminal shows.',
+      },
+    },
+    asOf: (time: string) => `What you see is from ${time}.`,
+    done: (leaf: number) => `The order is in force, as record ${leaf}.`,
+    waits: (leaf: number, missing: number) =>
+      `The order is record ${leaf}, and waits for ${missing} more ${missing === 1 ? 'signature' : 'signatures'}.`,
+    saved: (name: string) => `Downloaded ${name}`,
+  },
+  ja: {
+    product: '時刻監査（TAA）',
+    skip: '本文へ移動',
+    pages: 'ページ',
+    language: '言語',
+    dark: 'ダークモード',
+    pause: '自動更新を一時停止',
+    paused: '自動更新を一時停止しています',
+    loading: '読み込み中…',
+    retry: '再試行',
+    cancel: 'キャンセル',
+    close: '閉じる',
+    unsigned: '端末で確認するまで、署名は行われません。',
+    confirm: '端末で確認してください',
+    confirmHow:
+      'コンソールを起動した端末に、署名する内容が表示されています。内容を確かめ、表示された番号を端末に入力してください。',
+    withdrawn: '端末で確認済みの場合、指示が実行されることがあります。',
+    roles: {
+      admin: '管理者',
+      operator: '運用者',
+      'security-officer': 'セキュリティ責任者',
+      auditor: '監査人',
+      subscriber: '加入者',
+    },
+    failures: {
+      unreachable: { title: 'クラスタが応答しません', remedy: '接続を試み続けています。' },
+      denied: {
+        title: 'この操作の権限がありません',
+        remedy: 'コンソールの権限は、taactl と同じく証明書で決まります。',
+      },
+      failed: { title: '処理できませんでした', remedy: '' },
+      closed: {
+        title: 'コンソールは終了しています',
+        remedy: 'taactl console で起動し直し、新しいアドレスを開いてください。',
+      },
+      stranger: {
+        title: 'このタブにはコンソールの鍵がありません',
+        remedy: '端末に表示されたアドレスを、省略せずに開いてください。',
+      },
+    },
+    asOf: (time) => `表示は ${time} 時点のものです。`,
+    done: (leaf) => `指示を実行しました（記録番号 ${leaf}）。`,
+    waits: (leaf, missing) => `指示を記録しました（記録番号 ${leaf}）。あと ${missing} 名の署名が必要です。`,
+    saved: (name) => `${name} をダウンロードしました`,
+  },
+});

@@ -1,0 +1,64 @@
+/** The first part of a stored segment: its position in the log, and the values that its other parts refer to. */
+
+import { encode } from '../base/cbor.js';
+import { asText, decodeMap, type CborReader } from '../base/cbor-reader.js';
+import { durNs } from '../time/types.js';
+import { verdicts } from '../verify/certificate/statement-facts.js';
+import type { SharedAuditValues, AuditTerms } from './audit-table.js';
+import type { Period } from './segment.js';
+
+export interface SegmentContents extends SharedAuditValues {
+  readonly first: number;
+  readonly end: number;
+  /** RFC 6962 hash of the last leaf, which shows that the segment was built from this log. */
+  readonly lastHash: Uint8Array;
+  readonly measured: Period | null;
+  /** See ./mentions.ts. */
+  readonly mentions: string;
+  /** In the order of their parts. */
+  readonly devices: readonly string[];
+}
+
+const VERSION = 5;
+/** Occurs in no device id. The ids are joined into one string, because a query decodes those of hundreds of segments. */
+const SEPARATOR = '\n';
+
+export const encodeContents = ({ terms, measured, devices, ...contents }: SegmentContents): Uint8Array =>
+  encode({
+    v: VERSION,
+    ...contents,
+    devices: devices.map((device) => `${device}${SEPARATOR}`).join(''),
+    measured: measured && { ...measured },
+    terms: terms.map((each) => ({ ...each })),
+  });
+
+/** @throws CborError for malformed bytes or another version */
+export const decodeContents = (encoded: Uint8Array): SegmentContents =>
+  decodeMap(encoded, 'contents', (reader) => {
+    reader.version(VERSION);
+    return {
+      first: reader.uint('first'),
+      end: reader.uint('end'),
+      lastHash: reader.bytes('lastHash', { length: 32 }),
+      measured: reader.value('measured') === null ? null : reader.map('measured', readPeriod),
+      mentions: reader.text('mentions'),
+      devices: reader.text('devices').split(SEPARATOR).slice(0, -1),
+      terms: reader.maps('terms', readTerms),
+      endings: reader.array('endings', (reason, path) => asText(reason, {}, path)),
+    };
+  });
+
+const readPeriod = (reader: CborReader): Period => ({ from: reader.int64('from'), to: reader.int64('to') });
+
+const readTerms = (reader: CborReader): AuditTerms => ({
+  node: reader.text('node'),
+  taiMinusUtc: reader.int('taiMinusUtc'),
+  verdict: reader.oneOf('verdict', verdicts),
+  reason: reader.text('reason'),
+  limit: durNs(reader.int64('limit')),
+  interval: durNs(reader.int64('interval')),
+  lease: durNs(reader.int64('lease')),
+  certificateLife: durNs(reader.int64('certificateLife')),
+  policyVersion: reader.uint('policyVersion'),
+  hasFound: reader.bool('hasFound'),
+});

@@ -1,0 +1,87 @@
+/**
+ * Warnings about the node's clock that need no alarm, or not yet: sources that give no usable time, and polling budgets that repeated
+ * starts have used up. They appear in `taactl status` and the log output.
+ */
+
+import type { AnomalyEvent, ClockService, ClockStatus } from '../../clock/index.js';
+import { NS_PER_S } from '../../time/types.js';
+import type { Logger } from '../../node/environment.js';
+
+const CHECK_MS = 10_000;
+/** A start takes about a minute anyway. */
+const MIN_REPORTED_DELAY_NS = 60n * NS_PER_S;
+
+function formatDuration(ns: bigint): string {
+  const seconds = Number(ns / NS_PER_S);
+  return seconds < 120 ? `${seconds} seconds` : `${Math.ceil(seconds / 60)} minutes`;
+}
+
+export interface BudgetWarning {
+  /** True if the clock is waiting for the budget now; false if only a restart would have to wait. */
+  readonly isWaiting: boolean;
+  readonly message: string;
+}
+
+/** @param serves whether the clock serves time now */
+export function budgetWarning(
+  {
+    sources,
+    toSynchronisationNs,
+    delayOfRestartNs,
+  }: Pick<ClockStatus, 'sources' | 'toSynchronisationNs' | 'delayOfRestartNs'>,
+  serves: boolean,
+): BudgetWarning | null {
+  const wait = serves ? delayOfRestartNs : toSynchronisationNs;
+  if (wait === null || wait <= MIN_REPORTED_DELAY_NS || delayOfRestartNs === null || delayOfRestartNs === 0n)
+    return null;
+  const left = sources
+    .filter(({ role }) => role === 'reference')
+    .map(({ name, questionsLeft }) => `${name} may be asked ${questionsLeft} more times now`)
+    .join(', ');
+  const why = `the questions that its references allow are used up (${left}), as after several starts in a row or an outage`;
+  const message = serves
+    ? `a restart now would leave this node without time for about ${formatDuration(wait)}: ${why}. If you can, wait that long before you restart it`
+    : `this node serves time in about ${formatDuration(wait)}: ${why}. Do not restart it: that makes it no sooner`;
+  return { isWaiting: !serves, message };
+}
+
+export class ClockWarnings {
+  readonly #clock: Pick<ClockService, 'status' | 'reading'>;
+  readonly #notifier: Logger;
+  readonly #timer: NodeJS.Timeout;
+  /** By source, why its responses are not used. */
+  readonly #refused = new Map<string, string>();
+  #budget: BudgetWarning | null = null;
+
+  constructor(clock: Pick<ClockService, 'status' | 'reading'>, notifier: Logger) {
+    this.#clock = clock;
+    this.#notifier = notifier;
+    this.#timer = setInterval(() => void this.check(), CHECK_MS);
+  }
+
+  get warnings(): readonly string[] {
+    const budget = this.#budget === null ? [] : [this.#budget.message];
+    return [...budget, ...[...this.#refused].map(([source, detail]) => `${source}: ${detail}`)];
+  }
+
+  onAnomaly({ code, source, detail }: AnomalyEvent): void {
+    if (source === null) return;
+    if (code === 'sourceRefused') this.#refused.set(source, detail);
+    if (code === 'sourceUsable') this.#refused.delete(source);
+  }
+
+  async check(): Promise<void> {
+    // A worker that has stopped ends the process.
+    const status = await this.#clock.status().catch(() => null);
+    if (status === null) return;
+    const { state } = this.#clock.reading();
+    const before = this.#budget;
+    this.#budget = budgetWarning(status, state === 'synchronised' || state === 'holdover');
+    if (this.#budget?.isWaiting !== true || before?.isWaiting === true) return;
+    this.#notifier.notify({ severity: 'warning', code: 'CLOCK_SOURCE', message: this.#budget.message });
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+}

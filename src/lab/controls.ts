@@ -1,0 +1,177 @@
+/** The laboratory's fault-injection controls. Each causes a real fault or repair, which is then observed until its effect is clear. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  controlSlots,
+  type LabControl,
+  type ControlOffer,
+  type Narration,
+  type ControlNarration,
+} from '../console/view/lab/api.js';
+import { NS_PER_MS } from '../time/types.js';
+import type { Laboratory } from './laboratory.js';
+import { hasRoomForLeap, passLeapSecond } from './leap-second.js';
+import { allRunning, heldClocks, STOPPED_NODE, type LabObservation } from './observation.js';
+import { extendTrail, narrateLeapSecond, narrate, startTrail, type SimpleControl } from './narration.js';
+import { joinMessages, type LabMessage } from './messages.js';
+
+const POLL_INTERVAL_MS = 250;
+/** Negative, because a positive error would put the wrong TSA exactly on the limit. */
+const REFERENCE_ERROR = -200n * NS_PER_MS;
+/** A leap second blocks all other controls, so it must time out even if a node was killed by hand. */
+const LEAP_TIMEOUT_MS = 600_000;
+const NARRATIONS_KEPT = 20;
+
+const actions: Readonly<Record<SimpleControl, (lab: Laboratory) => unknown>> = {
+  'stop-node': ({ cluster }) => cluster.process(STOPPED_NODE).kill(),
+  'start-node': ({ cluster }) => cluster.launch(STOPPED_NODE),
+  'cut-link': ({ link }) => link.cut(),
+  'mend-link': ({ link }) => link.mend(),
+  'set-right': (lab) => (lab.isTsaRight = true),
+  'set-wrong': (lab) => (lab.isTsaRight = false),
+  'move-reference': ({ time }) => time.falsifyReference(REFERENCE_ERROR),
+  'restore-reference': ({ time }) => time.falsifyReference(0n),
+  'release-clocks': (lab) => lab.releaseClocks('the reference was moved on purpose'),
+};
+
+export const isControl = (name: string): name is LabControl => Object.hasOwn(controlSlots, name);
+
+const hindrances = {
+  starting: { en: 'The laboratory is still starting.', ja: '実験環境を起動しています。' },
+  busy: { en: 'Wait until the last lever has done its work.', ja: '直前の操作が終わるまでお待ちください。' },
+  pulled: { en: 'That is so already.', ja: 'すでにその状態です。' },
+  stopped: {
+    en: 'First release the TSA that was stopped by an order.',
+    ja: '先に、停止指示を受けた TSA を解除してください。',
+  },
+  clocks: { en: 'First the clocks must serve time.', ja: '先に、時計が時刻を提供している必要があります。' },
+  service: {
+    en: 'First every running node must be able to certify, and the line be whole.',
+    ja: '先に、回線がつながり、稼働中の全ノードが証明書を発行できる状態にしてください。',
+  },
+  year: {
+    en: 'The certificates of this laboratory would end. Start a new one.',
+    ja: 'この実験環境の証明書の期限に達します。新しい実験環境を起動してください。',
+  },
+} as const;
+
+export class LabControls {
+  readonly #lab: Laboratory;
+  readonly #print: (line: string) => void;
+  /** Newest first. */
+  #narrations: readonly ControlNarration[] = [];
+  #isBusy = false;
+  #watch = new AbortController();
+  #watching: Promise<void> = Promise.resolve();
+  #isClosed = false;
+
+  constructor(lab: Laboratory, print: (line: string) => void) {
+    this.#lab = lab;
+    this.#print = print;
+  }
+
+  get stories(): readonly ControlNarration[] {
+    return this.#narrations;
+  }
+
+  /** The controls to show: from each pair, the one that would change the current state. */
+  offers(observation: LabObservation): readonly ControlOffer[] {
+    const { isNodeStopped, isLinkCut, isTsaRight, isReferenceMoved } = observation.positions;
+    const levers: readonly LabControl[] = [
+      isNodeStopped ? 'start-node' : 'stop-node',
+      isLinkCut ? 'mend-link' : 'cut-link',
+      isTsaRight ? 'set-wrong' : 'set-right',
+      isReferenceMoved ? 'restore-reference' : 'move-reference',
+      'leap-second',
+      ...(heldClocks(observation).length > 0 ? (['release-clocks'] as const) : []),
+    ];
+    return levers.map((lever) => ({ lever, hindrance: this.#hindrance(lever, observation) }));
+  }
+
+  #hindrance(lever: LabControl, observation: LabObservation): LabMessage | null {
+    if (observation.honest.certificates === 0 && this.#narrations.length === 0) return hindrances.starting;
+    if (this.#isBusy || this.#isClosed) return hindrances.busy;
+    const place = controlSlots[lever];
+    if (place === 'node' || place === 'link' || place === 'release') return null;
+    if (observation.honest.isStopped || observation.wrong.isStopped) return hindrances.stopped;
+    // A clock that serves no time could not detect a jump of the reference.
+    if (place === 'reference')
+      return allRunning(observation, ({ clock }) => clock === 'serving') ? null : hindrances.clocks;
+    if (place === 'tsa') return null;
+    if (!hasRoomForLeap(this.#lab)) return hindrances.year;
+    return !observation.positions.isLinkCut && allRunning(observation, ({ isWell }) => isWell)
+      ? null
+      : hindrances.service;
+  }
+
+  /** @returns why the control cannot be used, or null once its narration has begun */
+  async use(lever: LabControl): Promise<LabMessage | null> {
+    const before = await this.#lab.observe();
+    const offer = this.offers(before).find((each) => each.lever === lever);
+    if (offer === undefined) return hindrances.pulled;
+    if (offer.hindrance !== null) return offer.hindrance;
+    this.#isBusy = true;
+    await this.#endWatch();
+    this.#watch = new AbortController();
+    const number = (this.#narrations[0]?.number ?? 0) + 1;
+    const begun: ControlNarration = { number, lever, ending: 'watching', sentences: [] };
+    this.#narrations = [begun, ...this.#narrations].slice(0, NARRATIONS_KEPT);
+    this.#watching = this.#follow(lever, before, this.#watch.signal);
+    return null;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#endWatch();
+  }
+
+  #endWatch(): Promise<void> {
+    this.#watch.abort();
+    return this.#watching;
+  }
+
+  /** Never rejects. */
+  async #follow(lever: LabControl, before: LabObservation, signal: AbortSignal): Promise<void> {
+    try {
+      await (lever === 'leap-second' ? this.#leap(signal) : this.#plain(lever, before, signal));
+    } catch (error) {
+      const { message } = error as Error;
+      const failed = { en: `It did not work: ${message}`, ja: `実行できませんでした：${message}` };
+      this.#add(
+        signal.aborted ? { ending: 'overtaken', sentences: [] } : { ending: 'wrong', sentences: [failed] },
+      );
+    } finally {
+      // After an abort, the busy flag belongs to the caller that aborted.
+      if (!signal.aborted) this.#isBusy = false;
+    }
+  }
+
+  async #plain(lever: SimpleControl, before: LabObservation, signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    await actions[lever](this.#lab);
+    this.#isBusy = false;
+    for (let trail = startTrail(lever, before); ;) {
+      trail = extendTrail(trail, await this.#lab.observe());
+      const narration = narrate(trail);
+      this.#narrate(narration);
+      if (narration.ending !== 'watching') return;
+      await delay(POLL_INTERVAL_MS, undefined, { signal });
+    }
+  }
+
+  async #leap(ended: AbortSignal): Promise<void> {
+    const signal = AbortSignal.any([ended, AbortSignal.timeout(LEAP_TIMEOUT_MS)]);
+    const tell = (step: LabMessage): void => this.#add({ ending: 'watching', sentences: [step] });
+    this.#add(narrateLeapSecond(await passLeapSecond(this.#lab, { tell, signal })));
+  }
+
+  #add({ ending, sentences }: Narration): void {
+    this.#narrate({ ending, sentences: [...(this.#narrations[0]?.sentences ?? []), ...sentences] });
+  }
+
+  #narrate(narration: Narration): void {
+    this.#narrations = this.#narrations.map((entry, at) => (at === 0 ? { ...entry, ...narration } : entry));
+    if (narration.ending !== 'watching' && !this.#isClosed)
+      this.#print(`\n${joinMessages(narration.sentences).en}\n`);
+  }
+}

@@ -1,0 +1,295 @@
+/** Narrates the effect of a control. The functions are pure, and state nothing until it has been observed. */
+
+import { controlSlots, type LabControl, type Narration } from '../console/view/lab/api.js';
+import { siteNameOf } from '../console/view/lab/messages.js';
+import { formatUtc } from '../time/utc-label.js';
+import { faultsOf, type LeapPassage } from './leap-passage.js';
+import {
+  allRunning,
+  answeringNodes,
+  answerOf,
+  certificateSince,
+  CUT_LINK,
+  decidedSince,
+  heldClocks,
+  leaderIn,
+  offsetMsOf,
+  recordsIn,
+  STOPPED_NODE,
+  type DecidedAudit,
+  type LabObservation,
+} from './observation.js';
+import { listOf, type LabMessage } from './messages.js';
+
+export type SimpleControl = Exclude<LabControl, 'leap-second'>;
+
+interface NarrationScript {
+  readonly deed: LabMessage;
+  /** Returns null until the effect is observed. */
+  readonly effect: (before: LabObservation, now: LabObservation) => LabMessage | null;
+}
+
+const [ONE, OTHER] = CUT_LINK;
+
+const hearEachOther = (observation: LabObservation): readonly (boolean | undefined)[] => [
+  answerOf(observation, ONE)?.hears.includes(OTHER),
+  answerOf(observation, OTHER)?.hears.includes(ONE),
+];
+
+function leadership(before: LabObservation, now: LabObservation): LabMessage | null {
+  const leader = leaderIn(now);
+  if (leader === null) return null;
+  const { en, ja } = siteNameOf(leader);
+  return leader === leaderIn(before)
+    ? { en: `${en} still leads.`, ja: `リーダーは${ja}のままです。` }
+    : { en: `${en} was elected to lead.`, ja: `${ja}が新しいリーダーに選ばれました。` };
+}
+
+export const signedMs = (decided: DecidedAudit): string => {
+  const ms = Math.round(offsetMsOf(decided));
+  return `${ms < 0 ? '−' : ms > 0 ? '+' : ''}${Math.abs(ms)} ms`;
+};
+
+function ownClock(before: LabObservation, now: LabObservation): LabMessage | null {
+  const decided = decidedSince(before.wrong, now.wrong);
+  if (decided === null || decided.passed !== now.wrong.mayIssue) return null;
+  const off = signedMs(decided);
+  return decided.passed
+    ? {
+        en: `It was measured at ${off}, within the limit: it got a certificate, and may issue time-stamps.`,
+        ja: `測定値は ${off} で許容範囲内です。証明書が発行され、タイムスタンプを発行できます。`,
+      }
+    : {
+        en: `It was measured at ${off}, beyond the limit: it gets no certificate, and may issue no time-stamps.`,
+        ja: `測定値は ${off} で許容範囲外です。証明書は発行されず、タイムスタンプも発行できません。`,
+      };
+}
+
+function jump(before: LabObservation, now: LabObservation): LabMessage | null {
+  if (!allRunning(now, ({ name, epoch }) => epoch > (answerOf(before, name)?.epoch ?? epoch))) return null;
+  const { en, ja } = listOf(answeringNodes(now).map(({ name }) => name));
+  return {
+    en: `${en} each noticed that it contradicts their own oscillators, and stopped serving time.`,
+    ja: `${ja}はそれぞれ自分の発振器との矛盾に気づき、時刻の提供を止めました。`,
+  };
+}
+
+const scripts: Readonly<Record<SimpleControl, NarrationScript>> = {
+  'stop-node': {
+    deed: { en: 'Tokyo was killed without warning.', ja: '東京のノードを予告なしに強制終了しました。' },
+    effect: (before, now) => (answerOf(now, STOPPED_NODE) === null ? leadership(before, now) : null),
+  },
+  'start-node': {
+    deed: { en: 'Tokyo was started again.', ja: '東京のノードを再び起動しました。' },
+    effect: (before, now) => {
+      const own = answerOf(now, STOPPED_NODE);
+      if (own === null || own.leader === '' || own.records < recordsIn(before)) return null;
+      return {
+        en: `It has caught up with the log: ${own.records} records.`,
+        ja: `ログに追いつきました（${own.records} 件）。`,
+      };
+    },
+  },
+  'cut-link': {
+    deed: { en: 'The line between Osaka and Fukuoka was cut.', ja: '大阪・福岡間の回線を切断しました。' },
+    effect: (_before, now) =>
+      hearEachOther(now).every((hears) => hears === false)
+        ? { en: 'They no longer hear each other.', ja: '両者は互いに通信できません。' }
+        : null,
+  },
+  'mend-link': {
+    deed: { en: 'The line between Osaka and Fukuoka was mended.', ja: '大阪・福岡間の回線を復旧しました。' },
+    effect: (_before, now) =>
+      hearEachOther(now).every((hears) => hears === true) &&
+      allRunning(now, ({ leader }) => leader === leaderIn(now))
+        ? { en: 'They hear each other again.', ja: '両者は再び通信しています。' }
+        : null,
+  },
+  'set-right': {
+    deed: { en: 'The clock of tsa-wrong was set right.', ja: 'tsa-wrong の時計を正しく合わせました。' },
+    effect: ownClock,
+  },
+  'set-wrong': {
+    deed: {
+      en: 'The clock of tsa-wrong was put 700 ms ahead.',
+      ja: 'tsa-wrong の時計を 700 ms 進めました。',
+    },
+    effect: ownClock,
+  },
+  'move-reference': {
+    deed: { en: 'The reference clock jumped back by 200 ms.', ja: '基準時計を 200 ms 遅らせました。' },
+    effect: jump,
+  },
+  'restore-reference': {
+    deed: { en: 'The reference clock jumped to the true time.', ja: '基準時計を正しい時刻に戻しました。' },
+    effect: jump,
+  },
+  'release-clocks': {
+    deed: {
+      en: 'The administrator signed an order that releases the clocks.',
+      ja: '管理者が、時計を解除する指示に署名しました。',
+    },
+    effect: (_before, now) =>
+      allRunning(now, ({ clock }) => clock === 'serving')
+        ? { en: 'They serve time again.', ja: '時刻の提供が再開されました。' }
+        : null,
+  },
+};
+
+/** What has been observed since a control was used. */
+export interface Trail {
+  readonly lever: SimpleControl;
+  readonly before: LabObservation;
+  /** The first observation that showed the control's effect. */
+  readonly effect: { readonly sight: LabObservation; readonly words: LabMessage } | null;
+  readonly now: LabObservation;
+  /** The longest interval between two certificates of the honest TSA. */
+  readonly longestPauseMs: number;
+}
+
+export const startTrail = (lever: SimpleControl, before: LabObservation): Trail => ({
+  lever,
+  before,
+  effect: null,
+  now: before,
+  longestPauseMs: 0,
+});
+
+export function extendTrail(trail: Trail, now: LabObservation): Trail {
+  const [last, newest] = [trail.now.honest.certificate, now.honest.certificate];
+  const pause = last === null || newest === null ? 0 : newest.receivedMs - last.receivedMs;
+  const words = trail.effect === null ? scripts[trail.lever].effect(trail.before, now) : null;
+  const effect = words === null ? trail.effect : { sight: now, words };
+  return { ...trail, effect, now, longestPauseMs: Math.max(trail.longestPauseMs, pause) };
+}
+
+export function narrate(trail: Trail): Narration {
+  const { lever, effect, now } = trail;
+  const told = [scripts[lever].deed, ...(effect === null ? [] : [effect.words])];
+  // A jump or a release reaches the clocks one by one, and only afterwards is it known which are held.
+  const isUnderWay =
+    effect === null && ['reference', 'release'].includes(controlSlots[lever]) && !isSplit(now);
+  const obstacle = isUnderWay ? null : obstacleIn(now);
+  if (obstacle !== null) return { ending: 'stopped', sentences: [...told, obstacle] };
+  const rest = effect === null ? null : aftermath(trail, effect.sight);
+  if (rest === null) return { ending: 'watching', sentences: told };
+  return { ending: now.positions.isReferenceMoved ? 'misled' : 'goesOn', sentences: [...told, ...rest] };
+}
+
+const isSplit = ({ positions }: LabObservation): boolean => positions.isNodeStopped && positions.isLinkCut;
+
+/** Why no certificate will be issued until another control is used; null while a TSA may still issue. */
+export function obstacleIn(observation: LabObservation): LabMessage | null {
+  if (observation.honest.mayIssue) return null;
+  if (observation.honest.isStopped)
+    return {
+      en: 'tsa-honest was stopped by an order, and gets no certificate until it is released.',
+      ja: 'tsa-honest は停止指示を受けており、解除されるまで証明書は発行されません。',
+    };
+  if (isSplit(observation) && leaderIn(observation) === null)
+    return {
+      en: 'No two nodes reach each other, and one alone may not certify: no certificate is issued, and tsa-honest has stopped issuing by itself. Start Tokyo, or mend the line.',
+      ja: '互いに通信できるノードがなく、1 台だけでは証明できません。証明書は発行されず、tsa-honest は自ら発行を止めました。東京を起動するか、回線を復旧してください。',
+    };
+  const held = heldClocks(observation);
+  // A certificate needs the time of two nodes.
+  if (held.length === 0 || observation.nodes.filter(({ isRunning }) => isRunning).length - held.length >= 2)
+    return null;
+  const { en, ja } = listOf(held);
+  return {
+    en: `The clocks of ${en} now wait for a person, as after three jumps within an hour or a dispute that no majority decides: no certificate is issued, and tsa-honest has stopped issuing by itself. Release the clocks.`,
+    ja: `${ja}の時計は人の判断を待っています（1 時間に 3 回の時刻の飛び、または多数決で決まらない不一致）。証明書は発行されず、tsa-honest は自ら発行を止めました。時計を解除してください。`,
+  };
+}
+
+/** Null until a certificate was measured after the effect. */
+function aftermath(trail: Trail, effect: LabObservation): readonly LabMessage[] | null {
+  const { lever, before, now } = trail;
+  const certificate = certificateSince(effect, now.honest);
+  if (certificate === null || !now.honest.mayIssue) return null;
+  const place = controlSlots[lever];
+  if (place === 'tsa') return [{ en: 'tsa-honest was not affected.', ja: 'tsa-honest には影響しません。' }];
+  const by = siteNameOf(certificate.node);
+  const [pause, number] = [(trail.longestPauseMs / 1000).toFixed(1), certificate.sequence];
+  const wasInterrupted = !before.honest.mayIssue || now.honest.interruptions > before.honest.interruptions;
+  const service = wasInterrupted
+    ? {
+        en: `After ${pause} s without one, ${by.en} issued certificate ${number}, and tsa-honest may issue again.`,
+        ja: `${pause} 秒の中断の後、${by.ja}が証明書 ${number} を発行し、tsa-honest は発行を再開しました。`,
+      }
+    : {
+        en: `${by.en} issued certificate ${number}; the longest pause was ${pause} s, and tsa-honest never had to stop.`,
+        ja: `${by.ja}が証明書 ${number} を発行しました。間隔は最長 ${pause} 秒で、tsa-honest は一度も止まっていません。`,
+      };
+  if (lever === 'stop-node' || lever === 'cut-link') {
+    const majority = majorityIn(now);
+    return majority === null ? null : [majority, service];
+  }
+  if (place !== 'reference') return [service];
+  const decided = decidedSince(effect.wrong, now.wrong);
+  return decided === null ? null : [ACQUIRED, belief(now, decided), service];
+}
+
+/** Names the leader and its followers; null if they are not a majority. */
+function majorityIn(observation: LabObservation): LabMessage | null {
+  const leader = leaderIn(observation);
+  const led = answeringNodes(observation).filter(
+    (node) => node.leader === leader && (node.name === leader || node.hears.includes(node.leader)),
+  );
+  if (led.length < 2) return null;
+  const { en, ja } = listOf(led.map(({ name }) => name));
+  return {
+    en: `The certificates go on because a majority of the three nodes still works together: ${en}.`,
+    ja: `3 台のうち過半数（${ja}）が連携できているため、証明書の発行は続きます。`,
+  };
+}
+
+const ACQUIRED: LabMessage = {
+  en: 'Then they started afresh from the reference.',
+  ja: 'その後、基準時計から時刻を取り直しました。',
+};
+
+function belief({ positions }: LabObservation, decided: DecidedAudit): LabMessage {
+  const off = signedMs(decided);
+  return positions.isReferenceMoved
+    ? {
+        en: `So they now believe a wrong time: tsa-wrong, which nobody touched, is measured at ${off}. The jump is in the log, but this laboratory has no second source; in service, three independent monitors that contradict the reference stop the clocks.`,
+        ja: `つまり今は誤った時刻を信じています。何も変えていない tsa-wrong の測定値が ${off} になりました。時刻の飛びはログに残りますが、この実験環境には別の時刻源がありません。実運用では、独立した 3 つの監視用時刻源が基準と食い違えば時計を止めます。`,
+      }
+    : { en: `tsa-wrong is measured at ${off} again.`, ja: `tsa-wrong の測定値は ${off} に戻りました。` };
+}
+
+export function narrateLeapSecond(passage: LeapPassage): Narration {
+  const faults = faultsOf(passage);
+  if (faults.length > 0) return { ending: 'wrong', sentences: faults };
+  const { table, leap, reading, certificates, refused } = passage;
+  const nodes = listOf(answeringNodes(passage.before).map(({ name }) => name));
+  const [was, is] = [passage.before, passage.after].map(({ wrong }) =>
+    wrong.decided === null ? '–' : signedMs(wrong.decided),
+  );
+  const offsets = [leap.taiMinusUtc - 1, leap.taiMinusUtc];
+  const [earlier, later] = offsets.map((s) => certificates.filter((each) => each.taiMinusUtc === s).length);
+  const sentences = [
+    {
+      en: `${nodes.en} inserted 23:59:60 and put that on record.`,
+      ja: `${nodes.ja}が 23:59:60 を挿入し、ログに記録しました。`,
+    },
+    ...(reading === null
+      ? []
+      : [readAt(siteNameOf(reading.node), formatUtc(reading.tai, table).slice(11, 21))]),
+    {
+      en: `It disrupted no clock, because they count in TAI, which has no leap seconds: tsa-wrong, whose clock just counts on, was measured at ${was} before it and ${is} after it.`,
+      ja: `時計はうるう秒のない TAI で数えているため、うるう秒では中断しませんでした。自走する tsa-wrong の時計の測定値は、直前が ${was}、直後が ${is} です。`,
+    },
+    {
+      en: `All certificates verify: ${earlier} before it with TAI − UTC = ${offsets[0]} s, ${later} after it with ${offsets[1]} s, and none from within it (audits refused there: ${refused}).`,
+      ja: `証明書はすべて検証できました。直前の ${earlier} 通は TAI − UTC = ${offsets[0]} 秒、直後の ${later} 通は ${offsets[1]} 秒で、うるう秒の間のものはありません（その間に断った監査：${refused} 件）。`,
+    },
+  ];
+  return { ending: passage.after.positions.isReferenceMoved ? 'misled' : 'goesOn', sentences };
+}
+
+const readAt = (place: LabMessage, label: string): LabMessage => ({
+  en: `${place.en}’s clock read ${label}.`,
+  ja: `${place.ja}の時計は ${label} を示しました。`,
+});

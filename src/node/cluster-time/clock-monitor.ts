@@ -1,0 +1,81 @@
+/**
+ * Records every change of the clock's state as a node command, with the reason that the clock gave. Measuring and issuing stop without
+ * waiting for the record, because sessions and issuance read the clock themselves.
+ *
+ * When the clock's worker dies, readers lower the state by themselves, and no event announces it. A change that readings keep showing
+ * without an event is recorded as it was seen, without a reason.
+ */
+
+import { isServing } from '../../clock/core/peer-relation.js';
+import { formatDurationsInText } from '../../time/duration-text.js';
+import { NS_PER_MS, type ClockReading, type ClockState, type MonoNs } from '../../time/types.js';
+import type { Logger } from '../environment.js';
+import type { NodeCommands } from '../proposing/node-commands.js';
+
+/** A change of the clock's state. `reason` is null, and `detail` empty, if the clock sent no event for it. */
+export interface ClockChange {
+  readonly from: ClockState;
+  readonly to: ClockState;
+  /** The epoch that holds from then on. */
+  readonly epoch: number;
+  readonly reason: string | null;
+  readonly detail: string;
+}
+
+/** A reading may show a change before its event arrives, on a busy host by this much. */
+const EVENT_DUE_NS = 500n * NS_PER_MS;
+
+const isAlarming = (state: ClockState): boolean =>
+  state === 'disrupted' || state === 'outOfTolerance' || state === 'quarantined';
+
+/** Outlives the node's components, because recreating them does not change the clock. */
+export class ClockStateMonitor {
+  readonly #logger: Logger;
+  /** The state according to the last record. */
+  #state: ClockState = 'unsynchronised';
+  /** Since when readings have differed from `#state`; null if they agree. */
+  #differsSince: MonoNs | null = null;
+  /** Whether the operator was last told that this node has stopped measuring. */
+  #alarmed = false;
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  /** Handles a change that the clock reported. @param reading the current reading, which may be newer than the change */
+  changed(change: ClockChange, reading: ClockReading, nodeCommands: NodeCommands): void {
+    const { from, to, reason, detail } = change;
+    this.#state = to;
+    this.#differsSince = null;
+    nodeCommands.clockTransition(change, reading);
+    if (this.#alarmed && isServing(to)) {
+      this.#alarmed = false;
+      this.#logger.notify({
+        severity: 'info',
+        code: 'CLOCK_STATE',
+        message: `the clock is back: it went from ${from} to ${to}`,
+      });
+    }
+    if (!isAlarming(to)) return;
+    this.#alarmed = true;
+    const why = [reason, detail].filter((text) => text !== null && text !== '').join(': ');
+    const waits = to === 'quarantined' || reason === 'disputed' || reason === 'excessRate';
+    const remedy = waits ? ' until taactl clock release; compare it with another clock before that' : '';
+    this.#logger.notify({
+      severity: 'alarm',
+      code: 'CLOCK_STATE',
+      message: `the clock went from ${from} to ${to}${why === '' ? '' : ` (${formatDurationsInText(why)})`}; nothing is measured or issued here${remedy}`,
+    });
+  }
+
+  check(reading: ClockReading, nodeCommands: NodeCommands): void {
+    const { state, epoch, mono } = reading;
+    if (state === this.#state) {
+      this.#differsSince = null;
+      return;
+    }
+    this.#differsSince ??= mono;
+    if (mono - this.#differsSince < EVENT_DUE_NS) return;
+    this.changed({ from: this.#state, to: state, epoch, reason: null, detail: '' }, reading, nodeCommands);
+  }
+}

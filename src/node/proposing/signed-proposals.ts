@@ -1,0 +1,135 @@
+/**
+ * Signs node commands with the log key and proposes them. From state machine version 6 on, a busy node collects commands for a moment and
+ * proposes them as one signed batch, because each entry costs every node a synced write, a verification and several messages. A node with
+ * few commands never waits.
+ */
+
+import {
+  joinPayloads,
+  MAX_BATCH_COMMANDS,
+  encodeSignedCommand,
+  encodeSignedBatch,
+  commandToBeSigned,
+  batchToBeSigned,
+} from '../../authority/commands/node-signature.js';
+import type { DurNs, MonoNs } from '../../time/types.js';
+import { durNs, NS_PER_MS } from '../../time/types.js';
+import type { NodeSigner } from '../environment.js';
+import type { AwaitedCommand, CommandResult, Proposals } from './proposals.js';
+
+const BATCHES_SINCE_VERSION = 6;
+/** A node sends at most two batches within this window, which is as many as one audit needs. */
+const WINDOW = durNs(60n * NS_PER_MS);
+
+type Done = (result: CommandResult) => void;
+
+/** An encoded command that is not signed yet. */
+export interface UnsignedCommand extends AwaitedCommand {
+  readonly payload: Uint8Array;
+}
+
+export class SignedProposals {
+  readonly #proposals: Pick<Proposals, 'submit' | 'submitBatch' | 'after' | 'now'>;
+  readonly #signer: Pick<NodeSigner, 'signCommand'>;
+  readonly #version: () => number;
+  readonly #applied: () => number;
+  /** The queued commands, in groups that must not be split. */
+  #waiting: (readonly UnsignedCommand[])[] = [];
+  /** When the last two batches were sent. */
+  #sentAt: readonly [MonoNs | null, MonoNs | null] = [null, null];
+
+  /**
+   * @param version the state machine version in force
+   * @param applied the last entry that this node has applied
+   */
+  constructor(
+    proposals: Pick<Proposals, 'submit' | 'submitBatch' | 'after' | 'now'>,
+    signer: Pick<NodeSigner, 'signCommand'>,
+    version: () => number,
+    applied: () => number,
+  ) {
+    this.#proposals = proposals;
+    this.#signer = signer;
+    this.#version = version;
+    this.#applied = applied;
+  }
+
+  /** Like `Proposals.submit`: signs and proposes one command at once, without batching. */
+  submit(nonce: Uint8Array, payload: Uint8Array, timeout: DurNs, done: Done): void {
+    const applied = this.#applied();
+    this.#signer.signCommand(commandToBeSigned(payload, applied), (error, signature) => {
+      // Like a proposal that finds no leader: the caller tries again or gives up.
+      if (error !== null || signature === undefined) {
+        done({ status: 'unknown', leader: null });
+        return;
+      }
+      this.#proposals.submit(nonce, encodeSignedCommand(payload, applied, signature), timeout, (result) => {
+        if (isOutdated(result)) this.submit(nonce, payload, timeout, done);
+        else done(result);
+      });
+    });
+  }
+
+  /** @param group commands that only make sense together, in this order */
+  submitBatched(group: readonly UnsignedCommand[]): void {
+    if (this.#version() < BATCHES_SINCE_VERSION) {
+      for (const { nonce, payload, timeout, done } of group) this.submit(nonce, payload, timeout, done);
+      return;
+    }
+    this.#waiting.push(group);
+    if (this.#waiting.length > 1) return;
+    const now = this.#proposals.now();
+    const [beforeLast] = this.#sentAt;
+    const free = beforeLast === null ? now : beforeLast + WINDOW;
+    // Even without a delay, commands from the same turn of the event loop share a batch.
+    this.#proposals.after(durNs(free > now ? free - now : 0n), () => this.#send());
+  }
+
+  #send(): void {
+    this.#sentAt = [this.#sentAt[1], this.#proposals.now()];
+    const entries: (readonly UnsignedCommand[])[] = [];
+    while (this.#waiting.length > 0) entries.push(this.#next());
+    // Propose only after emptying the queue: a callback may run at once and submit a new command.
+    for (const commands of entries) this.#propose(commands);
+  }
+
+  #next(): readonly UnsignedCommand[] {
+    const taken: UnsignedCommand[] = [];
+    let groups = 0;
+    for (const group of this.#waiting) {
+      if (groups > 0 && taken.length + group.length > MAX_BATCH_COMMANDS) break;
+      taken.push(...group);
+      groups += 1;
+    }
+    this.#waiting = this.#waiting.slice(groups);
+    return taken;
+  }
+
+  #propose(commands: readonly UnsignedCommand[]): void {
+    const [first] = commands;
+    if (first !== undefined && commands.length === 1)
+      this.submit(first.nonce, first.payload, first.timeout, first.done);
+    else this.#proposeBatch(commands);
+  }
+
+  #proposeBatch(commands: readonly UnsignedCommand[]): void {
+    const applied = this.#applied();
+    const payload = joinPayloads(commands.map((one) => one.payload));
+    const awaited = commands.map((one) => ({
+      ...one,
+      done: (result: CommandResult) => {
+        if (isOutdated(result)) this.submitBatched([one]);
+        else one.done(result);
+      },
+    }));
+    this.#signer.signCommand(batchToBeSigned(payload, applied), (error, signature) => {
+      if (error === null && signature !== undefined)
+        this.#proposals.submitBatch(encodeSignedBatch(payload, applied, signature), awaited);
+      else for (const { done } of commands) done({ status: 'unknown', leader: null });
+    });
+  }
+}
+
+/** Whether this node was too far behind when it signed. Having applied the refusal, it has caught up, and can sign again. */
+const isOutdated = (result: CommandResult): boolean =>
+  result.status === 'refused' && result.reason === 'SEAL_OUTDATED';

@@ -1,0 +1,76 @@
+/** A subscriber's view of the log: only the records of one of its devices. */
+
+import { DAY } from '../time/types.js';
+import { recordOf } from '../verify/log/audit-records.js';
+import { OWN_AUDITS_DAYS } from '../wire/past-audits.js';
+import type { Connection } from './connection.js';
+import { LogReader } from './log-reader.js';
+import { commonOf } from '../authority/records/index.js';
+
+/** Most searches want only the next record, so pages start small. */
+const FIRST_PAGE = 4;
+const PAGE = 256;
+
+export class SubscriberLogReader extends LogReader {
+  readonly #connection: Connection;
+  readonly #device: string;
+  /** A cached range of leaves that holds no record of the device. */
+  #gap = { start: 0, end: 0 };
+
+  constructor(connection: Connection, device: string) {
+    super(connection);
+    this.#connection = connection;
+    this.#device = device;
+  }
+
+  /** Yields the device's records among the leaves `start` … `end − 1`. */
+  override async *leaves(start: number, end: number): AsyncGenerator<{ index: number; leaf: Uint8Array }> {
+    if (start >= end || (this.#gap.start <= start && end <= this.#gap.end)) return;
+    for (let next = start, limit = FIRST_PAGE; ; limit = Math.min(4 * limit, PAGE)) {
+      const page = await this.#find(next, end, limit);
+      if (page.length === 0 && next === start) await this.#noteGap(start, end);
+      yield* page;
+      const last = page[limit - 1];
+      if (last === undefined) return;
+      next = last.index + 1;
+    }
+  }
+
+  /** The index after the device's last record before `time`. For this device it is equivalent to the first leaf at that time. */
+  async firstAt(time: bigint, size: number): Promise<number> {
+    let [low, high] = [0, size];
+    while (low < high) {
+      const middle = Math.floor((low + high) / 2);
+      const [next] = await this.#find(middle, high, 1);
+      if (next !== undefined && (commonOf(recordOf(next.leaf)).time ?? 0n) < time) low = next.index + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** Splits the period, because a node serves a subscriber at most `OWN_AUDITS_DAYS` per call. */
+  override async audits(query: Parameters<LogReader['audits']>[0]): ReturnType<LogReader['audits']> {
+    const { value } = await this.#connection.call('GetStatus', {});
+    // No audit is dated much ahead of cluster time.
+    const last = least(query.period.to, BigInt(value.clusterTimeTaiNs) + DAY);
+    const span = BigInt(OWN_AUDITS_DAYS) * DAY;
+    const parts: Awaited<ReturnType<LogReader['audits']>>[] = [];
+    for (let from = query.period.from; from <= last; from += span)
+      parts.push(await super.audits({ ...query, period: { from, to: least(from + span - 1n, last) } }));
+    return parts.flat().sort((a, b) => a.leaf - b.leaf);
+  }
+
+  /**
+   * Caches an empty range. A caller that pages backwards would otherwise query every page of the months in which the device was offline.
+   */
+  async #noteGap(start: number, end: number): Promise<void> {
+    const [before] = await this.#find(0, start, 1, true);
+    this.#gap = { start: before === undefined ? 0 : before.index + 1, end };
+  }
+
+  #find(start: number, end: number, limit: number, newest = false): ReturnType<LogReader['find']> {
+    return this.find({ filter: { device: this.#device }, start, end, limit, newest });
+  }
+}
+
+const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);

@@ -1,0 +1,78 @@
+/** Messages that explain to a lay reader why the page cannot answer yet. */
+
+import { bilingual, type Bilingual } from '../verify/answer/text.js';
+import type { FileKind, InputProblem } from './examination.js';
+
+export const kindWords: Readonly<Record<FileKind, Bilingual>> = {
+  genesis: bilingual('Genesis', 'ジェネシス'),
+  receipt: bilingual('Receipt', '受領証'),
+  bracket: bilingual('Bracket', 'ブラケット'),
+  doubts: bilingual('Doubts file', '疑義ファイル'),
+  certificate: bilingual('Certificate', '時刻差証明書'),
+  token: bilingual('Time-stamp token', 'タイムスタンプトークン'),
+  status: bilingual('Status of a TAA', 'TAA の稼働状況'),
+  unknown: bilingual('Not recognised', '種類を判別できません'),
+  tooLarge: bilingual('Larger than 10 MB', '10 MB を超えています'),
+  unreadable: bilingual('Cannot be read', '読み込めません'),
+};
+
+export const inputProblemMessages: Readonly<
+  Record<InputProblem, readonly [title: Bilingual, remedy: Bilingual]>
+> = {
+  knownFiles: [
+    bilingual('A file is not understood', '扱えないファイルがあります'),
+    bilingual(
+      'The marked file is damaged, of a newer version, or no evidence of a TAA. Remove it to verify the others.',
+      '印の付いたファイルは、破損しているか、新しい版の形式であるか、TAA の証拠ではありません。一覧から外すと、残りを検証します。',
+    ),
+  ],
+  evidence: [
+    bilingual('Nothing to verify yet', '検証するものがまだありません'),
+    bilingual(
+      'Give a receipt or a bracket, and the genesis of the TAA that issued it.',
+      '受領証またはブラケットと、それを発行した TAA のジェネシスを指定してください。',
+    ),
+  ],
+  genesis: [
+    bilingual('The genesis is missing', 'ジェネシスがありません'),
+    bilingual(
+      'Add the genesis of the TAA. It names the keys, and all trust starts from it.',
+      'TAA のジェネシスを追加してください。鍵が記載された、信頼の起点となるファイルです。',
+    ),
+  ],
+  moment: [
+    bilingual('Which moment?', '時点を指定してください'),
+    bilingual(
+      'A bracket, or several receipts, answer for a moment. Add the time-stamp token, or type the moment.',
+      'ブラケットや複数の受領証は、ある時点について回答します。タイムスタンプトークンを追加するか、時点を入力してください。',
+    ),
+  ],
+  oneQuestion: [
+    bilingual('A token or a moment, not both', 'トークンと時点は、どちらか一方です'),
+    bilingual(
+      'A token says itself when it was made. Remove it, or clear the moment.',
+      'トークンには作成時刻が含まれています。トークンを外すか、時点の入力を消してください。',
+    ),
+  ],
+  oneOfEach: [
+    bilingual('Too many files', 'ファイルが多すぎます'),
+    bilingual(
+      'Give one genesis, at most one certificate and one token; and a status with the genesis alone.',
+      'ジェネシス、時刻差証明書、トークンは、それぞれ 1 つまでです。稼働状況は、ジェネシスとだけ組み合わせてください。',
+    ),
+  ],
+  readableMoment: [
+    bilingual('The moment is not understood', '時点を解釈できません'),
+    bilingual(
+      'Write a date that exists, the year first: 2026-11-24 21:00:00 JST. Without a zone it is UTC.',
+      '実在する日時を、2026-11-24 21:00:00 JST のように年から書いてください。タイムゾーンを省くと UTC とみなします。',
+    ),
+  ],
+  readableHash: [
+    bilingual('The hash is not understood', 'ハッシュを解釈できません'),
+    bilingual(
+      'It has 64 characters: digits, and letters from a to f.',
+      'ハッシュは、数字と a〜f からなる 64 文字です。',
+    ),
+  ],
+};

@@ -1,0 +1,254 @@
+/**
+ * Schedules the audits of one run: their request numbers 1, 2, 3 …, the audit in progress, its readings, and when the next is due.
+ * Invariant: at most one audit is in progress, and a request number means the same audit on every node. An unknown outcome is requested
+ * again under its number, and the lease counts from the first request.
+ */
+
+import type { DurNs, MonoNs } from '../../time/types.js';
+import { NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../time/types.js';
+import type { AuditPolicyMessage } from '../../wire/messages.js';
+import type { ProbeReading } from './statements.js';
+
+/** Shortest time without progress after which an audit is taken to another node. */
+const MIN_STALL_TIMEOUT: DurNs = durNs(2n * NS_PER_S);
+/** First pause after an audit that was not passed; doubled each time, up to the planned interval. */
+const FIRST_RETRY: DurNs = durNs(200n * NS_PER_MS);
+/** Maximum number of probes answered per audit. */
+const MAX_PROBES = 64;
+/** Inconclusive audits in a row before another node is tried; doubled each time. */
+const INCONCLUSIVE_BEFORE_SWITCH = 3;
+/** Audits that are remembered, so that a late outcome can be matched with its request. */
+const RECENT_AUDITS = 16;
+
+export interface RequestedAudit {
+  readonly request: number;
+  /** The interlock's epoch at the first request. */
+  readonly epoch: number;
+  readonly requestedAt: MonoNs;
+  /** All statements that were signed for this request, on any node. */
+  readonly statements: Uint8Array[];
+  /** True once the outcome was received; a repeated outcome is ignored. */
+  settled: boolean;
+}
+
+export type AuditResult = 'passed' | 'failed' | 'undecided';
+
+interface ActiveAudit {
+  readonly audit: RequestedAudit;
+  readings: ProbeReading[];
+  progressAt: MonoNs;
+  signedAt: MonoNs | null;
+  /** How often a node answered that the outcome is unknown. */
+  unknown: number;
+  /** The current node was asked twice and does not know the outcome. */
+  lost: boolean;
+}
+
+export class AuditSchedule {
+  readonly #every: DurNs | null;
+  readonly #recent = new Map<number, RequestedAudit>();
+  #lastRequest = 0;
+  #active: ActiveAudit | null = null;
+  #next: MonoNs;
+  #retry: DurNs = FIRST_RETRY;
+  #expectedDuration: DurNs | null = null;
+  #inconclusiveInARow = 0;
+  #switchThreshold = INCONCLUSIVE_BEFORE_SWITCH;
+
+  /** @param every planned time between two audits; null to use the policy's interval */
+  constructor(every: DurNs | null, now: MonoNs) {
+    this.#every = every;
+    this.#next = now;
+  }
+
+  /**
+   * The planned interval, limited to a third of the lease or the policy's interval, whichever is longer. Otherwise the interlock would
+   * close between two audits.
+   */
+  interval({ interval, lease }: AuditPolicyMessage): DurNs {
+    if (this.#every === null) return interval;
+    const third = durNs(lease / 3n);
+    const longest = third > interval ? third : interval;
+    return this.#every > longest ? longest : this.#every;
+  }
+
+  get underWay(): RequestedAudit | null {
+    return this.#active?.audit ?? null;
+  }
+
+  /** True while the TSA's clock is being measured, until its readings are signed. */
+  get isMeasured(): boolean {
+    return this.#active !== null && this.#active.signedAt === null;
+  }
+
+  due(now: MonoNs): boolean {
+    return this.#active === null && now >= this.#next;
+  }
+
+  /** @param epoch the interlock's current epoch */
+  begin(epoch: number, policy: AuditPolicyMessage, now: MonoNs): RequestedAudit {
+    this.#lastRequest += 1;
+    const audit: RequestedAudit = {
+      request: this.#lastRequest,
+      epoch,
+      requestedAt: now,
+      statements: [],
+      settled: false,
+    };
+    this.#active = { audit, readings: [], progressAt: now, signedAt: null, unknown: 0, lost: false };
+    this.#recent.set(audit.request, audit);
+    this.#recent.delete(audit.request - RECENT_AUDITS);
+    this.#next = monoNs(now + this.interval(policy));
+    return audit;
+  }
+
+  /** The audit in progress is requested again, and measured from the start. */
+  resumed(now: MonoNs): void {
+    if (this.#active === null) return;
+    this.#raiseExpectedDuration(this.#active, now);
+    this.#active.readings = [];
+    this.#active.signedAt = null;
+    this.#active.progressAt = now;
+    this.#active.lost = false;
+  }
+
+  /**
+   * The node can certify again, and may now complete the audit in progress.
+   * @returns whether it has to be asked for the outcome
+   */
+  onNodeRecovered(now: MonoNs): boolean {
+    if (this.#active === null) return false;
+    this.#active.progressAt = now;
+    return this.#active.lost;
+  }
+
+  /** Whether a probe of this audit is to be answered. */
+  probed(request: number, now: MonoNs): boolean {
+    const current = this.#active;
+    if (current?.audit.request !== request || current.readings.length >= MAX_PROBES) return false;
+    current.progressAt = now;
+    return true;
+  }
+
+  answered(reading: ProbeReading): void {
+    this.#active?.readings.push(reading);
+  }
+
+  /** The readings to sign; null if there are none for this request. */
+  readings(request: number): readonly ProbeReading[] | null {
+    const current = this.#active;
+    return current?.audit.request === request && current.readings.length > 0 ? current.readings : null;
+  }
+
+  signed(statement: Uint8Array, now: MonoNs): void {
+    if (this.#active === null) return;
+    this.#active.audit.statements.push(statement);
+    this.#active.signedAt = now;
+    this.#active.progressAt = now;
+  }
+
+  /** Looks up a recent audit by request number. A late outcome may belong to an audit that is no longer in progress. */
+  requested(request: number): RequestedAudit | null {
+    return this.#recent.get(request) ?? null;
+  }
+
+  /** The node does not know the outcome. @returns whether to ask it once more; if not, the audit is stalled there */
+  onOutcomeUnknown(request: number, now: MonoNs): boolean {
+    if (this.#active?.audit.request !== request) return true;
+    this.#active.unknown += 1;
+    this.#active.progressAt = now;
+    this.#active.lost = this.#active.unknown % 2 === 0;
+    return !this.#active.lost;
+  }
+
+  /** Records the outcome of an audit. Unless it passed, the next one is scheduled soon, since the clock may have been corrected. */
+  finished(audit: RequestedAudit, result: AuditResult, policy: AuditPolicyMessage, now: MonoNs): void {
+    audit.settled = true;
+    const current = this.#active;
+    if (current?.audit !== audit) return;
+    // Only passes are timed: a failure is reported earlier, and a voided audit later.
+    if (result === 'passed' && current.signedAt !== null) this.#recordDuration(durNs(now - current.signedAt));
+    this.#active = null;
+    if (result !== 'undecided') {
+      this.#inconclusiveInARow = 0;
+      this.#switchThreshold = INCONCLUSIVE_BEFORE_SWITCH;
+    }
+    if (result === 'passed') {
+      this.#retry = FIRST_RETRY;
+      return;
+    }
+    this.#scheduleWithin(now, this.#retry);
+    const interval = this.interval(policy);
+    const doubled = durNs(this.#retry * 2n);
+    this.#retry = doubled > interval ? interval : doubled;
+  }
+
+  /**
+   * Counts an inconclusive audit that this node or its path may have caused.
+   * @returns whether to try another node. That happens less and less often, because the cause may be local
+   */
+  countInconclusive(): boolean {
+    this.#inconclusiveInARow += 1;
+    if (this.#inconclusiveInARow < this.#switchThreshold) return false;
+    this.#switchThreshold *= 2;
+    return true;
+  }
+
+  /** Gives up the audit in progress: it is not requested again, but a late outcome still counts. */
+  abandon(now: MonoNs): void {
+    this.#active = null;
+    this.#scheduleWithin(now, durNs(0n));
+  }
+
+  /** Makes the next audit due at once, because only a new audit can open the interlock. */
+  scheduleNow(now: MonoNs): void {
+    this.#scheduleWithin(now, durNs(0n));
+  }
+
+  /** Whether the audit in progress is not worth resuming: it could not open the interlock, or little of its lease is left. */
+  stale(epoch: number, policy: AuditPolicyMessage, now: MonoNs): boolean {
+    if (this.#active === null) return false;
+    const { requestedAt, epoch: since } = this.#active.audit;
+    return since !== epoch || now - requestedAt > maxUsefulWait(policy.lease);
+  }
+
+  /** Whether the node makes no progress with the audit, so that another should be tried. */
+  stalled(policy: AuditPolicyMessage, now: MonoNs): boolean {
+    const current = this.#active;
+    if (current === null) return false;
+    if (current.lost) return true;
+    const timeout = current.signedAt === null ? MIN_STALL_TIMEOUT : this.#outcomeTimeout(policy);
+    return now - current.progressAt > timeout;
+  }
+
+  /** How long an outcome may take: three times the recent average of a pass, but at most half of the lease. */
+  #outcomeTimeout({ lease }: AuditPolicyMessage): DurNs {
+    const most = maxUsefulWait(lease);
+    const expected = this.#expectedDuration === null ? most : durNs(this.#expectedDuration * 3n);
+    const timeout = expected < most ? expected : most;
+    return timeout < MIN_STALL_TIMEOUT ? MIN_STALL_TIMEOUT : timeout;
+  }
+
+  /**
+   * Raises the expected duration to the time already waited. Otherwise, if passes became slower on every node, the client would always
+   * leave before the outcome came.
+   */
+  #raiseExpectedDuration({ signedAt }: ActiveAudit, now: MonoNs): void {
+    if (signedAt === null || this.#expectedDuration === null) return;
+    const waited = durNs(now - signedAt);
+    if (waited > this.#expectedDuration) this.#expectedDuration = waited;
+  }
+
+  #recordDuration(took: DurNs): void {
+    const before = this.#expectedDuration ?? took;
+    this.#expectedDuration = durNs(before + (took - before) / 4n);
+  }
+
+  #scheduleWithin(now: MonoNs, pause: DurNs): void {
+    const at = monoNs(now + pause);
+    if (at < this.#next) this.#next = at;
+  }
+}
+
+/** A later outcome is of little use, because the lease counts from the request. */
+const maxUsefulWait = (lease: DurNs): DurNs => durNs(lease / 2n);

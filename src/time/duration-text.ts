@@ -1,0 +1,18 @@
+/** Formats durations for people. Records and messages between programs use whole nanoseconds. */
+
+const units = { s: 1_000_000_000n, ms: 1_000_000n, us: 1_000n, ns: 1n } as const;
+
+/** `+1.234567 ms`: nanoseconds in the unit that reads best, without losing a digit. */
+export function formatNs(ns: bigint, sign = false): string {
+  const magnitude = ns < 0n ? -ns : ns;
+  const mark = ns < 0n ? '-' : sign && ns > 0n ? '+' : '';
+  const unit = (['s', 'ms', 'us'] as const).find((name) => magnitude >= units[name]) ?? 'ns';
+  const size = units[unit];
+  const rest = magnitude % size;
+  const decimals = rest === 0n ? '' : `.${rest.toString().padStart(size.toString().length - 1, '0')}`;
+  return `${mark}${magnitude / size}${decimals.replace(/0+$/, '')} ${unit}`;
+}
+
+/** Rewrites every nanosecond value in a node's message in the most readable unit. */
+export const formatDurationsInText = (text: string): string =>
+  text.replace(/-?\b\d{4,20} ns\b/g, (length) => formatNs(BigInt(length.slice(0, -3))));

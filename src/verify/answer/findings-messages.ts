@@ -1,0 +1,158 @@
+/** Messages that describe doubts and missing evidence. */
+
+import type { LeapTable } from '../../time/leap-table.js';
+import { taiNs } from '../../time/types.js';
+import { isWithdrawn, type Doubt } from '../doubts/doubt.js';
+import { countsRestrictions } from '../moment/facts.js';
+import type { JudgedMoment } from '../moment/index.js';
+import { STOPS_SETTLE_AFTER } from '../moment/restriction.js';
+import type { Judged, Missing } from './answer.js';
+import { joinSentences, bilingual, wholeSecond, type Line, type Bilingual } from './text.js';
+
+/** What happened and for which period: a clause without a final stop. */
+export function doubtReason({ cause, node, reported, since, until }: Doubt, leapTable: LeapTable): Bilingual {
+  const [on, to] = [wholeSecond(reported, leapTable), wholeSecond(until, leapTable)];
+  const from = since === null ? bilingual('an unknown time', '不明な時点') : wholeSecond(since, leapTable);
+  const stolen = (key: Bilingual): Bilingual =>
+    bilingual(
+      `${key.en} was reported stolen on ${on.en}, as of ${from.en}${until === reported ? '' : ` and until ${to.en}`}`,
+      `${key.ja}の盗難が ${on.ja}に報告されました（対象は ${from.ja}${until === reported ? '以降' : `から ${to.ja}まで`}）`,
+    );
+  switch (cause) {
+    case 'deviceKey':
+      return stolen(bilingual('the key of the device', '機器の鍵'));
+    case 'unitKey':
+      return stolen(bilingual('the key of a time-stamping unit', 'タイムスタンプユニットの鍵'));
+    case 'nodeKey':
+      return stolen(bilingual(`the issuing key of node ${node}`, `ノード ${node} の発行鍵`));
+    case 'clockFault':
+      return bilingual(
+        `node ${node} reported on ${on.en} that its clock was faulty, which concerns its certificates from ${from.en} to ${to.en}`,
+        `ノード ${node} が ${on.ja}に自身の時計の異常を報告しました（対象は ${from.ja}から ${to.ja}までの証明書）`,
+      );
+    case 'recovery':
+      return bilingual(
+        `the cluster was recovered on ${on.en}, and its records from ${from.en} to ${to.en} are lost`,
+        `クラスタが ${on.ja}に復旧され、${from.ja}から ${to.ja}までの記録が失われています`,
+      );
+  }
+}
+
+/** Describes a doubt with its record number, and the order that amended it, if any. */
+export function doubtSentences(doubt: Doubt, leapTable: LeapTable): Bilingual {
+  const { id, amendment } = doubt;
+  const reason = doubtReason(doubt, leapTable);
+  const first = bilingual(`Record ${id}: ${reason.en}.`, `記録 ${id}：${reason.ja}。`);
+  if (amendment === null) return first;
+  const on = wholeSecond(amendment.time, leapTable);
+  if (isWithdrawn(doubt))
+    return joinSentences(
+      first,
+      bilingual(
+        `The TAA withdrew this doubt on ${on.en} (record ${amendment.leaf}).`,
+        `この疑義は、TAA が ${on.ja}に撤回しました（記録 ${amendment.leaf}）。`,
+      ),
+    );
+  const { since, until } = amendment.original;
+  const from = since === null ? bilingual('an unknown time', '不明な時点') : wholeSecond(since, leapTable);
+  const to = wholeSecond(until, leapTable);
+  return joinSentences(
+    first,
+    bilingual(
+      `The TAA corrected the period on ${on.en} (record ${amendment.leaf}); it was first reported as from ${from.en} to ${to.en}.`,
+      `期間は、TAA が ${on.ja}に訂正しました（記録 ${amendment.leaf}）。当初の報告は ${from.ja}から ${to.ja}まででした。`,
+    ),
+  );
+}
+
+const onlyInLog = bilingual(
+  'This was read from the log. The files do not show it until the TAA is at state machine version 7 and has entered its earlier doubts (taactl doubt enter), so tell whoever gets them.',
+  'これはログから読み取ったものです。TAA が状態機械の版 7 になり、以前の疑義を登録する（taactl doubt enter）までは、ファイルに反映されません。ファイルを渡す相手に必ず伝えてください。',
+);
+
+export function doubtLines({ doubts, knownAt, leapTable }: Judged): readonly Line[] {
+  const date = wholeSecond(doubts.asOf ?? knownAt, leapTable);
+  const { state, standing, unproven, lifted } = doubts;
+  const label = bilingual('Doubts', '疑義');
+  const none: Line = {
+    field: 'doubts',
+    label,
+    tone: 'good',
+    text: bilingual(
+      `None: as known on ${date.en}, no stolen key, faulty clock or loss of records concerns it.`,
+      `ありません。${date.ja}時点で、関係する鍵の盗難、時計の異常、記録の喪失は報告されていません。`,
+    ),
+  };
+  return [
+    ...(state === 'current' && standing.length === 0 ? [none] : []),
+    ...standing.map((doubt): Line => ({
+      field: 'doubt',
+      label,
+      tone: 'bad',
+      text: joinSentences(doubtSentences(doubt, leapTable), unproven.includes(doubt) ? onlyInLog : null),
+    })),
+    ...lifted.map((doubt) => ({
+      field: 'former doubt',
+      label: bilingual('Former doubt', '解消された疑義'),
+      text: doubtSentences(doubt, leapTable),
+    })),
+  ];
+}
+
+export const missingNames: Readonly<Record<Missing, Bilingual>> = {
+  nextAudit: bilingual('the next audit', '次の監査'),
+  settlement: bilingual('the settlement', '確定のための監査'),
+  doubts: bilingual('a current list of doubts', '最新の疑義の一覧'),
+};
+
+/** Why each missing part matters, and how to get it. */
+export const missingLines = (judged: Judged | JudgedMoment): readonly Line[] =>
+  judged.missing.map((missing) => ({
+    field: 'missing',
+    label: bilingual('Missing', '不足'),
+    tone: 'doubt',
+    text:
+      missing === 'doubts' || !('moment' in judged)
+        ? missingDoubts(judged)
+        : missing === 'nextAudit'
+          ? missingNextAudit(judged)
+          : missingSettlement(judged),
+  }));
+
+const missingNextAudit = ({ device }: Judged): Bilingual =>
+  bilingual(
+    `The next audit would show whether an audit failed or the TSA was stopped before the moment. Add its receipt, or fetch a bracket for this moment: taactl cert get ${device} --at TIME --out NAME.`,
+    `その時点までに監査の不合格や停止がなかったことは、次の監査で確認できます。その受領証を追加するか、この時点のブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
+  );
+
+function missingSettlement({ moment, inForce, leapTable, device }: JudgedMoment): Bilingual {
+  if (inForce === null || !countsRestrictions(inForce))
+    return bilingual(
+      'The settlement cannot be had: audits from before state machine version 6 do not show whether a stop was recorded late. Ask the TAA for its audit log.',
+      '状態機械の版 6 より前の監査では、後から記録された停止の有無がわからないため、確定できません。TAA に監査ログを請求してください。',
+    );
+  const until = wholeSecond(taiNs(moment.latest + STOPS_SETTLE_AFTER), leapTable);
+  return bilingual(
+    `The settlement is an audit after ${until.en}, which shows that no stop was recorded late. Fetch the bracket after that: taactl cert get ${device} --at TIME --out NAME.`,
+    `後から記録された停止がないことは、${until.ja}より後の監査で確定します。その後にブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
+  );
+}
+
+function missingDoubts({ doubts: { state, asOf }, leapTable, device }: Judged): Bilingual {
+  const command = `taactl cert get ${device} --doubts-only --out NAME`;
+  if (state === 'unknown')
+    return bilingual(
+      'Doubts are unknown: the TAA has not yet entered those from before state machine version 7. Ask it to do so, and fetch the doubts file again.',
+      '疑義の有無は不明です。TAA が、状態機械の版 7 より前の疑義をまだ登録していません。登録を依頼してから、疑義ファイルを取得し直してください。',
+    );
+  if (asOf === null)
+    return bilingual(
+      `A doubts file would show whether a key was reported stolen, a clock was faulty or records were lost. A TAA has one from state machine version 7 on: ${command}.`,
+      `鍵の盗難、時計の異常、記録の喪失の有無は、疑義ファイルで確認できます。状態機械の版 7 以降の TAA から取得してください（${command}）。`,
+    );
+  const date = wholeSecond(asOf, leapTable);
+  return bilingual(
+    `The doubts file of ${date.en} is older than the moment, or than a compromise or recovery in the evidence. The TAA makes a new one at each change and daily: ${command}.`,
+    `疑義ファイル（${date.ja}）は、その時点、または証拠にある鍵の盗難や復旧より前のものです。TAA は変更のたびと毎日、新しいものを作成します（${command}）。`,
+  );
+}

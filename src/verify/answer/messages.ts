@@ -1,0 +1,167 @@
+/** Describes an answer as text and colour. Terminal, console and verify.html all show this, in English or Japanese. */
+
+import type { JudgedMoment } from '../moment/index.js';
+import type { LeapTable } from '../../time/leap-table.js';
+import { taiNs } from '../../time/types.js';
+import type { Findings } from './findings.js';
+import { answerOfRefusal, conclude, type Answer, type Judged } from './answer.js';
+import type { JudgedCertificate } from './certificate.js';
+import { doubtLines, doubtReason, missingLines, missingNames } from './findings-messages.js';
+import { partsOf, type Part } from './part-messages.js';
+import { refusalReason, type Refusal } from './refusal-messages.js';
+import {
+  instant,
+  bidiIsolate,
+  joinSentences,
+  bilingual,
+  untranslated,
+  wholeSecond,
+  type Line,
+  type Bilingual,
+  type Tone,
+} from './text.js';
+import { tsaNameIn } from './tsa-name.js';
+
+export interface AnswerWords {
+  /** `good` is green, `doubt` amber and `bad` red. */
+  readonly tone: Exclude<Tone, 'plain'>;
+  /** The answer with its reason. */
+  readonly title: Bilingual;
+  /** The TSA and "as known on DATE"; null for a refusal. It follows `title` in the first line. */
+  readonly scope: Bilingual | null;
+  readonly lines: readonly Line[];
+}
+
+const answers: Readonly<Record<Answer, readonly [AnswerWords['tone'], Bilingual]>> = {
+  yes: ['good', bilingual('Yes', 'はい')],
+  provisional: ['doubt', bilingual('Provisional', '暫定')],
+  inDoubt: ['bad', bilingual('In doubt', '疑義あり')],
+  no: ['bad', bilingual('No', 'いいえ')],
+  notShown: ['doubt', bilingual('Not shown', '確認できません')],
+  altered: ['bad', bilingual('Altered', '改変あり')],
+};
+
+const withHeadword = (word: Bilingual, { en, ja }: Bilingual): Bilingual =>
+  bilingual(`${word.en}: ${en}.`, `${word.ja}：${ja}。`);
+
+/** @param name of the TSA, where the caller knows it from the register */
+export function describeMoment(judged: JudgedMoment, name: string | null = null): AnswerWords {
+  const { answer, moment, signer, leapTable } = judged;
+  const parts = partsOf(judged);
+  const covered = bilingual(
+    'the clock was vouched for, and the TSA was permitted to issue',
+    '時計は保証され、TSA は発行を許可されていました',
+  );
+  // The signer comes first: this TSA's clock is irrelevant if another TSA signed the token.
+  const reason =
+    parts.findLast((part) => part.field === 'signer' && part.answer === answer) ??
+    parts.find((part) => part.answer === answer);
+  const [from, to] = [instant(moment.earliest, leapTable), instant(moment.latest, leapTable)];
+  const when =
+    from.en === to.en ? to : bilingual(`Between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
+  return describe(judged, judged.covered ? covered : (reason?.reason ?? covered), name ?? tsaNameIn(judged), [
+    { field: 'moment', label: bilingual('Moment', '時点'), text: when },
+    ...parts.map((part) => lineOf(part, judged)),
+    ...(signer === null ? [] : [notChecked]),
+  ]);
+}
+
+export function describeCertificate(judged: JudgedCertificate, name: string | null = null): AnswerWords {
+  const { sequence, verdict, audited } = judged.audit.statement;
+  const outcome = {
+    pass: bilingual('was passed', '合格'),
+    fail: bilingual('failed', '不合格'),
+    inconclusive: bilingual('decided nothing', '判定不能'),
+  }[verdict];
+  const reason = bilingual(
+    `the certificate is genuine, and audit ${sequence} ${outcome.en}`,
+    `時刻差証明書は真正で、監査 ${sequence} は${outcome.ja}です`,
+  );
+  return describe(judged, reason, name ?? audited.distinguishedName, []);
+}
+
+export function describeRefusal(refusal: Refusal): AnswerWords {
+  const answer = answerOfRefusal(refusal.codes);
+  const [tone, word] =
+    answer === null ? (['bad', bilingual('Not verified', '検証できません')] as const) : answers[answer];
+  const { en, ja } = refusalReason(refusal);
+  const title = bilingual(`${word.en}: ${en.charAt(0).toLowerCase()}${en.slice(1)}`, `${word.ja}：${ja}`);
+  return { tone, title, scope: null, lines: [] };
+}
+
+/**
+ * Describes the doubts about a certificate that was not verified. A doubt is worded as usual, but having none does not mean yes.
+ * @returns a headline only if a doubt applies
+ */
+export function describeFindings(
+  doubts: Findings,
+  device: string,
+  name: string,
+  leapTable: LeapTable,
+): { readonly headline: AnswerWords | null; readonly lines: readonly Line[] } {
+  const judged: Judged = {
+    ok: true,
+    ...conclude([], [], doubts, doubts.asOf ?? taiNs(0n)),
+    device,
+    leapTable,
+  };
+  const words = describe(judged, untranslated(''), name, []);
+  return { headline: judged.answer === 'inDoubt' ? words : null, lines: words.lines };
+}
+
+/** @param reason used for the title unless a doubt applies */
+function describe(
+  judged: Judged,
+  reason: Bilingual,
+  name: string | null,
+  lines: readonly Line[],
+): AnswerWords {
+  const { answer, device, doubts, missing, knownAt, leapTable } = judged;
+  const [tone, word] = answers[answer];
+  const [doubt] = answer === 'inDoubt' ? doubts.standing : [];
+  const title = doubt
+    ? doubtReason(doubt, leapTable)
+    : missing.length > 0
+      ? appendMissing(reason, judged)
+      : reason;
+  const tsa = name === null ? bidiIsolate(device) : `${bidiIsolate(name)} (${bidiIsolate(device)})`;
+  const date = wholeSecond(knownAt, leapTable);
+  return {
+    tone,
+    title: withHeadword(word, title),
+    scope: bilingual(`TSA ${tsa}, as known on ${date.en}.`, `TSA ${tsa}、${date.ja}時点の情報に基づきます。`),
+    lines: [...lines.slice(0, 1), ...missingLines(judged), ...doubtLines(judged), ...lines.slice(1)],
+  };
+}
+
+function appendMissing(reason: Bilingual, { missing }: Judged): Bilingual {
+  const names = missing.map((one) => missingNames[one]);
+  const en = names.map((name) => name.en);
+  const list = en.length > 1 ? `${en.slice(0, -1).join(', ')} and ${en.at(-1)} are` : `${en.join()} is`;
+  return bilingual(
+    `${reason.en}, but ${list} missing`,
+    `${reason.ja}が、${names.map((name) => name.ja).join('、')}が不足しています`,
+  );
+}
+
+/** A part is green only if nothing that is known or missing could overturn it. */
+function lineOf({ answer, reason, remark, ...line }: Part, { doubts, missing, issuing }: JudgedMoment): Line {
+  const isOpen =
+    line.field === 'issuing'
+      ? issuing.permitted && !issuing.settled
+      : line.field === 'clock' && missing.includes('nextAudit');
+  const [tone, word] =
+    answer === 'yes' && doubts.standing.length > 0
+      ? (['doubt', bilingual('Only if the doubt is unfounded', '疑義が解消された場合に限り')] as const)
+      : answers[answer === 'yes' && isOpen ? 'provisional' : answer];
+  return { ...line, tone, text: joinSentences(withHeadword(word, reason), remark ?? null) };
+}
+
+const notChecked: Line = {
+  field: 'not checked',
+  label: bilingual('Not checked here', '確認の対象外'),
+  text: bilingual(
+    'Which document the token is for, and whether the certificate of the TSA was revoked. A verifier of time-stamps does that.',
+    'トークンがどの文書に対するものか、TSA の証明書が失効していないかは確認しません。タイムスタンプの検証ツールをお使いください。',
+  ),
+};
