@@ -17,16 +17,16 @@ import { trustOfGenesis, verifyCertificateBundle } from '../src/verify/certifica
 import { nodeVerifier } from '../src/base/crypto.js';
 import { verifyGenesis } from '../src/verify/genesis.js';
 import { registerMany } from '../test/support/crowd/crowd.js';
-import type { FromTsas, Tally, ToTsas } from './audited-messages.js';
-import { cpuSeconds, fdatasyncMs, QuietMoments, watchOthers, workDirectory } from './machine.js';
-import { numbersOf, optionsOf, positive } from './options.js';
-import { print } from './print.js';
+import type { FromTsas, Tally, ToTsas } from './logs/audited-messages.js';
+import { cpuSeconds, fdatasyncMs, QuietMoments, watchOthers, workDirectory } from './support/machine.js';
+import { numbersOf, optionsOf, positive } from './support/options.js';
+import { print } from './support/print.js';
 import { stopAndWalk } from './walk.js';
-import { whenInterrupted } from './interrupt.js';
-import { percentile, rounded } from './statistics.js';
-import { Acknowledged } from './acknowledged.js';
-import { BenchError } from './errors.js';
-import { absentMailServer, leaveUndelivered } from './undelivered.js';
+import { whenInterrupted } from './support/interrupt.js';
+import { percentile, rounded } from './support/statistics.js';
+import { Acknowledged } from './support/acknowledged.js';
+import { BenchError } from './support/errors.js';
+import { absentMailServer, leaveUndelivered } from './logs/undelivered.js';
 
 interface Options {
   readonly clients: readonly number[];

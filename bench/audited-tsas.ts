@@ -8,7 +8,7 @@ import { pathToFileURL } from 'node:url';
 import type { connect as connectTsa, TsaClient } from '../src/sdk/index.js';
 import { builtinLeapTable, taiFromPosixNs } from '../src/time/leap-table.js';
 import { taiNs, type TaiNs } from '../src/time/types.js';
-import type { FromTsas, Tally, ToTsas } from './audited-messages.js';
+import type { FromTsas, Tally, ToTsas } from './logs/audited-messages.js';
 
 const FIRST_CERTIFICATE_MS = 180_000;
 

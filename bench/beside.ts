@@ -4,14 +4,14 @@ import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { connection } from '../test/support/cluster/command-line.js';
-import { closedLoop } from './closed-loop.js';
-import { BenchError } from './errors.js';
-import { whenInterrupted } from './interrupt.js';
-import { cpuSeconds, workDirectory } from './machine.js';
-import { optionError, optionsOf, positive } from './options.js';
-import { print } from './print.js';
-import { median, medianInterval, rounded } from './statistics.js';
-import { TaaTarget } from './taa-target.js';
+import { closedLoop } from './support/closed-loop.js';
+import { BenchError } from './support/errors.js';
+import { whenInterrupted } from './support/interrupt.js';
+import { cpuSeconds, workDirectory } from './support/machine.js';
+import { optionError, optionsOf, positive } from './support/options.js';
+import { print } from './support/print.js';
+import { median, medianInterval, rounded } from './support/statistics.js';
+import { TaaTarget } from './support/taa-target.js';
 
 const USAGE = '--checkout DIRECTORY, --concurrency 64, --rounds 5, --seconds 3, --dir /var/tmp';
 /** Code is slower until V8 has compiled it. */

@@ -18,12 +18,12 @@ import type { ClockService } from '../src/clock/index.js';
 import { halfWidthOf } from '../src/clock/core/reading.js';
 import type { ClockState } from '../src/time/types.js';
 import { chronydPath, clientIn, serverIn } from '../test/support/clock/chronyd-launcher.js';
-import type { ExchangesWanted } from './clock-exchanges.js';
-import { faultRows } from './clock-faults.js';
-import { simulatedRows } from './clock-simulated.js';
-import { BenchError } from './errors.js';
-import { optionsOf, positive } from './options.js';
-import { percentile, rounded } from './statistics.js';
+import type { ExchangesWanted } from './clock/clock-exchanges.js';
+import { faultRows } from './clock/clock-faults.js';
+import { simulatedRows } from './clock/clock-simulated.js';
+import { BenchError } from './support/errors.js';
+import { optionsOf, positive } from './support/options.js';
+import { percentile, rounded } from './support/statistics.js';
 
 const USAGE = '--seconds 10';
 const TAI_MINUS_UTC_NS = 37_000_000_000n;
@@ -150,7 +150,7 @@ async function side(
 async function exchangesRow(port: number): Promise<ClockRow> {
   const known = truth();
   const wanted: ExchangesWanted = { port, rounds: 200 };
-  const worker = new Worker(new URL('./clock-exchanges.js', import.meta.url), { workerData: wanted });
+  const worker = new Worker(new URL('./clock/clock-exchanges.js', import.meta.url), { workerData: wanted });
   let done = false;
   const told = once(worker, 'message').finally(() => (done = true));
   await saturate(() => done);

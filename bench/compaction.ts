@@ -7,14 +7,14 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { openForInspection } from '../src/store/data-directory.js';
-import { age } from './ageing.js';
-import { closedLoop, type Sample } from './closed-loop.js';
-import { whenInterrupted } from './interrupt.js';
-import { fdatasyncMs, workDirectory } from './machine.js';
-import { optionsOf, positive } from './options.js';
-import { print } from './print.js';
-import { median, rounded } from './statistics.js';
-import { TaaTarget } from './taa-target.js';
+import { age } from './logs/ageing.js';
+import { closedLoop, type Sample } from './support/closed-loop.js';
+import { whenInterrupted } from './support/interrupt.js';
+import { fdatasyncMs, workDirectory } from './support/machine.js';
+import { optionsOf, positive } from './support/options.js';
+import { print } from './support/print.js';
+import { median, rounded } from './support/statistics.js';
+import { TaaTarget } from './support/taa-target.js';
 
 const USAGE = '--appends 10000000, --concurrency 64, --rounds 5, --seconds 3, --dir /var/tmp';
 /**

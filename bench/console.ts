@@ -12,10 +12,10 @@ import { encodePastAudits } from '../src/wire/past-audits.js';
 import { startBrowser } from '../test/support/browser.js';
 import { consoleOf, nodeOf } from '../test/support/console/world.js';
 import { TwoSubscribers } from '../test/support/rpc/two-subscribers.js';
-import { optionsOf } from './options.js';
-import { print } from './print.js';
-import { median, rounded } from './statistics.js';
-import { AUDITS_A_YEAR, yearUntil } from './year-of-history.js';
+import { optionsOf } from './support/options.js';
+import { print } from './support/print.js';
+import { median, rounded } from './support/statistics.js';
+import { AUDITS_A_YEAR, yearUntil } from './logs/year-of-history.js';
 
 const DEVICES = 500;
 const YEAR_MS = 366 * 86_400_000;

@@ -20,13 +20,13 @@ import type { CertificateHolder } from '../src/lab/cluster-files.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { Crowd, registerMany } from '../test/support/crowd/crowd.js';
 import { epochMs } from '../test/support/crowd/messages.js';
-import { whenInterrupted } from './interrupt.js';
-import { cpuSeconds, watchOthers, workDirectory } from './machine.js';
-import { numbersOf, optionError, optionsOf, positive } from './options.js';
-import { print } from './print.js';
-import { percentile, rounded } from './statistics.js';
-import { startCluster } from './taa-target.js';
-import { CommitWatch } from './commit-watch.js';
+import { whenInterrupted } from './support/interrupt.js';
+import { cpuSeconds, watchOthers, workDirectory } from './support/machine.js';
+import { numbersOf, optionError, optionsOf, positive } from './support/options.js';
+import { print } from './support/print.js';
+import { percentile, rounded } from './support/statistics.js';
+import { startCluster } from './support/taa-target.js';
+import { CommitWatch } from './support/commit-watch.js';
 
 const USAGE =
   '--tsas 50,500, --processes 4, --scenes start,site,restart,busy, --patience 120, --profile DIRECTORY, --sdk MODULE, --taad PROGRAM, --dir /var/tmp';

@@ -22,12 +22,12 @@ import { ledgerDatabases } from '../src/store/directory-files.js';
 import { chooseEngine, engineAt, type DiskEngine } from '../src/store/engines/engine.js';
 import { ALL_KEYS, openKeyValueStore } from '../src/store/engines/kv.js';
 import { LEDGER_PREFIXES, placeOf } from '../src/store/ledger/values.js';
-import { whenInterrupted } from './interrupt.js';
-import { workDirectory } from './machine.js';
-import { optionsOf, positive } from './options.js';
-import { print } from './print.js';
-import { median, rounded } from './statistics.js';
-import { startCluster } from './taa-target.js';
+import { whenInterrupted } from './support/interrupt.js';
+import { workDirectory } from './support/machine.js';
+import { optionsOf, positive } from './support/options.js';
+import { print } from './support/print.js';
+import { median, rounded } from './support/statistics.js';
+import { startCluster } from './support/taa-target.js';
 
 const USAGE = '--audits 2000, --clients 8, --records 1000000, --rounds 5, --beside DIRECTORY, --dir /var/tmp';
 const AUDIT_EVERY_NS = 100_000_000n;

@@ -13,10 +13,10 @@ import { credentials, loadPackageDefinition, makeClientConstructor } from '@grpc
 import { loadSync } from '@grpc/proto-loader';
 import { freePorts } from '../src/lab/ports.js';
 import { findPackageRoot } from '../src/files/package-root.js';
-import type { Done, Target } from './closed-loop.js';
-import { BenchError } from './errors.js';
-import { whenInterrupted } from './interrupt.js';
-import { recordOf } from './records.js';
+import type { Done, Target } from './support/closed-loop.js';
+import { BenchError } from './support/errors.js';
+import { whenInterrupted } from './support/interrupt.js';
+import { recordOf } from './support/records.js';
 
 const MEMBERS = 3;
 const START_TIMEOUT_MS = 20_000;

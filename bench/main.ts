@@ -12,7 +12,7 @@ import { compaction } from './compaction.js';
 import { consoleBench } from './console.js';
 import { crowd } from './crowd.js';
 import { disk } from './disk.js';
-import { BenchError } from './errors.js';
+import { BenchError } from './support/errors.js';
 import { failover } from './failover.js';
 import { indexes } from './indexes.js';
 import { memory } from './memory.js';

@@ -7,14 +7,14 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { closedLoop } from './closed-loop.js';
-import { BenchError } from './errors.js';
-import { whenInterrupted } from './interrupt.js';
-import { requireRoom, workDirectory } from './machine.js';
-import { optionsOf, positive } from './options.js';
-import { print } from './print.js';
-import { rounded } from './statistics.js';
-import { TaaTarget } from './taa-target.js';
+import { closedLoop } from './support/closed-loop.js';
+import { BenchError } from './support/errors.js';
+import { whenInterrupted } from './support/interrupt.js';
+import { requireRoom, workDirectory } from './support/machine.js';
+import { optionsOf, positive } from './support/options.js';
+import { print } from './support/print.js';
+import { rounded } from './support/statistics.js';
+import { TaaTarget } from './support/taa-target.js';
 
 const USAGE = '--minutes 60, --sample 60, --concurrency 64, --dir /var/tmp';
 const FULL_LOAD_MS = 10_000;

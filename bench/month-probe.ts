@@ -13,8 +13,8 @@ import { gatherTable } from '../src/compliance/gather.js';
 import { ReportRenderer } from '../src/host/reporting/report-renderer.js';
 import { deriveReport } from '../src/report/derive.js';
 import { withoutNames } from '../src/report/rendering/names.js';
-import { MonthDirectory } from './month-directory.js';
-import { median, rounded } from './statistics.js';
+import { MonthDirectory } from './logs/month-directory.js';
+import { median, rounded } from './support/statistics.js';
 
 export interface MonthOrder {
   readonly directory: string;

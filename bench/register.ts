@@ -14,17 +14,17 @@ import { documentOf, sendDocument } from '../src/operator/documents.js';
 import { signAndSubmit } from '../src/operator/submit-order.js';
 import { MAX_DOCUMENT } from '../src/store/documents.js';
 import { connection } from '../test/support/cluster/command-line.js';
-import { age } from './ageing.js';
+import { age } from './logs/ageing.js';
 import { appendsOf, compared, inTurns, pairOf, restart, WARM_MS, type Figures } from './beside.js';
-import { CommitWatch } from './commit-watch.js';
-import { BenchError } from './errors.js';
-import { fillRegister } from './full-register.js';
-import { whenInterrupted } from './interrupt.js';
-import { workDirectory } from './machine.js';
-import { optionError, optionsOf, positive } from './options.js';
-import { print } from './print.js';
-import { median, rounded } from './statistics.js';
-import { TaaTarget } from './taa-target.js';
+import { CommitWatch } from './support/commit-watch.js';
+import { BenchError } from './support/errors.js';
+import { fillRegister } from './logs/full-register.js';
+import { whenInterrupted } from './support/interrupt.js';
+import { workDirectory } from './support/machine.js';
+import { optionError, optionsOf, positive } from './support/options.js';
+import { print } from './support/print.js';
+import { median, rounded } from './support/statistics.js';
+import { TaaTarget } from './support/taa-target.js';
 
 const USAGE =
   '--entries 1000, --gigabytes 10, --megabytes 20, --starts 60, --lives 6, --rounds 10, --records 0, --dir /var/tmp';

@@ -9,18 +9,18 @@ import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { NodePorts } from '../src/lab/cluster-files.js';
 import type { LabCluster } from '../src/lab/lab-cluster.js';
-import { closedLoop } from './closed-loop.js';
-import type { Duration, Sample } from './closed-loop.js';
-import { DelayedLinks } from './delayed-links.js';
+import { closedLoop } from './support/closed-loop.js';
+import type { Duration, Sample } from './support/closed-loop.js';
+import { DelayedLinks } from './support/delayed-links.js';
 import { EtcdTarget } from './etcd-target.js';
 import type { EtcdTls } from './etcd-target.js';
-import { whenInterrupted } from './interrupt.js';
-import { fdatasyncMs, QuietMoments, workDirectory } from './machine.js';
-import { numbersOf, optionError, positive } from './options.js';
-import { print } from './print.js';
-import { RECORD_BYTES } from './records.js';
-import { median, rounded } from './statistics.js';
-import { TaaTarget } from './taa-target.js';
+import { whenInterrupted } from './support/interrupt.js';
+import { fdatasyncMs, QuietMoments, workDirectory } from './support/machine.js';
+import { numbersOf, optionError, positive } from './support/options.js';
+import { print } from './support/print.js';
+import { RECORD_BYTES } from './support/records.js';
+import { median, rounded } from './support/statistics.js';
+import { TaaTarget } from './support/taa-target.js';
 
 /** `etcd-tls`: with certificates like those of the nodes on all connections. */
 const peers = ['etcd', 'etcd-tls'] as const;

@@ -6,14 +6,14 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { closedLoop } from './closed-loop.js';
-import { BenchError } from './errors.js';
-import { whenInterrupted } from './interrupt.js';
-import { fdatasyncMs, requireRoom, workDirectory } from './machine.js';
-import { optionsOf, positive } from './options.js';
-import { print } from './print.js';
-import { rounded } from './statistics.js';
-import { TaaTarget } from './taa-target.js';
+import { closedLoop } from './support/closed-loop.js';
+import { BenchError } from './support/errors.js';
+import { whenInterrupted } from './support/interrupt.js';
+import { fdatasyncMs, requireRoom, workDirectory } from './support/machine.js';
+import { optionsOf, positive } from './support/options.js';
+import { print } from './support/print.js';
+import { rounded } from './support/statistics.js';
+import { TaaTarget } from './support/taa-target.js';
 
 const USAGE = '--minutes 30, --concurrency 256, --dir /var/tmp';
 const LOOK_MS = 1_000;

@@ -13,9 +13,9 @@ import { openForInspection } from '../src/store/data-directory.js';
 import type { DataDirectory } from '../src/store/data-directory.js';
 import { decode } from '../src/base/cbor.js';
 import type { CborMap } from '../src/base/cbor.js';
-import type { Acknowledged } from './acknowledged.js';
-import { BenchError } from './errors.js';
-import { numberOf } from './records.js';
+import type { Acknowledged } from './support/acknowledged.js';
+import { BenchError } from './support/errors.js';
+import { numberOf } from './support/records.js';
 
 const SETTLE_TIMEOUT_MS = 60_000;
 const READ_BYTES = 4 << 20;

@@ -1,4 +1,4 @@
-// Which test files run, in which processes and in what order. A file is named by its source, such as test/quick/raft/log.test.ts.
+// Which test files run, in which processes and in what order. A file is named by its source, such as test/quick/raft/core/log.test.ts.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -49,13 +49,13 @@ const needsOwnProcess = (file) => /\bprocess\.on\(|\btest\.(serial\.)?(before|af
 const SECONDS_PER_PROCESS = 40;
 const total = (files) => files.reduce((sum, file) => sum + secondsOf(file), 0);
 
-/** Starting a process takes more processor time than most test files need, so the quick files of a folder share processes. */
+/** Starting a process takes more processor time than most test files need, so the quick files of a module share processes. */
 function shareProcesses(files) {
   const processes = [];
   const open = new Map();
   for (const file of files) {
     const shares = /^test\/quick\/(?!cluster\/)/.test(file) && !needsOwnProcess(file);
-    const key = shares ? dirname(file) : file;
+    const key = shares ? file.split('/')[2] : file;
     if (!open.has(key) || total([...open.get(key), file]) > SECONDS_PER_PROCESS) {
       processes.push([]);
       open.set(key, processes.at(-1));

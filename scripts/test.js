@@ -11,7 +11,7 @@ import { readCommandLine, wrongUse } from './command-line.js';
 import { filesOf, mayRunPartly, queuesFor, saveDurations } from './test-plan.js';
 
 const usage = `usage: npm test [-- [--all | --rest] [--profile] [FILE …]]
-  FILE       a source, such as test/quick/raft/log.test.ts
+  FILE       a source, such as test/quick/raft/core/log.test.ts
   --all      both tiers (or the named files), and every seed of the property tests; this is npm run test:all
   --rest     what --all adds to npm test: the slow tier, and the quick files that can skip a test or have more seeds
   --profile  print the seconds of each file, and keep the long ones in test/durations.json, so that they start first`;

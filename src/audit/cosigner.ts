@@ -1,5 +1,5 @@
 /**
- * The cosigning state machine of one node: pure, inputs in, effects out. docs/formats.md describes the signature lines of a checkpoint
+ * The cosigning state machine of one node: pure, inputs in, effects out. docs/reference/formats.md describes the signature lines of a checkpoint
  * (cosignatures); this file decides when they may be made.
  *
  * Invariants:

@@ -8,7 +8,7 @@ import type { RecordChecks, RecordCounts } from './checks/record-checks.js';
 export type AuditVerdict = 'intact' | 'incomplete' | 'damaged';
 
 export interface AuditFinding {
-  /** A stable code, listed in docs/auditor.md. */
+  /** A stable code, listed in docs/guides/auditor.md. */
   readonly code: string;
   /** Where it was found: a file, a tile, a leaf, a node. */
   readonly where: string;

@@ -1,5 +1,5 @@
 /**
- * The closed list of reasons for refusing a command (docs/formats.md). A reason is never renamed or reused. A refused command only adds the
+ * The closed list of reasons for refusing a command (docs/reference/formats.md). A reason is never renamed or reused. A refused command only adds the
  * record of its refusal, which holds the reason but not its text, because programs may word the text differently.
  */
 

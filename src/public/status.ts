@@ -1,5 +1,5 @@
 /**
- * Signs and verifies the public status file (docs/formats.md, "Status for everybody"). A staff member signs what the nodes reported. The
+ * Signs and verifies the public status file (docs/reference/formats.md, "Status for everybody"). A staff member signs what the nodes reported. The
  * type has no field for a TSA, a subscriber or free text, so none of these can leak.
  */
 

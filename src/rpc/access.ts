@@ -1,5 +1,5 @@
 /**
- * The access table: which role may call which method on which listener. Anything not listed is refused. docs/access.md is generated from
+ * The access table: which role may call which method on which listener. Anything not listed is refused. docs/reference/access.md is generated from
  * it.
  *
  * A client can read nothing that contains data of other clients: only checkpoints, consistency proofs, tiles of hashes, and the receipts

@@ -1,5 +1,5 @@
 /**
- * The statements that an audited device signs with the key of its TLS certificate (docs/formats.md), and the check that a node command
+ * The statements that an audited device signs with the key of its TLS certificate (docs/reference/formats.md), and the check that a node command
  * about the device agrees with them. Every node makes this check during apply, and an auditor repeats it years later.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Exports the folder for an examiner: the compliance table as pages, each record that it cites with its proof, and the documents
- * (docs/formats.md). The manifest is written last, so that an unfinished folder does not verify.
+ * (docs/reference/formats.md). The manifest is written last, so that an unfinished folder does not verify.
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';

@@ -68,7 +68,7 @@ export interface StatementCodec {
   ): string | null;
 }
 
-/** The format in docs/formats.md: this project's schema inside CMS SignedData. */
+/** The format in docs/reference/formats.md: this project's schema inside CMS SignedData. */
 export const statementCodec: StatementCodec = {
   encode: encodeStatement,
   toBeSigned: statementToBeSigned,

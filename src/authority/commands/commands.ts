@@ -1,5 +1,5 @@
 /**
- * The command envelope: the payload of every log entry of the state machine, in deterministic CBOR (docs/formats.md). A command is either a
+ * The command envelope: the payload of every log entry of the state machine, in deterministic CBOR (docs/reference/formats.md). A command is either a
  * node command, `{v, kind, node, nonce, body}`, or a person's signed order that a node submits, `{v, kind: 'signed', node, nonce,
  * statement, …}`.
  *

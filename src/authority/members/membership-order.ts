@@ -81,7 +81,7 @@ export function applyMembershipOrder(
 
 /**
  * Says what the pending change waits for, and the remedy; undefined if it adds no member. Only an addition can safely be withdrawn
- * (docs/operator.md).
+ * (docs/guides/operator.md).
  */
 function describePendingChange(members: MembersState): string | undefined {
   const target = targetMembership(members);

@@ -58,7 +58,7 @@ interface Rules<N extends string, V, T = RecordType, Repeated = CborObject, G = 
   readonly since?: number;
   /** The state machine version that these values need, if it is later than `since`. */
   readonly requiredVersion?: (order: V) => number;
-  /** Markdown notes on fields whose names do not explain them, for the order's row in docs/access.md. */
+  /** Markdown notes on fields whose names do not explain them, for the order's row in docs/reference/access.md. */
   readonly notes?: { readonly [K in keyof V]?: string };
   /** The roles that may give the order. */
   readonly roles: readonly PersonRole[];

@@ -1,4 +1,4 @@
-/** Combines the partial answers about a moment or a certificate into one answer (docs/formats.md, "The answer"). */
+/** Combines the partial answers about a moment or a certificate into one answer (docs/reference/formats.md, "The answer"). */
 
 import type { LeapTable } from '../../time/leap-table.js';
 import type { TaiNs } from '../../time/types.js';

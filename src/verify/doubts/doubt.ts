@@ -1,6 +1,6 @@
 /**
  * A doubt is a later discovery that makes the evidence of a certain period unreliable. `doubtsAbout` is the only place that decides whether
- * a certificate or a moment is in doubt (docs/formats.md, "Doubts").
+ * a certificate or a moment is in doubt (docs/reference/formats.md, "Doubts").
  */
 
 import { equalBytes } from '../../base/bytes.js';

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { equalBytes } from '../../../src/base/bytes.js';
 import { makeGenesis } from '../../support/simulation/genesis.js';
-import { simulatedStatements } from '../../support/simulation/signatures.js';
+import { simulatedStatements } from '../../support/simulation/environment/signatures.js';
 import { WORLD_START_TAI } from '../../support/simulation/units.js';
 import { S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
 import { tsaOf } from '../../support/node/small-tsa.js';

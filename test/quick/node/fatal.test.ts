@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { durNs } from '../../../src/time/types.js';
-import { diskFiles } from '../../support/simulation/disk.js';
+import { diskFiles } from '../../support/simulation/environment/disk.js';
 import { S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
 
 /** What is on the disk of a node, or on its way there. */

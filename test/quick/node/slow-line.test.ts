@@ -15,7 +15,7 @@ import { encode } from '../../../src/base/cbor.js';
 import { EMPTY_ROOT } from '../../../src/verify/log/merkle.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { newLife, Scheduler } from '../../support/simulation/scheduler.js';
-import { simulatedVerifier } from '../../support/simulation/signatures.js';
+import { simulatedVerifier } from '../../support/simulation/environment/signatures.js';
 import { S } from '../../support/simulation/units.js';
 
 /** Answers that each of these needs, if none comes twice. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { MemoryLogStore } from '../../support/raft/memory-log-store.js';
 import type { LogBatch, RaftLogStore } from '../../../src/raft/storage.js';
 import { logIndex, type Entry } from '../../../src/raft/types.js';
-import { SimulatedDisk } from '../../support/simulation/disk.js';
+import { SimulatedDisk } from '../../support/simulation/environment/disk.js';
 import { Prng } from '../../support/simulation/prng.js';
 import { newLife, Scheduler } from '../../support/simulation/scheduler.js';
 import {

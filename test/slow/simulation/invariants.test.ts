@@ -6,7 +6,7 @@ import type { Entry, HardState } from '../../../src/raft/types.js';
 import { logIndex, nodeId, term } from '../../../src/raft/types.js';
 import { durNs } from '../../../src/time/types.js';
 import type { OutcomeMessage } from '../../../src/wire/messages.js';
-import { Invariants } from '../../support/simulation/invariants.js';
+import { Invariants } from '../../support/simulation/checks/invariants.js';
 import { Violation } from '../../support/simulation/violation.js';
 
 const entry = (index: number, inTerm: number, content = 0, time = 0n): Entry => ({

@@ -11,13 +11,17 @@ import { durNs } from '../../../src/time/types.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
 import { checkpointPolicy, logOrigin } from '../../../src/verify/log/checkpoint-policy.js';
 import type { Genesis } from '../../../src/verify/genesis.js';
-import { Host, Reference, SimulatedClock } from '../simulation/clock.js';
-import { SimulatedDisk } from '../simulation/disk.js';
+import { Host, Reference, SimulatedClock } from '../simulation/environment/clock.js';
+import { SimulatedDisk } from '../simulation/environment/disk.js';
 import { CLUSTER, makeGenesis, orderCommand } from '../simulation/genesis.js';
-import { SimulatedNetwork } from '../simulation/network.js';
+import { SimulatedNetwork } from '../simulation/environment/network.js';
 import { Prng } from '../simulation/prng.js';
 import { newLife, Scheduler } from '../simulation/scheduler.js';
-import { simulatedSign, simulatedStatements, simulatedVerifier } from '../simulation/signatures.js';
+import {
+  simulatedSign,
+  simulatedStatements,
+  simulatedVerifier,
+} from '../simulation/environment/signatures.js';
 
 export const MS = 1_000_000n;
 export const S = 1000n * MS;

@@ -2,7 +2,7 @@
 
 import { clientKey, registrationOf } from '../simulation/genesis.js';
 import { Prng } from '../simulation/prng.js';
-import { simulatedSign } from '../simulation/signatures.js';
+import { simulatedSign } from '../simulation/environment/signatures.js';
 import { SimulatedTsa } from '../simulation/tsa.js';
 import { S, type SmallCluster, type SmallNode } from './small-cluster.js';
 

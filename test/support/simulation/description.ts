@@ -5,8 +5,8 @@
 import type { ConfirmBy } from '../../../src/authority/model.js';
 import { OLDEST_VERSION, SUPPORTED_VERSION } from '../../../src/authority/state.js';
 import type { MemberRole } from '../../../src/verify/members/membership.js';
-import type { DiskFile } from './disk.js';
-import { diskFiles } from './disk.js';
+import type { DiskFile } from './environment/disk.js';
+import { diskFiles } from './environment/disk.js';
 import { Prng } from './prng.js';
 
 /** 'leader' is whoever leads when the fault strikes; a number is a node; -1 is a node that follows. */

@@ -5,9 +5,9 @@
  */
 import { clusterTag, encodeMessage } from '../../../src/raft/codec.js';
 import { logIndex, term } from '../../../src/raft/types.js';
-import type { Reference } from './clock.js';
+import type { Reference } from './environment/clock.js';
 import type { CrashPoint, Fault, FaultKind, Target } from './description.js';
-import type { SimulatedNetwork } from './network.js';
+import type { SimulatedNetwork } from './environment/network.js';
 import { Prng } from './prng.js';
 import type { Scheduler } from './scheduler.js';
 import type { SimulatedNode } from './simulated-node.js';

@@ -10,7 +10,7 @@ import { sha256 } from '../../../src/base/crypto.js';
 import type { CborValue } from '../../../src/base/cbor.js';
 import type { Member, MemberRole } from '../../../src/verify/members/membership.js';
 import type { Genesis } from '../../../src/verify/genesis.js';
-import { simulatedSign } from './signatures.js';
+import { simulatedSign } from './environment/signatures.js';
 import { WORLD_START_TAI } from './units.js';
 
 export const CLUSTER = 'simulated.taa.example';

@@ -138,7 +138,7 @@ export const mutants: readonly Mutant[] = [
   consensus(
     'L2',
     'an append cuts the log although its entries match',
-    core('follower', 'const known = agreeing(state, entries);', 'const known = 0;'),
+    core('follower', 'const known = countMatching(state, entries);', 'const known = 0;'),
   ),
   consensus(
     'L3',
@@ -327,8 +327,8 @@ export const mutants: readonly Mutant[] = [
   }),
   nodes('O2', 'the state machine depends on what only this process knows', {
     file: 'src/node/replica.js',
-    find: 'const given = applicable(entry);',
-    replace: 'const given = applicable({ ...entry, time: entry.time + (this.#mono() % 7n) });',
+    find: 'const given = toApplicableEntry(entry);',
+    replace: 'const given = toApplicableEntry({ ...entry, time: entry.time + (this.#mono() % 7n) });',
   }),
   nodes('O3', 'a sample that contradicts what a clock knows has no consequence', {
     file: 'src/clock/core/sources/response-handler.js',

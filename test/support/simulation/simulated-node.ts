@@ -12,18 +12,18 @@ import type { Raft, RaftLimits, TimingProfile } from '../../../src/raft/driver-a
 import { durNs, type DurNs } from '../../../src/time/types.js';
 import type { NodeId } from '../../../src/raft/types.js';
 import type { Genesis } from '../../../src/verify/genesis.js';
-import type { Host } from './clock.js';
-import { SimulatedClock } from './clock.js';
+import type { Host } from './environment/clock.js';
+import { SimulatedClock } from './environment/clock.js';
 import type { CrashPoint } from './description.js';
-import { DiskFault, SimulatedDisk } from './disk.js';
-import type { Invariants } from './invariants.js';
-import { readCosigned } from './cosigned.js';
-import type { SimulatedNetwork } from './network.js';
-import type { PeerDatagrams } from './peer-datagrams.js';
+import { DiskFault, SimulatedDisk } from './environment/disk.js';
+import type { Invariants } from './checks/invariants.js';
+import { readCosigned } from './checks/cosigned.js';
+import type { SimulatedNetwork } from './environment/network.js';
+import type { PeerDatagrams } from './environment/peer-datagrams.js';
 import type { Prng } from './prng.js';
 import type { Life, Scheduler } from './scheduler.js';
 import { newLife } from './scheduler.js';
-import { simulatedSign, simulatedStatements, simulatedVerifier } from './signatures.js';
+import { simulatedSign, simulatedStatements, simulatedVerifier } from './environment/signatures.js';
 import { MS } from './units.js';
 import { demand, Violation } from './violation.js';
 

@@ -7,7 +7,7 @@ import type { SessionPeer } from '../../../src/node/node-api.js';
 import { taiNs } from '../../../src/time/types.js';
 import { encode } from '../../../src/base/cbor.js';
 import type { OutcomeMessage, SessionRequest, SessionResponse } from '../../../src/wire/messages.js';
-import { readingsBehind } from './evidence.js';
+import { readingsBehind } from './checks/evidence.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import type { Prng } from './prng.js';
 import type { Scheduler } from './scheduler.js';

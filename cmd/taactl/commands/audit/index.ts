@@ -70,7 +70,7 @@ export function happenedOf(view: RecordView | null): readonly (readonly [string,
   return [['happened', `between ${timeOf(range, 'earliest')} and ${timeOf(range, 'latest')}`]];
 }
 
-/** Looks up the meaning of a record's reason code: a refusal, or one of docs/error-reasons.md. */
+/** Looks up the meaning of a record's reason code: a refusal, or one of docs/reference/error-reasons.md. */
 function meaningOf(view: RecordView | null): readonly (readonly [string, string])[] {
   const reason = textOf(view, 'reason');
   const refusals: Readonly<Record<string, string>> = refusalReasons;

@@ -17,16 +17,16 @@ import {
   RECOVERY_VALID_FOR,
   recoveryToBeSigned,
 } from '../../../../src/verify/members/recovery.js';
-import { Host, type Reference } from '../clock.js';
+import { Host, type Reference } from '../environment/clock.js';
 import type { WorldDescription } from '../description.js';
 import { Faults } from '../faults.js';
 import { memberNamed, signedBy } from '../genesis.js';
-import { Invariants } from '../invariants.js';
-import { SimulatedNetwork } from '../network.js';
+import { Invariants } from '../checks/invariants.js';
+import { SimulatedNetwork } from '../environment/network.js';
 import type { Prng } from '../prng.js';
-import { Quorums } from '../quorums.js';
+import { Quorums } from '../checks/quorums.js';
 import { newLife, type Scheduler } from '../scheduler.js';
-import { simulatedSign, simulatedStatements, simulatedVerifier } from '../signatures.js';
+import { simulatedSign, simulatedStatements, simulatedVerifier } from '../environment/signatures.js';
 import { SimulatedNode } from '../simulated-node.js';
 import { MS } from '../units.js';
 import { Violation } from '../violation.js';

@@ -26,7 +26,7 @@ export const recoveryMutants: readonly RecoveryMutant[] = [
     'HeldUntilReleased',
     'apply holds no device',
     'authority/members/recoveries',
-    'holdAll(turn, recovery);',
+    'holdAll(context, recovery);',
     '',
   ),
   mutant(
@@ -50,7 +50,7 @@ export const recoveryMutants: readonly RecoveryMutant[] = [
     'WaitingOrdersEnd',
     'apply lets orders go on waiting',
     'authority/members/recoveries',
-    "endAllWaiting(turn, 'RECOVERY');",
+    "endAllWaiting(context, 'RECOVERY');",
     '',
   ),
   mutant(

@@ -1,0 +1,113 @@
+/** An auditor who reads the log asks the audited devices themselves, by what they signed. */
+
+import test from 'ava';
+import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
+import { decode, encode, type CborMap, type CborObject } from '../../../../src/base/cbor.js';
+import { generateKey, softwareSigner } from '../../../../src/pki/signer.js';
+import { stopStatement } from '../../../../src/sdk/core/statements.js';
+import { clusterId, factsOf, runOf, sessionId, signedFacts } from '../../../support/authority/cluster.js';
+import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
+
+function audited() {
+  const { genesis, cluster, order } = keyedCluster();
+  const key = softwareSigner(generateKey('ecdsa-p256'));
+  const identity = `taa://${clusterId}/client/tsa1`;
+  order({
+    command: 'registerClient',
+    subscriber: 's-1',
+    identity,
+    spki: key.spki,
+    policy: {},
+    details: null,
+  });
+  const device = cluster.authority.deviceByIdentity(identity)?.id ?? '';
+  cluster.propose('n1', { kind: 'sessionOpen', device, session: sessionId('tsa1'), software: 'sdk' });
+  let request = 0;
+  const measure = (signer = key): void => {
+    const facts = signedFacts(factsOf(device, 'tsa1', ++request, 0n), (said) => signer.signNow(said));
+    const step = cluster.measure('n1', facts);
+    if (!step.accepted) throw new Error(step.reason);
+  };
+  const findings = (leaves: readonly Uint8Array[] = cluster.leaves): readonly string[] => {
+    const checks = new RecordChecks(genesis);
+    return leaves.flatMap((leaf, i) => checks.inspect(i, leaf) ?? []);
+  };
+  const last = (type: string): { readonly at: number; readonly record: CborMap } => {
+    const records = cluster.leaves.map((leaf) => decode(leaf) as CborMap);
+    const at = records.findLastIndex((record) => record.get('type') === type);
+    return { at, record: records[at] ?? new Map() };
+  };
+  /** The log as whoever has the keys of all nodes could write it: no node records such a thing. */
+  const forged = (type: string, fields: CborObject): readonly Uint8Array[] => {
+    const { at, record } = last(type);
+    return cluster.leaves.with(at, encode({ ...Object.fromEntries(record), ...fields }));
+  };
+  return { cluster, device, key, order, measure, findings, last, forged };
+}
+
+test('a measurement that its device did not sign is found, and who said so is named', (t) => {
+  const { cluster, device, key, order, measure, findings, last, forged } = audited();
+  const next = softwareSigner(generateKey('ecdsa-p384'));
+  measure();
+  order({ command: 'addCredential', device, spki: next.spki });
+  measure(next);
+  order({ command: 'suspendCredential', device, spki: key.spki, reason: 'renewed' });
+  measure(next);
+  t.deepEqual(findings(), []);
+  const statement = last('measurement').record.get('clientStatement') as Uint8Array;
+  const forgeries: readonly CborObject[] = [
+    { clientSignature: softwareSigner(generateKey('ecdsa-p256')).signNow(statement) },
+    { clientSignature: key.signNow(statement) },
+    { request: 1000 },
+  ];
+  for (const fields of forgeries)
+    t.deepEqual(findings(forged('measurement', fields)), [
+      `${device} did not sign the readings that n1 says it measured`,
+    ]);
+  t.is(cluster.authority.device(device)?.lastSequence, 3);
+});
+
+test('a key that was suspended before signs nothing on record', (t) => {
+  const { cluster, device, key, order, measure, findings } = audited();
+  measure();
+  order({ command: 'suspendCredential', device, spki: key.spki, reason: 'stolen' });
+  t.deepEqual(findings(), []);
+  // What a forged log would say: the suspension stands before the measurement.
+  const [measurement, suspension] = cluster.leaves.splice(-3, 2);
+  cluster.leaves.splice(-1, 0, suspension as Uint8Array, measurement as Uint8Array);
+  t.is(findings().length, 1);
+});
+
+test('a stop that its device did not acknowledge is found', (t) => {
+  const { cluster, device, key, order, findings, forged } = audited();
+  order({ command: 'stopClient', device, reason: 'drill' });
+  const leaf = cluster.authority.device(device)?.stop?.leaf ?? 0;
+  const statement = stopStatement(clusterId, leaf, null);
+  const signature = key.signNow(statement);
+  cluster.propose('n1', { kind: 'stopAcknowledged', device, order: leaf, statement, signature });
+  order({ command: 'releaseClient', device, reason: 'over' });
+  t.deepEqual(findings(), []);
+  const another = softwareSigner(generateKey('ecdsa-p256')).signNow(statement);
+  t.deepEqual(findings(forged('stopAcknowledgement', { signature: another })), [
+    `${device} did not sign that it stopped, as n1 says`,
+  ]);
+});
+
+test('a notice that its device did not acknowledge is found', (t) => {
+  const { cluster, device, key, order, findings, forged } = audited();
+  for (const { id } of cluster.genesis.members)
+    cluster.propose(id, { kind: 'nodeStarted', run: runOf(id), version: '1', supports: 6 });
+  order({ command: 'raiseVersion', version: 6 });
+  order({ command: 'stopClient', device, reason: 'drill' });
+  const notice = cluster.authority.notices(null, 1)[0]?.leaf ?? 0;
+  const statement = encode({ v: 1, cluster: clusterId, notice });
+  const signature = key.signNow(statement);
+  t.true(
+    cluster.propose('n1', { kind: 'noticeAcknowledged', device, notice, statement, signature }).accepted,
+  );
+  t.deepEqual(findings(), []);
+  const another = softwareSigner(generateKey('ecdsa-p256')).signNow(statement);
+  t.deepEqual(findings(forged('noticeAcknowledgement', { signature: another })), [
+    `${device} did not sign that it got notice ${notice}, as n1 says`,
+  ]);
+});

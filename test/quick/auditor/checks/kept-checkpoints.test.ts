@@ -1,0 +1,36 @@
+/** What a checkpoint proves that an auditor kept, when the log of today tells another story. */
+
+import test from 'ava';
+import { TreeEdge } from '../../../../src/audit/tree.js';
+import { gap } from '../../../../src/auditor/audit-report.js';
+import { KeptCheckpoints } from '../../../../src/auditor/checks/kept-checkpoints.js';
+import { checkpointPolicy, type CheckpointPolicy } from '../../../../src/verify/log/checkpoint-policy.js';
+import { logKey, ORIGIN, signedNote, testPolicy } from '../../../support/verify/log-keys.js';
+
+const first = testPolicy();
+/** After a recovery: one of them goes on alone. */
+const alone: CheckpointPolicy = checkpointPolicy({
+  origin: ORIGIN,
+  nodes: [{ name: 'tokyo', site: 'tokyo', key: logKey(1).raw }],
+  quorum: 1,
+  distinctSites: 1,
+  membership: { version: 1, hash: new Uint8Array(32) },
+});
+
+test('the proof that records were lost was called invalid once others stood in their place', (t) => {
+  const head = { origin: ORIGIN, size: 1000, root: new Uint8Array(32) };
+  const signed = signedNote(head, ['tokyo', 'osaka'], ['tokyo', 'osaka']);
+  const lacking = signedNote(head, ['tokyo'], ['tokyo']);
+  const edge = new TreeEdge();
+  for (let i = 0; i < 1000; i++) edge.append(new Uint8Array(32), () => undefined);
+  const findings = (note: Uint8Array, size: number, isWhole = true) => {
+    const kept = new KeptCheckpoints([{ name: 'kept', note }]);
+    if (size > 1000 && isWhole) kept.captureRoot(edge);
+    const members = { policyAt: () => alone, policies: [first, alone] };
+    return kept.findings(size, members, ({ name }) => gap('beyondLog', name, '')).map(({ code }) => code);
+  };
+  t.deepEqual(findings(signed, 2000), ['earlierMismatch']);
+  t.deepEqual(findings(signed, 990), ['beyondLog']);
+  t.deepEqual(findings(signed, 2000, false), ['notLookedAt'], 'a missing leaf may have changed the members');
+  t.deepEqual(findings(lacking, 2000), ['checkpointInvalid'], 'signed by too few of any time');
+});

@@ -1,0 +1,40 @@
+/** An auditor who reads the log leaf by leaf comes to the same members as the cluster. */
+
+import test from 'ava';
+import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
+import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
+import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
+
+const typeOf = (leaf: Uint8Array): unknown => (decode(leaf) as CborMap).get('type');
+
+test('an order about members holds though its signer got a new key before it came into force', (t) => {
+  const { fixture, genesis, cluster, order, newToken } = keyedCluster();
+  order({ command: 'addNode', member: fixture.n4 });
+  newToken();
+  cluster.configure(['n1', 'n2', 'n3', 'n4']);
+  const checks = new RecordChecks(genesis);
+  t.deepEqual(
+    cluster.leaves.flatMap((leaf, i) => checks.inspect(i, leaf) ?? []),
+    [],
+  );
+  const size = cluster.leaves.length;
+  t.deepEqual(checks.policyAt(size), cluster.authority.checkpointPolicy(size));
+});
+
+test('one change follows another only when that was attested: else new cosigners vouched for themselves', (t) => {
+  const { fixture, genesis, cluster, order, attest } = keyedCluster();
+  order({ command: 'addNode', member: fixture.n4 });
+  cluster.configure(['n1', 'n2', 'n3', 'n4']);
+  attest(['n1', 'n2', 'n3']);
+  order({ command: 'addNode', member: fixture.n5 });
+  cluster.configure(['n1', 'n2', 'n3', 'n4', 'n5']);
+  const other = encode({ v: 1, type: 'nodeStopping' });
+  const findingsWithout = (type: string): readonly string[] => {
+    const checks = new RecordChecks(genesis);
+    return cluster.leaves.flatMap((leaf, i) => checks.inspect(i, typeOf(leaf) === type ? other : leaf) ?? []);
+  };
+  t.deepEqual(findingsWithout('none'), []);
+  t.deepEqual(findingsWithout('membershipAttested'), [
+    'members changed before their last change was attested',
+  ]);
+});

@@ -1,0 +1,55 @@
+/** A person's stop order that a node acted on before anybody could commit it: recorded late, once, and never brought again. */
+
+import type { Order } from '../../../../src/authority/orders/index.js';
+import test from 'ava';
+import { taiNs } from '../../../../src/time/types.js';
+import { S, type Cluster } from '../../../support/authority/cluster.js';
+import { raised } from '../../../support/authority/people-story.js';
+
+const DAY = 86_400n * S;
+
+function stage() {
+  const cluster = raised();
+  const device = cluster.device('tsa1');
+  const act: Order = { command: 'stopClient', device, reason: 'its clock was tampered with' };
+  // It expires after a minute; the node acted on it at once.
+  const happened = { earliest: taiNs(cluster.now - S), latest: taiNs(cluster.now + S) };
+  return { cluster, device, act, order: cluster.signed('olga', act), happened };
+}
+
+const release = (cluster: Cluster, device: string): void =>
+  void cluster.order('ada', { command: 'releaseClient', device, reason: 'repaired' });
+
+test('an order that its node acted on in time is recorded up to a day after it expired, with when that was', (t) => {
+  const { cluster, device, order, happened } = stage();
+  cluster.now += DAY;
+  t.is(cluster.propose('n1', order).reason, 'EXPIRED', 'without the node’s word');
+  const late = cluster.propose('n1', order, happened);
+  t.true(late.accepted);
+  t.is(late.records[0]?.get('delayed'), true);
+  t.truthy(cluster.authority.device(device)?.stop);
+});
+
+test('it cannot be brought again once it was carried out: neither while it is remembered nor afterwards', (t) => {
+  const { cluster, device, order, happened } = stage();
+  const first = cluster.propose('n1', order, happened);
+  release(cluster, device);
+  cluster.now += DAY;
+  // What has expired is forgotten with the first entry of a minute.
+  cluster.propose('n1', { kind: 'checkpoint' });
+  cluster.restart();
+  t.is(cluster.propose('n2', order, happened).leaf, first.leaf, 'the answer of before');
+  t.is(cluster.authority.device(device)?.stop, null);
+  cluster.now += 61n * S;
+  cluster.propose('n1', { kind: 'checkpoint' });
+  t.is(cluster.propose('n2', order, happened).reason, 'EXPIRED');
+  t.is(cluster.authority.device(device)?.stop, null);
+});
+
+test('nothing else that a person orders may be late, and no node may act on an expired order', (t) => {
+  const { cluster, device, act, happened } = stage();
+  const other = cluster.signed('ada', { command: 'setDevicePolicy', device, policy: {} });
+  t.is(cluster.propose('n1', other, happened).reason, 'MALFORMED');
+  const old = cluster.signed('olga', act, { expires: cluster.now - 2n * S });
+  t.is(cluster.propose('n1', old, happened).reason, 'EXPIRED');
+});

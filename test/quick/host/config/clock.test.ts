@@ -1,0 +1,156 @@
+/** The section `clock` of a node's configuration: what can be said, and what is refused with which remedy. */
+import { chmodSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import type { ClockConfig } from '../../../../src/host/config/clock.js';
+import { ConfigError } from '../../../../src/host/config/section.js';
+import { parseConfig } from '../../../../src/host/config/index.js';
+import { directoryFor } from '../../../support/directory-for.js';
+
+function clockOf(folder: string, clock: string, lab = false): ClockConfig {
+  const text = `
+node: n1
+dataDirectory: data
+genesis: genesis
+keys: { directory: keys, passphraseFile: secret, tlsCertificate: tls.pem }
+lab: ${lab}
+listen: { peers: "127.0.0.1:1", clients: "127.0.0.1:2", administration: "127.0.0.1:3" }
+peers: []
+clock:
+${clock.replace(/^/gm, '  ')}
+`;
+  return parseConfig(join(folder, 'taad.yaml'), text).clock;
+}
+
+test('one address where the profile needs two is refused at once; how many a name has is not known yet', (t) => {
+  const folder = directoryFor(t);
+  const withReference = (address: string) => () =>
+    clockOf(folder, `profile: public-nict\nsources: [{ name: s, role: reference, ${address} }]`);
+  const { message } = t.throws(withReference('address: 192.0.2.1:123'), { instanceOf: ConfigError });
+  t.regex(
+    message,
+    /clock\.sources.* 1 address, and profile public-nict serves time only with 2.*"addresses".*profile: leased/,
+  );
+  t.throws(withReference('addresses: [192.0.2.1:123, 192.0.2.1:123]'), { instanceOf: ConfigError });
+  t.notThrows(withReference('addresses: [192.0.2.1:123, "[2001:db8::1]:123"]'));
+  t.notThrows(withReference('address: ntp.example:123'));
+  for (const wrong of [
+    '[]',
+    '[192.0.2.1:123, 192.0.2.2:124]',
+    '[192.0.2.1:123, ntp.example:123]',
+    '[192.0.2.1]',
+  ])
+    t.throws(withReference(`addresses: ${wrong}`), {
+      message: /addresses: must be IP addresses with the same port/,
+    });
+  t.throws(withReference('address: 192.0.2.1:123, addresses: [192.0.2.2:123]'), {
+    message: /address: unknown key/,
+  });
+});
+
+test('two references that NICT would be asked by twice as often as it allows are refused; one with both addresses is not', (t) => {
+  const folder = directoryFor(t);
+  const sources = (second: string): string => `sources:
+  - { name: a, role: reference, address: 192.0.2.1:123 }
+  - { name: b, ${second} }`;
+  const other = 'role: reference, address: 192.0.2.2:123';
+  t.throws(() => clockOf(folder, `profile: public-nict\n${sources(other)}`), {
+    instanceOf: ConfigError,
+    message: /clock\.sources: has 2 references that are asked by NTP.*one source of them.*"addresses"/,
+  });
+  t.notThrows(() => clockOf(folder, `profile: leased\n${sources(other)}`));
+  t.notThrows(() => clockOf(folder, `profile: public-nict\n${sources('chronyd: { references: [PPS0] }')}`));
+  const one = 'sources: [{ name: a, role: reference, addresses: [192.0.2.1:123, 192.0.2.2:123] }]';
+  t.deepEqual(clockOf(folder, `profile: public-nict\n${one}`).sources, [
+    { name: 'a', role: 'reference', host: ['192.0.2.1', '192.0.2.2'], port: 123 },
+  ]);
+});
+
+test('references with keys, monitors under NTS, and the chronyd of the host', (t) => {
+  const folder = directoryFor(t);
+  writeFileSync(join(folder, 'nict.key'), `${'0f'.repeat(32)}\n`, { mode: 0o600 });
+  writeFileSync(join(folder, 'ca.pem'), 'PEM');
+  const clock = clockOf(
+    folder,
+    `
+profile: leased
+sources:
+  - { name: nict, address: "192.0.2.1:123", role: reference, refid: NICT, key: { id: 5, file: nict.key } }
+  - { name: ptb, role: monitor, nts: { server: ptbtime1.ptb.de } }
+  - { name: own, role: monitor, nts: { server: time.example, port: 4461, ca: ca.pem } }
+  - { name: host, chronyd: { references: [PPS0, "192.0.2.1"] } }
+hostClock: { configuration: chrony.conf }
+`,
+  );
+  t.deepEqual(clock.sources, [
+    {
+      name: 'nict',
+      host: '192.0.2.1',
+      port: 123,
+      role: 'reference',
+      refid: 'NICT',
+      key: { id: 5, secret: new Uint8Array(32).fill(15) },
+    },
+    { name: 'ptb', role: 'monitor', nts: { server: 'ptbtime1.ptb.de', port: 4460 } },
+    { name: 'own', role: 'monitor', nts: { server: 'time.example', port: 4461, ca: 'PEM' } },
+    { name: 'host', chronyd: { address: '127.0.0.1', port: 323, references: ['PPS0', '192.0.2.1'] } },
+  ]);
+  t.deepEqual(clock.hostClock, {
+    chronyd: { host: '127.0.0.1', port: 323 },
+    configuration: join(folder, 'chrony.conf'),
+  });
+});
+
+test('the clock of the host is looked after unless this is a laboratory', (t) => {
+  const source = 'sources: [{ name: n, address: "192.0.2.1:123", role: reference }]';
+  t.is(clockOf('/etc/taa', `profile: lab\n${source}`, true).hostClock, null);
+  t.deepEqual(clockOf('/etc/taa', `profile: leased\n${source}`).hostClock, {
+    chronyd: { host: '127.0.0.1', port: 323 },
+    configuration: '/etc/chrony/chrony.conf',
+  });
+});
+
+test('what cannot be is refused with its line and the remedy', (t) => {
+  const folder = directoryFor(t);
+  writeFileSync(join(folder, 'short.key'), '0f0f\n', { mode: 0o600 });
+  writeFileSync(join(folder, 'open.key'), `${'0f'.repeat(16)}\n`);
+  chmodSync(join(folder, 'open.key'), 0o644);
+  const nict = 'name: nict, address: "192.0.2.1:123", role: reference';
+  const cases: [string, RegExp][] = [
+    [
+      `{ name: a, role: reference, nts: { server: a.example } }`,
+      /source a: NTS is for monitors only.*AES-CMAC key/,
+    ],
+    [`{ name: a, role: monitor, address: "a:1", nts: { server: a } }`, /address: unknown key/],
+    [`{ name: a, role: monitor, nts: { server: a, port: 0 } }`, /nts\.port: 0 is not possible/],
+    [
+      `{ name: a, role: monitor, nts: { server: a, ca: none.pem } }`,
+      /nts\.ca: cannot be read.*check the path/,
+    ],
+    [
+      `{ name: a, role: monitor, nts: { server: 192.0.2 } }`,
+      /nts\.server: "192\.0\.2" is no complete IP address/,
+    ],
+    [`{ name: a, chronyd: { references: [1] } }`, /chronyd\.references: must be a list of texts/],
+    [`{ name: a, chronyd: {} }`, /sources: no clock source has the role reference/],
+    [`{ name: a, role: monitor, chronyd: {} }`, /role: unknown key/],
+    [`{ ${nict}, refid: UTC(NICT) }`, /refid "UTC\(NICT\)" is not possible; use 1 to 4 ASCII letters/],
+    [`{ name: a, role: reference, address: "192.0.2.1:0" }`, /source a: port 0 is not possible; use/],
+    [`{ ${nict} }, { ${nict} }`, /two clock sources share the name nict; give each its own/],
+    [
+      `{ name: a, chronyd: { address: "localhost:323", references: [PPS0] } }`,
+      /source a: chronyd\.address localhost is no IPv4 address; .*127\.0\.0\.1/,
+    ],
+    [`{ ${nict}, key: { id: 0, file: short.key } }`, /key\.id: 0 is not possible/],
+    [`{ ${nict}, key: { id: 1, file: short.key } }`, /key\.file: does not hold an AES-CMAC key/],
+    [`{ ${nict}, key: { id: 1, file: open.key } }`, /key\.file: can be read by others; run chmod 600/],
+    [`{ ${nict}, key: { id: 1, secret: "00" } }`, /secret: unknown key; the keys here are id, file/],
+  ];
+  for (const [source, reason] of cases) {
+    const error = t.throws(() => clockOf(folder, `profile: leased\nsources: [${source}]`), {
+      instanceOf: ConfigError,
+    });
+    t.regex(error.message, reason, source);
+    t.regex(error.message, /taad\.yaml:\d+: clock\./);
+  }
+});

@@ -1,0 +1,74 @@
+/** A disk that fills is told of in time, with what to do. */
+
+import { tmpdir } from 'node:os';
+import test from 'ava';
+import {
+  DiskMonitor,
+  diskSpace,
+  spaceWarnings,
+  type DiskSpace,
+} from '../../../../src/host/monitors/disk-space.js';
+
+const GIB = 2 ** 30;
+
+test('little space is less than a tenth, or less than 4 GiB', (t) => {
+  const isTold = (free: number, total: number): boolean =>
+    spaceWarnings({ free: free * GIB, total: total * GIB }).length > 0;
+  t.false(isTold(10, 100));
+  t.true(isTold(9.9, 100));
+  t.false(isTold(4, 10));
+  t.true(isTold(3.9, 10));
+});
+
+test('disks filled at all sites together, and the first sign was the end of the nodes', async (t) => {
+  const told: string[] = [];
+  let space: DiskSpace | null = { free: 50 * GIB, total: 100 * GIB };
+  const watch = new DiskMonitor(
+    () => (space === null ? Promise.reject(new Error('EIO')) : Promise.resolve(space)),
+    () => [],
+    { notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message}`) },
+  );
+  t.teardown(() => watch.close());
+  const minutes = async (count: number): Promise<void> => {
+    for (let i = 0; i < count; i++) await watch.check();
+  };
+  await minutes(1);
+  t.is(watch.space?.free, 50 * GIB);
+  t.deepEqual(told, []);
+
+  space = { free: 5 * GIB, total: 100 * GIB };
+  await minutes(1440);
+  t.is(told.length, 1, 'once a day');
+  t.regex(told[0] ?? '', /^warning DISK_SPACE only 5\.0 GiB of 100\.0 GiB are free .*: enlarge it/);
+  t.deepEqual(watch.warnings, spaceWarnings(space));
+  await minutes(1);
+  t.is(told.length, 2);
+
+  space = null;
+  await minutes(1);
+  t.is(watch.space, null, 'what is not known has no value');
+});
+
+test('a disk began to fail, and the node that went on said nothing of it', async (t) => {
+  const told: string[] = [];
+  const unreadable: string[] = [];
+  const watch = new DiskMonitor(
+    () => Promise.resolve({ free: 50 * GIB, total: 100 * GIB }),
+    () => unreadable,
+    { notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message}`) },
+  );
+  t.teardown(() => watch.close());
+  await watch.check();
+  t.deepEqual(watch.warnings, []);
+  unreadable.push('the disk cannot read guard (EIO)');
+  await watch.check();
+  await watch.check();
+  t.is(told.length, 1);
+  t.regex(told[0] ?? '', /^warning STORAGE_READ_FAILED the disk cannot read guard \(EIO\): check the disk/);
+  t.is(watch.warnings.length, 1, 'for as long as the process runs');
+});
+
+test('a volume says how much may be written on it', async (t) => {
+  const { free, total } = await diskSpace(tmpdir());
+  t.true(free >= 0 && total > 0 && free <= total);
+});

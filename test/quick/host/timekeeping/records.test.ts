@@ -1,0 +1,74 @@
+/** What the clock finds becomes a record; what somebody has to act on is in the journal as well. */
+
+import test from 'ava';
+import type { AnomalyEvent, ClockEvent, ClockService } from '../../../../src/clock/index.js';
+import type { NodeCore } from '../../../../src/node/node.js';
+import type { ClockConfig } from '../../../../src/host/config/clock.js';
+import { ClockRecorder } from '../../../../src/host/timekeeping/records.js';
+import { monoNs } from '../../../../src/time/types.js';
+
+const anomaly = (code: AnomalyEvent['code'], source: string | null, detail: string): ClockEvent => ({
+  kind: 'anomaly',
+  code,
+  source,
+  detail,
+  mono: monoNs(0n),
+  tai: null,
+  epoch: 1,
+});
+
+/** What became of these events: names of records, lines of the journal, errors that end the process. */
+function told(events: readonly ClockEvent[]) {
+  const records: string[] = [];
+  const journal: string[] = [];
+  const fatal: Error[] = [];
+  const silent = (): (() => void) => () => undefined;
+  new ClockRecorder(
+    {
+      nodeCommands: { clockAnomaly: (code: string) => records.push(code) },
+      fail: (error: Error) => fatal.push(error),
+    } as unknown as NodeCore,
+    { on: silent, onPeerRound: silent } as unknown as ClockService,
+    { sources: [], hostClock: null } as unknown as ClockConfig,
+    { notify: ({ severity, code, message }) => journal.push(`${severity} ${code} ${message}`) },
+    events,
+  ).close();
+  return { records, journal, fatal };
+}
+
+test('a source that cannot give time and a lost memory are told in the journal; other findings are records only', (t) => {
+  const { records, journal } = told([
+    anomaly('sourceUnresolved', 'nict', 'the name ntp.example has no address; check it'),
+    anomaly('tooFewAddresses', null, 'the references have 1 address; name another server'),
+    anomaly('peerSocketFailed', null, 'UDP 192.0.2.1:9: bind EADDRNOTAVAIL'),
+    anomaly('suspectSample', 'nict', 'an answer lies apart'),
+    anomaly('persistFailed', null, 'the clock memory cannot be written'),
+    anomaly('persistRecovered', null, 'the clock memory can be written again'),
+    anomaly('memoryRejected', null, 'the clock memory is gone; the clock is quarantined'),
+  ]);
+  t.deepEqual(records, [
+    'sourceUnresolved',
+    'tooFewAddresses',
+    'peerSocketFailed',
+    'suspectSample',
+    'persistFailed',
+    'persistRecovered',
+    'memoryRejected',
+  ]);
+  t.deepEqual(journal, [
+    'warning CLOCK_SOURCE nict: the name ntp.example has no address; check it',
+    'warning CLOCK_SOURCE the references have 1 address; name another server',
+    'warning CLOCK_PEERS UDP 192.0.2.1:9: bind EADDRNOTAVAIL',
+    'warning CLOCK_MEMORY the clock memory cannot be written',
+    'info CLOCK_MEMORY the clock memory can be written again',
+    'warning CLOCK_MEMORY the clock memory is gone; the clock is quarantined',
+  ]);
+});
+
+test('a clock whose thread has ended ends the process: nothing else would start it again', (t) => {
+  const { fatal } = told([anomaly('workerStopped', null, 'the clock’s thread ended by itself')]);
+  t.deepEqual(
+    fatal.map(({ message }) => message),
+    ['the clock’s thread ended by itself'],
+  );
+});

@@ -1,0 +1,102 @@
+/** What an operator learns of the node's clocks in `taactl status` and the journal, before it costs anything. */
+
+import test from 'ava';
+import type { AnomalyEvent, ClockService, ClockStatus } from '../../../../src/clock/index.js';
+import { profiles } from '../../../../src/clock/core/profile.js';
+import { budgetWarning, ClockWarnings } from '../../../../src/host/timekeeping/warnings.js';
+import { wrongClockFinding } from '../../../../src/host/timekeeping/host-clock.js';
+import type { ClockState } from '../../../../src/time/types.js';
+import { NS_PER_S, monoNs } from '../../../../src/time/types.js';
+import { SimulatedWorld } from '../../../support/clock/simulated-world.js';
+
+/** What the clock of a simulated world says of itself, as its worker would. */
+const statusOf = ({ discipline }: SimulatedWorld): ClockStatus =>
+  ({
+    sources: discipline.sourceStatus(),
+    toSynchronisationNs: discipline.status().toSynchronisationNs,
+    delayOfRestartNs: discipline.status().delayOfRestartNs,
+  }) as unknown as ClockStatus;
+
+test('the third start within minutes waited for the budget without a word: the second one warns of it', (t) => {
+  const options = {
+    seed: 4,
+    profile: profiles['public-nict'],
+    addresses: ['192.0.2.1', '192.0.2.2'],
+  };
+  let world = new SimulatedWorld(options);
+  const served = (): void => {
+    t.true(world.runUntil(() => world.reading().state === 'synchronised'));
+    world.run(120n * NS_PER_S);
+  };
+  const restart = (): void => {
+    world = new SimulatedWorld({ ...options, memory: world.discipline.memory(true), start: world.truth });
+  };
+  served();
+  t.is(budgetWarning(statusOf(world), true), null);
+  restart();
+  served();
+  const warned = budgetWarning(statusOf(world), true);
+  t.false(warned?.isWaiting);
+  t.regex(
+    warned?.message ?? '',
+    /^a restart now would leave this node without time for about 1\d minutes: .*\(nict may be asked [345] more times now\)/,
+  );
+  restart();
+  world.run(60n * NS_PER_S);
+  const waits = budgetWarning(statusOf(world), false);
+  t.true(waits?.isWaiting);
+  t.regex(waits?.message ?? '', /^this node serves time in about 1\d minutes: .*Do not restart it/);
+});
+
+test('a clock that waits for its budget is told in the journal once, a refused source is a warning until it is used again', async (t) => {
+  const journal: string[] = [];
+  let [state, wait]: [ClockState, bigint] = ['acquiring', 564n * NS_PER_S];
+  const sources = [{ name: 'nict', role: 'reference', questionsLeft: 0 }];
+  const clock = {
+    status: () => Promise.resolve({ sources, toSynchronisationNs: wait, delayOfRestartNs: wait }),
+    reading: () => ({ state }),
+  } as unknown as ClockService;
+  const concerns = new ClockWarnings(clock, {
+    notify: ({ severity, code, message }) => journal.push(`${severity} ${code} ${message}`),
+  });
+  t.teardown(() => concerns.close());
+  t.deepEqual(concerns.warnings, []);
+  await concerns.check();
+  await concerns.check();
+  const told =
+    'this node serves time in about 10 minutes: the questions that its references allow are used up ' +
+    '(nict may be asked 0 more times now), as after several starts in a row or an outage. ' +
+    'Do not restart it: that makes it no sooner';
+  t.deepEqual(journal, [`warning CLOCK_SOURCE ${told}`]);
+  t.deepEqual(concerns.warnings, [told]);
+  [state, wait] = ['synchronised', 0n];
+  await concerns.check();
+  t.deepEqual(concerns.warnings, []);
+  const anomaly = (code: AnomalyEvent['code'], detail: string): AnomalyEvent => ({
+    kind: 'anomaly',
+    code,
+    source: 'nict',
+    detail,
+    mono: monoNs(0n),
+    tai: null,
+    epoch: 1,
+  });
+  concerns.onAnomaly(anomaly('sourceRefused', 'no usable time from 192.0.2.1: no answer'));
+  t.deepEqual(concerns.warnings, ['nict: no usable time from 192.0.2.1: no answer']);
+  concerns.onAnomaly(anomaly('sourceUsable', ''));
+  t.deepEqual(concerns.warnings, []);
+});
+
+test('a host clock that was an hour ahead was no alarm', (t) => {
+  const at = (seconds: number, uncertaintyNs = 1_000_000n) =>
+    wrongClockFinding({ offsetNs: BigInt(seconds * 1e3) * 1_000_000n, uncertaintyNs });
+  t.is(at(3600)?.code, 'hostClockWrong');
+  t.regex(
+    at(3600)?.detail ?? '',
+    /^the clock of this host is 60 minutes ahead of the TAA clock\. .*chronyc makestep/,
+  );
+  t.regex(at(-32_400)?.detail ?? '', /9 hours behind/);
+  t.regex(at(-1.5)?.detail ?? '', /1\.5 seconds behind/);
+  t.is(at(0.9), null);
+  t.is(at(1.5, 600_000_000n), null, 'it may be right');
+});

@@ -1,0 +1,94 @@
+/** When an operator is told that nothing is published any more, and audits therefore never end. */
+
+import test from 'ava';
+import {
+  PUBLICATION_TIMEOUT,
+  PublicationMonitor,
+  whyUnpublished,
+  type VoterStatus,
+} from '../../../../src/node/health/publication-monitor.js';
+import { monoNs, NS_PER_S } from '../../../../src/time/types.js';
+import { S, SmallCluster, type SmallNode } from '../../../support/node/small-cluster.js';
+
+test('what is published goes on, however late, is not stalled; what stands still for half a minute is', (t) => {
+  const watch = new PublicationMonitor();
+  const at = (seconds: number) => monoNs(BigInt(seconds) * NS_PER_S);
+  t.false(watch.isStalled(10, 10, at(0)));
+  t.false(watch.isStalled(10, 10, at(100)), 'nothing is due');
+  for (let second = 101; second < 200; second++) {
+    t.false(watch.isStalled(second, Math.floor(second / 20), at(second)), 'it goes on');
+  }
+  t.false(watch.isStalled(300, 9, at(200)));
+  t.true(watch.isStalled(300, 9, at(200 + Number(PUBLICATION_TIMEOUT / NS_PER_S))));
+  t.false(watch.isStalled(300, 300, at(300)));
+});
+
+test('after the first start nobody was named as missing: all had signed, and no clock knew the time yet', (t) => {
+  const voter = (name: string, signed: boolean, serves: boolean | null): VoterStatus => ({
+    name,
+    signed,
+    serves,
+  });
+  const why = (...voters: readonly VoterStatus[]): string =>
+    whyUnpublished(voters).replace(/; "serves in.*wait/, '');
+  t.is(
+    whyUnpublished([voter('tokyo', true, false), voter('osaka', true, false), voter('nagoya', true, false)]),
+    'the clocks of tokyo, osaka and nagoya cannot serve time yet, and two nodes must date a checkpoint; ' +
+      '"serves in" of taactl clock status says how long to wait',
+  );
+  t.is(
+    why(voter('tokyo', true, true), voter('osaka', true, false), voter('nagoya', false, false)),
+    'the clocks of osaka and nagoya cannot serve time yet, and two nodes must date a checkpoint; nagoya did not sign either',
+  );
+  t.is(
+    why(voter('tokyo', true, true), voter('osaka', true, false), voter('witness', true, null)),
+    'the clock of osaka cannot serve time yet, and two nodes must date a checkpoint',
+  );
+  t.is(
+    why(voter('tokyo', true, false), voter('osaka', false, false), voter('nagoya', false, false)),
+    'osaka and nagoya did not sign; bring them back',
+  );
+  t.regex(why(voter('tokyo', true, true), voter('osaka', true, true)), /a clock that is exact enough/);
+});
+
+test('while too few members sign a node says so, and who is missing, until they are back', (t) => {
+  const cluster = new SmallCluster(8);
+  cluster.append(20);
+  cluster.run(5n * S);
+  const leader = cluster.leader as SmallNode;
+  const others = cluster.nodes.filter((node) => node !== leader);
+  for (const { core } of others) core?.publication.stop();
+  cluster.append(5, 1);
+  cluster.run(20n * S);
+  const isStalled = (): boolean => leader.core?.impairments().includes('NOT_PUBLISHED') === true;
+  t.false(isStalled());
+  cluster.until(isStalled, 20n * S, 'it is said');
+  const told = leader.core?.impairmentDetails().join() ?? '';
+  for (const { id } of others) t.true(told.includes(id), told);
+  for (const node of others) {
+    cluster.kill(node);
+    cluster.boot(node);
+  }
+  cluster.until(() => !isStalled(), 30n * S, 'the next one is published');
+});
+
+test('a restart of all nodes behind a cut line: the clocks are named, not members that would have to be brought back', (t) => {
+  const cluster = new SmallCluster(9);
+  cluster.append(20);
+  cluster.run(5n * S);
+  for (const node of cluster.nodes) {
+    node.host.reachable = false;
+    cluster.kill(node);
+  }
+  for (const node of cluster.nodes) cluster.boot(node);
+  cluster.append(5, 1);
+  const told = (): string => cluster.leader?.core?.impairmentDetails().join() ?? '';
+  cluster.until(() => told().includes('NOT_PUBLISHED'), 60n * S, 'it is said');
+  t.regex(
+    told(),
+    /the clocks of \S+, \S+ and \S+ cannot serve time yet, and two nodes must date a checkpoint/,
+  );
+  t.notRegex(told(), /did not sign/);
+  for (const node of cluster.nodes) node.host.reachable = true;
+  cluster.until(() => !told().includes('NOT_PUBLISHED'), 120n * S, 'the next one is published');
+});

@@ -1,0 +1,149 @@
+/** What a node says in its own name: alone and at once, or together with what was said meanwhile. */
+
+import test from 'ava';
+import { decodeSignedCommand, decodeSignedBatch } from '../../../../src/authority/commands/node-signature.js';
+import { Proposals, type CommandResult } from '../../../../src/node/proposing/proposals.js';
+import { SignedProposals, type UnsignedCommand } from '../../../../src/node/proposing/signed-proposals.js';
+import { logIndex } from '../../../../src/raft/types.js';
+import { durNs, NS_PER_MS, NS_PER_S, type MonoNs } from '../../../../src/time/types.js';
+import { newLife, Scheduler } from '../../../support/simulation/scheduler.js';
+import { MS } from '../../../support/simulation/units.js';
+
+/** One node on virtual time; the test decides when an entry is applied, and with which outcome. */
+class Desk {
+  readonly scheduler = new Scheduler();
+  version = 6;
+  applied = 10;
+  /** Payloads of the proposed entries. */
+  readonly entries: Uint8Array[] = [];
+  /** Number of the command and its status. */
+  readonly told: string[] = [];
+  readonly #proposals = new Proposals(
+    { propose: ([payload]) => void this.entries.push(payload as Uint8Array), readIndex: () => undefined },
+    this.scheduler.timersFor(newLife(), 1),
+    () => BigInt(this.scheduler.now) as MonoNs,
+    () => undefined,
+  );
+  readonly #sealed = new SignedProposals(
+    this.#proposals,
+    { signCommand: (_message, done) => done(null, new Uint8Array(64)) },
+    () => this.version,
+    () => this.applied,
+  );
+
+  #said(number: number): UnsignedCommand {
+    const nonce = new Uint8Array(16).fill(number);
+    const done = ({ status }: CommandResult): void => void this.told.push(`${number} ${status}`);
+    return { nonce, payload: Uint8Array.of(0xa5, number), timeout: durNs(NS_PER_S), done };
+  }
+
+  say(...group: readonly number[]): void {
+    this.#sealed.submitBatched(group.map((number) => this.#said(number)));
+  }
+
+  run(ms: number): void {
+    const until = this.scheduler.now + ms * MS;
+    this.scheduler.after(ms * MS, () => undefined);
+    while (this.scheduler.step(until));
+  }
+
+  /** The commands of each proposed entry. */
+  get contents(): readonly (readonly number[])[] {
+    return this.entries.map((entry) => this.numbersIn(entry));
+  }
+
+  numbersIn(entry: Uint8Array): readonly number[] {
+    const payloads = decodeSignedBatch(entry)?.payloads ?? [decodeSignedCommand(entry).payload];
+    return payloads.map((payload) => payload[1] ?? -1);
+  }
+
+  /** @param refused the reason, or null if all take effect */
+  apply(at: number, refused: string | null = null): void {
+    const payload = this.entries[at] as Uint8Array;
+    for (const number of this.numbersIn(payload)) {
+      const nonce = new Uint8Array(16).fill(number);
+      const event =
+        refused === null
+          ? ({ kind: 'accepted', nonce, leaf: number } as const)
+          : ({ kind: 'refused', nonce, reason: refused, detail: '' } as const);
+      this.#proposals.applied(event, { index: logIndex(1), payload });
+    }
+  }
+}
+
+test('on an idle cluster nothing waits, and what is said in one turn goes together', (t) => {
+  const desk = new Desk();
+  desk.say(1);
+  desk.run(0);
+  t.deepEqual(desk.contents, [[1]]);
+  t.is(desk.entries[0]?.[0], 1, 'one command has a seal of its own, as before version 6');
+  desk.apply(0);
+  desk.run(40);
+  desk.say(2);
+  desk.say(3, 4);
+  desk.run(0);
+  t.deepEqual(desk.contents.slice(1), [[2, 3, 4]]);
+  desk.apply(1);
+  t.deepEqual(desk.told, ['1 accepted', '2 accepted', '3 accepted', '4 accepted']);
+});
+
+test('whoever has sent two entries within 60 ms collects what is said until then, whether they are answered or not', (t) => {
+  const desk = new Desk();
+  for (const number of [1, 2, 3, 4, 5]) {
+    desk.say(number);
+    desk.run(10);
+  }
+  t.deepEqual(desk.contents, [[1], [2]]);
+  desk.run(11);
+  t.deepEqual(desk.contents, [[1], [2], [3, 4, 5]]);
+  desk.say(6);
+  desk.run(8);
+  t.is(desk.entries.length, 3);
+  desk.run(2);
+  t.deepEqual(desk.contents.slice(3), [[6]], '60 ms after the second');
+});
+
+test('a long queue is divided between groups, never within one', (t) => {
+  const desk = new Desk();
+  for (let n = 0; n < 50; n++) desk.say(3 * n, 3 * n + 1, 3 * n + 2);
+  desk.run(0);
+  t.deepEqual(
+    desk.contents.map(({ length }) => length),
+    [63, 63, 24],
+  );
+});
+
+test('what a node far behind has sealed is too old when it is committed: it seals it again', (t) => {
+  const desk = new Desk();
+  desk.say(1);
+  desk.say(2);
+  desk.run(0);
+  desk.applied = 9_000;
+  desk.apply(0, 'SEAL_OUTDATED');
+  desk.run(60);
+  t.deepEqual(desk.contents, [
+    [1, 2],
+    [1, 2],
+  ]);
+  t.is(decodeSignedBatch(desk.entries[1] as Uint8Array)?.seal?.applied, 9_000);
+  desk.apply(1);
+  t.deepEqual(desk.told, ['1 accepted', '2 accepted']);
+
+  const alone = new Desk();
+  alone.say(1);
+  alone.run(0);
+  alone.apply(0, 'SEAL_OUTDATED');
+  alone.apply(1);
+  t.deepEqual(alone.told, ['1 accepted']);
+});
+
+test('each has an end of its patience, and before version 6 an entry of its own', (t) => {
+  const desk = new Desk();
+  desk.version = 5;
+  desk.say(1, 2);
+  desk.run(0);
+  t.deepEqual(desk.contents, [[1], [2]]);
+  desk.apply(1);
+  desk.run(Number(NS_PER_S / NS_PER_MS) + 1);
+  t.deepEqual(desk.told, ['2 accepted', '1 unknown']);
+});

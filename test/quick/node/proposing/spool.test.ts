@@ -1,0 +1,414 @@
+/** Restrictions and faults that nobody can commit: they wait in order, survive a restart, and are on record once. */
+import { appendFileSync, promises, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { dirname, join } from 'node:path';
+import test from 'ava';
+import type { ExecutionContext } from 'ava';
+import { decodeCommand } from '../../../../src/authority/commands/commands.js';
+import { SUPPORTED_VERSION } from '../../../../src/authority/state.js';
+import type { CommandResult } from '../../../../src/node/proposing/proposals.js';
+import { SPOOL_RECORDS, Spool } from '../../../../src/node/proposing/spool.js';
+import type { SpoolStore } from '../../../../src/node/environment.js';
+import { SpoolFile, readSpool, spoolItem } from '../../../../src/host/spool-file.js';
+import { monoNs, taiNs } from '../../../../src/time/types.js';
+import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { Random } from '../../../support/verify/random.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { runs } from '../../../support/runs.js';
+
+const second = 1_000_000_000n;
+
+function codeOf(payload: Uint8Array): string {
+  const decoded = decodeCommand(payload, SUPPORTED_VERSION);
+  return decoded.ok && decoded.envelope.command.kind === 'clockAnomaly' ? decoded.envelope.command.code : '';
+}
+
+/** A cluster as the spool sees it: a leader or none, and a log that answers for nonces. */
+class FakeCluster {
+  leader = false;
+  /** Proposals are taken but never answered for. */
+  deaf = false;
+  /** A proposal with this code is never answered for: its node is killed before. */
+  lastWords = '';
+  mono = 0n;
+  /** Committed: code and whether it was marked as delayed. Each nonce once. */
+  readonly log: string[] = [];
+  readonly items: Uint8Array[] = [];
+  readonly #nonces = new Set<string>();
+  #count = 0;
+
+  readonly store: SpoolStore = {
+    load: (done) => done(null, [...this.items]),
+    append: (item, done) => {
+      this.items.push(item);
+      done(null);
+    },
+    clear: (done) => {
+      this.items.length = 0;
+      done(null);
+    },
+  };
+
+  start(): Spool {
+    const spool = new Spool({
+      node: 'tokyo',
+      store: this.store,
+      mono: () => monoNs(this.mono),
+      random: (length) => {
+        this.#count++;
+        return new Uint8Array(length).fill(this.#count % 256, 0, 8).fill(this.#count >> 8, 8);
+      },
+      happened: () => ({ earliest: taiNs(1000n), latest: taiNs(2000n) }),
+      hasLeader: () => this.leader,
+      submit: (_nonce, payload, _patience, done) => {
+        if (this.lastWords === '' || !codeOf(payload).startsWith(this.lastWords))
+          done(this.deaf ? this.#lost(payload) : this.#commit(payload));
+      },
+      failed: (error) => {
+        throw error;
+      },
+    });
+    spool.load();
+    return spool;
+  }
+
+  /** Committed, but the answer never came. */
+  #lost(payload: Uint8Array): CommandResult {
+    this.#commit(payload);
+    return { status: 'unknown', leader: null };
+  }
+
+  #commit(payload: Uint8Array): CommandResult {
+    const decoded = decodeCommand(payload, SUPPORTED_VERSION);
+    if (!decoded.ok || decoded.envelope.command.kind !== 'clockAnomaly') throw new Error('what is this?');
+    const { nonce, command, happened } = decoded.envelope;
+    const key = Buffer.from(nonce).toString('hex');
+    if (!this.#nonces.has(key)) this.log.push(`${command.code}${happened === undefined ? '' : ' delayed'}`);
+    this.#nonces.add(key);
+    return { status: 'accepted', leaf: 0, raftIndex: 1 };
+  }
+}
+
+const anomaly = (code: string) => ({ kind: 'clockAnomaly', code, source: '', detail: '' }) as const;
+
+test('with a leader a record is committed at once and nothing is written down', (t) => {
+  const cluster = new FakeCluster();
+  cluster.leader = true;
+  const spool = cluster.start();
+  spool.record(anomaly('a'));
+  t.deepEqual(cluster.log, ['a']);
+  t.deepEqual(cluster.items, []);
+});
+
+test('without one it waits on disk; soon after it is not called delayed, later it is; the order is kept', (t) => {
+  const cluster = new FakeCluster();
+  const spool = cluster.start();
+  spool.record(anomaly('a'));
+  cluster.mono = 4n * second;
+  spool.record(anomaly('b'));
+  t.is(cluster.items.length, 2);
+  cluster.mono = 6n * second;
+  spool.drain();
+  t.deepEqual(cluster.log, []);
+  cluster.leader = true;
+  spool.drain();
+  t.deepEqual(cluster.log, ['a delayed', 'b']);
+  t.deepEqual(cluster.items, [], 'what is on record is no longer kept');
+});
+
+test('what comes while others wait stands behind them', (t) => {
+  const cluster = new FakeCluster();
+  const spool = cluster.start();
+  spool.record(anomaly('a'));
+  cluster.leader = true;
+  spool.record(anomaly('b'));
+  t.deepEqual(cluster.log, []);
+  spool.drain();
+  t.deepEqual(cluster.log, ['a', 'b']);
+});
+
+test('a record whose fate is unknown is proposed until it is answered for, and stands once', (t) => {
+  const cluster = new FakeCluster();
+  cluster.leader = true;
+  cluster.deaf = true;
+  const spool = cluster.start();
+  spool.record(anomaly('a'));
+  spool.drain();
+  cluster.mono = 60n * second;
+  spool.drain();
+  t.is(spool.length, 1);
+  cluster.deaf = false;
+  spool.drain();
+  t.deepEqual(cluster.log, ['a']);
+  t.is(spool.length, 0);
+});
+
+test('killed at any point and started again: every record once, in order', (t) => {
+  for (let seed = 1; seed <= runs(300); seed++) {
+    const random = new Random(seed);
+    const cluster = new FakeCluster();
+    let spool = cluster.start();
+    const expected: string[] = [];
+    for (let step = 0; step < 40; step++) {
+      cluster.mono += BigInt(random.below(3)) * second;
+      cluster.leader = random.below(3) > 0;
+      cluster.deaf = random.below(3) === 0;
+      switch (random.below(4)) {
+        case 0:
+          spool = cluster.start();
+          break;
+        case 1:
+          spool.drain();
+          break;
+        default:
+          expected.push(`${step}`);
+          spool.record(anomaly(`${step}`));
+      }
+    }
+    cluster.leader = true;
+    cluster.deaf = false;
+    spool.drain();
+    t.deepEqual(
+      cluster.log.map((entry) => entry.replace(' delayed', '')),
+      expected,
+      `seed ${seed}`,
+    );
+    t.deepEqual(cluster.items, []);
+  }
+});
+
+test('what does not fit is counted, also over a restart, and the count is on record', (t) => {
+  const cluster = new FakeCluster();
+  let spool = cluster.start();
+  for (let i = 0; i < SPOOL_RECORDS + 100; i++) spool.record(anomaly('x'));
+  t.is(spool.length, SPOOL_RECORDS);
+  t.true(cluster.items.length < SPOOL_RECORDS + 10, 'the file is bounded too');
+  spool = cluster.start();
+  cluster.leader = true;
+  spool.drain();
+  t.is(cluster.log.filter((entry) => entry.startsWith('x')).length, SPOOL_RECORDS);
+  t.is(cluster.log.at(-1), 'spoolOverflow');
+});
+
+test('a node that is killed before the count is on record still knows it when it starts again', (t) => {
+  const cluster = new FakeCluster();
+  const spool = cluster.start();
+  for (let i = 0; i < SPOOL_RECORDS + 1; i++) spool.record(anomaly('x'));
+  cluster.leader = true;
+  cluster.lastWords = 'spoolOverflow';
+  spool.drain();
+  t.is(cluster.log.length, SPOOL_RECORDS);
+  cluster.lastWords = '';
+  cluster.start().drain();
+  t.deepEqual(cluster.log.slice(SPOOL_RECORDS), ['spoolOverflow']);
+  t.deepEqual(cluster.items, []);
+});
+
+// ---- the file ------------------------------------------------------------------------------------------------------
+
+function path(t: ExecutionContext): string {
+  const directory = directoryFor(t, 'taa-spool-');
+  return join(directory, 'spool', 'records');
+}
+
+const load = (file: SpoolFile): Promise<readonly Uint8Array[]> =>
+  new Promise((resolve, reject) => {
+    file.load((error, items) => (error === null ? resolve(items ?? []) : reject(error)));
+  });
+const append = (file: SpoolFile, item: Uint8Array): Promise<void> =>
+  new Promise((resolve, reject) => {
+    file.append(item, (error) => (error === null ? resolve() : reject(error)));
+  });
+const clear = (file: SpoolFile): Promise<void> =>
+  new Promise((resolve, reject) => {
+    file.clear((error) => (error === null ? resolve() : reject(error)));
+  });
+
+test('the golden file', (t) => {
+  const golden = new Uint8Array(readFileSync(join(findPackageRoot(), 'test/fixtures/formats/spool')));
+  const read = readSpool(golden);
+  t.is(read?.end, golden.length);
+  t.is(read?.items.length, 2);
+  const [record, lost] = read?.items ?? [];
+  t.is(record?.[0], 1);
+  const decoded = decodeCommand((record as Uint8Array).subarray(1), SUPPORTED_VERSION);
+  t.true(decoded.ok);
+  if (decoded.ok) t.like(decoded.envelope, { node: 'tokyo', command: anomaly('peerSilent') });
+  t.deepEqual(lost, Uint8Array.of(2, 0, 0, 0, 0, 0, 0, 1, 44));
+  const again = Buffer.concat([Buffer.from('TSP1'), ...(read?.items ?? []).map(spoolItem)]);
+  t.deepEqual(new Uint8Array(again), golden);
+});
+
+test('what was appended is there after a start; half an item at the end is not, and does not hide what comes after', async (t) => {
+  const at = path(t);
+  const first = new SpoolFile(at);
+  t.deepEqual(await load(first), []);
+  await append(first, Uint8Array.of(1, 2, 3));
+  await append(first, Uint8Array.of(4));
+  await first.close();
+  appendFileSync(at, spoolItem(Uint8Array.of(9, 9, 9)).slice(0, 9));
+  const second = new SpoolFile(at);
+  t.deepEqual(await load(second), [Uint8Array.of(1, 2, 3), Uint8Array.of(4)]);
+  await append(second, Uint8Array.of(5));
+  await second.close();
+  const third = new SpoolFile(at);
+  t.deepEqual(await load(third), [Uint8Array.of(1, 2, 3), Uint8Array.of(4), Uint8Array.of(5)]);
+  await clear(third);
+  await append(third, Uint8Array.of(6));
+  await third.close();
+  t.deepEqual(readSpool(new Uint8Array(readFileSync(at)))?.items, [Uint8Array.of(6)]);
+  writeFileSync(at, 'something else');
+  const fourth = new SpoolFile(at);
+  t.deepEqual(await load(fourth), []);
+  await append(fourth, Uint8Array.of(7));
+  await fourth.close();
+  t.deepEqual(readSpool(new Uint8Array(readFileSync(at)))?.items, [Uint8Array.of(7)]);
+});
+
+/** As long as `work` runs, `node:fs/promises` does this instead. */
+async function withFiles<T>(changed: Partial<typeof promises>, work: () => Promise<T>): Promise<T> {
+  const original = { ...promises };
+  Object.assign(promises, changed);
+  syncBuiltinESMExports();
+  try {
+    return await work();
+  } finally {
+    Object.assign(promises, original);
+    syncBuiltinESMExports();
+  }
+}
+
+/** Files of `node:fs/promises` on a disk with so many free bytes; with none, the first one is not even opened. */
+async function onDiskWith<T>(free: number, work: () => Promise<T>): Promise<T> {
+  const { open } = promises;
+  const failure = (code: string): Error => Object.assign(new Error(code), { code });
+  let left = free;
+  let isRefused = free === 0;
+  const limitedOpen: typeof open = async (...given) => {
+    if (isRefused) {
+      isRefused = false;
+      throw failure('EMFILE');
+    }
+    const file = await open(...given);
+    const write = file.write.bind(file) as (...given: unknown[]) => Promise<{ bytesWritten: number }>;
+    const limited = async (
+      bytes: Uint8Array,
+      offset: number,
+      length: number,
+      at: number,
+    ): Promise<unknown> => {
+      if (left === 0) throw failure('ENOSPC');
+      const result = await write(bytes, offset, Math.min(length, left), at);
+      left -= result.bytesWritten;
+      return result;
+    };
+    return Object.assign(file, { write: limited });
+  };
+  return withFiles({ open: limitedOpen }, work);
+}
+
+test.serial(
+  'a record of which the disk took only a part is not durable, and hides none that comes later',
+  async (t) => {
+    const at = path(t);
+    const spool = new SpoolFile(at);
+    await onDiskWith(20, async () => {
+      await append(spool, Uint8Array.of(1));
+      await t.throwsAsync(append(spool, Uint8Array.of(2, 2, 2)), { code: 'ENOSPC' });
+    });
+    await spool.close();
+    const next = new SpoolFile(at);
+    t.deepEqual(await load(next), [Uint8Array.of(1)]);
+    await append(next, Uint8Array.of(3));
+    await next.close();
+    t.deepEqual(readSpool(new Uint8Array(readFileSync(at)))?.items, [Uint8Array.of(1), Uint8Array.of(3)]);
+  },
+);
+
+test.serial('a spool that cannot be opened at the moment keeps what it holds', async (t) => {
+  const at = path(t);
+  const spool = new SpoolFile(at);
+  await append(spool, Uint8Array.of(1));
+  await spool.close();
+  await onDiskWith(0, () => t.throwsAsync(append(spool, Uint8Array.of(2)), { code: 'EMFILE' }));
+  t.deepEqual(readSpool(new Uint8Array(readFileSync(at)))?.items, [Uint8Array.of(1)]);
+});
+
+test.serial(
+  'after a spool that could not be read, the next record erased all that waited in it',
+  async (t) => {
+    const at = path(t);
+    const first = new SpoolFile(at);
+    await append(first, Uint8Array.of(1));
+    await first.close();
+    const second = new SpoolFile(at);
+    const readFile = (): Promise<never> => Promise.reject(new Error('EIO: i/o error, read'));
+    await withFiles({ readFile }, () =>
+      t.throwsAsync(load(second), {
+        message: /records cannot be read \(EIO.*renamed to .*records\.unread-/,
+      }),
+    );
+    await append(second, Uint8Array.of(2));
+    await clear(second);
+    await append(second, Uint8Array.of(3));
+    await second.close();
+    const found = readdirSync(dirname(at)).map(
+      (name) => readSpool(new Uint8Array(readFileSync(join(dirname(at), name))))?.items,
+    );
+    t.deepEqual(found, [[Uint8Array.of(3)], [Uint8Array.of(1)]]);
+  },
+);
+
+test.serial(
+  'after a spool was emptied by a sync that failed, later records stood behind a hole',
+  async (t) => {
+    const at = path(t);
+    const spool = new SpoolFile(at);
+    await append(spool, Uint8Array.of(1));
+    await spool.close();
+    const { open } = promises;
+    const failingOnce: typeof open = async (...given) => {
+      const file = await open(...given);
+      const datasync = file.datasync.bind(file);
+      file.datasync = () => {
+        file.datasync = datasync;
+        return Promise.reject(new Error('EIO: i/o error, fdatasync'));
+      };
+      return file;
+    };
+    await withFiles({ open: failingOnce }, () => t.throwsAsync(clear(spool), { message: /EIO/ }));
+    await append(spool, Uint8Array.of(2));
+    await spool.close();
+    t.deepEqual(await load(new SpoolFile(at)), [Uint8Array.of(2)]);
+  },
+);
+
+test.serial('each record that a full disk refused left a descriptor open', async (t) => {
+  const spool = new SpoolFile(path(t));
+  const openFiles = (): number => readdirSync('/proc/self/fd').length;
+  await onDiskWith(0, async () => {
+    await t.throwsAsync(append(spool, Uint8Array.of(1)), { code: 'EMFILE' });
+    const before = openFiles();
+    for (let i = 0; i < 10; i++) await t.throwsAsync(append(spool, Uint8Array.of(1)), { code: 'ENOSPC' });
+    t.is(openFiles(), before);
+  });
+  await spool.close();
+});
+
+test('every flipped bit ends the reading where it stands; 10^5 random files do not throw', (t) => {
+  const items = [Uint8Array.of(1, 2, 3), Uint8Array.of(4, 5), Uint8Array.of(6)];
+  const whole = new Uint8Array(Buffer.concat([Buffer.from('TSP1'), ...items.map(spoolItem)]));
+  for (let bit = 32; bit < whole.length * 8; bit++) {
+    const damaged = whole.slice();
+    damaged[bit >> 3] = (damaged[bit >> 3] as number) ^ (1 << (bit & 7));
+    const read = readSpool(damaged)?.items ?? [];
+    t.true(read.length < items.length);
+    t.deepEqual(read, items.slice(0, read.length));
+  }
+  const random = new Random(4);
+  for (let i = 0; i < 100_000; i++) {
+    const mutated = whole.slice(0, random.below(whole.length + 1));
+    if (mutated.length > 0) mutated[random.below(mutated.length)] = random.below(256);
+    readSpool(mutated);
+  }
+});

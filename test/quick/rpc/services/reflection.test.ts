@@ -1,0 +1,59 @@
+/**
+ * Reflection as a tool like grpcurl uses it: it lists the services of a listener and fetches the files that describe
+ * them. Only in a laboratory.
+ */
+
+import test from 'ava';
+import type { ListenerName } from '../../../../src/rpc/access.js';
+import { RpcError } from '../../../../src/wire/rpc-error.js';
+import { cluster, serverIdentity, startFake, type TestServers } from '../../../support/rpc/fake-node.js';
+import { reflect, versions, type Question, type Reflect } from '../../../support/rpc/reflection-client.js';
+
+/** As an auditor; the administration listener knows that role, as all do. */
+const ask = ({ servers }: TestServers, listener: ListenerName, method: Reflect, question: Question) =>
+  reflect(
+    servers.ports[listener],
+    [cluster.material('auditor', 'someone'), serverIdentity],
+    method,
+    question,
+  );
+
+const nobody = { append: () => undefined };
+
+test.serial('a laboratory lists what each listener serves, and describes it', async (t) => {
+  const fake = await startFake(t, { lab: nobody });
+  for (const method of versions) {
+    for (const [listener, services] of [
+      ['peers', ['taa.v1.ConsensusService']],
+      [
+        'clients',
+        ['taa.v1.LogService', 'taa.v1.ReportService', 'taa.v1.SubscriberService', 'taa.v1.TimeService'],
+      ],
+      ['administration', ['taa.v1.AdminService', 'taa.v1.LabService', 'taa.v1.LogService']],
+    ] as const) {
+      const listed = await ask(fake, listener, method, { listServices: '*' });
+      if (listed instanceof RpcError) return t.fail(listed.message);
+      const names = listed.listServicesResponse?.service.map(({ name }) => name).sort();
+      t.deepEqual(names, ['grpc.health.v1.Health', ...services], `${listener} ${method.path}`);
+      for (const symbol of services) {
+        const described = await ask(fake, listener, method, { fileContainingSymbol: symbol });
+        if (described instanceof RpcError) return t.fail(described.message);
+        const files = described.fileDescriptorResponse?.fileDescriptorProto ?? [];
+        const name = symbol.slice('taa.v1.'.length);
+        t.true(
+          files.some((file) => Buffer.from(file).includes(name)),
+          `${symbol} on ${listener}`,
+        );
+      }
+    }
+  }
+  t.deepEqual(fake.node.denials, []);
+});
+
+test.serial('a cluster that is no laboratory has no reflection', async (t) => {
+  const fake = await startFake(t);
+  for (const method of versions) {
+    const answer = await ask(fake, 'administration', method, { listServices: '*' });
+    t.is(answer instanceof RpcError ? answer.reason : 'OK', 'METHOD_UNKNOWN');
+  }
+});

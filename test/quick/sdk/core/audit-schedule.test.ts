@@ -1,0 +1,41 @@
+/** How long an outcome is waited for before the audit is taken to another node. */
+
+import test from 'ava';
+import { AuditSchedule } from '../../../../src/sdk/core/audit-schedule.js';
+import { durNs, monoNs } from '../../../../src/time/types.js';
+import { S, policy as usual } from '../../../support/sdk/virtual-cluster.js';
+
+const at = (seconds: number) => monoNs(BigInt(seconds) * S);
+const statement = new Uint8Array(1);
+const policy = { ...usual, lease: durNs(60n * S) };
+
+test('an outcome that was waited for in vain is waited for longer elsewhere: all nodes may have become slow', (t) => {
+  const course = new AuditSchedule(null, at(0));
+  const first = course.begin(0, policy, at(0));
+  course.signed(statement, at(0));
+  course.finished(first, 'passed', policy, at(1));
+
+  course.begin(0, policy, at(10));
+  course.signed(statement, at(10));
+  t.false(course.stalled(policy, at(13)));
+  t.true(course.stalled(policy, at(14)), 'three times what the last pass took');
+  course.resumed(at(14));
+  course.signed(statement, at(14));
+  t.false(course.stalled(policy, at(26)));
+  t.true(course.stalled(policy, at(27)));
+  course.resumed(at(40));
+  course.signed(statement, at(40));
+  t.false(course.stalled(policy, at(70)));
+  t.true(course.stalled(policy, at(71)), 'what comes later than half a lease is worth little');
+});
+
+test('audits are never planned so rarely that the lease ends between them, unless the policy does so', (t) => {
+  const ofPolicy = { ...usual, interval: durNs(10n * S), lease: durNs(60n * S) };
+  const planned = (every: bigint | null, policy = ofPolicy): bigint =>
+    new AuditSchedule(every === null ? null : durNs(every), at(0)).interval(policy) / S;
+  t.is(planned(null), 10n);
+  t.is(planned(5n * S), 5n);
+  t.is(planned(15n * S), 15n);
+  t.is(planned(600n * S), 20n);
+  t.is(planned(600n * S, { ...ofPolicy, lease: durNs(0n) }), 10n, 'audits that permit nothing');
+});

@@ -1,0 +1,164 @@
+/** The receipt of a pass: verified, then stored, and only then does the interlock open. */
+
+import test from 'ava';
+import { CertificateQueue, MAX_QUEUED_CERTIFICATES } from '../../../../src/sdk/core/certificate-queue.js';
+import type { PendingPass } from '../../../../src/sdk/core/certificate-queue.js';
+import { durNs, monoNs } from '../../../../src/time/types.js';
+import { rarelyAudited, scene } from '../../../support/sdk/scene.js';
+import { MS, S, VirtualCluster, VirtualTsa, policy, run } from '../../../support/sdk/virtual-cluster.js';
+
+test('with a lease longer than the life of certificates, what was issued at its end was covered by none', (t) => {
+  const { cluster, tsa } = scene();
+  cluster.policy = { ...policy, lease: durNs(60n * S), certificateLife: durNs(5n * S) };
+  run(cluster, 2n * S);
+  t.is(tsa.state, 'open');
+  for (const node of cluster.nodes.values()) node.kill();
+  run(cluster, 6n * S);
+  t.is(tsa.state, 'LEASE_EXPIRED');
+});
+
+test('a receipt that does not verify closes, is told, and another node is tried', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  let forged = 0;
+  tsa.forged = () => (forged += 1) <= 1;
+  run(cluster, 1_100n * MS);
+  t.true(tsa.errors().includes('VERIFICATION_FAILED'));
+  run(cluster, 2n * S);
+  t.is(tsa.state, 'open');
+  t.is(cluster.measuredBy.at(-1), 'n2');
+});
+
+test('receipts that never verify do not become a flood of audits', (t) => {
+  const { cluster, tsa } = scene();
+  tsa.forged = () => true;
+  run(cluster, 20n * S);
+  t.is(tsa.state, 'VERIFICATION_FAILED');
+  t.is(tsa.certificates.length, 0);
+  t.true(cluster.sequence < 40, cluster.sequence.toString());
+});
+
+test('a pass without a receipt opens nothing', (t) => {
+  const cluster = new VirtualCluster();
+  cluster.verdict = () => ({ receipt: new Uint8Array(0) });
+  const tsa = new VirtualTsa(cluster);
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'VERIFICATION_FAILED');
+});
+
+test('no permission without evidence on disk', (t) => {
+  const { cluster, tsa } = scene();
+  tsa.diskFails = true;
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'CERTIFICATE_NOT_STORED');
+  t.true(tsa.errors().includes('CERTIFICATE_NOT_STORED'));
+  tsa.diskFails = false;
+  run(cluster, 2n * S);
+  t.is(tsa.state, 'open');
+});
+
+test('a certificate that could not be stored is stored, and opens, once the disk is well again', (t) => {
+  const { cluster, tsa } = scene();
+  cluster.policy = rarelyAudited;
+  tsa.diskFails = true;
+  run(cluster, 25n * S);
+  t.is(tsa.state, 'CERTIFICATE_NOT_STORED');
+  tsa.diskFails = false;
+  run(cluster, 10n * S);
+  t.is(tsa.state, 'open');
+  t.is(cluster.sequence, 1, 'without another audit');
+});
+
+test('a disk that is full for eight seconds leaves no gap among the certificates', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  tsa.diskFails = true;
+  run(cluster, 8n * S);
+  t.true(cluster.sequence > tsa.certificates.length + 5);
+  tsa.diskFails = false;
+  run(cluster, 2n * S);
+  t.is(tsa.state, 'open');
+  t.is(tsa.certificates.length, cluster.sequence);
+  t.deepEqual(
+    tsa.certificates.map(({ sequence }) => sequence),
+    tsa.certificates.map((_, i) => i + 1),
+  );
+});
+
+test('certificates that wait for the disk are stored when the client is closed, if the disk is well', (t) => {
+  const { cluster, tsa } = scene();
+  tsa.diskFails = true;
+  run(cluster, 4n * S);
+  t.deepEqual(tsa.certificates, []);
+  tsa.diskFails = false;
+  tsa.handle({ kind: 'close' });
+  run(cluster, S);
+  t.is(tsa.certificates.length, cluster.sequence);
+  t.true(tsa.certificates.length >= 3);
+  t.is(tsa.state, 'CLIENT_CLOSED');
+});
+
+test('a write that fails while the client is closed is tried once more, and not for ever', (t) => {
+  let tried = 0;
+  const queue = new CertificateQueue(() => (tried += 1));
+  const pass = { certificate: { sequence: 1 } } as PendingPass;
+  queue.add(pass);
+  queue.finish();
+  t.is(tried, 1);
+  t.deepEqual(queue.notStored(monoNs(0n)), []);
+  t.is(tried, 2);
+  t.deepEqual(queue.notStored(monoNs(0n)), [pass]);
+  t.is(tried, 2);
+});
+
+test('who closes the client while the disk is full is told how many certificates are given up, and how to get them', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  const stored = tsa.certificates.length;
+  tsa.diskFails = true;
+  run(cluster, 4n * S);
+  tsa.handle({ kind: 'close' });
+  run(cluster, S);
+  const errors = tsa.notices.flatMap(({ notice }) => (notice.kind === 'error' ? [notice] : []));
+  const last = errors.at(-1);
+  const lost = cluster.sequence - stored;
+  t.true(lost >= 3);
+  t.is(last?.code, 'CERTIFICATE_NOT_STORED');
+  t.false(last?.retryable);
+  t.true(last?.detail.includes(`${lost} certificates of d1, from audit ${stored + 1} on`), last?.detail);
+  t.true(last?.detail.includes('taactl cert get d1 SEQUENCE'));
+});
+
+test('a disk that stays full costs memory for a thousand certificates, and then the oldest', (t) => {
+  const tried: number[] = [];
+  const queue = new CertificateQueue(({ sequence }) => tried.push(sequence));
+  const pass = (sequence: number): PendingPass => ({ certificate: { sequence } }) as PendingPass;
+  const lost: (number | undefined)[] = [];
+  for (let sequence = 1; sequence <= MAX_QUEUED_CERTIFICATES + 2; sequence += 1) {
+    lost.push(queue.add(pass(sequence))?.certificate.sequence);
+    queue.notStored(monoNs(0n));
+  }
+  t.deepEqual(
+    lost.filter((sequence) => sequence !== undefined),
+    [1, 2],
+  );
+  tried.length = 0;
+  queue.finish();
+  while (queue.stored() !== null);
+  t.is(tried.length, MAX_QUEUED_CERTIFICATES);
+  t.deepEqual([tried[0], tried.at(-1)], [3, MAX_QUEUED_CERTIFICATES + 2]);
+});
+
+test('a disk that was full until the lease ended passed for nodes that cannot be reached', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'open');
+  tsa.diskFails = true;
+  run(cluster, 5n * S);
+  const status = tsa.session.interlock.status(tsa.clocks());
+  t.like(status, { open: false, code: 'CERTIFICATE_NOT_STORED' });
+  if (!status.open) t.regex(`${status.reason}; ${status.remedy}`, /no space.*disk/);
+  tsa.diskFails = false;
+  run(cluster, 6n * S);
+  t.is(tsa.state, 'open');
+});

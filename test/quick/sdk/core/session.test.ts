@@ -1,0 +1,201 @@
+/** The client's life with a scripted cluster, told in virtual time: its start, its end, and any order of faults. */
+
+import test from 'ava';
+import { durNs } from '../../../../src/time/types.js';
+import { Prng } from '../../../support/simulation/prng.js';
+import { gaps, rarelyAudited, scene } from '../../../support/sdk/scene.js';
+import { MS, S, VirtualCluster, VirtualTsa, run } from '../../../support/sdk/virtual-cluster.js';
+import { runs } from '../../../support/runs.js';
+
+test('a TSA starts closed, learns the time, is audited and opens within a second', (t) => {
+  const { cluster, tsa } = scene();
+  t.is(tsa.state, 'NOT_CONFIRMED');
+  run(cluster, S);
+  t.is(tsa.state, 'open');
+  t.true(gaps(tsa).first < S);
+  run(cluster, 10n * S);
+  t.true(
+    gaps(tsa).all.every((gap) => gap < 1_200n * MS),
+    'then once an interval',
+  );
+  t.deepEqual(
+    tsa.certificates.map((c) => c.sequence),
+    tsa.certificates.map((_, i) => i + 1),
+  );
+  t.deepEqual(
+    [...cluster.outcomes.keys()],
+    tsa.certificates.map((_, i) => i + 1),
+    'requests are numbered 1, 2, 3 …',
+  );
+  t.deepEqual(new Set(cluster.measuredBy), new Set(['n1']), 'the nearest node does it');
+  t.deepEqual(tsa.errors(), []);
+});
+
+test('the clock was corrected in the middle of its first audit, whose readings then contradicted each other', (t) => {
+  // Where the way is slow, the next query would be due before the readings are signed.
+  for (const latency of [MS, 900n * MS]) {
+    const { cluster } = scene();
+    cluster.policy = rarelyAudited;
+    for (const node of cluster.nodes.values()) node.latency = latency;
+    run(cluster, 20n * S);
+    const { heard } = cluster.node('n1');
+    const requested = heard.findIndex(({ kind }) => kind === 'auditRequest');
+    const signed = heard.findIndex(({ kind }) => kind === 'signedReadings');
+    t.true(requested >= 0 && signed > requested);
+    t.false(heard.slice(requested, signed).some(({ kind }) => kind === 'timeQuery'));
+  }
+});
+
+test('a TSA that only waited for the outcome of its audit looked twenty times a second whether there was something to do', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 300n * MS);
+  cluster.halted = true;
+  run(cluster, 200n * MS);
+  t.is(tsa.state, 'NOT_YET_AUDITED');
+  let ticks = 0;
+  tsa.before = ({ kind }) => (ticks += kind === 'tick' ? 1 : 0);
+  run(cluster, S);
+  t.true(ticks <= 10, `${ticks} times`);
+});
+
+test('a TSA at rest looks once a second, and still hears at once of a jump and of the end of its lease', (t) => {
+  const { cluster, tsa } = scene();
+  cluster.policy = rarelyAudited;
+  run(cluster, 5n * S);
+  t.is(tsa.state, 'open');
+  let ticks = 0;
+  tsa.before = ({ kind }) => (ticks += kind === 'tick' ? 1 : 0);
+  run(cluster, 20n * S);
+  t.true(ticks <= 30, `${ticks} times`);
+  const closed = () => tsa.notices.filter(({ notice }) => notice.kind === 'interlock' && !notice.status.open);
+  const before = closed().length;
+  tsa.suspended += 400n * MS;
+  run(cluster, 51n * MS);
+  t.is(closed().length, before + 1);
+  run(cluster, 2n * S);
+  t.is(tsa.state, 'open');
+  for (const node of cluster.nodes.values()) node.state = 'frozen';
+  const until = tsa.session.assertMayIssue().until;
+  run(cluster, until - tsa.clocks().after + 51n * MS);
+  t.is(closed().length, before + 2);
+});
+
+test('a restart closes until the new run was audited', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  tsa.crash();
+  const second = new VirtualTsa(cluster, { stored: tsa.disk, seed: 9 });
+  t.is(second.state, 'NOT_CONFIRMED');
+  cluster.outcomes.clear(); // another session: its numbers begin at 1
+  run(cluster, S);
+  t.is(second.state, 'open');
+});
+
+test('a suspend closes, old exchanges are forgotten, and the next audit opens', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  tsa.suspended += 400n * MS;
+  run(cluster, 40n * MS);
+  t.is(tsa.state, 'CLOCK_JUMPED');
+  run(cluster, S);
+  t.is(tsa.state, 'open');
+  t.true(tsa.errors().includes('CLOCK_JUMPED'));
+});
+
+test('after close nothing is issued or sent any more', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  tsa.handle({ kind: 'close' });
+  t.is(tsa.state, 'CLIENT_CLOSED');
+  const heard = cluster.node('n1').heard.length;
+  run(cluster, 3n * S);
+  t.true(cluster.node('n1').heard.length <= heard + 1);
+});
+
+test('through any order of faults it never issues while a stop stands or beyond a lease', (t) => {
+  let issued = 0;
+  for (let seed = 1; seed <= runs(40); seed += 1) {
+    const random = new Prng(seed);
+    const cluster = new VirtualCluster();
+    let tsa = new VirtualTsa(cluster, { seed });
+    let order = 100;
+    const node = () => cluster.node(random.pick(['n1', 'n2', 'n3']));
+    const faults: readonly (() => void)[] = [
+      () => node().kill(),
+      () => (node().state = 'up'),
+      () => (node().state = 'frozen'),
+      () => (node().certified = random.chance(0.5)),
+      () => (node().unreachable = random.chance(0.5)),
+      () => (node().clockError = random.chance(0.3) ? 10n * S : 0n),
+      () => node().broadcast({ kind: 'stopOrder', order: 0, reason: 'x' }),
+      () => node().swallows.add(random.pick(['outcome', 'probe', 'time', 'welcome'])),
+      () => node().swallows.clear(),
+      () => (node().diesAfter = random.pick(['hello', 'probe', 'readings', 'commit'])),
+      () => cluster.order({ order: (order += 1), reason: 'x' }),
+      () => cluster.release(),
+      () => (tsa.suspended += BigInt(random.between(0, 300)) * MS),
+      () => (tsa.diskFails = random.chance(0.5)),
+      () => (cluster.halted = random.chance(0.4)),
+      () =>
+        (cluster.verdict = random.pick([
+          () => ({}),
+          () => ({ verdict: 'fail' as const, receipt: new Uint8Array(0) }),
+          () => ({ voided: true, receipt: new Uint8Array(0) }),
+          () => ({ lease: durNs(0n) }),
+        ])),
+      () => {
+        tsa.crash();
+        tsa = new VirtualTsa(cluster, { stored: tsa.disk, seed: seed * 1_000 + random.between(0, 999) });
+        cluster.outcomes.clear();
+      },
+    ];
+    const repair = (): void => {
+      for (const healthy of cluster.nodes.values()) {
+        healthy.state = 'up';
+        healthy.certified = true;
+        healthy.unreachable = false;
+        healthy.clockError = 0n;
+        healthy.swallows.clear();
+        healthy.diesAfter = null;
+      }
+      cluster.halted = false;
+      cluster.verdict = () => ({});
+      tsa.diskFails = false;
+    };
+    for (let i = 0; i < 40; i += 1) {
+      if (random.chance(0.25)) repair();
+      random.pick(faults)();
+      run(cluster, BigInt(random.between(10, 900)) * MS);
+      t.deepEqual(tsa.violations, [], `seed ${seed}, step ${i}`);
+    }
+    issued += tsa.issued.length;
+    repair();
+    cluster.release();
+    run(cluster, 40n * S);
+    t.is(tsa.state, 'open', `seed ${seed}, when all is well again`);
+  }
+  t.true(issued > runs(1_000), 'and it did issue in between');
+});
+
+test('a TSA whose store another program uses has no session until that program has ended', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 3n * S);
+  tsa.handle({ kind: 'storeUser', other: 'process 4 on tsa-2' });
+  t.is(tsa.state, 'STORE_IN_USE');
+  const before = cluster.sequence;
+  run(cluster, 5n * S);
+  t.is(cluster.sequence, before);
+  t.deepEqual(tsa.errors(), ['STORE_IN_USE']);
+  tsa.handle({ kind: 'storeUser', other: null });
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'open');
+});
+
+test('a TSA hears that another program has connected with its certificate, and goes on', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 3n * S);
+  cluster.node('n1').broadcast({ kind: 'otherProgram', node: 'n2' });
+  run(cluster, S);
+  t.deepEqual(tsa.errors(), ['CERTIFICATE_SHARED']);
+  t.is(tsa.state, 'open');
+});

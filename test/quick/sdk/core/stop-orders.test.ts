@@ -1,0 +1,162 @@
+/** Stop orders: in effect at once, on disk before they are acknowledged, and lifted only by a node that knows. */
+
+import test from 'ava';
+import { NS_PER_MS } from '../../../../src/time/types.js';
+import { rarelyAudited, scene } from '../../../support/sdk/scene.js';
+import { MS, S, VirtualTsa, run } from '../../../support/sdk/virtual-cluster.js';
+
+test('a stop that only its node knows of, since it has no quorum, is not lifted by going elsewhere', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  const node = cluster.node('n1');
+  node.certified = false;
+  // While an audit is under way that cannot end.
+  run(cluster, 1_100n * MS);
+  node.broadcast({ kind: 'stopOrder', order: 0, reason: 'contract suspended' });
+  for (let i = 0; i < 20; i += 1) {
+    run(cluster, S);
+    t.is(tsa.state, 'STOPPED');
+  }
+  t.deepEqual(cluster.node('n2').heard, []);
+  node.certified = true;
+  cluster.order({ order: 71, reason: 'contract suspended' });
+  run(cluster, S);
+  t.is(cluster.acknowledged.at(-1), 71);
+  cluster.release();
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'open');
+});
+
+test('a stop that only its node knows of was lifted when that node was silent for a few seconds', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  const node = cluster.node('n1');
+  node.certified = false;
+  node.broadcast({ kind: 'stopOrder', order: 0, reason: 'contract suspended' });
+  run(cluster, 500n * MS);
+  node.state = 'frozen';
+  run(cluster, 8n * S);
+  node.state = 'up';
+  run(cluster, 8n * S);
+  t.is(tsa.state, 'STOPPED');
+  t.deepEqual(cluster.node('n2').heard, []);
+  node.certified = true;
+  cluster.order({ order: 71, reason: 'contract suspended' });
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'STOPPED');
+  t.is(cluster.acknowledged.at(-1), 71);
+});
+
+/** A TSA whose session ends while it obeys a stop, which no node names afterwards. */
+function stopVanishes(namesReleases: boolean, wasRecovered: boolean | null) {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  cluster.order({ order: 71, reason: 'contract suspended' });
+  run(cluster, S);
+  Object.assign(cluster, { stop: null, namesReleases, wasRecovered });
+  cluster.node('n1').broadcast({ kind: 'goingAway', reason: 'SHUTTING_DOWN' });
+  run(cluster, 5n * S);
+  return { cluster, tsa };
+}
+
+test('a stop is reported in Hello, and ends when Welcome names it as released', (t) => {
+  t.is(stopVanishes(true, true).tsa.state, 'open');
+});
+
+test('at a node of an earlier release, a stop that Welcome omits ends only if no records were ever lost', (t) => {
+  t.is(stopVanishes(false, false).tsa.state, 'open');
+  t.is(stopVanishes(false, null).tsa.state, 'STOPPED');
+  const { cluster, tsa } = stopVanishes(false, true);
+  t.is(tsa.state, 'STOPPED');
+  cluster.order({ order: 40, reason: 'entered again' });
+  run(cluster, S);
+  cluster.release();
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'open');
+});
+
+test('a lease from before a recovery ends when the TSA hears that it is held', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'open');
+  tsa.handle({
+    kind: 'linkLost',
+    link: 1,
+    failure: { code: 'CLIENT_HELD', message: 'held', retryable: false },
+  });
+  t.is(tsa.state, 'STOPPED');
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'open', 'after the next Welcome and a new audit');
+});
+
+test('a stop order closes at once, is stored, then acknowledged; its release and a new pass open', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  cluster.order({ order: 71, reason: 'contract suspended' });
+  run(cluster, MS + NS_PER_MS / 2n);
+  t.is(tsa.state, 'STOPPED');
+  t.deepEqual(tsa.disk, { kind: 'none' });
+  t.deepEqual(cluster.acknowledged, []);
+  run(cluster, 20n * MS);
+  t.deepEqual(tsa.disk, { kind: 'stop', stop: { order: 71, reason: 'contract suspended' } });
+  t.deepEqual(cluster.acknowledged, [71]);
+  run(cluster, 5n * S);
+  t.is(tsa.state, 'STOPPED');
+  cluster.release();
+  run(cluster, 5n * MS);
+  t.is(tsa.state, 'NOT_YET_AUDITED');
+  t.deepEqual(tsa.disk, { kind: 'none' });
+  run(cluster, S);
+  t.is(tsa.state, 'open');
+});
+
+test('a stop that cannot be stored closes all the same, and is acknowledged only when it is', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  tsa.diskFails = true;
+  cluster.order({ order: 71, reason: 'contract suspended' });
+  run(cluster, 3n * S);
+  t.is(tsa.state, 'STOPPED');
+  t.true(tsa.errors().includes('STOP_NOT_STORED'));
+  t.deepEqual(cluster.acknowledged, []);
+  tsa.diskFails = false;
+  run(cluster, 2n * S);
+  t.deepEqual(cluster.acknowledged, [71]);
+});
+
+test('a stop survives a restart, also while no node can be reached', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 2n * S);
+  cluster.order({ order: 71, reason: 'contract suspended' });
+  run(cluster, 50n * MS);
+  tsa.crash();
+  for (const node of cluster.nodes.values()) node.kill();
+  const second = new VirtualTsa(cluster, { stored: tsa.disk, seed: 2 });
+  t.is(second.state, 'STOPPED');
+  run(cluster, 5n * S);
+  t.is(second.state, 'STOPPED');
+  for (const node of cluster.nodes.values()) node.state = 'up';
+  run(cluster, 4n * S);
+  t.is(second.state, 'STOPPED', 'the cluster says that it stands');
+  t.true(cluster.acknowledged.length >= 2, 'the acknowledgement is repeated in the new session');
+  second.crash();
+  cluster.release();
+  const third = new VirtualTsa(cluster, { stored: second.disk, seed: 3 });
+  t.is(third.state, 'STOPPED');
+  run(cluster, 2n * S);
+  t.is(third.state, 'open', 'released while it was away: seen at Welcome');
+  t.deepEqual(third.disk, { kind: 'none' });
+});
+
+test('a stop whose release is first seen in a new session is followed by an audit at once', (t) => {
+  const { cluster, tsa } = scene();
+  cluster.policy = rarelyAudited;
+  run(cluster, 2n * S);
+  cluster.order({ order: 71, reason: 'contract suspended' });
+  run(cluster, S);
+  for (const node of cluster.nodes.values()) node.kill();
+  cluster.release();
+  for (const node of cluster.nodes.values()) node.state = 'up';
+  run(cluster, 2n * S);
+  t.is(tsa.state, 'open');
+});

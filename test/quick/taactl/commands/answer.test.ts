@@ -1,0 +1,264 @@
+/** Terminal, console and verify.html give one answer in the same words and colours, and `cert get` writes what it rests on. */
+
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { runTaactl } from '../../../../cmd/taactl/program.js';
+import { withDoubt } from '../../../../src/auditor/evidence/source.js';
+import { receiptFromLog } from '../../../../src/auditor/evidence/receipt.js';
+import { bytesOf } from '../../../../src/base/bytes.js';
+import { safeText } from '../../../../src/base/safe-text.js';
+import { textOf } from '../../../../src/console/view/html.js';
+import * as api from '../../../../src/console/view/tsas/evidence-api.js';
+import { evidenceView } from '../../../../src/console/view/tsas/evidence.js';
+import { encodePem } from '../../../../src/pki/pem.js';
+import { generateKey } from '../../../../src/pki/signer.js';
+import { examine, recognise } from '../../../../src/public/examination.js';
+import { answerOf } from '../../../../src/public/outcome-messages.js';
+import { taiNs } from '../../../../src/time/types.js';
+import { decodeBracket } from '../../../../src/verify/moment/bracket.js';
+import { RpcError } from '../../../../src/wire/rpc-error.js';
+import { S } from '../../../support/authority/cluster.js';
+import { consoleOf, nodeOf } from '../../../support/console/world.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { cluster as pki } from '../../../support/rpc/fake-node.js';
+import { TwoSubscribers } from '../../../support/rpc/two-subscribers.js';
+import { audited, bracketOf, thefts, token } from '../../../support/verify/answer-stories.js';
+import { AuditedDevice } from '../../../support/verify/audited-device.js';
+import { makeToken } from '../../../support/verify/token-maker.js';
+import { isOneSentence, taactl } from '../../../support/taactl/run.js';
+
+const AT = '2026-12-23T00:06:26Z';
+
+function folderOf(t: ExecutionContext) {
+  const directory = directoryFor(t, 'taa-answer-');
+  return (name: string, contents?: Uint8Array | string): string => {
+    if (contents !== undefined) writeFileSync(join(directory, name), contents, { mode: 0o600 });
+    return join(directory, name);
+  };
+}
+
+async function onTerminal(args: readonly string[], environment = {}): Promise<string> {
+  let out = '';
+  const stdout = { isTTY: true, write: (text: string) => (out += text) };
+  await runTaactl(
+    { arguments: args, version: '0.0.0-test' },
+    {
+      stdout,
+      stderr: stdout,
+      environment: { HOME: '/nonexistent', ...environment },
+      interrupted: () => AbortSignal.abort(),
+    },
+  );
+  return out;
+}
+
+test('each answer has its exit code, and the same first line and colour in the terminal and in verify.html', async (t) => {
+  const tsa = audited(new AuditedDevice(7));
+  const [bracket, clean] = [await bracketOf(tsa), await tsa.doubtsFile()];
+  thefts.unitKey(tsa);
+  const stolen = await tsa.doubtsFile();
+  const stranger = generateKey('ecdsa-p256');
+  const forged = token.with(token.length - 1, (token.at(-1) ?? 0) ^ 1);
+  const file = folderOf(t);
+  for (const [answer, word, tone, colour, codes, given, doubts] of [
+    ['yes', 'Yes: the clock was vouched for', 'good', 32, [0, 0], token, clean],
+    ['provisional', 'Provisional: .* doubts is missing', 'doubt', 33, [0, 6], token, null],
+    ['inDoubt', 'In doubt: the key .* reported stolen', 'bad', 31, [6, 6], token, stolen],
+    ['no', 'No: no registered time-stamping unit', 'bad', 31, [6, 6], makeToken(stranger), clean],
+    [
+      'notShown',
+      'Not shown: .*not judged: this algorithm',
+      'doubt',
+      33,
+      [6, 6],
+      makeToken(stranger, { hash: 'sha1' }),
+      clean,
+    ],
+    ['notShown', 'Not shown: .*PDF', 'doubt', 33, [6, 6], bytesOf('%PDF-1.7\n'), clean],
+    ['altered', 'Altered: the signature of the token is wrong', 'bad', 31, [4, 4], forged, clean],
+  ] as const) {
+    const args = [
+      ...['cert', 'verify', file('case.bracket', bracket), '--token', file('token', given)],
+      ...['--genesis', file('genesis', tsa.genesisFile)],
+      ...(doubts === null ? [] : ['--doubts', file('today', doubts)]),
+    ];
+    const [ran, final] = [await taactl(args), await taactl([...args, '--final', '-o', 'json'])];
+    const [line = ''] = ran.out.split('\n');
+    t.deepEqual([ran.code, final.code], [...codes], line);
+    t.regex(line, new RegExp(`^${word}`));
+    t.like(final.json(), { answer, covered: codes[0] === 0, summary: line });
+    if (final.json()['verified'] === true) {
+      t.regex(line, /\. TSA .* \(d-[0-9a-f]{16}\), as known on 2026-12-25 00:08:06 UTC\.$/);
+      t.like(final.json(), { moment: { covered: codes[0] === 0 } });
+    }
+    t.true((await onTerminal(args)).startsWith(`\x1b[1;${colour}m${line}\x1b[0m\n`));
+    t.true((await onTerminal(args, { NO_COLOR: '1' })).startsWith(`${line}\n`));
+    const files = [tsa.genesisFile, bracket, given, ...(doubts === null ? [] : [doubts])].map(recognise);
+    const page = answerOf(examine({ files, at: '', published: '' }), taiNs(0n));
+    t.is(page.tone, tone);
+    t.true(safeText(`${page.title.en} ${page.lead.en}`).startsWith(line), page.title.en);
+    t.regex(page.title.ja, /^(はい|暫定|疑義あり|いいえ|確認できません|改変あり)：[^]*。$/);
+  }
+});
+
+test('a receipt is judged with the doubts file beside it, and cert show lists brackets and doubts files', async (t) => {
+  const tsa = audited(new AuditedDevice(7));
+  const file = folderOf(t);
+  const receipt = file('audit.receipt', await receiptFromLog(tsa.log(), tsa.device, 1));
+  const verify = (...args: readonly string[]) =>
+    taactl(['cert', 'verify', ...args, '--genesis', file('genesis', tsa.genesisFile)]);
+  t.regex(
+    (await verify(receipt)).out,
+    /^Provisional: the certificate is genuine, and audit 1 was passed, but/,
+  );
+  t.is((await verify(receipt, '--final')).code, 6);
+  t.regex(
+    (await verify(file('clean', await tsa.doubtsFile()), receipt, '--final')).out,
+    /^Yes: the certificate/,
+  );
+  thefts.deviceKey(tsa);
+  const doubts = await tsa.doubtsFile();
+  const beside = file('audit.doubts', doubts);
+  const judged = await verify(receipt, '-o', 'json');
+  t.is(judged.code, 6);
+  t.like(judged.json(), {
+    verified: true,
+    answer: 'inDoubt',
+    statement: { sequence: 1 },
+    findings: { doubts: [{ cause: 'deviceKey', since: '2026-12-23T00:05:26.000000000Z' }] },
+  });
+  const bracket = file('case.bracket', withDoubt(await bracketOf(tsa), doubts, { token }, tsa.trust));
+  const shown = await taactl(['cert', 'show', bracket]);
+  t.regex(
+    shown.out,
+    /^bracket .*\naudit +1 of [^]*\naudit +2 of [^]*\nrecord .*audit 3 [^]*\ntime-stamping unit +CN=/,
+  );
+  for (const ran of [shown, await taactl(['cert', 'show', beside]), await verify(beside)])
+    t.regex(ran.out, /^doubt +Record \d+: the key of the device was reported stolen/m, ran.err);
+  for (const ran of [
+    await verify(beside, '--at', AT),
+    await verify(receipt, '--doubts', file('cut', doubts.subarray(0, 200))),
+    await taactl(['cert', 'show', bracket, '--later']),
+    await taactl(['cert', 'show', file('cut')]),
+  ])
+    t.true(ran.code === 2 && isOneSentence(ran.err), ran.err);
+});
+
+/** A node with the log of this world, and taactl as an auditor who asks it. */
+async function served(t: ExecutionContext, world: TwoSubscribers, doubts: Uint8Array) {
+  const started = await nodeOf(t, world);
+  started.node.doors.doubts.file = () => Promise.resolve(doubts);
+  const { admin } = started.node.doors;
+  const status = { ...admin.status(), laboratory: true };
+  admin.status = () => status;
+  const file = folderOf(t);
+  const { chain, key, trustAnchors: ca } = pki.material('auditor', 'auditor');
+  const pems = (all: readonly Uint8Array[]): string =>
+    all.map((der) => encodePem('CERTIFICATE', der)).join('');
+  const context = [
+    ...['--endpoints', `n1=127.0.0.1:${started.servers.ports.administration}`],
+    ...[
+      '--ca',
+      file('ca.crt', pems(ca)),
+      '--cert',
+      file('own.crt', pems(chain)),
+      '--key',
+      file('own.key', key),
+    ],
+  ];
+  const cert = (...args: readonly string[]) => taactl(['cert', ...args, ...context]);
+  const offline = (...args: readonly string[]) =>
+    taactl(['cert', 'verify', ...args, '--genesis', file('genesis', world.genesisFile)]);
+  return { file, cert, offline, console: await consoleOf(t, world, started, 'auditor'), started };
+}
+
+test('cert get, cert show --later and the console all know of a stolen key', async (t) => {
+  const world = audited(new TwoSubscribers(7));
+  thefts.unitKey(world);
+  world.wait(S);
+  const doubts = await world.doubtsFile();
+  const { file, cert, offline, console, started } = await served(t, world, doubts);
+  const got = await cert('get', 'tsa1', '--at', AT, '--out', file('case'));
+  const [line = ''] = got.out.split('\n');
+  t.is(got.code, 6, got.err);
+  t.regex(line, /^In doubt: .* as of 2026-12-23 00:05:26 UTC\. TSA tsa1 \(d-/);
+  t.deepEqual(new Uint8Array(readFileSync(file('case.doubts'))), doubts);
+  rmSync(file('case.doubts'));
+  t.regex((await offline(file('case.bracket'), '--at', AT)).out, /^In doubt: /);
+
+  t.is((await cert('get', 'tsa1', '--doubts-only', '--out', file('audit'))).code, 0);
+  file('audit.receipt', await receiptFromLog(world.log(), world.device, 1));
+  t.is(
+    (await cert('get', 'tsa1', '--doubts-only', '--out', file('audit'))).code,
+    0,
+    'it replaces a doubts file',
+  );
+  file('letter.doubts', 'my doubts about this TSA');
+  t.is((await cert('get', 'tsa1', '--doubts-only', '--out', file('letter'))).code, 2, 'and nothing else');
+  const later = await cert('show', file('audit.receipt'), '--later');
+  t.deepEqual([later.code, later.out.split('\n')[0]], [6, line]);
+
+  const moment = { device: world.device, at: AT };
+  for (const { ask } of [console, await consoleOf(t, world, started, 'subscriber')]) {
+    const shown = await ask(api.evidence, moment);
+    t.like(shown, { answer: 'inDoubt', tone: 'bad' });
+    const page = textOf(evidenceView(shown, world.device, () => undefined, 'en'));
+    t.true(page.includes(line.replace('. TSA ', '.TSA ')), page);
+    const [bracket, list] = [await ask(api.evidenceFile, moment), await ask(api.doubtsFile, moment)];
+    t.deepEqual(decodeBracket(Buffer.from(bracket.base64, 'base64')).doubts, doubts);
+    t.is(list.name, bracket.name.replace('.bracket', '.doubts'));
+  }
+});
+
+test('cert get keeps a doubts file that knows more, survives a failed call for one, and calls a changed token altered', async (t) => {
+  const world = audited(new TwoSubscribers(7));
+  const older = await world.doubtsFile();
+  thefts.unitKey(world);
+  const newer = await world.doubtsFile();
+  const { file, cert, offline, started } = await served(t, world, older);
+  file('case.doubts', newer);
+  const got = await cert('get', 'tsa1', '--at', AT, '--out', file('case'));
+  t.regex(got.out, /^In doubt: [^]*case\.new\.doubts; .*case\.doubts is kept/, got.err);
+  t.deepEqual(new Uint8Array(readFileSync(file('case.doubts'))), newer);
+  const [first, next] = decodeBracket(readFileSync(file('case.bracket'))).receipts;
+  t.regex(
+    (await offline(file('first.receipt', first), file('case.receipt', next), '--at', AT)).out,
+    /^In doubt: /,
+  );
+  const changed = Buffer.from(token);
+  changed.write('7', changed.indexOf('20261223000626Z') + 13);
+  const altered = await cert('get', 'tsa1', '--token', file('token', changed), '--out', file('altered'));
+  t.deepEqual([altered.code, altered.out.slice(0, 8)], [4, 'Altered:']);
+
+  const clean = audited(new TwoSubscribers(7));
+  clean.stand(started.node);
+  started.node.doors.admin.genesis = () => clean.genesisFile;
+  const status = { ...started.node.doors.admin.status(), laboratory: true };
+  started.node.doors.admin.status = () => status;
+  started.node.doors.doubts.file = () => Promise.reject(new RpcError('INTERNAL'));
+  const without = await cert('get', 'tsa1', '--at', AT, '--out', file('alone'));
+  t.is(without.code, 0, without.err);
+  t.regex(without.out, /^Provisional: [^]*not written\. The node gave no doubts file/);
+  t.true(existsSync(file('alone.bracket')));
+});
+
+test('a cluster below version 7 has no doubts file: cert get says so, and still tells what its log knows', async (t) => {
+  for (const [isStolen, code, start] of [
+    [false, 0, /^Provisional: /],
+    [true, 6, /^In doubt: /],
+  ] as const) {
+    const world = audited(new TwoSubscribers(6));
+    if (isStolen) thefts.nodeKey(world);
+    const { file, cert, offline, console } = await served(t, world, new Uint8Array(0));
+    const got = await cert('get', 'tsa1', '--at', AT, '--out', file('case'));
+    t.is(got.code, code, got.err);
+    t.regex(got.out, start);
+    t.regex(got.out, /^doubts file +not written\. .*state machine version 7/m);
+    t.is(got.out.includes('The files do not show it'), isStolen);
+    t.false(existsSync(file('case.doubts')));
+    t.regex((await offline(file('case.bracket'), '--at', AT)).out, /^Provisional: /);
+    t.regex((await console.ask(api.evidence, { device: world.device, at: AT })).title.en, start);
+    t.is((await cert('get', 'tsa1', '--doubts-only', '--out', file('case'))).code, 1);
+  }
+});

@@ -1,0 +1,133 @@
+/** What somebody sees before signing another person's order rests on signatures, not on the word of the node that was asked. */
+
+import test from 'ava';
+import { statementFields } from '../../../../src/operator/orders/text.js';
+import { fetchProposal } from '../../../../src/operator/orders/proposal.js';
+import { APPROVAL_TIMEOUT } from '../../../../src/authority/approval/waiting-orders.js';
+import { statementOf, type Order } from '../../../../src/authority/orders/index.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { encode } from '../../../../src/base/cbor.js';
+import { sha256 } from '../../../../src/base/crypto.js';
+import type { Connection } from '../../../../src/operator/connection.js';
+import { generateKey, softwareSigner } from '../../../../src/pki/signer.js';
+import { taiNs } from '../../../../src/time/types.js';
+import { orderToBeSigned } from '../../../../src/verify/orders.js';
+import type { Person } from '../../../../src/verify/members/people.js';
+import { hasSpareApprover } from '../../../../src/operator/orders/approvers.js';
+import { waitsUntilText } from '../../../../src/operator/orders/waiting.js';
+
+const cluster = 'taa.example';
+const ada = softwareSigner(generateKey('ecdsa-p256'));
+const mallory = softwareSigner(generateKey('ecdsa-p256'));
+
+const statementFor = (order: Order): Uint8Array =>
+  statementOf({ cluster, nonce: new Uint8Array(16), expires: taiNs(2_000_000_000_000_000_000n), order });
+
+/** Nodes of which each names another key of ada's; the first one shows an order that `by` signed. */
+function nodes(by: typeof ada, ...keys: readonly Uint8Array[]): Connection {
+  const statement = statementFor({
+    command: 'registerPerson',
+    name: 'kim',
+    role: 'admin',
+    spki: mallory.spki,
+  });
+  const leaf = encode({
+    type: 'orderProposed',
+    signer: 'ada',
+    algorithm: by.algorithm,
+    signature: by.signNow(orderToBeSigned(statement)),
+    statement,
+    signatures: 2,
+    until: 2_000_000_000_000_000_000n,
+  });
+  return {
+    cluster,
+    call: () => Promise.resolve({ value: { leaves: [leaf] }, node: 'n1' }),
+    callAll: () =>
+      Promise.resolve(
+        keys.map((spki, i) => ({ node: `n${i + 1}`, value: { people: [{ name: 'ada', spki }] } })),
+      ),
+  } as unknown as Connection;
+}
+
+test('an order is shown as that of a person only if every node knows the key that signed it', async (t) => {
+  const shown = await fetchProposal(nodes(ada, ada.spki, ada.spki), 7);
+  t.like(shown, { leaf: 7, signer: 'ada', signerKey: hexOf(sha256(ada.spki)) });
+  t.is(shown.sha256, hexOf(sha256(shown.statement)));
+  await t.throwsAsync(fetchProposal(nodes(mallory, mallory.spki, ada.spki), 7), {
+    message: /ada did not sign this order with the key that n2 knows/,
+  });
+});
+
+test('nobody saw whose key an order appoints, nor its other fields', (t) => {
+  const { spki } = mallory;
+  const fields = statementFields(
+    statementFor({ command: 'registerPerson', name: 'kim', role: 'admin', spki }),
+  );
+  t.deepEqual(fields.slice(0, 4), [
+    ['command', 'registerPerson'],
+    ['name', 'kim'],
+    ['role', 'admin'],
+    ['key', `SHA-256 ${hexOf(sha256(spki))}`],
+  ]);
+  t.deepEqual(
+    fields
+      .slice(4)
+      .map(([name]) => name)
+      .sort(),
+    ['cluster', 'expires', 'nonce', 'v'],
+  );
+  const none = statementFields(statementFor({ command: 'setDevicePolicy', device: 'd-0a11', policy: {} }));
+  t.true(
+    none.some(([name, value]) => name === 'policy' && value === 'none'),
+    'which lifts all exceptions',
+  );
+  const policy = statementFields(
+    statementFor({
+      command: 'setDevicePolicy',
+      device: 'd-0a11',
+      policy: { limit: 3_600_000_000_000n as never },
+    }),
+  );
+  t.true(
+    policy.some(([name, value]) => name === 'policy.limit' && value === '1 h'),
+    JSON.stringify(policy),
+  );
+});
+
+test('the days of an entry were shown to its approver as moments of 1969', (t) => {
+  const since = taiNs(1_798_761_637_000_000_000n);
+  const fields = { from: 20_544, until: 20_908, due: 20_823, since, expected: since };
+  const orders: readonly Order[] = [
+    { command: 'openEntry', entries: [{ kind: 'incident', fields }] },
+    { command: 'changeEntry', entry: 1, kind: 'incident', after: 1, stage: null, change: fields },
+  ];
+  for (const order of orders) {
+    const shown = statementFields(statementFor(order)).map(([name, value]) => [
+      name.split('.').at(-1),
+      value,
+    ]);
+    const moment = '2027-01-01T00:00:00.000000000Z';
+    const dates = { from: '2026-04-01', until: '2027-03-31', due: '2027-01-05' };
+    t.like(Object.fromEntries(shown), { ...dates, since: moment, expected: moment });
+  }
+});
+
+test('an order that was given before the cluster had a time is not said to wait until 1970', (t) => {
+  t.regex(waitsUntilText(APPROVAL_TIMEOUT), /^the first clock synchronises/);
+  t.is(waitsUntilText(1_798_761_637_000_000_000n), '2027-01-01T00:00:00.000000000Z');
+});
+
+test('two administrators who must both sign are one lost key away from the end of all orders', (t) => {
+  const admin = (name: string): Person => ({
+    name,
+    role: 'admin',
+    spki: new Uint8Array(0),
+    suspended: false,
+    formerKeys: [],
+  });
+  const permits = { signatures: 2, roles: ['admin'] } as const;
+  t.false(hasSpareApprover([admin('ada'), admin('bob')], { permits }));
+  t.true(hasSpareApprover([admin('ada'), admin('bob'), admin('eve')], { permits }));
+  t.false(hasSpareApprover([admin('ada'), admin('bob'), { ...admin('eve'), suspended: true }], { permits }));
+});

@@ -1,0 +1,63 @@
+/** What an order about leap seconds leads to is said with it. */
+
+import test from 'ava';
+import { CliError } from '../../../../src/operator/errors.js';
+import type { NodeLeap } from '../../../../src/operator/clocks.js';
+import { checkLeapAnnouncement, checkLeapListApproval } from '../../../../src/operator/orders/leap-checks.js';
+
+const posix = (day: string): bigint => BigInt(Date.parse(`${day}T00:00:00Z`)) / 1000n;
+
+/** In December 2026, with the list of Bulletin C 72. */
+const node: NodeLeap = {
+  node: 'tokyo',
+  midnightPosixS: posix('2027-01-01').toString(),
+  list: 'none',
+  indicator: 'silent',
+  operator: 'silent',
+  decision: 'none',
+  tableHash: 'a9',
+  tableSource: 'IERS Bulletin C 72',
+  tableExpiresPosixS: posix('2027-06-28').toString(),
+  tableDaysLeft: '189',
+  approvedHash: 'a9',
+  approvedSource: 'IERS Bulletin C 72',
+  approved: true,
+  announcements: [],
+};
+
+test('an entry against the list says that nothing will be issued across that midnight, and how to take it back', (t) => {
+  const [said] = checkLeapAnnouncement(posix('2027-01-01'), 'insert', [node]);
+  t.regex(said?.join(' ') ?? '', /CONTRADICTION the list says none: nothing is issued .* --change none/);
+  t.deepEqual(checkLeapAnnouncement(posix('2027-01-01'), 'none', [node]), []);
+  t.deepEqual(checkLeapAnnouncement(posix('2027-07-01'), 'insert', [node]), [], 'the list has ended by then');
+  t.regex(checkLeapAnnouncement(posix('2027-04-01'), 'insert', [node]).join(), /if it says something else/);
+});
+
+test('a month that is over is refused if a list covers it; one that passed in doubt can still be settled', (t) => {
+  t.throws(() => checkLeapAnnouncement(posix('2025-07-01'), 'insert', [node]), {
+    instanceOf: CliError,
+    message: /before 2025-07-01 has passed/,
+  });
+  const later = { ...node, midnightPosixS: posix('2027-08-01').toString() };
+  t.deepEqual(checkLeapAnnouncement(posix('2027-07-01'), 'insert', [later]), []);
+});
+
+test('approving a list names the nodes that have another one and stop issuing', (t) => {
+  t.deepEqual(checkLeapListApproval('a9', [node]), []);
+  const [said] = checkLeapListApproval('b0', [
+    node,
+    { ...node, node: 'osaka' },
+    { ...node, node: 'kyoto', tableHash: 'b0' },
+  ]);
+  t.regex(said?.join(' ') ?? '', /^NOT ISSUING tokyo, osaka, from now on until this list is installed there/);
+});
+
+test('approving a list before it was installed anywhere stopped every node', (t) => {
+  const nodes = [node, { ...node, node: 'osaka' }];
+  t.throws(() => checkLeapListApproval('b0', nodes), {
+    instanceOf: CliError,
+    message: /all would stop issuing/,
+  });
+  t.regex(checkLeapListApproval('b0', nodes, true).join(), /NOT ISSUING/);
+  t.deepEqual(checkLeapListApproval('b0', []), [], 'nobody answers: no reason against an order');
+});

@@ -1,0 +1,142 @@
+/** What `taactl clock` makes of the nodes' answers. */
+
+import test from 'ava';
+import { factTable } from '../../../../cmd/taactl/commands/clock/history.js';
+import { explainNoCommonTrack } from '../../../../cmd/taactl/commands/clock/import.js';
+import { clockTable, sourceFields } from '../../../../cmd/taactl/commands/clock/index.js';
+import { parseCggtts } from '../../../../src/time/cggtts.js';
+import { taiNs } from '../../../../src/time/types.js';
+import type { GetClockResponse__Output } from '../../../../src/wire/gen/taa/v1/GetClockResponse.js';
+import { cggtts } from '../../../support/time/transfer-files.js';
+
+const noon = 1_798_632_037n * 1_000_000_000n; // 2026-12-30T12:00:00Z with 37 s
+
+const instant = (best: bigint, taiMinusUtcS = 37) => ({
+  earliestTaiNs: (best - 1_000_000n).toString(),
+  bestTaiNs: best.toString(),
+  latestTaiNs: (best + 1_000_000n).toString(),
+  taiMinusUtcS,
+});
+
+const answer: GetClockResponse__Output = {
+  node: 'tokyo',
+  now: instant(noon),
+  state: 'CLOCK_STATE_SYNCHRONISED',
+  epoch: '1',
+  acceptedSamples: '9',
+  rhoPpb: '50000',
+  leap: 'LEAP_STATE_NONE',
+  unmonitored: false,
+  anomaly: 'none',
+  peers: 'agree',
+  peerRounds: '9',
+  sources: [],
+  sourceName: 'UTC(NICT)',
+  site: 'tokyo',
+  syncLimitNs: '10000000',
+  holdLimitNs: '50000000',
+  leapStatus: null,
+  toSynchronisationNs: '0',
+  correctionsNs: '0',
+  clockPeers: [],
+};
+
+const shown = (change: Partial<GetClockResponse__Output>): string =>
+  clockTable([{ node: 'tokyo', value: { ...answer, ...change } }]);
+
+test('clock status tells UTC with the TAI − UTC of the node, whatever list this program was built with', (t) => {
+  t.regex(shown({}), /2026-12-30T12:00:00\.0/);
+  t.regex(shown({ now: instant(noon, 38) }), /2026-12-30T11:59:59\.0/);
+});
+
+const source: GetClockResponse__Output['sources'][number] = {
+  name: 'ntp.example',
+  address: '192.0.2.1',
+  role: 'reference',
+  accepted: '1',
+  rejected: '3',
+  lastOffsetNs: '0',
+  lastUncertaintyNs: '0',
+  lastDelayNs: '400000',
+  lastAgeNs: '5000000',
+  authenticated: false,
+  unanswered: '7',
+  rejections: [
+    { test: 'answered', count: '7' },
+    { test: 'synchronised', count: '2' },
+    { test: 'aTestOfALaterVersion', count: '1' },
+  ],
+  questionsLeft: '9',
+  reach: 1,
+  pollFactor: 1,
+  refusals: [],
+  gives: 'phase and label',
+};
+
+test('a clock without a time has an unknown bound, and no difference to its source', (t) => {
+  const now = {
+    earliestTaiNs: (-(1n << 63n)).toString(),
+    bestTaiNs: '0',
+    latestTaiNs: ((1n << 63n) - 1n).toString(),
+    taiMinusUtcS: 37,
+  };
+  const table = shown({ now, state: 'CLOCK_STATE_ACQUIRING', sources: [source] });
+  t.regex(table, /^tokyo +acquiring +- +unknown /m);
+  t.regex(table, /^tokyo +ntp\.example +192\.0\.2\.1 +reference +1 +3 +- +5 ms/m);
+  t.notRegex(table, /±/);
+});
+
+test('a source is described in words: why answers were not used, and why it has no address', (t) => {
+  t.regex(
+    sourceFields('tokyo', answer, source),
+    /^not used +no answer: 7, server not synchronised: 2, aTestOfALaterVersion: 1$/m,
+  );
+  t.regex(
+    sourceFields('tokyo', answer, { ...source, address: '' }),
+    /^address +none: its name was not resolved/m,
+  );
+});
+
+test('a clock that does not serve is never 0 ns from serving', (t) => {
+  const held = { state: 'CLOCK_STATE_ACQUIRING' } as const;
+  t.regex(shown({}), / now /);
+  for (const toSynchronisationNs of ['0', '999999999'])
+    t.regex(shown({ ...held, toSynchronisationNs }), / at the next answer /);
+  t.regex(shown({ ...held, toSynchronisationNs: '2500000000' }), / 2 s /);
+  t.regex(shown({ ...held, toSynchronisationNs: '-1' }), / not by itself /);
+});
+
+test('a delayed record is not said to be older than what it tells of', (t) => {
+  const told = (committed: bigint): string =>
+    factTable([
+      {
+        kind: 'anomaly',
+        leaf: 1,
+        node: 'tokyo',
+        time: taiNs(noon),
+        committed: taiNs(committed),
+        delayed: true,
+        code: 'peerSilent',
+        source: 'osaka',
+        detail: '',
+      },
+    ]);
+  t.regex(told(noon + 1_000_000_000n), /DELAYED.*on record since 2026-12-30T12:00:01/);
+  t.notRegex(told(noon - 27_000_000_000n), /on record since/);
+});
+
+test('files of receivers that have no track in common: other frequencies are told from other days', (t) => {
+  const file = (version: '02' | '2E', mjd: number) =>
+    parseCggtts(cggtts(version, 'TA', [{ satellite: 7, mjd, start: '000200', refSys: 1 }]), 'practice');
+  t.regex(explainNoCommonTrack(file('2E', 61_000), file('2E', 61_001)), /of the same days/);
+  t.regex(
+    explainNoCommonTrack(file('02', 61_000), file('2E', 61_000)),
+    /frequency combination.*version 02.*L3P/,
+  );
+  const tracks = [{ satellite: 99, mjd: 61_000, start: '000200', refSys: 1 }];
+  const mean = parseCggtts(cggtts('2E', 'TAA1', tracks), 'practice');
+  t.regex(
+    explainNoCommonTrack(mean, file('2E', 61_000)),
+    /file of TAA1 has only means of several satellites/,
+  );
+});

@@ -1,0 +1,71 @@
+/** What `taactl` says of a file before anybody signs that it goes into the log. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { compareFiles, warningsOf } from '../../../../cmd/taactl/commands/clock/import.js';
+import {
+  readImports,
+  readByRulesInForce,
+  requireBodyFits,
+} from '../../../../cmd/taactl/commands/clock/import-files.js';
+import { parseCggtts } from '../../../../src/time/cggtts.js';
+import { cggtts, type Track } from '../../../support/time/transfer-files.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
+
+const clusterAt = (stateMachineVersion: number): ClusterAccess =>
+  ({
+    connection: { call: () => Promise.resolve({ value: { stateMachineVersion }, node: 'n1' }) },
+  }) as unknown as ClusterAccess;
+
+const tracks = [7, 8, 9].map((satellite): Track => ({ satellite, mjd: 61_000, start: '001800', refSys: 1 }));
+const file = cggtts('2E', 'TAA1', tracks, (lines) => `${lines.join('')}CKSUM =`);
+
+test('a file is read by the rules in force, and what an older version refuses comes with the way out', async (t) => {
+  const read = (version: number) =>
+    readByRulesInForce(clusterAt(version), (rules) => parseCggtts(file, rules));
+  t.is((await read(6)).tracks.length, 3);
+  await t.throwsAsync(read(5), {
+    code: 'STATE_MACHINE_OLDER',
+    message: /at version 5 and would refuse this: .*header's checksum.*taactl node raise-version 6/,
+  });
+  await t.notThrowsAsync(requireBodyFits(clusterAt(6), 700_000));
+  await t.throwsAsync(requireBodyFits(clusterAt(5), 700_000), {
+    message: /700,000 bytes.*524,288.*raise-version 6/,
+  });
+});
+
+test('of two files, the one that is refused is named', (t) => {
+  const nict = cggtts('2E', 'NICT', tracks);
+  t.is(compareFiles(file, nict, 'practice').view.count, 3);
+  t.throws(() => compareFiles(file, 'nothing', 'practice'), { message: /^--nict: CGGTTS file refused/ });
+  t.throws(() => compareFiles(file, nict, 'definition'), { message: /^--own: .*checksum/ });
+});
+
+test('more than a record can hold is refused before anybody is asked', (t) => {
+  const directory = directoryFor(t, 'taa-import-files-');
+  const path = join(directory, 'half');
+  writeFileSync(path, ' '.repeat(1_100_000));
+  t.is(readImports([path])[0]?.length, 1_100_000);
+  t.throws(() => readImports([path, path]), { message: /2,200,000 bytes.*2,097,152; leave out lines/ });
+});
+
+test('what is wrong with a file is shown as it will stand on record', (t) => {
+  const warnings = (text: string) => warningsOf('--own', parseCggtts(text, 'practice'));
+  t.deepEqual(warnings(file), []);
+  const other = parseCggtts(
+    cggtts('2E', 'NICT', tracks).replace('REF = UTC(NICT)', 'REF = H-MASER 3'),
+    'practice',
+  );
+  t.regex(
+    warningsOf('--nict', other)[0]?.[1] ?? '',
+    /compares with "H-MASER 3", which should be UTC\(NICT\)/,
+  );
+  const damaged = file.replace('INT DLY = 30.0', 'INT DLY = 31.0').replace('G08 FF', 'G10 FF');
+  t.deepEqual(
+    warnings(damaged).map(([name]) => name),
+    ['WARNING --own', 'WARNING --own'],
+  );
+  t.regex(warnings(damaged)[1]?.[1] ?? '', /^left out for a wrong checksum: 1, in line 21$/);
+});

@@ -1,0 +1,159 @@
+/** `taactl node …` as far as it needs no node: what is refused before anything is signed, and what answers are taken for. */
+
+import test from 'ava';
+import { stringify } from 'yaml';
+import { memberRows, survivalOf } from '../../../../cmd/taactl/commands/node/list.js';
+import { statusTable } from '../../../../cmd/taactl/commands/status/index.js';
+import { encodePem } from '../../../../src/pki/pem.js';
+import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/GetStatusResponse.js';
+import { signGenesis } from '../../../support/verify/genesis-fixture.js';
+import { MembersFixture } from '../../../support/verify/membership-fixture.js';
+import { isOneSentence, taactl } from '../../../support/taactl/run.js';
+import { twoNodes } from '../../../support/taactl/two-nodes.js';
+
+test('a node ordered in at an address that is none could never be reached: refused before it is signed', async (t) => {
+  for (const address of [
+    'nonsense',
+    '192.0.2.40',
+    '192.0.2.40:',
+    '192.0.2.40:0',
+    '192.0.2.40:70000',
+    '::1:7401',
+  ]) {
+    for (const command of [['add'], ['replace', 'osaka', '--reason', 'lost']]) {
+      const ran = await taactl(['node', ...command, 'member.yaml', '--address', address]);
+      t.is(ran.code, 2, ran.err);
+      t.regex(ran.err, /--address: .* is not host:port/);
+      t.true(isOneSentence(ran.err));
+    }
+  }
+  const reachable = await taactl(['node', 'add', 'member.yaml', '--address', '[2001:db8::1]:7401']);
+  t.regex(reachable.err, /--endpoints is missing/, 'the next thing that is looked at');
+});
+
+test('whoever adds a node was advised to give --force, which only node replace and node remove have', async (t) => {
+  const { first, ask, file } = await twoNodes(t);
+  const { base, n4 } = new MembersFixture();
+  const genesis = signGenesis(base.genesis, base.admin);
+  // By its status, this node leads and hears of no other.
+  first.doors.admin.genesis = () => genesis;
+  const member = stringify({
+    ...{ identity: n4.tlsIdentity, site: n4.site, kind: n4.kind },
+    logKey: Buffer.from(n4.logKey).toString('base64'),
+    issuingCertificate: encodePem('CERTIFICATE', n4.issuingCertificate),
+  });
+  const added = await ask('node', 'add', file('member.yaml', member), '--address', '192.0.2.4:7401');
+  t.regex(added.err, /^taactl: TOO_FEW_SIGN: .* until n2 or n3 is back.* replace it before the others\n$/);
+  const removed = await ask('node', 'remove', 'n2', '--reason', 'lost');
+  t.regex(removed.err, /TOO_FEW_SIGN: .* until n3 is back.*; --force orders it all the same\n$/);
+});
+
+test('while nobody led, a member was removed without a word of those that are down: the command waits for a leader', async (t) => {
+  const { first, second, ask } = await twoNodes(t);
+  const { base } = new MembersFixture();
+  let leader = '';
+  for (const { doors } of [first, second]) {
+    doors.admin.genesis = () => signGenesis(base.genesis, base.admin);
+    const status = doors.admin.status.bind(doors.admin);
+    const role = () => (leader === 'n1' && doors === first.doors ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER');
+    doors.admin.status = () => ({ ...status(), role: role(), leader });
+  }
+  const remove = () => ask('node', 'remove', 'n2', '--reason', 'lost');
+  const refused = await remove();
+  t.is(refused.code, 3);
+  t.regex(refused.err, /^taactl: NO_QUORUM: nobody leads, .*; --force orders it all the same\n$/);
+  t.true(isOneSentence(refused.err));
+  const later = remove();
+  setTimeout(() => {
+    leader = 'n1';
+  }, 700);
+  t.regex((await later).err, /TOO_FEW_SIGN: .* until n3 is back/);
+});
+
+test('after a recovery the next member was refused until nodes are back that must never run again', async (t) => {
+  const { first, ask, file } = await twoNodes(t);
+  const { base, n4 } = new MembersFixture();
+  first.doors.admin.genesis = () => signGenesis(base.genesis, base.admin);
+  const { admin } = first.doors;
+  const status = admin.status.bind(admin);
+  const nagoya = {
+    ...status().nodes[0],
+    node: 'n1',
+    inForce: true,
+    kind: 'full',
+  } as ReturnType<typeof status>['nodes'][number];
+  first.doors.admin.status = () => ({
+    ...status(),
+    nodes: [nagoya],
+    membershipVersion: '1',
+    membershipAttested: false,
+  });
+  first.clockState = 'acquiring';
+  const member = stringify({
+    ...{ identity: n4.tlsIdentity, site: n4.site, kind: n4.kind },
+    logKey: Buffer.from(n4.logKey).toString('base64'),
+    issuingCertificate: encodePem('CERTIFICATE', n4.issuingCertificate),
+  });
+  const add = () => ask('node', 'add', file('member.yaml', member), '--address', '192.0.2.4:7401');
+  const early = await add();
+  t.is(early.code, 1);
+  t.regex(early.err, /CHANGE_IN_PROGRESS: .*wait for the clock of n1 \(acquiring\); taactl clock status/);
+  t.notRegex(early.err, /n2|n3|back/);
+  first.clockState = 'synchronised';
+  t.regex((await add()).err, /takes some seconds; order it again/);
+});
+
+test('a version that is no number was told as an error of the encoding', async (t) => {
+  for (const version of ['abc', '1.5', '0']) {
+    const ran = await taactl(['node', 'raise-version', version]);
+    t.is(ran.code, 2);
+    t.regex(ran.err, /the version is a whole number/);
+  }
+});
+
+test('a node that says that its log is damaged is suspect, although its leader has noticed nothing', (t) => {
+  const rows = ['tokyo', 'osaka'].map((node) => ({ node, suspect: false, matchIndex: '7' }));
+  const answer = (node: string, role: string, impairments: readonly string[]) => ({
+    node,
+    value: { node, role, impairments, lastIndex: '9', nodes: rows } as unknown as GetStatusResponse__Output,
+  });
+  const leader = answer('tokyo', 'RAFT_ROLE_LEADER', []);
+  const damaged = answer('osaka', 'RAFT_ROLE_FOLLOWER', ['LOG_SUSPECT']);
+  const seen = memberRows(leader.value, [leader, damaged]);
+  t.deepEqual(
+    seen.map(({ node, suspect, lag }) => [node, suspect, lag]),
+    [
+      ['tokyo', false, '2'],
+      ['osaka', true, '2'],
+    ],
+  );
+});
+
+test('taactl status names a node with a damaged log as such, and says below what was found and what to do', (t) => {
+  const found = 'LOG_SUSPECT: LOG_TAIL_LOST: …; replace the node by one with a new name';
+  const value = {
+    ...{ site: 'osaka', role: 'RAFT_ROLE_FOLLOWER', term: '3', clockState: '', preferredSite: '' },
+    ...{ appliedIndex: '0', logSize: '0', publishedSize: '0', sessions: '0' },
+    impairments: ['LOG_SUSPECT'],
+    impairmentDetails: [found],
+    warnings: [],
+    nodes: [{ node: 'osaka' }, { node: 'nagoya' }],
+  };
+  const answers = [{ node: 'osaka', value: value as unknown as GetStatusResponse__Output }];
+  const shown = statusTable({ cluster: 'c', leader: 'tokyo', laboratory: false }, answers);
+  t.regex(shown, /^osaka .* LOG_SUSPECT$/m);
+  t.regex(shown, /^nagoya: not asked; add nagoya=HOST:PORT/m, 'it may be down');
+  t.true(shown.includes(`\nosaka: ${found}\n`), shown);
+});
+
+test('without a leader node list said that any one site may fail: only the leader knows who is down', (t) => {
+  const view = (role: string, leader: string, criticalSites: readonly string[] = []) =>
+    survivalOf({ role, leader, criticalSites } as unknown as GetStatusResponse__Output);
+  t.is(view('RAFT_ROLE_CANDIDATE', ''), 'unknown: nobody leads');
+  t.is(view('RAFT_ROLE_FOLLOWER', 'tokyo'), 'unknown: the leader did not answer');
+  t.is(view('RAFT_ROLE_LEADER', 'tokyo'), 'yes, any');
+  t.is(
+    view('RAFT_ROLE_LEADER', 'tokyo', ['osaka', 'fukuoka']),
+    'no: the loss of osaka or fukuoka stops the service',
+  );
+});

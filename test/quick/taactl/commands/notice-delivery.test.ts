@@ -1,0 +1,70 @@
+/** What `taactl notice test` and `taactl subscriber show` say where a cluster is mixed, or a notice can no longer be sent. */
+
+import test from 'ava';
+import {
+  contactStates,
+  contactText,
+  undeliveredFields,
+  undeliveredNotices,
+} from '../../../../cmd/taactl/commands/notice/deliveries.js';
+import { mailTestRows } from '../../../../cmd/taactl/commands/notice/mail-test.js';
+import type { Contact } from '../../../../src/authority/subscribers/details.js';
+import type { ListNoticesResponse__Output } from '../../../../src/wire/gen/taa/v1/ListNoticesResponse.js';
+import { RpcError } from '../../../../src/wire/rpc-error.js';
+import { taactl } from '../../../support/taactl/run.js';
+
+test('the mail test has a row for every member, and calls none tested that was not', (t) => {
+  const unconfigured = { server: '', recipient: '', reply: '', problem: 'no mail server', warnings: [] };
+  const members = ['full', 'witness', 'old', 'unknown'].map((node) => ({
+    node,
+    kind: node === 'witness' ? node : 'full',
+  }));
+  const rows = mailTestRows(members, [
+    { node: 'full', value: unconfigured },
+    { node: 'witness', value: unconfigured },
+    { node: 'old', error: new RpcError('METHOD_UNKNOWN') },
+  ]);
+  t.deepEqual(
+    rows.map(({ result }) => result),
+    ['failed', 'not needed', 'not tested', 'not tested'],
+  );
+  t.regex(rows[2]?.problem ?? '', /too old/);
+  t.throws(() => mailTestRows(members, [{ node: 'full', error: new RpcError('ROLE_NOT_ALLOWED') }]));
+});
+
+function shown(deliveries: ListNoticesResponse__Output['deliveries'], isOfSubscriber = false): string {
+  const known: readonly Contact[] = [
+    { way: 'email', address: 'gone@a.example' },
+    { way: 'webhook', address: 'https://a.example/?a&b' },
+  ];
+  const response = { notices: [{ notice: '9', subscribers: [], timeTaiNs: '0' }], deliveries };
+  const contacts = contactStates(known, () => [], response);
+  const undelivered = undeliveredNotices(response, contacts);
+  const fields = undeliveredFields({ subscriber: 's-1', contacts, undelivered }, isOfSubscriber);
+  return [
+    ...contacts.map((contact) => contactText(contact, undelivered)),
+    ...fields.map((field) => field.join(': ')),
+  ].join('\n');
+}
+
+test('subscriber show offers to send again only what can be, and keeps the contacts that work', (t) => {
+  const refused = (notice: string) => ({ notice, contact: 0, outcome: 'refused', reply: '550 5.1.1' });
+  const lapsed = { notice: '2', contact: 0, outcome: 'lapsed', reply: '' };
+  const deliveries = { latest: [refused('9')], undelivered: [lapsed, refused('3'), refused('9')] };
+  t.deepEqual(shown(deliveries).split('\n'), [
+    'gone@a.example (refused notice 9: 550 5.1.1)',
+    'https://a.example/?a&b (has not received the notices below)',
+    'not arrived: notice 2, and any that waited before it: not sent within 30 days',
+    'not arrived: notice 3: refused (550 5.1.1); it is too old to be sent again',
+    'not arrived: notice 9: refused (550 5.1.1)',
+    "to send again: taactl subscriber set s-1 --email ADDRESS --webhook 'https://a.example/?a&b' --again 9",
+  ]);
+  t.regex(shown(deliveries, true), /to read it: taactl notice show 9$/);
+  t.regex(shown(null), /not arrived: unknown: the program of this node is too old/);
+});
+
+test('a wrong recipient of the mail test, and a name that a report cannot print, are named before any connection', async (t) => {
+  const { code, err } = await taactl(['notice', 'test', '--to', 'Ops <ops@a.example>']);
+  t.deepEqual([code, /--to: .* is no plain e-mail address/.test(err)], [2, true]);
+  t.regex((await taactl(['subscriber', 'set', 's-1', '--name', '한국'])).err, /U\+D55C/);
+});

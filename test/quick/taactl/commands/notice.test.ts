@@ -1,0 +1,43 @@
+/** Mistakes about notices and subscribers are found before anything is signed. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { directoryFor } from '../../../support/directory-for.js';
+import { isOneSentence, taactl } from '../../../support/taactl/run.js';
+
+test('a text that mentions what a notice does not have is refused when it is given, with file and line', async (t) => {
+  const file = join(directoryFor(t), 'stopped.txt');
+  for (const [text, expected] of [
+    ['Halt\n{since}\n', /stopped\.txt, line 2: there is no \{since\}/],
+    ['Halt {device}\n', /line 1: there is nothing below the subject/],
+  ] as const) {
+    writeFileSync(file, text);
+    const { code, err } = await taactl(['notice', 'text', 'set', 'deviceStopped', 'ja', file]);
+    t.deepEqual([code, isOneSentence(err)], [2, true], err);
+    t.regex(err, expected);
+  }
+});
+
+test('the built-in text is there to begin with', async (t) => {
+  const { out } = await taactl(['notice', 'text', 'show', 'deviceStopped', 'en', '--output', 'json']);
+  const { variables, text } = JSON.parse(out) as { variables: string[]; text: string };
+  t.true(variables.includes('reason'));
+  t.regex(text, /\{device\} was ordered to stop/);
+});
+
+test('times that do not belong to the notice, and contacts that nobody has, are refused', async (t) => {
+  for (const [args, expected] of [
+    [['notice', 'send', 'interruption', '--from', '2027-01-10T03:00Z'], /needs --from and --until/],
+    [['notice', 'send', 'recovery', '--from', '2027-01-10T03:00Z'], /needs --until, and no other time/],
+    [
+      ['subscriber', 'set', 's-1', '--email', 'Ops <ops@a.example>'],
+      /--email: .* is no plain e-mail address/,
+    ],
+    [['subscriber', 'set', 's-1', '--webhook', 'a.example'], /--webhook: "a\.example" is no URL/],
+  ] as const) {
+    const { code, err } = await taactl(args);
+    t.is(code, 2, err);
+    t.regex(err, expected);
+  }
+});

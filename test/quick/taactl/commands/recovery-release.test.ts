@@ -1,0 +1,96 @@
+/** Which orders `taactl recovery release` makes of what was found out. */
+
+import test from 'ava';
+import type { DeviceFindings, RecoveryFindings } from '../../../../src/procedures/recovery/findings.js';
+import { reviewText } from '../../../../cmd/taactl/commands/recovery/text.js';
+import { statementOf } from '../../../../src/authority/orders/index.js';
+import { readOutline } from '../../../../src/operator/recovery-file.js';
+import { taiNs } from '../../../../src/time/types.js';
+import { MAX_STATEMENT } from '../../../../src/verify/orders.js';
+import { planRelease } from '../../../../src/procedures/recovery/release.js';
+
+const at = taiNs(1_800_000_000_000_000_000n);
+
+const held = (name: string, more: Partial<DeviceFindings> = {}): DeviceFindings => ({
+  ...{ device: `d-${name}`, name, identity: name, keys: [], isHeld: true, stop: null, hasHoldStop: false },
+  ...{ report: 'notHeard', lostStop: null, lostAudits: null, waitingRelease: null },
+  ...more,
+});
+
+const findings = (version: number, devices: readonly DeviceFindings[]): RecoveryFindings => ({
+  recovery: { leaf: 9, survivor: 'n1', lostFrom: at, at, firstAudit: version < 7 ? null : 1_000_000 },
+  ...{ version, needsSecondMember: false, earlierPrograms: [], silentNodes: [], incident: 1, people: [] },
+  ...{ devices, unknownDevices: [], confirmation: '0000-0000' },
+});
+
+const devices = [
+  held('plain'),
+  held('begun', { hasHoldStop: true }),
+  held('stopped', { stop: 'contract ended' }),
+  held('obeying', { report: 'lostStop', lostStop: { order: '7', reason: "'; reboot #" } }),
+  held('restricted', { lostAudits: { count: 1, first: 5, last: 5, lastAt: at, restrictions: 1 } }),
+  held('waiting', { waitingRelease: '12' }),
+  held('free', { isHeld: false }),
+];
+const namesOf = (some: readonly { readonly name: string }[]): string[] => some.map(({ name }) => name);
+
+test('all devices are those of which nothing speaks against a release; a name overrules only a lost receipt', (t) => {
+  const all = planRelease(findings(7, devices), null, 'checked');
+  t.deepEqual(namesOf(all.released), ['plain', 'begun', 'stopped']);
+  t.deepEqual(namesOf(all.skipped), ['obeying', 'restricted', 'waiting']);
+  t.deepEqual(namesOf(planRelease(findings(7, devices), devices, 'checked').skipped), [
+    'obeying',
+    'waiting',
+    'free',
+  ]);
+});
+
+test('before version 7 a release is a stop and its release, and never ends a stop that people ordered', (t) => {
+  const { orders } = planRelease(findings(6, devices), null, 'checked');
+  t.deepEqual(
+    orders.map((order) => `${order.command} ${'device' in order ? order.device : ''}`),
+    ['stopClient d-plain', 'releaseClient d-plain', 'releaseClient d-begun'],
+  );
+});
+
+test('the most devices that a cluster can have are released by orders that fit into statements', (t) => {
+  const many = Array.from({ length: 4_096 }, (_, i) => held(String(i).padStart(16, '0')));
+  const { orders } = planRelease(findings(7, many), null, 'checked');
+  t.is(
+    new Set(orders.flatMap((order) => (order.command === 'releaseHeld' ? order.devices : []))).size,
+    many.length,
+  );
+  for (const order of orders)
+    t.true(
+      statementOf({ cluster: 'taa.test', nonce: new Uint8Array(16), expires: at, order }).length <
+        MAX_STATEMENT / 2,
+    );
+});
+
+test('a lost stop behind an older one that stands does not keep the hold from ending, and is explained', (t) => {
+  const both = findings(7, [held('both', { stop: 'older', lostStop: { order: '7', reason: 'newer' } })]);
+  t.deepEqual(namesOf(planRelease(both, null, 'checked').released), ['both']);
+  t.regex(reviewText(both), /both: it obeys a lost stop, and an older one stands/);
+});
+
+test('an outline from a survivor whose clock is ahead is refused', (t) => {
+  const outline = (printedAt: Date): string =>
+    JSON.stringify({
+      cluster: 'taa.test',
+      node: 'n1',
+      directory: 'ab'.repeat(16),
+      lastIndex: 1,
+      lastTerm: 1,
+      printedAt,
+    });
+  t.notThrows(() => readOutline('outline.yaml', outline(new Date(Date.now() - 86_400_000))));
+  t.throws(() => readOutline('outline.yaml', outline(new Date(Date.now() + 9 * 3_600_000))), {
+    message: /in the future/,
+  });
+});
+
+test('what a device reports is shown, but never becomes part of a printed command', (t) => {
+  const lines = reviewText(findings(7, devices)).split('\n');
+  t.true(lines.some((line) => line.includes('reboot')));
+  t.false(lines.some((line) => line.includes('taactl') && line.includes('reboot')));
+});

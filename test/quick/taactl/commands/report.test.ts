@@ -1,0 +1,105 @@
+/** `taactl report …` on a copied data directory: whoever has the log derives the report that is on record. */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { encodeRecord, type RecordType } from '../../../../src/authority/records.js';
+import { sha256 } from '../../../../src/base/crypto.js';
+import { deriveReport } from '../../../../src/report/derive.js';
+import { scannedLog } from '../../../../src/report/scan.js';
+import { parseMonth } from '../../../../src/time/month.js';
+import { MonthLog, at } from '../../../support/report/month-log.js';
+import { copiedDirectory } from '../../../support/taactl/copied-directory.js';
+import { isOneSentence, taactl } from '../../../support/taactl/run.js';
+
+const month = parseMonth('2026-11') ?? 0;
+
+const record = (type: RecordType, node: string, fields: object): Uint8Array =>
+  encodeRecord({ type, time: at('2026-12-20'), index: 9, node, rnd: new Uint8Array(16) }, fields);
+
+/** @param isRight whether the node that made the report put its real hash on record */
+async function copy(isRight = true): Promise<string> {
+  const log = new MonthLog('2026-11-01');
+  const device = log.register('tsa', '2026-11-02');
+  log.audit(device, 'tsa', '2026-11-03');
+  log.audit(device, 'tsa', '2026-11-04', 700n);
+  log.synchronised('n1', '2026-12-02');
+  const { path } = await copiedDirectory({
+    hasImage: true,
+    records: async (birth) => {
+      const leaves = [...birth, ...log.cluster.leaves.slice(1)];
+      const size = leaves.length;
+      const read = (start: number, count: number) => Promise.resolve(leaves.slice(start, start + count));
+      const derived = await deriveReport(scannedLog(read, size), { subscriber: 's-1', month });
+      if (typeof derived === 'string') throw new Error(derived);
+      const hash = isRight ? derived.hash : sha256(derived.hash);
+      const name = { subscriber: 's-1', month: '2026-11', number: 1, hash };
+      return [
+        ...leaves.slice(birth.length),
+        record('report', 'n1', { ...name, size, says: derived.says, document: hash }),
+        record('reportConfirmed', 'n2', { ...name, report: size }),
+      ];
+    },
+  });
+  return path;
+}
+
+const right = copy();
+const scratch = mkdtempSync(join(tmpdir(), 'taa-report-'));
+test.after.always(() => rmSync(scratch, { recursive: true, force: true }));
+
+test('an auditor lists, verifies and prints the reports of a copied directory', async (t) => {
+  const data = ['--data-dir', await right];
+  const listed = await taactl(['report', 'list', ...data]);
+  t.regex(listed.out, /2026-11 +s-1 +1 +[0-9a-f]{16} +n1 +n2\n/);
+  const verified = await taactl(['report', 'verify', 's-1', '2026/11', ...data, '-o', 'json']);
+  t.is(verified.code, 0, verified.err);
+  t.is(verified.json()['confirmedBy'], 'n2');
+  const hash = verified.json()['sha256'] as string;
+  for (const format of ['cbor', 'csv', 'html', 'pdf']) {
+    const out = join(scratch, `report.${format}`);
+    const got = await taactl(['report', 'get', 's-1', '2026-11', '--format', format, '--out', out, ...data]);
+    t.is(got.code, 0, got.err);
+    const bytes = readFileSync(out);
+    if (format === 'cbor') t.is(Buffer.from(sha256(new Uint8Array(bytes))).toString('hex'), hash);
+    if (format === 'html' || format === 'csv') t.true(bytes.includes(hash));
+  }
+  const compared = await taactl([
+    'report',
+    'verify',
+    's-1',
+    '2026-11',
+    '--file',
+    join(scratch, 'report.cbor'),
+    ...data,
+  ]);
+  t.is(compared.code, 0, compared.err);
+});
+
+test('a report that the log does not give is found out', async (t) => {
+  const ran = await taactl(['report', 'verify', 's-1', '2026-11', '--data-dir', await copy(false)]);
+  t.is(ran.code, 4);
+  t.true(isOneSentence(ran.err), ran.err);
+  t.regex(ran.err, /one of them is wrong/);
+});
+
+test('what does not exist is answered with one sentence', async (t) => {
+  const data = ['--data-dir', await right];
+  const page = join(scratch, 'page.html');
+  writeFileSync(page, '<html>');
+  const cases: readonly (readonly [readonly string[], number, RegExp])[] = [
+    [['verify', 's-1', 'November'], 2, /write it like 2026-11/],
+    [['verify', 's-1', '2026-13'], 2, /write it like 2026-11/],
+    [['verify', 's-1', '2026-10'], 1, /no report on 2026-10/],
+    [['get', 's-1', '2026-11', '--number', '2'], 1, /no report of number 2/],
+    [['get', 's-1', '2026-11', '--number', '0'], 2, /whole number/],
+    [['verify', 's-1', '2026-11', '--file', page], 2, /is no report/],
+  ];
+  for (const [args, code, says] of cases) {
+    const ran = await taactl(['report', ...args, ...data]);
+    t.is(ran.code, code, ran.err);
+    t.regex(ran.err, says);
+    t.true(isOneSentence(ran.err), ran.err);
+  }
+});

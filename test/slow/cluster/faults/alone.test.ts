@@ -1,0 +1,257 @@
+/**
+ * A paused node, and a node without peers. The peers record the pause while it lasts, and the paused node records it when it
+ * resumes. A node without peers still serves time, marked as uncertified, and issues nothing. Its restrictions and faults wait in
+ * a synced file, survive `kill -9`, and get into the log with the times at which they happened. The quarantine of its clock
+ * outlasts the restart, until an administrator's recorded release.
+ */
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import test from 'ava';
+import { LabCluster } from '../../../../src/lab/lab-cluster.js';
+import type { RegisteredClient } from '../../../../src/lab/lab-cluster.js';
+import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
+import { readSpool } from '../../../../src/host/spool-file.js';
+import { signAndSubmit } from '../../../../src/operator/submit-order.js';
+import { channelOptions, clientCredentials } from '../../../../src/pki/tls.js';
+import type { VerifiedCertificate } from '../../../../src/sdk/index.js';
+import { NS_PER_MS, NS_PER_S } from '../../../../src/time/types.js';
+import { processorWait } from '../../../support/clock/processor-wait.js';
+import type { CborMap } from '../../../../src/base/cbor.js';
+import { openClient } from '../../../../src/wire/clients.js';
+import type { GetTimeResponse__Output } from '../../../../src/wire/gen/taa/v1/GetTimeResponse.js';
+import { RpcError } from '../../../../src/wire/rpc-error.js';
+import { clockOf, recordsOf, statusOf } from '../../../support/cluster/one-node.js';
+import { until } from '../../../support/cluster/until.js';
+
+const HOUR_NS = 3600n * NS_PER_S;
+const AUDIT_EVERY = 400n * NS_PER_MS;
+const directory = mkdtempSync(join(tmpdir(), 'taa-alone-'));
+let cluster: LabCluster;
+
+test.before(async () => {
+  cluster = await LabCluster.start({ directory, policy: LAB_POLICY });
+});
+
+test.after.always(async () => {
+  await (cluster as LabCluster | undefined)?.close();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+async function anomalies(code: string): Promise<readonly CborMap[]> {
+  return (await recordsOf(cluster, 'tokyo')).filter((record) => record.get('code') === code);
+}
+
+const inState = (state: string) => async (): Promise<boolean> =>
+  (await clockOf(cluster, 'tokyo')).state === `CLOCK_STATE_${state}`;
+
+/** Records of `tokyo` of one type, in the order of the log. */
+async function ofTokyo(type: string): Promise<readonly CborMap[]> {
+  return (await recordsOf(cluster, 'osaka')).filter(
+    (record) => record.get('type') === type && [record.get('node'), record.get('clock')].includes('tokyo'),
+  );
+}
+
+/** The complete items in the file of `tokyo`. */
+function spooled(): readonly string[] {
+  try {
+    const items = readSpool(readFileSync(join(cluster.dataDirectory('tokyo'), 'spool', 'records')))?.items;
+    return (items ?? []).map((item) => Buffer.from(item).toString('latin1'));
+  } catch {
+    return [];
+  }
+}
+
+const happenedAt = (record: CborMap): bigint => (record.get('happened') as CborMap).get('earliest') as bigint;
+
+test.serial('every node agrees with the others, in rounds that go on', async (t) => {
+  for (const name of cluster.names)
+    await until(`${name} agrees`, async () => (await clockOf(cluster, name)).peers === 'agree');
+  const before = Number((await clockOf(cluster, 'osaka')).peerRounds);
+  await t.notThrowsAsync(
+    until('more rounds', async () => Number((await clockOf(cluster, 'osaka')).peerRounds) >= before + 5),
+  );
+});
+
+test.serial(
+  'all threads of a node stand still: its peers know while they do, it knows when it goes on',
+  async (t) => {
+    const peers = ['tokyo', 'fukuoka'];
+    const toldOfOsaka = (code: string) => async (): Promise<boolean> => {
+      const told = (await anomalies(code)).filter((record) => record.get('source') === 'osaka');
+      return peers.every((peer) => told.some((record) => record.get('node') === peer));
+    };
+    const waited = new Map(peers.map((peer) => [peer, processorWait(cluster.process(peer).pid)]));
+    cluster.process('osaka').signal('SIGSTOP');
+    await until('both peers call osaka silent', toldOfOsaka('peerSilent'));
+    const late = new Map([...waited].map(([peer, since]) => [peer, Number(since())]));
+    // Its own clock thread counts only what it missed beyond half a second: by now that may be next to nothing.
+    await sleep(1_000);
+    cluster.process('osaka').signal('SIGCONT');
+    await until('both peers hear osaka again', toldOfOsaka('peerBack'));
+    await until('osaka says that it stood still', async () =>
+      (await anomalies('processPaused')).some((record) => record.get('node') === 'osaka'),
+    );
+    for (const record of await anomalies('peerSilent')) {
+      if (record.get('source') !== 'osaka') continue;
+      const silence = Number(/for (\d+) ns/.exec(record.get('detail') as string)?.[1]);
+      const peer = record.get('node') as string;
+      t.log(`${peer} noticed after ${(silence / 1e6).toFixed(0)} ms`);
+      // Asked within half a second, 0.6 s without an answer, and at most one round; unless the peer itself was kept from running.
+      const without = late.get(peer) ?? 0;
+      t.true(
+        silence <= 1.5e9 + without,
+        `after ${silence} ns, up to ${without} ns of them without a processor`,
+      );
+    }
+  },
+);
+
+/** Asks a node for the time, once. */
+function timeOf(node: string, { tls }: RegisteredClient): Promise<GetTimeResponse__Output> {
+  const server = { clusterId: cluster.files.plan.clusterId, role: 'node' as const, name: node };
+  const address = `127.0.0.1:${cluster.ports.get(node)?.clients ?? 0}`;
+  const client = openClient(
+    'taa.v1.TimeService',
+    address,
+    clientCredentials(tls, server),
+    channelOptions(server),
+  );
+  return new Promise((resolve, reject) => {
+    client.GetTime({ nonce: randomBytes(16) }, (error, answer) => {
+      client.close();
+      if (error !== null || answer === undefined) reject(RpcError.from(error));
+      else resolve(answer);
+    });
+  });
+}
+
+test.serial('a node left alone says the time, uncertified, and issues nothing', async (t) => {
+  await until('synchronised', inState('SYNCHRONISED'));
+  const registered = await cluster.register('tsa');
+  t.false((await timeOf('tokyo', registered)).uncertified);
+  const certificates: VerifiedCertificate[] = [];
+  const tsa = cluster.connectTsa(registered, {
+    endpoints: cluster.clientEndpoints().filter(({ node }) => node === 'tokyo'),
+    auditEveryNs: AUDIT_EVERY,
+  });
+  t.teardown(() => tsa.close());
+  tsa.on('certificate', (certificate) => certificates.push(certificate));
+  tsa.on('error', () => undefined);
+  await until('certificates while there is a quorum', () => certificates.length > 1);
+
+  for (const name of ['osaka', 'fukuoka']) cluster.process(name).signal('SIGKILL');
+  await Promise.all(['osaka', 'fukuoka'].map((name) => cluster.process(name).exited));
+  await until('it knows that it is alone', async () => (await statusOf(cluster, 'tokyo')).leader === '');
+  const told = await timeOf('tokyo', registered);
+  t.true(told.uncertified);
+  t.true(BigInt(told.transmitted?.earliestTaiNs ?? 0) > 0n, 'it says the time all the same');
+  const issued = certificates.length;
+  await until('the permission ends, since no audit brings another one', () => !tsa.state().interlock.open);
+  t.is(certificates.length, issued, 'nothing was issued meanwhile');
+});
+
+test.serial(
+  'without a quorum faults go to the synced file; killed, started again, they are in the log as delayed',
+  async (t) => {
+    // The reference jumps an hour ahead. The time that is then served raises the high-water mark, below which time is never
+    // served again.
+    const { epoch } = await clockOf(cluster, 'tokyo');
+    cluster.reference.setOffset(HOUR_NS);
+    await until('synchronised an hour ahead', async () => {
+      const clock = await clockOf(cluster, 'tokyo');
+      return clock.state === 'CLOCK_STATE_SYNCHRONISED' && clock.epoch !== epoch;
+    });
+    const ahead = await clockOf(cluster, 'tokyo');
+    cluster.reference.setOffset(0n);
+    await until('the clock does not go back by itself', inState('ACQUIRING'));
+    cluster.reference.setOffset(200_000_000n);
+    await until('three disruptions within an hour', inState('QUARANTINED'));
+    // Without a quorum nothing can be committed: each of these waits in the synced file.
+    for (const what of ['highWaterAhead', 'quarantined'])
+      await until(`${what} is in the file`, () => spooled().some((item) => item.includes(what)));
+    await until('the latch is in the memory of the clock', () =>
+      readFileSync(join(cluster.dataDirectory('tokyo'), 'clock', 'memory'), 'utf8').includes(
+        '"quarantined":true',
+      ),
+    );
+
+    cluster.process('tokyo').signal('SIGKILL');
+    await cluster.process('tokyo').exited;
+    const kept = spooled().length;
+    t.true(kept >= 5, `${kept.toString()} whole items in the file of the killed node`);
+    cluster.reference.setOffset(0n);
+    for (const name of cluster.names) cluster.launch(name);
+
+    await until('the delayed records', async () =>
+      (await ofTokyo('clockTransition')).some(
+        (record) => record.get('to') === 'quarantined' && record.get('delayed') === true,
+      ),
+    );
+    await until('the file is empty again', () => spooled().length === 0);
+    const delayed = (await ofTokyo('clockTransition')).filter((record) => record.get('delayed') === true);
+    const different = new Set(
+      delayed.map(
+        (record) => `${happenedAt(record)} ${record.get('from') as string} ${record.get('to') as string}`,
+      ),
+    );
+    t.is(different.size, delayed.length, 'each once');
+    // The third one within an hour quarantines.
+    const disruptions = delayed.filter((record) =>
+      ['disrupted', 'quarantined'].includes(record.get('to') as string),
+    );
+    t.true(disruptions.length >= 3, `${disruptions.length.toString()} delayed disruptions`);
+    // Original times: the second disruption happened while the clock was an hour ahead, the first before.
+    const [first, second] = disruptions.map(happenedAt);
+    const apart = (second ?? 0n) - (first ?? 0n);
+    t.true(apart > HOUR_NS && apart < HOUR_NS + 60n * NS_PER_S, `${apart.toString()} ns apart`);
+    const since = (second ?? 0n) - BigInt(ahead.now?.latestTaiNs ?? 0);
+    t.true(since > -NS_PER_S && since < 30n * NS_PER_S, 'as the clock told it before the disruption');
+    const marks = (await ofTokyo('clockAnomaly')).filter((r) => r.get('code') === 'highWaterAhead');
+    t.true(marks.some((record) => record.get('delayed') === true));
+  },
+);
+
+test.serial('the latch stands over kill -9; releases are on record before the clock goes on', async (t) => {
+  t.is((await clockOf(cluster, 'tokyo')).state, 'CLOCK_STATE_QUARANTINED');
+  const { operator, files } = cluster;
+  const release = (what: 'latch' | 'highWater') =>
+    signAndSubmit(operator, files.administrator, {
+      command: 'releaseClock',
+      clock: 'tokyo',
+      what,
+      reason: 'the reference was repaired',
+    });
+  const latch = await release('latch');
+  await until('it collects samples again', inState('ACQUIRING'));
+  await until('the mark is still an hour ahead', async () =>
+    (await ofTokyo('clockAnomaly')).some(
+      (record) => record.get('code') === 'highWaterAhead' && record.get('delayed') === undefined,
+    ),
+  );
+  t.is((await clockOf(cluster, 'tokyo')).state, 'CLOCK_STATE_ACQUIRING');
+  // The status of the clock's worker is up to a second old.
+  await until(
+    'it waits for an operator',
+    async () => (await clockOf(cluster, 'tokyo')).toSynchronisationNs === '-1',
+  );
+  const mark = await release('highWater');
+  await until('time is served again', inState('SYNCHRONISED'));
+  const releases = await ofTokyo('clockRelease');
+  t.deepEqual(
+    releases.map((record) => [record.get('what'), Number(record.get('index'))]),
+    [
+      ['latch', latch.raftIndex],
+      ['highWater', mark.raftIndex],
+    ],
+  );
+  await until('the clock said that it carried them out', async () => {
+    const carried = (await ofTokyo('clockAnomaly')).filter((record) => record.get('code') === 'released');
+    return (
+      carried.length === 2 &&
+      carried.every((record, i) => Number(record.get('index')) > Number(releases[i]?.get('index')))
+    );
+  });
+});

@@ -1,0 +1,17 @@
+/** The short form of `npm run histories`: one history with every kind of fault, checked. */
+
+import test from 'ava';
+import { check } from '../../../support/histories/checker.js';
+import { faultKinds, recordHistory } from '../../../support/histories/record.js';
+import { summarise } from '../../../support/histories/summary.js';
+
+test.serial('a history of three processes under every kind of fault is linearizable', async (t) => {
+  t.timeout(590_000);
+  const history = await recordHistory({ seed: 20_261_124, faults: faultKinds, faultMs: 900, calmMs: 400 });
+  const summary = summarise(history);
+  t.log(JSON.stringify(summary));
+  t.deepEqual(check(history), []);
+  // The history proves something, however busy the machine was.
+  t.true(summary.appended > 0 && summary.linearizableReads >= 3 * summary.appended);
+  t.is(history.faults.length, 2 * faultKinds.length);
+});

@@ -1,0 +1,290 @@
+/**
+ * Follows docs/guides/operator.md as a new operator would: packs the release, installs it, makes an authority and a genesis, takes each site its
+ * archive, starts the nodes, and looks at the cluster. The blocks run as written, except for addresses and the source of time.
+ * Tokyo has the Debian package, in a root of its own; Osaka and Fukuoka have the image, as deploy/kubernetes.yaml says.
+ * No systemd runs: what it is told is written down, and the node is started by the command and under the account of its unit.
+ */
+
+import { execFileSync, type ChildProcess } from 'node:child_process';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import anyTest, { type ExecutionContext } from 'ava';
+import { describeProgram } from '../../../../cmd/taactl/commands/completion/description.js';
+import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { startReferenceServer } from '../../../../src/lab/reference-server.js';
+import { runnableBlocks } from '../../../support/taactl/documents.js';
+import { OwnRoot } from '../../../support/cluster/own-root.js';
+import { container, manifest, Pod, podSpec, unpackImage, type Image } from '../../../support/cluster/pod.js';
+import { until } from '../../../support/cluster/until.js';
+import { everyCommand } from '../../../../cmd/shared/completion.js';
+
+/** What this machine lacks for the test; null if nothing. */
+function lacking(): string | null {
+  if (process.getuid?.() !== 0) return 'run it as root: it mounts, and starts containers';
+  const absent = ['adduser', 'mandoc', 'runc', 'systemctl', 'tini', 'umoci'].filter(
+    (program) => !['/usr/bin', '/usr/sbin'].some((folder) => existsSync(join(folder, program))),
+  );
+  return absent.length === 0 ? null : `it needs Debian with ${absent.join(', ')}`;
+}
+
+const missing = lacking();
+const test = (title: string, body: (t: ExecutionContext) => void | Promise<void>): void =>
+  missing === null ? anyTest.serial(title, body) : anyTest.serial.skip(`${title} (${missing})`, body);
+
+const checkout = findPackageRoot();
+const directory = mkdtempSync(join(tmpdir(), 'taa-installation-'));
+const office = join(directory, 'office');
+const ends: (() => void)[] = [];
+const endAll = (): void =>
+  ends
+    .splice(0)
+    .reverse()
+    .forEach((end) => end());
+process.once('exit', endAll);
+anyTest.after.always(() => {
+  endAll();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+/** Each site has an address of its own on the loopback interface. */
+const network = `127.${1 + (process.pid % 250)}.${Math.floor(process.pid / 250) % 250}`;
+const sites = ['tokyo', 'osaka', 'fukuoka'] as const;
+const documented = ['192.0.2.1', '198.51.100.1', '203.0.113.1'];
+const [install = '', arrive = ''] = runnableBlocks('guides/operator.md', 'run-as-root');
+const MACHINE_ID = '0123456789abcdef0123456789abcdef';
+
+let tokyo: OwnRoot;
+let image: Image;
+let osaka: Pod;
+let services: Readonly<Record<(typeof sites)[number], Service>>;
+
+const atOffice = (block: string): string => tokyo.run(`cd '${office}'; SITE=tokyo\n${block}`);
+/** Since the last look. */
+const toldSystemd = (): readonly string[] =>
+  tokyo.run('touch /run/told; cat /run/told; rm /run/told').split('\n').filter(Boolean);
+
+interface Service {
+  readonly child: ChildProcess;
+  readonly ended: Promise<{ readonly code: number | null; readonly said: string }>;
+}
+
+function watched(child: ChildProcess): Service {
+  ends.push(() => child.kill('SIGKILL'));
+  let said = '';
+  for (const stream of [child.stdout, child.stderr])
+    stream?.on('data', (text: Buffer) => (said += text.toString()));
+  return { child, ended: new Promise((resolve) => child.once('close', (code) => resolve({ code, said }))) };
+}
+
+/** @returns the path of the image */
+function pack(): string {
+  // The Node of a test may stand alone, without the rest of its archive.
+  const node = join(directory, 'node');
+  mkdirSync(join(node, 'bin'), { recursive: true });
+  symlinkSync(process.execPath, join(node, 'bin/node'));
+  writeFileSync(join(node, 'LICENSE'), 'the licence of Node\n');
+  const args = [join(checkout, 'scripts/pack-release.js'), '--image', '--deb', '--node', node, office];
+  const env = { ...process.env, DPKG_DEB_COMPRESSOR_TYPE: 'none' };
+  const [archive = ''] = execFileSync(process.execPath, args, { env, encoding: 'utf8', stdio: 'pipe' }).split(
+    '\n',
+  );
+  return join(office, archive);
+}
+
+async function newMachine(): Promise<OwnRoot> {
+  const machine = await OwnRoot.make(join(directory, 'tokyo'), office);
+  ends.push(() => machine.end());
+  // What makes a container of Debian differ from a server, and the index of all manual pages, which takes long.
+  machine.run(
+    'rm -f /usr/sbin/policy-rc.d /etc/dpkg/dpkg.cfg.d/* /var/lib/man-db/auto-update; mkdir -p /run/systemd/system',
+  );
+  machine.replace('node', 'echo this Node is too old >&2; exit 1');
+  machine.replace(
+    'sudo',
+    '[ "$1" = -u ] || exec "$@"\nexec setpriv --reuid="$2" --regid="$2" --init-groups "${@:3}"',
+  );
+  machine.replace(
+    'systemctl',
+    `case "$*" in
+       *is-active*) exec test -e /run/active ;;
+       'enable --now '*) touch /run/active; /usr/bin/env -i PATH=/usr/bin:/bin systemctl --root=/ enable "$3" ;;
+     esac && echo "$*" >>/run/told`,
+  );
+  return machine;
+}
+
+test('the package refuses to mix with an installation by hand, and else starts nothing', async (t) => {
+  image = unpackImage(pack(), join(directory, 'image'));
+  tokyo = await newMachine();
+  tokyo.run('install -D /dev/null /usr/lib/taad/package.json');
+  t.throws(() => atOffice(install), { message: /was unpacked by hand/ });
+  tokyo.run('rm -r /usr/lib/taad');
+  toldSystemd();
+
+  t.regex(atOffice(install), /^\d+\.\d+\.\d+$/m);
+  t.deepEqual(toldSystemd(), ['--system daemon-reload']);
+  t.is(tokyo.run('dpkg --verify taad'), '');
+  t.notRegex(tokyo.run('grep usr/share /var/lib/dpkg/info/taad.md5sums'), /docs\//, 'files behind a link');
+  t.is(tokyo.run('stat -c "%U:%G %a" /etc/taad /var/lib/taad'), 'taad:taad 700\n'.repeat(2));
+  t.regex(tokyo.run('getent passwd taad'), /:\/var\/lib\/taad:\/usr\/sbin\/nologin$/m);
+  t.is(tokyo.run('systemd-analyze verify --man=no --recursive-errors=no /usr/lib/systemd/system/taad*'), '');
+  t.notRegex(tokyo.run('dpkg --listfiles taad'), /^\/(s?bin|lib\w*)(\/|$)/m, 'Debian Policy 10.1');
+});
+
+test('the manual pages are well formed and have every command with its options; the shell completes', async (t) => {
+  const mandoc = (pages: string, options: string): string =>
+    tokyo.run(`for page in /usr/share/man/${pages}; do zcat "$page" | mandoc ${options}; done`);
+  t.is(mandoc('man?/taa{d,ctl}*', '-T lint -W warning'), '');
+  const shown = (pages: string): string => mandoc(pages, '-T utf8 -O width=1000').replaceAll(/.[\b]/g, '');
+  const parts = shown('man1/taactl-*').split(/^ {3}(?=taactl )/m);
+  const commands = everyCommand(await describeProgram()).filter((command) => command.commands.length === 0);
+  const incomplete = commands.filter(({ words, synopsis, options }) => {
+    const part = parts.find((text) =>
+      text.startsWith(`${['taactl', ...words, synopsis].join(' ').trim()}\n`),
+    );
+    return part === undefined || options.some(({ name }) => !part.includes(`--${name}`));
+  });
+  t.true(commands.length > 50);
+  t.deepEqual(
+    incomplete.map(({ words }) => words.join(' ')),
+    [],
+  );
+  t.regex(shown('man1/taactl.1.gz'), /--endpoints value.*EXIT STATUS.* 4 +verification failed/s);
+  t.regex(shown('man8/taad.8.gz'), /taad --check-config FILE\n +check a configuration file/);
+
+  const completed = (program: string, word: string): string =>
+    tokyo.run(`. /usr/share/bash-completion/completions/${program}
+      COMP_WORDS=(${program} ${word}) COMP_CWORD=1; _${program} || true; echo "\${COMPREPLY[*]}"`);
+  t.is(completed('taactl', 'compli'), 'compliance\n');
+  t.is(completed('taad', '--check'), '--check-config\n');
+});
+
+function startAsItsUnitSays(): ChildProcess {
+  const unit = tokyo.run('cat /etc/systemd/system/multi-user.target.wants/taad.service');
+  const setting = (name: string): string => new RegExp(`^${name}=(.*)$`, 'm').exec(unit)?.[1] ?? '';
+  const account = [`--reuid=${setting('User')}`, `--regid=${setting('Group')}`, '--clear-groups'];
+  return tokyo.start(['setpriv', ...account, ...setting('ExecStart').split(' ')]);
+}
+
+function newPod(site: string): Pod {
+  const pod = new Pod(image, join(directory, site), join(office, `${site}.tar`), {
+    '/etc/machine-id': `${MACHINE_ID}\n`,
+    '/etc/chrony/chrony.conf': readFileSync(join(checkout, 'deploy/chrony.conf'), 'utf8'),
+  });
+  ends.push(() => pod.delete());
+  return pod;
+}
+
+async function allReady(): Promise<void> {
+  const served = until('three sites that are ready', async () => {
+    const answers = await Promise.all(
+      sites.map((_site, i) => fetch(`http://${network}.${i + 1}:7404/readyz`)),
+    );
+    return answers.every(({ ok }) => ok);
+  });
+  const ended = await Promise.race([served, ...sites.map((site) => services[site].ended)]);
+  if (ended !== undefined) throw new Error(`a node ended with ${String(ended.code)}: ${ended.said}`);
+}
+
+test('installed as docs/guides/operator.md says, a site with the package and two with the image are a cluster', async (t) => {
+  const reference = await startReferenceServer();
+  ends.push(() => void reference.stop());
+  atOffice(
+    documented
+      .reduce(
+        (script, address, i) => script.replaceAll(address, `${network}.${i + 1}`),
+        tokyo.run('cat /usr/lib/taad/deploy/new-cluster.sh'),
+      )
+      .replace('metrics: 127.0.0.1', 'metrics: $2')
+      .replace('profile: public-nict', 'profile: leased')
+      .replace('ntp.nict.jp:123', `127.0.0.1:${reference.port}`),
+  );
+  atOffice(arrive);
+  t.deepEqual(toldSystemd(), ['enable --now taad']);
+  atOffice(runnableBlocks('guides/operator.md')[0] ?? '');
+  osaka = newPod('osaka');
+  services = {
+    tokyo: watched(startAsItsUnitSays()),
+    osaka: watched(osaka.start()),
+    fukuoka: watched(newPod('fukuoka').start()),
+  };
+  await allReady();
+  const { leader, nodes } = JSON.parse(tokyo.run('taactl status --output json')) as {
+    readonly leader: string;
+    readonly nodes: readonly { readonly node: string; readonly reachable: boolean }[];
+  };
+  t.true(sites.some((site) => site === leader));
+  t.deepEqual(
+    nodes.map(({ node, reachable }) => [node, reachable]),
+    sites.map((site) => [site, true]),
+  );
+});
+
+test('in a pod the node has a number for an account, a read-only root, no core files, and the identity of its host', (t) => {
+  const { runAsUser, runAsGroup } = podSpec.securityContext;
+  t.is(image.config.User, `${runAsUser}:${runAsGroup}`);
+  t.is(image.config.Volumes, undefined);
+  t.is(readFileSync(join(image.root, 'etc/machine-id'), 'utf8'), '');
+
+  const proc = (pid: number | undefined, name: string): string =>
+    readFileSync(`/proc/${String(pid)}/${name}`, 'utf8');
+  const node = osaka
+    .processes()
+    .find((pid) => proc(pid, 'cmdline').startsWith('/usr/lib/taad/bin/node\0/usr/bin/taad'));
+  t.regex(proc(node, 'status'), new RegExp(`^Uid:\\s+${runAsUser}\\s`, 'm'));
+  t.notRegex(proc(node, 'status'), /^NSpid:.*\s1$/m, 'the first process could not kill itself');
+  t.regex(proc(node, 'mounts'), /^\S+ \/ \S+ ro,/m);
+  t.regex(proc(node, 'limits'), /^Max core file size +0 +0 /m);
+  t.regex(
+    readFileSync(join(osaka.volume('data'), 'clock/memory'), 'utf8'),
+    new RegExp(`"host":"${MACHINE_ID}"`),
+  );
+});
+
+test('the probe of the manifest finds a node whose metrics are not on 127.0.0.1', (t) => {
+  t.notThrows(() => osaka.exec(container.readinessProbe.exec.command));
+});
+
+test('the command in the manifest makes a backup of a pod', (t) => {
+  const [, command = ''] = /kubectl -n taa exec taad-0 -- (.*)/.exec(manifest) ?? [];
+  osaka.exec(command.split(' '));
+  t.true(existsSync(join(osaka.volume('backup'), 'FORMAT')));
+});
+
+test('an upgrade restarts nothing, and says so', async (t) => {
+  t.regex(atOffice(install), /the node was not restarted/);
+  t.deepEqual(toldSystemd(), ['--system daemon-reload']);
+  await allReady();
+});
+
+test('a pod that is deleted ends cleanly', async (t) => {
+  osaka.terminate();
+  const { code, said } = await services.osaka.ended;
+  t.is(code, 0, said);
+  t.regex(said, /stopping on SIGTERM/);
+});
+
+test('a purge stops the node, and keeps evidence, keys and their account', async (t) => {
+  services.tokyo.child.kill();
+  await services.tokyo.ended;
+  const kept = (): string =>
+    tokyo.run('id taad; find /etc/taad /var/lib/taad -type f -user taad -exec sha256sum {} + | sort');
+  const before = kept();
+  t.regex(before, /\/var\/lib\/taad\/ledger\/.*/);
+  t.regex(tokyo.run('dpkg --purge taad'), /\/var\/lib\/taad is kept/);
+  t.is(kept(), before);
+  t.regex(toldSystemd().join('\n'), /stop .*taad\.service/);
+  t.is(
+    tokyo.run('find /etc /usr/bin /usr/lib /usr/share/man -maxdepth 4 -name "taa[dc]*" -prune'),
+    '/etc/taad\n',
+  );
+});

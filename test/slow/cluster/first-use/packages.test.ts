@@ -1,0 +1,101 @@
+/**
+ * Each way to install the program gives the same working programs and libraries, outside any checkout: from git into a project, and from
+ * one file for the whole machine. The folders have names that are hard to quote, and npm runs the install scripts of all packages, as it
+ * does by default.
+ */
+
+import { execFile } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import test from 'ava';
+import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { npmEnvironment } from '../../../support/cluster/npm-environment.js';
+
+const root = findPackageRoot();
+const folder = mkdtempSync(join(tmpdir(), 'taa 導入 '));
+const clone = join(folder, 'clone');
+const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
+
+test.after.always(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Without what npm set for the run of this test: it says nothing to the npm of another folder. */
+const environment = Object.fromEntries(
+  Object.entries(npmEnvironment).filter(
+    ([name]) =>
+      !/^npm_(config_(ignore_scripts|\w*prefix|package|call)$|package|lifecycle|command)/i.test(name),
+  ),
+);
+
+async function run(cwd: string, program: string, ...args: readonly string[]): Promise<string> {
+  const { stdout } = await promisify(execFile)(program, args, { cwd, env: environment, maxBuffer: 2 ** 26 });
+  return stdout.trim();
+}
+
+const install = (cwd: string, ...what: readonly string[]): Promise<string> =>
+  run(cwd, 'npm', 'install', '--prefer-offline', '--no-audit', '--no-fund', ...what);
+
+function newFolder(...path: readonly string[]): string {
+  const made = join(folder, ...path);
+  mkdirSync(made, { recursive: true });
+  return made;
+}
+
+/** A repository with the sources as they are here: what a clone of the next commit is. */
+async function makeClone(): Promise<void> {
+  const left = new Set(['.git', 'node_modules', 'dist', 'coverage', 'lab-data']);
+  cpSync(root, clone, { recursive: true, filter: (path) => !left.has(relative(root, path)) });
+  const git = (...args: readonly string[]): Promise<string> =>
+    run(clone, 'git', '-c', 'user.name=test', '-c', 'user.email=test@taa.example', ...args);
+  await git('init', '--quiet');
+  await git('add', '--all');
+  await git('commit', '--quiet', '--message', 'everything');
+}
+
+const usesLibraries = `
+import { connect } from 'taa/sdk';
+import { verifyReceipt } from 'taa/verify';
+console.log(typeof connect, typeof verifyReceipt);
+`;
+
+test.serial('a package from git had no programs and no libraries', async (t) => {
+  await makeClone();
+  const repository = `git+${pathToFileURL(clone).href}`;
+  const project = newFolder('project');
+  writeFileSync(join(project, 'package.json'), '{ "name": "project", "private": true }');
+  await install(project, repository);
+  for (const program of ['taad', 'taactl'])
+    t.is(await run(project, join('node_modules', '.bin', program), '--version'), version);
+  writeFileSync(join(project, 'program.mjs'), usesLibraries);
+  t.is(await run(project, process.execPath, 'program.mjs'), 'function function');
+  // npm makes a link to a folder that it deletes.
+  const refused = await t.throwsAsync(install(project, '--global', '--prefix', folder, repository));
+  t.regex(refused.message, /npm cannot install from git for the whole machine/);
+});
+
+test.serial('a tarball compiled RocksDB for eleven minutes; now it brings the laboratory, too', async (t) => {
+  const packed = await run(folder, process.execPath, join(root, 'scripts', 'pack-release.js'), folder);
+  const prefix = newFolder('everybody');
+  // There on every machine; npm needs it for its question of scripts.
+  newFolder('everybody', 'lib');
+  // Without a question for scripts to approve.
+  await install(folder, '--global', '--prefix', prefix, '--strict-allow-scripts', join(folder, packed));
+
+  const dist = join(prefix, 'lib', 'node_modules', 'taa', 'dist');
+  const files = readdirSync(dist, { recursive: true, encoding: 'utf8' });
+  t.deepEqual([...new Set(files.map((name) => name.split('/')[0]))].sort(), ['cmd', 'src'], 'no tests');
+  const isWhole = (name: string): boolean =>
+    readFileSync(join(dist, name), 'utf8').includes('"sourcesContent":["');
+  const pointless = files.filter((name) => name.endsWith('.map') && !isWhole(name));
+  t.deepEqual(pointless, [], 'source maps that point nowhere');
+
+  const taad = join(prefix, 'bin', 'taad');
+  t.regex(await run(folder, taad, 'build-rocksdb', '--help'), /^usage: /);
+  const empty = newFolder('empty');
+  const output = await run(empty, taad, 'lab', '--once');
+  const report = JSON.parse(output.split('\n').at(-1) ?? '') as { readonly verified: boolean };
+  t.true(report.verified, output);
+  t.deepEqual(readdirSync(empty), []);
+});

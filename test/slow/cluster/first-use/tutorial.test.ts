@@ -1,0 +1,55 @@
+/** Follows docs/guides/tutorial.md against a real laboratory. */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { until } from '../../../support/cluster/until.js';
+import { runInShell, runnableBlocks } from '../../../support/taactl/documents.js';
+
+const root = findPackageRoot();
+const TUTORIAL = 'guides/tutorial.md';
+
+/** The first word of each line. Ids, times and counts differ between runs, and these labels do not. */
+const labelsOf = (output: string): readonly string[] => output.match(/^\S+/gm) ?? [];
+
+test('the tutorial leads to a verified answer, with the output that it shows', async (t) => {
+  t.timeout(300_000);
+  const blocks = runnableBlocks(TUTORIAL);
+  t.deepEqual(runnableBlocks('ja/tutorial.md'), blocks);
+
+  // The directory is inside the package, so that `taa/sdk` resolves as it does for the reader.
+  const directory = mkdtempSync(join(root, 'dist', 'tutorial-'));
+  const data = join(directory, 'lab-data');
+  const laboratory = spawn(process.execPath, [join(root, 'dist/cmd/taad.js'), 'lab', '--dir', data], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const exited = once(laboratory, 'exit');
+  const stop = async (): Promise<void> => {
+    laboratory.kill('SIGINT');
+    await exited;
+  };
+  t.teardown(async () => {
+    await stop();
+    rmSync(directory, { recursive: true, force: true });
+  });
+  let printed = '';
+  laboratory.stdout.on('data', (chunk: Buffer) => (printed += chunk.toString()));
+  await until('the first certificate', () => /certificate \d+ by/.test(printed));
+
+  const variables = /export TAACTL_.*/.exec(printed)?.[0] ?? '';
+  const online = runInShell([variables, ...blocks.slice(0, -1)].join('\n'), directory);
+  t.is(online.code, 0, online.err);
+  await stop();
+  const offline = runInShell(blocks.at(-1) ?? '', data);
+  t.is(offline.code, 0, offline.err);
+
+  const page = readFileSync(join(root, 'docs', TUTORIAL), 'utf8');
+  const shown = [...page.matchAll(/```text\n([^`]*)```/g)].map(([, output = '']) => output);
+  t.deepEqual(labelsOf(offline.out), labelsOf(shown.at(-1) ?? ''));
+  const seen = labelsOf(online.out);
+  const missing = labelsOf(shown.slice(0, -1).join('')).filter((label) => !seen.includes(label));
+  t.deepEqual(missing, []);
+});

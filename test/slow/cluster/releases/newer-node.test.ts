@@ -1,0 +1,165 @@
+/**
+ * Real processes. A cluster runs under Node 20 with RocksDB, of which the package does not load under newer versions. It goes on under
+ * Node 24: node by node while it is used, or, after all were switched at once, from the one whose ledger is moved by the command.
+ */
+
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import test from 'ava';
+import { LabCluster } from '../../../../src/lab/lab-cluster.js';
+import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
+import { recordedEngine } from '../../../../src/store/index.js';
+import { Appender, append } from '../../../support/cluster/appender.js';
+import { nodeBinary, runBy } from '../../../support/cluster/node-binary.js';
+import { leaderOf, statusOf, wholeLog } from '../../../support/cluster/one-node.js';
+import { until } from '../../../support/cluster/until.js';
+
+const [older, newer] = [nodeBinary(20), nodeBinary(24)];
+const program = join(process.cwd(), 'dist', 'cmd', 'taad.js');
+/** How the processes are started before and after the switch. */
+const before = { wrapper: runBy(older), program };
+const after = { wrapper: runBy(newer), program };
+const directory = mkdtempSync(join(tmpdir(), 'taa-newer-node-'));
+const clusters: LabCluster[] = [];
+
+test.after.always(async () => {
+  for (const cluster of clusters) await cluster.close();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+/** Its logs no longer reach back to the first entry. */
+async function trimmedCluster(name: string): Promise<LabCluster> {
+  const cluster = await LabCluster.start({
+    directory: join(directory, name),
+    policy: LAB_POLICY,
+    store: { keepEntries: 16, trimMiB: 1, trimSeconds: 1, syncSeconds: 1 },
+    process: before,
+  });
+  clusters.push(cluster);
+  await append(cluster, await leaderOf(cluster), 300, 600);
+  // Logs are trimmed once a second, as far as the ledgers have reached; heartbeats carry their positions.
+  for (let i = 0; i < 4; i++) {
+    await sleep(1000);
+    await append(cluster, await leaderOf(cluster), 20, 600);
+  }
+  return cluster;
+}
+
+const journalOf = (cluster: LabCluster, name: string): string => readFileSync(cluster.logFile(name), 'utf8');
+const oldLedger = (cluster: LabCluster, name: string): string =>
+  join(cluster.dataDirectory(name), 'ledger.rocksdb');
+
+const isMoved = (cluster: LabCluster, name: string): boolean =>
+  /"code":"LEDGER_MOVED".*the old one was removed/.test(journalOf(cluster, name)) &&
+  !existsSync(oldLedger(cluster, name));
+
+/** Records that are acknowledged one after the other, by any node that answers. */
+class Load {
+  readonly acknowledged: string[] = [];
+  #isOver = false;
+  readonly #running: Promise<void>;
+
+  constructor(cluster: LabCluster) {
+    this.#running = this.#run(cluster);
+  }
+
+  async end(): Promise<void> {
+    this.#isOver = true;
+    await this.#running;
+  }
+
+  async #run(cluster: LabCluster): Promise<void> {
+    let appender: Appender | null = null;
+    for (let number = 0; !this.#isOver; number++) {
+      appender ??= new Appender(cluster, cluster.names[number % cluster.names.length] as string);
+      const record = `load ${number};`;
+      const answered = appender.append([Buffer.from(record)]).then(
+        () => true,
+        () => false,
+      );
+      if (await Promise.race([answered, sleep(5_000, false)])) this.acknowledged.push(record);
+      else {
+        appender.close();
+        appender = null;
+      }
+      await sleep(20);
+    }
+    appender?.close();
+  }
+}
+
+async function sameLogs(cluster: LabCluster): Promise<string> {
+  let text = '';
+  await until('three equal logs', async () => {
+    const logs = await Promise.all(cluster.names.map((name) => wholeLog(cluster, name)));
+    const texts = new Set(logs.map((log) => Buffer.concat(log).toString('latin1')));
+    text = [...texts][0] ?? '';
+    return texts.size === 1;
+  });
+  return text;
+}
+
+test.serial('three nodes with RocksDB are switched to a newer Node one by one, under load', async (t) => {
+  t.timeout(600_000);
+  const cluster = await trimmedCluster('rolling');
+  const load = new Load(cluster);
+  for (const [at, name] of cluster.names.entries()) {
+    t.is((await statusOf(cluster, name)).storageEngine, 'rocksdb');
+    await (at === 1 ? cluster.process(name).kill() : cluster.process(name).stop());
+    const switched = cluster.launch(name, after);
+    if (at === 1) {
+      // In the middle of the move, or right before or after it.
+      await sleep(2_500);
+      await switched.kill();
+      cluster.launch(name, after);
+    }
+    await cluster.process(name).ready();
+    await until(`${name} has moved`, () => isMoved(cluster, name));
+    t.is((await statusOf(cluster, name)).storageEngine, 'leveldb');
+    t.is(await recordedEngine(cluster.dataDirectory(name)), 'leveldb');
+  }
+  await load.end();
+  const log = await sameLogs(cluster);
+  t.true(load.acknowledged.length > 100, `${load.acknowledged.length} records`);
+  t.deepEqual(
+    load.acknowledged.filter((record) => !log.includes(record)),
+    [],
+  );
+  await cluster.close();
+});
+
+test.serial(
+  'three nodes that are switched at once lose nothing, say what helps, and go on after it',
+  async (t) => {
+    t.timeout(600_000);
+    const cluster = await trimmedCluster('at-once');
+    const records = await sameLogs(cluster);
+    await Promise.all(cluster.names.map((name) => cluster.process(name).stop()));
+    for (const name of cluster.names) cluster.launch(name, after);
+    const remedy =
+      /"code":"CATCHING_UP".*no other node has answered that it has all of its records; nothing was changed or lost.*taad\.js move-ledger/;
+    for (const name of cluster.names) {
+      await until(`${name} says what helps`, () => remedy.test(journalOf(cluster, name)));
+      t.is(await recordedEngine(cluster.dataDirectory(name)), 'rocksdb');
+      t.false(existsSync(oldLedger(cluster, name)));
+    }
+    const [first, ...others] = cluster.names as [string, string, string];
+    await cluster.process(first).stop();
+    const configuration = cluster.files.configurations.get(first) as string;
+    const said = execFileSync(older, [program, 'move-ledger', '--config', configuration], {
+      encoding: 'utf8',
+    });
+    t.regex(
+      said,
+      /was moved from rocksdb to leveldb, read back and compared: \d+ values, .* in .* s\. Start the node/,
+    );
+    await cluster.startNode(first, after);
+    for (const name of others) await until(`${name} has moved`, () => isMoved(cluster, name));
+    await append(cluster, await leaderOf(cluster), 5, 600);
+    t.true((await sameLogs(cluster)).startsWith(records));
+    await cluster.close();
+  },
+);

@@ -1,0 +1,60 @@
+/** The SDKs of the releases, which programs of TSAs contain for years, with what nodes have learned to say since. */
+
+import test from 'ava';
+import { until } from '../../../support/rpc/fake-node.js';
+import { RealCluster, startCluster } from '../../../support/sdk/real-cluster.js';
+import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
+
+for (const release of Object.values(RELEASES))
+  test.serial(
+    `the SDK of ${release} waits out busy nodes, reads past messages that it does not know, and goes on when a node is lost`,
+    async (t) => {
+      const { sdk } = await releasedProgram(release);
+      const { cluster, servers, options } = await startCluster(t, ['n1', 'n2', 'n3'], new CrowdedCluster(4));
+      const client = sdk.connect(options);
+      t.teardown(() => client.close());
+      const errors: string[] = [];
+      client.on('error', ({ code }) => errors.push(code));
+      await client.permitted(30_000);
+      t.is(cluster.sentAway, 4);
+      // From the second release on, being told to come back later is no error.
+      t.deepEqual(new Set(errors), new Set(release === RELEASES[5] ? ['OVERLOADED'] : []));
+
+      cluster.broadcast({ kind: 'otherProgram', node: 'n2' });
+      const before = client.lastCertificate()?.sequence ?? 0;
+      const another = (than: number) => () => (client.lastCertificate()?.sequence ?? 0) > than;
+      await until(another(before + 1), 'certificates after an unknown message');
+      const { connection } = client.state();
+      if (connection.kind !== 'connected') return t.fail(connection.kind);
+      await servers.get(connection.node)?.close(0);
+      await until(() => {
+        const node = client.lastCertificate()?.node;
+        return node !== undefined && node !== connection.node;
+      }, 'a certificate of another node');
+      t.notThrows(() => client.assertMayIssue());
+    },
+  );
+
+/** Sends the first sessions away until later. */
+class CrowdedCluster extends RealCluster {
+  readonly #crowd: number;
+  sentAway = 0;
+
+  constructor(crowd: number) {
+    super();
+    this.#crowd = crowd;
+  }
+
+  override host(node: string): ReturnType<RealCluster['host']> {
+    const host = super.host(node);
+    return {
+      ...host,
+      open: (caller, send, end) => {
+        if (this.sentAway === this.#crowd) return host.open(caller, send, end);
+        this.sentAway += 1;
+        const refusal = { reason: 'OVERLOADED', detail: 'many clients connect', retryAfterMs: 300 } as const;
+        return { receive: () => end(refusal), closed: () => undefined };
+      },
+    };
+  }
+}

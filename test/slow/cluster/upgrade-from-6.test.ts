@@ -1,3 +1,0 @@
-import { testUpgradeFrom } from '../../support/cluster/upgrade.js';
-
-testUpgradeFrom(6);

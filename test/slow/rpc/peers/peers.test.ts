@@ -1,0 +1,485 @@
+import { promises as dns } from 'node:dns';
+import test from 'ava';
+import type { ExecutionContext } from 'ava';
+import { DEFAULT_LIMITS } from '../../../../src/raft/timing.js';
+import { freePorts } from '../../../../src/lab/ports.js';
+import { createPeerNetwork } from '../../../../src/rpc/peers/peers.js';
+import type { PeerEvent, PeerTransport, SubscriptionTiming } from '../../../../src/rpc/peers/peers.js';
+import { startServers } from '../../../../src/rpc/server.js';
+import type { RunningServers } from '../../../../src/rpc/server.js';
+import type { TlsMaterial } from '../../../../src/pki/tls.js';
+import { openClient } from '../../../../src/wire/clients.js';
+import { channelOptions, clientCredentials } from '../../../../src/pki/tls.js';
+import { testCluster } from '../../../support/pki/material.js';
+import { cluster, clusterId, endOf, fakeNode, unobserved, until } from '../../../support/rpc/fake-node.js';
+
+const genesisHash = new Uint8Array(32).fill(1);
+const timing = { backoffMinMs: 20, backoffMaxMs: 100, dialTimeoutMs: 15_000 };
+
+const freePort = async (): Promise<number> => (await freePorts(1))[0] as number;
+
+/**
+ * CPU time of this process, which is both ends. What a message waits for here costs CPU time; what other programs take of
+ * the machine meanwhile does not count. Unit: ms.
+ */
+const cpuMs = (): number => {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
+};
+
+interface Received {
+  readonly from: string;
+  readonly kind: string;
+  readonly bytes: Uint8Array;
+  /** CPU time of this process when it arrived. */
+  readonly cpu: number;
+}
+
+interface Member {
+  readonly name: string;
+  readonly network: PeerTransport;
+  servers: RunningServers;
+  readonly received: Received[];
+  readonly lost: string[];
+  readonly events: PeerEvent[];
+  readonly denials: { readonly identity: string; readonly reason: string }[];
+  stop(): Promise<void>;
+  restart(host?: string): Promise<void>;
+}
+
+interface MemberOptions {
+  readonly name: string;
+  readonly ports: ReadonlyMap<string, number>;
+  readonly tls?: TlsMaterial;
+  readonly genesisHash?: Uint8Array;
+  readonly timing?: SubscriptionTiming;
+  /** Where the others are. Default: 127.0.0.1. */
+  readonly host?: string;
+}
+
+async function startMember(t: ExecutionContext, options: MemberOptions): Promise<Member> {
+  const { name, ports } = options;
+  const tls = options.tls ?? cluster.material('node', name);
+  const received: Received[] = [];
+  const lost: string[] = [];
+  const events: PeerEvent[] = [];
+  const node = fakeNode();
+  const network = createPeerNetwork({
+    node: name,
+    clusterId,
+    genesisHash: options.genesisHash ?? genesisHash,
+    incarnation: new Uint8Array(16).fill(3),
+    peers: [...ports]
+      .filter(([peer]) => peer !== name)
+      .map(([peer, port]) => ({ node: peer, host: options.host ?? '127.0.0.1', port })),
+    tls,
+    timing: options.timing ?? timing,
+    onEvent: (event) => events.push(event),
+  });
+  network.onMessage((from, kind, bytes) => received.push({ from, kind, bytes, cpu: cpuMs() }));
+  network.onPeerLost((peer) => lost.push(peer));
+  const any = { host: '127.0.0.1', port: 0 };
+  const start = (host = '127.0.0.1'): Promise<RunningServers> =>
+    startServers({
+      listen: {
+        peers: { host, port: ports.get(name) ?? 0 },
+        clients: any,
+        administration: any,
+        metrics: null,
+      },
+      clusterId,
+      tls,
+      backend: node.doors,
+      peers: network,
+      ...unobserved,
+      unready: () => [],
+    });
+  const member: Member = {
+    name,
+    network,
+    servers: await start(),
+    received,
+    lost,
+    events,
+    denials: node.denials,
+    stop: () => member.servers.close(0),
+    restart: async (host) => {
+      member.servers = await start(host);
+    },
+  };
+  network.start();
+  t.teardown(async () => {
+    network.close();
+    await member.stop();
+  });
+  return member;
+}
+
+async function portsOf(names: readonly string[]): Promise<ReadonlyMap<string, number>> {
+  return new Map(await Promise.all(names.map(async (name) => [name, await freePort()] as const)));
+}
+
+const connected = ({ network }: Member): boolean =>
+  network.statistics().every((link) => link.receiving && link.sending);
+
+async function trio(t: ExecutionContext): Promise<readonly [Member, Member, Member]> {
+  const ports = await portsOf(['n1', 'n2', 'n3']);
+  const [n1, n2, n3] = await Promise.all(['n1', 'n2', 'n3'].map((name) => startMember(t, { name, ports })));
+  if (!n1 || !n2 || !n3) throw new Error('three nodes were started');
+  await until(() => [n1, n2, n3].every(connected), 'all streams');
+  return [n1, n2, n3];
+}
+
+test.serial(
+  'three nodes exchange messages on both lanes, named by the certificate of their sender',
+  async (t) => {
+    const members = await trio(t);
+    for (const { name, network } of members) {
+      for (const to of members) {
+        if (to.name === name) continue;
+        network.send(to.name, 'control', 'raft', Buffer.from(`${name} votes`));
+        network.send(to.name, 'control', 'checkpoint', new Uint8Array());
+        network.send(to.name, 'append', 'raft', new Uint8Array(3_000_000).fill(7));
+        network.send(to.name, 'control', 'clock', Uint8Array.of(1));
+      }
+    }
+    await until(() => members.every(({ received }) => received.length === 8), 'eight messages each');
+    for (const { name, received } of members) {
+      const others = members.map((member) => member.name).filter((other) => other !== name);
+      t.deepEqual(
+        received.map(({ from, kind, bytes }) => `${from} ${kind} ${bytes.length}`).sort(),
+        [
+          ...others.flatMap((from) => [
+            `${from} checkpoint 0`,
+            `${from} clock 1`,
+            `${from} raft 3000000`,
+            `${from} raft 8`,
+          ]),
+        ].sort(),
+      );
+      // A Buffer would slice differently from what the pure rooms expect.
+      t.true(received.every(({ bytes }) => bytes.constructor === Uint8Array));
+    }
+  },
+);
+
+test.serial('a node that restarts is noticed and found again', async (t) => {
+  const [n1, n2, n3] = await trio(t);
+  await n2.stop();
+  await until(() => n1.lost.includes('n2') && n3.lost.includes('n2'), 'the loss');
+  t.deepEqual(n1.lost, ['n2'], 'one hint, for the control lane');
+  t.notThrows(() => n1.network.send('n2', 'control', 'raft', Uint8Array.of(1)));
+  await n2.restart();
+  await until(() => [n1, n2, n3].every(connected), 'all streams again');
+  n2.network.send('n1', 'control', 'raft', Uint8Array.of(42));
+  n1.network.send('n2', 'append', 'raft', Uint8Array.of(43));
+  await until(() => n1.received.some(({ bytes }) => bytes[0] === 42), 'a message from n2');
+  await until(() => n2.received.some(({ bytes }) => bytes[0] === 43), 'a message to n2');
+});
+
+test.serial('a data directory is known as long as the peer that named it is connected', async (t) => {
+  const ports = await portsOf(['n1', 'n2']);
+  const n1 = await startMember(t, { name: 'n1', ports });
+  t.is(n1.network.incarnationOf('n2'), null);
+  const n2 = await startMember(t, { name: 'n2', ports });
+  await until(() => connected(n1) && connected(n2), 'all streams');
+  t.deepEqual(n1.network.incarnationOf('n2'), new Uint8Array(16).fill(3));
+  n2.network.close();
+  await until(() => n1.network.incarnationOf('n2') === null, 'the loss');
+
+  const member = { node: 'n2', votes: true, address: '', tlsKey: null, incarnation: null };
+  const directory = { members: [member], votes: true, former: [], complete: true, history: new Uint8Array() };
+  const again = await startMember(t, { name: 'n2', ports: new Map([...ports, ['n2', await freePort()]]) });
+  await until(() => n1.network.incarnationOf('n2') !== null, 'another connection');
+  // Ordered anew, with another key: what was shown with the old one is no word of the new member.
+  n1.network.setDirectory({ ...directory, members: [{ ...member, tlsKey: Uint8Array.of(1) }] });
+  t.is(n1.network.incarnationOf('n2'), null);
+  again.network.close();
+});
+
+test.serial('whoever calls is called back at once, however long the pause was to be', async (t) => {
+  const ports = await portsOf(['n1', 'n2']);
+  const n1 = await startMember(t, {
+    name: 'n1',
+    ports,
+    timing: { ...timing, backoffMinMs: 600_000, backoffMaxMs: 600_000 },
+  });
+  const inVain = (): number => n1.events.filter(({ kind }) => kind === 'lost').length;
+  await until(() => inVain() === 3, 'a dial in vain on each lane');
+  const n2 = await startMember(t, { name: 'n2', ports });
+  await until(() => connected(n1) && connected(n2), 'all streams');
+  t.is(inVain(), 3, 'the next dial on each lane found it');
+});
+
+/** Answers every lookup of a name meanwhile. @returns the names that were looked up */
+function nameService(t: ExecutionContext, answer: () => Promise<readonly string[]>): string[] {
+  const { lookup } = dns;
+  const asked: string[] = [];
+  const answered = async (name: string): Promise<object> => {
+    if (name === '127.0.0.1') return [{ address: name, family: 4 }];
+    asked.push(name);
+    const addresses = await answer();
+    return addresses.map((address) => ({ address, family: address.includes(':') ? 6 : 4 }));
+  };
+  dns.lookup = answered as typeof lookup;
+  t.teardown(() => {
+    dns.lookup = lookup;
+  });
+  return asked;
+}
+
+const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
+
+test.serial('a peer whose name takes longer to look up than a dial may take is reached', async (t) => {
+  const asked = nameService(t, async () => {
+    await pause(5_000);
+    return ['127.0.0.1'];
+  });
+  const ports = await portsOf(['n1', 'n2']);
+  const n2 = await startMember(t, { name: 'n2', ports });
+  const n1 = await startMember(t, {
+    name: 'n1',
+    ports,
+    host: 'n2.example',
+    timing: { ...timing, dialTimeoutMs: 3_000 },
+  });
+  await until(() => n1.network.statistics().every(({ receiving }) => receiving), 'all streams');
+  t.deepEqual([...new Set(asked)], ['n2.example']);
+  t.true(asked.length <= 2, 'the three lanes ask together');
+  await until(() => connected(n2), 'all streams of n2');
+});
+
+test.serial('a peer is found again where its name points now, and without any name service', async (t) => {
+  // Of two kinds of addresses, as most names have them; only one leads to the peer.
+  let answer = (): Promise<readonly string[]> => Promise.resolve(['::1', '127.0.0.1']);
+  nameService(t, () => answer());
+  const ports = await portsOf(['n1', 'n2']);
+  const n2 = await startMember(t, { name: 'n2', ports });
+  const n1 = await startMember(t, { name: 'n1', ports, host: 'n2.example' });
+  const receives = (): boolean => n1.network.statistics().every(({ receiving }) => receiving);
+  await until(receives, 'all streams');
+
+  answer = () => Promise.reject(new Error('EAI_AGAIN'));
+  await n2.stop();
+  await until(() => !receives(), 'the loss');
+  await n2.restart();
+  await until(receives, 'all streams by the address that was known');
+
+  answer = () => Promise.resolve(['127.0.0.3']);
+  await n2.stop();
+  await until(() => n1.events.slice(-3).every(({ kind }) => kind === 'lost'), 'dials in vain');
+  await n2.restart('127.0.0.3');
+  await until(receives, 'all streams by the new address');
+  t.deepEqual(n1.lost, ['n2', 'n2']);
+});
+
+/** Appends as large as consensus sends them, as many as a lane holds. */
+const append = new Uint8Array(DEFAULT_LIMITS.maxAppendBytes);
+const BACKLOG = (63 * 1024 * 1024) / append.length;
+
+/** Fills the append lane, then sends small marks on `lane` while it drains; the delay of the slowest mark. */
+async function slowestBesideBacklog(n1: Member, n2: Member, lane: 'control' | 'append'): Promise<number> {
+  n2.received.length = 0;
+  for (let count = 0; count < BACKLOG; count += 1) n1.network.send('n2', 'append', 'raft', append);
+  const sentAt: number[] = [];
+  const arrived = (): Received[] => n2.received.filter(({ bytes }) => bytes.length === 2);
+  while (n2.received.length - arrived().length < BACKLOG) {
+    if (sentAt.length < 60_000) {
+      const mark = Uint8Array.of(sentAt.length & 255, sentAt.length >> 8);
+      sentAt.push(cpuMs());
+      n1.network.send('n2', lane, 'raft', mark);
+    }
+    await new Promise((resolve) => setTimeout(resolve, 2));
+  }
+  await until(() => arrived().length === sentAt.length, 'all marks');
+  return Math.max(
+    ...arrived().map(({ bytes, cpu }) => cpu - (sentAt[(bytes[0] ?? 0) + (bytes[1] ?? 0) * 256] ?? 0)),
+  );
+}
+
+test.serial(
+  'a backlog of 64 MiB on the append lane delays a control message by a small part of its own time',
+  async (t) => {
+    const ports = await portsOf(['n1', 'n2']);
+    const n1 = await startMember(t, { name: 'n1', ports });
+    const n2 = await startMember(t, { name: 'n2', ports });
+    await until(() => connected(n1) && connected(n2), 'all streams');
+    const rounds: number[] = [];
+    while (rounds.length < 7) rounds.push(await slowestBesideBacklog(n1, n2, 'control'));
+    const usual = [...rounds].sort((a, b) => a - b)[3] as number;
+    const sameLane = await slowestBesideBacklog(n1, n2, 'append');
+    const texts = rounds.map((worst) => worst.toFixed(1));
+    t.log(`worst of each round: ${texts.join(', ')} ms; on the same lane: ${sameLane.toFixed(1)} ms`);
+    // Side by side: the milliseconds are those of the machine. Without a lane of its own, the two would be equal.
+    t.true(4 * usual < sameLane);
+  },
+);
+
+test.serial(
+  'bulk data have a connection of their own: a control message overtakes 64 MiB of them',
+  async (t) => {
+    const ports = await portsOf(['n1', 'n2']);
+    const n1 = await startMember(t, { name: 'n1', ports });
+    const n2 = await startMember(t, { name: 'n2', ports });
+    await until(() => connected(n1) && connected(n2), 'all streams');
+    n2.received.length = 0;
+    const bulkReceived = (): number => n2.received.filter(({ bytes }) => bytes.length > 2).length;
+    const piece = new Uint8Array(1024 * 1024);
+    for (let count = 0; count < 63; count += 1) n1.network.send('n2', 'bulk', 'snapshot', piece);
+    // Counted, not timed: how many MiB of the backlog arrive between a mark's sending and its arrival.
+    const overtaken: number[] = [];
+    while (bulkReceived() < 63) {
+      const before = bulkReceived();
+      const marks = n2.received.length - before;
+      n1.network.send('n2', 'control', 'raft', Uint8Array.of(1, 2));
+      await until(() => n2.received.length - bulkReceived() > marks, 'the mark');
+      overtaken.push(bulkReceived() - before);
+    }
+    t.log(`MiB of bulk data received while a control message was under way: ${overtaken.join(' ')}`);
+    t.true(overtaken.length > 1, 'some were sent before the backlog was gone');
+    t.true(Math.max(...overtaken) <= 16, 'none waited for the whole of it');
+  },
+);
+
+test.serial('what does not fit is dropped and counted, and the network goes on', async (t) => {
+  const ports = await portsOf(['n1', 'n2']);
+  const n1 = await startMember(t, { name: 'n1', ports });
+  const n2 = await startMember(t, { name: 'n2', ports });
+  await until(() => connected(n1) && connected(n2), 'all streams');
+  const append = new Uint8Array(8 * 1024 * 1024);
+  for (let count = 0; count < 10; count += 1) n1.network.send('n2', 'append', 'raft', append);
+  const statistics = n1.network.statistics().find(({ lane }) => lane === 'append');
+  t.is(statistics?.dropped, 3, '64 MiB less the envelopes hold seven of ten');
+  await until(() => n2.received.length === 7, 'the seven');
+  n1.network.send('n2', 'append', 'raft', Uint8Array.of(1));
+  await until(() => n2.received.length === 8, 'one more');
+});
+
+test.serial('old control messages that make room for new ones are counted as dropped', async (t) => {
+  const ports = await portsOf(['n1', 'n2']);
+  const n1 = await startMember(t, { name: 'n1', ports });
+  const n2 = await startMember(t, { name: 'n2', ports });
+  await until(() => connected(n1) && connected(n2), 'all streams');
+  for (let count = 0; count < 10; count += 1)
+    n1.network.send('n2', 'control', 'raft', new Uint8Array(1024 * 1024).fill(count));
+  const statistics = n1.network.statistics().find(({ lane }) => lane === 'control');
+  t.is(statistics?.dropped, 3, '8 MiB less the envelopes hold seven of ten');
+  await until(() => n2.received.length === 7, 'the seven');
+  t.is(n2.received.at(-1)?.bytes[0], 9, 'the newest is not among the dropped');
+});
+
+test.serial('messages to a peer that is not there, or not known, are dropped in silence', async (t) => {
+  const n1 = await startMember(t, { name: 'n1', ports: await portsOf(['n1', 'n2']) });
+  t.notThrows(() => n1.network.send('n2', 'control', 'raft', Uint8Array.of(1)));
+  t.notThrows(() => n1.network.send('nobody', 'append', 'raft', Uint8Array.of(1)));
+  t.is(n1.network.statistics().find(({ lane }) => lane === 'control')?.dropped, 1);
+  await until(() => n1.events.filter(({ kind }) => kind === 'lost').length >= 4, 'repeated dials');
+  t.deepEqual(n1.lost, [], 'a peer that was never there is not lost');
+});
+
+test.serial('nodes born from different genesis documents do not talk, and it is put on record', async (t) => {
+  const ports = await portsOf(['n1', 'n2']);
+  const n1 = await startMember(t, { name: 'n1', ports });
+  const n2 = await startMember(t, { name: 'n2', ports, genesisHash: new Uint8Array(32).fill(2) });
+  const refused = (member: Member): boolean =>
+    member.events.some((event) => event.kind === 'lost' && event.error.reason === 'WRONG_CLUSTER');
+  await until(() => refused(n1) && refused(n2), 'the refusals');
+  t.is(n1.denials[0]?.reason, 'WRONG_CLUSTER');
+  t.is(n1.denials[0]?.identity, `taa://${clusterId}/node/n2`);
+  t.false(n1.network.statistics().some(({ receiving, sending }) => receiving || sending));
+});
+
+test.serial('whoever calls shows how the members changed, and whoever refuses it does so too', async (t) => {
+  const ports = await portsOf(['n1', 'n2']);
+  const n1 = await startMember(t, { name: 'n1', ports });
+  const n2 = await startMember(t, { name: 'n2', ports });
+  await until(() => connected(n1) && connected(n2), 'all streams');
+  const nobody = { members: [], votes: true, former: [], complete: true };
+  const n2Joined = Uint8Array.of(2);
+  const member = {
+    node: 'n2',
+    votes: true,
+    address: `127.0.0.1:${ports.get('n2')}`,
+    tlsKey: null,
+    incarnation: null,
+  };
+
+  // n1 was away when n2 joined: it refuses it, says what it knows, and hears what n2 has to show.
+  const heard: string[] = [];
+  n2.network.onHistory((from, history) => heard.push(`${from} ${history.join()}`));
+  n2.network.onRefused((from, reason) => heard.push(`${from} ${reason}`));
+  n1.network.setDirectory({ ...nobody, history: Uint8Array.of(1) });
+  await until(() => heard.includes('n1 NOT_A_MEMBER') && heard.includes('n1 1'), 'refusal and history');
+  t.deepEqual(n1.network.statistics(), []);
+
+  n1.network.onHistory((from, history) => {
+    t.deepEqual([from, history], ['n2', n2Joined]);
+    n1.network.setDirectory({ ...nobody, members: [member], history: Uint8Array.of(1) });
+  });
+  const known = { ...member, node: 'n1', address: '' };
+  n2.network.setDirectory({ ...nobody, members: [known], history: n2Joined });
+  await until(() => connected(n1) && connected(n2), 'all streams again');
+  t.is(n1.network.statistics().length, 3);
+});
+
+test.serial(
+  'a peer has moved: where the configuration says it is comes before what was once ordered',
+  async (t) => {
+    const ports = await portsOf(['n1', 'n2']);
+    const n1 = await startMember(t, { name: 'n1', ports });
+    const n2 = await startMember(t, { name: 'n2', ports });
+    await until(() => connected(n1) && connected(n2), 'all streams');
+    const deserted = `127.0.0.1:${await freePort()}`;
+    const member = { node: 'n2', votes: true, address: deserted, tlsKey: null, incarnation: null };
+    n1.network.setDirectory({
+      members: [member],
+      votes: true,
+      former: [],
+      complete: true,
+      history: new Uint8Array(),
+    });
+    t.false(connected(n1), 'the order is news: it dials again');
+    await until(() => connected(n1), 'all streams again');
+  },
+);
+
+test.serial('a node that answers under the wrong name is not believed', async (t) => {
+  const ports = await portsOf(['n1', 'n2']);
+  const n1 = await startMember(t, { name: 'n1', ports });
+  // It listens where n2 should, and its certificate is genuine, but names n3.
+  await startMember(t, { name: 'n2', ports, tls: cluster.material('node', 'n3') });
+  await until(() => n1.events.filter(({ kind }) => kind === 'lost').length >= 4, 'failed dials');
+  t.true(n1.events.every(({ kind }) => kind === 'lost'));
+  const [event] = n1.events;
+  t.true(event?.kind === 'lost' && !event.wasOpen && event.error.reason === 'UNREACHABLE');
+  await until(() => n1.denials.length > 0, 'the denial of n3, which is no peer');
+  t.is(n1.denials[0]?.identity, `taa://${clusterId}/node/n3`);
+});
+
+for (const [what, material, reason] of [
+  ['a client', () => cluster.material('client', 'tsa-1'), 'ROLE_NOT_ALLOWED'],
+  ['an administrator', () => cluster.material('admin', 'alice'), 'ROLE_NOT_ALLOWED'],
+  ['a node that is no peer', () => cluster.material('node', 'n9'), 'NOT_A_MEMBER'],
+  [
+    'a node of another cluster with the same root',
+    () => cluster.material('node', 'n2', { identity: { clusterId: 'other.test', role: 'node', name: 'n2' } }),
+    'WRONG_CLUSTER',
+  ],
+  ['a node of a foreign root', () => testCluster().material('node', 'n2'), 'UNREACHABLE'],
+] as const) {
+  test.serial(`${what} cannot subscribe`, async (t) => {
+    const n1 = await startMember(t, { name: 'n1', ports: await portsOf(['n1', 'n2']) });
+    const server = { clusterId, role: 'node', name: 'n1' } as const;
+    const who = { ...material(), trustAnchors: [cluster.rootDer] };
+    const client = openClient(
+      'taa.v1.ConsensusService',
+      `127.0.0.1:${n1.servers.ports.peers}`,
+      clientCredentials(who, server),
+      channelOptions(server),
+    );
+    t.teardown(() => client.close());
+    const error = await endOf(client.Subscribe({ cluster: clusterId, genesisHash, lane: 'LANE_CONTROL' }));
+    t.is(error?.reason, reason);
+    if (reason !== 'UNREACHABLE') t.is(n1.denials[0]?.reason, reason);
+  });
+}
