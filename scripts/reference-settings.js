@@ -326,7 +326,7 @@ const exitMeanings = {
 };
 
 export async function exitCodes() {
-  const codes = (await compiled('../cmd/taactl/cli/outcome.js')).exitCodes;
+  const codes = (await compiled('../.js')).exitCodes;
   requireSame('exit codes', Object.keys(codes), Object.keys(exitMeanings));
   const rows = Object.entries(codes).map(([name, value]) => [value, exitMeanings[name]]);
   return `# Exit codes
