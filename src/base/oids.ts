@@ -44,6 +44,7 @@ export const oids = {
   extKeyUsage: '2.5.29.37',
   serverAuth: '1.3.6.1.5.5.7.3.1',
   clientAuth: '1.3.6.1.5.5.7.3.2',
+  timeStamping: '1.3.6.1.5.5.7.3.8',
   extensionRequest: '1.2.840.113549.1.9.14',
 
   signedData: '1.2.840.113549.1.7.2',

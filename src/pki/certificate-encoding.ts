@@ -107,7 +107,9 @@ function extensions(fields: CertificateFields): readonly Uint8Array[] {
     ),
   ];
   if (fields.extendedKeyUsage.length > 0) {
-    list.push(extension(oids.extKeyUsage, false, sequence(...fields.extendedKeyUsage.map(oid))));
+    // RFC 3161 §2.3 requires it to be critical for a time-stamping unit.
+    const critical = fields.extendedKeyUsage.includes(oids.timeStamping);
+    list.push(extension(oids.extKeyUsage, critical, sequence(...fields.extendedKeyUsage.map(oid))));
   }
   const names = alternativeNames(fields);
   if (names.length > 0) list.push(extension(oids.subjectAltName, false, sequence(...names)));

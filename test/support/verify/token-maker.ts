@@ -1,6 +1,6 @@
 /** Makes time-stamp tokens and unit certificates with any key and algorithm, and writes them again as streaming encoders do. */
 
-import { constants, createHash, sign, type KeyObject, createPublicKey } from 'node:crypto';
+import { constants, sign, type KeyObject, createPublicKey } from 'node:crypto';
 import { bytesOf, concat } from '../../../src/base/bytes.js';
 import * as der from '../../../src/base/der.js';
 import {
@@ -14,6 +14,7 @@ import {
   Tag,
 } from '../../../src/base/der.js';
 import { oids } from '../../../src/base/oids.js';
+import { signToken, type TokenSigning } from '../../../src/lab/rfc3161/token.js';
 
 const hashIds = { ...oids, sha1: '1.3.14.3.2.26' };
 const NAME = sequence(setOf(sequence(oid(oids.commonName), der.utf8String('Test TSU'))));
@@ -46,31 +47,19 @@ export interface TokenOptions {
 
 export function makeToken(key: KeyObject, options: TokenOptions = {}): Uint8Array {
   const { hash = 'sha256', genTime = '20261223000626Z', serial = integer(1), pssSaltBytes } = options;
-  const contentType = oid(options.contentType ?? oids.timeStampToken);
   const imprint = sequence(sequence(oid(oids.sha256)), octetString(new Uint8Array(32)));
   const info = sequence(integer(1), oid('1.2.3'), imprint, serial, time(genTime));
-  const attributes = setOf(
-    sequence(oid(oids.contentType), setOf(contentType)),
-    sequence(oid(oids.messageDigest), setOf(octetString(createHash(hash).update(info).digest()))),
-  );
   const pss =
     pssSaltBytes === undefined ? {} : { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: pssSaltBytes };
-  const signerInfo = sequence(
-    integer(1),
-    options.byKeyId === true ? der.retag(der.context(0, false), KEY_ID) : sequence(NAME, SERIAL),
-    sequence(oid(hashIds[hash])),
-    der.retag(der.context(0, true), attributes),
-    signatureAlgorithm(key, options),
-    octetString(sign(hash, attributes, { key, ...pss })),
-  );
-  const signedData = sequence(
-    integer(3),
-    setOf(sequence(oid(hashIds[hash]))),
-    sequence(contentType, explicit(0, octetString(info))),
-    ...(options.withoutCertificate === true ? [] : [explicit(0, unitCertificate(key))]),
-    setOf(signerInfo),
-  );
-  return sequence(oid(oids.signedData), explicit(0, signedData));
+  const signing: TokenSigning = {
+    hash: { name: hash, oid: hashIds[hash] },
+    signerId: options.byKeyId === true ? der.retag(der.context(0, false), KEY_ID) : sequence(NAME, SERIAL),
+    algorithm: signatureAlgorithm(key, options),
+    attributes: [],
+    certificate: options.withoutCertificate === true ? null : unitCertificate(key),
+    sign: (message) => sign(hash, message, { key, ...pss }),
+  };
+  return signToken(info, signing, options.contentType);
 }
 
 function signatureAlgorithm(

@@ -1,0 +1,46 @@
+/** The key and certificate with which the laboratory's TSA signs, under a root of their own that nobody else trusts. */
+
+import type { KeyObject } from 'node:crypto';
+import { oids } from '../../base/oids.js';
+import { createRoot, type Validity } from '../../pki/ca.js';
+import { assembleSigned, certificateToBeSigned, encodeName } from '../../pki/certificate-encoding.js';
+import { generateKey, softwareSigner, spkiOf } from '../../pki/signer.js';
+import { DAY_S } from '../../time/types.js';
+
+export interface TimeStampingUnit {
+  /** DER certificate of the root: the `-CAfile` of `openssl ts -verify`. */
+  readonly root: Uint8Array;
+  /** DER certificate of the unit: what `taactl client add-unit` registers. */
+  readonly certificate: Uint8Array;
+  /** ECDSA P-256. */
+  readonly key: KeyObject;
+}
+
+function tenYearsFromYesterday(): Validity {
+  const now = Math.floor(Date.now() / 1000);
+  return { notBefore: now - DAY_S, notAfter: now + 3650 * DAY_S };
+}
+
+export function createUnit(name: string, validity: Validity = tenYearsFromYesterday()): TimeStampingUnit {
+  const [rootSigner, key] = [softwareSigner(generateKey('ecdsa-p256')), generateKey('ecdsa-p256')];
+  const commonName = `${name} root`;
+  const toBeSigned = certificateToBeSigned({
+    ...validity,
+    serial: 1n,
+    issuer: encodeName(commonName),
+    subject: encodeName(name),
+    spki: spkiOf(key),
+    issuerSpki: rootSigner.spki,
+    authority: null,
+    keyUsage: ['digitalSignature'],
+    extendedKeyUsage: [oids.timeStamping],
+    uris: [],
+    dnsNames: [],
+    addresses: [],
+  });
+  return {
+    root: createRoot({ commonName, ...validity }, rootSigner),
+    certificate: assembleSigned(toBeSigned, rootSigner.algorithm, rootSigner.signNow(toBeSigned)),
+    key,
+  };
+}
