@@ -12,6 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { removeInstallScript } from './koffi-package.js';
 import { compileOnlyOnRequest } from './rocksdb-package.js';
 
 const root = join(import.meta.dirname, '..');
@@ -81,6 +82,7 @@ export function build() {
   if (installIsStale()) run('npm', ['ci', '--no-global', '--ignore-scripts', '--no-audit', '--no-fund']);
   // This is also needed after a manual `npm ci`.
   compileOnlyOnRequest();
+  removeInstallScript();
   if (isUpToDate()) return;
   rmSync(built, { force: true });
   const begun = new Date();

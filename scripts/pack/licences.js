@@ -9,7 +9,13 @@ export function addMissingLicences(release, packages) {
   for (const path of packages) {
     const folder = join(release, path);
     if (readdirSync(folder).some((name) => /^(licen[cs]e|copying)/i.test(name))) continue;
-    const supplied = `licences/${path.split('node_modules/').at(-1)}.txt`;
+    const name = path.split('node_modules/').at(-1);
+    // The binaries of koffi, one package for each platform, are built from its sources.
+    if (name.startsWith('@koromix/koffi-')) {
+      copyFileSync(join(release, 'node_modules', 'koffi', 'LICENSE.txt'), join(folder, 'LICENSE'));
+      continue;
+    }
+    const supplied = `licences/${name}.txt`;
     if (!existsSync(join(import.meta.dirname, supplied)))
       throw new CannotPack(
         `${path} has no licence file; find its licence, and put it in scripts/pack/${supplied}`,

@@ -46,6 +46,15 @@ function keepOwnBinaries(folder, isOwn) {
   return kept;
 }
 
+/** npm installs koffi's binaries only for the processor of this machine. @returns the one for glibc */
+function keepOwnBinary(modules, arch) {
+  const folder = join(modules, '@koromix', `koffi-linux-${arch}`);
+  if (!existsSync(folder))
+    throw new CannotPack(`${folder} is missing; pack on a machine with an ${arch} processor`);
+  rmSync(join(folder, `musl_${arch}`), { recursive: true, force: true });
+  return join(folder, `linux_${arch}`, 'koffi.node');
+}
+
 function replaceIn(file, from, to) {
   const text = readFileSync(file, 'utf8');
   if (!text.includes(from)) throw new Error(`${file} no longer says ${from}`);
@@ -68,6 +77,7 @@ export function layOutProgram(root, node) {
       (platform) => platform === `linux-${node.arch}`,
     ),
   );
+  const koffi = keepOwnBinary(join(home, 'node_modules'), node.arch);
   run('chmod', ['-R', 'u=rwX,go=rX', root]);
   return {
     root,
@@ -75,7 +85,7 @@ export function layOutProgram(root, node) {
     description,
     nodeVersion: node.version,
     architecture: architectures[node.arch],
-    binaries: [join(root, NODE), ...engines],
+    binaries: [join(root, NODE), ...engines, koffi],
     // The convention of reproducible builds: with the same date, the same checkout and Node give the same bytes.
     date: new Date(1000 * Number(process.env.SOURCE_DATE_EPOCH ?? Math.floor(Date.now() / 1000))),
   };

@@ -23,10 +23,11 @@ import { randomBytes, type KeyObject } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { encodePem } from './pem.js';
 import { openKey, protectKey } from './key-protection.js';
-import { fileKinds, NamedFileError, readNamedFile, type FileKind } from '../files/named-file.js';
+import { fileKinds, NamedFileError, readNamedFile, textOf, type FileKind } from '../files/named-file.js';
 import { makeDirectorySync, syncDirectorySync, writeNewFile } from '../files/new-file.js';
 import { typedPassphrase } from './passphrase.js';
 import { generateKey, softwareSigner, spkiOf, type KeyKind, type Signer } from './signer.js';
+import { isTokenUri } from './signers/pkcs11/uri.js';
 import { CodedError } from '../base/errors.js';
 
 export class KeyFileError extends CodedError<
@@ -142,8 +143,21 @@ function requirePrivate(file: string, found: Stats): void {
 }
 
 /** A private key in PEM. @param passphrase null for a key in the clear @throws KeyFileError, KeyProtectionError */
-export const readKeyFile = (file: string, passphrase: Uint8Array | null): KeyObject =>
-  openKey(readSecretFile(file), passphrase, file);
+export function readKeyFile(file: string, passphrase: Uint8Array | null): KeyObject {
+  // The URI is not repeated in the message, because it may hold a PIN.
+  if (isTokenUri(file))
+    throw new KeyFileError(
+      'KEY_NAME',
+      'this key must be a file, as TLS keys always are; a PKCS#11 URI cannot stand for it',
+    );
+  const contents = readSecretFile(file);
+  if (isTokenUri(textOf(contents)))
+    throw new KeyFileError(
+      'KEY_NAME',
+      `${file} refers to a key on a PKCS#11 token, but the private key itself is needed here; name a key file`,
+    );
+  return openKey(contents, passphrase, file);
+}
 
 /** Writes a new file of mode 0600, durable when it returns; never replaces one. @throws KeyFileError */
 export function writeSecretFile(file: string, contents: string): void {
@@ -183,16 +197,21 @@ export function destroyRetiredKey(directory: string, name: string): void {
   const [present, retired] = [keyFile(directory, name), keyFile(directory, `${name}.spent`)];
   if (!existsSync(retired)) return;
   // If the rotation was interrupted before the rename, this is still a hard link to the present key.
-  if (statSync(retired).ino !== statSync(present).ino) overwrite(retired);
+  if (statSync(retired).ino !== statSync(present).ino) withOpenFile(retired, overwrite);
   unlinkSync(retired);
   syncDirectorySync(dirname(retired));
 }
 
-function overwrite(file: string): void {
+/** Fills an open file with zeros. Flash memory and copy-on-write file systems may keep the old blocks all the same. */
+export function overwrite(descriptor: number): void {
+  writeSync(descriptor, new Uint8Array(fstatSync(descriptor).size));
+  fsyncSync(descriptor);
+}
+
+export function withOpenFile(file: string, use: (descriptor: number) => void): void {
   const descriptor = openSync(file, 'r+');
   try {
-    writeSync(descriptor, new Uint8Array(fstatSync(descriptor).size));
-    fsyncSync(descriptor);
+    use(descriptor);
   } finally {
     closeSync(descriptor);
   }

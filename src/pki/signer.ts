@@ -47,10 +47,16 @@ const digests: Readonly<Record<SignatureAlgorithm, string | null>> = {
 /** @throws CertificateError when the key's algorithm is not on the allow-list */
 export function softwareSigner(key: KeyObject): SynchronousSigner {
   const spki = spkiOf(key);
-  const algorithm = keyAlgorithm(spki);
-  const signNow = (message: Uint8Array): Uint8Array => new Uint8Array(sign(digests[algorithm], message, key));
+  const digest = digests[keyAlgorithm(spki)];
+  return synchronousSigner(spki, (message) => new Uint8Array(sign(digest, message, key)));
+}
+
+export function synchronousSigner(
+  spki: Uint8Array,
+  signNow: SynchronousSigner['signNow'],
+): SynchronousSigner {
   return {
-    algorithm,
+    algorithm: keyAlgorithm(spki),
     spki,
     signNow,
     sign(message, done) {
@@ -66,7 +72,7 @@ export function softwareSigner(key: KeyObject): SynchronousSigner {
   };
 }
 
-/** A signer whose key is in this process. */
+/** A signer whose caller may wait: the key is in this process, or the caller is a command. */
 export interface SynchronousSigner extends Signer {
   signNow(message: Uint8Array): Uint8Array;
 }

@@ -1,0 +1,72 @@
+/**
+ * Signing keys, wherever they are kept. A *location* is an RFC 7512 URI (`pkcs11:…`) or the path of a file. The file holds a private key
+ * (./file), or a reference to a key on a token (./pkcs11). All calls are synchronous, for commands; a running node must never wait for a
+ * token, and uses ./pkcs11/connection.ts.
+ *
+ * Every function throws KeyFileError, KeyProtectionError or TokenError, each with a remedy.
+ */
+
+import { rmSync } from 'node:fs';
+import { readKeyFile } from '../key-store.js';
+import type { KeyKind } from '../signer.js';
+import { destroyFileKey, generateFileKey, openFileKey, replaceFileKey } from './file/index.js';
+import { destroyTokenKey, generateTokenKey, importTokenKey, openTokenKey } from './pkcs11/index.js';
+import { encodeKeyReference, readKeyReference, type TokenKeyName } from './pkcs11/reference.js';
+import { isTokenUri, parseTokenUri } from './pkcs11/uri.js';
+import type { StoredKey, TokenCustody } from './stored-key.js';
+
+export { isTokenUri };
+export type { KeyCustody, StoredKey, TokenCustody } from './stored-key.js';
+
+/** The token key that a location names; null for a file that holds a private key. It does not touch the token. */
+export const tokenKeyAt = (location: string): TokenKeyName | null =>
+  isTokenUri(location) ? { uri: parseTokenUri(location), spki: null } : readKeyReference(location);
+
+/** @param passphrase of a key file. It is never tried as a PIN, which comes from the URI's pin-source or from the terminal. */
+export function openSigner(location: string, passphrase: Uint8Array | null): StoredKey {
+  const name = tokenKeyAt(location);
+  return name === null ? openFileKey(location, passphrase) : openTokenKey(name);
+}
+
+/** Generates a key; on a token it is not extractable. An existing key is never replaced. */
+export const generateSigner = (location: string, kind: KeyKind, passphrase: Uint8Array | null): StoredKey =>
+  isTokenUri(location)
+    ? generateTokenKey(parseTokenUri(location), kind)
+    : generateFileKey(location, kind, passphrase);
+
+/** The contents of a key file that stands for a key on a token. It holds no secret. */
+export const keyReference = (uri: string, spki: Uint8Array): string =>
+  encodeKeyReference(parseTokenUri(uri), spki);
+
+/** Copies the key of a file to a token, and proves that it signs there. It can be repeated. */
+export const importSigner = (
+  file: string,
+  passphrase: Uint8Array | null,
+  uri: string,
+): StoredKey<TokenCustody> => importTokenKey(parseTokenUri(uri), readKeyFile(file, passphrase));
+
+/** Like `importSigner`; then the file is destroyed, and a reference to the token takes its place. */
+export function moveToToken(
+  file: string,
+  passphrase: Uint8Array | null,
+  uri: string,
+): StoredKey<TokenCustody> {
+  const key = importSigner(file, passphrase, uri);
+  replaceFileKey(file, keyReference(uri, key.spki));
+  return key;
+}
+
+/** Destroys a key for good, and the file that held it or referred to it. @returns what it was */
+export function destroySigner(
+  location: string,
+  passphrase: Uint8Array | null,
+): Pick<StoredKey, 'algorithm' | 'spki' | 'custody'> {
+  const { algorithm, spki, custody } = openSigner(location, passphrase);
+  const name = tokenKeyAt(location);
+  if (name === null) destroyFileKey(location);
+  else {
+    destroyTokenKey({ uri: name.uri, spki });
+    if (!isTokenUri(location)) rmSync(location);
+  }
+  return { algorithm, spki, custody };
+}

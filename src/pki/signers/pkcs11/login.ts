@@ -1,0 +1,114 @@
+/**
+ * Logging in to a token, in the signer process. A token locks itself after a few wrong PINs, so a PIN that it has rejected is never
+ * offered to it again: not by this process, and for a service not after a restart either.
+ */
+
+import { pbkdf2Sync } from 'node:crypto';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { readPassphrase } from '../../key-store.js';
+import { minIterations, typedPassphrase } from '../../passphrase.js';
+import { CKF, CryptokiError, type Slot } from './cryptoki.js';
+import { TokenError } from './errors.js';
+import { fromBase64, toBase64, type TokenRequest } from './protocol.js';
+import type { PinSource } from './uri.js';
+
+const WRONG_PIN = ['CKR_PIN_INCORRECT', 'CKR_PIN_INVALID', 'CKR_PIN_LEN_RANGE'];
+
+/** Digests that could not be written to a file. */
+const rejectedHere = new Set<string>();
+const digests = new Map<string, string>();
+
+/** A wrong PIN may be close to the right one, so it is stored like a password. */
+function digestOf({ serial, label }: Slot, pin: Uint8Array): string {
+  const salt = `taa rejected PIN ${serial} ${label}`;
+  const key = `${salt} ${toBase64(pin)}`;
+  const digest = digests.get(key) ?? pbkdf2Sync(pin, salt, minIterations, 16, 'sha256').toString('hex');
+  digests.set(key, digest);
+  return digest;
+}
+
+function wasRejected(slot: Slot, pin: Uint8Array, file: string): boolean {
+  const rejected = [...rejectedHere, ...(existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [])];
+  return rejected.length > 0 && rejected.includes(digestOf(slot, pin));
+}
+
+function rememberRejected(slot: Slot, pin: Uint8Array, file: string): void {
+  try {
+    appendFileSync(file, `${digestOf(slot, pin)}\n`, { flush: true });
+  } catch {
+    rejectedHere.add(digestOf(slot, pin));
+  }
+}
+
+function pinFile(source: PinSource): string {
+  if ('file' in source) return source.file;
+  const directory = process.env['CREDENTIALS_DIRECTORY'];
+  if (directory !== undefined) return join(directory, source.credential);
+  throw new TokenError(
+    'PKCS11_PIN_MISSING',
+    `the PIN is the systemd credential ${source.credential}, but systemd gave this process none; add LoadCredentialEncrypted=${source.credential} to the unit, or name a file as pin-source`,
+  );
+}
+
+/** Null: the reader has a keypad. */
+function pinFor(slot: Slot, { pin, uri }: TokenRequest): Uint8Array | null {
+  if (pin !== undefined) return fromBase64(pin);
+  if (uri.pinSource === null) {
+    if ((slot.flags & CKF.PROTECTED_AUTHENTICATION_PATH) !== 0) return null;
+    throw new TokenError(
+      'PKCS11_PIN_MISSING',
+      `the token "${slot.label}" needs a PIN, and there is no terminal to ask in; add pin-source=FILE to the URI, or keys.pinFile to taad.yaml`,
+    );
+  }
+  const file = pinFile(uri.pinSource);
+  try {
+    return typedPassphrase(readPassphrase(file));
+  } catch (cause) {
+    const { message } = cause as Error;
+    throw new TokenError(
+      'PKCS11_PIN_MISSING',
+      `the PIN of the token "${slot.label}" cannot be read: ${message}`,
+    );
+  }
+}
+
+function wrongPin({ label }: Slot, { uri, rejectedPinsFile }: TokenRequest): TokenError {
+  const where = uri.pinSource === null ? '' : ` in ${pinFile(uri.pinSource)}`;
+  const remedy =
+    rejectedPinsFile === undefined
+      ? 'check it before you try again, because a few wrong PINs lock a token'
+      : `it is not tried again, because a few wrong PINs lock a token. Correct it; or, if the token has this PIN by now, remove ${rejectedPinsFile}`;
+  return new TokenError('PKCS11_PIN_WRONG', `the token "${label}" rejected the PIN${where}; ${remedy}`);
+}
+
+const locked = ({ label }: Slot): TokenError =>
+  new TokenError(
+    'PKCS11_PIN_LOCKED',
+    `the PIN of the token "${label}" is locked or has expired; its security officer must set a new one`,
+  );
+
+/** @param attempt calls C_Login @throws TokenError, CryptokiError */
+export function logIn(slot: Slot, request: TokenRequest, attempt: (pin: Uint8Array | null) => void): void {
+  if ((slot.flags & CKF.USER_PIN_LOCKED) !== 0) throw locked(slot);
+  const pin = pinFor(slot, request);
+  const file = request.rejectedPinsFile;
+  if (file !== undefined && pin !== null) {
+    if (wasRejected(slot, pin, file)) throw wrongPin(slot, request);
+    if ((slot.flags & CKF.USER_PIN_FINAL_TRY) !== 0)
+      throw new TokenError(
+        'PKCS11_PIN_LOCKED',
+        `one more wrong PIN would lock the token "${slot.label}", and a service does not take that risk; log in once yourself, with taactl key show`,
+      );
+  }
+  try {
+    attempt(pin);
+  } catch (error) {
+    if (!(error instanceof CryptokiError)) throw error;
+    if (error.returned === 'CKR_USER_ALREADY_LOGGED_IN') return;
+    if (['CKR_PIN_LOCKED', 'CKR_PIN_EXPIRED'].includes(error.returned)) throw locked(slot);
+    if (!WRONG_PIN.includes(error.returned)) throw error;
+    if (file !== undefined && pin !== null) rememberRejected(slot, pin, file);
+    throw wrongPin(slot, request);
+  }
+}

@@ -1,0 +1,33 @@
+/**
+ * A key reference: a file in the place of a key file, with the URI of a key on a token and its public key. Whatever works on a key
+ * directory therefore works with tokens, and a node knows its keys while the token is away. The file holds no secret, but it names a
+ * library to load, so it must be as private as a key file.
+ */
+
+import { dirname } from 'node:path';
+import { textOf } from '../../../files/named-file.js';
+import { readSecretFile } from '../../key-store.js';
+import { encodePem, pemContents } from '../../pem.js';
+import { TokenError } from './errors.js';
+import { formatTokenUri, isTokenUri, parseTokenUri, type TokenUri } from './uri.js';
+
+export interface TokenKeyName {
+  readonly uri: TokenUri;
+  /** The public key that the token's key must have; null accepts whichever the URI selects. */
+  readonly spki: Uint8Array | null;
+}
+
+export const encodeKeyReference = (uri: TokenUri, spki: Uint8Array): string =>
+  `${formatTokenUri(uri)}\n${encodePem('PUBLIC KEY', spki)}`;
+
+/** Null if the file is not a reference. @throws KeyFileError, TokenError */
+export function readKeyReference(file: string): TokenKeyName | null {
+  const text = textOf(readSecretFile(file)).trimStart();
+  if (!isTokenUri(text)) return null;
+  const [line = ''] = text.split(/\r?\n/);
+  try {
+    return { uri: parseTokenUri(line, dirname(file)), spki: pemContents(text, 'PUBLIC KEY')[0] ?? null };
+  } catch (cause) {
+    throw cause instanceof TokenError ? new TokenError(cause.code, `${file}: ${cause.message}`) : cause;
+  }
+}

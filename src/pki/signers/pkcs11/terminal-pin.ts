@@ -1,0 +1,27 @@
+/** Asks for a PIN on the controlling terminal, which works even while standard input and output are redirected. */
+
+import { spawnSync } from 'node:child_process';
+import { closeSync, openSync, readSync, writeSync } from 'node:fs';
+
+/** Null if there is no terminal that can hide what is typed, or nothing was typed. */
+export function askForPin(prompt: string): Uint8Array | null {
+  let terminal: number;
+  try {
+    terminal = openSync('/dev/tty', 'r+');
+  } catch {
+    return null;
+  }
+  const stty = (mode: string): boolean =>
+    spawnSync('stty', [mode], { stdio: [terminal, 'ignore', 'ignore'] }).status === 0;
+  try {
+    if (!stty('-echo')) return null;
+    writeSync(terminal, prompt);
+    const line = Buffer.alloc(1024);
+    const typed = line.toString('utf8', 0, readSync(terminal, line)).replace(/\r?\n$/, '');
+    writeSync(terminal, '\n');
+    return typed === '' ? null : Buffer.from(typed);
+  } finally {
+    stty('echo');
+    closeSync(terminal);
+  }
+}

@@ -1,0 +1,174 @@
+/** The signer interface against SoftHSM2, with OpenSC's pkcs11-tool as a second program on the same token. */
+
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, linkSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { readKeyFile } from '../../../src/pki/key-store.js';
+import {
+  destroySigner,
+  generateSigner,
+  importSigner,
+  moveToToken,
+  openSigner,
+  type StoredKey,
+} from '../../../src/pki/signers/index.js';
+import { TokenConnection } from '../../../src/pki/signers/pkcs11/connection.js';
+import { TokenError } from '../../../src/pki/signers/pkcs11/errors.js';
+import { openTokenKey } from '../../../src/pki/signers/pkcs11/index.js';
+import { parseTokenUri } from '../../../src/pki/signers/pkcs11/uri.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { hasSoftHsm, SoftHsm, SOFTHSM_LIBRARY } from '../../support/hsm/softhsm.js';
+
+const withToken = hasSoftHsm ? test.serial : test.serial.skip;
+const withOpenSc = hasSoftHsm && existsSync('/usr/bin/pkcs11-tool') ? test.serial : test.serial.skip;
+const message = new Uint8Array(100_000).fill(7);
+
+function emptyToken(t: ExecutionContext) {
+  const directory = directoryFor(t, 'taa-signers-');
+  const hsm = new SoftHsm(directory);
+  const token = hsm.initToken('東京 1');
+  const pkcs11Tool = (...options: string[]): string =>
+    execFileSync('pkcs11-tool', ['--module', SOFTHSM_LIBRARY, '--login', '--pin', token.pin, ...options], {
+      encoding: 'utf8',
+      stdio: 'pipe',
+    });
+  return { at: (name: string) => join(directory, name), hsm, token, pkcs11Tool };
+}
+
+const signs = (key: StoredKey): boolean =>
+  nodeVerifier.verify(key.algorithm, key.spki, message, key.signNow(message));
+
+withToken('keys of every kind are generated on a token, sign there, and are destroyed', (t) => {
+  const { token } = emptyToken(t);
+  for (const kind of ['ecdsa-p256', 'ecdsa-p384', 'ed25519'] as const) {
+    const key = generateSigner(token.uri(kind), kind, null);
+    t.true(signs(key), kind);
+    t.like(key.custody, { kind: 'token', extractable: false, imported: false, token: { label: '東京 1' } });
+  }
+  const uri = token.uri('ed25519');
+  t.throws(() => generateSigner(uri, 'ed25519', null), { code: 'PKCS11_KEY_EXISTS' });
+  destroySigner(uri, null);
+  t.throws(() => openSigner(uri, null), { code: 'PKCS11_KEY_MISSING' });
+});
+
+withToken('a key moves from its file to a token, and the file is overwritten', (t) => {
+  const { at, token } = emptyToken(t);
+  for (const kind of ['ecdsa-p384', 'ed25519'] as const) {
+    const file = at(`${kind}.key`);
+    const { spki } = generateSigner(file, kind, null);
+    linkSync(file, at(`${kind}.blocks`));
+    // As after a crash between the import and the destruction of the file.
+    importSigner(file, null, token.uri(kind));
+    t.like(moveToToken(file, null, token.uri(kind)).custody, { extractable: false, imported: true });
+    t.true(readFileSync(at(`${kind}.blocks`)).every((byte) => byte === 0));
+    const moved = openSigner(file, null);
+    t.deepEqual(moved.spki, spki);
+    t.true(signs(moved));
+    t.throws(() => readKeyFile(file, null), { message: /refers to a key on a PKCS#11 token/ });
+  }
+  generateSigner(at('other.key'), 'ed25519', null);
+  t.throws(() => moveToToken(at('other.key'), null, token.uri('ed25519')), { code: 'PKCS11_KEY_DIFFERS' });
+  t.is(openSigner(at('other.key'), null).custody.kind, 'file', 'a refused import keeps the file');
+});
+
+withOpenSc('OpenSC sees our key as never extractable, and its keys sign for us', (t) => {
+  const { token, pkcs11Tool } = emptyToken(t);
+  generateSigner(token.uri('ours'), 'ecdsa-p256', null);
+  t.regex(pkcs11Tool('--list-objects'), /Access: +sensitive, always sensitive, never extractable, local/);
+  const generate = (type: string, id: string, ...more: string[]): string => {
+    pkcs11Tool('--keypairgen', '--key-type', type, '--id', id, '--label', id, ...more);
+    return token.uri(id);
+  };
+  t.true(signs(openSigner(generate('EC:edwards25519', '01'), null)));
+  t.true(signs(openSigner(generate('EC:prime256v1', '02', '--always-auth'), null)), 'as on a smart card');
+  t.like(openSigner(generate('EC:secp384r1', '03', '--extractable'), null).custody, { extractable: true });
+  t.true(signs(openSigner(generate('rsa:3072', '04'), null)));
+  t.throws(() => openSigner(generate('EC:secp256k1', '05'), null), { code: 'PKCS11_KEY_TYPE' });
+});
+
+withToken('each mistake about a token has its own message', (t) => {
+  const { at, hsm, token } = emptyToken(t);
+  const uri = token.uri('log');
+  generateSigner(uri, 'ed25519', null);
+  const fails = (location: string, code: string, message: RegExp): void =>
+    void t.throws(() => openSigner(location, null), { code, message });
+  fails(uri.replace(SOFTHSM_LIBRARY, at('absent.so')), 'PKCS11_LIBRARY_UNUSABLE', /absent\.so.*module-path/);
+  fails(token.uri('log', at('absent.pin')), 'PKCS11_PIN_MISSING', /absent\.pin does not exist/);
+  writeFileSync(at('windows.pin'), `\ufeff${token.pin}\r\n`, { mode: 0o600 });
+  t.notThrows(() => openSigner(token.uri('log', at('windows.pin')), null));
+  t.throws(() => openTokenKey({ uri: parseTokenUri(uri), spki: null }, { algorithm: 'ecdsa-p256-sha256' }), {
+    message: /is a key for ed25519, but one for ecdsa-p256-sha256 is needed/,
+  });
+  hsm.initToken('other');
+  fails(uri.replace(/token=[^;]*;/, ''), 'PKCS11_AMBIGUOUS', /add token=LABEL/);
+  token.unplug();
+  fails(uri, 'PKCS11_TOKEN_ABSENT', /is not present .*"other"/);
+});
+
+withOpenSc('a service offers a wrong PIN to the token once, however often it starts', (t) => {
+  const { at, token } = emptyToken(t);
+  generateSigner(token.uri('log'), 'ed25519', null);
+  writeFileSync(at('wrong.pin'), 'not-the-pin\n', { mode: 0o600 });
+  const start = (pinFile: string): StoredKey =>
+    openTokenKey(
+      { uri: parseTokenUri(token.uri('log', pinFile)), spki: null },
+      { rejectedPinsFile: at('rejected') },
+    );
+  // The token raises this flag at a wrong PIN, and clears it at the right one.
+  const hasSeenWrongPin = (): boolean =>
+    spawnSync('pkcs11-tool', ['--module', SOFTHSM_LIBRARY, '-L']).stdout.includes('user PIN count low');
+  t.throws(() => start(at('wrong.pin')), { code: 'PKCS11_PIN_WRONG' });
+  t.true(hasSeenWrongPin());
+  start(token.pinFile);
+  t.throws(() => start(at('wrong.pin')), { code: 'PKCS11_PIN_WRONG', message: /not tried again/ });
+  t.false(hasSeenWrongPin());
+  t.false(readFileSync(at('rejected'), 'utf8').includes('not-the-pin'));
+});
+
+withToken('a PIN comes from a systemd credential, or from the terminal without being shown', async (t) => {
+  const { at, token } = emptyToken(t);
+  generateSigner(token.uri('log'), 'ed25519', null);
+  const asCredential = `${token.uri('log', null)}&pin-source=credential:pin`;
+  t.throws(() => openSigner(asCredential, null), { message: /LoadCredentialEncrypted=pin/ });
+  writeFileSync(at('pin'), token.pin, { mode: 0o400 });
+  process.env['CREDENTIALS_DIRECTORY'] = at('');
+  t.teardown(() => delete process.env['CREDENTIALS_DIRECTORY']);
+  t.notThrows(() => openSigner(asCredential, null));
+
+  const signers = new URL('../../../src/pki/signers/index.js', import.meta.url).href;
+  writeFileSync(
+    at('sign.mjs'),
+    `import { openSigner } from '${signers}';
+     console.log('signed', openSigner('${token.uri('log', null)}', null).signNow(new Uint8Array(1)).length);`,
+  );
+  const terminal = spawn('script', ['-qec', `${process.execPath} ${at('sign.mjs')}`, '/dev/null']);
+  t.teardown(() => terminal.kill());
+  let screen = '';
+  terminal.stdout.on('data', (text: Buffer) => {
+    screen += text.toString();
+    if (/PIN of \S+: $/.test(screen)) terminal.stdin.write(`${token.pin}\n`);
+  });
+  await once(terminal, 'close');
+  t.regex(screen, /^PIN of pkcs11:token=\S+: \s+signed \S*64\S*\s*$/);
+});
+
+withToken('a signer process that hangs is killed, and the next request gets a new one', async (t) => {
+  const { at, token } = emptyToken(t);
+  generateSigner(token.uri('log'), 'ed25519', null);
+  const connection = new TokenConnection(3_000);
+  t.teardown(() => connection.close());
+  const describe = (pinFile: string) =>
+    new Promise((resolve) =>
+      connection.request(
+        { operation: { kind: 'describe' }, uri: parseTokenUri(token.uri('log', pinFile)) },
+        resolve,
+      ),
+    );
+  // Opening a pipe that nobody writes to blocks for ever.
+  execFileSync('mkfifo', ['-m', '600', at('blocking.pin')]);
+  t.regex(String(await describe(at('blocking.pin'))), /did not answer for 3 s and was killed/);
+  while ((await describe(token.pinFile)) instanceof TokenError) t.log('the machine is busy');
+});
