@@ -49,6 +49,8 @@ const modules = {
     'wire',
   ],
   sdk: [...foundation, 'files', 'wire'],
+  // Of `host` only files that load no node: the agent's package has no native code.
+  agent: [...foundation, 'files', 'wire', 'sdk', 'clock', 'ntp', 'pki', 'host'],
   operator: [...foundation, 'files', 'wire', 'authority', 'register', 'pki', 'public'],
   auditor: [
     ...foundation,
@@ -117,6 +119,7 @@ export const pureFolders = [
   'src/practice/**/*.ts',
   'src/compliance/core/**/*.ts',
   'src/sdk/core/**/*.ts',
+  'src/agent/core/**/*.ts',
 ];
 
 /** The only file of the pure parts that may import node:crypto: hashing and signature verification, both deterministic. */

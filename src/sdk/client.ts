@@ -43,7 +43,7 @@ import { StopStore } from './stop-store.js';
 import { StoreLock } from './store-lock.js';
 import { TICK_MS, everyTick } from './ticks.js';
 import type { NoticeMessage, SessionRequest } from '../wire/messages.js';
-import { NS_PER_MS, durNs, DAY_MS } from '../time/types.js';
+import { NS_PER_MS, durNs, DAY_MS, type DurNs } from '../time/types.js';
 import { formatUtcOf } from '../time/utc-label.js';
 
 /**
@@ -154,6 +154,11 @@ export class TsaClient {
   state(): ClientState {
     const connection: Connection = this.#closed ? { kind: 'disconnected' } : this.#connection;
     return { interlock: this.#session.interlock.status(readLocalClocks()), connection };
+  }
+
+  /** How far the policy lets the TSA's clock be from UTC(NICT), in nanoseconds; null until the time has been learned. */
+  limit(): DurNs | null {
+    return this.#session.limit;
   }
 
   /**

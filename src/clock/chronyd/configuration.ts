@@ -24,15 +24,23 @@ export interface ClockAdjustments {
   readonly atLeapSecond: LeapSecondMode;
 }
 
-/** @throws Error if a part of the configuration cannot be read or followed */
-export function readClockAdjustments(configuration: string): ClockAdjustments {
+/**
+ * @param visit called with the text of every file that is read
+ * @throws Error if a part of the configuration cannot be read or followed
+ */
+export function readClockAdjustments(
+  configuration: string,
+  visit?: (text: string) => void,
+): ClockAdjustments {
   let files = 0;
   let maxSlewPpm = DEFAULT_MAX_SLEW_PPM;
   let atLeapSecond: LeapSecondMode = 'system';
   const read = (path: string, depth: number): void => {
     files++;
     if (depth > MAX_DEPTH || files > MAX_FILES) throw new Error(`${configuration} includes too many files`);
-    for (const line of parseChronyConf(readNamedText(path, fileKinds.configuration))) {
+    const text = readNamedText(path, fileKinds.configuration);
+    visit?.(text);
+    for (const line of parseChronyConf(text)) {
       if (line.kind === 'maxslewrate') maxSlewPpm = line.ppm;
       else if (line.kind === 'leapsecmode') atLeapSecond = line.mode;
       else for (const more of filesOf(line)) read(more, depth + 1);

@@ -37,6 +37,10 @@ export class OwnClockCheck {
     this.#limit = limit;
   }
 
+  get limit(): DurNs | null {
+    return this.#limit;
+  }
+
   /** Compares the TSA's clock with distributed time. This is valid even while no node answers, since the interval then only grows. */
   compare(now: MonoNs): void {
     const own = this.#ownClock();

@@ -101,6 +101,10 @@ export class ClientSession {
     return this.#interlock;
   }
 
+  get limit(): DurNs | null {
+    return this.#ownClock.limit;
+  }
+
   /**
    * Checks that a time-stamp may be issued now. The TSA's clock is checked again, because the token will carry its current time, not that
    * of the last tick. @throws InterlockClosedError

@@ -1,0 +1,10 @@
+/** The agent's log: one JSON object a line on standard output, in the form that `taad` has. */
+
+import type { Log } from '../../src/agent/log.js';
+import { formatLogLine, isJournaldStream } from '../../src/host/process/logger.js';
+
+const isJournald = isJournaldStream(1, process.env['JOURNAL_STREAM']);
+
+export const log: Log = (event) => {
+  process.stdout.write(formatLogLine(new Date(), { ...event }, { node: null, isJournald }));
+};

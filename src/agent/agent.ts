@@ -1,0 +1,238 @@
+/**
+ * The agent (docs/guides/agent.md): the SDK as a program beside any TSA. This is its main thread, which answers the nodes' probes and
+ * therefore serves no requests. It publishes the SDK's state four times a second, and at once when that changes.
+ *
+ *   main thread ── snapshot in shared memory ──┬─► ./gate-worker.ts      the reverse proxy
+ *   (SDK, inbox, pruning)                      └─► ./outputs-worker.ts   status, NTP, SignServer, commands, watchdog
+ */
+
+import { X509Certificate } from 'node:crypto';
+import { packageVersion } from '../host/process/version.js';
+import { CertificateStore, InterlockClosedError, connect } from '../sdk/index.js';
+import type { TsaClient, TsaClock, VerifiedCertificate } from '../sdk/index.js';
+import { monotonicNow } from '../sdk/local-clocks.js';
+import { everyTick } from '../sdk/ticks.js';
+import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
+import { DAY_MS, NS_PER_MS } from '../time/types.js';
+import type { AgentConfig } from './config.js';
+import { closedBy, nextSnapshot, statusAt } from './core/status.js';
+import type { SdkState, Snapshot, Statistics } from './core/status.js';
+import { HostClock } from './host-clock.js';
+import { connectOptionsOf } from './identity.js';
+import { Inbox } from './inbox.js';
+import { errorText, throttled, type AgentEvent, type Log } from './log.js';
+import { closeOutputs } from './outputs/index.js';
+import { pruneReceipts } from './pruning.js';
+import { SharedState } from './shared-state.js';
+import { startThread, type Thread } from './threads.js';
+
+const PUBLISH_EVERY = 250n * NS_PER_MS;
+const INBOX_RETRY_MS = 600_000;
+/** The reason of a stop order is a person's text, and the snapshot has a fixed size. */
+const MAX_REASON = 2_000;
+
+export interface AgentEnvironment {
+  readonly log: Log;
+  /** A thread of the agent has failed. The agent has closed its outputs and stopped by then. */
+  readonly fatal: (error: unknown) => void;
+  /** Audited instead of the clock that the configuration names. */
+  readonly clock?: TsaClock;
+}
+
+/** Resolves when every listener is bound; the agent opens later, with the first audit that is passed. */
+export async function startAgent(config: AgentConfig, environment: AgentEnvironment): Promise<Agent> {
+  const agent = new Agent(config, environment);
+  try {
+    await agent.startThreads();
+  } catch (error) {
+    await agent.stop();
+    throw error;
+  }
+  return agent;
+}
+
+export class Agent {
+  readonly client: TsaClient;
+  readonly #config: AgentConfig;
+  readonly #environment: AgentEnvironment;
+  readonly #logThrottled: Log;
+  readonly #hostClock = new HostClock();
+  readonly #shared = new SharedState();
+  readonly #inbox: Inbox;
+  readonly #receipts: string;
+  readonly #stopping = new AbortController();
+  readonly #endTicks: () => void;
+  #gate: Thread | null = null;
+  #outputs: Thread | null = null;
+  #snapshot: Snapshot | null = null;
+  #statistics: Statistics;
+  /** The code of the last status that was logged. */
+  #logged = '';
+  /** When these jobs are next due, by `performance.now()`. */
+  readonly #due = { inboxMs: 0, pruningMs: 0 };
+  #stopped: Promise<void> | null = null;
+
+  /** Use `startAgent`. @throws NamedFileError, AgentError, SdkError */
+  constructor(config: AgentConfig, environment: AgentEnvironment) {
+    const options = connectOptionsOf(config);
+    const clock = environment.clock ?? (config.clock === 'host' ? this.#hostClock : null);
+    this.#config = config;
+    this.#environment = environment;
+    this.#logThrottled = throttled(environment.log);
+    this.client = connect({ ...options, software: `taa-agent/${packageVersion()}`, ...(clock && { clock }) });
+    this.#receipts = new CertificateStore(options.store).directory;
+    this.#inbox = new Inbox(config.inbox, config.directory, this.client, (event) => this.#record(event));
+    this.#statistics = {
+      connection: { kind: 'disconnected' },
+      audits: { pass: 0, fail: 0, inconclusive: 0 },
+      certificate: null,
+      errors: {},
+      credentialEndMs: expiryOf(options.tls.cert),
+    };
+    this.#listen();
+    this.#publish();
+    // On the SDK's own timer: a second one would wake an idle process more often.
+    this.#endTicks = everyTick(({ after }) => {
+      if (after - (this.#snapshot?.clocks.after ?? 0n) >= PUBLISH_EVERY) this.#publish();
+    });
+  }
+
+  /** The gate first: the other thread tells systemd that the agent is ready. */
+  async startThreads(): Promise<void> {
+    const context = { config: this.#config, shared: this.#shared, log: this.#environment.log };
+    const failed = (error: unknown): void => void this.fail(error);
+    if (this.#config.gate !== null)
+      this.#gate = await startThread(new URL('./gate-worker.js', import.meta.url), context, failed);
+    this.#outputs = await startThread(new URL('./outputs-worker.js', import.meta.url), context, failed);
+  }
+
+  /** Reads the gate's HTTPS certificate again. */
+  reload(): void {
+    this.#gate?.send('reload');
+  }
+
+  /** Closes all outputs, waits for the closing command, and ends the session. Never rejects. */
+  stop(): Promise<void> {
+    this.#stopped ??= this.#stop();
+    return this.#stopped;
+  }
+
+  /** Stops after an error that nobody handled. The thread that closes the outputs may be the one that failed, so they are closed from here. */
+  async fail(error: unknown): Promise<void> {
+    const stopped = this.stop();
+    await this.#outputs?.stop();
+    await Promise.all([stopped, closeOutputs(this.#config, this.#environment.log)]);
+    this.#environment.fatal(error);
+  }
+
+  async #stop(): Promise<void> {
+    this.#stopping.abort();
+    this.#publish();
+    await Promise.all([this.#gate?.stop(), this.#outputs?.stop(), this.client.close()]);
+    this.#endTicks();
+  }
+
+  #listen(): void {
+    const { client } = this;
+    client.on('state', ({ connection }) => {
+      this.#statistics = { ...this.#statistics, connection };
+      this.#publish();
+    });
+    client.on('verdict', ({ node, outcome: { verdict, reason } }) => {
+      const { audits } = this.#statistics;
+      this.#statistics = { ...this.#statistics, audits: { ...audits, [verdict]: audits[verdict] + 1 } };
+      if (verdict === 'pass') return;
+      const [severity, code] =
+        verdict === 'fail'
+          ? (['alarm', 'AUDIT_FAILED'] as const)
+          : (['warning', 'AUDIT_INCONCLUSIVE'] as const);
+      this.#logThrottled({ severity, code, message: `the audit by ${node} gave no certificate: ${reason}` });
+    });
+    client.on('certificate', (certificate) => this.#certified(certificate));
+    client.on('notice', (notice) => void this.#inbox.receive(notice));
+    client.on('error', ({ code, message, retryable }) =>
+      this.#record(
+        { severity: retryable ? 'warning' : 'alarm', code, message: message.slice(`${code}: `.length) },
+        true,
+      ),
+    );
+  }
+
+  /** Logs an event, and notes an error for the metrics. @param isRepeated it comes again every second while its cause lasts */
+  #record(event: AgentEvent, isRepeated = false): void {
+    if (isRepeated || event.severity === 'alarm') {
+      const errors = { ...this.#statistics.errors, [event.code]: Date.now() };
+      this.#statistics = { ...this.#statistics, errors };
+    }
+    (isRepeated ? this.#logThrottled : this.#environment.log)(event);
+  }
+
+  /** A certificate shows that a node can be reached and that the time is right, which these jobs need. */
+  #certified({ low, high, measuredAt }: VerifiedCertificate): void {
+    this.#statistics = { ...this.#statistics, certificate: { low, high } };
+    const nowMs = performance.now();
+    if (nowMs >= this.#due.inboxMs) {
+      this.#due.inboxMs = nowMs + INBOX_RETRY_MS;
+      void this.#inbox.catchUp();
+    }
+    const { keepReceiptsS } = this.#config;
+    if (keepReceiptsS === null || nowMs < this.#due.pruningMs) return;
+    this.#due.pruningMs = nowMs + DAY_MS;
+    // By the earlier of two clocks, so that one wrong clock cannot delete evidence.
+    const todayMs = Math.min(Date.now(), Number(posixNsFromTai(measuredAt, builtinLeapTable) / NS_PER_MS));
+    pruneReceipts(this.#receipts, todayMs - 1000 * keepReceiptsS, this.#stopping.signal).then(
+      (folders) => {
+        for (const folder of folders)
+          this.#record({ severity: 'info', code: 'RECEIPTS_PRUNED', message: `${folder} was deleted` });
+      },
+      (error: unknown) =>
+        this.#record({ severity: 'alarm', code: 'PRUNING_FAILED', message: errorText(error) }),
+    );
+  }
+
+  #publish(): void {
+    const before = monotonicNow();
+    const wallMs = Date.now();
+    const sdk = { interlock: this.#interlock(), limit: this.client.limit(), time: this.client.now() };
+    const clocks = { before, wallMs, after: monotonicNow() };
+    this.#snapshot = nextSnapshot(this.#snapshot, { clocks, sdk, statistics: this.#statistics });
+    this.#shared.publish(this.#snapshot);
+    this.#hostClock.learnLeapSeconds(sdk.time);
+    const status = statusAt(this.#snapshot, clocks);
+    const code = status.open ? 'OPEN' : status.code;
+    if (code === this.#logged) return;
+    const isRoutine = status.open || ['NOT_CONFIRMED', 'NOT_YET_AUDITED', 'AGENT_STOPPED'].includes(code);
+    this.#logged = code;
+    // The outputs first: writing to the log may block.
+    this.#outputs?.send('changed');
+    this.#environment.log({
+      severity: isRoutine ? 'info' : 'alarm',
+      code,
+      message: status.open
+        ? `the TSA may issue, by audit ${status.permission.sequence} of device ${status.permission.device}`
+        : `the TSA must not issue: ${status.reason}; ${status.remedy}`,
+    });
+  }
+
+  /** Not `state()`: only `assertMayIssue` compares the TSA's clock with distributed time once more. */
+  #interlock(): SdkState['interlock'] {
+    if (this.#stopping.signal.aborted) return closedBy('AGENT_STOPPED');
+    try {
+      return { open: true, permission: this.client.assertMayIssue() };
+    } catch (error) {
+      if (!(error instanceof InterlockClosedError)) throw error;
+      return {
+        open: false,
+        code: error.code,
+        reason: error.reason.slice(0, MAX_REASON),
+        remedy: error.remedy,
+      };
+    }
+  }
+}
+
+/** When the first certificate of a chain in PEM expires. POSIX milliseconds. */
+function expiryOf(chain: string): number {
+  const blocks = chain.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  return Math.min(...blocks.map((pem) => Date.parse(new X509Certificate(pem).validTo)));
+}

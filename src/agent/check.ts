@@ -1,0 +1,260 @@
+/** `taa-agent check`: what on this host would defeat the agent. It changes nothing, and runs none of the configured commands. */
+
+import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { endianness } from 'node:os';
+import { delimiter, dirname, join, resolve } from 'node:path';
+import { readClockAdjustments } from '../clock/chronyd/configuration.js';
+import { queryChronyd } from '../clock/chronyd/query.js';
+import { shortAddress } from '../clock/core/packets/chronyd-packets.js';
+import { fileKinds, readNamedText } from '../files/named-file.js';
+import { listDirectory } from '../sdk/certificate-store.js';
+import { checkOptions } from '../sdk/options.js';
+import { addressText, type HostPort } from '../wire/host-port.js';
+import { hostOf, isLoopback, portOf } from './address.js';
+import type { AgentConfig, Command, GateConfig } from './config.js';
+import { connectOptionsOf } from './identity.js';
+import { errorText } from './log.js';
+import { readCertificates, readKeyPair } from './network.js';
+
+/** `problem`: it is wrong. `note`: it cannot be seen from here, so somebody has to look. */
+export interface Finding {
+  readonly level: 'ok' | 'note' | 'problem';
+  readonly code: string;
+  readonly message: string;
+}
+
+const finding = (level: Finding['level'], code: string, message: string): Finding => ({
+  level,
+  code,
+  message,
+});
+
+/** The SDK allows for a rate error of 600 ppm, of which the crystal takes 100. */
+const MAX_SLEW_PPM = 500;
+const CHRONY_FILES = ['/etc/chrony/chrony.conf', '/etc/chrony.conf'];
+const NTP_PORT = 123;
+const FOLLOW_THE_NODES =
+  'It slews the monotonic clock from which the agent derives its time, so it would chase itself. Let it follow the nodes, and add "noselect" to a line that only monitors the agent';
+
+/** Whether the agent can read and use its keys and certificates. */
+export function checkOwnFiles(config: AgentConfig): Finding {
+  try {
+    const { credential } = checkOptions(connectOptionsOf(config));
+    for (const section of [config.gate, config.signServer]) {
+      if (section?.tls) readKeyPair(section.tls);
+      if (typeof section?.ca === 'string') readCertificates(section.ca);
+    }
+    return finding(
+      'ok',
+      'CREDENTIAL',
+      `the agent is ${credential.identity} for ${credential.daysLeft()} more days`,
+    );
+  } catch (error) {
+    return finding('problem', 'CREDENTIAL', errorText(error));
+  }
+}
+
+/** What files alone show. The agent logs these problems at every start. */
+export function checkHostFiles(config: AgentConfig): readonly Finding[] {
+  const { gate, signServer, status, statusFile, commands } = config;
+  const nothingStops = [gate, signServer, status, statusFile, commands].every((output) => output === null);
+  return [
+    ...checkChronyFiles(config),
+    ...(gate === null ? [] : [checkTsaPort(gate)]),
+    ...[commands?.close, commands?.open].flatMap((command) => (command ? [checkCommand(command)] : [])),
+    ...(statusFile === null || existsSync(dirname(statusFile))
+      ? []
+      : [finding('note', 'STATUS_FILE', `${dirname(statusFile)} must exist while the agent runs`)]),
+    ...(nothingStops
+      ? [
+          finding(
+            'problem',
+            'NO_OUTPUT',
+            'the clock is audited, but nothing stops the TSA; configure gate, signServer, status, statusFile or onClose',
+          ),
+        ]
+      : []),
+  ];
+}
+
+/** Also asks the running chronyd, which may have sources that are in no file. */
+export async function checkHost(config: AgentConfig): Promise<readonly Finding[]> {
+  const findings = checkHostFiles(config);
+  const { ntp, chrony } = config;
+  if (
+    ntp === null ||
+    chrony.commandPort === 0 ||
+    findings.some(({ code }) => code === 'CHRONY_FOLLOWS_AGENT')
+  )
+    return findings;
+  const view = await queryChronyd('127.0.0.1', chrony.commandPort, 1_000).view.catch(() => null);
+  if (view === null) {
+    const message = `no chronyd answers on port ${chrony.commandPort}; make sure that nothing sets this host's clock from ${addressText(ntp)}`;
+    return [...findings, finding('note', 'CHRONY_SOURCES', message)];
+  }
+  // chronyd does not say the port of a source. A file may show that another server has the agent's address.
+  const isOtherServer = configuredSources(config).some(
+    ({ host, port }) => isSameHost(host, ntp) && port !== ntp.port,
+  );
+  const isFollowed = [view.selected, ...view.combined].some((source) =>
+    isSameHost(source?.address ?? '', ntp),
+  );
+  return [
+    ...findings,
+    isFollowed && !isOtherServer
+      ? finding(
+          'problem',
+          'CHRONY_FOLLOWS_AGENT',
+          `the running chronyd follows ${ntp.host}. ${FOLLOW_THE_NODES}`,
+        )
+      : finding('ok', 'CHRONY_SOURCES', 'the running chronyd does not follow the agent'),
+  ];
+}
+
+const chronyFileOf = ({ chrony }: AgentConfig): string | undefined =>
+  chrony.configuration ?? CHRONY_FILES.find((file) => existsSync(file));
+
+const isSameHost = (host: string, agent: HostPort): boolean =>
+  isIP(host) === 0 ? isLoopback(host) : shortAddress(host) === shortAddress(agent.host);
+
+function checkChronyFiles(config: AgentConfig): readonly Finding[] {
+  const file = chronyFileOf(config);
+  if (file === undefined)
+    return [
+      finding(
+        'note',
+        'CHRONY_SLEW',
+        `no chrony.conf was found; whatever disciplines this host's clock must slew it by at most ${MAX_SLEW_PPM} ppm`,
+      ),
+    ];
+  let moves;
+  try {
+    moves = readClockAdjustments(file);
+  } catch (error) {
+    return [finding('problem', 'CHRONY_SLEW', `chronyd's maxslewrate is not known: ${errorText(error)}`)];
+  }
+  const { maxSlewPpm, atLeapSecond } = moves;
+  const { ntp } = config;
+  const slew = `${file} lets chronyd slew the clock by ${maxSlewPpm} ppm`;
+  const findings = [
+    maxSlewPpm <= MAX_SLEW_PPM
+      ? finding('ok', 'CHRONY_SLEW', slew)
+      : finding(
+          'problem',
+          'CHRONY_SLEW',
+          `${slew}, so leases and distributed time may be wrong; add "maxslewrate ${MAX_SLEW_PPM}", and restart chronyd`,
+        ),
+  ];
+  if (atLeapSecond === 'slew' || atLeapSecond === 'ignore')
+    findings.push(
+      finding(
+        'problem',
+        'CHRONY_LEAP_SECOND',
+        `${file} says "leapsecmode ${atLeapSecond}", so audits fail after a leap second; use "leapsecmode system"`,
+      ),
+    );
+  if (
+    ntp !== null &&
+    configuredSources(config).some(({ host, port }) => isSameHost(host, ntp) && port === ntp.port)
+  )
+    findings.push(
+      finding(
+        'problem',
+        'CHRONY_FOLLOWS_AGENT',
+        `${file} lets chronyd follow the agent at ${addressText(ntp)}. ${FOLLOW_THE_NODES}`,
+      ),
+    );
+  return findings;
+}
+
+/** The NTP servers that chronyd's files let it follow. */
+function configuredSources(config: AgentConfig): readonly HostPort[] {
+  const file = chronyFileOf(config);
+  const sources: HostPort[] = [];
+  const read = (text: string, isSourceFile = false): void => {
+    for (const line of text.split('\n')) {
+      const [directive = '', ...values] = line.trim().split(/\s+/);
+      const [host = '', ...options] = values.map((word) => word.toLowerCase());
+      const port = options.includes('port') ? Number(options[options.indexOf('port') + 1]) : NTP_PORT;
+      if (/^(server|pool|peer)$/i.test(directive) && !options.includes('noselect'))
+        sources.push({ host, port });
+      if (isSourceFile || !/^sourcedir$/i.test(directive)) continue;
+      for (const folder of values)
+        for (const name of listDirectory(folder).filter((one) => one.endsWith('.sources')))
+          read(readNamedText(join(folder, name), fileKinds.configuration), true);
+    }
+  };
+  try {
+    if (file !== undefined) readClockAdjustments(file, read);
+  } catch {
+    // An unreadable configuration is a finding already, and the running chronyd is asked for the rest.
+  }
+  return sources;
+}
+
+function checkTsaPort({ tsa }: GateConfig): Finding {
+  const url = new URL(tsa);
+  const port = portOf(url);
+  if (!isLoopback(hostOf(url)))
+    return finding(
+      'problem',
+      'TSA_PORT',
+      `the gate reaches the TSA at ${url.host}, which is not loopback, so others may reach it too; bind the TSA to 127.0.0.1, or make sure that a firewall admits only the gate`,
+    );
+  const addresses = listenersOn(port);
+  const exposed = addresses.filter((address) => !isLoopback(address));
+  if (exposed.length > 0)
+    return finding(
+      'problem',
+      'TSA_PORT',
+      `the TSA listens on ${exposed.map((host) => addressText({ host, port })).join(' and ')}, so clients can get tokens past the gate; bind it to 127.0.0.1`,
+    );
+  return addresses.length === 0
+    ? finding('note', 'TSA_PORT', `nothing is seen to listen on port ${port}; check again while the TSA runs`)
+    : finding('ok', 'TSA_PORT', `the TSA listens on port ${port} of loopback only`);
+}
+
+/** The addresses on which a TCP port is listened to, from Linux's tables of sockets (proc(5)); none on other systems. */
+function listenersOn(port: number): readonly string[] {
+  const LISTEN = '0A';
+  const tables = ['/proc/net/tcp', '/proc/net/tcp6'].filter((file) => existsSync(file));
+  return tables
+    .flatMap((file) => readFileSync(file, 'latin1').split('\n'))
+    .flatMap((line) => {
+      const [, local = '', , state] = line.trim().split(/\s+/);
+      const [address = '', digits = ''] = local.split(':');
+      if (state !== LISTEN || parseInt(digits, 16) !== port) return [];
+      // An address is printed as 32-bit words in the byte order of the machine.
+      const bytes = Buffer.from(address, 'hex');
+      if (endianness() === 'LE') bytes.swap32();
+      return [
+        bytes.length === 4
+          ? bytes.join('.')
+          : shortAddress(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:')),
+      ];
+    });
+}
+
+function checkCommand([program]: Command): Finding {
+  if (/(^|\/)(sudo|su|doas|pkexec)$/.test(program))
+    return finding(
+      'problem',
+      'COMMAND',
+      `${program} cannot gain rights under taa-agent.service; call systemctl directly, and name the unit in /etc/polkit-1/rules.d/50-taa-agent.rules`,
+    );
+  const folders = program.includes('/') ? ['.'] : (process.env['PATH'] ?? '').split(delimiter);
+  const path = folders.map((folder) => resolve(folder, program)).find(isExecutable);
+  return path === undefined
+    ? finding('problem', 'COMMAND', `${program} is not an executable program; give its whole path`)
+    : finding('ok', 'COMMAND', `${path} can be executed`);
+}
+
+function isExecutable(path: string): boolean {
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

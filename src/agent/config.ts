@@ -1,0 +1,225 @@
+/** The agent's YAML file (docs/reference/agent.md). Only that file is read here: closing must work even if keys are unreadable. */
+
+import { existsSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { join } from 'node:path';
+import { fileKinds, readNamedText } from '../files/named-file.js';
+import { rootSection, type Section } from '../host/config/section.js';
+import type { Endpoint } from '../sdk/index.js';
+import { DAY_S } from '../time/types.js';
+import { addressText, type HostPort } from '../wire/host-port.js';
+import { hostOf, isLoopback, keepsClientPath, portOf } from './address.js';
+
+export const DEFAULT_CONFIG = '/etc/taa-agent/agent.yaml';
+const DEFAULT_DIRECTORY = '/var/lib/taa-agent';
+
+/** Paths of PEM files. */
+export interface KeyPairFiles {
+  readonly certificate: string;
+  readonly key: string;
+}
+
+export interface GateConfig {
+  readonly listen: HostPort;
+  /** With a path or query, every request goes to exactly this URL; otherwise the client's path is kept. */
+  readonly tsa: string;
+  /** Null: plain HTTP. */
+  readonly tls: KeyPairFiles | null;
+  /** The roots for an HTTPS URL in `tsa`; null for those of Node. */
+  readonly ca: string | null;
+  readonly timeoutMs: number;
+  readonly maxRequestBytes: number;
+  readonly maxResponseBytes: number;
+  readonly maxConnections: number;
+}
+
+export interface SignServerConfig {
+  readonly url: string;
+  readonly worker: string;
+  readonly tls: KeyPairFiles | null;
+  readonly ca: string | null;
+}
+
+export type Command = readonly [program: string, ...args: string[]];
+
+export interface CommandsConfig {
+  readonly close: Command;
+  readonly open: Command | null;
+  readonly timeoutMs: number;
+}
+
+export interface AgentConfig {
+  readonly directory: string;
+  /** Null: those that `taa-agent enrol` stored in the directory. */
+  readonly credentials: (KeyPairFiles & { readonly genesis: string }) | null;
+  readonly passphraseFile: string | null;
+  readonly endpoints: readonly Endpoint[];
+  readonly clock: 'host' | 'distributed';
+  readonly gate: GateConfig | null;
+  readonly signServer: SignServerConfig | null;
+  readonly ntp: HostPort | null;
+  readonly status: HostPort | null;
+  readonly statusFile: string | null;
+  readonly commands: CommandsConfig | null;
+  readonly inbox: string;
+  /** Null: for ever. */
+  readonly keepReceiptsS: number | null;
+  /** The host's chronyd. A configuration of null is looked for in the usual places. */
+  readonly chrony: { readonly configuration: string | null; readonly commandPort: number };
+}
+
+/** The keys of each section. A test compares them with the reference page. */
+export const configKeys = {
+  '': [
+    ...['directory', 'genesis', 'certificate', 'key', 'passphraseFile', 'endpoints', 'clock'],
+    ...['gate', 'signServer', 'ntp', 'status', 'statusFile', 'onClose', 'onOpen', 'commandTimeout'],
+    ...['inbox', 'keepReceipts', 'chrony'],
+  ],
+  gate: [
+    ...['listen', 'tsa', 'certificate', 'key', 'ca'],
+    ...['timeout', 'maxRequestBytes', 'maxResponseBytes', 'maxConnections'],
+  ],
+  signServer: ['url', 'worker', 'certificate', 'key', 'ca'],
+  chrony: ['configuration', 'commandPort'],
+} as const;
+
+/** @param file null for the default file, which may be missing @throws ConfigError, NamedFileError */
+export function readAgentConfig(file: string | null): AgentConfig {
+  const path = file ?? DEFAULT_CONFIG;
+  const text = file === null && !existsSync(path) ? '' : readNamedText(path, fileKinds.configuration);
+  return parseAgentConfig(path, text);
+}
+
+/** @throws ConfigError */
+export function parseAgentConfig(file: string, text: string): AgentConfig {
+  // Every key is optional, so a file may have nothing but comments.
+  const root = rootSection(file, /^\s*(?!---\s*$)[^#\s]/m.test(text) ? text : '{}').allow(configKeys['']);
+  const directory = optionalPath(root, 'directory') ?? DEFAULT_DIRECTORY;
+  const gate = root.has('gate') ? gateOf(root.section('gate')) : null;
+  const signServer = root.has('signServer') ? signServerOf(root.section('signServer')) : null;
+  if (gate !== null && signServer !== null && keepsClientPath(new URL(gate.tsa)))
+    throw root
+      .section('gate')
+      .error(
+        'tsa',
+        "has no path, so anybody could set SignServer's time status through the gate",
+        'give the whole URL of the time-stamp worker, such as http://127.0.0.1:8080/signserver/process?workerName=TimeStampSigner',
+      );
+  const ntp = ntpOf(root);
+  const clock = root.oneOf('clock', ['host', 'distributed'], 'host');
+  if (clock === 'distributed' && ntp === null)
+    throw root.error('clock', 'the TSA can read distributed time only by NTP', 'add "ntp: 127.0.0.1:123"');
+  const chrony = root.has('chrony') ? root.section('chrony').allow(configKeys.chrony) : null;
+  return {
+    directory,
+    ...credentialsOf(root),
+    clock,
+    gate,
+    signServer,
+    ntp,
+    status: root.has('status') ? root.hostPort('status') : null,
+    statusFile: optionalPath(root, 'statusFile'),
+    commands: commandsOf(root),
+    inbox: optionalPath(root, 'inbox') ?? join(directory, 'inbox'),
+    keepReceiptsS: root.has('keepReceipts')
+      ? root.seconds('keepReceipts', 31 * DAY_S, 36_525 * DAY_S, 0)
+      : null,
+    chrony: {
+      configuration: chrony && optionalPath(chrony, 'configuration'),
+      commandPort: chrony?.integer('commandPort', 0, 65_535, 323) ?? 323,
+    },
+  };
+}
+
+const optionalPath = (section: Section, key: string): string | null =>
+  section.has(key) ? section.path(key) : null;
+
+const keyPairOf = (section: Section): KeyPairFiles | null =>
+  section.has('certificate') || section.has('key')
+    ? { certificate: section.path('certificate'), key: section.path('key') }
+    : null;
+
+function credentialsOf(root: Section): Pick<AgentConfig, 'credentials' | 'passphraseFile' | 'endpoints'> {
+  const credentials = ['genesis', 'certificate', 'key'].some((key) => root.has(key))
+    ? { genesis: root.path('genesis'), certificate: root.path('certificate'), key: root.path('key') }
+    : null;
+  const listed = root.has('endpoints') || credentials !== null ? root.list('endpoints') : [];
+  const endpoints = listed.map((item) => ({
+    node: item.allow(['node', 'address']).text('node'),
+    address: addressText(item.hostPort('address')),
+  }));
+  return { credentials, passphraseFile: optionalPath(root, 'passphraseFile'), endpoints };
+}
+
+function urlOf(section: Section, key: string): string {
+  const text = section.text(key);
+  const url = URL.canParse(text) ? new URL(text) : null;
+  if (url === null || !['http:', 'https:'].includes(url.protocol))
+    throw section.error(key, `"${text}" is no HTTP URL`, 'write it like http://127.0.0.1:8080');
+  if (url.username !== '' || url.password !== '')
+    throw section.error(key, 'has a user name or password, which the agent does not send', 'remove it');
+  return url.href;
+}
+
+function gateOf(gate: Section): GateConfig {
+  gate.allow(configKeys.gate);
+  const listen = gate.hostPort('listen');
+  const tsa = urlOf(gate, 'tsa');
+  const host = hostOf(new URL(tsa));
+  const isSameHost = host === listen.host || (isLoopback(host) && ['0.0.0.0', '::'].includes(listen.host));
+  if (isSameHost && portOf(new URL(tsa)) === listen.port)
+    throw gate.error('tsa', 'is the address of the gate itself', 'move the TSA to another port, on loopback');
+  return {
+    listen,
+    tsa,
+    tls: keyPairOf(gate),
+    ca: optionalPath(gate, 'ca'),
+    timeoutMs: 1000 * gate.seconds('timeout', 1, 300, 10),
+    maxRequestBytes: gate.integer('maxRequestBytes', 256, 10_000_000, 65_536),
+    maxResponseBytes: gate.integer('maxResponseBytes', 1_024, 10_000_000, 1_000_000),
+    maxConnections: gate.integer('maxConnections', 1, 100_000, 1_024),
+  };
+}
+
+function signServerOf(section: Section): SignServerConfig {
+  section.allow(configKeys.signServer);
+  return {
+    url: urlOf(section, 'url'),
+    worker: section.text('worker'),
+    tls: keyPairOf(section),
+    ca: optionalPath(section, 'ca'),
+  };
+}
+
+function ntpOf(root: Section): HostPort | null {
+  if (!root.has('ntp')) return null;
+  const address = root.hostPort('ntp');
+  if (isIP(address.host) !== 0 && isLoopback(address.host)) return address;
+  throw root.error(
+    'ntp',
+    `${address.host} is no loopback address, and this NTP is not authenticated`,
+    'use 127.0.0.1 or [::1]; other hosts take their time from the nodes',
+  );
+}
+
+function commandsOf(root: Section): CommandsConfig | null {
+  const commandOf = (key: string): Command => {
+    const [program = '', ...args] = root.texts(key);
+    if (program === '' || (args.length === 0 && /^[^/]*\s/.test(program)))
+      throw root.error(
+        key,
+        'names no program',
+        `no shell splits it, so write e.g. ${key}: [systemctl, stop, tsa]`,
+      );
+    return [program, ...args];
+  };
+  if (!root.has('onClose')) {
+    if (!root.has('onOpen')) return null;
+    throw root.error('onOpen', 'would start what nothing stops', 'add onClose');
+  }
+  return {
+    close: commandOf('onClose'),
+    open: root.has('onOpen') ? commandOf('onOpen') : null,
+    timeoutMs: 1000 * root.seconds('commandTimeout', 1, 3_600, 120),
+  };
+}

@@ -1,0 +1,178 @@
+/**
+ * Whether the TSA may issue, as every thread of the agent decides it. The main thread publishes snapshots of the SDK's state, and the
+ * other threads judge the newest one by their own reading of the clocks.
+ *
+ * Invariant: a snapshot permits nothing after `SNAPSHOT_LIFE`. So the agent closes without any action of a main thread that hangs.
+ */
+
+import type { ServedTime } from '../../sdk/core/disciplined-clock.js';
+import type { Connection } from '../../sdk/core/events.js';
+import type { ClosedCode, InterlockStatus, Permission } from '../../sdk/core/interlock.js';
+import { DEFAULT_RATE_ERROR_PPB } from '../../sdk/core/time-bound.js';
+import { builtinLeapTable, nextLeap, taiMinusUtcAt } from '../../time/leap-table.js';
+import { DAY, NS_PER_MS, NS_PER_S, monoNs, taiNs, type DurNs, type MonoNs } from '../../time/types.js';
+
+/** Leaves one of the promised three seconds for the closing command. */
+export const SNAPSHOT_LIFE = 2n * NS_PER_S;
+/** After a stall, a stop order may be waiting in the socket. The agent stays closed for so long, in which the SDK reads it. */
+const STALL_RECOVERY = 250n * NS_PER_MS;
+/** A larger step of the host's clock against the monotonic one may be a suspend, which the main thread has not seen yet. */
+const LARGEST_STEP = 100n * NS_PER_MS;
+
+/** The codes that the agent adds to those of the SDK's interlock, and those that it can find before the SDK does. */
+const closures = {
+  AGENT_STALLED: [
+    'the thread of the agent that answers audits has not run for 2 s',
+    'find out what stopped the process or took its processor; it opens again by itself once it runs',
+  ],
+  AGENT_STOPPED: ['the agent has ended, or is ending', 'start the agent; its log says why it ended'],
+  TIME_UNKNOWN: [
+    'distributed time is not known',
+    'check that a node can be reached, and that it serves time',
+  ],
+  LEAP_SECOND_IN_DOUBT: [
+    'a leap second may be taking place, so UTC is not known',
+    'wait until the nodes know; if it lasts, ask the operator of the TAA to update their list of leap seconds',
+  ],
+  LEASE_EXPIRED: [
+    'the lease of the last audit has expired',
+    'check that a node can be reached, and look at the last verdict in the log',
+  ],
+  CLOCK_JUMPED: [
+    'the clock of this host was stepped, or the host was suspended',
+    'find out what suspended this machine or changed its clocks',
+  ],
+} as const;
+
+export interface Closed {
+  readonly open: false;
+  readonly code: ClosedCode | keyof typeof closures;
+  readonly reason: string;
+  readonly remedy: string;
+}
+
+export type KnownTime = Exclude<ServedTime, { readonly state: 'unsynchronised' }>;
+
+export interface Open {
+  readonly open: true;
+  readonly permission: Permission;
+  /** How far the TSA's clock may be from UTC(NICT), by its policy. */
+  readonly limit: DurNs;
+  /** Distributed time at the moment of this status. */
+  readonly time: KnownTime;
+  /** When it closes unless the main thread publishes again. */
+  readonly deadline: MonoNs;
+}
+
+export type AgentStatus = Open | Closed;
+
+export function closedBy(code: keyof typeof closures): Closed {
+  const [reason, remedy] = closures[code];
+  return { open: false, code, reason, remedy };
+}
+
+/** One reading of the host's clock between two of the monotonic clock. */
+export interface HostClocks {
+  readonly before: MonoNs;
+  /** POSIX milliseconds. */
+  readonly wallMs: number;
+  readonly after: MonoNs;
+}
+
+/** What the SDK says at one moment. */
+export interface SdkState {
+  readonly interlock: InterlockStatus | Closed;
+  readonly time: ServedTime;
+  readonly limit: DurNs | null;
+}
+
+/** For the status and the metrics; no decision depends on it. */
+export interface Statistics {
+  readonly connection: Connection;
+  readonly audits: Readonly<Record<'pass' | 'fail' | 'inconclusive', number>>;
+  /** The interval of TSA − UTC(NICT) in the newest certificate of this run. */
+  readonly certificate: { readonly low: DurNs; readonly high: DurNs } | null;
+  /** When each error code was last seen. POSIX milliseconds. */
+  readonly errors: Readonly<Record<string, number>>;
+  /** When the TSA's TLS certificate expires. POSIX milliseconds. */
+  readonly credentialEndMs: number;
+}
+
+export interface Snapshot {
+  /** Read around the SDK's state. */
+  readonly clocks: HostClocks;
+  readonly sdk: SdkState;
+  /** How often the agent has closed. The gate compares it, to find a closure that began and ended during one request. */
+  readonly closings: number;
+  /** When the main thread last ran again after a stall; null if it never stalled. */
+  readonly resumedAt: MonoNs | null;
+  readonly statistics: Statistics;
+}
+
+export const isStale = (snapshot: Snapshot, now: HostClocks): boolean =>
+  now.after - snapshot.clocks.before >= SNAPSHOT_LIFE;
+
+export function nextSnapshot(
+  previous: Snapshot | null,
+  current: Pick<Snapshot, 'clocks' | 'sdk' | 'statistics'>,
+): Snapshot {
+  if (previous === null) return { ...current, closings: 0, resumedAt: null };
+  const { clocks } = current;
+  const resumedAt = isStale(previous, clocks) ? clocks.after : previous.resumedAt;
+  const next = { ...current, closings: previous.closings, resumedAt };
+  const stayedOpen = statusAt(previous, clocks).open && statusAt(next, clocks).open;
+  const hasClosed = statusAt(previous, previous.clocks).open && !stayedOpen;
+  return hasClosed ? { ...next, closings: next.closings + 1 } : next;
+}
+
+export function statusAt(snapshot: Snapshot, now: HostClocks): AgentStatus {
+  const { clocks, sdk, resumedAt } = snapshot;
+  const { interlock, limit } = sdk;
+  if (isStale(snapshot, now)) return closedBy('AGENT_STALLED');
+  if (!interlock.open) return interlock;
+  if (resumedAt !== null && clocks.after - resumedAt < STALL_RECOVERY) return closedBy('AGENT_STALLED');
+  const { permission } = interlock;
+  if (now.after >= permission.until) return closedBy('LEASE_EXPIRED');
+  if (hasStepped(clocks, now)) return closedBy('CLOCK_JUMPED');
+  const time = timeAt(snapshot, now);
+  if (time === null || limit === null) return closedBy('TIME_UNKNOWN');
+  if (time.leap === 'doubtful') return closedBy('LEAP_SECOND_IN_DOUBT');
+  const end = monoNs(clocks.before + SNAPSHOT_LIFE);
+  return { open: true, permission, limit, time, deadline: end < permission.until ? end : permission.until };
+}
+
+/** Distributed time, carried forward from the snapshot with the monotonic clock; null if it is not known. */
+export function timeAt(snapshot: Snapshot, now: HostClocks): KnownTime | null {
+  const { clocks, sdk } = snapshot;
+  const { time } = sdk;
+  if (time.state === 'unsynchronised' || isStale(snapshot, now) || hasStepped(clocks, now)) return null;
+  // The SDK was asked at some moment between the two readings of the snapshot.
+  const [least, most] = [now.after - clocks.after, now.after - clocks.before];
+  const drift = (most * BigInt(DEFAULT_RATE_ERROR_PPB)) / NS_PER_S + 1n;
+  const best = taiNs(time.best + least);
+  const leaps = taiMinusUtcAt(best, builtinLeapTable) - taiMinusUtcAt(time.best, builtinLeapTable);
+  return {
+    state: time.state,
+    earliest: taiNs(time.earliest + least - drift),
+    best,
+    latest: taiNs(time.latest + most + drift),
+    taiMinusUtc: time.taiMinusUtc + leaps,
+    leap: time.leap,
+  };
+}
+
+function hasStepped(then: HostClocks, now: HostClocks): boolean {
+  const elapsed = BigInt(now.wallMs - then.wallMs) * NS_PER_MS;
+  return elapsed > now.after - then.before + LARGEST_STEP || elapsed < now.before - then.after - LARGEST_STEP;
+}
+
+/**
+ * The leap second at the end of this UTC day: 1 if one is inserted, −1 if one is removed, otherwise 0. Nodes announce neither its date
+ * nor its direction, so one that the built-in table lacks gives 0; the agent is closed around that one (`LEAP_SECOND_IN_DOUBT`).
+ */
+export function leapToday({ best }: KnownTime): number {
+  const leap = nextLeap(builtinLeapTable, best);
+  if (leap === null) return 0;
+  const direction = Math.sign(leap.after - leap.before);
+  return leap.at - best <= DAY + BigInt(direction) * NS_PER_S ? direction : 0;
+}

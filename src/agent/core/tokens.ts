@@ -1,0 +1,90 @@
+/** What the gate knows of RFC 3161: whether a TSA's response holds a token, whether its time is possible, and how to reject a request. */
+
+import { berElementAt, berReader, intoBer } from '../../base/ber.js';
+import { hexOf } from '../../base/bytes.js';
+import { DerError, Tag, bitString, integer, sequence, utf8String } from '../../base/der.js';
+import { NS_PER_S } from '../../time/types.js';
+import { daysFromCivil } from '../../time/utc-label.js';
+import { openEnvelope } from '../../verify/token/envelope.js';
+import type { Open } from './status.js';
+
+export interface Token {
+  readonly kind: 'token';
+  /** Hexadecimal. */
+  readonly serial: string;
+  /** As the token writes it, e.g. 20261124120000.25Z. */
+  readonly genTime: string;
+  /** The TSA's clock read from `from` to just before `to`: `genTime` leaves out digits. POSIX nanoseconds. */
+  readonly from: bigint;
+  readonly to: bigint;
+}
+
+export type TsaResponse =
+  | Token
+  /** A TimeStampResp without a token. */
+  | { readonly kind: 'rejection' }
+  | { readonly kind: 'unreadable'; readonly why: string };
+
+/** The signature is not verified: that is the client's task, and the gate trusts its TSA for everything but the time. Never throws. */
+export function readResponse(body: Uint8Array): TsaResponse {
+  try {
+    const envelope = openEnvelope(body);
+    if (!('fault' in envelope)) return tokenIn(envelope.content);
+    return isStatusAlone(body) ? { kind: 'rejection' } : { kind: 'unreadable', why: envelope.en };
+  } catch (error) {
+    if (!(error instanceof DerError)) throw error;
+    return { kind: 'unreadable', why: error.message };
+  }
+}
+
+function isStatusAlone(body: Uint8Array): boolean {
+  if (body[0] !== Tag.sequence) return false;
+  const { content, end } = berElementAt(body, 0);
+  const response = berReader(content);
+  return intoBer(response).count() >= REJECTION && response.done && end === body.length;
+}
+
+function tokenIn(tstInfo: Uint8Array): Token {
+  const info = intoBer(berReader(tstInfo));
+  for (const tag of [Tag.integer, Tag.oid, Tag.sequence]) info.element(tag);
+  const serial = hexOf(info.element(Tag.integer).content.subarray(0, 64));
+  const genTime = String.fromCharCode(...info.element(Tag.generalizedTime).content.subarray(0, 64));
+  const parts = /^(\d{4})(\d\d)(\d\d)([01]\d|2[0-3])([0-5]\d)([0-5]\d|60)(?:\.(\d{1,9})\d*)?Z$/.exec(genTime);
+  if (parts === null) throw new DerError('its genTime is no instant of UTC');
+  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = parts.slice(1, 7).map(Number);
+  const fraction = parts[7] ?? '';
+  const seconds = ((daysFromCivil(year, month, day) * 24 + hour) * 60 + minute) * 60 + second;
+  const from = BigInt(seconds) * NS_PER_S + BigInt(fraction.padEnd(9, '0'));
+  return { kind: 'token', serial, genTime, from, to: from + BigInt(10 ** (9 - fraction.length)) };
+}
+
+/**
+ * By how much the TSA's clock was at least wrong, if that is beyond the limit of its policy: positive if it was ahead. The accuracy that
+ * the token states does not count, because it is the claim under audit.
+ * @param before the status when the request was sent to the TSA
+ * @param after the status when the response had arrived
+ * @returns nanoseconds; null if the token's time is possible
+ */
+export function contradiction({ from, to }: Token, before: Open, after: Open): bigint | null {
+  // Across a leap second the two offsets differ, and the token may have been made under either.
+  const offsets = [before.time.taiMinusUtc, after.time.taiMinusUtc];
+  const earliest = before.time.earliest - BigInt(Math.max(...offsets)) * NS_PER_S;
+  const latest = after.time.latest - BigInt(Math.min(...offsets)) * NS_PER_S;
+  if (from - latest >= after.limit) return from - latest;
+  return earliest - to >= after.limit ? to - earliest : null;
+}
+
+/** The first PKIStatus that grants no token. */
+const REJECTION = 2;
+
+/** A TimeStampResp that rejects, with one bit of PKIFailureInfo (RFC 3161 §2.4.2). */
+function rejection(bit: number, text: string): Uint8Array {
+  const bits = new Uint8Array((bit >> 3) + 1);
+  bits[bit >> 3] = 0x80 >> (bit & 7);
+  return sequence(sequence(integer(REJECTION), sequence(utf8String(text)), bitString(bits, 7 - (bit & 7))));
+}
+
+/** It gives no reason: that of a stop order is not for the TSA's customers. */
+export const TIME_NOT_AVAILABLE = rejection(14, "The TSA's time source is not available.");
+export const SYSTEM_FAILURE = rejection(25, 'The response of the TSA could not be checked.');
+export const REPLY_TYPE = 'application/timestamp-reply';

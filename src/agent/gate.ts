@@ -1,0 +1,210 @@
+/**
+ * The gate: a reverse proxy for RFC 3161 over HTTP (§3.4) in front of the TSA.
+ *
+ * Invariant: a token leaves only if the agent was open from before the request went to the TSA until the whole response had arrived, and
+ * its `genTime` does not contradict distributed time. It then leaves byte for byte as the TSA sent it.
+ */
+
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { Server as HttpsServer } from 'node:https';
+import { NS_PER_MS } from '../time/types.js';
+import { keepsClientPath } from './address.js';
+import type { GateConfig } from './config.js';
+import type { Open } from './core/status.js';
+import {
+  REPLY_TYPE,
+  SYSTEM_FAILURE,
+  TIME_NOT_AVAILABLE,
+  contradiction,
+  readResponse,
+} from './core/tokens.js';
+import type { Token } from './core/tokens.js';
+import { errorText, throttled, type Log } from './log.js';
+import { readBody, readKeyPair } from './network.js';
+import type { GateOutcome, SharedState } from './shared-state.js';
+import { Upstream, UpstreamTimeout, type UpstreamResponse } from './upstream.js';
+
+/** Headers that concern one connection (RFC 9110 §7.6.1), and those that the gate sets itself. A compressed token could not be checked. */
+const NOT_FORWARDED = new Set([
+  ...['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding', 'upgrade'],
+  ...['host', 'content-length', 'expect', 'accept-encoding', 'x-forwarded-for', 'x-forwarded-proto'],
+]);
+
+interface Answer {
+  readonly outcome: GateOutcome;
+  readonly status: number;
+  /** Names and values in turn. */
+  readonly headers: readonly string[];
+  readonly body: Uint8Array;
+}
+
+const rejection = (outcome: GateOutcome, body: Uint8Array): Answer => ({
+  outcome,
+  status: 200,
+  headers: ['Content-Type', REPLY_TYPE],
+  body,
+});
+
+/** The connection is closed, because the rest of the request may not have been read. */
+const httpError = (outcome: GateOutcome, status: number, text: string, ...headers: string[]): Answer => ({
+  outcome,
+  status,
+  headers: ['Content-Type', 'text/plain', 'Connection', 'close', ...headers],
+  body: Buffer.from(`${text}\n`),
+});
+
+export class Gate {
+  readonly server: Server;
+  readonly #config: GateConfig;
+  readonly #shared: Pick<SharedState, 'observe' | 'count'>;
+  readonly #log: Log;
+  readonly #tsa: Upstream;
+  /** Null: the path that the client asked for. */
+  readonly #path: string | null;
+  #inFlight = 0;
+
+  /** @throws NamedFileError, AgentError */
+  constructor(config: GateConfig, shared: Pick<SharedState, 'observe' | 'count'>, log: Log) {
+    const { tls, timeoutMs } = config;
+    const url = new URL(config.tsa);
+    this.#config = config;
+    this.#shared = shared;
+    this.#log = throttled(log);
+    this.#tsa = new Upstream({ ...config, url, tls: null });
+    this.#path = keepsClientPath(url) ? null : url.pathname + url.search;
+    const limits = {
+      requestTimeout: timeoutMs,
+      headersTimeout: timeoutMs,
+      connectionsCheckingInterval: timeoutMs / 2,
+    };
+    this.server =
+      tls === null
+        ? createServer(limits)
+        : new HttpsServer({ ...limits, ...readKeyPair(tls), handshakeTimeout: timeoutMs });
+    this.server.maxConnections = config.maxConnections;
+    // Ends a connection whose client never sends anything, or never reads the response.
+    this.server.timeout = 2 * timeoutMs;
+    this.server.on('request', (request, response) => this.#receive(request, response));
+    this.server.on('close', () => this.#tsa.close());
+  }
+
+  /** Reads the HTTPS certificate again. If that fails, the one in use stays. */
+  reload(): void {
+    const { tls } = this.#config;
+    if (tls === null || !(this.server instanceof HttpsServer)) return;
+    try {
+      this.server.setSecureContext(readKeyPair(tls));
+      this.#log({ severity: 'info', code: 'RELOADED', message: `the gate uses ${tls.certificate}` });
+    } catch (error) {
+      this.#log({ severity: 'alarm', code: 'RELOAD_FAILED', message: errorText(error) });
+    }
+  }
+
+  #receive(request: IncomingMessage, response: ServerResponse): void {
+    const answer = ({ outcome, status, headers, body }: Answer): void => {
+      this.#shared.count(outcome);
+      response.writeHead(status, [...headers, 'Content-Length', String(body.length)]).end(body);
+    };
+    const refusal = refusalOf(request);
+    if (refusal !== null) {
+      answer(refusal);
+      return;
+    }
+    const { maxRequestBytes } = this.#config;
+    readBody(request, maxRequestBytes, (body) => {
+      if (body === null) answer(httpError('refused', 413, `A request may have ${maxRequestBytes} bytes.`));
+      else this.#forward(request, body, answer);
+    });
+  }
+
+  #forward(request: IncomingMessage, body: Uint8Array, answer: (answer: Answer) => void): void {
+    const { status: before, snapshot } = this.#shared.observe();
+    if (!before.open) {
+      answer(rejection('closed', TIME_NOT_AVAILABLE));
+      return;
+    }
+    // With pipelining, one connection can have many requests.
+    if (this.#inFlight >= this.#config.maxConnections) {
+      answer(httpError('refused', 503, 'The TSA has too many requests.', 'Retry-After', '1'));
+      return;
+    }
+    const headers = endToEnd(request.rawHeaders);
+    const route = [
+      request.headers['x-forwarded-for'] ?? [],
+      request.socket.remoteAddress ?? 'unknown',
+    ].flat();
+    headers.push(
+      'X-Forwarded-For',
+      route.join(', '),
+      'X-Forwarded-Proto',
+      this.#config.tls ? 'https' : 'http',
+    );
+    this.#inFlight += 1;
+    this.#tsa.post(this.#path ?? request.url ?? '/', headers, body, (result) => {
+      this.#inFlight -= 1;
+      answer(result instanceof Error ? this.#failed(result) : this.#judge(result, before, snapshot.closings));
+    });
+  }
+
+  #failed(error: Error): Answer {
+    const message = `the TSA at ${this.#config.tsa} failed: ${errorText(error)}`;
+    this.#log({ severity: 'alarm', code: 'TSA_FAILED', message });
+    return httpError('tsaFailed', error instanceof UpstreamTimeout ? 504 : 502, 'The TSA gave no response.');
+  }
+
+  /** @param closings the count of the snapshot that `before` is from */
+  #judge({ status, headers, body }: UpstreamResponse, before: Open, closings: number): Answer {
+    const passed = (outcome: GateOutcome): Answer => ({ outcome, status, headers: endToEnd(headers), body });
+    if (status < 200 || (status >= 300 && status < 400))
+      return this.#failed(
+        new Error(`it answered with HTTP status ${status}, which could lead past the gate`),
+      );
+    const found = readResponse(body);
+    if (found.kind === 'token') return this.#withheld(found, before, closings) ?? passed('granted');
+    if (status >= 500) return passed('tsaFailed');
+    // An HTTP error may ask for a password, and no client takes a token from it.
+    if (found.kind === 'rejection' || status >= 400) return passed('rejectedByTsa');
+    const message = `a response of the TSA was withheld, because it cannot be checked: ${found.why}`;
+    this.#log({ severity: 'alarm', code: 'RESPONSE_UNREADABLE', message });
+    return rejection('unreadable', SYSTEM_FAILURE);
+  }
+
+  /** The answer that the client gets instead of the token; null if the token may leave. */
+  #withheld(token: Token, before: Open, closings: number): Answer | null {
+    const { status: after, snapshot } = this.#shared.observe();
+    const withheld = `the token with serial number 0x${token.serial} and genTime ${token.genTime} was withheld`;
+    if (!after.open || snapshot.closings !== closings) {
+      const message = `${withheld}: the agent closed while the TSA made it`;
+      this.#log({ severity: 'warning', code: 'TOKEN_WITHHELD', message });
+      return rejection('closedMeanwhile', TIME_NOT_AVAILABLE);
+    }
+    const error = contradiction(token, before, after);
+    if (error === null) return null;
+    const by = error > 0n ? `${error / NS_PER_MS} ms ahead of` : `${-error / NS_PER_MS} ms behind`;
+    const message = `${withheld}: it is at least ${by} distributed time. Check that the TSA reads the clock that the agent has audited`;
+    this.#log({ severity: 'alarm', code: 'TOKEN_TIME_WRONG', message });
+    return rejection('wrongTime', TIME_NOT_AVAILABLE);
+  }
+}
+
+/** Only time-stamp requests pass: the TSA's server may also have pages for its administrators, which trust loopback. */
+function refusalOf({ method, url = '', headers }: IncomingMessage): Answer | null {
+  if (method !== 'POST')
+    return httpError('refused', 405, 'Send an RFC 3161 request by POST.', 'Allow', 'POST');
+  if (!url.startsWith('/')) return httpError('refused', 400, 'The target of a request must be a path.');
+  if (!/^application\/timestamp-(query|request)\s*(;|$)/i.test(headers['content-type'] ?? ''))
+    return httpError('refused', 415, 'Send the header Content-Type: application/timestamp-query.');
+  // These authenticate a connection, and the gate uses each of its connections to the TSA for many clients.
+  if (/^(NTLM|Negotiate)\b/i.test(headers.authorization ?? ''))
+    return httpError('refused', 501, 'NTLM and Negotiate cannot pass this proxy.');
+  return null;
+}
+
+function endToEnd(raw: readonly string[]): string[] {
+  const kept: string[] = [];
+  for (let i = 0; i < raw.length; i += 2) {
+    const name = raw[i] ?? '';
+    if (!NOT_FORWARDED.has(name.toLowerCase())) kept.push(name, raw[i + 1] ?? '');
+  }
+  return kept;
+}

@@ -1,0 +1,70 @@
+/** What the agent's HTTP servers and clients have in common: TLS files, listening, and bodies of limited size. */
+
+import type { IncomingMessage } from 'node:http';
+import type { Server } from 'node:net';
+import { createSecureContext } from 'node:tls';
+import { fileKinds, readNamedFile, readNamedText } from '../files/named-file.js';
+import { certificatesOf, explainWrongFile } from '../pki/foreign-files.js';
+import { encodePem } from '../pki/pem.js';
+import { addressText, type HostPort } from '../wire/host-port.js';
+import type { KeyPairFiles } from './config.js';
+import { AgentError, errorText } from './log.js';
+
+/** Every certificate in a PEM or DER file, as PEM. @throws NamedFileError, AgentError */
+export function readCertificates(file: string): string {
+  const bytes = readNamedFile(file, fileKinds.pem);
+  const certificates = certificatesOf(bytes);
+  if (certificates.length === 0)
+    throw new AgentError('TLS_FILE_INVALID', `${file} ${explainWrongFile('certificate', file, bytes)}`);
+  return certificates.map((der) => encodePem('CERTIFICATE', der)).join('');
+}
+
+/** @throws NamedFileError, AgentError */
+export function readKeyPair(files: KeyPairFiles): { readonly cert: string; readonly key: string } {
+  const pair = { cert: readCertificates(files.certificate), key: readNamedText(files.key, fileKinds.pem) };
+  try {
+    createSecureContext(pair);
+  } catch (cause) {
+    const problem = `${files.key} is not the unencrypted PEM key of the first certificate in ${files.certificate}`;
+    throw new AgentError('TLS_FILE_INVALID', `${problem} (${errorText(cause)})`, { cause });
+  }
+  return pair;
+}
+
+const listenRemedies: Readonly<Record<string, string>> = {
+  EADDRINUSE: 'another program uses the port: end it, or choose another port',
+  EACCES: 'a port below 1024 needs the capability CAP_NET_BIND_SERVICE, which taa-agent.service gives',
+  EADDRNOTAVAIL: 'this host does not have that address',
+};
+
+/** @param key of the configuration that names the address */
+export function listenError(key: string, address: HostPort, cause: unknown): AgentError {
+  const why = listenRemedies[(cause as NodeJS.ErrnoException).code ?? ''] ?? errorText(cause);
+  return new AgentError('LISTEN_FAILED', `${key}: cannot listen on ${addressText(address)}; ${why}`, {
+    cause,
+  });
+}
+
+/** @throws AgentError */
+export function listen(server: Server, key: string, address: HostPort): Promise<void> {
+  return new Promise((resolve, reject) => {
+    // The listener stays: a failure to accept one connection must not end the thread.
+    server.on('error', (cause) => reject(listenError(key, address, cause)));
+    server.listen(address.port, address.host, resolve);
+  });
+}
+
+/** Calls `done` with the whole body, or with null as soon as it exceeds the limit; never, if the connection breaks before. */
+export function readBody(message: IncomingMessage, limit: number, done: (body: Buffer | null) => void): void {
+  const parts: Buffer[] = [];
+  let length = 0;
+  message.on('data', (part: Buffer) => {
+    if (length > limit) return;
+    length += part.length;
+    if (length > limit) done(null);
+    else parts.push(part);
+  });
+  message.on('end', () => {
+    if (length <= limit) done((parts.length === 1 ? parts[0] : undefined) ?? Buffer.concat(parts));
+  });
+}

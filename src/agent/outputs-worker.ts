@@ -1,0 +1,42 @@
+/**
+ * The thread of everything but the gate: status, NTP, SignServer, the commands and systemd's watchdog. It holds the deadline of the main
+ * thread's snapshot, and closes all outputs when that passes.
+ */
+
+import { NS_PER_MS } from '../time/types.js';
+import { isStale } from './core/status.js';
+import { listen } from './network.js';
+import { createOutputs } from './outputs/index.js';
+import { serveNtp } from './outputs/ntp.js';
+import { createStatusServer } from './outputs/status-server.js';
+import { startWatchdog } from './outputs/watchdog.js';
+import { runThread } from './threads.js';
+
+/** A quarter of the life of a snapshot, so that two refreshes in a row may be lost before what was told expires. */
+const REFRESH_MS = 500;
+
+await runThread(async ({ config, shared, log }) => {
+  const outputs = createOutputs(config, log);
+  if (config.status !== null) await listen(createStatusServer(shared, outputs), 'status', config.status);
+  if (config.ntp !== null) await serveNtp(config.ntp, shared);
+  const watchdog = startWatchdog(log);
+  let timer: NodeJS.Timeout | undefined;
+  const refresh = (): void => {
+    const { snapshot, clocks, status } = shared.observe();
+    for (const output of outputs) output.update(status, clocks);
+    if (!isStale(snapshot, clocks)) watchdog?.ping();
+    const leftMs = status.open ? Number((status.deadline - clocks.after) / NS_PER_MS) + 1 : REFRESH_MS;
+    clearTimeout(timer);
+    timer = setTimeout(refresh, Math.min(leftMs, REFRESH_MS));
+  };
+  refresh();
+  return {
+    changed: refresh,
+    stop: async () => {
+      refresh();
+      clearTimeout(timer);
+      await Promise.all(outputs.map((output) => output.finish()));
+      watchdog?.close();
+    },
+  };
+});

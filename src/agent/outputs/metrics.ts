@@ -1,0 +1,96 @@
+/** The agent's metrics in the text format of Prometheus. deploy/agent/taa-agent.rules.yml has the alerts on them. */
+
+import {
+  flag,
+  seconds,
+  type Labels,
+  type PulledMetrics,
+  type Sample,
+} from '../../host/metrics/pulled-metric.js';
+import { timeAt } from '../core/status.js';
+import { gateOutcomes, type Observation, type SharedState } from '../shared-state.js';
+import type { Output } from './output.js';
+
+interface Sources extends Observation {
+  readonly shared: Pick<SharedState, 'counted'>;
+  readonly outputs: readonly Output[];
+}
+
+export const agentMetrics: PulledMetrics<Sources> = {
+  taa_agent_open: ['1 while the TSA may issue, otherwise 0.', ({ status }) => flag(status.open)],
+  taa_agent_closed: [
+    '1 for the code by which the agent is closed; absent while it is open.',
+    ({ status }) => (status.open ? [] : [[{ code: status.code }, 1]]),
+    ['code'],
+  ],
+  taa_agent_closings_total: ['How often the agent has closed.', ({ snapshot }) => snapshot.closings],
+  taa_agent_lease_left_seconds: [
+    'Time until the agent closes unless another audit is passed.',
+    ({ status, clocks }) => (status.open ? seconds(status.permission.until - clocks.after) : 0),
+  ],
+  taa_agent_connected: [
+    '1 while there is a session with a node, otherwise 0.',
+    ({ snapshot }) => flag(snapshot.statistics.connection.kind === 'connected'),
+  ],
+  taa_agent_audits_total: [
+    'Audits by their verdict: pass, fail or inconclusive.',
+    ({ snapshot }) => Object.entries(snapshot.statistics.audits).map(([verdict, n]) => [{ verdict }, n]),
+    ['verdict'],
+  ],
+  taa_agent_clock_error_seconds: [
+    'The most that the audited clock was from UTC(NICT), by the newest certificate.',
+    ({ snapshot }) => {
+      const { certificate } = snapshot.statistics;
+      return certificate === null ? [] : Math.max(-seconds(certificate.low), seconds(certificate.high));
+    },
+  ],
+  taa_agent_clock_limit_seconds: [
+    'How far the policy lets the audited clock be from UTC(NICT).',
+    ({ snapshot }) => (snapshot.sdk.limit === null ? [] : seconds(snapshot.sdk.limit)),
+  ],
+  taa_agent_time_uncertainty_seconds: [
+    'Half the width of the interval of distributed time.',
+    ({ snapshot, clocks }) => {
+      const time = timeAt(snapshot, clocks);
+      return time === null ? [] : seconds(time.latest - time.earliest) / 2;
+    },
+  ],
+  taa_agent_gate_requests_total: [
+    'Requests to the gate by their outcome.',
+    ({ shared }) => gateOutcomes.map((outcome) => [{ outcome }, shared.counted(outcome)]),
+    ['outcome'],
+  ],
+  taa_agent_output_failing: [
+    '1 if the last attempt of an output failed: commands, signServer or statusFile.',
+    ({ outputs }) => outputs.map(({ health }) => [{ output: health.name }, flag(health.isFailing)]),
+    ['output'],
+  ],
+  taa_agent_last_error_timestamp_seconds: [
+    'When an error with this code was last seen.',
+    ({ snapshot }) => Object.entries(snapshot.statistics.errors).map(([code, ms]) => [{ code }, ms / 1000]),
+    ['code'],
+  ],
+  taa_agent_credential_expiry_timestamp_seconds: [
+    'When the certificate expires with which the agent connects to the nodes.',
+    ({ snapshot }) => snapshot.statistics.credentialEndMs / 1000,
+  ],
+};
+
+/** Label values come from closed lists of names, so none needs escaping. */
+function labelsText(labels: Labels): string {
+  const pairs = Object.entries(labels).map(([name, value]) => `${name}="${value}"`);
+  return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
+}
+
+export function renderMetrics(sources: Sources): string {
+  const lines = Object.entries(agentMetrics).flatMap(([name, [help, read]]) => {
+    const value = read(sources);
+    const samples: readonly Sample[] = typeof value === 'number' ? [[{}, value]] : value;
+    return [
+      `# HELP ${name} ${help}`,
+      `# TYPE ${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}`,
+      ...samples.map(([labels, number]) => `${name}${labelsText(labels)} ${number}`),
+    ];
+  });
+  return `${lines.join('\n')}\n`;
+}

@@ -1,0 +1,60 @@
+/** The status over plain HTTP, for load balancers, nginx's auth_request, people and Prometheus. Each request judges the snapshot anew. */
+
+import { createServer, type Server } from 'node:http';
+import { safeJson } from '../../base/safe-text.js';
+import { formatUtcOf } from '../../time/utc-label.js';
+import { isStale, timeAt } from '../core/status.js';
+import { REPLY_TYPE, TIME_NOT_AVAILABLE } from '../core/tokens.js';
+import type { Observation, SharedState } from '../shared-state.js';
+import { renderMetrics } from './metrics.js';
+import { statusDocument, type Output } from './output.js';
+
+type Answer = readonly [status: number, type: string, body: string | Uint8Array];
+
+const TEXT = 'text/plain; charset=utf-8';
+const TIMEOUT_MS = 10_000;
+
+function jsonOf(code: number, { snapshot, clocks, status }: Observation): Answer {
+  const { connection } = snapshot.statistics;
+  const time = timeAt(snapshot, clocks);
+  const document = {
+    ...statusDocument(status, clocks),
+    node: connection.kind === 'connected' ? connection.node : null,
+    time: time?.state ?? 'unsynchronised',
+    utc: time === null || time.leap === 'doubtful' ? null : formatUtcOf(time),
+  };
+  return [code, 'application/json', `${safeJson(JSON.stringify(document))}\n`];
+}
+
+export function createStatusServer(shared: SharedState, outputs: readonly Output[]): Server {
+  const routes = new Map<string, (seen: Observation) => Answer>([
+    ['/healthz', (seen) => jsonOf(seen.status.open ? 200 : 503, seen)],
+    ['/status', (seen) => jsonOf(200, seen)],
+    // nginx takes only 401 and 403 for a denial.
+    ['/auth', ({ status }) => (status.open ? [200, TEXT, ''] : [403, TEXT, `${status.code}\n`])],
+    ['/rejection', () => [200, REPLY_TYPE, TIME_NOT_AVAILABLE]],
+    [
+      '/livez',
+      ({ snapshot, clocks }) => (isStale(snapshot, clocks) ? [503, TEXT, 'stalled\n'] : [200, TEXT, 'ok\n']),
+    ],
+    ['/metrics', (seen) => [200, 'text/plain; version=0.0.4', renderMetrics({ ...seen, shared, outputs })]],
+  ]);
+  const unknown: Answer = [404, TEXT, `The paths are ${[...routes.keys()].join(', ')}.\n`];
+  const server = createServer(
+    { requestTimeout: TIMEOUT_MS, headersTimeout: TIMEOUT_MS },
+    (request, response) => {
+      const [path = ''] = (request.url ?? '').split('?', 1);
+      const [status, type, body] = routes.get(path)?.(shared.observe()) ?? unknown;
+      const length = Buffer.byteLength(body);
+      response.writeHead(status, {
+        'Content-Type': type,
+        'Content-Length': length,
+        'Cache-Control': 'no-store',
+      });
+      response.end(body);
+    },
+  );
+  server.timeout = TIMEOUT_MS;
+  server.maxConnections = 4_096;
+  return server;
+}

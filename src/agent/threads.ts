@@ -1,0 +1,76 @@
+/** How the main thread starts a worker thread, and the messages between them. Decisions never travel by message, but in shared memory. */
+
+import { Worker, parentPort, workerData } from 'node:worker_threads';
+import type { AgentConfig } from './config.js';
+import type { AgentEvent, Log } from './log.js';
+import { SharedState } from './shared-state.js';
+
+/** `changed`: look at the shared state now, and not at the next tick. `stop`: finish closing; the thread is ended afterwards. */
+export type ToThread = 'changed' | 'reload' | 'stop';
+type FromThread = 'ready' | 'stopped' | AgentEvent;
+
+interface ThreadData {
+  readonly config: AgentConfig;
+  readonly buffer: SharedArrayBuffer;
+}
+
+export interface ThreadContext {
+  readonly config: AgentConfig;
+  readonly shared: SharedState;
+  readonly log: Log;
+}
+
+export interface ThreadHandlers {
+  readonly changed?: () => void;
+  readonly reload?: () => void;
+  readonly stop: () => Promise<void>;
+}
+
+export interface Thread {
+  send(message: Exclude<ToThread, 'stop'>): void;
+  /** Resolves when the thread has ended, also if it had before. */
+  stop(): Promise<void>;
+}
+
+/**
+ * Resolves when the thread is ready, and rejects if it cannot start.
+ * @param failed called if it ends later by itself
+ */
+export function startThread(
+  file: URL,
+  { config, shared, log }: ThreadContext,
+  failed: (error: unknown) => void,
+): Promise<Thread> {
+  const data: ThreadData = { config, buffer: shared.buffer };
+  const worker = new Worker(file, { workerData: data });
+  const ended = new Promise<void>((resolve) => worker.once('exit', () => resolve()));
+  const send = (message: ToThread): void => worker.postMessage(message);
+  const stop = (): Promise<void> => {
+    send('stop');
+    return ended;
+  };
+  return new Promise((resolve, reject) => {
+    let onError = reject;
+    worker.on('error', (error) => onError(error));
+    worker.on('message', (message: FromThread) => {
+      if (message === 'stopped') void worker.terminate();
+      else if (message !== 'ready') log(message);
+      else {
+        onError = failed;
+        resolve({ send, stop });
+      }
+    });
+  });
+}
+
+/** The other side of `startThread`. What `start` throws or rejects with reaches the main thread as the worker's error. */
+export async function runThread(start: (context: ThreadContext) => Promise<ThreadHandlers>): Promise<void> {
+  const { config, buffer } = workerData as ThreadData;
+  const post = (message: FromThread): void => parentPort?.postMessage(message);
+  const handlers = await start({ config, shared: new SharedState(buffer), log: post });
+  parentPort?.on('message', (message: ToThread) => {
+    if (message === 'stop') void handlers.stop().then(() => post('stopped'));
+    else handlers[message]?.();
+  });
+  post('ready');
+}

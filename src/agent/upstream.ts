@@ -1,0 +1,120 @@
+/** POST requests to one HTTP server, the TSA or SignServer, over connections that are kept alive. Redirects are not followed. */
+
+import { Agent, request as httpRequest, type ClientRequest } from 'node:http';
+import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { hostOf, portOf } from './address.js';
+import type { KeyPairFiles } from './config.js';
+import { readBody, readCertificates, readKeyPair } from './network.js';
+
+export interface UpstreamOptions {
+  readonly url: URL;
+  /** The file with the trusted roots; null for those of Node. */
+  readonly ca: string | null;
+  /** A client certificate. */
+  readonly tls: KeyPairFiles | null;
+  /** For the whole exchange, from the connection to the last byte. */
+  readonly timeoutMs: number;
+  readonly maxResponseBytes: number;
+}
+
+export interface UpstreamResponse {
+  readonly status: number;
+  /** Names and values in turn, as received. */
+  readonly headers: readonly string[];
+  readonly body: Buffer;
+}
+
+export class UpstreamTimeout extends Error {}
+
+export class Upstream {
+  readonly #options: UpstreamOptions;
+  readonly #pool: Agent;
+  /** Makes a new connection for each request. */
+  readonly #fresh: Agent;
+  readonly #send: typeof httpRequest;
+  readonly #host: string;
+  readonly #port: number;
+
+  /** @throws NamedFileError, AgentError */
+  constructor(options: UpstreamOptions) {
+    const { url, ca, tls } = options;
+    const isTls = url.protocol === 'https:';
+    const files = { ...(ca === null ? {} : { ca: readCertificates(ca) }), ...(tls && readKeyPair(tls)) };
+    const agent = (keepAlive: boolean): Agent =>
+      isTls ? new HttpsAgent({ ...files, keepAlive }) : new Agent({ keepAlive });
+    this.#options = options;
+    this.#pool = agent(true);
+    this.#fresh = agent(false);
+    this.#send = isTls ? httpsRequest : httpRequest;
+    this.#host = hostOf(url);
+    this.#port = portOf(url);
+  }
+
+  /**
+   * @param headers names and values in turn, without Host and Content-Length
+   * @param done called once, unless the request is cancelled
+   * @returns a function that cancels the request
+   */
+  post(
+    path: string,
+    headers: readonly string[],
+    body: Uint8Array,
+    done: (result: UpstreamResponse | Error) => void,
+  ): () => void {
+    const { url, timeoutMs, maxResponseBytes } = this.#options;
+    const all = ['Host', url.host, 'Content-Length', String(body.length), ...headers];
+    let current: ClientRequest | null = null;
+    const cancel = (): void => {
+      clearTimeout(timer);
+      current?.destroy();
+      current = null;
+    };
+    const fail = (error: Error): void => {
+      if (current === null) return;
+      cancel();
+      done(error);
+    };
+    const timer = setTimeout(
+      () => fail(new UpstreamTimeout(`no response within ${timeoutMs} ms`)),
+      timeoutMs,
+    );
+    const attempt = (agent: Agent): void => {
+      const request = this.#send({
+        host: this.#host,
+        port: this.#port,
+        method: 'POST',
+        path,
+        headers: all,
+        agent,
+      });
+      let hasResponse = false;
+      current = request;
+      request.on('error', (error: NodeJS.ErrnoException) => {
+        if (current !== request) return;
+        // A server may close an idle connection at the moment at which it is used again.
+        const isClosedIdle = request.reusedSocket && ['ECONNRESET', 'EPIPE'].includes(error.code ?? '');
+        if (isClosedIdle && !hasResponse) attempt(this.#fresh);
+        else fail(error);
+      });
+      request.on('response', (response) => {
+        hasResponse = true;
+        response.on('error', fail);
+        readBody(response, maxResponseBytes, (received) => {
+          if (received === null) fail(new Error(`the response has more than ${maxResponseBytes} bytes`));
+          if (received === null || current === null) return;
+          clearTimeout(timer);
+          current = null;
+          done({ status: response.statusCode ?? 0, headers: response.rawHeaders, body: received });
+        });
+      });
+      request.end(body);
+    };
+    attempt(this.#pool);
+    return cancel;
+  }
+
+  close(): void {
+    this.#pool.destroy();
+    this.#fresh.destroy();
+  }
+}

@@ -1,0 +1,68 @@
+/** The whole agent, with its threads, against nodes whose sessions are scripted. */
+
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import test from 'ava';
+import { startAgent } from '../../../src/agent/agent.js';
+import { readAgentConfig } from '../../../src/agent/config.js';
+import { TIME_NOT_AVAILABLE, readResponse } from '../../../src/agent/core/tokens.js';
+import { errorText, type AgentEvent } from '../../../src/agent/log.js';
+import { freePorts } from '../../../src/lab/ports.js';
+import { post, writeAgentFiles } from '../../support/agent/setup.js';
+import { genTimeOf, granted } from '../../support/agent/snapshots.js';
+import { until } from '../../support/cluster/until.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { startCluster } from '../../support/sdk/real-cluster.js';
+
+test('the agent opens with a pass, closes with a stop order, and leaves everything closed when it stops', async (t) => {
+  const { cluster, options } = await startCluster(t, ['n1']);
+  const tsa = createServer((_, response) => response.end(granted(genTimeOf(Date.now()))));
+  await once(tsa.listen(0, '127.0.0.1'), 'listening');
+  t.teardown(() => tsa.close().closeAllConnections());
+  const [gate, status] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
+  const directory = directoryFor(t, 'taa-agent-');
+  const config = readAgentConfig(
+    writeAgentFiles(directory, options, {
+      gate: { listen: gate, tsa: `http://127.0.0.1:${(tsa.address() as AddressInfo).port}` },
+      status,
+      statusFile: 'status.json',
+    }),
+  );
+  const events: AgentEvent[] = [];
+  const environment = {
+    log: (event: AgentEvent) => events.push(event),
+    fatal: (error: unknown) => t.fail(String(error)),
+  };
+  const agent = await startAgent(config, environment);
+  t.teardown(() => agent.stop());
+  const stamp = (): Promise<Buffer> => post(`http://${gate}/`, Buffer.from('a request'));
+  const get = (path: string): Promise<Response> => fetch(`http://${status}${path}`);
+  const file = (): { code: string } =>
+    JSON.parse(readFileSync(join(directory, 'status.json'), 'utf8')) as { code: string };
+
+  await until('a token', async () => readResponse(await stamp()).kind === 'token');
+  await until(
+    'health',
+    async () => (await get('/healthz')).ok && (await get('/auth')).ok && file().code === 'OPEN',
+  );
+
+  cluster.order('the clock is suspect');
+  await until('the stop', () => events.some(({ code }) => code === 'STOPPED'));
+  t.deepEqual(await stamp(), Buffer.from(TIME_NOT_AVAILABLE));
+  t.deepEqual([(await get('/healthz')).status, (await get('/auth')).status], [503, 403]);
+  await until('the file', () => file().code === 'STOPPED');
+  t.like(file(), { open: false, reason: 'stop order 77: the clock is suspect', expiresMs: 0 });
+  t.regex(await (await get('/status')).text(), /"remedy":"resolve the cause/);
+  t.regex(await (await get('/metrics')).text(), /^taa_agent_gate_requests_total\{outcome="granted"\} 1$/m);
+
+  const second = await startAgent(config, environment).then(() => 'started', errorText);
+  t.regex(second, /^gate.listen: cannot listen on .*another program uses the port/);
+
+  cluster.release();
+  await until('the release', () => file().code === 'OPEN');
+  await agent.stop();
+  t.is(file().code, 'AGENT_STOPPED');
+});

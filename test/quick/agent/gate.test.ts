@@ -1,0 +1,223 @@
+/** The gate between a client and a scripted TSA, on clocks that the test sets. */
+
+import { once } from 'node:events';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { connect, type AddressInfo } from 'node:net';
+import { buffer, text } from 'node:stream/consumers';
+import test, { type ExecutionContext } from 'ava';
+import type { GateConfig } from '../../../src/agent/config.js';
+import { statusAt, type SdkState } from '../../../src/agent/core/status.js';
+import { SYSTEM_FAILURE, TIME_NOT_AVAILABLE } from '../../../src/agent/core/tokens.js';
+import { Gate } from '../../../src/agent/gate.js';
+import type { AgentEvent } from '../../../src/agent/log.js';
+import type { GateOutcome } from '../../../src/agent/shared-state.js';
+import { integer, sequence } from '../../../src/base/der.js';
+import { readToken } from '../../../src/verify/time-stamp-token.js';
+import { QUERY_HEADERS, post } from '../../support/agent/setup.js';
+import { clocksAt, granted, snapshotOf, stopped } from '../../support/agent/snapshots.js';
+import { inBer } from '../../support/verify/token-maker.js';
+
+const QUERY = Buffer.from('a request');
+const TOKEN = granted('20261124120000Z');
+const NOT_AVAILABLE = Buffer.from(TIME_NOT_AVAILABLE);
+
+async function portOf(t: ExecutionContext, server: Server): Promise<number> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.teardown(() => server.close().closeAllConnections());
+  return (server.address() as AddressInfo).port;
+}
+
+async function setUp(t: ExecutionContext, change: Partial<GateConfig> = {}, path = '') {
+  const scene = {
+    clocks: clocksAt(0),
+    snapshot: snapshotOf(clocksAt(0)),
+    answer: (response: ServerResponse): unknown => response.end(TOKEN),
+    received: [] as { readonly request: IncomingMessage; readonly body: Buffer }[],
+    outcomes: [] as GateOutcome[],
+    events: [] as AgentEvent[],
+    publish(state: Partial<SdkState>): void {
+      scene.snapshot = snapshotOf(scene.clocks, state, scene.snapshot);
+    },
+  };
+  const tsa = createServer((request, response) => {
+    void buffer(request).then((body) => {
+      scene.received.push({ request, body });
+      scene.answer(response);
+    });
+  });
+  const limits = { timeoutMs: 60_000, maxRequestBytes: 1_000, maxResponseBytes: 10_000, maxConnections: 100 };
+  const addresses = {
+    listen: { host: '127.0.0.1', port: 0 },
+    tsa: `http://127.0.0.1:${await portOf(t, tsa)}${path}`,
+  };
+  const gate = new Gate(
+    { ...addresses, tls: null, ca: null, ...limits, ...change },
+    {
+      observe: () => ({ ...scene, status: statusAt(scene.snapshot, scene.clocks) }),
+      count: (outcome) => void scene.outcomes.push(outcome),
+    },
+    (event) => scene.events.push(event),
+  );
+  const port = await portOf(t, gate.server);
+  const url = `http://127.0.0.1:${port}`;
+  const send = (init: RequestInit = {}, target = '/'): Promise<Response> =>
+    fetch(url + target, { method: 'POST', headers: QUERY_HEADERS, body: QUERY, redirect: 'manual', ...init });
+  return { scene, tsa, port, send, stamp: () => post(url, QUERY) };
+}
+
+test('request, token and authentication pass the gate unchanged', async (t) => {
+  const { scene, send } = await setUp(t);
+  scene.answer = (response) =>
+    response.writeHead(401, { 'WWW-Authenticate': 'Basic realm="tsa"' }).end('Who?');
+  const challenge = await send();
+  t.deepEqual([challenge.status, challenge.headers.get('www-authenticate')], [401, 'Basic realm="tsa"']);
+  scene.answer = (response) => {
+    response.setHeader('Set-Cookie', 'a=b').write(TOKEN.subarray(0, 9));
+    response.end(TOKEN.subarray(9));
+  };
+  const headers = { ...QUERY_HEADERS, Authorization: 'Basic dTpw', 'X-Forwarded-For': '192.0.2.9' };
+  const response = await send({ headers }, '/tsa?policy=1');
+  t.deepEqual(Buffer.from(await response.arrayBuffer()), TOKEN);
+  t.is(response.headers.get('set-cookie'), 'a=b');
+  t.deepEqual(scene.received[1]?.body, QUERY);
+  t.like(scene.received[1]?.request, {
+    url: '/tsa?policy=1',
+    headers: {
+      authorization: 'Basic dTpw',
+      'x-forwarded-for': '192.0.2.9, 127.0.0.1',
+      'accept-encoding': undefined,
+    },
+  });
+  t.deepEqual(scene.outcomes, ['rejectedByTsa', 'granted']);
+});
+
+test('with a path in its URL, the TSA gets no other one', async (t) => {
+  const { scene, send } = await setUp(t, {}, '/process?workerName=Stamps');
+  await send({}, '/process?workerName=Status');
+  t.is(scene.received[0]?.request.url, '/process?workerName=Stamps');
+});
+
+test('a closed gate answers timeNotAvailable, and does not ask the TSA', async (t) => {
+  const { scene, stamp } = await setUp(t);
+  scene.publish({ interlock: stopped });
+  const response = await stamp();
+  t.deepEqual(response, NOT_AVAILABLE);
+  t.regex(JSON.stringify(readToken(response)), /rejection.*timeNotAvailable/);
+  t.is(scene.received.length, 0);
+});
+
+test('a token is withheld if the agent closed while it was made, however briefly', async (t) => {
+  const { scene, stamp } = await setUp(t);
+  const meanwhile = [
+    () => scene.publish({ interlock: stopped }),
+    () => [{ interlock: stopped }, {}].forEach((state) => scene.publish(state)),
+    () => (scene.clocks = clocksAt(2_000)),
+  ];
+  for (const happen of meanwhile) {
+    scene.publish({});
+    scene.answer = (response) => [happen(), response.end(TOKEN)];
+    t.deepEqual(await stamp(), NOT_AVAILABLE);
+  }
+  t.deepEqual(scene.outcomes, ['closedMeanwhile', 'closedMeanwhile', 'closedMeanwhile']);
+});
+
+test('a token is withheld exactly if its genTime is certainly beyond the limit', async (t) => {
+  const { scene, stamp } = await setUp(t);
+  // It is 12:00:00.000 ± 1 ms, and the limit is 500 ms.
+  const passes = {
+    '20261124120000.499Z': true,
+    '20261124120000.502Z': false,
+    '20261124115959.501Z': true,
+    '20261124115959.497Z': false,
+    '20261124115959Z': true,
+    '20261124115958Z': false,
+    '20261124120001Z': false,
+    '20261124210000Z': false,
+  };
+  for (const [genTime, expected] of Object.entries(passes)) {
+    const token = granted(genTime);
+    scene.answer = (response) => response.end(token);
+    t.deepEqual(await stamp(), expected ? token : NOT_AVAILABLE, genTime);
+  }
+  t.is(scene.events.length, 1, 'a lasting fault is logged once a minute');
+  t.regex(scene.events[0]?.message ?? '', /0x01 and genTime 20261124120000.502Z .* at least 500 ms ahead/);
+});
+
+test('a wrong token is found in BER, in Base64 and behind any HTTP status', async (t) => {
+  const { scene, stamp } = await setUp(t);
+  const wrong = granted('20261124130000Z');
+  const forms = [
+    [200, inBer(wrong.subarray(9), 'indefinite')],
+    [200, wrong.toString('base64')],
+    [500, wrong],
+  ] as const;
+  for (const [status, body] of forms) {
+    scene.answer = (response) => response.writeHead(status).end(body);
+    t.deepEqual(await stamp(), NOT_AVAILABLE);
+  }
+});
+
+test("the TSA's own rejection passes; what cannot be checked does not", async (t) => {
+  const { scene, stamp } = await setUp(t);
+  const rejection = Buffer.from(sequence(sequence(integer(2))));
+  scene.answer = (response) => response.end(rejection);
+  t.deepEqual(await stamp(), rejection);
+  const withToken = sequence(sequence(integer(2)), TOKEN.subarray(9));
+  const unreadable = [
+    '',
+    '<html>',
+    TOKEN.subarray(0, 200),
+    Buffer.concat([TOKEN, TOKEN]),
+    withToken,
+    granted('20261124120000+0900'),
+  ];
+  for (const body of unreadable) {
+    scene.answer = (response) => response.end(body);
+    t.deepEqual(await stamp(), Buffer.from(SYSTEM_FAILURE));
+  }
+});
+
+test('only time-stamp requests of limited size reach the TSA', async (t) => {
+  const { scene, send } = await setUp(t);
+  const refused: readonly (readonly [number, RequestInit])[] = [
+    [405, { method: 'GET', body: null }],
+    [415, { headers: { 'Content-Type': 'application/x-www-form-urlencoded' } }],
+    [413, { body: new Uint8Array(1_001) }],
+    [501, { headers: { ...QUERY_HEADERS, Authorization: 'NTLM abc' } }],
+  ];
+  for (const [status, init] of refused) t.is((await send(init)).status, status);
+  t.is(scene.received.length, 0);
+});
+
+test('a TSA that redirects, says too much, breaks off or is down gives 502', async (t) => {
+  const { scene, send, tsa } = await setUp(t);
+  const faults: readonly (typeof scene.answer)[] = [
+    (response) => response.writeHead(307, { Location: '/past-the-gate' }).end(),
+    (response) => response.end(new Uint8Array(10_001)),
+    (response) => response.write(TOKEN.subarray(0, 50), () => response.destroy()),
+    () => tsa.close().closeAllConnections(),
+  ];
+  for (const fault of faults) {
+    scene.answer = fault;
+    t.is((await send()).status, 502);
+  }
+  t.is((await send()).status, 502);
+});
+
+test('a silent TSA and a silent client meet the time limit', async (t) => {
+  const { scene, send, port } = await setUp(t, { timeoutMs: 500 });
+  scene.answer = () => undefined;
+  const silent = connect(port, '127.0.0.1');
+  silent.write('POST / HTTP/1.1\r\nHost: gate\r\n');
+  const [response, ended] = await Promise.all([send(), text(silent)]);
+  t.is(response.status, 504);
+  t.regex(ended, /^(HTTP\/1.1 408|$)/);
+});
+
+test('a kept connection that the TSA has closed costs the client nothing', async (t) => {
+  const { scene, stamp } = await setUp(t);
+  await stamp();
+  scene.answer = (response) => (scene.received.length === 2 ? response.destroy() : response.end(TOKEN));
+  t.deepEqual(await stamp(), TOKEN);
+  t.is(scene.received.length, 3);
+});

@@ -1,0 +1,67 @@
+/** Snapshots as the agent's main thread publishes them, and responses of a TSA. */
+
+import type { HostClocks, KnownTime, SdkState, Snapshot } from '../../../src/agent/core/status.js';
+import { nextSnapshot } from '../../../src/agent/core/status.js';
+import { integer, sequence } from '../../../src/base/der.js';
+import { generateKey } from '../../../src/pki/signer.js';
+import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../../../src/time/leap-table.js';
+import { NS_PER_MS, NS_PER_S, durNs, monoNs, taiNs } from '../../../src/time/types.js';
+import { makeToken } from '../verify/token-maker.js';
+
+/** Distributed time that is right to ±1 ms. */
+export function timeOf(posixMs: number): KnownTime {
+  const best = taiFromPosixNs(BigInt(posixMs) * NS_PER_MS, builtinLeapTable);
+  const taiMinusUtc = taiMinusUtcAt(best, builtinLeapTable);
+  const [earliest, latest] = [taiNs(best - NS_PER_MS), taiNs(best + NS_PER_MS)];
+  return { state: 'synchronised', earliest, best, latest, taiMinusUtc, leap: 'none' };
+}
+
+export const NOON_MS = Date.UTC(2026, 10, 24, 12);
+
+/** The clocks so many milliseconds after `start`. */
+export function clocksAt(ms: number, start = NOON_MS): HostClocks {
+  const mono = monoNs(BigInt(ms) * NS_PER_MS);
+  return { before: mono, wallMs: start + ms, after: mono };
+}
+
+export const stopped = {
+  open: false,
+  code: 'STOPPED',
+  reason: 'stop order 7: test',
+  remedy: 'release it',
+} as const;
+
+/** By default it is open with a lease of three minutes and a limit of 500 ms. */
+export function snapshotOf(
+  clocks: HostClocks,
+  change: Partial<SdkState> = {},
+  previous: Snapshot | null = null,
+): Snapshot {
+  const permission = { until: monoNs(clocks.after + 180n * NS_PER_S), device: 'd-1', sequence: 4 };
+  return nextSnapshot(previous, {
+    clocks,
+    sdk: {
+      interlock: { open: true, permission },
+      time: timeOf(clocks.wallMs),
+      limit: durNs(500n * NS_PER_MS),
+      ...change,
+    },
+    statistics: {
+      connection: { kind: 'connected', node: 'tokyo', site: 'tokyo', device: 'd-1' },
+      audits: { pass: 4, fail: 0, inconclusive: 1 },
+      certificate: { low: durNs(-3n * NS_PER_MS), high: durNs(2n * NS_PER_MS) },
+      errors: { UNREACHABLE: NOON_MS },
+      credentialEndMs: NOON_MS,
+    },
+  });
+}
+
+const key = generateKey('ecdsa-p256');
+
+/** A TimeStampResp that grants a token. */
+export const granted = (genTime: string): Buffer =>
+  Buffer.from(sequence(sequence(integer(0)), makeToken(key, { genTime })));
+
+/** In whole seconds. */
+export const genTimeOf = (posixMs: number): string =>
+  new Date(posixMs).toISOString().replace(/[-:T]|\.\d+/g, '');
