@@ -19,6 +19,8 @@ export const taaOids = {
   statementSigning: `${taaArc}.4.1`,
   /** Statement extension: what confirmed the auditor's clock. */
   clockConfirmation: `${taaArc}.5.1`,
+  /** Statement extension: the audit was by time-stamp tokens, and the TSA has no interlock. */
+  tokenAudit: `${taaArc}.5.2`,
 } as const;
 
 export const oids = {

@@ -19,6 +19,7 @@ import {
   type Bilingual,
   type Section,
 } from '../verify/answer/text.js';
+import { methodLine } from '../verify/answer/token-audit-messages.js';
 import type { JudgedCertificate } from '../verify/answer/certificate.js';
 import { leapTableOf } from '../verify/answer/leap-seconds.js';
 import type { Refusal } from '../verify/answer/refusal-messages.js';
@@ -165,6 +166,7 @@ function auditSection({ statement, checkpoint, lines, recoveries }: VerifiedBund
           `TSA の時計と ${scale} との差は ${low} から ${high} の間でした。許容差は ±${limit} で、${verdictMessages[verdict].ja}。`,
         ),
       },
+      ...(statement.tokenAudit ? [methodLine(statement.tokenAudit, statement.legs.tsaMinusTaa.samples)] : []),
       { label: bilingual('The clock that measured', '測定に使った時計'), text: confirmationOf(statement) },
       {
         label: bilingual('Evidence', '証拠の有効期間'),

@@ -13,7 +13,7 @@ from statement import SECOND
 BRACKET = {"v": int, "type": str, "checkpoint": bytes, "receipts": list, "records": list}
 SETTLED_AFTER = 2 * 86_400 * SECOND
 RESTRICTIONS = {"stopOrder", "stopRelease", "credential"}
-YES, NO, NOT_SHOWN = "yes", "no", "notShown"
+YES, NO, NOT_SHOWN, NO_INTERLOCK = "yes", "no", "notShown", "noInterlock"
 
 
 class Audit(NamedTuple):
@@ -26,6 +26,10 @@ class Audit(NamedTuple):
     valid_to: int
     recoveries: int  # before its measurement
     record: dict
+
+    @property
+    def by_token(self) -> bool:
+        return "tokenAudit" in self.record
 
 
 class Record(NamedTuple):
@@ -67,10 +71,13 @@ def judge(bracket: Bracket, doubts: Doubts | None, moment: int) -> dict:
     measured = [audit.record for audit in audits] + [
         record.fields for record in records if record.fields["type"] == "measurement"]
     clock = _clock(before, after, measured, moment)
-    issuing = NOT_SHOWN if in_force is None else _issuing(audits, in_force, before, after, measured, records, moment)
+    by_token = any(audit.by_token for audit in audits)
+    holder = before if by_token else in_force
+    issuing = NOT_SHOWN if holder is None else _issuing(audits, holder, before, after, measured, records, moment)
     settled = issuing == YES and any(
         record["time"] >= moment + SETTLED_AFTER and _is_told(in_force, record, records) for record in measured)
-    certificates = [(audit.record["node"], audit.earliest, audit.latest) for audit in (in_force, before, after) if audit]
+    certificates = [(audit.record["node"], audit.earliest, audit.latest, audit.by_token)
+                    for audit in (in_force, before, after) if audit]
     causes = {doubt["cause"] for doubt in (doubts.entries if doubts else []) if applies(doubt, certificates, moment)}
     has_next = after is not None or bool(_failure(before, after, measured))
     current = _is_current(doubts, bracket, moment)
@@ -82,6 +89,8 @@ def judge(bracket: Bracket, doubts: Doubts | None, moment: int) -> dict:
         answer = "inDoubt"
     elif NOT_SHOWN in (clock, issuing) or (not current and _shows_cause(bracket, before, after)):
         answer = NOT_SHOWN
+    elif by_token:
+        answer = "yesWithoutInterlock" if current else "provisional"
     else:
         answer = YES if has_next and settled and current else "provisional"
     return {"clock": clock == YES, "issuing": issuing == YES, "settled": settled, "answer": answer}
@@ -105,12 +114,14 @@ def _clock(before: Audit | None, after: Audit | None, measured: list[dict], mome
     if before is None:
         return NO if failure and failure <= moment else NOT_SHOWN
     valid = moment < before.valid_to
-    leased = valid and moment <= before.lease_end
+    leased = valid and not before.by_token and moment <= before.lease_end
     if failure is not None:
         return YES if leased and failure > before.lease_end else NO if failure else NOT_SHOWN
     bracketed = valid and after is not None and before.recoveries == after.recoveries and \
         "restrictions" in before.record and all(
-            before.record.get(name) == after.record.get(name) for name in ("restrictions", "units"))
+            before.record.get(name) == after.record.get(name) for name in ("restrictions", "units", "lastWrongSigner"))
+    if bracketed and before.by_token:
+        bracketed = after.earliest - before.latest <= 3 * before.record["policy"]["interval"]
     return YES if bracketed or leased else NOT_SHOWN
 
 
@@ -123,6 +134,8 @@ def _issuing(audits: list[Audit], in_force: Audit, before: Audit | None, after: 
     failure = _failure(in_force, after, measured)
     if failure is not None and failure <= moment:
         return NO if failure else NOT_SHOWN
+    if in_force.by_token:
+        return NO_INTERLOCK
     lease_end = in_force.lease_end
     for audit in audits:
         if in_force.sequence < audit.sequence <= (after or audit).sequence and audit.issued <= lease_end:

@@ -1,5 +1,7 @@
 """A certificate with its receipt: everything that must agree before a time audit counts as proven."""
 
+import hashlib
+
 import cbor
 from checkpoint import Lines
 from cms import open_signed_data
@@ -90,6 +92,9 @@ def _require_measurement(statement: dict, receipt: Receipt, record: dict) -> Non
         "verdict": statement["verdict"], "low": result["low"], "high": result["high"],
         "tsaLow": leg["difference"]["low"], "tsaHigh": leg["difference"]["high"], "delay": leg["delay"],
     }, "OTHER_MEASUREMENT")
+    recorded = hashlib.sha256(record["tokenAudit"].get("unitKey", b"")).digest() if "tokenAudit" in record else None
+    if recorded != (statement["tokenAudit"] or {}).get("unit"):
+        raise Refused("OTHER_MEASUREMENT", "the record has another method or another unit")
 
 
 def _require_issuance(statement: dict, receipt: Receipt) -> None:

@@ -68,17 +68,18 @@ def read_doubts(genesis: Genesis, data: bytes) -> Doubts:
                   common["doubts"] + own["doubts"])
 
 
-def applies(doubt: dict, certificates: list[tuple[str, int, int]], moment: int) -> bool:
-    """`certificates`: node, `earliest` and `latest` of each certificate on which the answer about `moment` rests."""
+def applies(doubt: dict, certificates: list[tuple[str, int, int, bool]], moment: int) -> bool:
+    """`certificates`: of each on which the answer rests the node, `earliest`, `latest`, and whether it is by token."""
     def overlaps(earliest: int, latest: int) -> bool:
         return doubt.get("since", latest) <= latest and earliest <= doubt["until"]
 
     if doubt.get("amendment", {}).get("kind") == "withdrawn":
         return False
     if doubt["cause"] == "unitKey":
-        return overlaps(moment, moment)
+        return overlaps(moment, moment) or any(
+            by_token and overlaps(earliest, latest) for _, earliest, latest, by_token in certificates)
     return (doubt["cause"] == "recovery" and overlaps(moment, moment)) or any(
-        doubt.get("node", node) == node and overlaps(earliest, latest) for node, earliest, latest in certificates)
+        doubt.get("node", node) == node and overlaps(earliest, latest) for node, earliest, latest, _ in certificates)
 
 
 def _read_list(data: bytes) -> dict:

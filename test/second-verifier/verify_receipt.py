@@ -31,6 +31,7 @@ def verify(genesis: bytes, receipt: bytes, certificate: bytes | None = None) -> 
         "device": statement["audited"]["device"],
         "node": statement["auditor"]["node"],
         "measuredAt": statement["measuredAt"]["utc"],
+        "withoutInterlock": statement["tokenAudit"] is not None,
         "result": {"verdict": statement["verdict"], "lowNs": statement["result"]["low"],
                    "highNs": statement["result"]["high"]},
     }

@@ -8,6 +8,8 @@ import type { Findings } from './findings.js';
 export type Answer =
   /** Everything is proven, and the doubts file is dated after the moment. */
   | 'yes'
+  /** The same for a TSA that is audited by token: its clock was vouched for, but it has no interlock and so no permission. */
+  | 'yesWithoutInterlock'
   /** No evidence contradicts it, but evidence that could is missing. */
   | 'provisional'
   /** A doubt applies: a key was stolen, a clock was faulty, or records were lost. */
@@ -32,8 +34,10 @@ export type Missing =
 export interface Judged {
   readonly ok: true;
   readonly answer: Answer;
-  /** True for `yes` and `provisional`. */
+  /** True for `yes`, `yesWithoutInterlock` and `provisional`. */
   readonly covered: boolean;
+  /** The evidence is of a TSA that is audited by token. The answer is then never a plain `yes`. */
+  readonly withoutInterlock: boolean;
   /** Empty unless the answer is `provisional`. */
   readonly missing: readonly Missing[];
   readonly doubts: Findings;
@@ -55,9 +59,10 @@ export function clockAnswer({ clock, failure }: MomentParts): PartAnswer {
   return clock.because === 'AUDIT_FAILED' ? failureAnswer(failure) : 'notShown';
 }
 
+/** For a TSA without interlock, `yes` means only that this part does not speak against the answer. */
 export function issuingAnswer(parts: MomentParts): PartAnswer {
   const { issuing, failure } = parts;
-  if (issuing.permitted) return 'yes';
+  if (issuing.permitted || issuing.because === 'NO_INTERLOCK') return 'yes';
   if (issuing.because === 'AUDIT_FAILED') return failureAnswer(failure);
   if (issuing.because === 'LEASE_ENDED') return isUnbroken(parts) ? 'no' : 'notShown';
   return issuing.because === 'RESTRICTED' ? 'no' : 'notShown';
@@ -85,15 +90,18 @@ export function conclude(
   missing: readonly Missing[],
   doubts: Findings,
   signedAt: TaiNs,
-): Pick<Judged, 'answer' | 'covered' | 'missing' | 'doubts' | 'knownAt'> {
+  withoutInterlock = false,
+): Pick<Judged, 'answer' | 'covered' | 'withoutInterlock' | 'missing' | 'doubts' | 'knownAt'> {
   const lacking = doubts.state === 'current' ? missing : [...missing, 'doubts' as const];
-  const answer = worstOf(parts, doubts) ?? (lacking.length === 0 ? 'yes' : 'provisional');
-  const covered = answer === 'yes' || answer === 'provisional';
+  const worst = worstOf(parts, doubts);
+  const answer =
+    worst ?? (lacking.length > 0 ? 'provisional' : withoutInterlock ? 'yesWithoutInterlock' : 'yes');
+  const covered = worst === null;
   const asOf = doubts.asOf ?? signedAt;
   // A "no" rests on the evidence, and an unproven doubt on the log. Both may be newer than the doubts file.
   const isByFile = covered || (answer === 'inDoubt' && doubts.unproven.length === 0);
   const knownAt = isByFile || asOf > signedAt ? asOf : signedAt;
-  return { answer, covered, missing: covered ? lacking : [], doubts, knownAt };
+  return { answer, covered, withoutInterlock, missing: covered ? lacking : [], doubts, knownAt };
 }
 
 function worstOf(parts: readonly PartAnswer[], { standing }: Findings): Answer | null {

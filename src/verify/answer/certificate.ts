@@ -28,9 +28,10 @@ export function judgeCertificate(
   const file = newestDoubts(doubtsFiles, device, trust, verifier);
   if (file?.ok === false) return file;
   const doubts = findingsOfCertificate({ file, inLog: [] }, statement, recoveries.length);
+  const passed = statement.verdict === 'pass' ? 'yes' : 'no';
   return {
     ok: true,
-    ...conclude([statement.verdict === 'pass' ? 'yes' : 'no'], [], doubts, signedAtOf(lines)),
+    ...conclude([passed], [], doubts, signedAtOf(lines), statement.tokenAudit !== undefined),
     device,
     leapTable: leapTableOf([statement]),
     audit,

@@ -126,9 +126,11 @@ function stateOf(
 export const certificateOf = ({
   auditor,
   measuredAt,
+  tokenAudit,
 }: TimeAuditStatement): DoubtQuery['certificates'][number] => ({
   node: auditor.node,
   measured: measuredAt,
+  byToken: tokenAudit !== undefined,
 });
 
 /** @param recoveries the number of recoveries that the certificate's receipt shows */

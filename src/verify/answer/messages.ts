@@ -20,6 +20,7 @@ import {
   type Bilingual,
   type Tone,
 } from './text.js';
+import { noInterlockLine, tokenAuditLines, vouchedByTokens } from './token-audit-messages.js';
 import { tsaNameIn } from './tsa-name.js';
 
 export interface AnswerWords {
@@ -34,6 +35,7 @@ export interface AnswerWords {
 
 const answers: Readonly<Record<Answer, readonly [AnswerWords['tone'], Bilingual]>> = {
   yes: ['good', bilingual('Yes', 'はい')],
+  yesWithoutInterlock: ['good', bilingual('Yes, without interlock', 'はい（インターロックなし）')],
   provisional: ['doubt', bilingual('Provisional', '暫定')],
   inDoubt: ['bad', bilingual('In doubt', '疑義あり')],
   no: ['bad', bilingual('No', 'いいえ')],
@@ -41,17 +43,21 @@ const answers: Readonly<Record<Answer, readonly [AnswerWords['tone'], Bilingual]
   altered: ['bad', bilingual('Altered', '改変あり')],
 };
 
+const provisionalWithoutInterlock = bilingual('Provisional, without interlock', '暫定（インターロックなし）');
+
 const withHeadword = (word: Bilingual, { en, ja }: Bilingual): Bilingual =>
   bilingual(`${word.en}: ${en}.`, `${word.ja}：${ja}。`);
 
 /** @param name of the TSA, where the caller knows it from the register */
 export function describeMoment(judged: JudgedMoment, name: string | null = null): AnswerWords {
-  const { answer, moment, signer, leapTable } = judged;
+  const { answer, moment, signer, leapTable, withoutInterlock } = judged;
   const parts = partsOf(judged);
-  const covered = bilingual(
-    'the clock was vouched for, and the TSA was permitted to issue',
-    '時計は保証され、TSA は発行を許可されていました',
-  );
+  const covered = withoutInterlock
+    ? vouchedByTokens(judged)
+    : bilingual(
+        'the clock was vouched for, and the TSA was permitted to issue',
+        '時計は保証され、TSA は発行を許可されていました',
+      );
   // The signer comes first: this TSA's clock is irrelevant if another TSA signed the token.
   const reason =
     parts.findLast((part) => part.field === 'signer' && part.answer === answer) ??
@@ -62,6 +68,7 @@ export function describeMoment(judged: JudgedMoment, name: string | null = null)
   return describe(judged, judged.covered ? covered : (reason?.reason ?? covered), name ?? tsaNameIn(judged), [
     { field: 'moment', label: bilingual('Moment', '時点'), text: when },
     ...parts.map((part) => lineOf(part, judged)),
+    ...(withoutInterlock ? tokenAuditLines(judged) : []),
     ...(signer === null ? [] : [notChecked]),
   ]);
 }
@@ -77,7 +84,12 @@ export function describeCertificate(judged: JudgedCertificate, name: string | nu
     `the certificate is genuine, and audit ${sequence} ${outcome.en}`,
     `時刻差証明書は真正で、監査 ${sequence} は${outcome.ja}です`,
   );
-  return describe(judged, reason, name ?? audited.distinguishedName, []);
+  return describe(
+    judged,
+    reason,
+    name ?? audited.distinguishedName,
+    judged.withoutInterlock ? [noInterlockLine] : [],
+  );
 }
 
 export function describeRefusal(refusal: Refusal): AnswerWords {
@@ -128,7 +140,10 @@ function describe(
   const date = wholeSecond(knownAt, leapTable);
   return {
     tone,
-    title: withHeadword(word, title),
+    title: withHeadword(
+      answer === 'provisional' && judged.withoutInterlock ? provisionalWithoutInterlock : word,
+      title,
+    ),
     scope: bilingual(`TSA ${tsa}, as known on ${date.en}.`, `TSA ${tsa}、${date.ja}時点の情報に基づきます。`),
     lines: [...lines.slice(0, 1), ...missingLines(judged), ...doubtLines(judged), ...lines.slice(1)],
   };

@@ -4,7 +4,8 @@ import { hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { taiNs } from '../../time/types.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';
-import { widestLimit } from '../moment/facts.js';
+import { MAX_INTERVALS_APART } from '../moment/clock.js';
+import { intervalOf, widestLimit } from '../moment/facts.js';
 import type { JudgedMoment, SignerAnswer } from '../moment/index.js';
 import type { Restriction } from '../moment/restriction.js';
 import { clockAnswer, issuingAnswer, signerAnswer, type PartAnswer } from './answer.js';
@@ -34,13 +35,12 @@ export function partsOf(judged: JudgedMoment): readonly Part[] {
       answer: clockAnswer(judged),
       ...describeClock(judged),
     },
-    {
-      field: 'issuing',
-      label: bilingual('Was it permitted to issue?', '発行は許可されていたか'),
-      answer: issuingAnswer(judged),
-      ...describeIssuing(judged),
-    },
   ];
+  const issuing = describeIssuing(judged);
+  if (issuing !== null) {
+    const label = bilingual('Was it permitted to issue?', '発行は許可されていたか');
+    parts.push({ field: 'issuing', label, answer: issuingAnswer(judged), ...issuing });
+  }
   if (judged.unexplained !== null) parts.push(unexplainedPart(judged.unexplained, judged.device));
   if (judged.signer === null) return parts;
   const label = bilingual('Did this TSA sign the token?', 'この TSA のトークンか');
@@ -103,7 +103,7 @@ function describeClock(judged: JudgedMoment): PartMessage {
   return because(
     `the clock was vouched for within ${limit}, because audit ${first} was passed before the moment and audit ${next} after it, and none failed in between`,
     `前の監査 ${first} と後の監査 ${next} に合格し、間に不合格はないため、時計は ±${limit} の範囲で保証されていました`,
-    clock.sameSession ? undefined : restarted,
+    clock.sameSession || judged.withoutInterlock ? undefined : restarted,
   );
 }
 
@@ -117,6 +117,7 @@ function describeClockGap(gap: ClockGap, judged: JudgedMoment): PartMessage {
     case 'NO_AUDIT_BEFORE':
       return noAuditBefore;
     case 'NO_AUDIT_AFTER':
+      if (judged.withoutInterlock) return noTokenAuditAfter;
       return because(
         `the moment is after the lease of audit ${first} (until ${leaseEnd.en}) or after its validity, and no later audit is given`,
         `監査 ${first} のリース（${leaseEnd.ja}まで）または有効期間より後の時点で、その後の監査が指定されていません`,
@@ -149,8 +150,29 @@ function describeClockGap(gap: ClockGap, judged: JudgedMoment): PartMessage {
         `audits ${first} and ${next} are from before state machine version 6, and vouch for their leases only`,
         `監査 ${first} と ${next} は状態機械の版 6 より前のもので、リース期間だけを保証します`,
       );
+    case 'WRONG_SIGNER_BETWEEN':
+      return because(
+        `between audits ${first} and ${next} the TSA answered with a key that is not registered for it`,
+        `監査 ${first} と ${next} の間に、TSA が登録されていない鍵で署名して応答しました`,
+      );
+    case 'AUDITS_TOO_FAR_APART': {
+      const interval = before === null ? '?' : length(intervalOf(before));
+      return because(
+        `audits ${first} and ${next} are more than ${MAX_INTERVALS_APART} intervals of ${interval} apart, which is too far for a TSA without interlock`,
+        `監査 ${first} と ${next} は監査間隔（${interval}）の ${MAX_INTERVALS_APART} 倍を超えて離れており、インターロックのない TSA の時計を保証できません`,
+      );
+    }
   }
 }
+
+const noTokenAuditAfter = because(
+  'no audit that was passed after the moment is given, and a TSA without interlock is vouched for only between two',
+  'その時点より後に合格した監査が指定されていません。インターロックのない TSA は、合格した 2 回の監査の間だけ保証されます',
+  bilingual(
+    'Fetch the bracket again after the next audit: taactl cert get DEVICE --at TIME --out NAME.',
+    '次の監査の後に、ブラケットを取得し直してください（taactl cert get DEVICE --at TIME --out NAME）。',
+  ),
+);
 
 const noAuditBefore = because(
   'no audit that was passed before the moment is given',
@@ -170,7 +192,8 @@ function describeFailure({ failure, leapTable }: JudgedMoment): PartMessage {
   return because(`audit ${number} failed at ${at.en}`, `監査 ${number} が ${at.ja}に不合格になりました`);
 }
 
-function describeIssuing(judged: JudgedMoment): PartMessage {
+/** Null for a TSA without interlock that nothing forbade to issue: neither yes nor no would be true of it. */
+function describeIssuing(judged: JudgedMoment): PartMessage | null {
   const { issuing, before, after, inForce } = judged;
   const [holder, end] = [numberOf(inForce), leaseEndOf(inForce, judged)];
   if (issuing.permitted)
@@ -179,6 +202,8 @@ function describeIssuing(judged: JudgedMoment): PartMessage {
       `監査 ${holder} により、${end.ja}まで発行が許可されていました`,
     );
   switch (issuing.because) {
+    case 'NO_INTERLOCK':
+      return null;
     case 'NO_AUDIT_BEFORE':
       return noAuditBefore;
     case 'NOT_YET_CERTIFIED':

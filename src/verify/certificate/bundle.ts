@@ -19,7 +19,7 @@ import {
 import { equalBytes } from '../../base/bytes.js';
 import type { CheckpointPolicy } from '../log/checkpoint-policy.js';
 import type { Checkpoint, CheckpointLines } from '../log/checkpoint.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import { sha256, type SignatureVerifier } from '../../base/crypto.js';
 import { isBackdated, isDatedAhead } from './dating.js';
 import type { Genesis } from '../genesis.js';
 import {
@@ -166,6 +166,11 @@ function bindingFaults({ statement, signer }: VerifiedStatement, bundle: Receipt
       'the certificate says otherwise than the measurement record what other nodes and monitors said of the clock',
     ],
     [
+      measured !== null && sameMethod(measured, statement),
+      'OTHER_MEASUREMENT',
+      'the certificate and the measurement record disagree on whether the audit was by token, or on the unit',
+    ],
+    [
       issued !== null && equalBytes(issued.der, bundle.certificate),
       'OTHER_ISSUANCE',
       'the issuance record is not that of this certificate',
@@ -233,11 +238,20 @@ const sameConfirmation = (
   { confirmation }: TimeAuditStatement,
 ): boolean => confirmation === null || (confirmation.peers === peers && confirmation.anomaly === anomaly);
 
+function sameMethod(
+  { tokenAudit: recorded }: MeasurementRecord,
+  { tokenAudit }: TimeAuditStatement,
+): boolean {
+  if (recorded === null || tokenAudit === undefined) return recorded === null && tokenAudit === undefined;
+  return recorded.unitKey !== null && equalBytes(sha256(recorded.unitKey), tokenAudit.unit);
+}
+
 /** Whether a statement agrees with its measurement record. */
 export const matchesMeasurement = (statement: TimeAuditStatement, measured: MeasurementRecord): boolean =>
   sameSubject(measured, statement) &&
   sameNumbers(measured.judgement, statement) &&
   sameConfirmation(measured, statement) &&
+  sameMethod(measured, statement) &&
   measured.policyVersion === statement.policy.version;
 
 const receiptCodes: Readonly<Record<ReceiptReason, BundleRefusalCode>> = {

@@ -31,6 +31,14 @@ export function requireConsistent(statement: TimeAuditStatement): void {
   requireInstants(statement);
   check(validity.from.tai < validity.to.tai, 'the evidence validity ends before it begins');
   check(lease >= 0n && (lease === 0n || verdict === 'pass'), 'only a pass permits a device to issue');
+  requireTokenAudit(statement);
+}
+
+function requireTokenAudit({ tokenAudit, lease }: TimeAuditStatement): void {
+  if (tokenAudit === undefined) return;
+  check(lease === 0n, 'it gives a lease to a TSA without interlock');
+  check(tokenAudit.resolution > 0n, 'the resolution of the tokens is not positive');
+  check(tokenAudit.unit.length === 32, 'the hash of the unit does not have 32 bytes');
 }
 
 function requireNames(statement: TimeAuditStatement): void {
@@ -52,6 +60,7 @@ function requireNames(statement: TimeAuditStatement): void {
   const seen = new Set(extensions.map((extension) => extension.oid));
   check(seen.size === extensions.length, 'an extension stands twice');
   check(!seen.has(taaOids.clockConfirmation), 'the confirmation of the clock is not the first extension');
+  check(!seen.has(taaOids.tokenAudit), 'the extension of an audit by token comes after an unknown one');
 }
 
 function requireCounts(statement: TimeAuditStatement): void {

@@ -32,6 +32,7 @@ import {
   type StatementExtension,
   type TimeAuditStatement,
 } from './statement-facts.js';
+import { tokenAuditCodec } from './token-audit.js';
 
 export {
   StatementError,
@@ -105,7 +106,7 @@ const extensions: DerCodec<readonly StatementExtension[]> = {
   },
 };
 
-const contents = fields<Omit<TimeAuditStatement, 'confirmation'>>({
+const contents = fields<Omit<TimeAuditStatement, 'confirmation' | 'tokenAudit'>>({
   clusterId: text,
   policy: record({ oid: objectId, version: count }),
   serial: count,
@@ -131,12 +132,12 @@ const contents = fields<Omit<TimeAuditStatement, 'confirmation'>>({
 /** DER of a statement; equal statements give equal bytes. @throws StatementError when it contradicts itself */
 export function encodeStatement(statement: TimeAuditStatement): Uint8Array {
   requireConsistent(statement);
-  const { confirmation } = statement;
-  // The extension that is known here always comes first, so that a statement has one encoding.
-  const own: readonly StatementExtension[] =
-    confirmation === null
-      ? []
-      : [{ oid: taaOids.clockConfirmation, critical: false, value: clockConfirmation.write(confirmation) }];
+  const { confirmation, tokenAudit } = statement;
+  // The extensions that are known here come first and in this order, so that a statement has one encoding.
+  const own = [
+    confirmation && { oid: taaOids.clockConfirmation, value: clockConfirmation.write(confirmation) },
+    tokenAudit && { oid: taaOids.tokenAudit, value: tokenAuditCodec.write(tokenAudit) },
+  ].flatMap((known) => (known ? [{ ...known, critical: false }] : []));
   const all = { ...statement, extensions: [...own, ...statement.extensions] };
   return sequence(count.write(statementVersion), contents.write(all));
 }
@@ -173,11 +174,25 @@ function readStatement(der: Uint8Array): TimeAuditStatement {
   }
   const statement = contents.read(reader);
   reader.end();
-  const [first, ...others] = statement.extensions;
-  if (first?.oid !== taaOids.clockConfirmation) return { ...statement, confirmation: null };
-  if (first.critical) throw new DerError('the confirmation of the clock is marked as critical');
-  const confirmation = decodeWhole(clockConfirmation, first.value);
-  return { ...statement, confirmation, extensions: others };
+  const [confirmation, rest] = takeExtension(
+    statement.extensions,
+    taaOids.clockConfirmation,
+    clockConfirmation,
+  );
+  const [tokenAudit, others] = takeExtension(rest, taaOids.tokenAudit, tokenAuditCodec);
+  return { ...statement, confirmation, ...(tokenAudit && { tokenAudit }), extensions: others };
+}
+
+/** Decodes the first extension if it has this identifier. @returns its value or null, and the remaining extensions */
+function takeExtension<T>(
+  all: readonly StatementExtension[],
+  oid: string,
+  codec: DerCodec<T>,
+): readonly [T | null, readonly StatementExtension[]] {
+  const [first, ...others] = all;
+  if (first?.oid !== oid) return [null, all];
+  if (first.critical) throw new DerError(`the extension ${oid} is marked as critical`);
+  return [decodeWhole(codec, first.value), others];
 }
 
 function asStatementError<T>(read: () => T): T {

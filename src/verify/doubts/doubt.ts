@@ -58,8 +58,12 @@ export interface Doubt extends DoubtPeriod {
 /** A certificate, a moment, or a moment with the certificates on which its answer rests. */
 export interface DoubtQuery {
   readonly device: string;
-  /** For each certificate, the node that signed it and the time of its measurement. */
-  readonly certificates: readonly { readonly node: string; readonly measured: TaiInterval }[];
+  /** For each certificate, the node that signed it, the time of its measurement, and whether the audit was by token. */
+  readonly certificates: readonly {
+    readonly node: string;
+    readonly measured: TaiInterval;
+    readonly byToken?: boolean;
+  }[];
   readonly moment?: TaiInterval | undefined;
   /** If the moment is that of a time-stamp token: SHA-256 of the DER SubjectPublicKeyInfo that signed it. */
   readonly tokenKey?: Uint8Array | undefined;
@@ -95,8 +99,10 @@ function applies(doubt: Doubt, { device, certificates, moment, tokenKey }: Doubt
     case 'clockFault':
       return hasCertificate;
     case 'unitKey': {
-      // A unit's key takes no part in an audit, so the time of the token counts and not that of the audits around it.
       if (moment === undefined) return hasCertificate;
+      // Only an audit by token rests on a unit's key. Otherwise the time of the token counts, and not that of the audits around it.
+      if (certificates.some(({ byToken, measured }) => byToken === true && overlaps(doubt, measured)))
+        return true;
       // Reporting the key does not stop a thief from signing tokens with it, so for those tokens the period never ends.
       const isStolen = tokenKey !== undefined && doubt.key !== null && equalBytes(tokenKey, doubt.key);
       return isStolen ? hasBegun(doubt, moment) : overlaps(doubt, moment);

@@ -42,6 +42,16 @@ export interface RecordedDeviceHistory {
   readonly units: Uint8Array | null;
 }
 
+/** What the record of an audit by token adds, apart from the tokens. */
+export interface RecordedTokenAudit {
+  /** The DER SubjectPublicKeyInfo that signed the tokens; null if there are none. */
+  readonly unitKey: Uint8Array | null;
+  /** The number of the device's last earlier audit that was answered with an unregistered key; 0 if there was none. */
+  readonly lastWrongSigner: number;
+  /** The interval of audits that was in force, in ns; 0 if the record does not say it. */
+  readonly interval: bigint;
+}
+
 /** A record of type `measurement`. */
 export interface MeasurementRecord extends AuditSubject {
   /** Cluster time of the entry that made it, TAI ns; null where the record does not say it. */
@@ -55,6 +65,8 @@ export interface MeasurementRecord extends AuditSubject {
   readonly session: Uint8Array | null;
   /** Null in records from before state machine version 6. */
   readonly standing: RecordedDeviceHistory | null;
+  /** Null unless the audit was by token. */
+  readonly tokenAudit: RecordedTokenAudit | null;
 }
 
 /** A record of type `certificate`. */
@@ -85,6 +97,18 @@ export function readMeasurementRecord(leaf: Uint8Array): MeasurementRecord | nul
     anomaly: textOf(map.get('anomaly')),
     session: bytesIn(map, 'session', 16),
     standing: readDeviceHistory(map),
+    tokenAudit: readTokenAudit(map),
+  };
+}
+
+function readTokenAudit(record: CborMap): RecordedTokenAudit | null {
+  const [audit = null, policy = null] = [record.get('tokenAudit'), record.get('policy')];
+  if (!isMap(audit)) return null;
+  const [unitKey, lastWrongSigner] = [audit.get('unitKey'), record.get('lastWrongSigner')];
+  return {
+    unitKey: unitKey instanceof Uint8Array ? unitKey : null,
+    lastWrongSigner: typeof lastWrongSigner === 'number' ? lastWrongSigner : 0,
+    interval: (isMap(policy) ? integerOf(policy.get('interval')) : null) ?? 0n,
   };
 }
 

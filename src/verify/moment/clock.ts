@@ -5,8 +5,14 @@ import { equalBytes } from '../../base/bytes.js';
 import { failureBetween, type AuditsAround } from './audits.js';
 import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
 
+/** Two audits by token vouch for the time between them only if they are at most this many intervals apart. */
+export const MAX_INTERVALS_APART = 3n;
+
 export type ClockAnswer =
-  /** `sameSession` is false if the TSA's program restarted in between, since it may then have read another clock. */
+  /**
+   * `sameSession` is false if the TSA's program restarted in between, since it may then have read another clock. It is always false for
+   * audits by token, which do not see a restart.
+   */
   | { readonly vouched: true; readonly by: 'bracket'; readonly sameSession: boolean }
   | { readonly vouched: true; readonly by: 'lease' }
   | {
@@ -27,7 +33,11 @@ export type ClockAnswer =
         /** Other time-stamping units were registered between the two. */
         | 'UNITS_CHANGED'
         /** The two audits are from before state machine version 6, which do not vouch for the time between them. */
-        | 'AUDITS_TOO_OLD';
+        | 'AUDITS_TOO_OLD'
+        /** Between two audits by token, the TSA answered with a key that is not registered. */
+        | 'WRONG_SIGNER_BETWEEN'
+        /** Two audits by token are more than three intervals apart. */
+        | 'AUDITS_TOO_FAR_APART';
     };
 
 export function judgeClock(
@@ -46,7 +56,7 @@ export function judgeClock(
     return { answer: no(isBefore ? 'AUDIT_FAILED' : 'NO_AUDIT_BEFORE'), failure: isBefore ? failure : null };
   }
   const isValid = latest < before.bundle.statement.validity.to.tai;
-  const isLeased = isValid && latest <= before.leaseEnd;
+  const isLeased = isValid && before.tokenAudit === null && latest <= before.leaseEnd;
   if (failure !== null) {
     // A failure after the end of the lease does not affect moments within the lease.
     const isLater = failure.time !== null && failure.time > before.leaseEnd;
@@ -56,7 +66,11 @@ export function judgeClock(
   const gap = after === null ? 'NO_AUDIT_AFTER' : isValid ? gapBetween(before, after) : 'CERTIFICATE_ENDED';
   if (after !== null && gap === null)
     return {
-      answer: { vouched: true, by: 'bracket', sameSession: isSameSession(before, after) },
+      answer: {
+        vouched: true,
+        by: 'bracket',
+        sameSession: before.tokenAudit === null && isSameSession(before, after),
+      },
       failure,
     };
   return { answer: isLeased ? { vouched: true, by: 'lease' } : no(gap ?? 'NO_AUDIT_AFTER'), failure };
@@ -68,7 +82,15 @@ function gapBetween(before: PassedAudit, after: PassedAudit) {
   if (a === null || b === null) return 'AUDITS_TOO_OLD';
   if (a.restrictions !== b.restrictions) return 'RESTRICTED_BETWEEN';
   const none = new Uint8Array(0);
-  return equalBytes(a.units ?? none, b.units ?? none) ? null : 'UNITS_CHANGED';
+  return equalBytes(a.units ?? none, b.units ?? none) ? tokenGapBetween(before, after) : 'UNITS_CHANGED';
+}
+
+/** An interlock stops a TSA that is not audited. Without one, only audits that follow each other closely say anything. */
+function tokenGapBetween({ tokenAudit, measured }: PassedAudit, after: PassedAudit) {
+  if (tokenAudit === null) return null;
+  if (tokenAudit.lastWrongSigner !== after.tokenAudit?.lastWrongSigner) return 'WRONG_SIGNER_BETWEEN';
+  const apart = after.measured.earliest - measured.latest;
+  return apart > MAX_INTERVALS_APART * tokenAudit.interval ? 'AUDITS_TOO_FAR_APART' : null;
 }
 
 const isSameSession = (a: PassedAudit, b: PassedAudit): boolean =>

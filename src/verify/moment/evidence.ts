@@ -9,6 +9,7 @@ import {
   readMeasurementRecord,
   recordOf,
   type RecordedDeviceHistory,
+  type RecordedTokenAudit,
 } from '../log/audit-records.js';
 import { decodeBracket, type Bracket } from './bracket.js';
 import { equalBytes } from '../../base/bytes.js';
@@ -44,6 +45,8 @@ export interface PassedAudit {
   readonly leaseEnd: bigint;
   readonly session: Uint8Array | null;
   readonly standing: RecordedDeviceHistory | null;
+  /** Null unless the audit was by token. */
+  readonly tokenAudit: RecordedTokenAudit | null;
   /** Whether the device signed its readings with this key. */
   readonly isSignedWith: (spki: Uint8Array) => boolean;
 }
@@ -195,6 +198,7 @@ function passOf(bundle: VerifiedBundle, verifier: SignatureVerifier): PassedAudi
     leaseEnd: measuredAt.earliest + lease,
     session: record?.session ?? null,
     standing: record?.standing ?? null,
+    tokenAudit: record?.tokenAudit ?? null,
     isSignedWith: (spki) => areReadingsSigned(measurement.leaf, spki, verifier),
   };
 }

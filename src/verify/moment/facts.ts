@@ -1,7 +1,10 @@
 /** Facts that every description of an answer about a moment states beside the answer itself. */
 
+import { equalBytes } from '../../base/bytes.js';
+import { sha256 } from '../../base/crypto.js';
 import { readMeasurementRecord } from '../log/audit-records.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';
+import type { MomentParts } from './index.js';
 
 /** The wider offset limit of the two audits. The limit is the operator's policy, and may change between them. */
 export function widestLimit(before: VerifiedBundle | null, after: VerifiedBundle | null): bigint {
@@ -15,3 +18,18 @@ export function widestLimit(before: VerifiedBundle | null, after: VerifiedBundle
  */
 export const countsRestrictions = ({ receipt }: VerifiedBundle): boolean =>
   readMeasurementRecord(receipt.measurement.leaf)?.standing != null;
+
+/** Whether the audits before and after the moment were measured at different sites. Null unless both are given. */
+export const isFromTwoSites = ({ before, after }: MomentParts): boolean | null =>
+  before && after && before.statement.auditor.site !== after.statement.auditor.site;
+
+/** Whether an audit by token around the moment measured the very unit that signed the token. Null without a registered signer. */
+export function isSignerAudited({ before, after, signer }: MomentParts): boolean | null {
+  if (signer?.registered !== true) return null;
+  const measured = [before, after].flatMap((audit) => audit?.statement.tokenAudit?.unit ?? []);
+  return measured.some((unit) => equalBytes(unit, sha256(signer.unit.spki)));
+}
+
+/** The interval of audits that the record of an audit by token states, in ns. */
+export const intervalOf = ({ receipt }: VerifiedBundle): bigint =>
+  readMeasurementRecord(receipt.measurement.leaf)?.tokenAudit?.interval ?? 0n;

@@ -4,6 +4,7 @@
  * A pass alone answers for its lease. Two passes answer for the time between them, if their records say the same of failures,
  * restrictions and time-stamping units: a *bracket*. It needs nobody else's records, and audits between them that decided
  * nothing do not break it. Permission is the lease only, and it is provisional until no stop can be recorded late any more.
+ * A TSA that is audited by token has no lease, so only two passes close together answer for it, and the yes is "without interlock".
  * What was found out later about keys, clocks and lost records comes from a doubts file. ../answer/answer.ts joins the parts.
  */
 
@@ -152,9 +153,10 @@ export function judgeMoment(
   const unexplained = isExplained ? null : doubtCauseOf(evidence, around);
   const answers = [clockAnswer(parts), issuingAnswer(parts), signerAnswer(parts)];
   if (unexplained !== null) answers.push('notShown');
+  const withoutInterlock = evidence.passes.some(({ tokenAudit }) => tokenAudit !== null);
   return {
     ok: true,
-    ...conclude(answers, missingEvidenceOf(parts), findings, evidence.signedAt),
+    ...conclude(answers, missingEvidenceOf(parts), findings, evidence.signedAt, withoutInterlock),
     unexplained,
     ...parts,
     device: evidence.device,
@@ -195,7 +197,8 @@ const doubtsFilesIn = (file: Uint8Array): readonly Uint8Array[] =>
 function missingEvidenceOf({ after, failure, issuing }: MomentParts): readonly Missing[] {
   // A failed audit also counts as the next audit, because a device may never pass again.
   const hasNext = after !== null || failure?.time != null;
-  const isSettled = issuing.permitted && issuing.settled;
+  // No node can carry out a stop at a TSA without interlock, so none takes effect there before it is recorded.
+  const isSettled = issuing.permitted ? issuing.settled : issuing.because === 'NO_INTERLOCK';
   return [...(hasNext ? [] : (['nextAudit'] as const)), ...(isSettled ? [] : (['settlement'] as const))];
 }
 

@@ -2,6 +2,8 @@
  * Decides whether the TSA was allowed to issue at a moment. Permission begins when an audit is certified, and ends with its lease or
  * earlier with a failed audit, a stop or a refused key. It is provisional as long as a stop that was in effect then could still be
  * recorded.
+ *
+ * A TSA that is audited by token never has a permission. For it, the answer says only whether something forbade it to issue.
  */
 
 import type { TaiInterval } from '../../time/types.js';
@@ -21,7 +23,9 @@ export type IssuingAnswer =
         | 'LEASE_ENDED'
         | 'AUDIT_FAILED'
         | 'RESTRICTED'
-        | 'RESTRICTED_BETWEEN';
+        | 'RESTRICTED_BETWEEN'
+        /** The TSA is audited by token, so it gets no lease. No stop or failed audit in the evidence forbade it to issue. */
+        | 'NO_INTERLOCK';
       /** The stop or the suspended key that was in effect, where its record was given. */
       readonly restriction: Restriction | null;
     };
@@ -31,23 +35,27 @@ export function judgeIssuing(
   evidence: Evidence,
   { latest }: TaiInterval,
 ): { readonly answer: IssuingAnswer; readonly failure: FailedAudit | null } {
-  const failure = inForce === null ? null : failureBetween(evidence, inForce, after);
+  // Without a lease it does not matter when the certificate came.
+  const isByToken = (before ?? inForce)?.tokenAudit != null;
+  const audit = isByToken ? before : inForce;
+  const failure = audit === null ? null : failureBetween(evidence, audit, after);
   const no = (
     because: Extract<IssuingAnswer, { permitted: false }>['because'],
     restriction: Restriction | null = null,
   ) => ({ answer: { permitted: false, because, restriction } as const, failure });
-  if (inForce === null) return no(before === null ? 'NO_AUDIT_BEFORE' : 'NOT_YET_CERTIFIED');
-  const inEffect = restrictionAt(evidence, inForce, latest);
+  if (audit === null) return no(before === null ? 'NO_AUDIT_BEFORE' : 'NOT_YET_CERTIFIED');
+  const inEffect = restrictionAt(evidence, audit, latest);
   if (inEffect !== undefined) return no('RESTRICTED', inEffect);
   // A failed audit ends the lease at once.
   if (failure !== null && (failure.time === null || failure.time <= latest)) return no('AUDIT_FAILED');
-  if (latest > leaseEnd(evidence, inForce, after)) return no('LEASE_ENDED');
+  if (isByToken) return no('NO_INTERLOCK');
+  if (latest > leaseEnd(evidence, audit, after)) return no('LEASE_ENDED');
   const count = after?.standing?.restrictions;
-  if (count !== undefined && inForce.standing !== null && !hasRestrictionsUpTo(count, evidence, inForce))
+  if (count !== undefined && audit.standing !== null && !hasRestrictionsUpTo(count, evidence, audit))
     return no('RESTRICTED_BETWEEN');
   const settled = evidence.histories.some(
     ({ time, restrictions }) =>
-      time >= latest + STOPS_SETTLE_AFTER && hasRestrictionsUpTo(restrictions, evidence, inForce),
+      time >= latest + STOPS_SETTLE_AFTER && hasRestrictionsUpTo(restrictions, evidence, audit),
   );
   return { answer: { permitted: true, settled }, failure };
 }

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
 import {
+  byToken,
   cluster,
   confirmation,
   datedStories,
@@ -47,6 +48,7 @@ async function reportOf(...files: readonly string[]): Promise<Report> {
 
 const accepted: readonly CertificateStory[] = [
   ['as issued', {}, []],
+  ['of an audit by token', byToken, []],
   ['with what confirmed the clock', witnessed('agree', 'suspected', confirmation), []],
 ];
 

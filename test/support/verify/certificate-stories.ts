@@ -19,7 +19,7 @@ import { encodeStatement, type TimeAuditStatement } from '../../../src/verify/ce
 import { NaiveTree } from '../audit/naive-tree.js';
 import { born, genesisFixture, type GenesisFixture } from './genesis-fixture.js';
 import { text } from './random.js';
-import { confirmedStatement, statement as template } from './statement-fixture.js';
+import { confirmedStatement, statement as template, tokenStatement, unitKey } from './statement-fixture.js';
 
 export const cluster = genesisFixture();
 export const trust = trustOfGenesis(cluster.genesis);
@@ -149,7 +149,20 @@ export const witnessed = (
 });
 export const { confirmation } = confirmedStatement;
 
+const { lease, tokenAudit } = tokenStatement;
+export const byToken = {
+  measured: { tokenAudit: { unitKey } },
+  statement: { lease, tokenAudit },
+} satisfies Story;
+
 export const stories: readonly CertificateStory[] = [
+  ['an audit by token that is certified with a lease', { measured: byToken.measured }, ['OTHER_MEASUREMENT']],
+  ['tokens that are not on record', { statement: byToken.statement }, ['OTHER_MEASUREMENT']],
+  [
+    'tokens of another unit',
+    { ...byToken, measured: { tokenAudit: { unitKey: text('another') } } },
+    ['OTHER_MEASUREMENT'],
+  ],
   [
     'agreement of the nodes that is not on record',
     witnessed('unknown', 'suspected', confirmation),

@@ -1,6 +1,7 @@
 /** A consistent statement of node n1 in the cluster of the genesis fixture, for tests to modify. */
 
 import { durNs, taiNs } from '../../../src/time/types.js';
+import { sha256 } from '../../../src/base/crypto.js';
 import { taaOids } from '../../../src/base/oids.js';
 import { differenceOf, type TimeAuditStatement } from '../../../src/verify/certificate/statement.js';
 import { clusterId } from './genesis-fixture.js';
@@ -47,5 +48,14 @@ export const confirmedStatement: TimeAuditStatement = {
   ...statement,
   confirmation: { by: 'peers', peers: 'agree', anomaly: 'suspected' },
 };
+
+export const unitKey = Uint8Array.of(1, 2, 3);
+
+/** The same as the result of an audit by token. */
+export const tokenStatement = {
+  ...confirmedStatement,
+  lease: ms(0),
+  tokenAudit: { method: 'rfc3161', resolution: ms(1000), unit: sha256(unitKey) },
+} as const satisfies TimeAuditStatement;
 
 export { ms };

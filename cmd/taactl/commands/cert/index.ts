@@ -27,7 +27,7 @@ import { verifyCommand } from './verify.js';
 import { factJson, factTable } from '../clock/history.js';
 import { confirmationFields, confirmations } from './confirmation-text.js';
 import { lookUpDevice } from '../../../../src/operator/device-lookup.js';
-import { findingsJson, lineFields, printFirstLine } from './moment-text.js';
+import { findingsJson, lineFields, printFirstLine, methodFields } from './moment-text.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
@@ -174,6 +174,7 @@ function statementTable(statement: TimeAuditStatement, document: Json): string {
     ],
     ['measured', measuredAt.utc],
     ['traceable to', source.name],
+    ...methodFields(statement),
     ...confirmationFields(statement),
     ['verified', 'no: taactl cert verify does that'],
   ]);

@@ -7,10 +7,11 @@ import type { LeapTable } from '../../../../src/time/leap-table.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import type { Judged } from '../../../../src/verify/answer/answer.js';
 import type { Findings } from '../../../../src/verify/answer/findings.js';
+import { methodLine } from '../../../../src/verify/answer/token-audit-messages.js';
 import type { Line } from '../../../../src/verify/answer/text.js';
 import type { AnswerWords } from '../../../../src/verify/answer/messages.js';
 import type { Doubt, DoubtPeriod } from '../../../../src/verify/doubts/doubt.js';
-import { widestLimit } from '../../../../src/verify/moment/facts.js';
+import { isFromTwoSites, widestLimit } from '../../../../src/verify/moment/facts.js';
 import type { JudgedMoment } from '../../../../src/verify/moment/index.js';
 import type { TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
 import { jsonOf } from '../../cli/answers.js';
@@ -73,15 +74,29 @@ export function auditFields({ before, after, inForce }: JudgedMoment): Fields {
   ];
 }
 
+/** Empty unless the audit was by token. */
+export const methodFields = ({ tokenAudit, legs }: TimeAuditStatement): Fields =>
+  lineFields(tokenAudit === undefined ? [] : [methodLine(tokenAudit, legs.tsaMinusTaa.samples)]);
+
 export function auditText(statement: TimeAuditStatement): string {
   const { sequence, audited, measuredAt, auditor, result, limits } = statement;
   const difference = `TSA - UTC in [${formatNs(result.low, true)}, ${formatNs(result.high, true)}], limit ${formatNs(limits.offset)}`;
   return `${sequence} of ${audited.device}, measured ${measuredAt.utc} by ${auditor.node}: ${difference}`;
 }
 
-export const answerJson = ({ answer, covered, missing, knownAt, device, doubts, leapTable }: Judged) => ({
+export const answerJson = ({
   answer,
   covered,
+  withoutInterlock,
+  missing,
+  knownAt,
+  device,
+  doubts,
+  leapTable,
+}: Judged) => ({
+  answer,
+  covered,
+  withoutInterlock,
   missing,
   knownAt: formatUtc(knownAt, leapTable),
   device,
@@ -133,6 +148,7 @@ export const momentJson = (judged: JudgedMoment): Json => {
     limitNs: clock.vouched ? String(widestLimit(before, clock.by === 'bracket' ? after : null)) : null,
     before: before?.statement.sequence ?? null,
     after: after?.statement.sequence ?? null,
+    twoSites: isFromTwoSites(judged),
     failure: jsonOf(failure),
   };
 };

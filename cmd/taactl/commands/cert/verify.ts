@@ -29,7 +29,14 @@ import { describeDoubtsFile } from './contents.js';
 import { doubtsFilesOf, readInputToVerify, isBracket, readEvidenceFile } from './files.js';
 import { confirmationFields } from './confirmation-text.js';
 import { parseInstant } from '../../cli/durations.js';
-import { answerJson, auditFields, momentJson, printAnswer, type Fields } from './moment-text.js';
+import {
+  answerJson,
+  auditFields,
+  methodFields,
+  momentJson,
+  printAnswer,
+  type Fields,
+} from './moment-text.js';
 import { command } from '../../cli/options.js';
 import type { Json } from '../../../shared/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
@@ -215,9 +222,9 @@ function trustFields({ genesis, hash, isTheirs }: Verification): Fields {
   ];
 }
 
-function setExitCode({ flags, session }: Verification, { answer }: Judged): void {
+function setExitCode({ flags, session }: Verification, { answer, covered }: Judged): void {
   if (answer === 'altered') session.exitCode = exitCodes.verificationFailed;
-  else if (answer !== 'yes' && (answer !== 'provisional' || flags.final === true))
+  else if (!covered || (answer === 'provisional' && flags.final === true))
     session.exitCode = exitCodes.notFullyChecked;
 }
 
@@ -271,6 +278,7 @@ const fieldsOf = ({ statement, checkpoint, lines }: VerifiedBundle): Fields => [
   ['measured', statement.measuredAt.utc],
   ['evidence', `from ${statement.validity.from.utc} until ${statement.validity.to.utc}`],
   ['issued by', `${statement.auditor.node} at ${statement.auditor.site}`],
+  ...methodFields(statement),
   ...confirmationFields(statement),
   ['traceable to', statement.source.name],
   ['log', `${checkpoint.origin}, size ${checkpoint.size}, cosigned by ${lines.plain.join(', ')}`],
