@@ -126,6 +126,22 @@ export function parseCertificate(der: Uint8Array): Certificate {
   }
 }
 
+/** The certificates that were parsed last, newest first. A cluster has few, and each serves for years of audits. */
+const recentCertificates: Certificate[] = [];
+const MAX_RECENT_CERTIFICATES = 32;
+
+/** Like `parseCertificate`, but the same bytes give the same object as long as they keep recurring. @throws CertificateError */
+export function parseCertificateCached(der: Uint8Array): Certificate {
+  const last = der.length - 1;
+  // Certificates begin alike and end with their signatures, so the last octet rules out nearly all others at once.
+  const known = recentCertificates.find((one) => one.der[last] === der[last] && equalBytes(one.der, der));
+  if (known !== undefined) return known;
+  // The result holds views of its input, which the caller may change or want to release.
+  const parsed = parseCertificate(new Uint8Array(der));
+  if (recentCertificates.unshift(parsed) > MAX_RECENT_CERTIFICATES) recentCertificates.pop();
+  return parsed;
+}
+
 function readCertificate(der: Uint8Array): Certificate {
   const outer = DerReader.whole(der, Tag.sequence);
   const tbsElement = outer.element(Tag.sequence);
@@ -352,8 +368,15 @@ function findIssuer(
   return issuer;
 }
 
+/** The last successful verification of each certificate. It pays for the objects that `parseCertificateCached` returns again and again. */
+const verifiedIssuers = new WeakMap<Certificate, readonly [issuer: Certificate, by: SignatureVerifier]>();
+
 function signedBy(child: Certificate, issuer: Certificate, verifier: SignatureVerifier): boolean {
-  return verifier.verify(child.signatureAlgorithm, issuer.spki, child.tbs, child.signature);
+  const known = verifiedIssuers.get(child);
+  if (known?.[0] === issuer && known[1] === verifier) return true;
+  const isSigned = verifier.verify(child.signatureAlgorithm, issuer.spki, child.tbs, child.signature);
+  if (isSigned) verifiedIssuers.set(child, [issuer, verifier]);
+  return isSigned;
 }
 
 function requireAuthority(issuer: Certificate, authoritiesBelow: number): void {

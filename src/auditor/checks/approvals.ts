@@ -45,11 +45,11 @@ export interface ApprovalContext {
 }
 
 export class ApprovalsInLog {
-  readonly #proposals = new Map<LeafIndex, Proposal>();
+  private readonly proposals = new Map<LeafIndex, Proposal>();
 
   contextOf(record: CborMap, people: People, approvals: Approvals | null): ApprovalContext {
     const leaf = commonOf(record).proposal;
-    const proposal = leaf !== undefined ? (this.#proposals.get(leaf) ?? null) : null;
+    const proposal = leaf !== undefined ? (this.proposals.get(leaf) ?? null) : null;
     return { people, approvals, proposal };
   }
 
@@ -62,7 +62,7 @@ export class ApprovalsInLog {
     if (digest === undefined || signer === undefined || time === undefined || until === undefined)
       return 'the proposed order cannot be read';
     if (until !== time + APPROVAL_TIMEOUT) return 'the proposed order waits for another time than orders do';
-    this.#proposals.set(leaf, {
+    this.proposals.set(leaf, {
       digest,
       signer,
       order,
@@ -100,24 +100,24 @@ export class ApprovalsInLog {
     const approvedBy = vote === 'approved' ? [...proposal.approvedBy, by.name] : proposal.approvedBy;
     const isComplete = 1 + approvedBy.length >= signaturesNeeded(question, people, proposal.signer);
     const ended = vote !== 'approved' || isComplete ? index : null;
-    this.#proposals.set(leaf, { ...proposal, approvedBy, ended });
+    this.proposals.set(leaf, { ...proposal, approvedBy, ended });
     return null;
   }
 
   /** Marks the pending proposals that are cancelled by an order that has taken effect. */
   follow(order: Order): void {
-    for (const [leaf, proposal] of this.#proposals)
+    for (const [leaf, proposal] of this.proposals)
       if (
         proposal.ended === null &&
         lapseCausedBy(order, proposal.order, [proposal.signer, ...proposal.approvedBy]) !== null
       )
-        this.#proposals.set(leaf, { ...proposal, isOvertaken: true });
+        this.proposals.set(leaf, { ...proposal, isOvertaken: true });
   }
 
   /** A recovery cancels every pending proposal. */
   overtakeAll(): void {
-    for (const [leaf, proposal] of this.#proposals)
-      if (proposal.ended === null) this.#proposals.set(leaf, { ...proposal, isOvertaken: true });
+    for (const [leaf, proposal] of this.proposals)
+      if (proposal.ended === null) this.proposals.set(leaf, { ...proposal, isOvertaken: true });
   }
 
   /** Checks the record of a proposal that ended without effect. @returns what is wrong with it, or null */
@@ -126,7 +126,7 @@ export class ApprovalsInLog {
     const { time } = commonOf(record);
     if (proposal?.ended !== null || leaf === undefined || time === undefined)
       return 'an order ended that did not wait';
-    this.#proposals.set(leaf, { ...proposal, ended: commonOf(record).raw('index') ?? null });
+    this.proposals.set(leaf, { ...proposal, ended: commonOf(record).raw('index') ?? null });
     return proposal.isOvertaken || time >= proposal.until
       ? null
       : `the order of ${proposal.signer} ended without a reason`;

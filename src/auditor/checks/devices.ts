@@ -4,6 +4,7 @@
  */
 
 import { readFacts } from '../../authority/audits/measurement-facts.js';
+import type { MeasurementFacts } from '../../authority/model.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, parse } from '../../base/cbor-reader.js';
@@ -16,30 +17,55 @@ interface Key {
   readonly suspended: boolean;
 }
 
+/** The keys of each device. */
+export type DeviceKeys = ReadonlyMap<string, readonly Key[]>;
+
+/** Whether one of the keys signed the readings of this measurement record. @throws CborError */
+export function areReadingsSigned(
+  clusterId: string,
+  record: CborReader,
+  facts: MeasurementFacts,
+  keys: readonly Uint8Array[],
+): boolean {
+  const { run, seed } = facts;
+  if (seed === undefined) return false;
+  return isMeasurementSigned(clusterId, facts, { node: record.text('node'), run, seed }, keys, nodeVerifier);
+}
+
 export class DevicesInLog {
-  readonly #clusterId: string;
-  readonly #keys = new Map<string, readonly Key[]>();
+  private readonly clusterId: string;
+  private readonly keys = new Map<string, readonly Key[]>();
+  private changes = 0;
 
   constructor({ clusterId }: Genesis) {
-    this.#clusterId = clusterId;
+    this.clusterId = clusterId;
   }
 
-  /** @returns what is wrong with this record, or null; records of other types are ignored */
-  inspect(type: string, record: CborMap): string | null {
+  /** The keys after the records so far, and a number that changes whenever they do. */
+  get currentKeys(): { readonly keys: DeviceKeys; readonly revision: number } {
+    return { keys: this.keys, revision: this.changes };
+  }
+
+  /**
+   * @param signedWith a key that is known to have signed the readings of this measurement (./precheck.ts)
+   * @returns what is wrong with this record, or null; records of other types are ignored
+   */
+  inspect(type: string, record: CborMap, signedWith?: Uint8Array): string | null {
+    if (type === 'registration' || type === 'credential') this.changes += 1;
     const reader = new CborReader(record, type);
     const read = parse(() => {
       switch (type) {
         case 'registration':
-          this.#keys.set(reader.text('device'), [{ spki: reader.bytes('spki'), suspended: false }]);
+          this.keys.set(reader.text('device'), [{ spki: reader.bytes('spki'), suspended: false }]);
           return null;
         case 'deregistration':
-          this.#keys.delete(reader.text('device'));
+          this.keys.delete(reader.text('device'));
           return null;
         case 'credential':
           this.#keyChanged(reader);
           return null;
         case 'measurement':
-          return this.#measurement(reader);
+          return this.#measurement(reader, signedWith);
         case 'stopAcknowledgement':
           return this.#acknowledgement(reader);
         case 'noticeAcknowledgement':
@@ -55,16 +81,18 @@ export class DevicesInLog {
     const device = reader.text('device');
     const spki = reader.bytes('spki');
     const suspended = ['suspended', 'compromised'].includes(reader.text('change'));
-    const others = (this.#keys.get(device) ?? []).filter((key) => !equalBytes(key.spki, spki));
-    this.#keys.set(device, [...others, { spki, suspended }]);
+    const others = (this.keys.get(device) ?? []).filter((key) => !equalBytes(key.spki, spki));
+    this.keys.set(device, [...others, { spki, suspended }]);
   }
 
-  #measurement(reader: CborReader): string | null {
+  #measurement(reader: CborReader, signedWith: Uint8Array | undefined): string | null {
+    if (
+      signedWith !== undefined &&
+      this.#keysOf(reader.text('device')).some((key) => equalBytes(key, signedWith))
+    )
+      return null;
     const facts = readFacts(reader);
-    const keys = this.#keysOf(facts.device);
-    const { run, seed } = facts;
-    const prober = seed === undefined ? null : { node: reader.text('node'), run, seed };
-    return prober !== null && isMeasurementSigned(this.#clusterId, facts, prober, keys, nodeVerifier)
+    return areReadingsSigned(this.clusterId, reader, facts, this.#keysOf(facts.device))
       ? null
       : `${facts.device} did not sign the readings that ${reader.text('node')} says it measured`;
   }
@@ -76,7 +104,7 @@ export class DevicesInLog {
       statement: reader.bytes('statement'),
       signature: reader.bytes('signature'),
     };
-    return isStopSigned(this.#clusterId, stop, this.#keysOf(device), nodeVerifier)
+    return isStopSigned(this.clusterId, stop, this.#keysOf(device), nodeVerifier)
       ? null
       : `${device} did not sign that it stopped, as ${reader.text('node')} says`;
   }
@@ -88,13 +116,13 @@ export class DevicesInLog {
       statement: reader.bytes('statement'),
       signature: reader.bytes('signature'),
     };
-    return isNoticeSigned(this.#clusterId, said, this.#keysOf(device), nodeVerifier)
+    return isNoticeSigned(this.clusterId, said, this.#keysOf(device), nodeVerifier)
       ? null
       : `${device} did not sign that it got notice ${said.notice}, as ${reader.text('node')} says`;
   }
 
   #keysOf(device: string): readonly Uint8Array[] {
-    const keys = this.#keys.get(device) ?? [];
+    const keys = this.keys.get(device) ?? [];
     return keys.filter(({ suspended }) => !suspended).map(({ spki }) => spki);
   }
 }

@@ -35,43 +35,43 @@ interface ExpectedTree {
 }
 
 export class DoubtChecks {
-  readonly #found: DoubtsInLog;
-  readonly #devices = new Set<string>();
-  #devicesDigest: Uint8Array | null = null;
+  private readonly found: DoubtsInLog;
+  private readonly devices = new Set<string>();
+  private devicesDigest: Uint8Array | null = null;
   /** By the hexadecimal hash of the detached body. */
-  readonly #trees = new Map<string, ExpectedTree>();
-  readonly #units = new Map<string, Uint8Array>();
-  readonly #entered: (readonly [leaf: LeafIndex, doubt: Doubt])[] = [];
+  private readonly trees = new Map<string, ExpectedTree>();
+  private readonly units = new Map<string, Uint8Array>();
+  private readonly entered: (readonly [leaf: LeafIndex, doubt: Doubt])[] = [];
 
   constructor({ members }: Pick<Genesis, 'members'>) {
-    this.#found = new DoubtsInLog(members);
+    this.found = new DoubtsInLog(members);
   }
 
   /** Takes every record in the order of the log. @returns what is wrong with it, or null */
   inspect(leaf: LeafIndex, bytes: Uint8Array, record: CborMap): string | null {
-    this.#found.inspect(leaf, record);
+    this.found.inspect(leaf, record);
     const { type, device, details } = commonOf(record);
     if ((type === 'registration' || type === 'deregistration') && device !== undefined) {
-      if (type === 'registration') this.#devices.add(device);
-      else this.#devices.delete(device);
-      this.#devicesDigest = null;
+      if (type === 'registration') this.devices.add(device);
+      else this.devices.delete(device);
+      this.devicesDigest = null;
     }
-    if (type === 'units' && details !== undefined) this.#units.set(hexOf(details), details);
+    if (type === 'units' && details !== undefined) this.units.set(hexOf(details), details);
     if (type === 'doubtsEntered')
-      this.#entered.push(...enteredDoubtsOf(record).map((doubt) => [leaf, doubt] as const));
+      this.entered.push(...enteredDoubtsOf(record).map((doubt) => [leaf, doubt] as const));
     return type === 'doubtRoot' ? this.#root(leaf, readDoubtRootRecord(bytes)) : null;
   }
 
   #root(leaf: LeafIndex, record: DoubtRootRecord | null): string | null {
-    const known = this.#found.recorded;
+    const known = this.found.recorded;
     if (record === null || known === null)
       return 'the root of the doubts cannot be read, or precedes version 7';
     if (record.complete && known.unknownUntil !== null)
       return 'the root of the doubts claims to be complete, but no order has entered the earlier doubts';
-    const devices = (this.#devicesDigest ??= digestOfDevices([...this.#devices].sort()));
-    const same = this.#trees.get(hexOf(record.lists));
+    const devices = (this.devicesDigest ??= digestOfDevices([...this.devices].sort()));
+    const same = this.trees.get(hexOf(record.lists));
     if (same === undefined) {
-      this.#trees.set(hexOf(record.lists), { leaf, record, doubts: known.doubts, devices });
+      this.trees.set(hexOf(record.lists), { leaf, record, doubts: known.doubts, devices });
       return null;
     }
     const isUnchanged = same.doubts === known.doubts && equalBytes(same.devices, devices);
@@ -82,9 +82,9 @@ export class DoubtChecks {
 
   /** @param hash of a detached body, in hexadecimal */
   inspectBody(hash: string, body: Uint8Array): LeafFault | null {
-    const units = this.#units.get(hash);
-    if (units !== undefined) this.#found.keys.learnUnits(units, body);
-    const expected = this.#trees.get(hash);
+    const units = this.units.get(hash);
+    if (units !== undefined) this.found.keys.learnUnits(units, body);
+    const expected = this.trees.get(hash);
     if (expected === undefined) return null;
     const lists = orNull(() => decodeDoubtLists(body));
     const isRight =
@@ -101,16 +101,16 @@ export class DoubtChecks {
    * order has fixed, or that people have signed as a correction, is not reported.
    */
   faults(): readonly LeafFault[] {
-    const known = this.#found.recorded;
+    const known = this.found.recorded;
     // A missing body is reported elsewhere.
-    if (known === null || this.#found.unreadUnits().length > 0) return [];
-    const derived = this.#found.derived();
+    if (known === null || this.found.unreadUnits().length > 0) return [];
+    const derived = this.found.derived();
     const standing = known.doubts.filter(({ amendment }) => amendment === null);
-    const missing = known.unknownUntil === null ? this.#found.missing() : [];
+    const missing = known.unknownUntil === null ? this.found.missing() : [];
     const shortened = derived.filter((cause) =>
       standing.some((doubt) => isSameDoubt(doubt, cause) && !covers(doubt, cause)),
     );
-    const invented = this.#entered.filter(
+    const invented = this.entered.filter(
       ([, entered]) =>
         standing.some((doubt) => isSameDoubt(doubt, entered)) &&
         !derived.some((cause) => isCauseOf(entered, cause)),

@@ -25,30 +25,30 @@ interface CheckResult {
 const derivedRecordTypes: ReadonlySet<string> = new Set(['stopOrder', 'stopRelease']);
 
 export class InterruptionsInLog {
-  readonly #ordered = new Map<number, OrderedInterruption>();
-  readonly #subscribers = new Map<unknown, unknown>();
+  private readonly ordered = new Map<number, OrderedInterruption>();
+  private readonly subscribers = new Map<unknown, unknown>();
   /** Devices that an interruption stopped, and that no person has stopped or released since. */
-  readonly #stopped = new Set<unknown>();
+  private readonly stopped = new Set<unknown>();
   /** The interruption that the last `serviceResumed` order cancelled or ended. */
-  #resumed: unknown = null;
+  private resumed: unknown = null;
 
   /** @returns null if the record needs a signed order of its own, or is unrelated to interruptions */
   follow(leaf: LeafIndex, type: string, record: CborMap): CheckResult | null {
     if (type === 'registration')
-      this.#subscribers.set(commonOf(record).raw('device'), fieldsOf(type, record).raw('subscriber'));
-    if (type === 'serviceResumed') this.#resumed = fieldsOf(type, record).raw('service');
+      this.subscribers.set(commonOf(record).raw('device'), fieldsOf(type, record).raw('subscriber'));
+    if (type === 'serviceResumed') this.resumed = fieldsOf(type, record).raw('service');
     if (type === 'serviceSuspended' || type === 'serviceTerminated') this.#order(leaf, record);
     if (type === 'interruption') return { fault: this.#change(record) };
     if (!derivedRecordTypes.has(type)) return null;
     if (fieldsOf('stopOrder', record).has('service')) return { fault: this.#judge(type, record) };
     // A record that only backdates a stop does not change the device's state.
-    if (!fieldsOf('stopOrder', record).has('extends')) this.#stopped.delete(commonOf(record).raw('device'));
+    if (!fieldsOf('stopOrder', record).has('extends')) this.stopped.delete(commonOf(record).raw('device'));
     return null;
   }
 
   #order(leaf: LeafIndex, record: CborMap): void {
     const { scope, from, until, time } = fieldsOf('serviceSuspended', record);
-    this.#ordered.set(leaf, {
+    this.ordered.set(leaf, {
       of: scope?.of,
       name: scope?.raw('name'),
       from: from ?? time ?? 0n,
@@ -62,14 +62,14 @@ export class InterruptionsInLog {
     const service = fields.raw('service');
     const change = fields.change === 'began' ? 'began' : 'ended';
     const time = fields.time ?? 0n;
-    const ordered = this.#ordered.get(Number(service));
+    const ordered = this.ordered.get(Number(service));
     if (ordered === undefined) return 'an interruption of the service that nobody ordered';
     const { stands, from, until } = ordered;
     const isDue =
       change === 'began'
         ? stands === 'planned' && from <= time
-        : stands === 'inForce' && (this.#resumed === service || (until !== null && until <= time));
-    this.#ordered.set(
+        : stands === 'inForce' && (this.resumed === service || (until !== null && until <= time));
+    this.ordered.set(
       Number(service),
       change === 'began'
         ? { ...ordered, stands: 'inForce' }
@@ -80,20 +80,20 @@ export class InterruptionsInLog {
 
   #judge(type: string, record: CborMap): string | null {
     const [service, device] = [fieldsOf('stopOrder', record).raw('service'), commonOf(record).raw('device')];
-    const ordered = this.#ordered.get(Number(service));
+    const ordered = this.ordered.get(Number(service));
     const isRelease = type === 'stopRelease';
     const isDue = isRelease
-      ? ordered?.endedBy === commonOf(record).raw('index') && this.#stopped.has(device)
+      ? ordered?.endedBy === commonOf(record).raw('index') && this.stopped.has(device)
       : ordered?.stands === 'inForce';
-    if (isRelease) this.#stopped.delete(device);
-    else this.#stopped.add(device);
+    if (isRelease) this.stopped.delete(device);
+    else this.stopped.add(device);
     return ordered !== undefined && isDue && this.#concerns(ordered, device)
       ? null
       : `the ${type} rests on an interruption of the service that does not concern its device then`;
   }
 
   #concerns({ of, name }: OrderedInterruption, device: unknown): boolean {
-    if (of === 'subscriber') return this.#subscribers.get(device) === name;
+    if (of === 'subscriber') return this.subscribers.get(device) === name;
     return of === 'all' || (of === 'device' && name === device);
   }
 }

@@ -12,27 +12,27 @@ import { fieldsOf } from '../../authority/records/index.js';
 
 export class IssuersInLog {
   /** The newest renewed certificate of each node. */
-  readonly #renewed = new Map<string, Uint8Array>();
+  private readonly renewed = new Map<string, Uint8Array>();
   /** By the hexadecimal SHA-256 of the key. */
-  readonly #compromised = new Set<string>();
+  private readonly compromised = new Set<string>();
 
   /** Records of other types are ignored. */
   inspect(type: string, record: CborMap): void {
     if (type === 'issuerRenewed') {
       const { renewed, certificate } = fieldsOf(type, record);
-      if (renewed !== undefined && certificate !== undefined) this.#renewed.set(renewed, certificate);
+      if (renewed !== undefined && certificate !== undefined) this.renewed.set(renewed, certificate);
     }
     const spki = type === 'keyCompromised' ? fieldsOf(type, record).spki : undefined;
-    if (spki !== undefined) this.#compromised.add(keyDigest(spki));
+    if (spki !== undefined) this.compromised.add(keyDigest(spki));
   }
 
   /** @returns why the node may not sign with this certificate at this point of the log, or null */
   faultOf(node: string, signer: Certificate, membership: Membership): string | null {
-    const own = this.#renewed.get(node) ?? memberOf(membership, node)?.issuingCertificate;
+    const own = this.renewed.get(node) ?? memberOf(membership, node)?.issuingCertificate;
     if (own === undefined) return `${node}, which signed the certificate, was no member`;
     if (!equalBytes(own, signer.der))
       return `the certificate is signed with another issuing certificate than ${node} had at that time`;
-    return this.#compromised.has(keyDigest(signer.spki))
+    return this.compromised.has(keyDigest(signer.spki))
       ? `the certificate is signed with a key of ${node} that had been reported as compromised`
       : null;
   }

@@ -41,51 +41,51 @@ interface RecordedOrder {
 }
 
 export class MembersInLog {
-  readonly #clusterId: string;
-  #people: People;
-  readonly #orders = new Map<LeafIndex, RecordedOrder>();
-  readonly #recoveries: RecoveredBoundary[] = [];
-  readonly #periods: Period[];
-  #membership: Membership;
-  #isAttested = true;
+  private readonly clusterId: string;
+  private currentPeople: People;
+  private readonly orders = new Map<LeafIndex, RecordedOrder>();
+  private readonly boundaries: RecoveredBoundary[] = [];
+  private readonly periods: Period[];
+  private currentMembership: Membership;
+  private isAttested = true;
 
   constructor(genesis: Genesis) {
     const { first, people } = membershipTrust(genesis);
-    this.#clusterId = genesis.clusterId;
-    this.#people = people;
-    this.#membership = first;
-    this.#periods = [{ above: -1, policy: policyOfMembership(this.#membership) }];
+    this.clusterId = genesis.clusterId;
+    this.currentPeople = people;
+    this.currentMembership = first;
+    this.periods = [{ above: -1, policy: policyOfMembership(this.currentMembership) }];
   }
 
   /** The signature policy for a checkpoint of this size, according to the leaves inspected so far. */
   policyAt(size: number): CheckpointPolicy {
-    const period = this.#periods.findLast(({ above }) => above < size) ?? this.#periods[0];
+    const period = this.periods.findLast(({ above }) => above < size) ?? this.periods[0];
     return (period as Period).policy;
   }
 
   /** The signature policies of all memberships so far. */
   get policies(): readonly CheckpointPolicy[] {
-    return this.#periods.map(({ policy }) => policy);
+    return this.periods.map(({ policy }) => policy);
   }
 
   /** The signature policy for a checkpoint of the leaves inspected so far. */
   get #policy(): CheckpointPolicy {
-    return (this.#periods.at(-1) as Period).policy;
+    return (this.periods.at(-1) as Period).policy;
   }
 
   /** The people after the leaves inspected so far. */
   get people(): People {
-    return this.#people;
+    return this.currentPeople;
   }
 
   /** The membership in force after the leaves inspected so far. */
   get membership(): Membership {
-    return this.#membership;
+    return this.currentMembership;
   }
 
   /** Recoveries after the loss of a majority, oldest first. */
   get recoveries(): readonly RecoveredBoundary[] {
-    return this.#recoveries;
+    return this.boundaries;
   }
 
   /** @returns what is wrong with this record, or null; records of other types are ignored */
@@ -108,16 +108,16 @@ export class MembersInLog {
 
   #person(record: CborMap): string | null {
     const order = signedOrderIn(record);
-    const by = order === null ? undefined : personNamed(this.#people, order.signer);
+    const by = order === null ? undefined : personNamed(this.currentPeople, order.signer);
     if (order === null || by === undefined || by.suspended || !isSignedBy(order, by.spki, nodeVerifier))
       return 'an order about people was not signed by a person who could give it';
-    const made = applyPersonOrder(order, this.#people, by, this.#clusterId);
+    const made = applyPersonOrder(order, this.currentPeople, by, this.clusterId);
     if (!made.ok) return `an order about people is not valid: ${made.detail}`;
     // ./approvals.ts checks that this flag is correct.
     const fields = fieldsOf('person', record);
     const { name } = fields;
     const isDoubtful = fields.unconfirmed === true && name !== undefined;
-    this.#people = isDoubtful ? unconfirmed(made.people, name) : made.people;
+    this.currentPeople = isDoubtful ? unconfirmed(made.people, name) : made.people;
     return null;
   }
 
@@ -129,13 +129,13 @@ export class MembersInLog {
       const [node, signature] = [item?.node, item?.signature];
       return node === undefined || signature === undefined ? [] : [{ node, signature }];
     });
-    this.#orders.set(index, { order, allowed: signatures, people: this.#people });
+    this.orders.set(index, { order, allowed: signatures, people: this.currentPeople });
     return null;
   }
 
   /** The membership that results from an order, and whether it was a recovery. */
   #resultOf({ order, allowed, people }: RecordedOrder): ReturnType<typeof recoveredMembership> {
-    const membership = this.#membership;
+    const membership = this.currentMembership;
     if (allowed !== null) {
       const before = { membership, policy: this.#policy };
       return recoveredMembership({ order, signatures: allowed }, before, people, nodeVerifier);
@@ -147,13 +147,13 @@ export class MembersInLog {
   #order(index: LeafIndex, record: CborMap): string | null {
     const order = signedOrderIn(record);
     if (order === null) return 'the order about members cannot be read';
-    this.#orders.set(index, { order, allowed: null, people: this.#people });
+    this.orders.set(index, { order, allowed: null, people: this.currentPeople });
     return null;
   }
 
   #change(index: LeafIndex, record: CborMap): string | null {
     const { order: leaf, hash, version: stated } = fieldsOf('membershipChanged', record);
-    const recorded = leaf === undefined ? undefined : this.#orders.get(leaf);
+    const recorded = leaf === undefined ? undefined : this.orders.get(leaf);
     if (recorded === undefined) return 'members changed without an order before it';
     const made = this.#resultOf(recorded);
     if (!made.ok) return `members changed by an order that is not valid: ${made.detail}`;
@@ -161,24 +161,24 @@ export class MembersInLog {
     if (stated !== version || hash === undefined || !equalBytes(hash, membershipHash(made.membership))) {
       return `membership ${version} is not the one that the order makes`;
     }
-    if (made.recovery === null && !this.#isAttested)
+    if (made.recovery === null && !this.isAttested)
       return 'members changed before their last change was attested';
     // Lost members cannot sign any more, so the signatures that allowed the recovery replace theirs.
     const before = made.recovery === null ? this.#policy : null;
-    if (made.recovery !== null) this.#recoveries.push(made.recovery);
-    this.#isAttested = false;
-    this.#membership = made.membership;
-    this.#periods.push({ above: index, policy: policyOfMembership(made.membership, before) });
+    if (made.recovery !== null) this.boundaries.push(made.recovery);
+    this.isAttested = false;
+    this.currentMembership = made.membership;
+    this.periods.push({ above: index, policy: policyOfMembership(made.membership, before) });
     return null;
   }
 
   #attest(index: LeafIndex, record: CborMap): string | null {
     const { note } = fieldsOf('membershipAttested', record);
-    if (note === undefined || this.#isAttested) return 'a checkpoint attests no change of the members';
+    if (note === undefined || this.isAttested) return 'a checkpoint attests no change of the members';
     const verdict = verifyCheckpoint(note, this.#policy, nodeVerifier);
     if (!verdict.ok) return `the change of the members is not attested: ${verdict.reasons.join(', ')}`;
-    this.#isAttested = true;
-    this.#periods.push({ above: index, policy: policyOfMembership(this.#membership) });
+    this.isAttested = true;
+    this.periods.push({ above: index, policy: policyOfMembership(this.currentMembership) });
     return null;
   }
 }

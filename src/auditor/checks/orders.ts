@@ -41,22 +41,22 @@ interface Registration {
 }
 
 export class OrdersInLog {
-  readonly #clusterId: string;
+  private readonly clusterId: string;
   /** By the hash (hex) of the detached statement. */
-  readonly #registrations = new Map<string, Registration>();
+  private readonly registrations = new Map<string, Registration>();
 
   /** Hashes of the statements that were carried out. */
-  readonly #executed = new Set<string>();
-  readonly #approvals = new ApprovalsInLog();
-  readonly #service = new InterruptionsInLog();
-  #policy: ClusterPolicy;
-  #version: number;
-  #lastKey: { readonly leaf: LeafIndex; readonly record: CborMap } | null = null;
+  private readonly executed = new Set<string>();
+  private readonly approvals = new ApprovalsInLog();
+  private readonly service = new InterruptionsInLog();
+  private policy: ClusterPolicy;
+  private version: number;
+  private lastKey: { readonly leaf: LeafIndex; readonly record: CborMap } | null = null;
 
   constructor({ clusterId, policy, lab, stateMachineVersion }: Genesis) {
-    this.#clusterId = clusterId;
-    this.#version = stateMachineVersion ?? OLDEST_VERSION;
-    this.#policy = policyOfGenesis(policy, lab);
+    this.clusterId = clusterId;
+    this.version = stateMachineVersion ?? OLDEST_VERSION;
+    this.policy = policyOfGenesis(policy, lab);
   }
 
   /**
@@ -64,29 +64,29 @@ export class OrdersInLog {
    * @returns what is wrong with the record, or null
    */
   inspect(leaf: LeafIndex, type: string, record: CborMap, people: People): string | null {
-    const isOfService = this.#service.follow(leaf, type, record);
+    const isOfService = this.service.follow(leaf, type, record);
     if (isOfService !== null) return isOfService.fault;
     // Checked in ./recoveries.ts: such a record follows from a recovery, or from the order before it.
     if (isHoldRecord(type, record)) return null;
-    if (type === 'recovery' && this.#version >= 7) this.#approvals.overtakeAll();
-    const approvals = this.#version < 6 ? null : (this.#policy.approvals ?? null);
-    const context = this.#approvals.contextOf(record, people, approvals);
-    if (type === 'orderLapsed') return this.#approvals.expire(record, context);
+    if (type === 'recovery' && this.version >= 7) this.approvals.overtakeAll();
+    const approvals = this.version < 6 ? null : (this.policy.approvals ?? null);
+    const context = this.approvals.contextOf(record, people, approvals);
+    if (type === 'orderLapsed') return this.approvals.expire(record, context);
     if (type === 'orderProposed') return this.#proposal(leaf, record, context);
     if (type === 'registration') return this.#registration({ leaf, type, record, moment: context });
     if (type === 'credential' && fieldsOf(type, record).has('extends')) return this.#sameKeyElsewhere(record);
-    if (type === 'credential') this.#lastKey = { leaf, record };
+    if (type === 'credential') this.lastKey = { leaf, record };
     return orderTypes.has(type) ? this.#checkOrder(type, record, undefined, context) : null;
   }
 
   #proposal(leaf: LeafIndex, record: CborMap, context: ApprovalContext): string | null {
     if (fieldsOf('orderProposed', record).has('statementHash')) {
       const fault = this.#registration({ leaf, type: 'orderProposed', record, moment: context });
-      return fault ?? this.#approvals.propose(leaf, record, null);
+      return fault ?? this.approvals.propose(leaf, record, null);
     }
     const said = this.#verifiedOrderIn('orderProposed', record, undefined, context.people);
     if (typeof said === 'string') return said;
-    return faultOfProposal(record, said) ?? this.#approvals.propose(leaf, record, said.order);
+    return faultOfProposal(record, said) ?? this.approvals.propose(leaf, record, said.order);
   }
 
   /**
@@ -94,7 +94,7 @@ export class OrdersInLog {
    * immediately.
    */
   #sameKeyElsewhere(record: CborMap): string | null {
-    const first = this.#lastKey;
+    const first = this.lastKey;
     const fields = fieldsOf('credential', record);
     const repeats = ['index', 'change', 'spki', 'reason'] as const;
     return first !== null &&
@@ -109,14 +109,14 @@ export class OrdersInLog {
     const hash = fieldsOf('registration', registration.record).statementHash;
     if (hash?.length !== 32) return 'the registration names no statement';
     const name = hexOf(hash);
-    if (this.#registrations.has(name)) return 'two registrations rest on one statement';
-    this.#registrations.set(name, registration);
+    if (this.registrations.has(name)) return 'two registrations rest on one statement';
+    this.registrations.set(name, registration);
     return null;
   }
 
   /** Checks a detached body. @param hash in hexadecimal @returns the registration that it contradicts, and how; or null */
   inspectBody(hash: string, body: Uint8Array): { readonly leaf: LeafIndex; readonly detail: string } | null {
-    const registration = this.#registrations.get(hash);
+    const registration = this.registrations.get(hash);
     if (registration === undefined) return null;
     const { leaf, type, record, moment } = registration;
     const detail =
@@ -140,7 +140,7 @@ export class OrdersInLog {
     }
     if (!isSignedBy(order, signer.spki, nodeVerifier)) return `${signer.name} did not sign the ${type}`;
     const read = parse(() => decodeOrderStatement(order.statement));
-    if (!read.ok || read.value.cluster !== this.#clusterId)
+    if (!read.ok || read.value.cluster !== this.clusterId)
       return `the order that ${signer.name} signed for the ${type} is not for this cluster`;
     if (!mayOrder(signer.role, read.value.order.command))
       return `the role of ${signer.name} does not allow the ${type}`;
@@ -162,13 +162,13 @@ export class OrdersInLog {
     if (other !== undefined) return `the field ${other[0]} of the ${type} is not what ${signer.name} ordered`;
     if (said.command === 'setClusterPolicy' && !this.#followsPolicy(record, said.change))
       return `the policy is not the one that ${signer.name} ordered`;
-    if (said.command === 'raiseVersion') this.#version = said.version;
+    if (said.command === 'raiseVersion') this.version = said.version;
     const expires = context.proposal === null || 'waiting' in said ? read.expires : context.proposal.until;
     const fault =
       faultOfSignatures(record, said, statement, signer.name, context) ??
       this.#markExecuted(type, statement, expires, record) ??
       ('waiting' in said ? this.#vote(record, said, signer, context) : null);
-    this.#approvals.follow(said);
+    this.approvals.follow(said);
     return fault;
   }
 
@@ -179,13 +179,13 @@ export class OrdersInLog {
     context: ApprovalContext,
   ): string | null {
     const votes = { approveOrder: 'approved', rejectOrder: 'rejected', withdrawOrder: 'withdrawn' } as const;
-    return this.#approvals.vote(record, by, votes[command], waiting, context);
+    return this.approvals.vote(record, by, votes[command], waiting, context);
   }
 
   /** The record holds the whole policy, the order only the changes. */
   #followsPolicy(record: CborMap, change: PolicyChange): boolean {
-    this.#policy = changePolicy(this.#policy, change);
-    return isSame(fieldsOf('clusterPolicy', record).raw('policy'), encodePolicy(this.#policy));
+    this.policy = changePolicy(this.policy, change);
+    return isSame(fieldsOf('clusterPolicy', record).raw('policy'), encodePolicy(this.policy));
   }
 
   /** An order takes effect once, and before it expires. */
@@ -195,9 +195,9 @@ export class OrdersInLog {
     // A node may record afterwards that it carried out a stop order before the order was committed.
     const isDatedBack =
       type === 'stopOrder' && fieldsOf(type, record).has('extends') && fieldsOf(type, record).has('happened');
-    if (this.#executed.has(digest) && !isDatedBack)
+    if (this.executed.has(digest) && !isDatedBack)
       return `the ${type} rests on an order that was carried out before`;
-    this.#executed.add(digest);
+    this.executed.add(digest);
     return null;
   }
 }

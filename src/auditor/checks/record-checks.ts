@@ -6,7 +6,8 @@
  * - each device's audits are numbered 1…n, with a gap only at a recovery;
  * - each passed audit is either certified or voided by its deadline.
  *
- * Memory grows with the number of devices and of open audits, not with the log.
+ * Memory grows with the number of devices and of open audits, not with the log. Every field of this class and of the checks in it is
+ * saved for `audit verify --state`; ./check-state.ts has the two rules that follow from that.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -14,8 +15,9 @@ import { taiNs, type TaiNs } from '../../time/types.js';
 import { bootstrapAuthority } from '../../authority/authority.js';
 import { statementCodec } from '../../authority/audits/statements.js';
 import {
-  readCertificateRecord,
-  readMeasurementRecord,
+  certificateIn,
+  measurementIn,
+  RECORD_VERSION,
   type MeasurementRecord,
 } from '../../verify/log/audit-records.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
@@ -23,7 +25,7 @@ import { isMap, orNull } from '../../base/cbor-reader.js';
 import { decode, type CborMap, type CborValue } from '../../base/cbor.js';
 import { matchesMeasurement } from '../../verify/certificate/bundle.js';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
-import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
+import { nodeVerifier } from '../../base/crypto.js';
 import { DATING_TOLERANCE } from '../../verify/certificate/dating.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { leafHash } from '../../verify/log/merkle.js';
@@ -38,7 +40,7 @@ import { StandingsInLog } from './standings.js';
 import { OrdersInLog } from './orders.js';
 import { RecoveriesInLog } from './recoveries.js';
 import { RegisterInLog } from './register.js';
-import { cachingVerifier } from '../../base/signature-cache.js';
+import type { Precheck } from './precheck.js';
 import { bodyFields } from '../record-view.js';
 import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
@@ -79,111 +81,127 @@ interface OpenAudit {
 }
 
 export class RecordChecks {
-  readonly #genesis: Genesis;
-  readonly #first: Uint8Array;
-  readonly #byType = new Map<string, number>();
-  readonly #sequences = new Map<string, number>();
+  private readonly genesis: Genesis;
+  private readonly first: Uint8Array;
+  private readonly byType = new Map<string, number>();
+  private readonly sequences = new Map<string, number>();
   /** Measurements without certificate or voiding so far, by device and sequence. */
-  readonly #open = new Map<string, OpenAudit>();
-  readonly #bodies = new Map<string, LeafIndex>();
-  readonly #erasable = new Set<string>();
-  #furtherBodies = 0;
-  readonly #members: MembersInLog;
-  readonly #devices: DevicesInLog;
-  readonly #standings: StandingsInLog;
-  readonly #orders: OrdersInLog;
-  readonly #recoveries: RecoveriesInLog;
-  readonly #doubts: DoubtChecks;
-  readonly #register = new RegisterInLog();
-  readonly #issuers = new IssuersInLog();
-  readonly #alarming: AlarmingRecord[] = [];
-  readonly #certificateVerifier: SignatureVerifier;
+  private readonly open = new Map<string, OpenAudit>();
+  /** No open audit has an earlier deadline than this; null if none is open. */
+  private nextDeadline: bigint | null = null;
+  private readonly namedBodies = new Map<string, LeafIndex>();
+  private readonly erasable = new Set<string>();
+  private bodiesOverLimit = 0;
+  private readonly members: MembersInLog;
+  private readonly devices: DevicesInLog;
+  private readonly standings: StandingsInLog;
+  private readonly orders: OrdersInLog;
+  private readonly recoveries: RecoveriesInLog;
+  private readonly doubts: DoubtChecks;
+  private readonly register = new RegisterInLog();
+  private readonly issuers = new IssuersInLog();
+  private readonly alarming: AlarmingRecord[] = [];
   /** False once a leaf is missing. That leaf may have held a key, order or measurement on which later records depend. */
-  #hasAllLeaves = true;
+  private hasAllLeaves = true;
   /** The log entry of the last record, and its cluster time. */
-  #entry = { index: 0, time: 0n };
+  private entry = { index: 0, time: 0n };
   /** Cluster time of the previous log entry, all of whose records have been seen. */
-  #settled = 0n;
-  #period: RecordCounts['period'] = null;
-  #records = 0;
-  #certificates = 0;
+  private settled = 0n;
+  private period: RecordCounts['period'] = null;
+  private records = 0;
+  private certificates = 0;
 
   constructor(genesis: Genesis) {
-    this.#genesis = genesis;
-    this.#members = new MembersInLog(genesis);
-    this.#devices = new DevicesInLog(genesis);
-    this.#standings = new StandingsInLog(genesis);
-    this.#orders = new OrdersInLog(genesis);
-    this.#recoveries = new RecoveriesInLog(genesis);
-    this.#doubts = new DoubtChecks(genesis);
-    this.#certificateVerifier = cachingVerifier(nodeVerifier);
+    this.genesis = genesis;
+    this.members = new MembersInLog(genesis);
+    this.devices = new DevicesInLog(genesis);
+    this.standings = new StandingsInLog(genesis);
+    this.orders = new OrdersInLog(genesis);
+    this.recoveries = new RecoveriesInLog(genesis);
+    this.doubts = new DoubtChecks(genesis);
     const { leaves } = bootstrapAuthority(genesis, { verifier: nodeVerifier, statements: statementCodec });
-    this.#first = leaves[0] as Uint8Array;
+    this.first = leaves[0] as Uint8Array;
   }
 
   get counts(): RecordCounts {
     return {
-      records: this.#records,
-      byType: Object.fromEntries([...this.#byType].sort(([a], [b]) => (a < b ? -1 : 1))),
-      certificates: this.#certificates,
-      devices: this.#sequences.size,
-      period: this.#period,
-      recoveries: this.#members.recoveries,
-      alarming: this.#alarming,
+      records: this.records,
+      byType: Object.fromEntries([...this.byType].sort(([a], [b]) => (a < b ? -1 : 1))),
+      certificates: this.certificates,
+      devices: this.sequences.size,
+      period: this.period,
+      recoveries: this.members.recoveries,
+      alarming: this.alarming,
     };
   }
 
   /** Hashes (hex) of detached bodies that records name, with the leaf that names them. */
   get bodies(): ReadonlyMap<string, LeafIndex> {
-    return this.#bodies;
+    return this.namedBodies;
   }
 
   /** The number of bodies left out of `bodies` because the limit was reached. */
   get furtherBodies(): number {
-    return this.#furtherBodies;
+    return this.bodiesOverLimit;
   }
 
-  /** @returns what is wrong with this leaf, or null. Call it in the order of the log, without the missing leaves. */
-  inspect(index: LeafIndex, leaf: Uint8Array): string | null {
-    this.#records += 1;
-    this.#hasAllLeaves = this.#records === index + 1;
-    if (index === 0 && !equalBytes(leaf, this.#first))
+  /** The keys with which the next measurements are probably signed. */
+  get deviceKeys(): DevicesInLog['currentKeys'] {
+    return this.devices.currentKeys;
+  }
+
+  /**
+   * Call it in the order of the log, without the missing leaves.
+   * @param known what `precheck` returned for this very leaf; it only saves time
+   * @returns what is wrong with this leaf, or null
+   */
+  inspect(index: LeafIndex, leaf: Uint8Array, known: Precheck | null = null): string | null {
+    this.records += 1;
+    this.hasAllLeaves = this.records === index + 1;
+    if (index === 0 && !equalBytes(leaf, this.first))
       return 'the log does not begin with the trusted genesis';
     const map = recordOf(leaf);
     const { type } = commonOf(map);
     if (map === null || type === undefined) return 'it is not a record';
-    this.#byType.set(type, (this.#byType.get(type) ?? 0) + 1);
+    this.byType.set(type, (this.byType.get(type) ?? 0) + 1);
     this.#note(index, type, map);
     for (const field of bodyFields) this.#noteBody(index, map.get(field));
     this.#followErasures(type, map);
-    const overdue = this.#hasAllLeaves ? this.#overdue(map) : null;
-    const signed = this.#hasAllLeaves ? this.#checkAuthorisation(index, type, map) : null;
-    const doubted = this.#hasAllLeaves ? this.#doubts.inspect(index, leaf, map) : null;
-    return this.#checkAudit(index, leaf, type, map) ?? signed ?? doubted ?? overdue;
+    const overdue = this.hasAllLeaves ? this.#overdue(map) : null;
+    const signed = this.hasAllLeaves ? this.#checkAuthorisation(index, type, map, known) : null;
+    const doubted = this.hasAllLeaves ? this.doubts.inspect(index, leaf, map) : null;
+    return this.#checkAudit(index, leaf, type, map, known) ?? signed ?? doubted ?? overdue;
   }
 
   /** Reports an audit that has no outcome although its deadline has passed. */
   #overdue(map: CborMap): string | null {
     const { index, time } = commonOf(map);
     if (index === undefined || time === undefined) return null;
-    if (index !== this.#entry.index) this.#settled = this.#entry.time;
-    this.#entry = { index, time };
-    for (const [key, { leaf, record, deadline }] of this.#open) {
-      if (deadline > this.#settled) continue;
-      this.#open.delete(key);
+    if (index !== this.entry.index) this.settled = this.entry.time;
+    this.entry = { index, time };
+    if (this.nextDeadline === null || this.nextDeadline > this.settled) return null;
+    for (const [key, { leaf, record, deadline }] of this.open) {
+      if (deadline > this.settled) continue;
+      this.open.delete(key);
       return `audit ${record.sequence} of ${record.device} (leaf ${leaf}) has no outcome, and its deadline has passed`;
     }
+    this.nextDeadline = null;
+    for (const { deadline } of this.open.values()) this.#noteDeadline(deadline);
     return null;
   }
 
-  #checkAuthorisation(index: LeafIndex, type: string, map: CborMap): string | null {
-    const standing = this.#standings.inspect(type, map);
-    const recovery = this.#recoveries.inspect(index, type, map);
-    this.#issuers.inspect(type, map);
+  #noteDeadline(deadline: bigint): void {
+    if (this.nextDeadline === null || deadline < this.nextDeadline) this.nextDeadline = deadline;
+  }
+
+  #checkAuthorisation(index: LeafIndex, type: string, map: CborMap, known: Precheck | null): string | null {
+    const standing = this.standings.inspect(type, map);
+    const recovery = this.recoveries.inspect(index, type, map);
+    this.issuers.inspect(type, map);
     return (
-      this.#orders.inspect(index, type, map, this.#members.people) ??
-      this.#devices.inspect(type, map) ??
-      this.#register.inspect(index, type, map) ??
+      this.orders.inspect(index, type, map, this.members.people) ??
+      this.devices.inspect(type, map, known?.signedWith) ??
+      this.register.inspect(index, type, map) ??
       recovery ??
       standing
     );
@@ -191,20 +209,26 @@ export class RecordChecks {
 
   /** Checks a detached body that was read. @returns the leaf that it contradicts, and how; or null */
   inspectBody(hash: string, body: Uint8Array): { readonly leaf: LeafIndex; readonly detail: string } | null {
-    return this.#orders.inspectBody(hash, body) ?? this.#doubts.inspectBody(hash, body);
+    return this.orders.inspectBody(hash, body) ?? this.doubts.inspectBody(hash, body);
   }
 
   /** The faults that can be found only after all records and bodies have been inspected. */
   finalFaults(): readonly LeafFault[] {
-    return this.#hasAllLeaves ? this.#doubts.faults() : [];
+    return this.hasAllLeaves ? this.doubts.faults() : [];
   }
 
-  #checkAudit(index: LeafIndex, leaf: Uint8Array, type: string, map: CborMap): string | null {
+  #checkAudit(
+    index: LeafIndex,
+    leaf: Uint8Array,
+    type: string,
+    map: CborMap,
+    known: Precheck | null,
+  ): string | null {
     switch (type) {
       case 'measurement':
         return this.#measurement(index, leaf, map);
       case 'certificate':
-        return this.#certificate(index, leaf);
+        return this.#certificate(index, map, known?.certificate);
       case 'voided':
         return this.#voided(map);
       default:
@@ -213,25 +237,25 @@ export class RecordChecks {
   }
 
   #membersChanged(index: LeafIndex, type: string, map: CborMap): string | null {
-    const fault = this.#members.inspect(index, type, map);
-    return this.#hasAllLeaves ? fault : null;
+    const fault = this.members.inspect(index, type, map);
+    return this.hasAllLeaves ? fault : null;
   }
 
   /** The signature policy for a checkpoint of this size, according to the leaves inspected so far. */
   policyAt(size: number): CheckpointPolicy {
-    return this.#members.policyAt(size);
+    return this.members.policyAt(size);
   }
 
   /** The signature policies of all memberships in this log. */
   get policies(): readonly CheckpointPolicy[] {
-    return this.#members.policies;
+    return this.members.policies;
   }
 
   #note(leaf: LeafIndex, type: string, map: CborMap): void {
     const { time, node = '' } = commonOf(map);
     if (time !== undefined && time > 0n) {
       const to = taiNs(time);
-      this.#period = { from: this.#period?.from ?? to, to };
+      this.period = { from: this.period?.from ?? to, to };
     }
     if (alarming.has(type)) this.#alarm({ leaf, type, node });
   }
@@ -239,58 +263,59 @@ export class RecordChecks {
   /** Stops expecting erased bodies. Only subscriber details (names and contacts) may be erased. */
   #followErasures(type: string, map: CborMap): void {
     const details = type === 'subscriber' ? fieldsOf(type, map).details : undefined;
-    if (details !== undefined) this.#erasable.add(hexOf(details));
+    if (details !== undefined) this.erasable.add(hexOf(details));
     if (type !== 'subscriberErased') return;
     for (const hash of fieldsOf(type, map).bodies ?? [])
-      if (hash !== undefined && this.#erasable.delete(hexOf(hash))) this.#bodies.delete(hexOf(hash));
+      if (hash !== undefined && this.erasable.delete(hexOf(hash))) this.namedBodies.delete(hexOf(hash));
   }
 
   #noteBody(index: LeafIndex, hash: CborValue | undefined): void {
     if (!(hash instanceof Uint8Array) || hash.length !== 32) return;
-    if (this.#bodies.size < MAX_BODIES) this.#bodies.set(Buffer.from(hash).toString('hex'), index);
-    else this.#furtherBodies += 1;
+    if (this.namedBodies.size < MAX_BODIES) this.namedBodies.set(Buffer.from(hash).toString('hex'), index);
+    else this.bodiesOverLimit += 1;
   }
 
   #measurement(index: LeafIndex, leaf: Uint8Array, map: CborMap): string | null {
-    const record = readMeasurementRecord(leaf);
+    const record = measurementIn(ifKnownVersion(map));
     const deadline = deadlineIn(map);
     if (record === null || deadline === null) return 'the measurement record cannot be read';
-    const last = this.#sequences.get(record.device) ?? 0;
-    const expected = this.#recoveries.nextAudit(last);
-    this.#sequences.set(record.device, record.sequence);
-    if (record.sequence < expected || (this.#hasAllLeaves && record.sequence > expected)) {
+    const last = this.sequences.get(record.device) ?? 0;
+    const expected = this.recoveries.nextAudit(last);
+    this.sequences.set(record.device, record.sequence);
+    if (record.sequence < expected || (this.hasAllLeaves && record.sequence > expected)) {
       return `audit ${record.sequence} of ${record.device} follows audit ${last}`;
     }
     // A failed or inconclusive audit ends with this record.
     if (record.judgement.verdict === 'pass') {
       const hash = leafHash(leaf);
-      this.#open.set(keyOf(record.device, record.sequence), { leaf: index, record, hash, deadline });
+      this.open.set(keyOf(record.device, record.sequence), { leaf: index, record, hash, deadline });
+      this.#noteDeadline(deadline);
     }
     return null;
   }
 
-  #certificate(index: LeafIndex, leaf: Uint8Array): string | null {
-    const record = readCertificateRecord(leaf);
+  #certificate(index: LeafIndex, map: CborMap, known: Precheck['certificate']): string | null {
+    const record = certificateIn(ifKnownVersion(map));
     if (record === null) return 'the certificate record cannot be read';
     const key = keyOf(record.device, record.sequence);
-    const measured = this.#open.get(key);
-    this.#open.delete(key);
-    const isMissing = measured === undefined && !this.#hasAllLeaves;
+    const measured = this.open.get(key);
+    this.open.delete(key);
+    const isMissing = measured === undefined && !this.hasAllLeaves;
     if (!isMissing && measured?.leaf !== record.measurement) {
       return `the certificate of audit ${record.sequence} of ${record.device} has no measurement before it, or the audit had ended already`;
     }
-    const { trustAnchors, clusterId } = this.#genesis;
-    const verified = verifyStatement(record.der, { trustAnchors, clusterId }, this.#certificateVerifier);
-    if (!verified.ok) return `the certificate does not verify: ${verified.code}: ${verified.message}`;
+    const { trustAnchors, clusterId } = this.genesis;
+    const verified = known ?? verifyStatement(record.der, { trustAnchors, clusterId }, nodeVerifier);
+    if ('code' in verified) return `the certificate does not verify: ${verified.code}: ${verified.message}`;
     const fault = measured === undefined ? null : contradiction(verified.statement, measured);
     if (fault !== null) return fault;
     const { node } = verified.statement.auditor;
-    const signed = this.#hasAllLeaves
-      ? this.#issuers.faultOf(node, verified.signer, this.#members.membership)
+    const signed = this.hasAllLeaves
+      ? this.issuers.faultOf(node, verified.signer, this.members.membership)
       : null;
     if (signed !== null) return signed;
     this.#checkDating(index, verified.statement, measured?.record.time ?? null);
-    this.#certificates += 1;
+    this.certificates += 1;
     return null;
   }
 
@@ -303,14 +328,14 @@ export class RecordChecks {
   }
 
   #alarm(record: AlarmingRecord): void {
-    if (this.#alarming.length < MAX_ALARMING) this.#alarming.push(record);
+    if (this.alarming.length < MAX_ALARMING) this.alarming.push(record);
   }
 
   #voided(map: CborMap): string | null {
     const { device, sequence } = fieldsOf('voided', map);
     if (device === undefined || sequence === undefined) return 'the voiding cannot be read';
-    const found = this.#open.delete(keyOf(device, sequence));
-    return found || !this.#hasAllLeaves
+    const found = this.open.delete(keyOf(device, sequence));
+    return found || !this.hasAllLeaves
       ? null
       : `audit ${sequence} of ${device} was voided without being under way`;
   }
@@ -330,6 +355,8 @@ function contradiction(statement: TimeAuditStatement, { leaf, hash, record }: Op
     return 'the certificate was made from another measurement record';
   return matchesMeasurement(statement, record) ? null : 'the certificate contradicts its measurement record';
 }
+
+const ifKnownVersion = (map: CborMap): CborMap | null => (map.get('v') === RECORD_VERSION ? map : null);
 
 const keyOf = (device: string, sequence: number): string => `${device}/${sequence}`;
 

@@ -17,28 +17,28 @@ export const isHoldRecord = (type: string, record: CborMap): boolean =>
 type Field = CborValue | undefined;
 
 export class RecoveriesInLog {
-  readonly #createdAt: bigint;
-  #version: number;
-  readonly #recoveries: { readonly leaf: LeafIndex; readonly firstAudit: number }[] = [];
-  readonly #devices = new Set<Field>();
-  readonly #held = new Set<Field>();
+  private readonly createdAt: bigint;
+  private version: number;
+  private readonly recoveries: { readonly leaf: LeafIndex; readonly firstAudit: number }[] = [];
+  private readonly devices = new Set<Field>();
+  private readonly held = new Set<Field>();
   /** For each stopped device, whether its stop is a hold. */
-  readonly #stops = new Map<Field, boolean>();
+  private readonly stops = new Map<Field, boolean>();
   /** The devices whose hold the last order ended, and its log entry. */
-  #released: { readonly entry: Field; readonly devices: ReadonlySet<Field> } | null = null;
+  private released: { readonly entry: Field; readonly devices: ReadonlySet<Field> } | null = null;
   /** Index of the log entry that put devices on hold, until all its records have been seen. */
-  #holding: Field = undefined;
+  private holding: Field = undefined;
   /** No hold has been released since the newest recovery, so new devices are held as well. */
-  #isUnconfirmed = false;
+  private isUnconfirmed = false;
 
   constructor({ createdAt, stateMachineVersion = 1 }: Genesis) {
-    this.#createdAt = createdAt;
-    this.#version = stateMachineVersion;
+    this.createdAt = createdAt;
+    this.version = stateMachineVersion;
   }
 
   /** The number that the audit after `last` must have. */
   nextAudit(last: number): number {
-    return nextAudit(this.#recoveries, last);
+    return nextAudit(this.recoveries, last);
   }
 
   /** Call this only for a log without missing leaves. @returns what is wrong with this record, or null */
@@ -51,20 +51,20 @@ export class RecoveriesInLog {
     const device = commonOf(record).raw('device');
     switch (type) {
       case 'versionRaised':
-        this.#version = Number(fieldsOf(type, record).raw('version'));
+        this.version = Number(fieldsOf(type, record).raw('version'));
         return null;
       case 'registration':
-        this.#devices.add(device);
-        if (this.#isUnconfirmed) this.#hold([device], record);
+        this.devices.add(device);
+        if (this.isUnconfirmed) this.#hold([device], record);
         return null;
       case 'deregistration':
-        this.#devices.delete(device);
-        this.#stops.delete(device);
-        return this.#held.delete(device)
+        this.devices.delete(device);
+        this.stops.delete(device);
+        return this.held.delete(device)
           ? 'a device was deregistered while it was held after a recovery'
           : null;
       case 'recovery':
-        return this.#version < 7 ? null : this.#recovery(leaf, record);
+        return this.version < 7 ? null : this.#recovery(leaf, record);
       case 'holdRelease':
         return this.#holdRelease(record);
       case 'stopOrder':
@@ -72,7 +72,7 @@ export class RecoveriesInLog {
       case 'stopRelease':
         return this.#stopRelease(device, record);
       case 'certificate':
-        return this.#held.has(device) ? 'a device was certified while it was held after a recovery' : null;
+        return this.held.has(device) ? 'a device was certified while it was held after a recovery' : null;
       default:
         return null;
     }
@@ -82,25 +82,25 @@ export class RecoveriesInLog {
     const { at, firstAudit } = fieldsOf('recovery', record);
     if (at === undefined || firstAudit === undefined)
       return 'the recovery does not say how audits are numbered after it';
-    const before = this.#recoveries.at(-1)?.firstAudit ?? 0;
-    this.#recoveries.push({ leaf, firstAudit });
-    this.#hold(this.#devices, record);
-    this.#isUnconfirmed = true;
+    const before = this.recoveries.at(-1)?.firstAudit ?? 0;
+    this.recoveries.push({ leaf, firstAudit });
+    this.#hold(this.devices, record);
+    this.isUnconfirmed = true;
     const isAllowed =
-      firstAudit >= before && firstAudit <= Math.max(before, firstAuditAt(at - this.#createdAt));
+      firstAudit >= before && firstAudit <= Math.max(before, firstAuditAt(at - this.createdAt));
     return isAllowed ? null : 'the numbers of audits do not jump as the time of the recovery says';
   }
 
   #hold(devices: Iterable<Field>, record: CborMap): void {
-    for (const device of devices) this.#held.add(device);
-    this.#holding = commonOf(record).raw('index');
+    for (const device of devices) this.held.add(device);
+    this.holding = commonOf(record).raw('index');
   }
 
   /** Checks, at the first record after the entry that held devices, that all of them were stopped. */
   #faultOfHolding(record: CborMap): string | null {
-    if (this.#holding === undefined || commonOf(record).raw('index') === this.#holding) return null;
-    this.#holding = undefined;
-    const isComplete = [...this.#held].every((device) => this.#stops.has(device));
+    if (this.holding === undefined || commonOf(record).raw('index') === this.holding) return null;
+    this.holding = undefined;
+    const isComplete = [...this.held].every((device) => this.stops.has(device));
     return isComplete ? null : 'the recovery before this record did not stop every device';
   }
 
@@ -108,9 +108,9 @@ export class RecoveriesInLog {
     const devices = fieldsOf('holdRelease', record).devices;
     if (devices === undefined) return 'the release of a hold names no devices';
     const named = new Set<Field>(devices);
-    for (const device of named) this.#held.delete(device);
-    this.#isUnconfirmed = false;
-    this.#released = { entry: commonOf(record).raw('index'), devices: named };
+    for (const device of named) this.held.delete(device);
+    this.isUnconfirmed = false;
+    this.released = { entry: commonOf(record).raw('index'), devices: named };
     return null;
   }
 
@@ -118,20 +118,20 @@ export class RecoveriesInLog {
     // A record that only backdates a stop does not change the device's state.
     if (fieldsOf('stopOrder', record).has('extends')) return null;
     const isHold = fieldsOf('stopOrder', record).has('recovery');
-    this.#stops.set(device, isHold);
-    const newest = this.#recoveries.at(-1);
+    this.stops.set(device, isHold);
+    const newest = this.recoveries.at(-1);
     const isDue =
       newest?.leaf === fieldsOf('stopOrder', record).raw('recovery') &&
-      this.#holding === commonOf(record).raw('index');
+      this.holding === commonOf(record).raw('index');
     return !isHold || isDue ? null : 'a device was held without a recovery';
   }
 
   #stopRelease(device: Field, record: CborMap): string | null {
-    const wasHold = this.#stops.get(device) === true;
-    this.#stops.delete(device);
-    if (this.#held.has(device)) return 'a device was released while it was held after a recovery';
+    const wasHold = this.stops.get(device) === true;
+    this.stops.delete(device);
+    if (this.held.has(device)) return 'a device was released while it was held after a recovery';
     if (!fieldsOf('stopRelease', record).has('recovery')) return null;
-    const order = this.#released;
+    const order = this.released;
     return wasHold && order?.entry === commonOf(record).raw('index') && order?.devices.has(device) === true
       ? null
       : 'a stop was ended as a hold, but it was none, or no order released the device';

@@ -9,9 +9,9 @@ import { fieldsOf } from '../../authority/records/index.js';
 
 export class RegisterInLog {
   /** Number of the newest entry. */
-  #last = 0;
+  private last = 0;
   /** For each open entry, the leaf of its last step. */
-  readonly #open = new Map<number, LeafIndex>();
+  private readonly open = new Map<number, LeafIndex>();
 
   /** @returns what is wrong with this record, or null */
   inspect(leaf: LeafIndex, type: string, record: CborMap): string | null {
@@ -31,9 +31,9 @@ export class RegisterInLog {
   }
 
   #opened(leaf: LeafIndex, first: unknown, count: number): string | null {
-    const expected = this.#last + 1;
-    for (let n = 0; n < count; n++) this.#open.set(expected + n, leaf);
-    this.#last += count;
+    const expected = this.last + 1;
+    for (let n = 0; n < count; n++) this.open.set(expected + n, leaf);
+    this.last += count;
     return first === expected && count > 0
       ? null
       : `the register goes on with entry ${expected}, not ${String(first)}`;
@@ -42,10 +42,10 @@ export class RegisterInLog {
   #step(leaf: LeafIndex, record: CborMap, isLast: boolean): string | null {
     const { entry, after } = fieldsOf(isLast ? 'entryClosed' : 'entryChanged', record);
     if (entry === undefined) return 'a step names no entry of the register';
-    const before = this.#open.get(entry);
+    const before = this.open.get(entry);
     if (before === undefined) return `entry ${entry} of the register was not open`;
-    if (isLast) this.#open.delete(entry);
-    else this.#open.set(entry, leaf);
+    if (isLast) this.open.delete(entry);
+    else this.open.set(entry, leaf);
     return after === before ? null : `a step of entry ${entry} does not go on from the last one`;
   }
 }

@@ -14,22 +14,22 @@ const restrictions: ReadonlySet<string> = new Set(['stopOrder', 'stopRelease']);
 const restrictingChanges: ReadonlySet<unknown> = new Set(['suspended', 'compromised']);
 
 export class StandingsInLog {
-  readonly #standings = new Map<string, RecordedDeviceHistory>();
-  #version: number;
+  private readonly standings = new Map<string, RecordedDeviceHistory>();
+  private version: number;
 
   constructor({ stateMachineVersion }: Genesis) {
-    this.#version = stateMachineVersion ?? 1;
+    this.version = stateMachineVersion ?? 1;
   }
 
   /** Call this only for a log without missing leaves. @returns what is wrong with this record, or null */
   inspect(type: string, record: CborMap): string | null {
-    if (type === 'versionRaised') this.#version = fieldsOf(type, record).version ?? this.#version;
+    if (type === 'versionRaised') this.version = fieldsOf(type, record).version ?? this.version;
     const { device } = commonOf(record);
-    if (this.#version < 6 || device === undefined) return null;
-    const standing = this.#standings.get(device) ?? initialStanding;
+    if (this.version < 6 || device === undefined) return null;
+    const standing = this.standings.get(device) ?? initialStanding;
     if (type === 'measurement') return this.#measured(device, standing, record);
     if (type === 'units') {
-      this.#standings.set(device, { ...standing, units: fieldsOf(type, record).details ?? null });
+      this.standings.set(device, { ...standing, units: fieldsOf(type, record).details ?? null });
     }
     if (
       !restrictions.has(type) &&
@@ -37,7 +37,7 @@ export class StandingsInLog {
     )
       return null;
     const next = standing.restrictions + 1;
-    this.#standings.set(device, { ...standing, restrictions: next });
+    this.standings.set(device, { ...standing, restrictions: next });
     return fieldsOf('stopOrder', record).restriction === next
       ? null
       : `the ${type} is restriction ${next} of ${device}, and says otherwise`;
@@ -47,7 +47,7 @@ export class StandingsInLog {
     const said = readDeviceHistory(record);
     const { judgement, sequence } = fieldsOf('measurement', record);
     if (judgement?.verdict === 'fail' && sequence !== undefined)
-      this.#standings.set(device, { ...standing, lastFailure: sequence });
+      this.standings.set(device, { ...standing, lastFailure: sequence });
     return said !== null && isSame(said, standing)
       ? null
       : `the measurement says otherwise than the log how ${device} stood: failures, restrictions or units`;

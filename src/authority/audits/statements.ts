@@ -24,10 +24,9 @@ import {
 import {
   assembleStatement,
   isStatementBy,
-  parseCertificateCached,
   statementToBeSigned,
 } from '../../verify/certificate/signed-statement.js';
-import { parseCertificate, type Certificate } from '../../base/x509.js';
+import { parseCertificate, parseCertificateCached, type Certificate } from '../../base/x509.js';
 import { readUnitCertificate } from '../../verify/time-stamp-token.js';
 import type { Audit, Device } from '../model.js';
 import { bestSample, measuredAt } from './verdict.js';

@@ -27,7 +27,7 @@ import {
   setOf,
 } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
-import { keyAlgorithm, parseCertificate, type Certificate } from '../../base/x509.js';
+import { keyAlgorithm, parseCertificateCached, type Certificate } from '../../base/x509.js';
 import { CodedError } from '../../base/errors.js';
 
 export interface SignedContent {
@@ -152,7 +152,7 @@ function readCertificates(list: DerReader): readonly Certificate[] {
   const found: Certificate[] = [];
   while (!list.done) {
     if (found.length === 8) throw new DerError('it carries more than 8 certificates');
-    found.push(parseCertificate(list.element(Tag.sequence).bytes));
+    found.push(parseCertificateCached(list.element(Tag.sequence).bytes));
   }
   return found;
 }

@@ -31,23 +31,10 @@ import {
   CertificateError,
   checkChain,
   keyAlgorithm,
-  parseCertificate,
+  parseCertificateCached,
   type Certificate,
   type CertificateRefusal,
 } from '../../base/x509.js';
-
-/** Cache keyed by the identity of the DER array: a node uses its cluster's few issuing certificates for every audit. */
-const parsed = new WeakMap<Uint8Array, Certificate>();
-
-/**
- * Like `parseCertificate`, but cached. The bytes must never change.
- * @throws CertificateError
- */
-export function parseCertificateCached(der: Uint8Array): Certificate {
-  let certificate = parsed.get(der);
-  if (certificate === undefined) parsed.set(der, (certificate = parseCertificate(der)));
-  return certificate;
-}
 
 /**
  * The bytes that the issuing key signs.
@@ -72,7 +59,7 @@ export function assembleStatement(
     contentType: taaOids.timeAuditStatement,
     content: statementDer,
     signer: parseCertificateCached(signerCertificate),
-    authorities: authorities.map(parseCertificate),
+    authorities: authorities.map(parseCertificateCached),
     signature,
   });
 }
@@ -146,7 +133,7 @@ function verify(cms: Uint8Array, trust: StatementTrust, verifier: SignatureVerif
     {
       leaf: data.signer,
       intermediates: data.authorities,
-      trustAnchors: trust.trustAnchors.map(parseCertificate),
+      trustAnchors: trust.trustAnchors.map(parseCertificateCached),
       at: posixSeconds(statement.measuredAt.latest, statement.measuredAt.taiMinusUtc),
       keyUsage: 'digitalSignature',
       extendedKeyUsage: taaOids.statementSigning,

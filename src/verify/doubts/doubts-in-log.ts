@@ -38,17 +38,18 @@ export const doubtRecordTypes = [
 
 const isRead = new Set<unknown>(doubtRecordTypes);
 
+/** Its fields are not declared with `#`, so that `audit verify --state` can save them (src/auditor/checks/check-state.ts). */
 export class DoubtsInLog {
   /** Pass it the bodies that `unreadUnits` lists. Otherwise only those doubts about units are found that the state has. */
   readonly keys: KeyHistory;
-  #keepsDoubts = false;
-  #recorded = NO_DOUBTS;
+  private keepsDoubts = false;
+  private inState = NO_DOUBTS;
   /** Doubts from records before version 7, except for `keyCompromised` records. */
-  #earlier = NO_DOUBTS;
+  private earlier = NO_DOUBTS;
   /** All `keyCompromised` records. What they cause depends on detached bodies, which may be given last. */
-  readonly #reports: (readonly [leaf: number, record: CborMap])[] = [];
+  private readonly reports: (readonly [leaf: number, record: CborMap])[] = [];
   /** Ids of recoveries before version 7 after which cluster time has not moved yet. */
-  #undated: readonly number[] = [];
+  private undated: readonly number[] = [];
 
   /** @param first the members in the genesis; without them, their retired issuing keys are not recognised */
   constructor(first: readonly Issuer[] = []) {
@@ -61,32 +62,32 @@ export class DoubtsInLog {
     if (!isRead.has(type)) return;
     this.keys.inspect(leaf, record);
     this.#dateRecoveries(instantIn(record, 'time') ?? taiNs(0n));
-    if (type === 'keyCompromised') this.#reports.push([leaf, record]);
-    if (this.#keepsDoubts) this.#recorded = doubtsAfter(this.#recorded, leaf, record);
+    if (type === 'keyCompromised') this.reports.push([leaf, record]);
+    if (this.keepsDoubts) this.inState = doubtsAfter(this.inState, leaf, record);
     else if (type === 'genesis' || type === 'versionRaised') this.#takeVersion(leaf, record);
     else if (type === 'keyCompromised') this.#dateDeviceKey(record);
     else if (type === 'recovery') this.#takeRecovery(leaf, record);
-    else this.#earlier = doubtsAfter(this.#earlier, leaf, record);
+    else this.earlier = doubtsAfter(this.earlier, leaf, record);
   }
 
   /** The doubts in the replicated state; null before version 7. */
   get recorded(): KnownDoubts | null {
-    return this.#keepsDoubts ? this.#recorded : null;
+    return this.keepsDoubts ? this.inState : null;
   }
 
   /** The doubts that records cause but the state may not have derived itself, before any amendment by an order. */
   derived(): readonly Doubt[] {
-    const ofKeys = this.#reports.flatMap(([leaf, record]) => {
+    const ofKeys = this.reports.flatMap(([leaf, record]) => {
       const spki = record.get('spki');
       return spki instanceof Uint8Array ? doubtsOfKey(leaf, record, this.keys.usesOf(spki, leaf)) : [];
     });
-    return [...this.#earlier.doubts, ...ofKeys].sort((a, b) => a.id - b.id);
+    return [...this.earlier.doubts, ...ofKeys].sort((a, b) => a.id - b.id);
   }
 
   /** The doubts that the log shows and the state lacks, each with the devices that it lacks. */
   missing(): readonly Doubt[] {
     return this.derived().flatMap((doubt) => {
-      const known = this.#recorded.doubts.find((other) => isSameDoubt(other, doubt));
+      const known = this.inState.doubts.find((other) => isSameDoubt(other, doubt));
       if (known === undefined) return [doubt];
       const devices = doubt.devices.filter((device) => !known.devices.includes(device));
       return devices.length === 0 ? [] : [{ ...doubt, devices }];
@@ -95,19 +96,19 @@ export class DoubtsInLog {
 
   /** Everything that the log shows, in the order of the ids: the doubts of the state, and those that it lacks. */
   doubts(): readonly Doubt[] {
-    return withDoubts(this.#recorded, 0, this.missing()).doubts;
+    return withDoubts(this.inState, 0, this.missing()).doubts;
   }
 
   /** The hashes of the detached bodies that `derived` needs and `keys.learnUnits` has not been given. */
   unreadUnits(): readonly Uint8Array[] {
-    return this.keys.unreadUnits(this.#reports.at(-1)?.[0] ?? 0);
+    return this.keys.unreadUnits(this.reports.at(-1)?.[0] ?? 0);
   }
 
   #takeVersion(leaf: number, record: CborMap): void {
     const isGenesis = record.get('type') === 'genesis';
     const version = record.get(isGenesis ? 'stateMachineVersion' : 'version');
-    this.#keepsDoubts = typeof version === 'number' && version >= DOUBTS_VERSION;
-    if (this.#keepsDoubts && !isGenesis) this.#recorded = { doubts: [], unknownUntil: leaf };
+    this.keepsDoubts = typeof version === 'number' && version >= DOUBTS_VERSION;
+    if (this.keepsDoubts && !isGenesis) this.inState = { doubts: [], unknownUntil: leaf };
   }
 
   /** Before version 7 the record that refuses a device's key has no `since`, so it is taken from the following report of that key. */
@@ -129,21 +130,21 @@ export class DoubtsInLog {
   #takeRecovery(leaf: number, record: CborMap): void {
     const statement = record.get('statement');
     const order = statement instanceof Uint8Array ? orNull(() => decodeRecoveryOrder(statement)) : null;
-    this.#earlier = doubtsAfter(this.#earlier, leaf, new Map([...record, ['at', order?.expires ?? 0]]));
-    this.#undated = [...this.#undated, leaf];
+    this.earlier = doubtsAfter(this.earlier, leaf, new Map([...record, ['at', order?.expires ?? 0]]));
+    this.undated = [...this.undated, leaf];
   }
 
   #dateRecoveries(time: TaiNs): void {
-    if (this.#undated.length === 0) return;
-    const isDue = ({ id, since }: Doubt): boolean => this.#undated.includes(id) && time > (since ?? 0n);
-    const due = this.#earlier.doubts.filter(isDue);
+    if (this.undated.length === 0) return;
+    const isDue = ({ id, since }: Doubt): boolean => this.undated.includes(id) && time > (since ?? 0n);
+    const due = this.earlier.doubts.filter(isDue);
     this.#changeEarlier((doubt) =>
       due.includes(doubt) && time < doubt.until ? { ...doubt, until: time, reported: time } : doubt,
     );
-    this.#undated = this.#undated.filter((id) => !due.some((doubt) => doubt.id === id));
+    this.undated = this.undated.filter((id) => !due.some((doubt) => doubt.id === id));
   }
 
   #changeEarlier(change: (doubt: Doubt) => Doubt): void {
-    this.#earlier = { ...this.#earlier, doubts: this.#earlier.doubts.map(change) };
+    this.earlier = { ...this.earlier, doubts: this.earlier.doubts.map(change) };
   }
 }

@@ -27,17 +27,18 @@ interface Use<T> {
 /** `KeyHistory` ignores records of all other types. */
 export const keyRecordTypes = ['units', 'issuerRenewed', 'membershipOrder'] as const;
 
+/** Its fields are not declared with `#`, for the same reason as those of `DoubtsInLog`. */
 export class KeyHistory {
-  readonly #issuers: Use<Uint8Array>[];
+  private readonly issuers: Use<Uint8Array>[];
   /** Here `what` is the hash by which the record names the list of units. */
-  readonly #units: Use<Uint8Array>[] = [];
-  readonly #currentUnits = new Map<string, Use<Uint8Array>>();
+  private readonly units: Use<Uint8Array>[] = [];
+  private readonly currentUnits = new Map<string, Use<Uint8Array>>();
   /** The keys in each list of units, by the hexadecimal hash of the list. */
-  readonly #unitKeys = new Map<string, readonly Uint8Array[]>();
+  private readonly unitKeys = new Map<string, readonly Uint8Array[]>();
 
   /** @param first the members in the genesis */
   constructor(first: readonly Issuer[]) {
-    this.#issuers = first.map(({ id, issuingKey }) => ({
+    this.issuers = first.map(({ id, issuingKey }) => ({
       holder: id,
       what: issuingKey,
       leaf: 0,
@@ -51,12 +52,12 @@ export class KeyHistory {
     const ended = { leaf, time: instantIn(record, 'time') ?? taiNs(0n) };
     const [device, details] = [record.get('device'), record.get('details')];
     if (type === 'units' && typeof device === 'string') {
-      const before = this.#currentUnits.get(device);
+      const before = this.currentUnits.get(device);
       if (before !== undefined) before.ended ??= ended;
       if (!(details instanceof Uint8Array)) return;
       const use = { holder: device, what: details, leaf, ended: null };
-      this.#units.push(use);
-      this.#currentUnits.set(device, use);
+      this.units.push(use);
+      this.currentUnits.set(device, use);
     }
     const issuer =
       type === 'issuerRenewed'
@@ -65,28 +66,28 @@ export class KeyHistory {
           ? addedIssuerOf(record)
           : null;
     if (issuer === null) return;
-    for (const use of this.#issuers) if (use.holder === issuer.id) use.ended ??= ended;
-    this.#issuers.push({ holder: issuer.id, what: issuer.issuingKey, leaf, ended: null });
+    for (const use of this.issuers) if (use.holder === issuer.id) use.ended ??= ended;
+    this.issuers.push({ holder: issuer.id, what: issuer.issuingKey, leaf, ended: null });
   }
 
   /** The hashes of the lists of units, recorded before this leaf, whose detached bodies `learnUnits` has not been given. */
   unreadUnits(before = Infinity): readonly Uint8Array[] {
-    const unread = this.#units.filter(({ what, leaf }) => leaf < before && !this.#unitKeys.has(hexOf(what)));
+    const unread = this.units.filter(({ what, leaf }) => leaf < before && !this.unitKeys.has(hexOf(what)));
     return unread.map(({ what }) => what);
   }
 
   /** @param body the detached body with this hash; the caller has checked that */
   learnUnits(hash: Uint8Array, body: Uint8Array): void {
     const keys = (decodeUnits(body) ?? []).flatMap((der) => readUnitCertificate(der)?.spki ?? []);
-    this.#unitKeys.set(hexOf(hash), keys);
+    this.unitKeys.set(hexOf(hash), keys);
   }
 
   /** How the key had been used before this leaf. */
   usesOf(spki: Uint8Array, before = Infinity): KeyUses {
     const isSameKey = (key: Uint8Array): boolean => equalBytes(key, spki);
-    const issuers = this.#issuers.filter(({ what, leaf }) => leaf < before && isSameKey(what));
-    const units = this.#units.filter(
-      ({ what, leaf }) => leaf < before && this.#unitKeys.get(hexOf(what))?.some(isSameKey) === true,
+    const issuers = this.issuers.filter(({ what, leaf }) => leaf < before && isSameKey(what));
+    const units = this.units.filter(
+      ({ what, leaf }) => leaf < before && this.unitKeys.get(hexOf(what))?.some(isSameKey) === true,
     );
     const ends = [...issuers, ...units].map(({ ended }) =>
       ended !== null && ended.leaf < before ? ended.time : null,

@@ -80,8 +80,11 @@ export interface CertificateRecord extends AuditSubject {
 }
 
 /** Null when the leaf is not a measurement record. Never throws. */
-export function readMeasurementRecord(leaf: Uint8Array): MeasurementRecord | null {
-  const map = recordOf(leaf, measurementType);
+export const readMeasurementRecord = (leaf: Uint8Array): MeasurementRecord | null =>
+  measurementIn(recordOf(leaf, measurementType));
+
+/** Like `readMeasurementRecord`, for a record that is already decoded and known to have this type and version. */
+export function measurementIn(map: CborMap | null): MeasurementRecord | null {
   const subject = map && subjectOf(map);
   const judgement = judgementOf(map?.get('judgement'));
   const policyVersion = map?.get('policyVersion');
@@ -127,8 +130,11 @@ function bytesIn(map: CborMap, key: string, length: number): Uint8Array | null {
 }
 
 /** Null when the leaf is not a certificate record. Never throws. */
-export function readCertificateRecord(leaf: Uint8Array): CertificateRecord | null {
-  const map = recordOf(leaf, certificateType);
+export const readCertificateRecord = (leaf: Uint8Array): CertificateRecord | null =>
+  certificateIn(recordOf(leaf, certificateType));
+
+/** Like `readCertificateRecord`, for a record that is already decoded and known to have this type and version. */
+export function certificateIn(map: CborMap | null): CertificateRecord | null {
   const subject = map && subjectOf(map);
   const measurement = map?.get('measurement');
   const der = map?.get('der');
