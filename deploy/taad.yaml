@@ -30,6 +30,9 @@ listen:
   # UDP, for comparing clocks with the other nodes; by default host and port of "peers". [::] reaches IPv6 and IPv4.
   #peerClock: 192.0.2.1:7401
 
+# The address that TSAs learn for this node, if it is not "listen.clients", for example behind NAT.
+#advertise: { clients: taa-tokyo.example.jp:7402 }
+
 # Where "listen.peers" of each member is reached. The node's own entry is ignored, so that all sites can have the same list. A
 # member that was added later needs no entry: its address is in the order that added it. An entry here takes precedence.
 peers:

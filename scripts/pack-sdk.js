@@ -153,6 +153,8 @@ function manifest() {
 const guides = {
   'guides/sdk.md': 'sdk.md',
   'ja/sdk.md': 'sdk.ja.md',
+  'guides/joining.md': 'joining.md',
+  'ja/joining.md': 'joining.ja.md',
   'reference/error-reasons.md': 'error-reasons.md',
 };
 

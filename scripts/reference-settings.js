@@ -20,7 +20,7 @@ const policyKeys = {
     LENGTH,
   ],
   'audit.interval': [
-    'How often a TSA requests an audit. A TSA learns a new value when its next session begins.',
+    'How often a TSA requests an audit. A TSA takes a new value at once; with the SDK of an earlier release, when its next session begins.',
     LENGTH,
   ],
   'audit.maxDelay': [
@@ -156,6 +156,10 @@ const configKeys = {
       'no listener',
     ],
     'listen.peerClock': ['The UDP address for comparing clocks with the other nodes.', '`listen.peers`'],
+    'advertise.clients': [
+      'The address that [TSAs learn](../guides/members.md#tsas-follow-the-members) for this node. Set it if they reach the node through NAT, or on another network than its peers do.',
+      '`listen.clients`; for `0.0.0.0` or `[::]`, the host at which the peers reach this node',
+    ],
     'peers[].node': [
       "The name of a member. The node's own entry is ignored, and a member that was added by an order needs none.",
       'required',

@@ -59,6 +59,7 @@ export async function openHostEnvironment({ config, notifier }: HostOptions, boo
     peers: config.peers.map(({ node, address }) => ({ node, ...address })),
     tls,
     administration: addressText(config.listen.administration),
+    clients: addressText(config.advertise.clients),
     knownCertificates,
     onEvent: (event) => peerWatch.onEvent(event),
   });
@@ -88,6 +89,8 @@ export function createCore(host: HostEnvironment, options: HostOptions, roleChan
     random: randomness,
     timers: hostTimers,
     transport: host.clockPeers.network,
+    clientAddressOf: (node) =>
+      node === config.node ? addressText(config.advertise.clients) : host.network.clientAddressOf(node),
     storage: {
       log: store.log,
       ledger: store.ledger,

@@ -31,7 +31,7 @@ import type { LastKnownTime } from './cluster-time/last-known.js';
 import type { LeapTableMonitor } from './cluster-time/leap-table-monitor.js';
 import type { RecordedState } from '../audit/kept-snapshot.js';
 import type { LogRepairDeps } from './catch-up/log-repair.js';
-import { policyAfter } from './membership/member-history.js';
+import { policyAfter } from '../verify/members/member-history.js';
 import { knownMembers, MemberEmptiedError, MembershipReconciler } from './membership/reconciler.js';
 import type { NodeCoreOptions } from './node-api.js';
 import { Outcomes } from './sessions/outcomes.js';

@@ -124,5 +124,10 @@ export interface Environment {
   readonly releasesOnRecord: (
     releases: readonly { readonly what: ClockRelease; readonly number: number }[],
   ) => void;
+  /**
+   * The host:port at which TSAs reach a member, as it announced; null while that is not known. This node's own may be a wildcard
+   * address. Absent: none is known.
+   */
+  readonly clientAddressOf?: (node: string) => string | null;
   readonly notifier: Logger;
 }

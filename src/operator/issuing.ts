@@ -17,6 +17,7 @@ import { encodePem, pemContents } from '../pki/pem.js';
 import { generateKey, rawEd25519, softwareSigner, spkiOf } from '../pki/signer.js';
 import { formatIdentity, type Identity } from '../verify/identity.js';
 import type { MemberRole } from '../verify/members/membership.js';
+import { certificateRequestIn } from './enrolment/certificate-request.js';
 import { certificatesIn, CredentialError } from './credentials.js';
 import { refuseExisting, writeTogether } from './new-files.js';
 import { DAY_S } from '../time/types.js';
@@ -201,6 +202,8 @@ export function issueNode(request: NodeRequest): IssuedNode {
 /** SubjectPublicKeyInfo in a PEM file. @throws CredentialError, NamedFileError */
 export function publicKeyIn(file: string): Uint8Array {
   const bytes = readNamedFile(file, fileKinds.pem);
+  const request = certificateRequestIn(file, bytes);
+  if (request !== null) return request.spki;
   const [der, another] = pemContents(textOf(bytes), 'PUBLIC KEY');
   if (der === undefined) throw new CredentialError(`${file} ${explainWrongFile('publicKey', file, bytes)}`);
   if (another !== undefined)

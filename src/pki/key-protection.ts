@@ -4,10 +4,10 @@
  * `openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -iter 600000`.
  */
 
-import { createCipheriv, createPrivateKey, pbkdf2Sync, randomBytes, type KeyObject } from 'node:crypto';
+import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { textOf } from '../files/named-file.js';
-import { requireAllowed } from '../base/allow-list.js';
-import { DerReader, Tag, derNull, integer, octetString, oid, sequence } from '../base/der.js';
+import { encryptPrivateKey } from '../files/encrypted-key.js';
+import { DerReader, Tag } from '../base/der.js';
 import { oids } from '../base/oids.js';
 import { encryptCommand, explainWrongFile } from './foreign-files.js';
 import { minIterations, passphraseSpellings, typedPassphrase } from './passphrase.js';
@@ -26,26 +26,7 @@ export class KeyProtectionError extends CodedError<
 export function protectKey(key: KeyObject, passphrase: Uint8Array | null): string {
   const plain = key.export({ type: 'pkcs8', format: 'der' });
   if (passphrase === null) return encodePem('PRIVATE KEY', plain);
-  requireAllowed('aes-256-cbc', 'key-protection');
-  requireAllowed('hmac-sha-256', 'key-protection');
-  const salt = randomBytes(16);
-  const iv = randomBytes(16);
-  const cipher = createCipheriv(
-    'aes-256-cbc',
-    pbkdf2Sync(typedPassphrase(passphrase), salt, minIterations, 32, 'sha256'),
-    iv,
-  );
-  const encrypted = Buffer.concat([cipher.update(plain), cipher.final()]);
-  const derivation = sequence(
-    octetString(salt),
-    integer(minIterations),
-    sequence(oid(oids.hmacSha256), derNull()),
-  );
-  const scheme = sequence(
-    oid(oids.pbes2),
-    sequence(sequence(oid(oids.pbkdf2), derivation), sequence(oid(oids.aes256Cbc), octetString(iv))),
-  );
-  return encodePem('ENCRYPTED PRIVATE KEY', sequence(scheme, octetString(encrypted)));
+  return encodePem('ENCRYPTED PRIVATE KEY', encryptPrivateKey(plain, typedPassphrase(passphrase)));
 }
 
 /**

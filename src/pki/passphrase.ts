@@ -2,8 +2,7 @@
 
 import { textOf } from '../files/named-file.js';
 
-/** OWASP's figure for PBKDF2-HMAC-SHA-256 (2023); about 0.2 s a key. */
-export const minIterations = 600_000;
+export { minIterations } from '../files/encrypted-key.js';
 
 /** A byte order mark of UTF-8 or UTF-16, as editors on Windows put it before a text. */
 const hasByteOrderMark = ([first, second, third]: Uint8Array): boolean =>

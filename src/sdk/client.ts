@@ -9,6 +9,8 @@ import { nodeVerifier } from '../base/crypto.js';
 import { cachingVerifier } from '../base/signature-cache.js';
 import { expiryWarning } from '../verify/certificate-expiry.js';
 import { CertificateStore } from './certificate-store.js';
+import { Directory, type Endpoint } from './core/directory.js';
+import { DirectoryStore } from './directory-store.js';
 import { probeDirectory } from './durable-file.js';
 import { FailureStore, failureOf } from './failure-store.js';
 import { DisciplinedClock, type ServedTime } from './core/disciplined-clock.js';
@@ -42,7 +44,8 @@ import { StoreLockHolder } from './store-lock-holder.js';
 import { StopStore } from './stop-store.js';
 import { StoreLock } from './store-lock.js';
 import { TICK_MS, everyTick } from './ticks.js';
-import type { NoticeMessage, SessionRequest } from '../wire/messages.js';
+import { parseHostPort } from '../wire/host-port.js';
+import type { MembersMessage, NoticeMessage, SessionRequest } from '../wire/messages.js';
 import { NS_PER_MS, durNs, DAY_MS, type DurNs } from '../time/types.js';
 import { formatUtcOf } from '../time/utc-label.js';
 
@@ -61,6 +64,8 @@ export class TsaClient {
   readonly #options: CheckedOptions;
   readonly #session: ClientSession;
   readonly #clock: DisciplinedClock;
+  readonly #directory: Directory;
+  readonly #directoryStore: DirectoryStore;
   readonly #nodes: NodePool;
   readonly #streams = new Map<number, SessionStream>();
   readonly #stops: StopStore;
@@ -111,12 +116,15 @@ export class TsaClient {
     this.#lockHolder = new StoreLockHolder(new StoreLock(options.store), (other) =>
       this.#handle({ kind: 'storeUser', other }),
     );
+    this.#directory = new Directory({ ...options, verifier, isAddress });
+    this.#directoryStore = new DirectoryStore(options.store, this.#directory);
+    this.#loadDirectory();
     this.#clock = new DisciplinedClock(options.rateErrorPpb);
     this.#session = new ClientSession(
       {
         cluster: options.cluster,
         software: options.software,
-        nodes: options.endpoints.map(({ node }) => node),
+        nodes: this.#directory.nodes,
         auditEvery: options.auditEvery,
         hasOwnClock: options.clock !== null,
         cadence: durNs(BigInt(TICK_MS) * NS_PER_MS),
@@ -125,7 +133,7 @@ export class TsaClient {
       this.#clock,
       this.#stops.read(),
     );
-    this.#nodes = new NodePool(options, (event) => {
+    this.#nodes = new NodePool(options, this.#directory, (event) => {
       if (!this.#closed) this.#handle(event);
     });
     // The first check is deferred, so that the program can add its listeners.
@@ -159,6 +167,11 @@ export class TsaClient {
   /** How far the policy lets the TSA's clock be from UTC(NICT), in nanoseconds; null until the time has been learned. */
   limit(): DurNs | null {
     return this.#session.limit;
+  }
+
+  /** The nodes that this client connects to: the configured and the learnt ones, without those that were removed from the cluster. */
+  endpoints(): readonly Endpoint[] {
+    return this.#directory.endpoints;
   }
 
   /**
@@ -275,8 +288,9 @@ export class TsaClient {
   }
 
   /** Surveys all nodes except that of the session, which answers time queries anyway. */
-  #survey(): Promise<void> {
-    return this.#nodes.survey(this.#connection.kind === 'connected' ? this.#connection.node : null);
+  async #survey(): Promise<void> {
+    await this.#nodes.survey(this.#connection.kind === 'connected' ? this.#connection.node : null);
+    this.#saveDirectory();
   }
 
   #ports(): ClientPorts {
@@ -338,9 +352,10 @@ export class TsaClient {
   }
 
   #dial(link: number, node: string): void {
-    const stream = this.#nodes.channelTo(node).openSession({
+    const stream = this.#nodes.openSession(node, {
       received: (message) => {
         if (message.kind === 'notice') this.#onNotice(message, stream);
+        else if (message.kind === 'members') this.#onMembers(message, node);
         else this.#handle({ kind: 'received', link, message });
       },
       lost: (failure) => {
@@ -373,7 +388,33 @@ export class TsaClient {
     );
   }
 
+  #onMembers({ history, addresses }: MembersMessage, from: string): void {
+    this.#directory.learn(history, addresses);
+    this.#handle({ kind: 'nodesChanged', nodes: this.#directory.nodes });
+    this.#nodes.closeFormer(from);
+    this.#saveDirectory();
+  }
+
   // ---- the store ---------------------------------------------------------------------------------------------------
+
+  /** A damaged file costs only what was learnt: the first session replaces it. */
+  #loadDirectory(): void {
+    const fault = this.#directoryStore.load();
+    if (fault === null) return;
+    const detail = `${this.#directoryStore.file} ${fault}; the client begins with its configured endpoints`;
+    // Deferred, so that the program can add its listeners.
+    const report = (): void => this.#emitError(new SdkError('STORE_UNUSABLE', detail, { retryable: true }));
+    this.#timers.push(setTimeout(report, 0));
+  }
+
+  #saveDirectory(): void {
+    // Only the program that holds the lock of the store has a session.
+    if (this.#closed || this.#connection.kind !== 'connected') return;
+    this.#write(this.#directoryStore.save(), undefined, (cause) => {
+      const detail = `${this.#directoryStore.file} could not be written, so a restart would forget the members`;
+      this.#emitError(new SdkError('STORE_UNUSABLE', detail, { cause, retryable: true }));
+    });
+  }
 
   #storeStop(stop: Stop): void {
     const { order } = stop;
@@ -406,7 +447,7 @@ export class TsaClient {
   /** The nodes to ask for a report. The session's node is first, because it may have the report before the others. */
   readonly #reportSources = () => {
     const first = this.#connection.kind === 'connected' ? [this.#connection.node] : [];
-    const names = new Set([...first, ...this.#options.endpoints.map(({ node }) => node)]);
+    const names = new Set([...first, ...this.#directory.nodes]);
     return [...names].map(
       (node) => (request: Parameters<NodeChannel['reportPart']>[0]) =>
         this.#closed
@@ -512,6 +553,10 @@ export class TsaClient {
       this.#emitError(new SdkError('CERTIFICATE_ENDS', `the certificate of this TSA ${warning}`));
   };
 }
+
+/** Stricter than for configured addresses: these come from a node, and go into a gRPC target and into log lines. */
+const isAddress = (text: string): boolean =>
+  /^[\w.:[\]-]{1,259}$/.test(text) && (parseHostPort(text)?.port ?? 0) > 0;
 
 const errorOf = ({ code, detail, retryable, cause }: ErrorNotification): SdkError =>
   new SdkError(sdkErrorCode(code), detail, { retryable, cause });

@@ -11,6 +11,10 @@ const ownRemedies = {
   GENESIS_INVALID: 'Use the genesis file of this cluster, unchanged, as its operator handed it out.',
   CREDENTIAL_INVALID:
     'Use a certificate that the CA of this cluster issued for taa://<cluster>/client/<name>, and its key, both as PEM.',
+  ENROLMENT_INVALID:
+    'Use the file that the operator of the TAA made from the request in this directory (taactl client enrol), unchanged.',
+  NOT_ENROLLED:
+    'Name the directory in which the request was made, and enrol there with the file from the operator of the TAA (docs/guides/joining.md).',
   CERTIFICATE_ENDS:
     'Make a new key, have the operator of the TAA issue a certificate for it and register it, and restart with both before that day.',
   STORE_UNUSABLE:

@@ -23,6 +23,10 @@ export function connect(options: ConnectOptions): TsaClient {
   return new TsaClient(options);
 }
 
+export { requestEnrolment } from './enrolment/request.js';
+export type { EnrolmentRequest, RequestOptions } from './enrolment/request.js';
+export { enrol, enrolledOptions } from './enrolment/enrol.js';
+export type { EnrolledOptions, Enrolment, EnrolOptions } from './enrolment/enrol.js';
 export type { TsaClient } from './client.js';
 export type { ClientState, TsaClientEvents } from './listeners.js';
 export type { Notice } from './notice-inbox.js';

@@ -24,7 +24,7 @@ import { NS_PER_MS, durNs } from '../time/types.js';
 import type { LinkFailure, Survey } from './core/events.js';
 import { monotonicNow } from './local-clocks.js';
 import { channelOptionsFor, credentialsFor } from './tls.js';
-import type { Credential } from './tls.js';
+import type { Credential, ExpectedNode } from './tls.js';
 
 export interface SessionStream {
   send(message: SessionRequest): void;
@@ -54,17 +54,23 @@ const REPORT_DEADLINE_MS = 20_000;
 const withoutCertificate: readonly string[] = ['NOT_FOUND', 'NOT_YET_PUBLISHED'];
 
 export class NodeChannel {
+  readonly address: string;
   readonly #client: Clients['taa.v1.TimeService'];
   /** Why the last handshake rejected the server at this address; null if it is the expected node. */
   #refusal: Error | null = null;
   #closed = false;
 
-  constructor(address: string, node: string, cluster: string, credential: Credential) {
+  /** @param onVerified called after each handshake in which the server proved to be the expected node */
+  constructor(address: string, expected: ExpectedNode, credential: Credential, onVerified: () => void) {
+    this.address = address;
     this.#client = openClient(
       'taa.v1.TimeService',
       address,
-      credentialsFor(credential, cluster, node, (refusal) => (this.#refusal = refusal)),
-      channelOptionsFor(cluster, node),
+      credentialsFor(credential, expected, (refusal) => {
+        this.#refusal = refusal;
+        if (refusal === null) onVerified();
+      }),
+      channelOptionsFor(expected.cluster, expected.node),
     );
   }
 

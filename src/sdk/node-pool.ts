@@ -1,11 +1,12 @@
 /** One client's connections to the cluster's nodes, each opened when first needed, and the surveys that measure their distance. */
 
 import { randomBytes } from 'node:crypto';
+import type { Directory } from './core/directory.js';
 import type { ClientEvent, Survey } from './core/events.js';
 import { distanceTo } from './distance.js';
 import type { DurNs } from '../time/types.js';
 import { durNs } from '../time/types.js';
-import { NodeChannel } from './node-channel.js';
+import { NodeChannel, type SessionListener, type SessionStream } from './node-channel.js';
 import type { CheckedOptions, Endpoint } from './options.js';
 import { SharedQueryCache } from './shared-query-cache.js';
 
@@ -22,38 +23,64 @@ const knownFit = new SharedQueryCache<true>();
 type SurveyEvent = Extract<ClientEvent, { readonly kind: 'located' | 'surveyed' | 'unanswered' }>;
 
 export class NodePool {
-  readonly #options: Pick<CheckedOptions, 'cluster' | 'credential' | 'endpoints'>;
+  readonly #options: Pick<CheckedOptions, 'cluster' | 'credential'>;
+  readonly #directory: Directory;
   readonly #onEvent: (event: SurveyEvent) => void;
   readonly #channels = new Map<string, NodeChannel>();
   #closed = false;
 
   constructor(
-    options: Pick<CheckedOptions, 'cluster' | 'credential' | 'endpoints'>,
+    options: Pick<CheckedOptions, 'cluster' | 'credential'>,
+    directory: Directory,
     found: (event: SurveyEvent) => void,
   ) {
     this.#options = options;
+    this.#directory = directory;
     this.#onEvent = found;
   }
 
   channelTo(node: string): NodeChannel {
+    const directory = this.#directory;
+    const address = directory.addressOf(node);
     const known = this.#channels.get(node);
-    if (known !== undefined) return known;
-    const { endpoints, cluster, credential } = this.#options;
-    const endpoint = endpoints.find((one) => one.node === node);
-    if (endpoint === undefined) throw new Error(`${node} is not among the endpoints`);
-    const channel = new NodeChannel(endpoint.address, node, cluster, credential);
+    if (known !== undefined && (known.address === address || known.isConnected)) return known;
+    known?.close();
+    const { cluster, credential } = this.#options;
+    const expected = { cluster, node, tlsKey: () => directory.tlsKeyOf(node) };
+    const channel = new NodeChannel(address, expected, credential, () => directory.confirm(node, address));
     this.#channels.set(node, channel);
     return channel;
   }
 
+  /** If the session ends without a connection, the node's next address is tried the next time. */
+  openSession(node: string, listener: SessionListener): SessionStream {
+    this.closeFormer(node);
+    const channel = this.channelTo(node);
+    const stream = channel.openSession({
+      received: (message) => listener.received(message),
+      lost: (failure) => {
+        this.#noteIfUnreachable(node, channel);
+        listener.lost(failure);
+      },
+    });
+    return {
+      send: (message) => stream.send(message),
+      hangUp: () => {
+        this.#noteIfUnreachable(node, channel);
+        stream.hangUp();
+      },
+    };
+  }
+
   /** The nearest node is asked whether it can certify, and the others only if it cannot. */
   async findNearest(): Promise<void> {
-    const { endpoints } = this.#options;
+    const { endpoints } = this.#directory;
     if (endpoints.length === 1) return;
     const distances = await Promise.all(
       endpoints.map(async ({ node, address }) => {
         const distance = await knownDistances.get(address, () => distanceTo(address, FIRST_SURVEY_MS));
         if (distance === null) {
+          this.#directory.failed(node, address);
           this.#onEvent({ kind: 'unanswered', node });
           return null;
         }
@@ -71,8 +98,17 @@ export class NodePool {
 
   /** Surveys every node except `except`. */
   async survey(except: string | null): Promise<void> {
-    const others = this.#options.endpoints.filter(({ node }) => node !== except);
-    await Promise.all(others.map(({ node }) => this.#ask(node)));
+    await Promise.all(this.#directory.nodes.filter((node) => node !== except).map((node) => this.#ask(node)));
+  }
+
+  /** Closes the connections to former members, except to the node of the session, which the session leaves by itself. */
+  closeFormer(except: string | null): void {
+    const { nodes } = this.#directory;
+    for (const [node, channel] of this.#channels) {
+      if (node === except || nodes.includes(node)) continue;
+      channel.close();
+      this.#channels.delete(node);
+    }
   }
 
   close(): void {
@@ -100,6 +136,12 @@ export class NodePool {
     const channel = this.channelTo(node);
     // Discard the first call, whose round trip would include the handshake.
     if (!channel.isConnected) await channel.survey(randomBytes(16));
-    return channel.survey(randomBytes(16));
+    const answer = await channel.survey(randomBytes(16));
+    this.#noteIfUnreachable(node, channel);
+    return answer;
+  }
+
+  #noteIfUnreachable(node: string, channel: NodeChannel): void {
+    if (!channel.isConnected) this.#directory.failed(node, channel.address);
   }
 }

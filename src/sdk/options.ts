@@ -10,6 +10,7 @@ import { verifyGenesis } from '../verify/genesis.js';
 import type { Genesis } from '../verify/genesis.js';
 import { isIdentityName } from '../verify/identity.js';
 import { parseHostPort } from '../wire/host-port.js';
+import type { Endpoint } from './core/directory.js';
 import { SdkError } from './errors.js';
 import { openCredential } from './tls.js';
 import type { Credential, TlsOptions } from './tls.js';
@@ -25,13 +26,7 @@ export interface TsaClock {
   now(): TaiNs | null;
 }
 
-/** Where the SDK reaches one node. */
-export interface Endpoint {
-  /** Name of the node. Its certificate must have the same name. */
-  readonly node: string;
-  /** `host:port` of its listener for clients; an IPv6 address in brackets. */
-  readonly address: string;
-}
+export type { Endpoint };
 
 export interface ConnectOptions {
   /** Id of the cluster, for example `taa.example.jp`. */
@@ -40,6 +35,11 @@ export interface ConnectOptions {
   readonly trust: Uint8Array;
   /** One or more, nearest first as far as known: the SDK measures the distances and reorders them. */
   readonly endpoints: readonly Endpoint[];
+  /**
+   * Also connect to the members that `endpoints` does not name, at the addresses that the nodes announce. Default: true. A node that was
+   * removed from the cluster is dropped in either case.
+   */
+  readonly discover?: boolean;
   /** Certificate and private key of this TSA. The CA certificates come from the genesis. */
   readonly tls: TlsOptions;
   /** Directory for the stop file and the certificates, used by this process alone. Created if it is missing. */
@@ -66,6 +66,8 @@ export interface ConnectOptions {
 export interface CheckedOptions {
   readonly cluster: string;
   readonly endpoints: readonly Endpoint[];
+  readonly discover: boolean;
+  readonly genesis: Genesis;
   readonly trust: BundleTrust;
   readonly credential: Credential;
   readonly store: string;
@@ -82,7 +84,7 @@ const SHORTEST_AUDIT_INTERVAL = 100n * NS_PER_MS;
 export function checkOptions(options: ConnectOptions): CheckedOptions {
   requireAll(options);
   const { cluster, endpoints, store, clock, auditEveryNs, software = 'taa/sdk', rateErrorPpb } = options;
-  const { opensslFiles = false } = options;
+  const { opensslFiles = false, discover = true } = options;
   requireEndpoints(endpoints);
   if (store === '') throw invalid('`store` names no directory');
   if (auditEveryNs !== undefined) requireInterval(auditEveryNs);
@@ -98,6 +100,7 @@ export function checkOptions(options: ConnectOptions): CheckedOptions {
     throw invalid('`rateErrorPpb` must be an integer from 1 to 10^8');
   }
   if (typeof opensslFiles !== 'boolean') throw invalid('`opensslFiles` must be true or false');
+  if (typeof discover !== 'boolean') throw invalid('`discover` must be true or false');
   const { genesis, trust } = openGenesis(options.trust);
   if (genesis.clusterId !== cluster) {
     throw new SdkError(
@@ -111,7 +114,11 @@ export function checkOptions(options: ConnectOptions): CheckedOptions {
   }
   return {
     cluster,
-    endpoints: endpoints.map(({ node, address }) => ({ node, address })),
+    endpoints: endpoints.map(({ node, address, hint }) =>
+      hint === true ? { node, address, hint } : { node, address },
+    ),
+    discover,
+    genesis,
     trust,
     credential: openCredential(options.tls, cluster, genesis.trustAnchors),
     store,
@@ -159,15 +166,17 @@ let cachedGenesis: OpenedGenesis | null = null;
 
 interface OpenedGenesis {
   readonly file: Uint8Array;
+  readonly hash: Uint8Array;
   readonly genesis: Genesis;
   readonly trust: BundleTrust;
 }
 
-function openGenesis(file: Uint8Array): OpenedGenesis {
+/** @throws SdkError GENESIS_INVALID */
+export function openGenesis(file: Uint8Array): OpenedGenesis {
   if (cachedGenesis !== null && equalBytes(cachedGenesis.file, file)) return cachedGenesis;
   try {
-    const { genesis } = verifyGenesis(file, nodeVerifier);
-    cachedGenesis = { file: file.slice(), genesis, trust: trustOfGenesis(genesis) };
+    const { genesis, hash } = verifyGenesis(file, nodeVerifier);
+    cachedGenesis = { file: file.slice(), hash, genesis, trust: trustOfGenesis(genesis) };
     return cachedGenesis;
   } catch (cause) {
     throw new SdkError('GENESIS_INVALID', cause instanceof Error ? cause.message : String(cause), { cause });

@@ -64,9 +64,6 @@ function open(
   cluster: string,
   roots: readonly Uint8Array[],
 ): Credential {
-  // OpenSSL's own message would be "interrupted or cancelled".
-  if (passphrase === undefined && /^-----BEGIN ENCRYPTED |^Proc-Type: 4,ENCRYPTED/m.test(key))
-    throw invalid('the key is encrypted, and `passphrase` is missing');
   const privateKey = parsePrivateKey(key, passphrase);
   const spki = spkiOf(privateKey);
   const found = parseCertificates(cert);
@@ -88,10 +85,10 @@ function open(
   const context = createSecureContext({
     ...tlsContextProfile,
     secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
-    cert: chain.map(pemOf).join(''),
+    cert: chain.map((der) => pemOf(der)).join(''),
     // An unencrypted key is passed as given, which saves encoding it again.
     key: passphrase === undefined ? key : privateKey.export({ type: 'pkcs8', format: 'pem' }),
-    ca: roots.map(pemOf),
+    ca: roots.map((der) => pemOf(der)),
   });
   return {
     context,
@@ -101,7 +98,11 @@ function open(
   };
 }
 
-function parsePrivateKey(key: string, passphrase: string | undefined): KeyObject {
+/** @throws SdkError CREDENTIAL_INVALID */
+export function parsePrivateKey(key: string, passphrase: string | undefined): KeyObject {
+  // OpenSSL's own message would be "interrupted or cancelled".
+  if (passphrase === undefined && /^-----BEGIN ENCRYPTED |^Proc-Type: 4,ENCRYPTED/m.test(key))
+    throw invalid('the key is encrypted, and `passphrase` is missing');
   try {
     return createPrivateKey({ key, ...(passphrase === undefined ? {} : { passphrase }) });
   } catch (cause) {
@@ -112,20 +113,29 @@ function parsePrivateKey(key: string, passphrase: string | undefined): KeyObject
   }
 }
 
+/** The node that a connection must reach. */
+export interface ExpectedNode {
+  readonly cluster: string;
+  readonly node: string;
+  /** The key that the membership registers for it, or null. Asked in each handshake, because the client may learn it later. */
+  readonly tlsKey: () => Uint8Array | null;
+}
+
 /**
  * Channel credentials for one named node: any other server at its address is refused.
  * @param onHandshake called in each handshake, with null for the expected node, otherwise with the reason for refusal
  */
 export function credentialsFor(
   { context }: Credential,
-  cluster: string,
-  node: string,
+  { cluster, node, tlsKey }: ExpectedNode,
   onHandshake: (refusal: Error | null) => void,
 ): ChannelCredentials {
   return credentials.createFromSecureContext(context, {
     rejectUnauthorized: true,
     checkServerIdentity: (_host, { raw }) => {
-      const refusal = serverRefusal(raw, { clusterId: cluster, role: 'node', name: node });
+      const identity = { clusterId: cluster, role: 'node', name: node } as const;
+      const spki = tlsKey();
+      const refusal = serverRefusal(raw, spki === null ? identity : { ...identity, spki });
       onHandshake(refusal);
       return refusal ?? undefined;
     },
@@ -137,22 +147,22 @@ export const channelOptionsFor = (cluster: string, node: string): ClientOptions 
   'grpc.ssl_target_name_override': `${node}.${cluster}`,
 });
 
-const spkiOf = (key: KeyObject): Uint8Array =>
+export const spkiOf = (key: KeyObject): Uint8Array =>
   new Uint8Array(createPublicKey(key).export({ type: 'spki', format: 'der' }));
 
-function parseCertificates(pem: string): readonly Uint8Array[] {
+export function parseCertificates(pem: string): readonly Uint8Array[] {
   const blocks = pem.matchAll(/-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----/g);
   const found = Array.from(blocks, ([, base64 = '']) => new Uint8Array(Buffer.from(base64, 'base64')));
   if (found.length === 0) throw invalid('`cert` holds no certificate in PEM');
   return found;
 }
 
-function pemOf(der: Uint8Array): string {
+export function pemOf(der: Uint8Array, label = 'CERTIFICATE'): string {
   const lines =
     Buffer.from(der)
       .toString('base64')
       .match(/.{1,64}/g) ?? [];
-  return `-----BEGIN CERTIFICATE-----\n${lines.join('\n')}\n-----END CERTIFICATE-----\n`;
+  return `-----BEGIN ${label}-----\n${lines.join('\n')}\n-----END ${label}-----\n`;
 }
 
 const invalid = (detail: string, cause?: unknown): SdkError =>

@@ -100,6 +100,11 @@ export const optional = <Message>({ toProto, fromProto }: Codec<Message>): Codec
   fromProto: (name, sent) => (sent ? fromProto(name, sent) : null),
 });
 
+export const repeated = <Item>({ toProto, fromProto }: Codec<Item>): Codec<readonly Item[]> => ({
+  toProto: (ours) => ours.map((item) => toProto(item)),
+  fromProto: (name, sent) => (sent as readonly unknown[]).map((item) => fromProto(name, item)),
+});
+
 /** A message that earlier releases do not send. */
 export const later = <Message>({ toProto, fromProto }: Codec<Message>): Codec<Message | undefined> => ({
   isLater: true,

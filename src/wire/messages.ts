@@ -43,6 +43,8 @@ export type SessionRequest =
       readonly patience?: DurNs | undefined;
       /** Absent: the client drops its stop order when Welcome names none. */
       readonly stopReport?: StopReport | undefined;
+      /** The client takes `policyChanged` and `members`. Undefined: it does not. */
+      readonly follows?: boolean | undefined;
     }
   | { readonly kind: 'timeQuery'; readonly nonce: Uint8Array }
   | { readonly kind: 'auditRequest'; readonly request: number }
@@ -72,6 +74,21 @@ export type SessionRequest =
       readonly statement: Uint8Array;
       readonly signature: Uint8Array;
     };
+
+/** Where a node listens for clients: host:port. */
+export interface NodeAddress {
+  readonly node: string;
+  readonly address: string;
+}
+
+/** Who the members are, and where they listen. */
+export interface MembersMessage {
+  readonly kind: 'members';
+  /** The signed changes of the members since the genesis; empty if there were none. */
+  readonly history: Uint8Array;
+  /** Unsigned hints. */
+  readonly addresses: readonly NodeAddress[];
+}
 
 export interface StopOrderMessage {
   readonly order: number;
@@ -133,6 +150,8 @@ export type SessionResponse =
       readonly released?: { readonly order: number } | undefined;
     }
   | TimeMessage
+  | { readonly kind: 'policyChanged'; readonly policy: AuditPolicyMessage }
+  | MembersMessage
   | { readonly kind: 'probe'; readonly request: number; readonly nonce: Uint8Array }
   | { readonly kind: 'readingsRequest'; readonly request: number }
   | OutcomeMessage

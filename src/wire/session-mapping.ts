@@ -16,6 +16,7 @@ import {
 import type { GetTimeRequest__Output } from './gen/taa/v1/GetTimeRequest.js';
 import type { GetTimeResponse, GetTimeResponse__Output } from './gen/taa/v1/GetTimeResponse.js';
 import type {
+  NodeAddress,
   SessionRequest,
   SessionResponse,
   StopOrderMessage,
@@ -48,6 +49,7 @@ export const { toProto: requestToProto, fromProto: requestFromProto } = field.on
       notices: field.optionalFlag,
       patience: field.optionalSpan,
       stopReport: field.later(field.message<StopReport>({ stop: optionalStop })),
+      follows: field.optionalFlag,
     },
     timeQuery: { nonce },
     auditRequest: { request: number },
@@ -77,6 +79,11 @@ export const { toProto: responseToProto, fromProto: responseFromProto } = field.
       released: field.later(field.message<{ readonly order: number }>({ order: field.count() })),
     },
     time,
+    policyChanged: { policy: auditPolicy },
+    members: {
+      history: field.anyBytes,
+      addresses: field.repeated(field.message<NodeAddress>({ node: field.anyText, address: field.anyText })),
+    },
     probe: { request: number, nonce: probeNonce },
     readingsRequest: { request: number },
     outcome: {

@@ -221,20 +221,20 @@ export const isAddress = (text: string): boolean => (parseHostPort(text)?.port ?
  * Parses `name=host:port,name=host:port`; an address without a name accepts any node.
  * @throws CliError usage
  */
-export function parseEndpoints(text: string): readonly Endpoint[] {
+export function parseEndpoints(text: string, flag = '--endpoints'): readonly Endpoint[] {
   const endpoints = text.split(',').map((part) => {
     const [, node = ANY_NODE, address] = /^(?:([a-z0-9][a-z0-9._-]*)=)?([^=]+)$/.exec(part.trim()) ?? [];
     if (address === undefined || !isAddress(address)) {
       const fault = address === undefined || node === ANY_NODE ? null : hostPortFault(address);
       throw usageError(
-        `--endpoints: ${JSON.stringify(part)} ${fault ?? 'is not name=host:port or host:port'}, e.g. tokyo=192.0.2.1:7403`,
+        `${flag}: ${JSON.stringify(part)} ${fault ?? 'is not name=host:port or host:port'}, e.g. tokyo=192.0.2.1:7403`,
       );
     }
     return { node, address };
   });
   const names = endpoints.map(({ node }) => node);
   const twice = names.find((name, i) => name !== ANY_NODE && names.indexOf(name) !== i);
-  if (twice !== undefined) throw usageError(`--endpoints names ${twice} twice`);
+  if (twice !== undefined) throw usageError(`${flag} names ${twice} twice`);
   return endpoints;
 }
 

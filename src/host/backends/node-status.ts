@@ -90,6 +90,7 @@ function memberStatuses(
       kind,
       address,
       administration: administrationOf(id) ?? '',
+      clients: core.options.environment.clientAddressOf?.(id) ?? '',
       inForce: view.current.members.some((member) => member.id === id),
       matchIndex: String(seen?.match ?? 0),
       recentlyActive: seen?.recentlyActive ?? false,

@@ -51,6 +51,8 @@ export interface NodeConfig {
     /** UDP, for comparing clocks with the peers. Default: host and port of `peers`. */
     readonly peerClock: HostPort;
   };
+  /** The addresses that this node announces. Default: those of `listen`. */
+  readonly advertise: { readonly clients: HostPort };
   readonly peers: readonly {
     readonly node: string;
     readonly address: HostPort;
@@ -86,6 +88,7 @@ export function parseConfig(file: string, text: string): NodeConfig {
     'lab',
     'join',
     'listen',
+    'advertise',
     'peers',
     'timing',
     'clock',
@@ -93,7 +96,7 @@ export function parseConfig(file: string, text: string): NodeConfig {
   ]);
   const lab = root.boolean('lab', false);
   const node = nodeName(root);
-  const config: NodeConfig = {
+  const config: Omit<NodeConfig, 'advertise'> = {
     node,
     dataDirectory: root.path('dataDirectory'),
     genesis: root.path('genesis'),
@@ -111,7 +114,14 @@ export function parseConfig(file: string, text: string): NodeConfig {
     clock: readClock(root.section('clock'), lab),
     notices: readNotices(root.has('notices') ? root.section('notices') : null),
   };
-  return config;
+  return { ...config, advertise: readAdvertise(root, config.listen) };
+}
+
+function readAdvertise(root: Section, listen: NodeConfig['listen']): NodeConfig['advertise'] {
+  if (!root.has('advertise')) return { clients: listen.clients };
+  const advertise = root.section('advertise');
+  advertise.allow(['clients']);
+  return { clients: advertise.hostPort('clients') };
 }
 
 function readPeer(peer: Section): NodeConfig['peers'][number] {

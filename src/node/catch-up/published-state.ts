@@ -21,7 +21,7 @@ import { logIndex, term, type Entry } from '../../raft/types.js';
 import { readStateDigestRecord } from '../../verify/log/audit-records.js';
 import { readCheckpoint, verifyCheckpoint } from '../../verify/log/checkpoint.js';
 import type { Genesis } from '../../verify/genesis.js';
-import { policyAfter } from '../membership/member-history.js';
+import { policyAfter } from '../../verify/members/member-history.js';
 
 export interface StateClaim {
   /** The snapshot to start from; null if the entries begin with the bootstrap. */

@@ -14,7 +14,13 @@ import type { Genesis } from '../../verify/genesis.js';
 import { isVoter, memberOf, type Member } from '../../verify/members/membership.js';
 import type { Logger } from '../environment.js';
 import type { PeerNetwork } from '../peer-network.js';
-import { historyOf, laterMembers, readHistory, settledPart, type LaterMembers } from './member-history.js';
+import {
+  historyOf,
+  laterMembers,
+  readHistory,
+  settledPart,
+  type LaterMembers,
+} from '../../verify/members/member-history.js';
 import { isTargetReached, nextRaftStep } from './raft-target.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
 

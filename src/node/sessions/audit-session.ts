@@ -17,10 +17,17 @@ import {
 } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { isStopSigned } from '../../verify/device-statements.js';
-import type { Refusal, SessionRequest, SessionResponse, StopReport } from '../../wire/messages.js';
+import type {
+  MembersMessage,
+  Refusal,
+  SessionRequest,
+  SessionResponse,
+  StopReport,
+} from '../../wire/messages.js';
 import type { AdmissionQueue } from './admission-queue.js';
 import type { Issuance } from './issuance.js';
 import { ClientMeasurement, type MeasuringNode } from './client-measurement.js';
+import { ClusterUpdates } from './cluster-updates.js';
 import type { Environment } from '../environment.js';
 import type { SessionNotices } from './session-notices.js';
 import type { Observer, SessionCaller } from '../node-api.js';
@@ -59,6 +66,8 @@ export interface SessionNode extends MeasuringNode {
   /** Why this node may not measure now, or null. */
   mayMeasure(reading: ClockReading): Refusal | null;
   certified(): boolean;
+  /** Returns the same object for as long as the members and their addresses stay the same. */
+  members(): MembersMessage;
   /** Creates the notice delivery for a client that accepts notices. */
   notices(device: string, spki: Uint8Array, send: (message: SessionResponse) => void): SessionNotices;
 }
@@ -85,6 +94,9 @@ export class AuditSession {
   #lastRequest = 0;
   /** Null while the client takes no notices. */
   #notices: SessionNotices | null = null;
+  #follows = false;
+  /** Null before Welcome, and for a client that does not follow the cluster. */
+  #updates: ClusterUpdates | null = null;
   /**
    * Requests whose outcome is still awaited, each with its cancellation:
    * a client may ask as often as it likes, and may disconnect.
@@ -139,6 +151,8 @@ export class AuditSession {
     switch (message.kind) {
       case 'timeQuery':
         this.#answerTime(message.nonce, reading as ClockReading);
+        // No event reports that a peer has announced another address.
+        this.#sendUpdates();
         break;
       case 'auditRequest':
         this.#auditRequested(message.request);
@@ -177,7 +191,9 @@ export class AuditSession {
   applied(event: AuthorityEvent): void {
     if (!this.#live || this.#closed) return;
     if (event.kind === 'noticed') this.#notices?.noticed(event.subscribers);
+    if (event.kind === 'policyChanged' || event.kind === 'membershipChanged') this.#sendUpdates();
     if (!('device' in event) || event.device.id !== this.#deviceId) return;
+    if (event.kind === 'deviceChanged') this.#sendUpdates();
     const { stop } = event.device;
     if (event.kind === 'stopOrdered' && stop !== null)
       this.#write({ kind: 'stopOrder', order: stop.leaf, reason: stop.reason });
@@ -212,6 +228,7 @@ export class AuditSession {
     }
     this.#session = session;
     this.#stopReport = stopReport;
+    this.#follows = hello.follows === true;
     if (notices === true)
       this.#notices = this.#node.notices(this.#deviceId, this.#caller.spki, (message) =>
         this.#write(message),
@@ -299,17 +316,28 @@ export class AuditSession {
     this.#live = true;
     this.#scheduleAdmissionCheck(1);
     const obeyed = this.#stopReport?.stop ?? null;
+    const policy = authority.policyFor(device);
     this.#write({
       kind: 'welcome',
       device: device.id,
       node,
       site: authority.member(node)?.site ?? '',
-      policy: authority.policyFor(device),
+      policy,
       stop: device.stop === null ? null : { order: device.stop.leaf, reason: device.stop.reason },
       lastSequence: device.lastSequence,
       ...(obeyed !== null && device.stop === null ? { released: { order: obeyed.order } } : {}),
     });
+    if (this.#follows) this.#updates = new ClusterUpdates(policy, (message) => this.#write(message));
+    this.#sendUpdates();
     this.#notices?.sendNext();
+  }
+
+  #sendUpdates(): void {
+    if (this.#updates === null) return;
+    const { authority } = this.#node;
+    const device = authority.device(this.#deviceId);
+    if (device !== undefined) this.#updates.updatePolicy(authority.policyFor(device));
+    this.#updates.updateMembers(this.#node.members());
   }
 
   #answerTime(nonce: Uint8Array, received: ClockReading): void {

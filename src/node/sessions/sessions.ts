@@ -10,6 +10,7 @@ import type { Refusal, SessionResponse } from '../../wire/messages.js';
 import { admissionRefusal } from './admission.js';
 import { AdmissionQueue, type AdmissionCounts } from './admission-queue.js';
 import { AuditSession, type SessionNode } from './audit-session.js';
+import { MembersAnnouncement } from './cluster-updates.js';
 import type { NoticeRenderer } from './notice-renderer.js';
 import { measuringRefusal } from '../health/impairments.js';
 import { RecoveryGate } from '../recovery/gate.js';
@@ -26,6 +27,7 @@ export class Sessions {
   readonly #lastAudits = new Map<string, MonoNs>();
   readonly #admissionQueue: AdmissionQueue;
   readonly #reported: ReportedStops;
+  readonly #members: MembersAnnouncement;
   /** Devices that were told to stop by an order that is not committed yet. */
   readonly #stoppedAhead = new Set<string>();
 
@@ -36,6 +38,10 @@ export class Sessions {
     this.#noticeRenderer = noticeRenderer;
     this.#admissionQueue = new AdmissionQueue(node.env.timers, node.env.mono);
     this.#reported = new ReportedStops(node.env.notifier);
+    // A client knows the address of the node that it has reached.
+    this.#members = new MembersAnnouncement((id) =>
+      id === node.options.node ? null : (node.env.clientAddressOf?.(id) ?? null),
+    );
   }
 
   get arrivals(): AdmissionCounts {
@@ -142,6 +148,7 @@ export class Sessions {
       observer: options.observer,
       mayMeasure: (reading) => measuringRefusal(this.#node, reading),
       certified: this.#certified,
+      members: () => this.#members.current(authority),
     };
   }
 }

@@ -95,7 +95,7 @@ async function fetchAuditPolicy({ connection }: ClusterAccess): Promise<AuditPol
  * Each audit must come before the previous one expires. A lease of zero permits nothing, on purpose.
  *
  * @param who the TSAs concerned, for the message
- * @param followed the interval that a connected TSA uses; it learns a new one only with its next session
+ * @param followed the interval that a connected TSA uses; released SDKs learn a new one only with their next session
  * @throws CliError usage
  */
 export function requireNoGaps(
@@ -122,7 +122,7 @@ export function requireNoGaps(
   }
   if (followed >= lease) {
     throw usageError(
-      `${who} will ask for an audit every ${formatSpan(followed)} until the next session begins, and could not issue in between with a lease of ${formatSpan(lease)} (LEASE_EXPIRED); change the interval first, and the lease after new sessions`,
+      `${who} will ask for an audit every ${formatSpan(followed)} until the next session begins if the SDK or the node is of an earlier release, and could not issue in between with a lease of ${formatSpan(lease)} (LEASE_EXPIRED); change the interval first, and the lease after new sessions`,
     );
   }
 }

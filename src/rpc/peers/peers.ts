@@ -15,7 +15,7 @@ import { parseHostPort } from '../../wire/host-port.js';
 import { MalformedMessage } from '../../wire/malformed.js';
 import type { SubscribeRequest__Output } from '../../wire/gen/taa/v1/SubscribeRequest.js';
 import { encodePeerMessage } from '../../wire/peer-message.js';
-import { ADMINISTRATION_KEY, canBeAnnounced } from './announced-address.js';
+import { ADMINISTRATION_KEY, CLIENTS_KEY, canBeAnnounced } from '../../wire/announced-address.js';
 import type { Caller } from '../backend.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { inMemoryCertificates, MemberCertificates, type KnownCertificates } from './member-certificates.js';
@@ -53,6 +53,8 @@ export interface PeerNetworkOptions {
   readonly tls: TlsMaterial;
   /** host:port of this node's administration listener, which the peers pass on to people who ask. */
   readonly administration?: string;
+  /** host:port at which TSAs reach this node, which the peers pass on to their own. */
+  readonly clients?: string;
   /** Default: kept in memory only. */
   readonly knownCertificates?: KnownCertificates;
   readonly timing?: SubscriptionTiming;
@@ -94,6 +96,8 @@ export interface PeerTransport extends PeerNetwork {
   statistics(): readonly PeerLaneStatistics[];
   /** The host:port of a peer's administration listener, as last announced; null if not announced since this process began. */
   administrationOf(peer: string): string | null;
+  /** The same for its listener for TSAs. */
+  clientAddressOf(peer: string): string | null;
 }
 
 const lanes: readonly PeerLane[] = ['control', 'append', 'bulk'];
@@ -111,6 +115,7 @@ class GrpcPeerNetwork implements PeerTransport {
   /** By host and port. */
   readonly #locations = new Map<string, PeerLocation>();
   readonly #administration = new Map<string, string | null>();
+  readonly #clientAddresses = new Map<string, string | null>();
   #deliver: (from: string, kind: PeerMessageKind, bytes: Uint8Array) => void = () => undefined;
   #peerLost: (peer: string) => void = () => undefined;
   #refused: (peer: string, reason: string) => void = () => undefined;
@@ -215,8 +220,9 @@ class GrpcPeerNetwork implements PeerTransport {
     link.sendOn(call, incarnation);
     const metadata = new Metadata();
     metadata.set(INCARNATION_KEY, Buffer.from(this.#options.incarnation));
-    const { administration = '' } = this.#options;
+    const { administration = '', clients = '' } = this.#options;
     if (canBeAnnounced(administration)) metadata.set(ADMINISTRATION_KEY, administration);
+    if (canBeAnnounced(clients)) metadata.set(CLIENTS_KEY, clients);
     call.sendMetadata(metadata);
     link.subscription?.skipBackoff();
     this.#options.onEvent?.({ kind: 'subscribed', peer: link.peer, lane, expired });
@@ -257,6 +263,10 @@ class GrpcPeerNetwork implements PeerTransport {
 
   administrationOf(peer: string): string | null {
     return this.#administration.get(peer) ?? null;
+  }
+
+  clientAddressOf(peer: string): string | null {
+    return this.#clientAddresses.get(peer) ?? null;
   }
 
   #link(peer: string, lane: PeerLane): PeerLink {
@@ -303,7 +313,8 @@ class GrpcPeerNetwork implements PeerTransport {
         received(bytes);
         this.#deliver(peer.node, kind, bytes);
       },
-      onOpen: (administration) => {
+      onOpen: (administration, clients) => {
+        this.#clientAddresses.set(peer.node, clients);
         this.#administration.set(peer.node, administration);
         onEvent?.({ kind: 'opened', peer: peer.node, lane });
       },

@@ -12,7 +12,7 @@ import { openClient, type Clients } from '../../wire/clients.js';
 import { addressText } from '../../wire/host-port.js';
 import type { PeerMessage } from '../../wire/peer-message.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { ADMINISTRATION_KEY, resolveAnnouncedAddress } from './announced-address.js';
+import { ADMINISTRATION_KEY, CLIENTS_KEY, resolveAnnouncedAddress } from '../../wire/announced-address.js';
 import type { PeerLocation } from './location.js';
 import type { PeerLane, PeerMessageKind } from '../../node/peer-network.js';
 
@@ -59,8 +59,8 @@ export interface SubscriptionOptions {
   readonly onMessage: (kind: PeerMessageKind, bytes: Uint8Array) => void;
   /** The peer refuses this node, and presents the history of the members to explain it. */
   readonly onHistory: (history: Uint8Array) => void;
-  /** The stream is open. @param administration where people reach the peer; null if it does not say */
-  readonly onOpen: (administration: string | null) => void;
+  /** The stream is open. The arguments say where people and TSAs reach the peer; null if it does not say. */
+  readonly onOpen: (administration: string | null, clients: string | null) => void;
   /** A stream that was open ended, or a dial failed. */
   readonly onLost: (error: RpcError, wasOpen: boolean) => void;
 }
@@ -195,9 +195,9 @@ export class PeerSubscription {
     }
     this.#failures = 0;
     this.#enter({ kind: 'open', attempt });
-    this.#options.onOpen(
-      resolveAnnouncedAddress(metadata.get(ADMINISTRATION_KEY)[0], this.#options.peer.host),
-    );
+    const announced = (key: string): string | null =>
+      resolveAnnouncedAddress(metadata.get(key)[0], this.#options.peer.host);
+    this.#options.onOpen(announced(ADMINISTRATION_KEY), announced(CLIENTS_KEY));
   }
 
   #onMessage(attempt: Attempt, message: PeerMessage | null): void {

@@ -72,6 +72,15 @@ export class AuditSchedule {
     return this.#every > longest ? longest : this.#every;
   }
 
+  /**
+   * Applies a policy that may have a shorter interval: the next audit is due within that interval. The remainder keeps the clients of a
+   * cluster spread over it, since all of them learn the policy at the same moment.
+   */
+  replan(policy: AuditPolicyMessage, now: MonoNs): void {
+    const interval = this.interval(policy);
+    if (this.#next - now > interval) this.#next = monoNs(now + ((this.#next - now) % interval));
+  }
+
   get underWay(): RequestedAudit | null {
     return this.#active?.audit ?? null;
   }

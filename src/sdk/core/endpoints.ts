@@ -18,7 +18,7 @@ const SURVEYS_NEARER = 3;
 interface NodeRecord {
   readonly node: string;
   /** Position in the configured list, which gives the order until round trips are measured. */
-  readonly place: number;
+  place: number;
   rtt: DurNs | null;
   /** False after a failure, a missed survey or a report that it cannot certify, until the node reports otherwise. */
   fit: boolean;
@@ -34,7 +34,10 @@ interface NodeRecord {
 }
 
 export class Endpoints {
-  readonly #nodes: readonly NodeRecord[];
+  /** Also of nodes that were dropped: an answer of theirs may still be on its way. */
+  readonly #records = new Map<string, NodeRecord>();
+  /** The nodes that may be dialled. */
+  #nodes: readonly NodeRecord[] = [];
   readonly #random: () => number;
 
   /**
@@ -42,18 +45,22 @@ export class Endpoints {
    * @param random uniform in [0, 1), for the jitter that spreads out the clients of a lost node
    */
   constructor(nodes: readonly string[], random: () => number) {
-    this.#nodes = nodes.map((node, place) => ({
-      node,
-      place,
-      rtt: null,
-      fit: true,
-      fitAt: null,
-      failures: 0,
-      notBefore: null,
-      busyUntil: null,
-      nearer: 0,
-    }));
     this.#random = random;
+    this.setNodes(nodes);
+  }
+
+  /** The members have changed. What is known about the nodes that stay is kept. */
+  setNodes(nodes: readonly string[]): void {
+    this.#nodes = nodes.map((node, place) => {
+      const record = this.#records.get(node) ?? newRecord(node);
+      record.place = place;
+      this.#records.set(node, record);
+      return record;
+    });
+  }
+
+  has(node: string): boolean {
+    return this.#nodes.some((n) => n.node === node);
   }
 
   /** A round trip was measured. The estimate follows a shorter one at once, and a longer one slowly. */
@@ -154,11 +161,23 @@ export class Endpoints {
   }
 
   #record(node: string): NodeRecord {
-    const record = this.#nodes.find((n) => n.node === node);
+    const record = this.#records.get(node);
     if (record === undefined) throw new RangeError(`${node} is not among the endpoints`);
     return record;
   }
 }
+
+const newRecord = (node: string): NodeRecord => ({
+  node,
+  place: 0,
+  rtt: null,
+  fit: true,
+  fitAt: null,
+  failures: 0,
+  notBefore: null,
+  busyUntil: null,
+  nearer: 0,
+});
 
 const isAvailable = ({ fit, busyUntil }: NodeRecord, now: MonoNs): boolean =>
   fit && (busyUntil === null || busyUntil <= now);

@@ -106,6 +106,8 @@ export type ClientEvent =
   | { readonly kind: 'unanswered'; readonly node: string }
   /** `other` names another program that uses the store; null if there is none. */
   | { readonly kind: 'storeUser'; readonly other: string | null }
+  /** The nodes to connect to from now on, in their order of preference; never empty. */
+  | { readonly kind: 'nodesChanged'; readonly nodes: readonly string[] }
   | { readonly kind: 'close' };
 
 /** The outcome of one audit. */

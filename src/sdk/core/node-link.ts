@@ -42,7 +42,7 @@ export interface LiveSession {
   readonly id: number;
   readonly node: string;
   readonly device: string;
-  readonly policy: AuditPolicyMessage;
+  policy: AuditPolicyMessage;
   readonly queries: TimeQueries;
   readonly watch: NodeMonitor;
   /** When to ask again for an outcome that was unknown. */
@@ -232,7 +232,14 @@ export class NodeLink {
     this.#effects.add({ kind: 'dial', link: this.#links, node });
     const patience = this.#endpoints.hasAlternative(node, now) ? QUEUE_TIMEOUT : MAX_QUEUE_TIMEOUT;
     const { run, software, stop } = this.#greeting;
-    this.send({ kind: 'hello', session: run, software, patience, stopReport: { stop: stop() } });
+    this.send({
+      kind: 'hello',
+      session: run,
+      software,
+      patience,
+      stopReport: { stop: stop() },
+      follows: true,
+    });
     this.#effects.notify({ kind: 'connection', connection: { kind: 'connecting', node } });
   }
 

@@ -202,6 +202,9 @@ export class ClientSession {
       case 'unanswered':
         this.#endpoints.unanswered(event.node);
         break;
+      case 'nodesChanged':
+        this.#endpoints.setNodes(event.nodes);
+        break;
       case 'storeUser':
         this.#interlock.storeUsedBy(event.other);
         if (event.other !== null) this.#effects.error('STORE_IN_USE', storeInUse(event.other), true);
@@ -264,6 +267,10 @@ export class ClientSession {
       watch.stopSearch();
       return false;
     }
+    if (!this.#endpoints.has(node)) {
+      this.#link.leave(now, 'SESSION_ENDED', `${node} is no longer a member of the cluster`);
+      return true;
+    }
     const decision = watch.decide(stalled, now);
     if (decision.kind === 'leave') {
       this.#link.leave(now, decision.code, decision.detail, decision.successor);
@@ -318,6 +325,13 @@ export class ClientSession {
       case 'stopRelease':
         this.#released(message.order, now);
         break;
+      case 'policyChanged':
+        session.policy = message.policy;
+        this.#schedule.replan(message.policy, now);
+        // The answer to this query compares the TSA's clock with the new limit.
+        session.queries.replan(this.#schedule.interval(message.policy), now);
+        break;
+      case 'members': // verified by ./directory.ts, and comes back as `nodesChanged`
       case 'notice': // handled outside the session, in ../notice-inbox.ts
         break;
     }
@@ -328,6 +342,7 @@ export class ClientSession {
     const queries = new TimeQueries(this.#clock, every, this.#settings.hasOwnClock, now);
     const session = this.#link.onWelcome(welcome, queries, now);
     if (session === null) return;
+    this.#schedule.replan(welcome.policy, now);
     if (welcome.stop !== null) this.#stops.ordered(welcome.stop);
     else this.#onWelcomeWithoutStop(session, welcome.released?.order ?? null, now);
     this.#audits.resume(session, now);

@@ -31,8 +31,9 @@ export interface QueryAnswer {
 
 export class TimeQueries {
   readonly #clock: DisciplinedClock;
-  readonly #spacing: DurNs;
-  readonly #timeout: DurNs;
+  readonly #longestSpacing: DurNs;
+  #spacing: DurNs = SHORTEST_SPACING;
+  #timeout: DurNs = MIN_TIMEOUT;
   readonly #open = new Map<string, MonoNs>();
   #asked = 0;
   #next: MonoNs;
@@ -43,8 +44,14 @@ export class TimeQueries {
    */
   constructor(clock: DisciplinedClock, auditEvery: DurNs, isMonitoringOnly: boolean, now: MonoNs) {
     this.#clock = clock;
-    const longest = isMonitoringOnly ? LONGEST_MONITORING_SPACING : LONGEST_SPACING;
-    this.#spacing = clamp(durNs(auditEvery / 4n), SHORTEST_SPACING, longest);
+    this.#longestSpacing = isMonitoringOnly ? LONGEST_MONITORING_SPACING : LONGEST_SPACING;
+    this.#next = now;
+    this.replan(auditEvery, now);
+  }
+
+  /** Derives spacing and timeout from the time between two audits, and makes a query due. */
+  replan(auditEvery: DurNs, now: MonoNs): void {
+    this.#spacing = clamp(durNs(auditEvery / 4n), SHORTEST_SPACING, this.#longestSpacing);
     this.#timeout = clamp(auditEvery, MIN_TIMEOUT, MAX_TIMEOUT);
     this.#next = now;
   }

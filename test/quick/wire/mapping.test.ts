@@ -75,6 +75,7 @@ const requests = (random: Random): readonly SessionRequest[] => [
     session: random.bytes(16),
     software: text(random),
     notices: random.below(2) === 1,
+    follows: random.below(2) === 1,
     patience: durNs(BigInt(1 + random.below(1_000_000))),
     ...random.pick([
       {},
@@ -131,6 +132,22 @@ const responses = (random: Random): readonly SessionResponse[] => [
     ...random.pick([{}, { released: { order: count(random) } }]),
   },
   timeMessage(random),
+  {
+    kind: 'policyChanged',
+    policy: {
+      limit: durNs(span(random)),
+      interval: durNs(span(random)),
+      maxDelay: durNs(span(random)),
+      certificateLife: durNs(span(random)),
+      lease: durNs(span(random)),
+      voidAfter: durNs(span(random)),
+    },
+  },
+  {
+    kind: 'members',
+    history: random.bytes(random.below(300)),
+    addresses: Array.from({ length: random.below(4) }, () => ({ node: text(random), address: text(random) })),
+  },
   { kind: 'probe', request: 3, nonce: random.bytes(16) },
   { kind: 'readingsRequest', request: 3 },
   {

@@ -96,16 +96,8 @@ withOpenssl('certificates in any form are read, or become ones that are', (t) =>
 
 withOpenssl('a public key is taken out of whatever holds it', (t) => {
   const right = publicKeyIn(file('right.pub'));
-  const sources = [
-    'request.csr',
-    'request.der',
-    'own.crt',
-    'own.cer',
-    'trusted.crt',
-    'ec.key',
-    'proc-type.key',
-    'public.der',
-  ];
+  for (const name of ['request.csr', 'request.der']) t.deepEqual(publicKeyIn(file(name)), right, name);
+  const sources = ['own.crt', 'own.cer', 'trusted.crt', 'ec.key', 'proc-type.key', 'public.der'];
   for (const name of sources) {
     t.throws(() => publicKeyIn(file(name)), { message: /convert it: openssl/ }, name);
     run(commandIn('publicKey', name));

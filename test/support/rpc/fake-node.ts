@@ -193,6 +193,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
               suspect: false,
               address: '',
               administration: '',
+              clients: '',
               inForce: true,
               programVersion: '0.1.0',
               supportsVersion: 2,

@@ -94,7 +94,10 @@ const issue = command(
       .option('name', requiredString('name of the holder, unique in its role'))
       .option('out', requiredString('directory for the files'))
       .option('days', { type: 'number', default: 365, describe: 'validity' })
-      .option('public-key', optionalString('certify this key (PEM), made elsewhere; of a node, its TLS key'))
+      .option(
+        'public-key',
+        optionalString('certify this key (PEM) or request, made elsewhere; of a node, its TLS key'),
+      )
       .option('site', optionalString('node only: its site'))
       .option('kind', {
         choices: ['full', 'witness', 'standby'] as const,

@@ -6,6 +6,7 @@ import type { AuditPolicy } from '../../../../src/authority/model.js';
 import type { DurNs } from '../../../../src/time/types.js';
 import { readNamedFile } from '../../../../src/files/named-file.js';
 import type { Details } from '../../../../src/operator/submit-order.js';
+import { enrolCommand } from './enrol.js';
 import { keyCommands } from './keys.js';
 import { historyCommand } from './history.js';
 import { listCommand, showCommand } from './list.js';
@@ -150,8 +151,9 @@ function order(
 export const clientCommands = group(
   'client',
   'the audited devices (TSA clocks)',
-  'register, deregister, list, show, history, set-policy, add-key, suspend-key, restore-key, add-unit, remove-unit, stop, release',
+  'enrol, register, deregister, list, show, history, set-policy, add-key, suspend-key, restore-key, add-unit, remove-unit, stop, release',
   [
+    enrolCommand,
     register,
     listCommand,
     showCommand,

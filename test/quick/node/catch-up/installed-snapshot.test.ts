@@ -1,7 +1,7 @@
 /** A snapshot takes the place of what a node had applied, whatever the node applies while it comes in. */
 
 import test from 'ava';
-import { policyAfter } from '../../../../src/node/membership/member-history.js';
+import { policyAfter } from '../../../../src/verify/members/member-history.js';
 import {
   decodeSnapshotMessage,
   encodeSnapshotMessage,

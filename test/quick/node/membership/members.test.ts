@@ -7,7 +7,7 @@ import { decodeMembership, type MembershipTarget } from '../../../../src/raft/me
 import type { ChangeResult } from '../../../../src/raft/driver-api.js';
 import { logIndex, nodeId } from '../../../../src/raft/types.js';
 import { monoNs } from '../../../../src/time/types.js';
-import { historyOf } from '../../../../src/node/membership/member-history.js';
+import { historyOf } from '../../../../src/verify/members/member-history.js';
 import type { MembershipStep } from '../../../../src/verify/members/membership-chain.js';
 import { Cluster, directoryOf, memberOf } from '../../../support/authority/cluster.js';
 import { raised, recoveryFile } from '../../../support/authority/people-story.js';

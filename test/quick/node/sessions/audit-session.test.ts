@@ -8,7 +8,9 @@ import type { ClockReading, MonoNs } from '../../../../src/time/types.js';
 import { monoNs, taiNs } from '../../../../src/time/types.js';
 import { readingsStatement } from '../../../../src/sdk/core/statements.js';
 import { encode } from '../../../../src/base/cbor.js';
-import type { Refusal, SessionResponse } from '../../../../src/wire/messages.js';
+import type { MembersMessage, Refusal, SessionResponse } from '../../../../src/wire/messages.js';
+
+const members: MembersMessage = { kind: 'members', history: new Uint8Array(0), addresses: [] };
 
 const device: Device = {
   id: 'd1',
@@ -32,6 +34,7 @@ function liveSession(
   clock: { taiMinusUtc: number; epoch: number },
   replaced: Replaced = {},
   lastAudits: SessionNode['lastAudits'] = new Map(),
+  follows = false,
 ) {
   const said: SessionResponse[] = [];
   const ended: (Refusal | null)[] = [];
@@ -97,6 +100,7 @@ function liveSession(
     certified: () => true,
     recovery: { judge: (_device, _report, done) => done(null) },
     notices: unused,
+    members: () => members,
   };
   const session = new AuditSession(
     node,
@@ -105,7 +109,7 @@ function liveSession(
     (message) => said.push(message) > 0,
     (reason) => ended.push(reason),
   );
-  session.receive({ kind: 'hello', session: new Uint8Array(16), software: 'x' });
+  session.receive({ kind: 'hello', session: new Uint8Array(16), software: 'x', follows });
   return { session, said, ended };
 }
 
@@ -421,3 +425,21 @@ test('a client that answers slowly for a moment was measured in vain, and each t
   for (let i = 0; i < 32; i += 1) answer();
   t.is(live.said.at(-1)?.kind, 'readingsRequest', 'not for ever');
 });
+
+for (const follows of [true, false])
+  test(`a client that ${follows ? 'follows' : 'does not follow'} the cluster is told of members and policy accordingly`, (t) => {
+    let interval = 60n;
+    const authority = { policyFor: () => ({ interval }) as never };
+    const { session, said } = liveSession({ taiMinusUtc: 37, epoch: 1 }, { authority }, new Map(), follows);
+    session.applied({ kind: 'membershipChanged' });
+    interval = 10n;
+    session.applied({ kind: 'deviceChanged', device: { ...device, id: 'another' } });
+    session.applied({ kind: 'deviceChanged', device });
+    session.applied({ kind: 'policyChanged', policy: {} as never });
+    interval = 5n;
+    session.applied({ kind: 'policyChanged', policy: {} as never });
+    t.deepEqual(
+      said.map((message) => (message.kind === 'policyChanged' ? message.policy.interval : message.kind)),
+      follows ? ['welcome', 'members', 10n, 5n] : ['welcome'],
+    );
+  });

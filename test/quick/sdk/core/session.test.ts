@@ -199,3 +199,45 @@ test('a TSA hears that another program has connected with its certificate, and g
   t.deepEqual(tsa.errors(), ['CERTIFICATE_SHARED']);
   t.is(tsa.state, 'open');
 });
+
+test('a shorter interval applies at once, without a new session', (t) => {
+  const { cluster, tsa } = scene();
+  const usual = cluster.policy;
+  cluster.policy = rarelyAudited;
+  run(cluster, 5n * S);
+  t.is(tsa.certificates.length, 1);
+  cluster.policy = usual;
+  cluster.node('n1').broadcast({ kind: 'policyChanged', policy: usual });
+  run(cluster, usual.interval + 200n * MS);
+  t.true(tsa.certificates.length >= 2);
+  const from = tsa.issued.length;
+  run(cluster, 10n * S);
+  t.true(tsa.certificates.length >= 11);
+  t.is(tsa.issued.length - from, 200, 'the interlock was open at every tick, under the shorter lease');
+  t.is(cluster.node('n1').heard.filter(({ kind }) => kind === 'hello').length, 1);
+});
+
+test('a narrower limit closes the interlock of a clock beyond it before the next audit', (t) => {
+  const { cluster, tsa } = scene({ ownOffset: 200n * MS });
+  cluster.policy = rarelyAudited;
+  run(cluster, 5n * S);
+  t.is(tsa.state, 'open');
+  const policy = { ...rarelyAudited, limit: durNs(100n * MS) };
+  cluster.node('n1').broadcast({ kind: 'policyChanged', policy });
+  run(cluster, 200n * MS);
+  t.is(tsa.state, 'CLOCK_DISAGREES');
+  t.is(tsa.session.limit, policy.limit);
+});
+
+test('a node that is no member any more is left, and not dialled again', (t) => {
+  const { cluster, tsa } = scene();
+  run(cluster, 3n * S);
+  tsa.handle({ kind: 'nodesChanged', nodes: ['n2', 'n3'] });
+  run(cluster, S);
+  const before = cluster.measuredBy.length;
+  cluster.node('n2').kill();
+  run(cluster, 5n * S);
+  t.deepEqual(new Set(cluster.measuredBy.slice(before)), new Set(['n3']));
+  t.is(cluster.node('n1').heard.filter(({ kind }) => kind === 'hello').length, 1);
+  t.is(tsa.state, 'open');
+});

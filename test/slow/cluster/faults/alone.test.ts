@@ -135,6 +135,7 @@ test.serial('a node left alone says the time, uncertified, and issues nothing', 
   const certificates: VerifiedCertificate[] = [];
   const tsa = cluster.connectTsa(registered, {
     endpoints: cluster.clientEndpoints().filter(({ node }) => node === 'tokyo'),
+    discover: false,
     auditEveryNs: AUDIT_EVERY,
   });
   t.teardown(() => tsa.close());

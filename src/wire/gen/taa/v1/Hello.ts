@@ -26,6 +26,10 @@ export interface Hello {
    * Present if the client keeps a stop order until a node names it as released. Absent: it drops one when Welcome names none.
    */
   'stopReport'?: (_taa_v1_StopReport | null);
+  /**
+   * The client follows the cluster: it takes `policy_changed` and `members`.
+   */
+  'follows'?: (boolean);
 }
 
 export interface Hello__Output {
@@ -51,4 +55,8 @@ export interface Hello__Output {
    * Present if the client keeps a stop order until a node names it as released. Absent: it drops one when Welcome names none.
    */
   'stopReport': (_taa_v1_StopReport__Output | null);
+  /**
+   * The client follows the cluster: it takes `policy_changed` and `members`.
+   */
+  'follows': (boolean);
 }

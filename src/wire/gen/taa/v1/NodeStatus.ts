@@ -59,6 +59,11 @@ export interface NodeStatus {
    * Its administration listener, host:port, as it told the called node. Empty for the called node itself, and while it is unknown.
    */
   'administration'?: (string);
+  /**
+   * Where TSAs reach it, host:port, as it told the called node; empty while that is unknown. The host of the called node itself may be a
+   * wildcard address.
+   */
+  'clients'?: (string);
 }
 
 export interface NodeStatus__Output {
@@ -118,4 +123,9 @@ export interface NodeStatus__Output {
    * Its administration listener, host:port, as it told the called node. Empty for the called node itself, and while it is unknown.
    */
   'administration': (string);
+  /**
+   * Where TSAs reach it, host:port, as it told the called node; empty while that is unknown. The host of the called node itself may be a
+   * wildcard address.
+   */
+  'clients': (string);
 }

@@ -11,6 +11,8 @@ import type { GoingAway as _taa_v1_GoingAway, GoingAway__Output as _taa_v1_Going
 import type { OtherProgram as _taa_v1_OtherProgram, OtherProgram__Output as _taa_v1_OtherProgram__Output } from '../../taa/v1/OtherProgram.js';
 import type { Notice as _taa_v1_Notice, Notice__Output as _taa_v1_Notice__Output } from '../../taa/v1/Notice.js';
 import type { InLine as _taa_v1_InLine, InLine__Output as _taa_v1_InLine__Output } from '../../taa/v1/InLine.js';
+import type { PolicyChanged as _taa_v1_PolicyChanged, PolicyChanged__Output as _taa_v1_PolicyChanged__Output } from '../../taa/v1/PolicyChanged.js';
+import type { Members as _taa_v1_Members, Members__Output as _taa_v1_Members__Output } from '../../taa/v1/Members.js';
 
 /**
  * A client must ignore a message that it does not know: later nodes may send others.
@@ -60,7 +62,15 @@ export interface SessionResponse {
    * Comes before `welcome` where many clients connect at the same time, if Hello says that the client waits.
    */
   'inLine'?: (_taa_v1_InLine | null);
-  'message'?: "welcome"|"time"|"probe"|"readingsRequest"|"outcome"|"stopOrder"|"stopRelease"|"goingAway"|"otherProgram"|"notice"|"inLine";
+  /**
+   * The policy of the device has changed. Sent only if Hello says that the client follows the cluster.
+   */
+  'policyChanged'?: (_taa_v1_PolicyChanged | null);
+  /**
+   * Follows `welcome`, and comes again when it changes. Sent only if Hello says that the client follows the cluster.
+   */
+  'members'?: (_taa_v1_Members | null);
+  'message'?: "welcome"|"time"|"probe"|"readingsRequest"|"outcome"|"stopOrder"|"stopRelease"|"goingAway"|"otherProgram"|"notice"|"inLine"|"policyChanged"|"members";
 }
 
 /**
@@ -111,5 +121,13 @@ export interface SessionResponse__Output {
    * Comes before `welcome` where many clients connect at the same time, if Hello says that the client waits.
    */
   'inLine'?: (_taa_v1_InLine__Output | null);
-  'message'?: "welcome"|"time"|"probe"|"readingsRequest"|"outcome"|"stopOrder"|"stopRelease"|"goingAway"|"otherProgram"|"notice"|"inLine";
+  /**
+   * The policy of the device has changed. Sent only if Hello says that the client follows the cluster.
+   */
+  'policyChanged'?: (_taa_v1_PolicyChanged__Output | null);
+  /**
+   * Follows `welcome`, and comes again when it changes. Sent only if Hello says that the client follows the cluster.
+   */
+  'members'?: (_taa_v1_Members__Output | null);
+  'message'?: "welcome"|"time"|"probe"|"readingsRequest"|"outcome"|"stopOrder"|"stopRelease"|"goingAway"|"otherProgram"|"notice"|"inLine"|"policyChanged"|"members";
 }

@@ -1,6 +1,6 @@
 /**
- * The membership history that nodes show each other when one of them may be out of date: the signed steps from the genesis
- * (src/verify/members/membership-chain.ts). The receiver verifies them itself, so one peer is enough.
+ * The membership history that a node shows to its peers and clients, who may be out of date: the signed steps from the genesis
+ * (./membership-chain.ts). The receiver verifies them itself, so one peer is enough.
  *
  * A step is *settled* when a published checkpoint attests it, or when it is a recovery, which the keys of a quorum have allowed. The last
  * step may not be settled yet: it then proves only that an administrator ordered it.
@@ -8,9 +8,9 @@
 
 import { equalBytes } from '../../base/bytes.js';
 import { CborError } from '../../base/cbor.js';
-import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
+import type { CheckpointPolicy } from '../log/checkpoint-policy.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
-import type { Genesis } from '../../verify/genesis.js';
+import type { Genesis } from '../genesis.js';
 import {
   decodeMembershipSteps,
   encodeMembershipSteps,
@@ -18,8 +18,8 @@ import {
   membershipTrust,
   type MembershipStep,
   type RecoveredBoundary,
-} from '../../verify/members/membership-chain.js';
-import { membershipOfGenesis, policyOfMembership, type Membership } from '../../verify/members/membership.js';
+} from './membership-chain.js';
+import { membershipOfGenesis, policyOfMembership, type Membership } from './membership.js';
 
 /** Encodes the membership changes that are in force at this node; empty if there were none. */
 export const historyOf = (steps: readonly MembershipStep[]): Uint8Array =>

@@ -1,0 +1,157 @@
+/** `taactl client enrol`: certifies and registers a TSA from its request, and writes the one file with which it joins. */
+
+import type { Order } from '../../../../src/authority/orders/index.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { formatEnrolment, type EnrolmentFile } from '../../../../src/files/enrolment-file.js';
+import { fetchClients, fingerprintOf } from '../../../../src/operator/answers.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
+import type { Applicant } from '../../../../src/operator/enrolment/enrol.js';
+import { usageError, wholeNumber } from '../../../../src/operator/errors.js';
+import { readGenesisFile } from '../../../../src/operator/trust.js';
+import { formatIdentity } from '../../../../src/verify/identity.js';
+import { flag, optionalString, requiredString } from '../../../shared/options.js';
+import { renderFields } from '../../../shared/output/table.js';
+import { ANY_NODE } from '../../cli/endpoints.js';
+import { command, withDryRun } from '../../cli/options.js';
+import { parseEndpoints, print, resolveFlags, withConnection } from '../../cli/settings.js';
+import type { GlobalFlags, Session } from '../../cli/settings.js';
+import { checkBeforeProposing, printDryRun } from '../../order/submit.js';
+import { noteWaiting } from '../../order/waiting.js';
+
+interface EnrolFlags extends GlobalFlags {
+  readonly file: string;
+  readonly subscriber: string;
+  readonly out: string;
+  readonly authority?: string | undefined;
+  readonly authorityPassphraseFile?: string | undefined;
+  readonly name?: string | undefined;
+  readonly days: number;
+  readonly fingerprint?: string | undefined;
+  readonly clientEndpoints?: string | undefined;
+  readonly addKey: boolean;
+}
+
+export const enrolCommand = command(
+  'enrol <file>',
+  "certify and register a TSA's request, and write the file with which it enrols",
+  (sub) =>
+    withDryRun(sub)
+      .positional(
+        'file',
+        requiredString("the TSA's certificate request, or the certificate that an offline CA issued for it"),
+      )
+      .option('subscriber', requiredString('opaque id of the subscriber'))
+      .option('out', requiredString('new file for the TSA, with certificate, genesis and endpoints'))
+      .option('authority', optionalString('directory of taactl ca init; needed for a request'))
+      .option('authority-passphrase-file', optionalString('passphrase of its key'))
+      .option('name', optionalString('name of the TSA (the common name of the request)'))
+      .option('days', { type: 'number', default: 365, describe: 'validity of the certificate' })
+      .option(
+        'fingerprint',
+        optionalString("refuse a key with another SHA-256; the TSA's first command prints it"),
+      )
+      .option(
+        'client-endpoints',
+        optionalString('name=host:port,… at which this TSA must reach the nodes (as they announce)'),
+      )
+      .option('add-key', flag('the TSA is registered already, and this is its new key')),
+  (flags, session) => withConnection(flags, session, (cluster) => enrol(flags, session, cluster)),
+);
+
+/** Everything that can be refused is checked before the order is signed. If writing the file fails, the command can be repeated. */
+async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess): Promise<void> {
+  const enrolment = await import('../../../../src/operator/enrolment/enrol.js');
+  const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
+  const { encodePem } = await import('../../../../src/pki/pem.js');
+  const { connection } = cluster;
+  refuseExisting([flags.out]);
+  const applicant = enrolment.readApplicant(flags.file, connection.cluster, flags.name);
+  const identity = formatIdentity(applicant.identity);
+  const key = requireFingerprint(applicant, flags);
+  const known = (await fetchClients(cluster, '')).find((client) => client.identity === identity);
+  const order = enrolment.orderFor(applicant, known, flags);
+  const genesisFile = resolveFlags(flags, session).genesis;
+  const expected = genesisFile === undefined ? null : readGenesisFile(genesisFile);
+  const { genesis, hash, file } = await enrolment.fetchGenesis(connection, expected);
+  const endpoints = chosenEndpoints(flags) ?? (await enrolment.fetchClientEndpoints(connection));
+  if (flags.dryRun === true) return printDryRun(flags, session, cluster, order === null ? [] : [{ order }]);
+  const chain = await chainOf(applicant, flags, genesis.lab);
+  const validUntil = enrolment.requireAccepted(chain, genesis.trustAnchors);
+  const committed = order === null ? null : await submit(order, session, cluster);
+  const waiting = committed === null ? null : noteWaiting(committed, session);
+  const certificate = chain.map((der) => encodePem('CERTIFICATE', der)).join('');
+  writeTogether([{ file: flags.out, contents: formatEnrolment({ certificate, genesis: file, endpoints }) }]);
+  const device = known?.device ?? committed?.device ?? null;
+  const document = {
+    file: flags.out,
+    identity,
+    device,
+    key,
+    validUntil,
+    genesisHash: hexOf(hash),
+    endpoints: endpoints.map(({ node, address }) => ({ node, address })),
+    command: order?.command ?? null,
+    leaf: committed && String(committed.leaf),
+    ...waiting?.json,
+  };
+  print(session, flags, document, () =>
+    renderFields([
+      ['identity', identity],
+      ['device', device ?? '-'],
+      ['key', key],
+      ['valid until', validUntil],
+      ['genesis', document.genesisHash],
+      ...endpoints.map(({ node, address }) => [`node ${node}`, address] as const),
+      ['record', committed === null ? 'none: this key is registered already' : `leaf ${committed.leaf}`],
+      ...(waiting?.fields ?? []),
+      [
+        'next',
+        `send ${flags.out} to the TSA${waiting === null ? '' : ', which connects once the order is approved'}`,
+      ],
+    ]),
+  );
+}
+
+/** @returns the fingerprint of the applicant's key */
+function requireFingerprint({ spki }: Applicant, { file, fingerprint }: EnrolFlags): string {
+  const actual = fingerprintOf(spki);
+  if (fingerprint === undefined || fingerprint.replaceAll(/[:\s]/g, '').toLowerCase() === actual)
+    return actual;
+  throw usageError(
+    `the key in ${file} has the SHA-256 ${actual}, not that of --fingerprint; ask the TSA for its request again`,
+  );
+}
+
+function chosenEndpoints({ clientEndpoints }: EnrolFlags): EnrolmentFile['endpoints'] | null {
+  if (clientEndpoints === undefined) return null;
+  const endpoints = parseEndpoints(clientEndpoints, '--client-endpoints');
+  if (endpoints.every(({ node }) => node !== ANY_NODE)) return endpoints;
+  throw usageError('--client-endpoints needs the name of each node, e.g. tokyo=192.0.2.1:7402');
+}
+
+async function chainOf(
+  applicant: Applicant,
+  flags: EnrolFlags,
+  isLab: boolean,
+): Promise<readonly Uint8Array[]> {
+  const { authority, authorityPassphraseFile: passphraseFile, file } = flags;
+  if (applicant.chain !== null) return applicant.chain;
+  if (authority === undefined)
+    throw usageError(
+      `--authority is missing, and ${file} is a request; if your CA is offline, run taactl ca issue --public-key ${file} there, and name the certificate here`,
+    );
+  if (passphraseFile === undefined && !isLab)
+    throw usageError('--authority-passphrase-file is missing: only a laboratory keeps its keys in the clear');
+  const { readPassphrase } = await import('../../../../src/operator/credentials.js');
+  const { openAuthorityDirectory } = await import('../../../../src/operator/issuing.js');
+  const { certify } = await import('../../../../src/operator/enrolment/enrol.js');
+  const days = wholeNumber('--days', flags.days, 1, 3653);
+  const passphrase = passphraseFile === undefined ? null : readPassphrase(passphraseFile);
+  return [certify(applicant, openAuthorityDirectory(authority, passphrase), days)];
+}
+
+async function submit(order: Order, session: Session, { connection, credentials }: ClusterAccess) {
+  const { signAndSubmit } = await import('../../../../src/operator/submit-order.js');
+  await checkBeforeProposing(connection, session, order);
+  return signAndSubmit(connection, credentials.person, order);
+}

@@ -1,0 +1,61 @@
+/**
+ * Keeps a client informed about the cluster while its session lasts: the policy of its device, the members, and where they listen.
+ * Each is sent again only when it has changed.
+ */
+
+import type { Authority } from '../../authority/api.js';
+import type { AuditPolicy } from '../../authority/model.js';
+import { historyOf, settledPart } from '../../verify/members/member-history.js';
+import type { MembersMessage, SessionResponse } from '../../wire/messages.js';
+
+/** The message about the members, shared by all sessions of a node: the history is encoded once for each change. */
+export class MembersAnnouncement {
+  readonly #clientAddressOf: (node: string) => string | null;
+  #last: { readonly key: string; readonly message: MembersMessage } | null = null;
+
+  /** @param clientAddressOf where clients reach a node; null while that is not known */
+  constructor(clientAddressOf: (node: string) => string | null) {
+    this.#clientAddressOf = clientAddressOf;
+  }
+
+  /** Returns the same object for as long as nothing changes. */
+  current(authority: Pick<Authority, 'membership' | 'membershipSteps'>): MembersMessage {
+    const { current, attested } = authority.membership();
+    const addresses = current.members.flatMap(({ id }) => {
+      const address = this.#clientAddressOf(id);
+      return address === null ? [] : [{ node: id, address }];
+    });
+    const key = JSON.stringify([current.version, attested, addresses]);
+    if (this.#last?.key !== key) {
+      const history = historyOf(settledPart(authority.membershipSteps(Infinity)));
+      this.#last = { key, message: { kind: 'members', history, addresses } };
+    }
+    return this.#last.message;
+  }
+}
+
+/** What one session has told its client. */
+export class ClusterUpdates {
+  readonly #send: (message: SessionResponse) => void;
+  #policy: AuditPolicy;
+  #members: MembersMessage | null = null;
+
+  /** @param policy as Welcome stated it */
+  constructor(policy: AuditPolicy, send: (message: SessionResponse) => void) {
+    this.#policy = policy;
+    this.#send = send;
+  }
+
+  updatePolicy(policy: AuditPolicy): void {
+    const keys = Object.keys(policy) as (keyof AuditPolicy)[];
+    if (keys.every((key) => policy[key] === this.#policy[key])) return;
+    this.#policy = policy;
+    this.#send({ kind: 'policyChanged', policy });
+  }
+
+  updateMembers(members: MembersMessage): void {
+    if (members === this.#members) return;
+    this.#members = members;
+    this.#send(members);
+  }
+}

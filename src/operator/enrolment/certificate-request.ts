@@ -1,0 +1,74 @@
+/** Reads a certificate request (PKCS#10, RFC 2986). Only its key and its common name are used: the CA decides everything else. */
+
+import { isTokenSigned, type TokenHash } from '../../base/crypto.js';
+import { DerError, DerReader, Tag, decodeUtf8 } from '../../base/der.js';
+import { oids } from '../../base/oids.js';
+import { textOf } from '../../files/named-file.js';
+import { decodePem } from '../../pki/pem.js';
+import { usageError } from '../errors.js';
+
+export interface CertificateRequest {
+  /** DER SubjectPublicKeyInfo. */
+  readonly spki: Uint8Array;
+  /** Null if the subject has none. */
+  readonly commonName: string | null;
+}
+
+/** A request may be signed with any of these hashes, whatever its curve: OpenSSL takes SHA-256 for P-384, too. */
+const hashes: Readonly<Record<string, TokenHash>> = {
+  [oids.ecdsaSha256]: 'sha256',
+  [oids.ecdsaSha384]: 'sha384',
+  [oids.rsaSha256]: 'sha256',
+};
+
+/**
+ * The request in a file, in PEM or DER. Its signature shows that the sender has the private key.
+ * @param file its path, for messages
+ * @returns null if the file holds no request
+ * @throws CliError usage for a request that is damaged
+ */
+export function certificateRequestIn(file: string, bytes: Uint8Array): CertificateRequest | null {
+  const [block, another] = decodePem(textOf(bytes)).filter(({ label }) =>
+    label.endsWith('CERTIFICATE REQUEST'),
+  );
+  if (another !== undefined) throw usageError(`${file} holds several certificate requests; leave one in it`);
+  let request: ReturnType<typeof decode>;
+  try {
+    request = decode(block?.der ?? bytes);
+  } catch (cause) {
+    if (!(cause instanceof DerError)) throw cause;
+    if (block === undefined) return null;
+    throw usageError(`${file} holds a damaged certificate request; have it sent again`, { cause });
+  }
+  const { info, subject, spki, algorithm, signature } = request;
+  const hash = hashes[algorithm];
+  if (hash === undefined)
+    throw usageError(
+      `${file} is signed with the algorithm ${algorithm}; have it made with ECDSA P-256 and SHA-256`,
+    );
+  if (!isTokenSigned(hash, spki, info, signature))
+    throw usageError(
+      `the signature of the request in ${file} is wrong, so it was changed; have it sent again`,
+    );
+  return { spki, commonName: subject };
+}
+
+function decode(der: Uint8Array) {
+  const outer = DerReader.whole(der, Tag.sequence);
+  const info = outer.element(Tag.sequence);
+  const algorithm = outer.into(Tag.sequence).oid();
+  const signature = outer.bits();
+  outer.end();
+  const fields = new DerReader(info.content);
+  if (fields.integer() !== 0n) throw new DerError('only version 1 requests are read');
+  const subject = commonNameIn(fields.into(Tag.sequence));
+  return { info: info.bytes, subject, spki: fields.element(Tag.sequence).bytes, algorithm, signature };
+}
+
+function commonNameIn(name: DerReader): string | null {
+  while (!name.done) {
+    const attribute = name.into(Tag.set).into(Tag.sequence);
+    if (attribute.oid() === oids.commonName) return decodeUtf8(attribute.any().content);
+  }
+  return null;
+}

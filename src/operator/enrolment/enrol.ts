@@ -1,0 +1,169 @@
+/** The operator's step when a TSA joins: from its request to a certificate, the order that registers it, and the addresses of the nodes. */
+
+import type { Order } from '../../authority/orders/index.js';
+import { equalBytes } from '../../base/bytes.js';
+import { posixLabel } from '../../base/calendar.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { CertificateError, checkChain, parseCertificate, type Certificate } from '../../base/x509.js';
+import type { EnrolmentFile } from '../../files/enrolment-file.js';
+import { fileKinds } from '../../files/named-file.js';
+import type { CertificateAuthority } from '../../pki/ca.js';
+import { certificatesOf } from '../../pki/foreign-files.js';
+import { DAY_S } from '../../time/types.js';
+import { verifyGenesis, type VerifiedGenesis } from '../../verify/genesis.js';
+import { formatIdentity, isIdentityName, type Identity } from '../../verify/identity.js';
+import { peerOf } from '../../verify/peer.js';
+import { resolveAnnouncedAddress } from '../../wire/announced-address.js';
+import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
+import { parseHostPort } from '../../wire/host-port.js';
+import { bestView, fetchAllStatuses } from '../answers.js';
+import { certificateRequestIn } from './certificate-request.js';
+import type { Connection } from '../connection.js';
+import { readCertificateFile } from '../credentials.js';
+import { CliError, exitCodes, usageError } from '../errors.js';
+import { readFileOf } from '../trust.js';
+
+/** The TSA that wants to join. */
+export interface Applicant {
+  readonly identity: Identity;
+  /** DER SubjectPublicKeyInfo. */
+  readonly spki: Uint8Array;
+  /** Its certificate and any intermediate ones, if an offline CA has issued it already; otherwise null. */
+  readonly chain: readonly Uint8Array[] | null;
+}
+
+/**
+ * @param file a certificate request, or the certificate that was issued for one
+ * @param name replaces the common name of a request
+ * @throws CliError usage
+ */
+export function readApplicant(file: string, clusterId: string, name: string | undefined): Applicant {
+  const bytes = readFileOf('FILE', file, fileKinds.pem);
+  const request = certificateRequestIn(file, bytes);
+  if (request !== null) {
+    const chosen = name ?? request.commonName ?? '';
+    if (!isIdentityName(chosen))
+      throw usageError(
+        `${JSON.stringify(chosen)} cannot be the name of a TSA; give --name with up to 64 lower-case letters, digits, '.', '_' and '-'`,
+      );
+    return { identity: { clusterId, role: 'client', name: chosen }, spki: request.spki, chain: null };
+  }
+  if (certificatesOf(bytes).length === 0)
+    throw usageError(
+      `${file} holds neither a certificate request nor a certificate; name the TSA's file tsa.csr`,
+    );
+  const { certificate, identity, authorities } = readCertificateFile(file);
+  const expected = formatIdentity({ clusterId, role: 'client', name: name ?? identity.name });
+  if (formatIdentity(identity) !== expected)
+    throw usageError(`${file} is the certificate of ${formatIdentity(identity)}, not of ${expected}`);
+  return { identity, spki: certificate.spki, chain: [certificate, ...authorities].map(({ der }) => der) };
+}
+
+/** @throws IssueRefusedError */
+export function certify(
+  { identity, spki }: Applicant,
+  authority: CertificateAuthority,
+  days: number,
+): Uint8Array {
+  const now = Math.floor(Date.now() / 1000);
+  return authority.issue({ identity, spki, purpose: 'tls', notBefore: now, notAfter: now + days * DAY_S });
+}
+
+/**
+ * Checks what the nodes will check in the handshake, so that the operator finds a wrong CA before the TSA does.
+ * @returns when the certificate expires, in UTC
+ * @throws CliError usage
+ */
+export function requireAccepted(chain: readonly Uint8Array[], roots: readonly Uint8Array[]): string {
+  try {
+    const [leaf, ...intermediates] = chain.map(parseCertificate) as [Certificate, ...Certificate[]];
+    peerOf(leaf.der, 'client');
+    const trustAnchors = roots.map(parseCertificate);
+    const at = Math.floor(Date.now() / 1000);
+    checkChain({ leaf, intermediates, trustAnchors, at, keyUsage: 'digitalSignature' }, nodeVerifier);
+    return posixLabel(leaf.notAfter);
+  } catch (cause) {
+    if (!(cause instanceof CertificateError)) throw cause;
+    const isOtherRoot = cause.code === 'UNKNOWN_ISSUER' || cause.code === 'SIGNATURE_WRONG';
+    const why = isOtherRoot
+      ? 'it is not issued under a root that this cluster trusts; use another CA'
+      : cause.message;
+    throw usageError(`the nodes would refuse the TSA's certificate: ${why}`, { cause });
+  }
+}
+
+/**
+ * The order that admits this key; null if it is registered already, as it is when its certificate is renewed.
+ * @param known the device that has the applicant's identity, if there is one
+ * @throws CliError usage
+ */
+export function orderFor(
+  { identity, spki }: Applicant,
+  known: Client__Output | undefined,
+  { subscriber, addKey }: { readonly subscriber: string; readonly addKey: boolean },
+): Order | null {
+  const uri = formatIdentity(identity);
+  if (known === undefined) {
+    if (addKey)
+      throw usageError(`--add-key: no device is registered as ${uri}; leave the flag out for a new one`);
+    return { command: 'registerClient', subscriber, identity: uri, spki, policy: {}, details: null };
+  }
+  if (known.subscriber !== subscriber)
+    throw usageError(
+      `${uri} is a device of the subscriber ${known.subscriber}; give the new TSA another --name`,
+    );
+  const key = known.keys.find((each) => equalBytes(each.spki, spki));
+  if (key?.suspended === true)
+    throw usageError(`this key of ${uri} is suspended; have the TSA make a request in a new directory`);
+  if (key !== undefined) return null;
+  // Anybody can write any name into a request, so a name alone must not take over a device.
+  if (!addKey)
+    throw usageError(
+      `${uri} is registered with another key; give --add-key if this is its new key, or another --name for another TSA`,
+    );
+  return { command: 'addCredential', device: known.device, spki };
+}
+
+/** The genesis as a node hands it out. @throws CliError if it is not the expected one */
+export async function fetchGenesis(
+  connection: Connection,
+  expected: VerifiedGenesis | null,
+): Promise<VerifiedGenesis & { readonly file: Uint8Array }> {
+  const { value, node } = await connection.call('GetGenesis', {});
+  const file = new Uint8Array(value.genesis);
+  const verified = verifyGenesis(file, nodeVerifier);
+  if (expected === null || equalBytes(expected.hash, verified.hash)) return { ...verified, file };
+  throw new CliError(
+    exitCodes.verificationFailed,
+    'WRONG_CLUSTER',
+    `${node} has another genesis than the file of --genesis; check which cluster you are connected to`,
+  );
+}
+
+/**
+ * Where TSAs reach the members that audit them, as those announce it. A member whose address no node knows is left out: the TSA learns it
+ * later.
+ * @throws CliError usage if no address is known
+ */
+export async function fetchClientEndpoints(connection: Connection): Promise<EnrolmentFile['endpoints']> {
+  const answers = await fetchAllStatuses(connection);
+  const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+  const addressOf = (member: string): string | null => {
+    const told = (view: (typeof views)[number]): string =>
+      view.nodes.find(({ node }) => node === member)?.clients ?? '';
+    // A peer's word comes first, because it is what TSAs will be told later.
+    const byPeer = views.find((view) => view.node !== member && told(view) !== '');
+    if (byPeer !== undefined) return told(byPeer);
+    const own = views.find(({ node }) => node === member);
+    const dialled = connection.nodes.find(({ endpoint }) => endpoint.node === member)?.endpoint.address ?? '';
+    return own === undefined ? null : resolveAnnouncedAddress(told(own), parseHostPort(dialled)?.host ?? '');
+  };
+  const endpoints = (bestView(answers)?.nodes ?? []).flatMap(({ node, kind, inForce }) => {
+    const address = kind === 'full' && inForce ? addressOf(node) : null;
+    return address === null ? [] : [{ node, address, hint: true }];
+  });
+  if (endpoints.length > 0) return endpoints;
+  throw usageError(
+    'no node announces an address for TSAs, as nodes of earlier releases do not; give --client-endpoints NAME=HOST:PORT,…',
+  );
+}

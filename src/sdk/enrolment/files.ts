@@ -1,0 +1,51 @@
+/** The directory in which a TSA keeps its identity: private key, certificate request and enrolment file. */
+
+import { renameSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { TEMPORARY_SUFFIX } from '../../files/atomic-file.js';
+import { NamedFileError, fileKinds, readNamedText } from '../../files/named-file.js';
+import { makeDirectorySync, syncDirectorySync, writeNewFile } from '../../files/new-file.js';
+import { SdkError, type SdkErrorCode } from '../errors.js';
+
+export const filesIn = (directory: string) => ({
+  key: join(directory, 'tsa.key'),
+  request: join(directory, 'tsa.csr'),
+  enrolment: join(directory, 'enrolment.json'),
+});
+
+/** An enrolment file is mostly the genesis in Base64. */
+const LARGEST_FILE = { name: 'a key or an enrolment file', most: 2 * fileKinds.genesis.most };
+
+/** @throws SdkError with the given code */
+export function readText(file: string, code: SdkErrorCode): string {
+  try {
+    return readNamedText(file, LARGEST_FILE);
+  } catch (cause) {
+    if (!(cause instanceof NamedFileError)) throw cause;
+    throw new SdkError(code, `${file} ${cause.problem}`, { cause });
+  }
+}
+
+/** Creates a file that only its owner can read, and never replaces one. @throws SdkError STORE_UNUSABLE */
+export const createSecret = (file: string, text: string): void =>
+  writing(file, () => writeNewFile(file, text, 0o600));
+
+/** After a crash, the file has either its old or its new content. @throws SdkError STORE_UNUSABLE */
+export const replaceFile = (file: string, text: string): void =>
+  writing(file, () => {
+    const unfinished = file + TEMPORARY_SUFFIX;
+    rmSync(unfinished, { force: true });
+    writeNewFile(unfinished, text, 0o644);
+    renameSync(unfinished, file);
+    syncDirectorySync(dirname(file));
+  });
+
+function writing(file: string, write: () => void): void {
+  try {
+    makeDirectorySync(dirname(file));
+    write();
+  } catch (cause) {
+    const why = cause instanceof Error ? cause.message : String(cause);
+    throw new SdkError('STORE_UNUSABLE', `${file} cannot be written: ${why}`, { cause });
+  }
+}

@@ -1,0 +1,95 @@
+/** The TSA's two steps of joining, with the operator's step between them made by hand. */
+
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { hexOf } from '../../../src/base/bytes.js';
+import { sha256 } from '../../../src/base/crypto.js';
+import { formatEnrolment } from '../../../src/files/enrolment-file.js';
+import { certify, readApplicant } from '../../../src/operator/enrolment/enrol.js';
+import { openKey } from '../../../src/pki/key-protection.js';
+import { decodePem, encodePem } from '../../../src/pki/pem.js';
+import { SdkError, enrol, enrolledOptions, requestEnrolment } from '../../../src/sdk/index.js';
+import { checkOptions } from '../../../src/sdk/options.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { clusterId, genesisFixture, signGenesis } from '../../support/verify/genesis-fixture.js';
+
+const [ours, theirs] = [genesisFixture(), genesisFixture()];
+const endpoints = [{ node: 'n1', address: '127.0.0.1:7402', hint: true }];
+
+function enrolmentFor(request: string, cluster = ours, issuer = cluster): string {
+  const certificate = certify(readApplicant(request, clusterId, undefined), issuer.authority, 30);
+  const genesis = signGenesis(cluster.genesis, cluster.admin);
+  return formatEnrolment({ certificate: encodePem('CERTIFICATE', certificate), genesis, endpoints });
+}
+
+function requested(t: ExecutionContext, more: { readonly passphrase?: string } = {}) {
+  const base = directoryFor(t, 'taa-enrol-');
+  const directory = join(base, 'tsa');
+  const made = requestEnrolment({ directory, name: 'tsa-1', ...more });
+  const file = join(base, 'tsa-1.enrolment');
+  const enrolWith = (content: string | Uint8Array, options: { readonly genesisHash?: string } = {}) => {
+    writeFileSync(file, content);
+    return enrol({ directory, file, ...more, ...options });
+  };
+  return { ...made, directory, enrolWith };
+}
+
+test('a request and the file that answers it give the options of connect', (t) => {
+  const { directory, key, request, fingerprint, enrolWith } = requested(t);
+  t.is(statSync(key).mode & 0o777, 0o600);
+  t.is(fingerprint, hexOf(sha256(readApplicant(request, clusterId, undefined).spki)));
+  t.throws(() => enrolledOptions(directory), { code: 'NOT_ENROLLED', message: /does not exist/ });
+  const text = enrolmentFor(request);
+  const enrolment = enrolWith(text);
+  t.like(enrolment, { cluster: clusterId, identity: `taa://${clusterId}/client/tsa-1`, endpoints });
+  t.like(checkOptions({ ...enrolledOptions(directory), store: directory }), {
+    cluster: clusterId,
+    endpoints,
+  });
+  const fromWindows = Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le');
+  t.deepEqual(enrolWith(fromWindows, { genesisHash: enrolment.genesisHash.toUpperCase() }), enrolment);
+});
+
+test('a repeated request keeps the key, and takes the new name', (t) => {
+  const { directory, fingerprint, created, request } = requested(t);
+  t.true(created);
+  t.like(requestEnrolment({ directory, name: 'tsa-2' }), { fingerprint, created: false });
+  t.is(readApplicant(request, clusterId, undefined).identity.name, 'tsa-2');
+  t.throws(() => requestEnrolment({ directory, name: 'TSA 1' }), { code: 'OPTIONS_INVALID' });
+  t.throws(() => requestEnrolment({ directory, name: 'a', passphrase: 'p' }), { message: /not encrypted/ });
+});
+
+test('a passphrase protects the key as strongly as those of the nodes', (t) => {
+  const passphrase = '時刻 correct horse';
+  const { directory, key } = requested(t, { passphrase });
+  t.notThrows(() => openKey(readFileSync(key), Buffer.from(passphrase), key));
+  t.throws(() => requestEnrolment({ directory, name: 'tsa-1' }), { message: /`passphrase` is missing/ });
+});
+
+test('a wrong enrolment file is refused with its cause, and the stored one stays', (t) => {
+  const { directory, request, enrolWith } = requested(t);
+  const text = enrolmentFor(request);
+  const refuses = (content: string, message: RegExp, options = {}): void =>
+    void t.throws(() => enrolWith(content, options), { instanceOf: SdkError, message });
+  refuses(enrolmentFor(request, ours, theirs), /not issued under a root of the genesis/);
+  enrolWith(text);
+  const before = enrolledOptions(directory);
+  refuses(enrolmentFor(requested(t).request), /issued for another key/);
+  refuses(enrolmentFor(request, theirs), /holds another genesis/);
+  refuses(text, /not the expected 00/, { genesisHash: '00' });
+  refuses(text.slice(0, 500), /cut short/);
+  refuses(readFileSync(request, 'utf8'), /not an enrolment file \(it holds a certificate request/);
+  refuses(text.replace('"v": 1', '"v": 2'), /newer release/);
+  refuses(text.replace('127.0.0.1:7402', 'nowhere'), /is not host:port/);
+  refuses(text.replace(/("genesis": ".{400})..../, '$1AAAA'), /GENESIS_INVALID/);
+  t.deepEqual(enrolledOptions(directory), before);
+});
+
+test('the operator refuses a request that was changed on its way', (t) => {
+  const { request } = requested(t);
+  const der = Buffer.from(decodePem(readFileSync(request, 'utf8'))[0]?.der ?? []);
+  der.write('tsa-9', der.indexOf('tsa-1'));
+  writeFileSync(request, der);
+  t.throws(() => readApplicant(request, clusterId, undefined), { message: /signature of the request/ });
+});
