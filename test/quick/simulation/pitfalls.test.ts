@@ -7,7 +7,9 @@ import { pitfalls, type Pitfall } from '../../support/simulation/pitfalls.js';
 const textOf = (path: string): string => readFileSync(path, 'utf8').replace(/\s+/g, ' ');
 /** The simulators, without their list of known bugs. */
 const simulators = ['test/support/raft', 'test/support/simulation']
-  .flatMap((room) => readdirSync(room).map((name) => `${room}/${name}`))
+  .flatMap((folder) =>
+    readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`),
+  )
   .filter((path) => path.endsWith('.ts') && !path.includes('pitfalls'))
   .map(textOf)
   .join('\n');

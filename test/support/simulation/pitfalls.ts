@@ -98,7 +98,7 @@ export const pitfalls: readonly Pitfall[] = [
       ['raft/driver', '64 MiB on the way'],
       ['raft/driver', 'never share a lane'],
       ['raft/driver', 'applied in pieces'],
-      ['rpc/peers', 'a backlog of 64 MiB'],
+      ['rpc/peers/peers', 'a backlog of 64 MiB'],
     ],
   },
   {
@@ -115,11 +115,11 @@ export const pitfalls: readonly Pitfall[] = [
     scripts: ['a-divergent-tail-is-found-in-one-round-trip-a-term'],
     tests: [['raft/core', '10,000 divergent entries']],
   },
-  { id: 'L22', bug: 'the disk is full', tests: [['cluster/full-disk']], simulated: ['diskFull'] },
+  { id: 'L22', bug: 'the disk is full', tests: [['cluster/faults/full-disk']], simulated: ['diskFull'] },
   {
     id: 'M2',
     bug: 'installing a snapshot keeps, or drops, the wrong part of the log or the wrong members',
-    tests: [['raft/restart'], ['node/catch-up']],
+    tests: [['raft/restart'], ['node/catch-up/catch-up']],
     simulated: ['InstallOnlyForward', 'LogMatching', 'EqualAtTheEnd'],
   },
   {
@@ -142,7 +142,7 @@ export const pitfalls: readonly Pitfall[] = [
     ],
     tests: [['raft/dead-minority']],
   },
-  { id: 'M10', bug: 'addresses are only in the log', tests: [['rpc/peers', 'a peer has moved']] },
+  { id: 'M10', bug: 'addresses are only in the log', tests: [['rpc/peers/peers', 'a peer has moved']] },
   { id: 'R4', bug: 'leases depend on clocks that drift: leases for reads are not offered' },
   {
     id: 'R5',

@@ -6,8 +6,8 @@ import test from 'ava';
 
 const module = new URL('../../../../src/host/process/cpu-priority.js', import.meta.url).href;
 const program = `import { readFileSync } from 'node:fs';
-  const { preferThisSession } = await import(${JSON.stringify(module)});
-  preferThisSession();
+  const { raiseSessionPriority } = await import(${JSON.stringify(module)});
+  raiseSessionPriority();
   process.stdout.write(readFileSync('/proc/self/autogroup', 'latin1'));`;
 
 /** What the session of a node has in the end. @param own the node has a session of its own, as a service has */

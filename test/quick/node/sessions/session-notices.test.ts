@@ -33,7 +33,7 @@ function stage(leaves: number[]) {
           .map((leaf) => ({ leaf, subscribers: null, until: taiNs(0n) })),
       }),
     },
-    letters: {
+    noticeRenderer: {
       details: (_hash: unknown, done: (to: null) => void) => done(null),
       write: (notice: number, _to: unknown, done: (letter: unknown) => void) => done({ notice }),
     },
