@@ -142,6 +142,10 @@ const configKeys = {
       'The file with the passphrase of these keys.',
       'required, except in a laboratory',
     ],
+    'keys.ntpFile': [
+      'The file in which the node keeps the NTP keys of devices. Its directory must be writable.',
+      '`ntp-keys` in `keys.directory`',
+    ],
     'keys.tlsCertificate': [
       'The certificate of `tls.key`. A new file is loaded without a restart.',
       'required',
@@ -156,6 +160,7 @@ const configKeys = {
       'no listener',
     ],
     'listen.peerClock': ['The UDP address for comparing clocks with the other nodes.', '`listen.peers`'],
+    'listen.ntp': ['The UDP address at which devices [take time by NTP](../guides/ntp.md).', 'no listener'],
     'advertise.clients': [
       'The address that [TSAs learn](../guides/members.md#tsas-follow-the-members) for this node. Set it if they reach the node through NAT, or on another network than its peers do.',
       '`listen.clients`; for `0.0.0.0` or `[::]`, the host at which the peers reach this node',

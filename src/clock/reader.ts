@@ -7,7 +7,7 @@ import { readingAt, type PublishedClockState } from './core/reading.js';
 import { readMono } from './monotonic.js';
 import { SharedStateReader } from './shared-state.js';
 
-interface ClockHandle {
+export interface ClockHandle {
   readonly shared: SharedArrayBuffer;
   readonly limits: MachineLimits;
   readonly table: LeapTable;

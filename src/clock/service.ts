@@ -151,6 +151,8 @@ export interface ClockService {
   /** Replaces what is known of leap seconds; takes effect at once. */
   setLeap(leap: LeapKnowledge): void;
   readonly limits: MachineLimits;
+  /** With `limits` and `leapTable`, this lets another thread make a `ClockReader`. */
+  readonly shared: SharedArrayBuffer;
 }
 
 function fail(problem: string, remedy: string): never {
@@ -262,6 +264,7 @@ function startMessage(options: ClockOptions, shared: SharedArrayBuffer, loaded: 
 }
 
 class RunningClock implements ClockService {
+  readonly shared: SharedArrayBuffer;
   readonly limits: MachineLimits;
   #leap: LeapKnowledge;
   #leapTable: LeapTable;
@@ -295,6 +298,7 @@ class RunningClock implements ClockService {
     writer: (onWritten: (failure: Error | null) => void) => MemoryWriter | null,
   ) {
     this.#worker = worker;
+    this.shared = start.shared;
     this.#transports = new Map(start.sources.map(({ name, transport }) => [name, transport]));
     this.#writer = writer((failure) => this.#onMemoryWritten(failure));
     // As in the worker, the persisted entries of operators count, because UTC is needed before the log has been replayed.

@@ -1,5 +1,6 @@
 /** What a running node has beside its core: records of its clock, monitors, delivery, history, and the back ends of its listeners. */
 
+import { join } from 'node:path';
 import type { TlsMaterial } from '../pki/tls.js';
 import { promisifyCall, historyDirectoryOf } from '../store/index.js';
 import { indexedLog } from '../report/indexed.js';
@@ -20,6 +21,7 @@ import { NodeBackendAdapter } from './backends/node.js';
 import { LeapListFile } from './timekeeping/leap-list.js';
 import { coreSnapshot } from './metrics/index.js';
 import { MonthlyReports } from './reporting/monthly-reports.js';
+import { NtpService } from './ntp/service.js';
 import { NodeHistory } from './backends/node-history.js';
 import { startNoticeDelivery, oldestWaitingAge } from './delivery/index.js';
 import { ReplicationMonitor } from './monitors/replication.js';
@@ -94,6 +96,18 @@ export function openComponents(
       notifier,
     }),
   );
+  const ntp =
+    config.listen.ntp &&
+    closers.add(
+      new NtpService({
+        listen: config.listen.ntp,
+        keysFile: config.keys.ntpFile,
+        usageFile: join(config.dataDirectory, 'ntp-usage'),
+        node: core,
+        clock: world.clock,
+        logger: notifier,
+      }),
+    );
   const served = closers.add(
     new NodeBackendAdapter(core, world.clock, {
       genesisFile: world.genesisBytes,
@@ -109,6 +123,7 @@ export function openComponents(
       notices: delivery,
       serving,
       history,
+      ntp,
     }),
   );
   closers.add(
@@ -127,12 +142,12 @@ export function openComponents(
       if (core.raft.status().role === 'leader') await staff.remind(made);
     }),
   );
-  return { records, counts, leap, renewal, ends: expiries, disk, history, served, compliance };
+  return { records, counts, leap, renewal, ends: expiries, disk, history, served, compliance, ntp };
 }
 
 export function renderMetrics(
   { core, world, alarms }: RunningNode,
-  { records, counts, leap, ends, disk, served, compliance }: Components,
+  { records, counts, leap, ends, disk, served, compliance, ntp }: Components,
 ): Promise<string> {
   const reading = world.clock.reading();
   const { host } = records;
@@ -160,6 +175,7 @@ export function renderMetrics(
     },
     lanes: world.network.statistics(),
     compliance: compliance.last,
+    ntp: ntp?.counts,
   });
 }
 

@@ -71,6 +71,7 @@ async function startListeners(node: RunningNode, components: Components): Promis
   const { options, world, closers } = node;
   const { config, notifier } = options;
   const { served } = components;
+  await components.ntp?.start();
   const servers = await startServers({
     clusterId: world.genesis.clusterId,
     listen: config.listen,

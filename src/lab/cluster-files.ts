@@ -51,6 +51,8 @@ export interface ClusterPlan {
   readonly store?: Readonly<Record<string, number>> | undefined;
   /** Section `notices` of each configuration. */
   readonly notices?: object | undefined;
+  /** Each node serves NTP, on the UDP port with the number of its clients port. */
+  readonly ntp?: boolean | undefined;
 }
 
 /** A person or a TSA with a certificate: what a client needs to connect and to sign. */
@@ -258,6 +260,7 @@ function writeConfiguration(plan: ClusterPlan, name: string, genesisFile: string
       clients: own(node.ports.clients),
       administration: own(node.ports.administration),
       metrics: own(node.ports.metrics),
+      ...(plan.ntp === true ? { ntp: own(node.ports.clients) } : {}),
     },
     peers: plan.nodes
       .filter((peer) => peer.name !== name)

@@ -43,6 +43,8 @@ export interface LabClusterOptions {
   readonly store?: Readonly<Record<string, number>>;
   /** Section `notices` of each node's configuration. */
   readonly notices?: object;
+  /** Whether the nodes serve NTP. */
+  readonly ntp?: boolean;
   /** Where a node dials a peer; tests put a proxy in between. */
   readonly peerAddress?: (from: string, to: string, ports: ReadonlyMap<string, NodePorts>) => string;
   /** Like `peerAddress`, for clock comparisons. */
@@ -124,6 +126,7 @@ export class LabCluster {
       rhoFloorPpb: options.rhoFloorPpb,
       store: options.store,
       notices: options.notices,
+      ntp: options.ntp,
       leapSeconds: options.leapSeconds,
       ...(clockAddress === undefined ? {} : { clockAddress: (from, to) => clockAddress(from, to, ports) }),
       ...(peerAddress === undefined ? {} : { peerAddress: (from, to) => peerAddress(from, to, ports) }),

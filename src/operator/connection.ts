@@ -60,7 +60,13 @@ type Unary<M extends Method> = (
   callback: (error: ServiceError | null, value?: Answer<M>) => void,
 ) => ClientUnaryCall;
 
-const mutatingMethods: readonly Method[] = ['SubmitCommand', 'PutDocument', 'TransferLeadership', 'TestMail'];
+const mutatingMethods: readonly Method[] = [
+  'SubmitCommand',
+  'PutDocument',
+  'TransferLeadership',
+  'TestMail',
+  'IssueNtpKey',
+];
 
 interface Node {
   readonly endpoint: Endpoint;

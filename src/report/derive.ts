@@ -20,6 +20,7 @@ import {
   type Span,
 } from './core/format.js';
 import { MonthlyReportBuilder, type NoReport } from './core/report-builder.js';
+import { NtpMonth } from './core/ntp-month.js';
 import { clockTypes, UtcBoundary } from './core/utc-boundary.js';
 import { commonOf } from '../authority/records/index.js';
 
@@ -61,6 +62,7 @@ export interface DerivedReport {
 /** Derives a series of reports, and caches what the reports of one month have in common. */
 export class ReportDeriver {
   #context: { readonly of: ReportContext; read: number } | null = null;
+  #ntp: { readonly of: NtpMonth; readonly read: number } | null = null;
   #clocks: { readonly month: Month; readonly clocks: readonly ClockReport[] } | null = null;
 
   /** @throws CborError if a relevant record is unreadable */
@@ -88,13 +90,14 @@ export class ReportDeriver {
       inEarlierFormat?.add(known);
     });
     const clocks = await this.#clocksOf(log, context, period);
-    const report = builder.report(named, clocks);
+    const ntp = version === 1 ? new NtpMonth(period) : await this.#readNtp(log, period);
+    const report = builder.report(named, clocks, ntp);
     const [file, says] = [encodeReport(report), contentHash(report)];
     const saysNothingNew =
       earlier !== null &&
       (inEarlierFormat === null
         ? equalBytes(says, earlier.says)
-        : equalBytes(contentHash(inEarlierFormat.report(named, clocks)), earlier.says) &&
+        : equalBytes(contentHash(inEarlierFormat.report(named, clocks, ntp)), earlier.says) &&
           !hasLateConcern(builder, earlier));
     return { report, file, hash: reportHash(file), says, earlier, saysNothingNew };
   }
@@ -112,6 +115,22 @@ export class ReportDeriver {
     state.read = log.size;
     this.#context = state;
     return state.of;
+  }
+
+  /** Reads to the end of the log, because a node that was down records its summaries late. */
+  async #readNtp(log: ReportLog, period: Span): Promise<NtpMonth> {
+    const known = this.#ntp;
+    const isSamePeriod = known?.of.period.from === period.from && known.of.period.to === period.to;
+    const cached = isSamePeriod && known.read <= log.size ? known : null;
+    const ntp = cached?.of ?? new NtpMonth(period);
+    this.#ntp = null;
+    const from = cached === null ? { time: period.from } : { leaf: cached.read };
+    for await (const { index, leaf } of log.records(['ntpServed'], from)) {
+      const record = recordOf(leaf);
+      if (record !== null) ntp.add(index, record);
+    }
+    this.#ntp = { of: ntp, read: log.size };
+    return ntp;
   }
 
   /** Cached, because the result is the same for every subscriber and final once the month is over. */

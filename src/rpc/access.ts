@@ -80,6 +80,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
     '/taa.v1.AdminService/ListNotices': people,
     '/taa.v1.AdminService/GetNotice': people,
     '/taa.v1.AdminService/TestMail': ['admin', 'operator'],
+    '/taa.v1.AdminService/IssueNtpKey': ['admin', 'operator'],
     '/taa.v1.AdminService/ListInterruptions': people,
     '/taa.v1.AdminService/GetClock': people,
     '/taa.v1.AdminService/GetGenesis': people,

@@ -128,6 +128,14 @@ export type StatusMessage = Complete<GetStatusResponse__Output>;
 export type MailTestResult = TestMailResponse__Output;
 export type ClockMessage = Complete<GetClockResponse__Output>;
 
+/** A device's NTP key at one node, and that node's NTP listener. */
+export interface IssuedNtpKey {
+  readonly host: string;
+  readonly port: number;
+  readonly keyId: number;
+  readonly key: Uint8Array;
+}
+
 export interface ClientView {
   readonly device: Device;
   /** In force for this device: the cluster's with the device's own overrides. */
@@ -169,6 +177,8 @@ export interface AdminBackend {
   notice(leaf: number, subscriber: string | null): Promise<RenderedNotice>;
   /** Sends a test message from this node. Never rejects. @param to null: to the sender's own address */
   testMail(to: string | null): Promise<MailTestResult>;
+  /** Null if this node does not serve NTP. Rejects with an RpcError. @param identity of the caller, for the record */
+  issueNtpKey(device: string, renew: boolean, identity: string): Promise<IssuedNtpKey | null>;
   interruptions(): ReturnType<Authority['interruptions']>;
   clock(): ClockMessage;
   genesis(): Uint8Array;

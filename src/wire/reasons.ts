@@ -196,6 +196,10 @@ export const reasons = {
     meaning: 'This call exists only in a laboratory, and by its genesis this cluster is none.',
     remedy: 'Use a laboratory (taad lab).',
   }),
+  NTP_KEY_NOT_ISSUED: call('FAILED_PRECONDITION', 'final', {
+    meaning: 'The node could not give a device an NTP key.',
+    remedy: 'Correct what the message says, and repeat the command.',
+  }),
   // Messages and limits
   MALFORMED_MESSAGE: call('INVALID_ARGUMENT', 'final', {
     meaning: 'A message could not be decoded, or a field is out of range.',

@@ -11,6 +11,7 @@ import { MAX_RECOVERY_BYTES } from '../../verify/members/recovery.js';
 import { readBackupMade } from '../members/backups.js';
 import { readFacts } from '../audits/measurement-facts.js';
 import { readNodeReport } from '../members/node-report.js';
+import { MAX_NTP_KEY_ID, MAX_NTP_SUMMARIES, readNtpSummary } from '../ntp.js';
 import {
   leapPhases,
   MAX_CERTIFICATE,
@@ -134,6 +135,17 @@ const readers: {
   nodeStopping: (reader) => ({ kind: 'nodeStopping', run: reader.bytes('run', { length: 16 }) }),
   nodeReport: (reader, version) => ({ kind: 'nodeReport', report: readNodeReport(reader, version) }),
   backupMade: (reader, version) => ({ kind: 'backupMade', ...readBackupMade(reader, version) }),
+  ntpKeyIssued: (reader) => ({
+    kind: 'ntpKeyIssued',
+    device: readDevice(reader),
+    keyId: reader.uint('keyId', MAX_NTP_KEY_ID),
+    identity: readText(reader, 'identity'),
+    fresh: reader.bool('fresh'),
+  }),
+  ntpServed: (reader) => ({
+    kind: 'ntpServed',
+    summaries: reader.maps('summaries', readNtpSummary, MAX_NTP_SUMMARIES),
+  }),
   keyDestroyed: (reader) => ({ kind: 'keyDestroyed', key: reader.bytes('key', { length: 32 }) }),
   diverged: (reader) => ({ kind: 'diverged', detail: readText(reader, 'detail') }),
   forkEvidence: (reader) => ({

@@ -22,6 +22,7 @@ import {
   nodeStopping,
 } from '../members/nodes.js';
 import { applyRecovery } from '../members/recoveries.js';
+import { applyNtpKeyIssued, applyNtpServed } from '../ntp.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { applyReport, applyReportDerived } from '../subscribers/reports.js';
 import { applySigned } from '../approval/signed-orders.js';
@@ -70,6 +71,10 @@ export function dispatch(context: ApplyContext, command: Command): CommandOutcom
       return nodeReport(context, command);
     case 'backupMade':
       return backupMade(context, command);
+    case 'ntpKeyIssued':
+      return applyNtpKeyIssued(context, command);
+    case 'ntpServed':
+      return applyNtpServed(context, command.summaries);
     case 'keyDestroyed':
       return keyDestroyed(context, command);
     case 'diverged':

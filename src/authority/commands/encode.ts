@@ -20,6 +20,16 @@ export function nodeCommandBody(command: NodeCommand): CborObject {
       return { ...command, kind: undefined, clock: { ...command.clock } };
     case 'nodeReport':
       return nodeReportBody(command.report);
+    case 'ntpServed':
+      return {
+        summaries: command.summaries.map(({ device, first, last, responses, bound }) => ({
+          device,
+          first,
+          last,
+          responses,
+          bound,
+        })),
+      };
     case 'noticesSent':
       return { results: command.results.map((result) => ({ ...result })) };
     case 'report':

@@ -5,6 +5,7 @@ import type { Month } from '../../time/month.js';
 import type { BackupMade } from '../members/backups.js';
 import type { MeasurementFacts } from '../model.js';
 import type { NodeReport } from '../members/node-report.js';
+import type { NtpKeyIssue, NtpSummary } from '../ntp.js';
 
 export type { BackupMade };
 
@@ -138,6 +139,8 @@ export type NodeCommand =
   /** Once a day: what is installed and configured at this node. */
   | { readonly kind: 'nodeReport'; readonly report: NodeReport }
   | ({ readonly kind: 'backupMade' } & BackupMade)
+  | ({ readonly kind: 'ntpKeyIssued' } & NtpKeyIssue)
+  | { readonly kind: 'ntpServed'; readonly summaries: readonly NtpSummary[] }
   /** The node has destroyed its copy of the replaced or compromised key with this SHA-256. */
   | { readonly kind: 'keyDestroyed'; readonly key: Uint8Array }
   /** The node's own tree differs from the published one. */
@@ -238,6 +241,8 @@ export const nodeCommandKinds = [
   'stateDigest',
   'labAppend',
   'doubtRoot',
+  'ntpKeyIssued',
+  'ntpServed',
 ] as const satisfies readonly NodeCommandKind[];
 
 /** The kinds that were added in state machine version 6. */
@@ -253,7 +258,7 @@ export const nodeCommandsSince6: readonly NodeCommandKind[] = [
 ];
 
 /** The kinds that were added in state machine version 7. */
-export const nodeCommandsSince7: readonly NodeCommandKind[] = ['doubtRoot'];
+export const nodeCommandsSince7: readonly NodeCommandKind[] = ['ntpKeyIssued', 'ntpServed', 'doubtRoot'];
 
 export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;
 

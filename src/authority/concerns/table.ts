@@ -116,6 +116,8 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   nodeStarted: NOBODY,
   nodeStopping: NOBODY,
   nodeReport: NOBODY,
+  ntpKeyIssued: NOBODY,
+  ntpServed: NOBODY,
   backupMade: NOBODY,
   diverged: NOBODY,
   forkEvidence: NOBODY,

@@ -4,6 +4,7 @@ import {
   access,
   delayFields,
   detail,
+  device,
   evidence,
   laboratory,
   operation,
@@ -125,6 +126,19 @@ export const nodeRecords = {
     keys: bool('True if the backup holds the node’s keys, encrypted.'),
     keysCopied: bool('True if this backup or an earlier one of the node held them.'),
     sharesVolume: optional(bool('True if the backup is on the volume of the node’s data.'), 7),
+  }),
+  ntpKeyIssued: evidence(7, 'A node gave a person the NTP key that it shares with a device.', {
+    device,
+    keyId: uint('The id of the key in NTP packets. The key itself is in no record.'),
+    identity,
+    fresh: bool('True if the key is new, and replaces any earlier one; false if it was shown again.'),
+  }),
+  ntpServed: evidence(7, 'A device took time from a node by NTP: the summary of one UTC day.', {
+    device,
+    first: int64('When the first response with time was sent, in TAI ns.'),
+    last: int64('When the last one was sent, in TAI ns.'),
+    responses: uint('How many requests with the device’s key were answered with time.'),
+    bound: int64('The largest error bound that a response stated, in ns.'),
   }),
   diverged: operation(5, 'A node found that its own tree differs from the published one.', {
     detail,

@@ -29,6 +29,7 @@ import { LabAppendBatcher } from './lab-appends.js';
 import { NodeDoubtsBackend } from './doubts.js';
 import { createNoticeBackend } from './notices.js';
 import { nodeStatus } from './node-status.js';
+import type { NtpService } from '../ntp/service.js';
 import type { PeerMonitor } from '../monitors/peers.js';
 import { NodeRegisterBackend } from './register.js';
 import type { ReplicationMonitor } from '../monitors/replication.js';
@@ -51,6 +52,7 @@ export interface NodeBackendOptions {
   readonly notices: Pick<Delivery, 'warnings' | 'testMail'>;
   readonly serving: Pick<ReplicationMonitor, 'impairment'>;
   readonly history: HistoryBackend;
+  readonly ntp: Pick<NtpService, 'issueKey'> | null;
 }
 
 export class NodeBackendAdapter {
@@ -225,6 +227,8 @@ export class NodeBackendAdapter {
       waitingOrders: () => core.authority.waitingOrders(),
       ...createNoticeBackend(core),
       testMail: (to) => this.#options.notices.testMail(to),
+      issueNtpKey: (device, renew, identity) =>
+        this.#options.ntp?.issueKey(device, renew, identity) ?? Promise.resolve(null),
       interruptions: () => core.authority.interruptions(),
       clock: () => this.#clockMessage(),
       genesis: () => this.#options.genesisFile,

@@ -4,6 +4,7 @@
  */
 
 import { isIPv4 } from 'node:net';
+import { join } from 'node:path';
 import { fileKinds, NamedFileError, readNamedText } from '../../files/named-file.js';
 import { readClock, type ClockConfig } from './clock.js';
 import { ConfigError, rootSection, type Section } from './section.js';
@@ -39,6 +40,8 @@ export interface NodeConfig {
     readonly passphraseFile: string | null;
     /** PEM certificate of the TLS key, followed by authorities below the root, if any. */
     readonly tlsCertificate: string;
+    /** Where the node keeps the NTP keys that it shares with devices. */
+    readonly ntpFile: string;
   };
   readonly lab: boolean;
   /** The genesis does not name this node: an administrator orders it in, and it joins with an empty data directory. */
@@ -50,6 +53,8 @@ export interface NodeConfig {
     readonly metrics: HostPort | null;
     /** UDP, for comparing clocks with the peers. Default: host and port of `peers`. */
     readonly peerClock: HostPort;
+    /** UDP, for serving time to devices. */
+    readonly ntp: HostPort | null;
   };
   /** The addresses that this node announces. Default: those of `listen`. */
   readonly advertise: { readonly clients: HostPort };
@@ -156,7 +161,7 @@ function readStore(store: Section | null): Pick<NodeConfig, 'storeEngine' | 'mai
 
 function readKeys(root: Section, lab: boolean): NodeConfig['keys'] {
   const keys = root.section('keys');
-  keys.allow(['directory', 'passphraseFile', 'tlsCertificate']);
+  keys.allow(['directory', 'passphraseFile', 'tlsCertificate', 'ntpFile']);
   if (!keys.has('passphraseFile') && !lab) {
     throw keys.error(
       'passphraseFile',
@@ -168,19 +173,29 @@ function readKeys(root: Section, lab: boolean): NodeConfig['keys'] {
     directory: keys.path('directory'),
     passphraseFile: keys.has('passphraseFile') ? keys.path('passphraseFile') : null,
     tlsCertificate: keys.path('tlsCertificate'),
+    ntpFile: keys.has('ntpFile') ? keys.path('ntpFile') : join(keys.path('directory'), 'ntp-keys'),
   };
 }
 
 function readListen(listen: Section): NodeConfig['listen'] {
-  listen.allow(['peers', 'clients', 'administration', 'metrics', 'peerClock']);
+  listen.allow(['peers', 'clients', 'administration', 'metrics', 'peerClock', 'ntp']);
   refuseSharedPorts(listen);
   const peers = listen.hostPort('peers');
+  const peerClock = listen.has('peerClock') ? listen.hostPort('peerClock') : peers;
+  const ntp = listen.has('ntp') ? listen.hostPort('ntp') : null;
+  if (ntp?.port === peerClock.port && ntp.port !== 0 && overlap(ntp.host, peerClock.host))
+    throw listen.error(
+      'ntp',
+      'the same host and UDP port as listen.peerClock',
+      'give each a port of its own',
+    );
   return {
     peers,
     clients: listen.hostPort('clients'),
     administration: listen.hostPort('administration'),
     metrics: listen.has('metrics') ? listen.hostPort('metrics') : null,
-    peerClock: listen.has('peerClock') ? listen.hostPort('peerClock') : peers,
+    peerClock,
+    ntp,
   };
 }
 

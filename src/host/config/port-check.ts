@@ -4,6 +4,7 @@
  */
 
 import { createServer, isIP } from 'node:net';
+import { startNtpServer } from '../../ntp/server.js';
 import { ListenError } from '../../rpc/listen-error.js';
 import type { HostPort } from '../../wire/host-port.js';
 import type { NodeConfig } from './index.js';
@@ -14,6 +15,15 @@ export async function probeListeners(listen: NodeConfig['listen']): Promise<void
   for (const [name, address] of Object.entries({ peers, clients, administration, metrics })) {
     // Host names are left to the real listener: a name may have several addresses, and one usable address is enough.
     if (address !== null && isIP(address.host) !== 0) await probeListener(name, address);
+  }
+  if (listen.ntp !== null) await probeNtp(listen.ntp);
+}
+
+async function probeNtp(address: HostPort): Promise<void> {
+  try {
+    await (await startNtpServer({ ...address, stratum: 0, refid: 0, now: () => null })).close();
+  } catch (error) {
+    throw new ListenError('ntp', address, error as Error);
   }
 }
 

@@ -18,6 +18,7 @@ import type { DeviceCounts } from './device-counts.js';
 import type { DiskSpace } from '../monitors/disk-space.js';
 import { currentCriticalSites } from '../backends/node-status.js';
 import { complianceMetrics, type Compliance } from '../monitors/compliance.js';
+import type { NtpCounts } from '../ntp/worker-protocol.js';
 import { flag, perItem, seconds, type PulledMetrics, type Sample } from './pulled-metric.js';
 
 /** What a scrape reads from the node. Counters start at 0 with the process. */
@@ -52,6 +53,8 @@ export interface MetricsSnapshot {
   readonly arrivals: AdmissionCounts;
   readonly lanes: readonly PeerLaneStatistics[];
   readonly compliance: Compliance | null;
+  /** Absent without an NTP listener. */
+  readonly ntp?: NtpCounts | undefined;
 }
 
 /** The part of the snapshot that comes from the node's core. */
@@ -147,6 +150,11 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
     ['peer'],
   ],
   ...clockMetrics,
+  taa_clock_ntp_requests_total: [
+    'Datagrams at the NTP listener: served, unsynchronised (answered with leap indicator 3), unauthenticated or malformed.',
+    ({ ntp }) => Object.entries(ntp ?? {}).map(([outcome, count]) => [{ outcome }, count] as const),
+    ['outcome'],
+  ],
   taa_audit_log_leaves: ["Leaves in this node's tree.", ({ logSize }) => logSize],
   taa_audit_published_leaves: [
     'Size of the newest published checkpoint known to this node.',

@@ -16,6 +16,7 @@ import { halfWidthOf } from '../../clock/core/reading.js';
 import { encodeCommand, isBatchable } from '../../authority/commands/commands.js';
 import type { MeasurementFacts } from '../../authority/model.js';
 import type { NodeReport } from '../../authority/members/node-report.js';
+import type { NtpKeyIssue, NtpSummary } from '../../authority/ntp.js';
 import { needsNodeSignature } from '../../authority/commands/node-signature.js';
 import type { SignedCommandSubmission } from '../node-api.js';
 import type { ClockReading, DurNs } from '../../time/types.js';
@@ -260,6 +261,16 @@ export class NodeCommands {
   /** Needs state machine version 6. */
   backupMade(made: BackupMade, done: Done): void {
     this.#propose({ kind: 'backupMade', ...made }, COMMAND_TIMEOUT, done);
+  }
+
+  /** Needs state machine version 7. */
+  ntpKeyIssued(issue: NtpKeyIssue, done: Done): void {
+    this.#propose({ kind: 'ntpKeyIssued', ...issue }, COMMAND_TIMEOUT, done);
+  }
+
+  /** Needs state machine version 7. */
+  ntpServed(summaries: readonly NtpSummary[], done: Done): void {
+    this.#propose({ kind: 'ntpServed', summaries }, COMMAND_TIMEOUT, done);
   }
 
   /** @param key SHA-256 of its DER SubjectPublicKeyInfo */

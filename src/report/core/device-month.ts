@@ -165,7 +165,7 @@ export class DeviceMonth {
   }
 
   /** @param standards the device's own standards; empty if it follows the cluster's */
-  report(standards: readonly Standard[]): DeviceReport {
+  report(standards: readonly Standard[]): Omit<DeviceReport, 'ntp'> {
     const { device, registered, removed } = this.#device;
     const gaps = this.#gaps();
     return {

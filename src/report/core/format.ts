@@ -134,6 +134,17 @@ const failure = {
 
 const day = { day: uint(31), ...results, offset: orNull(part(extent)) };
 
+/** The time that a device took from one node by NTP, according to that node's daily summaries. */
+const ntp = {
+  node: words,
+  days: count,
+  responses: count,
+  first: instant,
+  last: instant,
+  /** The largest error bound that a response stated. */
+  bound: length,
+};
+
 const device = {
   device: words,
   registered: instant,
@@ -158,6 +169,7 @@ const device = {
   uncovered: length,
   /** Days with audits. */
   days: list(day),
+  ntp: sinceVersion2(list(ntp), []),
 };
 
 const clock = {
@@ -246,6 +258,7 @@ export type Span = ValueOf<typeof span>;
 export type Failure = ValueOf<typeof failure>;
 export type DeviceDay = ValueOf<typeof day>;
 export type DeviceReport = ValueOf<typeof device>;
+export type NtpReport = ValueOf<typeof ntp>;
 export type ClockReport = ValueOf<typeof clock>;
 export type Correction = ValueOf<typeof correction>;
 export type ReportContent = ValueOf<typeof content>;

@@ -8,6 +8,7 @@ import { DeviceMonth } from './device-month.js';
 import type { DeviceOnRecord } from './devices-on-record.js';
 import type { ClockReport, MonthlyReport, ReportContent, ReportVersion, Span, Standard } from './format.js';
 import { concernsOfMonth, reportedConcern } from './month-concerns.js';
+import type { NtpMonth } from './ntp-month.js';
 
 /** Measurements are recorded within seconds, so a record that comes this long after the end of a month does not belong to it. */
 const MAX_RECORDING_DELAY = 3_600_000_000_000n;
@@ -80,7 +81,11 @@ export class MonthlyReportBuilder {
   }
 
   /** @param log identifies the part of the log that was read */
-  report(log: Omit<MonthlyReport['log'], 'doubtsComplete'>, clocks: readonly ClockReport[]): MonthlyReport {
+  report(
+    log: Omit<MonthlyReport['log'], 'doubtsComplete'>,
+    clocks: readonly ClockReport[],
+    ntp: NtpMonth,
+  ): MonthlyReport {
     const context = this.#context;
     const earlier = context.earlier(this.#subscriber);
     const doubtsComplete = this.#version > 1 && context.concerns.doubts.log.recorded?.unknownUntil === null;
@@ -92,17 +97,17 @@ export class MonthlyReportBuilder {
       number: (earlier?.number ?? 0) + 1,
       replaces: earlier === null ? null : { leaf: earlier.leaf, hash: earlier.hash },
       log: { ...log, doubtsComplete },
-      content: this.#content(clocks),
+      content: this.#content(clocks, ntp),
     };
   }
 
-  #content(clocks: readonly ClockReport[]): ReportContent {
+  #content(clocks: readonly ClockReport[], ntp: NtpMonth): ReportContent {
     const context = this.#context;
     const period = this.#period;
     const standards = context.standards(period);
     const devices = [...this.#devices.values()].map(([device, month]) => {
       const own = context.standards(period, device);
-      return month.report(isSameStandard(own, standards) ? [] : own);
+      return { ...month.report(isSameStandard(own, standards) ? [] : own), ntp: ntp.of(device.device) };
     });
     return {
       period,

@@ -35,6 +35,8 @@ const laterColumns = {
   number: { en: 'number', ja: '番号' },
   reported: { en: 'reported_utc', ja: '記録日時（UTC）' },
   withdrawn: { en: 'withdrawn', ja: '取り下げ' },
+  node: { en: 'node', ja: 'ノード' },
+  responses: { en: 'ntp_responses', ja: 'NTP 応答数' },
 } as const;
 
 const titles = { ...columns, ...laterColumns };
@@ -43,7 +45,7 @@ type Column = keyof typeof titles;
 type Row = Readonly<Partial<Record<Column, string>>>;
 
 /** Values of `about`: the same in every language, because programs read them. */
-type About = 'device' | 'device-day' | 'failure' | 'gap' | 'stop' | 'clock' | 'clock-day';
+type About = 'device' | 'device-day' | 'failure' | 'gap' | 'stop' | 'ntp' | 'clock' | 'clock-day';
 
 export function csvOf(
   report: MonthlyReport,
@@ -85,6 +87,9 @@ function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
         ),
         ...device.gaps.map((gap) => row('gap', id, name, gap, {})),
         ...device.stops.map((stop) => row('stop', id, name, stop, { reason: stop.reason })),
+        ...device.ntp.map(({ node, first, last, responses }) =>
+          row('ntp', id, name, { from: first, to: last }, { node, responses: responses.toString() }),
+        ),
       ];
     }),
     ...clocks.flatMap(({ node, site, comparisons, offset, days }): readonly Row[] => [

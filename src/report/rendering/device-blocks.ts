@@ -40,6 +40,10 @@ function factsOf(device: DeviceReport, shown: RenderContext): readonly (readonly
     ...(device.removed === null ? [] : [[words.removed, `${utc(device.removed)} UTC`] as const]),
     ...standardRows(device.standards, words.ownStandard, shown),
     [words.deviceAudits, words.counted(device.audits)],
+    ...device.ntp.map(({ node, days, responses, bound }, i): readonly [string, string] => [
+      i === 0 ? words.ntp : '',
+      words.ntpOf(node, days, countText(responses), formatNs(bound)),
+    ]),
     [words.anomalies, words.anomaliesOf(device.anomalies)],
   ];
 }

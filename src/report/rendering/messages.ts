@@ -97,6 +97,9 @@ const english = {
   registered: 'Registered',
   removed: 'Registration taken back',
   deviceAudits: 'Audits',
+  ntp: 'Time taken by NTP',
+  ntpOf: (node: string, days: number, responses: string, bound: string): string =>
+    `from ${node}: responses ${responses}, days ${days}, largest stated error ±${bound}`,
   counted: ({ certified, inDoubt, failed, inconclusive, voided, waiting }: Results): string =>
     `certified ${countText(certified)}, outside limit ${countText(failed)}, inconclusive ${countText(inconclusive)}, given up ${countText(voided)}` +
     (inDoubt === 0 ? '' : `, in doubt ${countText(inDoubt)}`) +
@@ -248,6 +251,9 @@ const japanese: ReportMessages = {
   registered: '登録日時',
   removed: '登録の取り消し',
   deviceAudits: '監査回数',
+  ntp: 'NTP による時刻配信',
+  ntpOf: (node, days, responses, bound) =>
+    `${node} から ${days}日間で ${responses}回、誤差の上限は最大 ±${bound}`,
   counted: ({ certified, inDoubt, failed, inconclusive, voided, waiting }) =>
     `証明書発行 ${countText(certified)}、不合格 ${countText(failed)}、判定不能 ${countText(inconclusive)}、取りやめ ${countText(voided)}` +
     (inDoubt === 0 ? '' : `、疑義あり ${countText(inDoubt)}`) +

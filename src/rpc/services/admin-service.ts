@@ -136,6 +136,9 @@ export function adminHandlers(
       return admin.testMail(address === '' ? null : address);
     },
 
+    IssueNtpKey: async ({ device, renew }, { identity }) =>
+      (await admin.issueNtpKey(textOf('device', device, 64), renew, identity)) ?? {},
+
     ListInterruptions: () => ({ interruptions: admin.interruptions().map(interruptionToProto) }),
 
     GetClock: () => admin.clock(),

@@ -24,26 +24,35 @@ const post = (url: string, body: Uint8Array, type = 'application/timestamp-query
 const stamp = async (url: string, request: Uint8Array): Promise<Uint8Array> =>
   new Uint8Array(await (await post(url, request)).arrayBuffer());
 
-opensslTest('openssl verifies a token of the laboratory against its request, and reads a rejection', async (t) => {
-  const tsa = await startTimeStampServer({ accuracyMs: 1500 });
-  t.teardown(() => tsa.close());
-  const cwd = directoryFor(t);
-  const ts = (...words: string[]): Buffer => execFileSync('openssl', ['ts', ...words], { cwd, stdio: 'pipe' });
-  writeFileSync(join(cwd, 'root.crt'), encodePem('CERTIFICATE', tsa.unit.root));
-  const request = ts('-query', '-data', 'root.crt', '-sha512', '-cert');
-  const response = await stamp(tsa.url, request);
-  writeFileSync(join(cwd, 'request'), request);
-  writeFileSync(join(cwd, 'response'), response);
-  t.regex(ts('-verify', '-queryfile', 'request', '-in', 'response', '-CAfile', 'root.crt').toString(), /: OK/);
-  t.regex(ts('-reply', '-in', 'response', '-text').toString(), /Accuracy: 0x01 seconds, 0x01F4 millis/);
-  const token = readTimeStampToken(response);
-  t.is(token && checkSignature(token, []), 'sound');
-  writeFileSync(join(cwd, 'response'), rejection('timeNotAvailable', 'Closed.'));
-  t.regex(ts('-reply', '-in', 'response', '-text').toString(), /time source is not available/);
-});
+opensslTest(
+  'openssl verifies a token of the laboratory against its request, and reads a rejection',
+  async (t) => {
+    const tsa = await startTimeStampServer({ accuracyMs: 1500 });
+    t.teardown(() => tsa.close());
+    const cwd = directoryFor(t);
+    const ts = (...words: string[]): Buffer =>
+      execFileSync('openssl', ['ts', ...words], { cwd, stdio: 'pipe' });
+    writeFileSync(join(cwd, 'root.crt'), encodePem('CERTIFICATE', tsa.unit.root));
+    const request = ts('-query', '-data', 'root.crt', '-sha512', '-cert');
+    const response = await stamp(tsa.url, request);
+    writeFileSync(join(cwd, 'request'), request);
+    writeFileSync(join(cwd, 'response'), response);
+    t.regex(
+      ts('-verify', '-queryfile', 'request', '-in', 'response', '-CAfile', 'root.crt').toString(),
+      /: OK/,
+    );
+    t.regex(ts('-reply', '-in', 'response', '-text').toString(), /Accuracy: 0x01 seconds, 0x01F4 millis/);
+    const token = readTimeStampToken(response);
+    t.is(token && checkSignature(token, []), 'sound');
+    writeFileSync(join(cwd, 'response'), rejection('timeNotAvailable', 'Closed.'));
+    t.regex(ts('-reply', '-in', 'response', '-text').toString(), /time source is not available/);
+  },
+);
 
 test('the genTime of the laboratory follows its clock, offset and resolution', async (t) => {
-  const tsa = await startTimeStampServer({ now: () => BigInt(Date.UTC(2027, 0, 31, 23, 59, 59)) * 1_000_000n });
+  const tsa = await startTimeStampServer({
+    now: () => BigInt(Date.UTC(2027, 0, 31, 23, 59, 59)) * 1_000_000n,
+  });
   t.teardown(() => tsa.close());
   const genTime = async (): Promise<string | undefined> =>
     readTimeStampToken(await stamp(tsa.url, sequence(integer(1), SHA256)))?.genTime;

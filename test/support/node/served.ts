@@ -31,6 +31,7 @@ export function doorsOf({ core }: SmallNode): NodeBackend {
     notices: { warnings: [], testMail: () => Promise.reject(new Error('no mail in this test')) },
     serving: { impairment: null },
     history: fakeHistory([]),
+    ntp: null,
   });
   served.close();
   disk.close();

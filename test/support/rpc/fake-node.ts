@@ -212,6 +212,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
         notices: () => [],
         testMail: () => Promise.reject(new Error('no mail in this test')),
         notice: () => Promise.reject(new RpcError('NOT_FOUND', 'nobody was told anything')),
+        issueNtpKey: () => Promise.resolve(null),
         interruptions: () => [],
         checkOrder: () => ({ refusal: null, needsApproval: false }),
         transferLeadership: (to) => Promise.resolve(to),

@@ -9,6 +9,7 @@ import type { Details } from '../../../../src/operator/submit-order.js';
 import { enrolCommand } from './enrol.js';
 import { keyCommands } from './keys.js';
 import { historyCommand } from './history.js';
+import { ntpKeysCommand } from './ntp-keys.js';
 import { listCommand, showCommand } from './list.js';
 import { parseDuration } from '../../cli/durations.js';
 import { submitOrder } from '../../order/submit.js';
@@ -151,7 +152,7 @@ function order(
 export const clientCommands = group(
   'client',
   'the audited devices (TSA clocks)',
-  'enrol, register, deregister, list, show, history, set-policy, add-key, suspend-key, restore-key, add-unit, remove-unit, stop, release',
+  'enrol, register, deregister, list, show, history, set-policy, add-key, suspend-key, restore-key, add-unit, remove-unit, ntp-keys, stop, release',
   [
     enrolCommand,
     register,
@@ -161,6 +162,7 @@ export const clientCommands = group(
     setPolicy,
     ...keyCommands,
     ...unitCommands,
+    ntpKeysCommand,
     order('stop', 'stopClient', 'order a device to stop issuing'),
     order('release', 'releaseClient', 'lift the stop order of a device'),
     order('deregister', 'deregisterClient', 'take back the registration of a device that was never measured'),

@@ -147,7 +147,7 @@ export const hostUpdated = dailyReportCheck(({ program, host: { system, updated 
 
 export const listenersApart = dailyReportCheck(({ listeners }) => {
   const open = listeners
-    .filter((one) => one.function !== 'clients' && /^(0\.0\.0\.0|\[::\]):/.test(one.address))
+    .filter((one) => !['clients', 'ntp'].includes(one.function) && /^(0\.0\.0\.0|\[::\]):/.test(one.address))
     .map((one) => one.function)
     .join(', ');
   const all = listeners.map((one) => `${one.function} ${one.address}`).join(', ');

@@ -16,6 +16,8 @@ import type { GetPolicyRequest as _taa_v1_GetPolicyRequest, GetPolicyRequest__Ou
 import type { GetPolicyResponse as _taa_v1_GetPolicyResponse, GetPolicyResponse__Output as _taa_v1_GetPolicyResponse__Output } from '../../taa/v1/GetPolicyResponse.js';
 import type { GetStatusRequest as _taa_v1_GetStatusRequest, GetStatusRequest__Output as _taa_v1_GetStatusRequest__Output } from '../../taa/v1/GetStatusRequest.js';
 import type { GetStatusResponse as _taa_v1_GetStatusResponse, GetStatusResponse__Output as _taa_v1_GetStatusResponse__Output } from '../../taa/v1/GetStatusResponse.js';
+import type { IssueNtpKeyRequest as _taa_v1_IssueNtpKeyRequest, IssueNtpKeyRequest__Output as _taa_v1_IssueNtpKeyRequest__Output } from '../../taa/v1/IssueNtpKeyRequest.js';
+import type { IssueNtpKeyResponse as _taa_v1_IssueNtpKeyResponse, IssueNtpKeyResponse__Output as _taa_v1_IssueNtpKeyResponse__Output } from '../../taa/v1/IssueNtpKeyResponse.js';
 import type { ListClientsRequest as _taa_v1_ListClientsRequest, ListClientsRequest__Output as _taa_v1_ListClientsRequest__Output } from '../../taa/v1/ListClientsRequest.js';
 import type { ListClientsResponse as _taa_v1_ListClientsResponse, ListClientsResponse__Output as _taa_v1_ListClientsResponse__Output } from '../../taa/v1/ListClientsResponse.js';
 import type { ListDocumentsRequest as _taa_v1_ListDocumentsRequest, ListDocumentsRequest__Output as _taa_v1_ListDocumentsRequest__Output } from '../../taa/v1/ListDocumentsRequest.js';
@@ -146,6 +148,21 @@ export interface AdminServiceClient extends grpc.Client {
   getStatus(argument: _taa_v1_GetStatusRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetStatusResponse__Output>): grpc.ClientUnaryCall;
   getStatus(argument: _taa_v1_GetStatusRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetStatusResponse__Output>): grpc.ClientUnaryCall;
   getStatus(argument: _taa_v1_GetStatusRequest, callback: grpc.requestCallback<_taa_v1_GetStatusResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The NTP key that the called node shares with a device, made if there is none. Each call is recorded before it is answered.
+   */
+  IssueNtpKey(argument: _taa_v1_IssueNtpKeyRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_IssueNtpKeyResponse__Output>): grpc.ClientUnaryCall;
+  IssueNtpKey(argument: _taa_v1_IssueNtpKeyRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_IssueNtpKeyResponse__Output>): grpc.ClientUnaryCall;
+  IssueNtpKey(argument: _taa_v1_IssueNtpKeyRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_IssueNtpKeyResponse__Output>): grpc.ClientUnaryCall;
+  IssueNtpKey(argument: _taa_v1_IssueNtpKeyRequest, callback: grpc.requestCallback<_taa_v1_IssueNtpKeyResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The NTP key that the called node shares with a device, made if there is none. Each call is recorded before it is answered.
+   */
+  issueNtpKey(argument: _taa_v1_IssueNtpKeyRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_IssueNtpKeyResponse__Output>): grpc.ClientUnaryCall;
+  issueNtpKey(argument: _taa_v1_IssueNtpKeyRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_IssueNtpKeyResponse__Output>): grpc.ClientUnaryCall;
+  issueNtpKey(argument: _taa_v1_IssueNtpKeyRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_IssueNtpKeyResponse__Output>): grpc.ClientUnaryCall;
+  issueNtpKey(argument: _taa_v1_IssueNtpKeyRequest, callback: grpc.requestCallback<_taa_v1_IssueNtpKeyResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * The registered devices, with their policy and last audit.
@@ -366,6 +383,11 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   GetStatus: grpc.handleUnaryCall<_taa_v1_GetStatusRequest__Output, _taa_v1_GetStatusResponse>;
   
   /**
+   * The NTP key that the called node shares with a device, made if there is none. Each call is recorded before it is answered.
+   */
+  IssueNtpKey: grpc.handleUnaryCall<_taa_v1_IssueNtpKeyRequest__Output, _taa_v1_IssueNtpKeyResponse>;
+  
+  /**
    * The registered devices, with their policy and last audit.
    */
   ListClients: grpc.handleUnaryCall<_taa_v1_ListClientsRequest__Output, _taa_v1_ListClientsResponse>;
@@ -435,6 +457,7 @@ export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   GetNotice: MethodDefinition<_taa_v1_GetNoticeRequest, _taa_v1_GetNoticeResponse, _taa_v1_GetNoticeRequest__Output, _taa_v1_GetNoticeResponse__Output>
   GetPolicy: MethodDefinition<_taa_v1_GetPolicyRequest, _taa_v1_GetPolicyResponse, _taa_v1_GetPolicyRequest__Output, _taa_v1_GetPolicyResponse__Output>
   GetStatus: MethodDefinition<_taa_v1_GetStatusRequest, _taa_v1_GetStatusResponse, _taa_v1_GetStatusRequest__Output, _taa_v1_GetStatusResponse__Output>
+  IssueNtpKey: MethodDefinition<_taa_v1_IssueNtpKeyRequest, _taa_v1_IssueNtpKeyResponse, _taa_v1_IssueNtpKeyRequest__Output, _taa_v1_IssueNtpKeyResponse__Output>
   ListClients: MethodDefinition<_taa_v1_ListClientsRequest, _taa_v1_ListClientsResponse, _taa_v1_ListClientsRequest__Output, _taa_v1_ListClientsResponse__Output>
   ListDocuments: MethodDefinition<_taa_v1_ListDocumentsRequest, _taa_v1_ListDocumentsResponse, _taa_v1_ListDocumentsRequest__Output, _taa_v1_ListDocumentsResponse__Output>
   ListEntries: MethodDefinition<_taa_v1_ListEntriesRequest, _taa_v1_ListEntriesResponse, _taa_v1_ListEntriesRequest__Output, _taa_v1_ListEntriesResponse__Output>

@@ -1,0 +1,202 @@
+/** docs/guides/ntp.md on three real nodes, with chrony as the client. chronyd runs with -Q, which never sets the host's clock. */
+
+import { execFile } from 'node:child_process';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir, userInfo } from 'node:os';
+import { join } from 'node:path';
+import { setImmediate as pause } from 'node:timers/promises';
+import test from 'ava';
+import {
+  appendMac,
+  decodeNtp,
+  encodeRequest,
+  nsFromShort,
+  posixNsFromNtp,
+  type NtpPacket,
+} from '../../../src/clock/core/packets/ntp-packet.js';
+import { makeMac } from '../../../src/clock/mac.js';
+import { readWall } from '../../../src/clock/monotonic.js';
+import { LabCluster } from '../../../src/lab/lab-cluster.js';
+import { LAB_POLICY } from '../../../src/lab/laboratory.js';
+import { LogReader } from '../../../src/operator/log-reader.js';
+import { DAY, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
+import { recordOf } from '../../../src/verify/log/audit-records.js';
+import { chronydPath } from '../../support/clock/chronyd-launcher.js';
+import { commandLine } from '../../support/cluster/command-line.js';
+import { until } from '../../support/cluster/until.js';
+
+/** The cluster's time minus this host's. */
+const AHEAD = 40n * NS_PER_S;
+
+interface Server {
+  readonly node: string;
+  readonly port: number;
+  readonly keyId: number;
+  readonly key: string;
+}
+
+const directory = mkdtempSync(join(tmpdir(), 'taa-ntp-'));
+let cluster: LabCluster;
+let device: string;
+const taactl = (...args: string[]) => commandLine(cluster)(...args);
+const chronyScene = chronydPath === undefined ? test.serial.skip : test.serial;
+
+test.before(async () => {
+  cluster = await LabCluster.start({ directory, policy: LAB_POLICY, ahead: AHEAD, ntp: true });
+  ({ device } = await cluster.register('appliance'));
+});
+
+test.after.always(async () => {
+  await cluster.close();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+async function servers(...flags: string[]): Promise<readonly [Server, ...Server[]]> {
+  const { code, err, json } = await taactl('client', 'ntp-keys', 'appliance', '--json', ...flags);
+  if (code !== 0) throw new Error(err);
+  return json()['servers'] as [Server, ...Server[]];
+}
+
+function requestOf({ keyId, key }: Server): Uint8Array {
+  const plain = encodeRequest(1n);
+  return appendMac(plain, makeMac({ id: keyId, secret: Buffer.from(key, 'hex') }, plain));
+}
+
+/** @throws if no response comes */
+async function ask(server: Server, request = requestOf(server)): Promise<NtpPacket> {
+  const socket = createSocket('udp4');
+  try {
+    socket.send(request, server.port, '127.0.0.1');
+    const [bytes] = (await once(socket, 'message', { signal: AbortSignal.timeout(1_000) })) as [Buffer];
+    const decoded = decodeNtp(bytes);
+    if (!decoded.ok) throw new Error(decoded.reason);
+    return decoded.packet;
+  } finally {
+    socket.close();
+  }
+}
+
+const untilServing = (all: readonly Server[]): Promise<void> =>
+  until('time from every node', async () =>
+    (await Promise.all(all.map((server) => ask(server)))).every(({ leap }) => leap === 0),
+  );
+
+async function counted(node: string, outcome: string): Promise<number> {
+  const metrics = await fetch(`http://127.0.0.1:${cluster.ports.get(node)?.metrics ?? 0}/metrics`);
+  const pattern = new RegExp(`^taa_clock_ntp_requests_total\\{outcome="${outcome}"\\} (\\d+)`, 'm');
+  return Number(pattern.exec(await metrics.text())?.[1]);
+}
+
+/** What chronyd prints with the two blocks of lines that taactl printed. */
+function chronyWith(lines: string): Promise<string> {
+  const [keys = '', sources = ''] = lines.split('\n\n');
+  const [keyFile, configuration] = [join(directory, 'chrony.keys'), join(directory, 'chrony.conf')];
+  writeFileSync(keyFile, `${keys}\n`, { mode: 0o600 });
+  writeFileSync(configuration, `keyfile ${keyFile}\n${sources}`);
+  const args = ['-Q', '-t', '60', '-u', userInfo().username, '-f', configuration];
+  return new Promise((resolve) => execFile(chronydPath ?? '', args, (_error, _out, err) => resolve(err)));
+}
+
+async function recordsOf(type: string): Promise<readonly Record<string, unknown>[]> {
+  const reader = new LogReader(cluster.operator);
+  const range = { start: 0, end: await reader.size(), limit: 100, newest: false };
+  const found = await reader.find({ filter: { type }, ...range });
+  return found.map(({ leaf }) => Object.fromEntries(recordOf(leaf) ?? []));
+}
+
+test.serial(
+  'each node has a key of its own for the device, and the log has who fetched it but not the key',
+  async (t) => {
+    const all = await servers();
+    t.is(new Set(all.map(({ key }) => key)).size, 3);
+    t.deepEqual(await servers(), all);
+    await until('six records', async () => (await recordsOf('ntpKeyIssued')).length === 6);
+    const [first] = await recordsOf('ntpKeyIssued');
+    t.like(first, { device, identity: cluster.files.administrator.identity, fresh: true });
+    const holding = ({ key }: Server): string[] =>
+      readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) => {
+        if (statSync(join(directory, name), { throwIfNoEntry: false })?.isFile() !== true) return false;
+        const bytes = readFileSync(join(directory, name));
+        return bytes.includes(Buffer.from(key, 'hex')) || bytes.includes(key);
+      });
+    for (const server of all) t.deepEqual(holding(server), [join('nodes', server.node, 'keys', 'ntp-keys')]);
+    const auditor = commandLine(cluster, { holder: cluster.files.enrol('auditor', 'auditor') });
+    t.regex((await auditor('client', 'ntp-keys', 'appliance')).err, /ROLE_NOT_ALLOWED/);
+  },
+);
+
+test.serial('the true time lies within the root dispersion of a node', async (t) => {
+  const all = await servers();
+  await untilServing(all);
+  for (const server of all) {
+    let exchange: readonly [bigint, NtpPacket, bigint] | undefined;
+    await until(
+      'a response',
+      async () => (exchange = [readWall(), await ask(server), readWall()])[1].leap === 0,
+    );
+    if (exchange === undefined) throw new Error('no response');
+    const [before, { transmit, rootDispersion, stratum }, after] = exchange;
+    const [onHost, bound] = [posixNsFromNtp(transmit) - AHEAD, nsFromShort(rootDispersion)];
+    t.true(before <= onHost + bound && onHost - bound <= after + NS_PER_MS);
+    t.is(stratum, 2);
+  }
+});
+
+chronyScene(
+  'chrony takes the time of the cluster with the printed lines, and none with other secrets',
+  async (t) => {
+    const { out } = await taactl('client', 'ntp-keys', 'appliance');
+    t.regex(await chronyWith(out), /System clock wrong by (39\.9|40\.0)\d+ seconds/);
+    const wrong = out.replaceAll(/HEX:\w+/g, `HEX:${'AB'.repeat(16)}`);
+    t.regex(await chronyWith(wrong), /No suitable source/);
+  },
+);
+
+test.serial('a renewed key replaces the old one, and a request without a key gets no time', async (t) => {
+  const [old] = await servers();
+  const renewed = await servers('--renew');
+  await untilServing(renewed);
+  const before = await counted(old.node, 'unauthenticated');
+  await Promise.all([t.throwsAsync(ask(old)), t.throwsAsync(ask(old, encodeRequest(1n)))]);
+  await until('both are counted', async () => (await counted(old.node, 'unauthenticated')) >= before + 2);
+});
+
+test.serial('a flood of valid requests at the leader costs no election', async (t) => {
+  const { value: before } = await cluster.status();
+  const server = (await servers()).find(({ node }) => node === before.leader);
+  if (server === undefined) throw new Error('no leader');
+  const [socket, request] = [createSocket('udp4'), requestOf(server)];
+  t.teardown(() => void socket.close());
+  for (let sent = 0; sent < 200_000; sent += 500) {
+    for (let i = 0; i < 500; i++) socket.send(request, server.port, '127.0.0.1');
+    await pause();
+  }
+  await until('the flood is counted', async () => (await counted(server.node, 'served')) > 100);
+  t.log(`${await counted(server.node, 'served')} of 200,000 requests were answered`);
+  t.is((await cluster.status()).value.term, before.term);
+});
+
+test.serial(
+  'a node without time answers with leap indicator 3, and its day is on record after a restart',
+  async (t) => {
+    const all = await servers();
+    const [server] = all;
+    await cluster.process(server.node).stop();
+    const partly = await taactl('client', 'ntp-keys', 'appliance');
+    t.not(partly.code, 0);
+    t.regex(partly.err, new RegExp(`${server.node} gave no key`));
+    await cluster.reference.stop();
+    cluster.launch(server.node);
+    await until('leap indicator 3', async () => (await ask(server)).leap === 3);
+    cluster.reference.setOffset(AHEAD + DAY);
+    await cluster.reference.start();
+    const nodesOnRecord = async (): Promise<number> =>
+      new Set((await recordsOf('ntpServed')).map(({ node }) => node)).size;
+    await until('a summary from every node', async () => (await nodesOnRecord()) === 3);
+    for (const record of await recordsOf('ntpServed')) t.is(record['device'], device);
+    const audit = await taactl('audit', 'verify');
+    t.is(audit.code, 0, audit.out + audit.err);
+  },
+);
