@@ -123,7 +123,7 @@ test('certificates in doubt are counted apart, cover no time, and stand in the t
   t.regex(csv, /,report_sha256,in_doubt,kind,cause,number,reported_utc,withdrawn,node,ntp_responses\r\n/);
   t.regex(
     csv,
-    /^concern,d-\w+,d-\w+,2026-11-10 00:00:00,2026-11-15 00:00:00,.*,doubt,unitKey,\d+,2026-11-15 00:00:00,false\r$/m,
+    /^concern,d-\w+,d-\w+,2026-11-10 00:00:00,2026-11-15 00:00:00,.*,doubt,unitKey,\d+,2026-11-15 00:00:00,false,,\r$/m,
   );
 });
 

@@ -54,7 +54,7 @@ test.after.always(async () => {
 });
 
 async function servers(...flags: string[]): Promise<readonly [Server, ...Server[]]> {
-  const { code, err, json } = await taactl('client', 'ntp-keys', 'appliance', '--json', ...flags);
+  const { code, err, json } = await taactl('client', 'ntp-keys', 'appliance', '-o', 'json', ...flags);
   if (code !== 0) throw new Error(err);
   return json()['servers'] as [Server, ...Server[]];
 }
