@@ -29,8 +29,8 @@ listen:
   metrics: 127.0.0.1:7404
   # UDP, for comparing clocks with the other nodes; by default host and port of "peers". [::] reaches IPv6 and IPv4.
   #peerClock: 192.0.2.1:7401
-  # UDP, for devices that take time by NTP (docs/guides/ntp.md).
-  #ntp: 192.0.2.1:7405
+  # To serve time to devices by NTP (docs/guides/ntp.md), add a UDP address such as "ntp: 192.0.2.1:7405". The node then writes their
+  # keys into its key directory. If that is read-only, name another file under "keys", such as "ntpFile: /var/lib/taad/keys/ntp-keys".
 
 # The address that TSAs learn for this node, if it is not "listen.clients", for example behind NAT.
 #advertise: { clients: taa-tokyo.example.jp:7402 }

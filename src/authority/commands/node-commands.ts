@@ -258,7 +258,7 @@ export const nodeCommandsSince6: readonly NodeCommandKind[] = [
 ];
 
 /** The kinds that were added in state machine version 7. */
-export const nodeCommandsSince7: readonly NodeCommandKind[] = ['ntpKeyIssued', 'ntpServed', 'doubtRoot'];
+export const nodeCommandsSince7: readonly NodeCommandKind[] = ['doubtRoot', 'ntpKeyIssued', 'ntpServed'];
 
 export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;
 

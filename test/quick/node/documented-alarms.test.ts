@@ -32,7 +32,7 @@ const complete = [
   ...['LEARNER_BEHIND', 'MEMBERSHIP_NOT_POSSIBLE', 'NODE_REMOVED'],
   ...['NOT_A_MEMBER', 'SIGNING_FAILED', 'SPOOL_FAILED', 'STOP_FAILED', 'CERTIFICATE_ENDS'],
   ...['REPORT_DIFFERS', 'REPORT_FAILED', 'ISSUING_KEY_NOT_REPLACED', 'HISTORY_FAILED'],
-  ...['PRACTICE_OUTDATED', 'PRACTICE_PAGE', 'NODE_REPORT'],
+  ...['PRACTICE_OUTDATED', 'PRACTICE_PAGE', 'NODE_REPORT', 'NTP_FAILED'],
 ];
 
 for (const guide of ['guides/troubleshooting.md', 'ja/troubleshooting.md']) {
