@@ -1,4 +1,4 @@
-/** Byte-string helpers shared by encoders and decoders. They copy or compare, and never keep a reference. */
+/** Byte-string helpers shared by encoders and decoders. They copy or compare, and never keep a reference to bytes. */
 
 const utf8 = new TextEncoder();
 
@@ -41,3 +41,33 @@ export function hexOf(bytes: Uint8Array): string {
   for (let at = 0; at < bytes.length; at++) text += hexDigits[bytes[at] as number] as string;
   return text;
 }
+
+/** Short texts that were decoded last, in the slot of their hash. Keys and names recur in every record. */
+const recentTexts = new Array<string>(1024).fill('');
+const MAX_RECENT_TEXT = 48;
+
+/**
+ * The text of the octets from `from` up to `to`, if they are few and all ASCII; otherwise null. A text that recurs is not allocated again,
+ * and a `Map` need not hash it again.
+ */
+export function shortAsciiText(bytes: Uint8Array, from: number, to: number): string | null {
+  const length = to - from;
+  if (length > MAX_RECENT_TEXT) return null;
+  let hash = 0;
+  for (let at = from; at < to; at++) {
+    const byte = bytes[at] as number;
+    if (byte > 0x7f) return null;
+    hash = (Math.imul(hash, 31) + byte) | 0;
+  }
+  const slot = (hash ^ (hash >>> 10)) & (recentTexts.length - 1);
+  const recent = recentTexts[slot] as string;
+  let same = 0;
+  if (recent.length === length)
+    while (same < length && recent.charCodeAt(same) === bytes[from + same]) same++;
+  if (same === length && recent.length === length) return recent;
+  return (recentTexts[slot] = latin1Of(bytes.subarray(from, to)));
+}
+
+/** One character for each octet: a cheap key for a `Map`. Only for up to some thousand octets, because each becomes an argument. */
+export const latin1Of = (bytes: Uint8Array): string =>
+  Reflect.apply(String.fromCharCode, null, bytes) as string;

@@ -1,7 +1,7 @@
 /** The decoder of the CBOR profile (./cbor.ts). */
 
+import { shortAsciiText } from './bytes.js';
 import {
-  ASCII_ATTEMPT,
   CborError,
   DEFAULT_CBOR_LIMITS,
   FALSE,
@@ -15,19 +15,22 @@ import {
   NULL,
   TRUE,
   TWO_32,
-  compareEncodedKeys,
   type CborErrorCode,
   type CborLimits,
   type CborValue,
 } from './cbor-value.js';
 
 const MAX_SAFE_HIGH_WORD = 0x1f_ffff;
+/** In an array of up to this many items, sharing a buffer costs more than it saves. */
+const FEW_ITEMS = 4;
+
+const longWord = new DataView(new ArrayBuffer(8));
 
 // ignoreBOM: a leading U+FEFF is part of the text, otherwise two encodings would decode to one value.
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /**
- * Decodes one value that fills `bytes` exactly. Byte strings in the result are copies; adjacent ones in an array share
+ * Decodes one value that fills `bytes` exactly. Byte strings in the result are copies; adjacent ones in a long array share
  * a buffer.
  * @param limits by default 16 MiB and 16 levels of arrays and maps
  * @throws CborError, and nothing else, for any input that `encode` would not have written or that exceeds the limits
@@ -37,7 +40,9 @@ export function decode(bytes: Uint8Array, limits: CborLimits = DEFAULT_CBOR_LIMI
     throw new CborError('tooLarge', 'byte 0', `${bytes.length} bytes exceed the limit of ${limits.maxBytes}`);
   }
   // Use a plain Uint8Array view, because `slice` on a Buffer does not copy.
-  const parser = new Parser(new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length));
+  const parser = new Parser(
+    bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length),
+  );
   const value = parser.value(limits.maxDepth);
   parser.end();
   return value;
@@ -60,9 +65,9 @@ class Parser {
       case MAJOR_NINT:
         return negative(this.#argument(initial));
       case MAJOR_BYTES:
-        return this.#take(this.#length(initial, 1)).slice();
+        return this.#bytes.slice(this.#skipContents(initial), this.#at);
       case MAJOR_TEXT:
-        return this.#text(initial);
+        return this.#textFrom(this.#skipContents(initial));
       case MAJOR_ARRAY:
         return this.#array(initial, depth);
       case MAJOR_MAP:
@@ -86,7 +91,7 @@ class Parser {
     if (depth === 0) throw this.#error('tooDeep', 'arrays and maps are nested too deeply');
     const values: CborValue[] = [];
     while (values.length < count) {
-      if (this.#isBytes()) this.#byteStrings(count - values.length, values);
+      if (count > FEW_ITEMS && this.#isBytes()) this.#byteStrings(count - values.length, values);
       else values.push(this.value(depth - 1));
     }
     return values;
@@ -112,37 +117,40 @@ class Parser {
     const count = this.#length(initial, 2);
     if (depth === 0) throw this.#error('tooDeep', 'arrays and maps are nested too deeply');
     const map = new Map<string, CborValue>();
-    let previous: Uint8Array | undefined;
+    let previous = 0;
+    let previousLength = -1;
     for (let i = 0; i < count; i++) {
       const keyInitial = this.#next();
       if (keyInitial >>> 5 !== MAJOR_TEXT) throw this.#error('unsupported', 'a map key is not text');
-      const raw = this.#take(this.#length(keyInitial, 1));
-      if (previous !== undefined && compareEncodedKeys(previous, raw) >= 0) {
+      const key = this.#skipContents(keyInitial);
+      const length = this.#at - key;
+      // Shorter keys come first, and keys of one length are ordered bytewise (`compareKeys`).
+      if (length < previousLength || (length === previousLength && !this.#isBefore(previous, key, length))) {
         throw this.#error('keyOrder', 'map keys repeat or are out of order');
       }
-      previous = raw;
-      map.set(this.#decodeText(raw), this.value(depth - 1));
+      previous = key;
+      previousLength = length;
+      map.set(this.#textFrom(key), this.value(depth - 1));
     }
     return map;
   }
 
-  #text(initial: number): string {
-    return this.#decodeText(this.#take(this.#length(initial, 1)));
+  /** Compares two ranges of the input that have the same length. */
+  #isBefore(first: number, second: number, length: number): boolean {
+    const bytes = this.#bytes;
+    for (let i = 0; i < length; i++) {
+      const difference = (bytes[first + i] as number) - (bytes[second + i] as number);
+      if (difference !== 0) return difference < 0;
+    }
+    return false;
   }
 
-  #decodeText(raw: Uint8Array): string {
-    if (raw.length <= ASCII_ATTEMPT) {
-      let text = '';
-      let i = 0;
-      for (; i < raw.length; i++) {
-        const byte = raw[i] as number;
-        if (byte > 0x7f) break;
-        text += String.fromCharCode(byte);
-      }
-      if (i === raw.length) return text;
-    }
+  /** Decodes the text that ends at the current position. */
+  #textFrom(from: number): string {
     try {
-      return strictUtf8.decode(raw);
+      return (
+        shortAsciiText(this.#bytes, from, this.#at) ?? strictUtf8.decode(this.#bytes.subarray(from, this.#at))
+      );
     } catch {
       throw this.#error('invalidText', 'the text is not UTF-8');
     }
@@ -179,7 +187,9 @@ class Parser {
     const low = this.#word();
     if (high === 0) throw this.#error('notCanonical', 'an integer or length is not in its shortest form');
     if (high <= MAX_SAFE_HIGH_WORD) return high * TWO_32 + low;
-    return (BigInt(high) << 32n) | BigInt(low);
+    longWord.setUint32(0, high);
+    longWord.setUint32(4, low);
+    return longWord.getBigUint64(0);
   }
 
   #minimal(argument: number, atLeast: number): number {
@@ -199,10 +209,11 @@ class Parser {
     return byte;
   }
 
-  #take(length: number): Uint8Array {
-    const taken = this.#bytes.subarray(this.#at, this.#at + length);
+  /** Moves past the contents of a byte string or text. @returns where they begin */
+  #skipContents(initial: number): number {
+    const length = this.#length(initial, 1);
     this.#at += length;
-    return taken;
+    return this.#at - length;
   }
 
   #error(code: CborErrorCode, detail: string): CborError {

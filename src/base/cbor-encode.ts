@@ -26,6 +26,7 @@ import {
 const MAX_UINT64 = (1n << 64n) - 1n;
 
 const utf8 = new TextEncoder();
+const longWord = new DataView(new ArrayBuffer(8));
 
 /** Encodes `value`. @throws CborError for floats, integers beyond 64 bits, lone surrogates and nesting beyond the limit. */
 export function encode(value: CborInput): Uint8Array {
@@ -76,8 +77,8 @@ class Writer {
 
   take(): Uint8Array {
     if (this.#buffer.length <= MAX_KEPT_SCRATCH) scratch = this.#buffer;
-    const rest = this.#buffer.subarray(this.#begun, this.#at);
-    return this.#before.length === 0 ? rest.slice() : concat([...this.#before, rest]);
+    if (this.#before.length === 0) return this.#buffer.slice(0, this.#at);
+    return concat([...this.#before, this.#buffer.subarray(this.#begun, this.#at)]);
   }
 
   value(value: CborInput, depth: number): void {
@@ -129,7 +130,10 @@ class Writer {
     if (argument > MAX_UINT64) throw new CborError('outOfRange', this.#where(), 'an integer exceeds 64 bits');
     const major = value >= 0n ? MAJOR_UINT : MAJOR_NINT;
     if (argument <= 0xffff_ffffn) this.#head(major, Number(argument));
-    else this.#longHead(major, Number(argument >> 32n), Number(argument & 0xffff_ffffn));
+    else {
+      longWord.setBigUint64(0, argument);
+      this.#longHead(major, longWord.getUint32(0), longWord.getUint32(4));
+    }
   }
 
   #text(value: string): void {

@@ -4,6 +4,7 @@
  */
 
 import { constants, createPublicKey, hash, verify, type KeyObject } from 'node:crypto';
+import { latin1Of } from './bytes.js';
 
 /** Signature algorithms of the allow-list (CRYPTREC LS-0001-2022; Ed25519 only for log checkpoints). */
 export type SignatureAlgorithm = 'ecdsa-p256-sha256' | 'ecdsa-p384-sha384' | 'rsa-pkcs1-sha256' | 'ed25519';
@@ -93,7 +94,7 @@ const keys = new Map<string, ParsedKey>();
 const MAX_KEYS = 4096;
 
 function keyOf(spki: Uint8Array): ParsedKey {
-  const name = String.fromCharCode(...spki);
+  const name = latin1Of(spki);
   const known = keys.get(name);
   if (known !== undefined) return known;
   const key = createPublicKey({ key: spki as never, format: 'der', type: 'spki' });

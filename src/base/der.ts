@@ -6,7 +6,7 @@
  * throw another error or read outside its bytes.
  */
 
-import { bytesOf, concat, lengthOf } from './bytes.js';
+import { bytesOf, concat, latin1Of, lengthOf, shortAsciiText } from './bytes.js';
 
 export class DerError extends Error {
   readonly code = 'DER_MALFORMED';
@@ -44,12 +44,20 @@ export interface DerElement {
 
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
+/** Converts between a 64-bit integer and its octets without the intermediate values that shifting a bigint allocates. */
+const word = new DataView(new ArrayBuffer(8));
+const wordOctets = new Uint8Array(word.buffer);
+
 /** Walks the elements of one constructed value. Every `read…` consumes one element or throws `DerError`. */
 export class DerReader {
   readonly #bytes: Uint8Array;
-  #at = 0;
+  #at: number;
+  readonly #end: number;
 
-  constructor(bytes: Uint8Array) {
+  /** Nested readers share the bytes and differ in their range, because a view for every element would cost more than reading it. */
+  constructor(bytes: Uint8Array, from = 0, to = bytes.length) {
+    this.#at = from;
+    this.#end = to;
     // Use a plain Uint8Array view: subarrays of a Buffer are Buffers, whose `slice` does not copy.
     this.#bytes =
       bytes.constructor === Uint8Array ? bytes : new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -64,38 +72,33 @@ export class DerReader {
   }
 
   get done(): boolean {
-    return this.#at === this.#bytes.length;
+    return this.#at === this.#end;
   }
 
   /** The tag of the next element, or undefined at the end. */
   get nextTag(): number | undefined {
-    return this.#bytes[this.#at];
+    return this.#at < this.#end ? this.#bytes[this.#at] : undefined;
   }
 
   any(): DerElement {
     const start = this.#at;
-    const tag = this.#byte();
-    if ((tag & 0x1f) === 0x1f)
-      throw new DerError('a tag number above 30 is not used in any format read here');
-    const length = this.#length();
-    const from = this.#at;
-    if (length > this.#bytes.length - from) throw new DerError('an element is longer than what contains it');
-    this.#at = from + length;
+    const from = this.#skipAny();
     return {
-      tag,
+      tag: this.#bytes[start] as number,
       content: this.#bytes.subarray(from, this.#at),
       bytes: this.#bytes.subarray(start, this.#at),
     };
   }
 
   element(tag: number): DerElement {
-    const found = this.nextTag;
-    if (found !== tag) {
-      throw new DerError(
-        `expected tag ${hexTag(tag)}, found ${found === undefined ? 'the end' : hexTag(found)}`,
-      );
-    }
+    this.#expect(tag);
     return this.any();
+  }
+
+  /** Moves past one element with this tag. @returns where its contents begin */
+  skip(tag: number): number {
+    this.#expect(tag);
+    return this.#skipAny();
   }
 
   optional(tag: number): DerElement | undefined {
@@ -103,12 +106,11 @@ export class DerReader {
   }
 
   into(tag: number): DerReader {
-    return new DerReader(this.element(tag).content);
+    return new DerReader(this.#bytes, this.skip(tag), this.#at);
   }
 
   intoOptional(tag: number): DerReader | undefined {
-    const element = this.optional(tag);
-    return element && new DerReader(element.content);
+    return this.nextTag === tag ? this.into(tag) : undefined;
   }
 
   end(): void {
@@ -116,14 +118,14 @@ export class DerReader {
   }
 
   boolean(): boolean {
-    const { content } = this.element(Tag.boolean);
+    const content = this.#content(Tag.boolean);
     if (content.length !== 1 || (content[0] !== 0 && content[0] !== 0xff))
       throw new DerError('a boolean is 00 or FF');
     return content[0] === 0xff;
   }
 
   integer(tag: number = Tag.integer): bigint {
-    return decodeInteger(this.element(tag).content);
+    return integerIn(this.#bytes, this.skip(tag), this.#at);
   }
 
   /** An integer between 0 and 2^53 − 1. */
@@ -142,26 +144,49 @@ export class DerReader {
   }
 
   octets(): Uint8Array {
-    return this.element(Tag.octetString).content;
+    return this.#content(Tag.octetString);
   }
 
   /** A bit string of whole octets. */
   bits(): Uint8Array {
-    const { content } = this.element(Tag.bitString);
+    const content = this.#content(Tag.bitString);
     if (content[0] !== 0) throw new DerError('a bit string of whole octets was expected');
     return content.subarray(1);
   }
 
   oid(): string {
-    return decodeOid(this.element(Tag.oid).content);
+    return decodeOid(this.#content(Tag.oid));
   }
 
   utf8(): string {
-    return decodeUtf8(this.element(Tag.utf8String).content);
+    const from = this.skip(Tag.utf8String);
+    return shortAsciiText(this.#bytes, from, this.#at) ?? decodeUtf8(this.#bytes.subarray(from, this.#at));
+  }
+
+  #content(tag: number): Uint8Array {
+    return this.#bytes.subarray(this.skip(tag), this.#at);
+  }
+
+  #expect(tag: number): void {
+    const found = this.nextTag;
+    if (found === tag) return;
+    throw new DerError(
+      `expected tag ${hexTag(tag)}, found ${found === undefined ? 'the end' : hexTag(found)}`,
+    );
+  }
+
+  #skipAny(): number {
+    if ((this.#byte() & 0x1f) === 0x1f)
+      throw new DerError('a tag number above 30 is not used in any format read here');
+    const length = this.#length();
+    const from = this.#at;
+    if (length > this.#end - from) throw new DerError('an element is longer than what contains it');
+    this.#at = from + length;
+    return from;
   }
 
   #byte(): number {
-    const byte = this.#bytes[this.#at];
+    const byte = this.nextTag;
     if (byte === undefined) throw new DerError('the encoding ends in the middle of an element');
     this.#at += 1;
     return byte;
@@ -188,19 +213,47 @@ export function decodeUtf8(content: Uint8Array): string {
 }
 
 /** Two's complement, minimal; at most 64 octets (serial numbers and key parameters are shorter). */
-export function decodeInteger(content: Uint8Array): bigint {
-  const [first, second] = content;
-  if (first === undefined || content.length > 64) throw new DerError('an integer is empty or too long');
-  if (second !== undefined && isSignOnly(first, second)) throw new DerError('an integer is not minimal');
-  let value = 0n;
-  for (const byte of content) value = (value << 8n) | BigInt(byte);
-  return first >= 0x80 ? value - (1n << BigInt(8 * content.length)) : value;
+export const decodeInteger = (content: Uint8Array): bigint => integerIn(content, 0, content.length);
+
+function integerIn(bytes: Uint8Array, from: number, to: number): bigint {
+  const length = to - from;
+  if (length === 0 || length > 64) throw new DerError('an integer is empty or too long');
+  const first = bytes[from] as number;
+  if (length > 1 && isSignOnly(first, bytes[from + 1] as number))
+    throw new DerError('an integer is not minimal');
+  // The leading octets, sign-extended to 64 bits, and then whole words.
+  let at = from + (((length - 1) % 8) + 1);
+  for (let i = 0; i < 8; i++)
+    wordOctets[i] = at - 8 + i >= from ? (bytes[at - 8 + i] as number) : -(first >>> 7);
+  let value = word.getBigInt64(0);
+  for (; at < to; at += 8) {
+    for (let i = 0; i < 8; i++) wordOctets[i] = bytes[at + i] as number;
+    value = (value << 64n) | word.getBigUint64(0);
+  }
+  return value;
 }
 
 /** Dotted text of an object identifier; arcs up to 2^128 (the 2.25 arc holds UUIDs). */
 export function decodeOid(content: Uint8Array): string {
   if (content.length === 0 || content.length > 128)
     throw new DerError('an object identifier is empty or too long');
+  return remembered(dottedOids, latin1Of(content), () => dottedOid(content));
+}
+
+/** Caches for the few identifiers that the formats use all the time. Bounded, because others come from untrusted input. */
+const dottedOids = new Map<string, string>();
+const encodedOids = new Map<string, Uint8Array>();
+const MAX_CACHED_OIDS = 256;
+
+function remembered<T>(cache: Map<string, T>, key: string, make: () => T): T {
+  let value = cache.get(key);
+  if (value !== undefined) return value;
+  if (cache.size === MAX_CACHED_OIDS) cache.clear();
+  cache.set(key, (value = make()));
+  return value;
+}
+
+function dottedOid(content: Uint8Array): string {
   const arcs: bigint[] = [];
   let arc = 0n;
   let open = false;
@@ -227,13 +280,24 @@ export const encode = (tag: number, content: Uint8Array): Uint8Array => encodeAl
 /** Like `encode`, with the contents in several parts. */
 function encodeAll(tag: number, parts: readonly Uint8Array[]): Uint8Array {
   const length = lengthOf(parts);
-  let octets = 0;
-  if (length >= 0x80) for (let rest = length; rest > 0; rest = Math.floor(rest / 256)) octets++;
+  const octets = furtherLengthOctets(length);
   const element = concat(parts, 2 + octets);
   element[0] = tag;
-  element[1] = octets === 0 ? length : 0x80 | octets;
-  for (let at = 1 + octets, rest = length; at > 1; at--, rest = Math.floor(rest / 256)) element[at] = rest;
+  putLength(element, 1, length, octets);
   return element;
+}
+
+/** The number of octets that a length takes after its first. */
+function furtherLengthOctets(length: number): number {
+  let octets = 0;
+  if (length >= 0x80) for (let rest = length; rest > 0; rest = Math.floor(rest / 256)) octets++;
+  return octets;
+}
+
+function putLength(target: Uint8Array, first: number, length: number, octets: number): void {
+  target[first] = octets === 0 ? length : 0x80 | octets;
+  for (let at = first + octets, rest = length; at > first; at--, rest = Math.floor(rest / 256))
+    target[at] = rest;
 }
 
 export const sequence = (...items: readonly Uint8Array[]): Uint8Array => encodeAll(Tag.sequence, items);
@@ -243,17 +307,97 @@ export function setOf(...items: readonly Uint8Array[]): Uint8Array {
   return encodeAll(Tag.set, [...items].sort(compareOctets));
 }
 
-const word = new DataView(new ArrayBuffer(8));
-const wordOctets = new Uint8Array(word.buffer);
+export const integer = (value: bigint | number, tag: number = Tag.integer): Uint8Array =>
+  writeDer((out) => out.integer(value, tag));
 
-export function integer(value: bigint | number, tag: number = Tag.integer): Uint8Array {
-  const whole = BigInt(value);
-  if (BigInt.asIntN(64, whole) !== whole) return encode(tag, longInteger(whole));
-  word.setBigInt64(0, whole);
-  let from = 0;
-  while (from < 7 && isSignOnly(wordOctets[from], wordOctets[from + 1] as number)) from++;
-  return encode(tag, wordOctets.subarray(from));
+/**
+ * Appends elements to one buffer. The functions above allocate an array for each element and copy it again at each level, which dominates
+ * the cost of a structure with dozens of them.
+ */
+class DerWriter {
+  #buffer = new Uint8Array(4096);
+  #at = 0;
+
+  /** Returns what `write` appends, and removes it again. Calls may nest. */
+  capture(write: (out: DerWriter) => void): Uint8Array {
+    const from = this.#at;
+    try {
+      write(this);
+      return this.#buffer.slice(from, this.#at);
+    } finally {
+      this.#at = from;
+    }
+  }
+
+  /** Appends octets that are already encoded. */
+  raw(bytes: Uint8Array): void {
+    this.#reserve(bytes.length);
+    this.#buffer.set(bytes, this.#at);
+    this.#at += bytes.length;
+  }
+
+  /** Begins an element, whose contents are appended next. @returns the argument for `end` */
+  begin(tag: number): number {
+    this.#reserve(2);
+    this.#buffer[this.#at] = tag;
+    return (this.#at += 2);
+  }
+
+  /** Fills in the length. One octet was left for it, so the contents are moved if it needs more. */
+  end(from: number): void {
+    const length = this.#at - from;
+    const octets = furtherLengthOctets(length);
+    this.#reserve(octets);
+    if (octets > 0) this.#buffer.copyWithin(from + octets, from, this.#at);
+    this.#at += octets;
+    putLength(this.#buffer, from - 1, length, octets);
+  }
+
+  element(tag: number, content: Uint8Array): void {
+    const from = this.begin(tag);
+    this.raw(content);
+    this.end(from);
+  }
+
+  integer(value: bigint | number, tag: number = Tag.integer): void {
+    const whole = BigInt(value);
+    if (BigInt.asIntN(64, whole) !== whole) {
+      this.element(tag, longInteger(whole));
+      return;
+    }
+    word.setBigInt64(0, whole);
+    let first = 0;
+    while (first < 7 && isSignOnly(wordOctets[first], wordOctets[first + 1] as number)) first++;
+    const from = this.begin(tag);
+    this.#reserve(8);
+    while (first < 8) this.#buffer[this.#at++] = wordOctets[first++] as number;
+    this.end(from);
+  }
+
+  utf8(text: string): void {
+    const from = this.begin(Tag.utf8String);
+    this.#reserve(text.length);
+    let i = 0;
+    for (; i < text.length && text.charCodeAt(i) < 0x80; i++) this.#buffer[this.#at++] = text.charCodeAt(i);
+    if (i < text.length) this.raw(bytesOf(text.slice(i)));
+    this.end(from);
+  }
+
+  #reserve(length: number): void {
+    if (this.#at + length <= this.#buffer.length) return;
+    const larger = new Uint8Array(2 * (this.#at + length));
+    larger.set(this.#buffer);
+    this.#buffer = larger;
+  }
 }
+
+export type { DerWriter };
+
+/** One writer serves all calls, because writing is synchronous and its result is a copy. */
+const writer = new DerWriter();
+
+/** The elements that `write` appends. */
+export const writeDer = (write: (out: DerWriter) => void): Uint8Array => writer.capture(write);
 
 /** Whether the first octet of a two's complement integer only repeats the sign of the next one. */
 const isSignOnly = (first: number | undefined, next: number): boolean =>
@@ -273,18 +417,9 @@ function longInteger(value: bigint): Uint8Array {
 
 export const enumerated = (value: number): Uint8Array => integer(value, Tag.enumerated);
 
-/** Cache for the few identifiers that the formats use all the time. Bounded, because others come from untrusted input. */
-const knownOids = new Map<string, Uint8Array>();
-const maxKnownOids = 128;
-
 /** @throws DerError when `dotted` is not an object identifier */
-export function oid(dotted: string): Uint8Array {
-  const known = knownOids.get(dotted);
-  if (known) return known.slice();
-  const fresh = encodeOid(dotted);
-  if (knownOids.size < maxKnownOids) knownOids.set(dotted, fresh.slice());
-  return fresh;
-}
+export const oid = (dotted: string): Uint8Array =>
+  remembered(encodedOids, dotted, () => encodeOid(dotted)).slice();
 
 function encodeOid(dotted: string): Uint8Array {
   if (!isOid(dotted)) throw new DerError(`not an object identifier: ${dotted}`);
@@ -299,9 +434,10 @@ function encodeOid(dotted: string): Uint8Array {
 
 /** Whether `dotted` names an object identifier: two arcs or more, root 0–2, second arc below 40 under roots 0 and 1. */
 export function isOid(dotted: string): boolean {
-  if (dotted.length > 200 || !/^[0-2](\.(0|[1-9][0-9]*))+$/.test(dotted)) return false;
-  const [root, second] = dotted.split('.').map(BigInt);
-  return root === 2n || (second ?? 40n) < 40n;
+  return (
+    dotted.length <= 200 &&
+    /^(?:[01]\.[1-3]?[0-9]|2\.(?:0|[1-9][0-9]*))(?:\.(?:0|[1-9][0-9]*))*$/.test(dotted)
+  );
 }
 
 export const octetString = (content: Uint8Array): Uint8Array => encode(Tag.octetString, content);
@@ -317,7 +453,7 @@ export const explicit = (number: number, item: Uint8Array): Uint8Array => encode
  * stores them under [0] (RFC 5652 §5.4).
  */
 export function retag(tag: number, element: Uint8Array): Uint8Array {
-  const copy = Uint8Array.from(element);
+  const copy = new Uint8Array(element);
   copy[0] = tag;
   return copy;
 }

@@ -32,7 +32,7 @@ export class IssuersInLog {
     if (own === undefined) return `${node}, which signed the certificate, was no member`;
     if (!equalBytes(own, signer.der))
       return `the certificate is signed with another issuing certificate than ${node} had at that time`;
-    return this.compromised.has(keyDigest(signer.spki))
+    return this.compromised.size > 0 && this.compromised.has(keyDigest(signer.spki))
       ? `the certificate is signed with a key of ${node} that had been reported as compromised`
       : null;
   }

@@ -10,7 +10,7 @@
  */
 
 import { requireAllowed } from '../../base/allow-list.js';
-import { equalBytes } from '../../base/bytes.js';
+import { concat, equalBytes } from '../../base/bytes.js';
 import { sha256, type SignatureVerifier } from '../../base/crypto.js';
 import {
   DerError,
@@ -18,13 +18,13 @@ import {
   Tag,
   context,
   encode,
-  explicit,
   integer,
   octetString,
   oid,
   retag,
   sequence,
   setOf,
+  writeDer,
 } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
 import { keyAlgorithm, parseCertificateCached, type Certificate } from '../../base/x509.js';
@@ -51,40 +51,84 @@ const algorithm = 'ecdsa-p256-sha256';
 /** ECDSA-Sig-Value of P-256: two integers of up to 33 octets. Practically none is shorter than 60. */
 const SHORTEST_SIGNATURE = 60;
 const LONGEST_SIGNATURE = 72;
+const DIGEST_BYTES = 32;
+const TAG_0 = context(0, true);
 const sha256Identifier = sequence(oid(oids.sha256));
 const ecdsaIdentifier = sequence(oid(oids.ecdsaSha256));
 
+/** The encoded parts that all statements of one signer share. */
+interface SignerParts {
+  readonly contentType: string;
+  /** The signed attributes with zeros for the digest of the content, which begins at `digestAt`. */
+  readonly attributes: Uint8Array;
+  readonly digestAt: number;
+  /** The fields of SignerInfo before the attributes. */
+  readonly signerInfo: Uint8Array;
+}
+
+const signerParts = new WeakMap<Certificate, SignerParts>();
+
+function partsOf(contentType: string, signer: Certificate): SignerParts {
+  const known = signerParts.get(signer);
+  if (known?.contentType === contentType) return known;
+  requireAllowed(keyAlgorithm(signer.spki), 'statement');
+  // The attributes differ before their values, so their order in the set does not depend on the digest.
+  const attributesWith = (octet: number): Uint8Array =>
+    setOf(
+      attribute(oids.contentType, oid(contentType)),
+      attribute(oids.messageDigest, octetString(new Uint8Array(DIGEST_BYTES).fill(octet))),
+      attribute(oids.signingCertificateV2, sequence(sequence(sequence(octetString(sha256(signer.der)))))),
+    );
+  const attributes = attributesWith(0);
+  const digestAt = attributesWith(1).findIndex((octet, at) => octet !== attributes[at]);
+  const signerInfo = concat([integer(1), sequence(signer.issuer, integer(signer.serial)), sha256Identifier]);
+  const parts = { contentType, attributes, digestAt, signerInfo };
+  signerParts.set(signer, parts);
+  return parts;
+}
+
 /** DER of the signed attributes as a SET OF: the bytes that the signer signs. */
 export function signedAttributes(contentType: string, content: Uint8Array, signer: Certificate): Uint8Array {
-  requireAllowed(keyAlgorithm(signer.spki), 'statement');
-  return setOf(
-    attribute(oids.contentType, oid(contentType)),
-    attribute(oids.messageDigest, octetString(sha256(content))),
-    attribute(oids.signingCertificateV2, sequence(sequence(sequence(octetString(sha256(signer.der)))))),
-  );
+  const { attributes, digestAt } = partsOf(contentType, signer);
+  const signed = attributes.slice();
+  signed.set(sha256(content), digestAt);
+  return signed;
 }
 
 /** ContentInfo with the signature in place. Deterministic: the same parts give the same bytes. */
 export function assembleSignedData(parts: SignedData): Uint8Array {
   const { contentType, content, signer, authorities, signature } = parts;
   const attributes = signedAttributes(contentType, content, signer);
-  const signerInfo = sequence(
-    integer(1),
-    sequence(signer.issuer, integer(signer.serial)),
-    sha256Identifier,
-    retag(context(0, true), attributes),
-    ecdsaIdentifier,
-    octetString(signature),
-  );
-  const certificates = setOf(signer.der, ...authorities.map((authority) => authority.der));
-  const signedData = sequence(
-    integer(3),
-    encode(Tag.set, sha256Identifier),
-    sequence(oid(contentType), explicit(0, octetString(content))),
-    retag(context(0, true), certificates),
-    encode(Tag.set, signerInfo),
-  );
-  return sequence(oid(oids.signedData), explicit(0, signedData));
+  // They are signed as a SET OF, but stored under [0] (RFC 5652 §5.4).
+  attributes[0] = TAG_0;
+  return writeDer((out) => {
+    const within = (tag: number, write: () => void): void => {
+      const from = out.begin(tag);
+      write();
+      out.end(from);
+    };
+    const signedData = (): void => {
+      out.integer(3);
+      out.element(Tag.set, sha256Identifier);
+      within(Tag.sequence, () => {
+        out.raw(oid(contentType));
+        within(TAG_0, () => out.element(Tag.octetString, content));
+      });
+      if (authorities.length === 0) out.element(TAG_0, signer.der);
+      else out.raw(retag(TAG_0, setOf(signer.der, ...authorities.map(({ der }) => der))));
+      within(Tag.set, () => within(Tag.sequence, signerInfo));
+    };
+    const signerInfo = (): void => {
+      out.raw(partsOf(contentType, signer).signerInfo);
+      out.raw(attributes);
+      out.raw(ecdsaIdentifier);
+      out.element(Tag.octetString, signature);
+    };
+    within(Tag.sequence, () => {
+      out.raw(oid(oids.signedData));
+      within(TAG_0, () => within(Tag.sequence, signedData));
+    });
+  });
 }
 
 /** Extracts the signature from the end of a CMS with one signer. Null if the last octets cannot be a DER ECDSA signature. */
@@ -128,7 +172,7 @@ function parseParts(der: Uint8Array): SignedData {
   if (contentInfo.oid() !== oids.signedData) throw new DerError('it is not CMS SignedData');
   const signedData = contentInfo.into(context(0, true)).into(Tag.sequence);
   signedData.integer();
-  signedData.element(Tag.set);
+  signedData.skip(Tag.set);
   const encapsulated = signedData.into(Tag.sequence);
   const contentType = encapsulated.oid();
   const content = encapsulated.into(context(0, true)).octets().slice();
@@ -138,9 +182,9 @@ function parseParts(der: Uint8Array): SignedData {
   const identifier = signerInfo.into(Tag.sequence);
   const issuer = identifier.element(Tag.sequence).bytes;
   const serial = identifier.integer();
-  signerInfo.element(Tag.sequence);
-  signerInfo.element(context(0, true));
-  signerInfo.element(Tag.sequence);
+  signerInfo.skip(Tag.sequence);
+  signerInfo.skip(context(0, true));
+  signerInfo.skip(Tag.sequence);
   const signature = signerInfo.octets().slice();
   const signer = certificates.find((found) => found.serial === serial && equalBytes(found.issuer, issuer));
   if (!signer) throw new DerError('the signer’s certificate is not in it');
