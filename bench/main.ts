@@ -20,6 +20,7 @@ import { month } from './month.js';
 import { register } from './register.js';
 import { replicate } from './replicate.js';
 import { steady } from './steady.js';
+import { verify } from './verify.js';
 
 const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void>>> = {
   audit,
@@ -36,6 +37,7 @@ const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void
   register,
   replicate,
   steady,
+  verify,
 };
 
 const usage = `usage: npm run bench -- NAME [OPTION …]; NAME is one of ${Object.keys(benches).join(', ')}`;

@@ -3,6 +3,7 @@
 import type { TreeHead } from '../audit/types.js';
 import { hexOf } from '../base/bytes.js';
 import type { RecordChecks, RecordCounts } from './checks/record-checks.js';
+import type { StateReport } from './state/keeper.js';
 
 /** `intact`: everything was checked and is valid. `incomplete`: some data could not be checked, and the rest is valid. */
 export type AuditVerdict = 'intact' | 'incomplete' | 'damaged';
@@ -27,6 +28,8 @@ export interface AuditReport {
   readonly checkpoint?: Uint8Array;
   readonly records: RecordCounts;
   readonly findings: readonly AuditFinding[];
+  /** Absent if no state file was named, or the directory could not be opened. */
+  readonly state?: StateReport;
 }
 
 export function verdictOf(findings: readonly AuditFinding[]): AuditVerdict {

@@ -5,6 +5,7 @@
  */
 
 import { checkBody } from '../audit/fill.js';
+import { TILE_WIDTH } from '../audit/tiles.js';
 import { TreeEdge } from '../audit/tree.js';
 import type { TreeHead } from '../audit/types.js';
 import { equalBytes } from '../base/bytes.js';
@@ -29,6 +30,10 @@ import type { LogReader } from '../operator/log-reader.js';
 import { membersOf } from '../operator/checkpoint-members.js';
 import type { ProgressCallback } from './progress.js';
 import { RecordChecks } from './checks/record-checks.js';
+import type { Precheck } from './checks/precheck.js';
+import type { StateFile } from './state/file.js';
+import { isPrefix, StateKeeper } from './state/keeper.js';
+import { CheckPool, runAhead } from './threads/pool.js';
 
 /** The calls by which a node's log is read. */
 export type RemoteLog = Pick<
@@ -45,6 +50,12 @@ export interface NodeAuditOptions {
   readonly earlier: readonly KeptCheckpoint[];
   /** Called for every leaf. */
   readonly progress?: ProgressCallback;
+  /** Continues from this file, and keeps it up to date. Its genesis must be the trusted one. */
+  readonly state?: StateFile | undefined;
+  /** The number of worker threads; by default one for each core. */
+  readonly threads?: number | undefined;
+  /** Monotonic milliseconds, by which the state is saved at intervals. */
+  readonly now?: () => number;
 }
 
 /** The newest checkpoint of another node. */
@@ -65,7 +76,8 @@ class NodeAudit {
   readonly #checks: RecordChecks;
   readonly #earlier: KeptCheckpoints;
   readonly #findings: AuditFinding[] = [];
-  readonly #edge = new TreeEdge();
+  readonly #keeper: StateKeeper | null;
+  #edge = new TreeEdge();
   /** A head from the middle of the log, to check the node's proofs with. */
   #sample: TreeHead | null = null;
   /** Heads that the tree must pass through, sorted by descending size. */
@@ -74,7 +86,8 @@ class NodeAudit {
   constructor(options: NodeAuditOptions) {
     this.#options = options;
     this.#checks = new RecordChecks(options.genesis);
-    this.#earlier = new KeptCheckpoints(options.earlier);
+    this.#keeper = options.state === undefined ? null : new StateKeeper(options.state, options.now);
+    this.#earlier = new KeptCheckpoints([...options.earlier, ...(this.#keeper?.kept ?? [])]);
   }
 
   async run(): Promise<AuditReport> {
@@ -93,7 +106,8 @@ class NodeAudit {
           );
         }
       }
-      await this.#download(newest.size);
+      await this.#resume(newest);
+      await this.#download(newest, newestNote);
       if (this.#edge.size < newest.size) {
         const detail = `it published ${newest.size} leaves but gives no more than these; name another node first in --endpoints`;
         this.#addFinding(gap('leavesWithheld', `${primary.node}: leaf ${this.#edge.size}`, detail));
@@ -113,6 +127,7 @@ class NodeAudit {
       ...(newest === null || isShorter ? {} : { checkpoint: newestNote }),
       records: this.#checks.counts,
       findings: this.#findings,
+      ...(this.#keeper === null ? {} : { state: this.#keeper.report }),
     };
   }
 
@@ -135,19 +150,55 @@ class NodeAudit {
     for (const finding of findings) this.#addFinding(finding);
   }
 
-  async #download(size: number): Promise<void> {
+  async #resume(newest: Checkpoint): Promise<void> {
     const { reader } = this.#options.primary;
-    for await (const { index, leaf } of reader.leaves(0, size)) {
-      this.#edge.append(leafHash(leaf), () => undefined);
-      if (this.#edge.size === Math.max(1, Math.floor(size / 2))) {
-        this.#sample = { size: this.#edge.size, root: this.#edge.root() };
+    const log = { head: newest, consistencyProof: reader.consistencyProof.bind(reader) };
+    const verified = await this.#keeper?.resume(this.#checks, log, [
+      ...this.#earlier.heads,
+      ...this.#targets,
+    ]);
+    if (verified == null) return;
+    this.#edge = verified;
+    this.#sample = { size: verified.size, root: verified.root() };
+    this.#earlier.skipTo(verified.size);
+    this.#targets = this.#targets.filter(({ size }) => size > verified.size);
+  }
+
+  async #download(newest: Checkpoint, note: Uint8Array): Promise<void> {
+    const { genesis, primary, threads } = this.#options;
+    const pool = new CheckPool(genesis, this.#checks, threads);
+    const batches = inBatches(primary.reader.leaves(this.#edge.size, newest.size));
+    try {
+      for await (const [leaves, known] of runAhead(batches, pool.depth, (batch) => pool.precheck(batch))) {
+        leaves.forEach((leaf, at) => this.#take(leaf, known[at] ?? null, newest.size));
+        if (this.#keeper?.isDue === true || this.#edge.size === newest.size)
+          await this.#saveState(newest, note);
       }
-      const refusal = this.#checks.inspect(index, leaf);
-      if (refusal !== null) this.#addFinding(damage('leafRefused', `leaf ${index}`, refusal));
-      this.#compare();
-      this.#earlier.captureRoot(this.#edge);
-      this.#options.progress?.(this.#edge.size);
+    } finally {
+      await pool.close();
     }
+  }
+
+  #take(leaf: Uint8Array, known: Precheck | null, total: number): void {
+    const index = this.#edge.size;
+    this.#edge.append(leafHash(leaf), () => undefined);
+    if (this.#edge.size === Math.max(1, Math.floor(total / 2))) {
+      this.#sample = { size: this.#edge.size, root: this.#edge.root() };
+    }
+    const refusal = this.#checks.inspect(index, leaf, known);
+    if (refusal !== null) this.#addFinding(damage('leafRefused', `leaf ${index}`, refusal));
+    this.#compare();
+    this.#earlier.captureRoot(this.#edge);
+    this.#options.progress?.(this.#edge.size, total);
+  }
+
+  /** Before the end of the log nothing else shows that the node gave the leaves that were signed, so it has to prove that. */
+  async #saveState(newest: Checkpoint, note: Uint8Array): Promise<void> {
+    if (this.#keeper === null || verdictOf(this.#findings) === 'damaged') return;
+    const head = { size: this.#edge.size, root: this.#edge.root() };
+    // If the node does not answer, the next batch tries again.
+    const isSigned = await isPrefix(head, newest, this.#options.primary.reader).catch(() => false);
+    if (isSigned) await this.#keeper.save(this.#checks, this.#edge, note);
   }
 
   /** Detached bodies, among them the signed orders for registrations. */
@@ -273,4 +324,10 @@ class NodeAudit {
   #addFinding(finding: AuditFinding): void {
     this.#findings.push(finding);
   }
+}
+
+async function* inBatches(leaves: ReturnType<RemoteLog['leaves']>): AsyncGenerator<readonly Uint8Array[]> {
+  const batch: Uint8Array[] = [];
+  for await (const { leaf } of leaves) if (batch.push(leaf) === TILE_WIDTH) yield batch.splice(0);
+  if (batch.length > 0) yield batch;
 }

@@ -25,7 +25,13 @@ export class HistoryCheck {
     this.#numbers = new Set(this.#files.numbers());
   }
 
-  /** Takes every leaf in order, from the first. @returns what is wrong with the segment file that ends at this leaf, or null */
+  /** The first leaf that `take` needs if a verification continues at this one: the start of its segment, if that has a file. */
+  startFor(index: number): number {
+    const number = Math.floor(index / this.#length);
+    return this.#numbers.has(number) ? number * this.#length : index;
+  }
+
+  /** Takes every leaf in order, from the first or from `startFor`. @returns what is wrong with the segment file that ends at this leaf, or null */
   take(index: number, leaf: Uint8Array): AuditFinding | null {
     const number = Math.floor(index / this.#length);
     if (index % this.#length === 0)

@@ -4,7 +4,7 @@
  */
 
 import type { TreeEdge } from '../../audit/tree.js';
-import type { TreeSize } from '../../audit/types.js';
+import type { TreeHead, TreeSize } from '../../audit/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { readCheckpoint, verifyCheckpoint } from '../../verify/log/checkpoint.js';
 import { nodeVerifier } from '../../base/crypto.js';
@@ -29,6 +29,16 @@ export class KeptCheckpoints {
   constructor(kept: readonly KeptCheckpoint[]) {
     this.#kept = kept.map((one) => ({ ...one, size: readCheckpoint(one.note)?.checkpoint.size ?? 0 }));
     this.size = Math.max(0, ...this.#kept.map(({ size }) => size));
+  }
+
+  /** The tree heads that the checkpoints state. */
+  get heads(): readonly TreeHead[] {
+    return this.#kept.flatMap(({ note }) => readCheckpoint(note)?.checkpoint ?? []);
+  }
+
+  /** To be called if the leaves up to this size are skipped, once the `heads` among them have been proven to be their prefixes. */
+  skipTo(size: TreeSize): void {
+    for (const head of this.heads) if (head.size <= size) this.#roots.set(head.size, head.root);
   }
 
   /** To be called after every leaf of the verified tree. */

@@ -61,6 +61,15 @@ export interface LedgerExpectations {
   readonly inspect?: (index: LeafIndex, leaf: Uint8Array) => string | null;
   /** True if the node was still fetching old records; missing data is then not reported. */
   readonly isBeingFilled?: boolean;
+  /** True if the note is already known to satisfy the policy, which saves verifying it here. */
+  readonly isPublished?: (note: Uint8Array, policy: CheckpointPolicy) => boolean;
+  /**
+   * The tree of the leaves that were verified earlier and are skipped; it is appended to. The caller has proven that the heads within it
+   * are its prefixes.
+   */
+  readonly verified?: TreeEdge | null;
+  /** Called when the tree is that of a verified checkpoint, and nothing so far was wrong or missing. No leaf is appended until it resolves. */
+  readonly onPublished?: (edge: TreeEdge, note: Uint8Array) => Promise<void>;
 }
 
 export interface LedgerReport {
@@ -106,12 +115,14 @@ interface CompletedTile {
 class LedgerVerification {
   readonly #store: VerifiedStore;
   readonly #expect: LedgerExpectations;
-  readonly #edge = new TreeEdge();
+  readonly #edge: TreeEdge;
   #image: LedgerSnapshot | null = null;
   /** Sorted by descending size. */
   #targets: Target[] = [];
   /** Checkpoints up to this size have become targets. */
-  #checkpointsUpTo: TreeSize = 0;
+  #checkpointsUpTo: TreeSize;
+  /** The checkpoint that the tree has just reached, until `onPublished` is told. */
+  #reached: Uint8Array | null = null;
   #checkpoints = 0;
   #published: TreeSize = 0;
   #hasAllLeaves = true;
@@ -122,6 +133,9 @@ class LedgerVerification {
   constructor(store: VerifiedStore, expectations: LedgerExpectations) {
     this.#store = store;
     this.#expect = expectations;
+    this.#edge = expectations.verified ?? new TreeEdge();
+    // A checkpoint of exactly the skipped leaves is read again, because it may be the newest.
+    this.#checkpointsUpTo = Math.max(0, this.#edge.size - 1);
     for (const head of expectations.heads ?? []) {
       this.#addTarget({
         ...head,
@@ -146,8 +160,11 @@ class LedgerVerification {
     const fault = image === null ? null : ledgerSnapshotFault(image);
     if (fault !== null) this.#addFinding('imageDamaged', 'image', fault);
     else this.#image = image;
+    const skipped = this.#edge.size;
+    if (skipped > 0 && skipped === this.#image?.size) this.#compareImage(this.#image);
+    this.#targets = this.#targets.filter(({ size }) => size >= skipped);
     this.#compareTargets();
-    for (let index = 0; await this.#bundle(index); index++);
+    for (let index = Math.floor(skipped / TILE_WIDTH); await this.#bundle(index); index++);
     await this.#tail();
     return this.#report();
   }
@@ -163,9 +180,23 @@ class LedgerVerification {
     const accepted = this.#chooseLeaves(index, leaves, stored, await this.#expectedRoot(index));
     this.#hasAllLeaves &&= accepted !== null;
     if (accepted === null) return false;
-    accepted.hashes.forEach((hash, position) => this.#append(hash, accepted.leaves[position] ?? null));
-    for (const completed of this.#completed.splice(0)) await this.#compareTile(completed);
+    await this.#appendAll(accepted);
     return true;
+  }
+
+  /** Appends the leaves of a bundle, except those that the tree has already. */
+  async #appendAll({ hashes, leaves }: AcceptedLeaves): Promise<void> {
+    for (let position = this.#edge.size % TILE_WIDTH; position < hashes.length; position++) {
+      this.#reached = null;
+      this.#append(hashes[position] as Uint8Array, leaves[position] ?? null);
+      for (const completed of this.#completed.splice(0)) await this.#compareTile(completed);
+      const note = this.#soundCheckpoint();
+      if (note !== null) await this.#expect.onPublished?.(this.#edge, note);
+    }
+  }
+
+  #soundCheckpoint(): Uint8Array | null {
+    return this.#hasAllLeaves && this.#findings.length === 0 ? this.#reached : null;
   }
 
   /** Chooses the hashes to continue with: those of the leaves, or those in the tile if leaves are missing or wrong. */
@@ -237,9 +268,9 @@ class LedgerVerification {
   /** Appends the leaves that only the image holds, and reports the heads that the stored tree does not reach. */
   async #tail(): Promise<void> {
     const image = this.#image;
-    const bundled = this.#edge.size;
+    const bundled = this.#edge.size - (this.#edge.size % TILE_WIDTH);
     if (image !== null && image.size > bundled && image.size - bundled === image.tail.length) {
-      for (const leaf of image.tail) this.#append(leafHash(leaf), leaf);
+      await this.#appendAll({ hashes: image.tail.map(leafHash), leaves: image.tail });
     }
     await this.#checkpointsWithin(Number.MAX_SAFE_INTEGER);
     const { size } = this.#edge;
@@ -275,8 +306,11 @@ class LedgerVerification {
   /** @param isBeyond the leaves end before this checkpoint, so a later change of the members may be unknown */
   #verifyNote({ note, size, what }: Target, isBeyond = false): void {
     if (note === undefined) return;
-    const verdict = verifyCheckpoint(note, this.#expect.policyAt(size), this.#expect.verifier);
-    if (verdict.ok) {
+    const { policyAt, isPublished, verifier } = this.#expect;
+    const policy = policyAt(size);
+    const verdict = isPublished?.(note, policy) === true ? null : verifyCheckpoint(note, policy, verifier);
+    if (verdict === null || verdict.ok) {
+      this.#reached = note;
       this.#checkpoints++;
       this.#published = Math.max(this.#published, size);
       return;

@@ -7,7 +7,7 @@ import { throttleProgress } from '../progress.js';
 process.on('message', ({ options, scratch }: AuditorRequest) => {
   // A storage engine makes copies of its own, in the temporary directory.
   process.env['TMPDIR'] = scratch;
-  const progress = throttleProgress((verified) => answer({ verified }));
+  const progress = throttleProgress((now) => answer({ progress: now }));
   auditDirectory(options, progress).then(
     (report) => answer({ report }),
     (error: unknown) => answer({ failure: error instanceof Error ? error.message : String(error) }),

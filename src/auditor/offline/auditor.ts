@@ -10,7 +10,7 @@ import { damage, gap } from '../audit-report.js';
 import type { DirectoryAuditOptions } from './checks.js';
 import { requireDataDirectory } from './copy.js';
 import { unopenedReport, type DirectoryReport } from './report.js';
-import type { ProgressCallback } from '../progress.js';
+import type { Progress } from '../progress.js';
 import { withScratch } from './scratch.js';
 
 /** The message to the child process. */
@@ -23,9 +23,9 @@ export interface AuditorRequest {
 /** The child process's final message. */
 export type AuditorResponse = { readonly report: DirectoryReport } | { readonly failure: string };
 
-/** Progress: the number of leaves verified so far. */
+/** Sent at intervals before the final message. */
 export interface AuditorProgress {
-  readonly verified: number;
+  readonly progress: Progress;
 }
 
 /** The verification failed for a reason unrelated to the directory. */
@@ -54,11 +54,11 @@ interface Auditor {
 }
 
 export class DirectoryAuditor {
-  readonly #progress: ProgressCallback;
+  readonly #progress: (progress: Progress) => void;
   #child: Auditor | null = null;
 
-  /** @param progress called at intervals with the number of verified leaves */
-  constructor(progress: ProgressCallback = () => undefined) {
+  /** @param progress called at intervals */
+  constructor(progress: (progress: Progress) => void = () => undefined) {
     this.#progress = progress;
   }
 
@@ -92,8 +92,8 @@ export class DirectoryAuditor {
       };
       const onMessage = (message: unknown): void => {
         const answer = message as AuditorResponse | AuditorProgress;
-        if ('verified' in answer) {
-          this.#progress(answer.verified);
+        if ('progress' in answer) {
+          this.#progress(answer.progress);
           return;
         }
         settle();

@@ -13,12 +13,14 @@ import { checkBody } from '../../audit/fill.js';
 import { decodeKeptSnapshot } from '../../audit/kept-snapshot.js';
 import type { LedgerSnapshot, LedgerOrigin, WitnessState } from '../../audit/storage.js';
 import type { DetachedBody } from '../../audit/types.js';
+import { Ledger } from '../../audit/ledger.js';
+import { entriesPath, TILE_WIDTH } from '../../audit/tiles.js';
 import { TreeEdge } from '../../audit/tree.js';
 import { promisifyCall, StoreError } from '../../store/index.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { decode } from '../../base/cbor.js';
-import { isMap } from '../../base/cbor-reader.js';
+import { isMap, orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { GenesisError, verifyGenesis, type VerifiedGenesis } from '../../verify/genesis.js';
 import { leafHash } from '../../verify/log/merkle.js';
@@ -31,7 +33,18 @@ import {
   type AuditFinding,
 } from '../audit-report.js';
 import type { AuditTarget } from './audit-target.js';
-import { CheckpointPrefetcher } from '../checks/checkpoint-prefetcher.js';
+import { LedgerPrefetcher } from '../threads/ledger-prefetcher.js';
+import { CheckPool } from '../threads/pool.js';
+import type { StateFile } from '../state/file.js';
+import { StateKeeper } from '../state/keeper.js';
+import type { Precheck } from '../checks/precheck.js';
+import {
+  mayBeLastCheckpoint,
+  outlineOfLedger,
+  resumeDirectory,
+  unlessDamaged,
+  type LedgerOutline,
+} from './resume.js';
 import { unopenedReport, type DirectoryReport } from './report.js';
 import { HistoryCheck } from '../checks/history-check.js';
 import { KeptCheckpoints, type KeptCheckpoint } from '../checks/kept-checkpoints.js';
@@ -47,6 +60,10 @@ export interface DirectoryAuditOptions {
   readonly genesis: VerifiedGenesis | null;
   /** Checkpoint notes kept from earlier: this log must contain their trees. */
   readonly earlier?: readonly KeptCheckpoint[];
+  /** Continues from this file, and keeps it up to date. Its genesis must be the trusted one. */
+  readonly state?: StateFile | undefined;
+  /** The number of worker threads; by default one for each core. */
+  readonly threads?: number | undefined;
 }
 
 /** How long after the last published checkpoint records may still come; more of them are suspicious. */
@@ -69,39 +86,48 @@ export class DirectoryAudit {
   #publishedAt: bigint | null = null;
   readonly #history: HistoryCheck;
   /** The tree edge of the leaves so far, maintained only up to the largest kept checkpoint. */
-  readonly #edge = new TreeEdge();
+  #edge = new TreeEdge();
+  readonly #keeper: StateKeeper | null;
+  readonly #threads: number | undefined;
+  #outline: LedgerOutline = { image: null, published: 0 };
 
   constructor(
     directory: AuditTarget,
-    { path, genesis, earlier }: DirectoryAuditOptions,
+    { path, genesis, earlier = [], state, threads }: DirectoryAuditOptions,
     progress: ProgressCallback,
   ) {
     this.#progress = progress;
     this.#directory = directory;
     this.#trusted = genesis;
-    this.#earlier = new KeptCheckpoints(earlier ?? []);
+    this.#keeper = state === undefined ? null : new StateKeeper(state);
+    this.#threads = threads;
+    this.#earlier = new KeptCheckpoints([...earlier, ...(this.#keeper?.kept ?? [])]);
     this.#history = new HistoryCheck(path);
   }
 
   async run(): Promise<DirectoryReport> {
-    const { about: own, seals, ledger } = this.#directory;
+    const { about: own, ledger } = this.#directory;
     const genesis = this.#genesis();
     const about = {
       ...own,
       cluster: own.cluster ?? genesis?.genesis.clusterId ?? '',
       genesis: genesis === null ? '' : hexOf(genesis.hash),
     };
-    for (const [where, verify] of Object.entries(seals)) await this.#attempt(where, verify);
-    if (genesis === null)
+    if (genesis === null) {
+      await this.#checkSeals(false);
       return {
         ...unopenedReport(gap('notLookedAt', 'records', 'without a genesis')),
         ...this.#verdict(),
         directory: about,
       };
+    }
     const checks = new RecordChecks(genesis.genesis);
+    this.#outline = await outlineOfLedger(this.#directory);
+    const verified = await this.#resume(checks);
+    await this.#checkSeals(verified !== null);
     const witness = await this.#attempt('witness', this.#directory.witness);
     await this.#checkOrigin();
-    const report = await this.#ledger(checks, witness ?? null);
+    const report = await this.#ledger(genesis, checks, witness ?? null, verified);
     const image = await this.#attempt('image', () =>
       promisifyCall<LedgerSnapshot | null>((done) => ledger.loadImage(done)),
     );
@@ -133,7 +159,46 @@ export class DirectoryAudit {
   }
 
   #verdict() {
-    return { verdict: verdictOf(this.#findings), findings: this.#findings };
+    const state = this.#keeper === null ? {} : { state: this.#keeper.report };
+    return { verdict: verdictOf(this.#findings), findings: this.#findings, ...state };
+  }
+
+  /** @param isResumed skips the pass over the whole ledger. The values that are read later have their checksums checked then */
+  async #checkSeals(isResumed: boolean): Promise<void> {
+    for (const [where, verify] of Object.entries(this.#directory.seals))
+      if (!isResumed || where !== 'ledger') await this.#attempt(where, verify);
+  }
+
+  /** @returns the tree of the leaves that need not be read again, or null */
+  async #resume(checks: RecordChecks): Promise<TreeEdge | null> {
+    if (this.#keeper === null || this.#findings.length > 0) return null;
+    const verified = await resumeDirectory(
+      this.#keeper,
+      checks,
+      this.#directory,
+      this.#outline,
+      this.#earlier.heads,
+    );
+    if (verified === null) return null;
+    this.#earlier.skipTo(verified.size);
+    this.#edge = TreeEdge.restore(verified.size, verified.hashes());
+    await this.#refillHistory(verified.size);
+    return verified;
+  }
+
+  /** A history file covers a whole segment, so the one in which the state ends can be compared only with its earlier leaves. */
+  async #refillHistory(end: number): Promise<void> {
+    const ledger = Ledger.restore(this.#outline.image, this.#directory.ledger);
+    for (let first = this.#history.startFor(end); first < end; first += TILE_WIDTH) {
+      const count = Math.min(TILE_WIDTH, end - first);
+      const leaves = await unlessDamaged(() =>
+        promisifyCall<readonly Uint8Array[]>((done) => ledger.leaves(first, count, done)),
+      );
+      const taken = orNull(() => leaves?.map((leaf, at) => this.#history.take(first + at, leaf)));
+      if (taken != null) continue;
+      this.#addFinding(damage('bundleDamaged', entriesPath(first / TILE_WIDTH), 'its leaves cannot be read'));
+      return;
+    }
   }
 
   /** The genesis in the directory must verify, and be the trusted one. */
@@ -172,22 +237,31 @@ export class DirectoryAudit {
     this.#addFinding(gap('stillFetched', 'ledger', detail));
   }
 
-  async #ledger(checks: RecordChecks, witness: WitnessState | null): Promise<LedgerReport> {
+  async #ledger(
+    { genesis }: VerifiedGenesis,
+    checks: RecordChecks,
+    witness: WitnessState | null,
+    verified: TreeEdge | null,
+  ): Promise<LedgerReport> {
     const { ledger } = this.#directory;
-    const checkpoints = new CheckpointPrefetcher(ledger, (size) => checks.policyAt(size));
+    const pool = new CheckPool(genesis, checks, this.#threads);
+    const ahead = new LedgerPrefetcher(ledger, pool, (size) => checks.policyAt(size));
     const store: Parameters<typeof verifyLedger>[0] = {
       loadImage: (done) => ledger.loadImage(done),
-      readBundle: (index, done) => ledger.readBundle(index, done),
+      readBundle: (index, done) => ahead.readBundle(index, done),
       readTile: (level, index, done) => ledger.readTile(level, index, done),
-      readCheckpoint: (size, done) => checkpoints.readCheckpoint(size, done),
+      readCheckpoint: (size, done) => ahead.readCheckpoint(size, done),
     };
     const report = await verifyLedger(store, {
       policyAt: (size) => checks.policyAt(size),
-      verifier: checkpoints,
+      verifier: nodeVerifier,
+      isPublished: (note, policy) => ahead.isPublished(note, policy),
       witness,
-      inspect: (index, leaf) => this.#inspect(checks, index, leaf),
+      inspect: (index, leaf) => this.#inspect(checks, index, leaf, ahead.precheckOf(index, leaf)),
       isBeingFilled: this.#isBeingFilled,
-    }).finally(() => checkpoints.close());
+      verified,
+      onPublished: (edge, note) => this.#saveState(checks, edge, note),
+    }).finally(() => pool.close());
     for (const { code, where, detail } of report.findings) {
       // Heads beyond the stored tree are checked by the replay.
       if (!code.startsWith('behind')) this.#addFinding(damage(code, where, detail));
@@ -195,14 +269,26 @@ export class DirectoryAudit {
     return report;
   }
 
-  #inspect(checks: RecordChecks, index: number, leaf: Uint8Array): string | null {
+  /** A state beyond the ledger snapshot is not saved, because this directory could not prove that it contains it. */
+  async #saveState(checks: RecordChecks, edge: TreeEdge, note: Uint8Array): Promise<void> {
+    const keeper = this.#keeper;
+    if (keeper === null || this.#findings.length > 0 || edge.size > (this.#outline.image?.size ?? 0)) return;
+    if (keeper.isDue || mayBeLastCheckpoint(edge.size, this.#outline)) await keeper.save(checks, edge, note);
+  }
+
+  #inspect(
+    checks: RecordChecks,
+    index: number,
+    leaf: Uint8Array,
+    known: Precheck | null = null,
+  ): string | null {
     // After a missing leaf no tree can be compared any more.
     if (index < this.#earlier.size && index === this.#edge.size) {
       this.#edge.append(leafHash(leaf), () => undefined);
       this.#earlier.captureRoot(this.#edge);
     }
-    this.#progress(index + 1);
-    const refusal = checks.inspect(index, leaf);
+    this.#progress(index + 1, Math.max(this.#outline.image?.size ?? 0, this.#outline.published));
+    const refusal = checks.inspect(index, leaf, known);
     // A record that cannot be read is a finding already.
     const finding = refusal === null ? this.#history.take(index, leaf) : null;
     if (finding !== null) this.#addFinding(finding);

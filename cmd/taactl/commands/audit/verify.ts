@@ -1,16 +1,19 @@
 /** `taactl audit verify`: verifies the whole log of the running nodes or of a copied data directory, and prints the findings. */
 
 import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { AuditReport } from '../../../../src/auditor/audit-report.js';
 import type { DirectoryReport } from '../../../../src/auditor/offline/report.js';
 import type { KeptCheckpoint } from '../../../../src/auditor/checks/kept-checkpoints.js';
-import { throttleProgress, type ProgressCallback } from '../../../../src/auditor/progress.js';
+import { progressText, throttleProgress, type Progress } from '../../../../src/auditor/progress.js';
+import type { StateFile } from '../../../../src/auditor/state/file.js';
+import type { NotResumed, StateReport } from '../../../../src/auditor/state/keeper.js';
 import { fileKinds } from '../../../../src/files/named-file.js';
 import type { Connection, Endpoint } from '../../../../src/operator/connection.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { logOrigin } from '../../../../src/verify/log/checkpoint-policy.js';
 import { readCheckpoint } from '../../../../src/verify/log/checkpoint.js';
-import type { Genesis } from '../../../../src/verify/genesis.js';
+import type { Genesis, VerifiedGenesis } from '../../../../src/verify/genesis.js';
 import { replaceFile, requireWritable } from '../../../shared/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
 import {
@@ -39,10 +42,16 @@ export const verifyCommand = command(
         array: true,
         describe: 'checkpoint saved earlier; the log must still contain its tree',
       })
-      .option('save-checkpoint', optionalString('save the verified checkpoint in this file')),
+      .option('save-checkpoint', optionalString('save the verified checkpoint in this file'))
+      .option(
+        'state',
+        optionalString('continue from this file of yours and update it; only new records are read'),
+      )
+      .option('threads', optionalString('number of worker threads; by default one for each core, up to 8')),
   async (flags, session) => {
     // Check this first, because verifying a long log takes hours.
     if (flags.saveCheckpoint !== undefined) requireWritable('--save-checkpoint', flags.saveCheckpoint);
+    if (flags.state !== undefined) requireWritable('--state', flags.state);
     if (flags.dataDir !== undefined) await verifyDirectory(flags, flags.dataDir, session);
     else await verifyNodes(flags, session);
   },
@@ -51,14 +60,36 @@ export const verifyCommand = command(
 type VerifyFlags = GlobalFlags & {
   readonly checkpoint?: string[] | undefined;
   readonly saveCheckpoint?: string | undefined;
+  readonly state?: string | undefined;
+  readonly threads?: string | undefined;
 };
+
+const MAX_THREADS = 64;
+
+/** The options that --state and --threads give to either kind of verification. @throws CliError usage */
+async function runOptions(
+  { state, threads, saveCheckpoint }: VerifyFlags,
+  trusted: VerifiedGenesis | null,
+): Promise<{ readonly state?: StateFile; readonly threads?: number }> {
+  if (threads !== undefined && !(/^\d+$/.test(threads) && Number(threads) <= MAX_THREADS))
+    throw usageError(`--threads: ${threads} is not a whole number from 0 to ${MAX_THREADS}`);
+  const given = threads === undefined ? {} : { threads: Number(threads) };
+  if (state === undefined) return given;
+  if (state === '') throw usageError('--state needs the name of a file');
+  if (trusted === null)
+    throw usageError('--state needs --genesis, because a state belongs to the genesis that you trust');
+  if (saveCheckpoint !== undefined && resolve(saveCheckpoint) === resolve(state))
+    throw usageError('--state and --save-checkpoint name the same file; give each its own');
+  const { readStateFile } = await import('../../../../src/auditor/state/file.js');
+  return { ...given, state: readStateFile(state, trusted.hash) };
+}
 
 /**
  * Reads the --checkpoint files, and the file that --save-checkpoint would replace: it may be the only proof of a rollback.
  * @param trusted the genesis; null accepts checkpoints of any log
  * @throws CliError usage for a wrong file, which says nothing about the log
  */
-function readSavedCheckpoints(
+export function readSavedCheckpoints(
   { checkpoint: named = [], saveCheckpoint }: VerifyFlags,
   trusted: Genesis | null,
 ): readonly KeptCheckpoint[] {
@@ -89,23 +120,26 @@ function readSavedCheckpoint(flag: string, name: string, trusted: Genesis | null
   return { name, note };
 }
 
-const progressReporter =
-  ({ stderr }: Session): ProgressCallback =>
-  (leaves) =>
-    void stderr.write(`taactl: ${leaves} leaves verified so far\n`);
+export const progressReporter =
+  ({ stderr }: Session) =>
+  (progress: Progress): void =>
+    void stderr.write(`taactl: ${progressText(progress)}\n`);
 
 async function verifyDirectory(flags: VerifyFlags, path: string, session: Session): Promise<void> {
   const { genesis } = resolveFlags(flags, session);
   const { DirectoryAuditor } = await import('../../../../src/auditor/offline/auditor.js');
   const trusted = genesis === undefined ? null : readGenesisFile(genesis);
   const earlier = readSavedCheckpoints(flags, trusted?.genesis ?? null);
+  const options = await runOptions(flags, trusted);
   if (trusted === null) {
     session.stderr.write(
       'taactl: no --genesis was given: the directory is checked against its own genesis, which proves only that it is consistent in itself\n',
     );
   }
   const auditor = new DirectoryAuditor(progressReporter(session));
-  const report = await auditor.audit({ path, genesis: trusted, earlier }).finally(() => auditor.close());
+  const report = await auditor
+    .audit({ path, genesis: trusted, earlier, ...options })
+    .finally(() => auditor.close());
   const { directory, log } = report;
   const document = {
     ...reportJson(report),
@@ -148,6 +182,7 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
   const resolved = resolveFlags(flags, session);
   const trusted = readGenesisFile(requireSetting(resolved, 'genesis', 'all trust starts from it'));
   const earlier = readSavedCheckpoints(flags, trusted.genesis);
+  const options = await runOptions(flags, trusted);
   await withConnection(flags, session, async ({ connection, only, credentials }) => {
     if (credentials.identity.clusterId !== trusted.genesis.clusterId) {
       throw usageError(
@@ -163,7 +198,14 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
     const [primary, ...others] = await reachableFirst(readers);
     if (primary === undefined) throw usageError('--endpoints names no node');
     const progress = throttleProgress(progressReporter(session));
-    const report = await auditNode({ genesis: trusted.genesis, primary, others, earlier, progress });
+    const report = await auditNode({
+      genesis: trusted.genesis,
+      primary,
+      others,
+      earlier,
+      progress,
+      ...options,
+    });
     const document = {
       ...reportJson(report),
       trustedGenesis: hexOf(trusted.hash),
@@ -193,7 +235,7 @@ export async function keepCheckpoint(
 }
 
 /** The endpoints in their given order, with nodes that are catching up last, because their logs may be incomplete. */
-async function wholeLogsFirst(connection: Connection): Promise<readonly Endpoint[]> {
+export async function wholeLogsFirst(connection: Connection): Promise<readonly Endpoint[]> {
   const answers = await connection.callAll('GetStatus', {});
   const behind = answers.flatMap((answer) =>
     'value' in answer && answer.value.impairments.includes('CATCHING_UP') ? [answer.node] : [],
@@ -218,7 +260,7 @@ async function reachableFirst<T extends { readonly reader: { checkpoint(): Promi
   throw last;
 }
 
-function codeOfReport({ verdict }: AuditReport): number {
+export function codeOfReport({ verdict }: AuditReport): number {
   switch (verdict) {
     case 'intact':
       return exitCodes.ok;
@@ -229,8 +271,8 @@ function codeOfReport({ verdict }: AuditReport): number {
   }
 }
 
-function reportJson(report: AuditReport) {
-  const { records } = report;
+export function reportJson(report: AuditReport) {
+  const { records, state } = report;
   return {
     verdict: report.verdict,
     size: String(report.head.size),
@@ -248,6 +290,9 @@ function reportJson(report: AuditReport) {
     recoveries: records.recoveries.map(recoveryJson),
     alarming: records.alarming.map(({ leaf, type, node }) => ({ leafIndex: String(leaf), type, node })),
     findings: report.findings.map((finding) => ({ ...finding })),
+    ...(state === undefined
+      ? {}
+      : { state: { ...state, skipped: String(state.skipped), saved: String(state.saved) } }),
   };
 }
 
@@ -262,12 +307,38 @@ const verdictText = ({ verdict, records }: AuditReport): string =>
     ? 'could not be checked: no record could be looked at'
     : verdictTexts[verdict];
 
+const notResumedTexts: Readonly<Record<NotResumed, string>> = {
+  noState: 'it held no state yet',
+  otherVerifier: 'another version of the program wrote it',
+  notInLog: 'this log could not be shown to contain its checkpoint',
+  otherFindings: 'the log is damaged or contradicts another checkpoint',
+};
+
+function stateRows({
+  file,
+  skipped,
+  notResumed,
+  saved,
+  saveError,
+}: StateReport): readonly (readonly [string, string])[] {
+  const now = saved === 0 ? 'no state was saved' : `it now covers ${saved} leaves`;
+  return [
+    [
+      'not read again',
+      notResumed === null
+        ? `the first ${skipped} leaves: they were verified earlier, and the log still contains their tree`
+        : `nothing; the state file was not used, because ${notResumedTexts[notResumed]}`,
+    ],
+    ['state', `${file}: ${now}${saveError === null ? '' : `; writing it FAILED: ${saveError}`}`],
+  ];
+}
+
 function publishedText({ published, head }: AuditReport): string {
   const further = head.size - published;
   return `size ${published}${further > 0 ? `; later records that nobody has signed yet: ${further}` : ''}`;
 }
 
-function reportTable(report: AuditReport, own: readonly (readonly [string, string])[]): string {
+export function reportTable(report: AuditReport, own: readonly (readonly [string, string])[]): string {
   const { period, recoveries, alarming } = report.records;
   const fields = renderFields([
     ['verdict', verdictText(report)],
@@ -276,6 +347,7 @@ function reportTable(report: AuditReport, own: readonly (readonly [string, strin
     ['period', period === null ? '-' : `${utc(period.from)} – ${utc(period.to)}`],
     ['published', publishedText(report)],
     ['certificates', `${report.records.certificates} verified, of ${report.records.devices} devices`],
+    ...(report.state === undefined ? [] : stateRows(report.state)),
     ...recoveries.map((recovery) => ['recovery', recoveryText(recovery)] as const),
     ...alarming.map(({ leaf, type, node }) => ['ask why', `${type} by ${node}, leaf ${leaf}`] as const),
   ]);

@@ -1,0 +1,26 @@
+/** A worker thread of `CheckPool`. It answers jobs in the order in which they come. */
+
+import { parentPort, workerData } from 'node:worker_threads';
+import { decodeBundle } from '../../audit/tiles.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
+import { verifyCheckpoint } from '../../verify/log/checkpoint.js';
+import type { DeviceKeys } from '../checks/devices.js';
+import { precheck, type PrecheckTrust } from '../checks/precheck.js';
+
+export type Job =
+  /** Answered with a `Precheck` or null for each leaf. `keys` is null if they are those of the previous job. */
+  | { readonly bundle: Uint8Array; readonly keys: DeviceKeys | null }
+  /** Answered with whether each note is a published checkpoint. */
+  | { readonly notes: readonly Uint8Array[]; readonly policy: CheckpointPolicy };
+
+const trust = workerData as PrecheckTrust;
+let keys: DeviceKeys = new Map();
+
+function answer(job: Job): readonly unknown[] {
+  if ('notes' in job) return job.notes.map((note) => verifyCheckpoint(note, job.policy, nodeVerifier).ok);
+  keys = job.keys ?? keys;
+  return (decodeBundle(job.bundle) ?? []).map((leaf) => precheck(leaf, trust, keys));
+}
+
+parentPort?.on('message', (job: Job) => parentPort?.postMessage(answer(job)));
