@@ -63,6 +63,14 @@ const policyKeys = {
     'The days after which a drill is due again, for each of `restore`, `stop`, `site-loss` and `leap-second`. The last is due only if it is named here.',
     '31 to 366',
   ],
+  'tokenAudit.maxTokens': [
+    'The most tokens that one audit by token requests. A steady clock takes two, or one if `genTime` has milliseconds.',
+    '1 to 16',
+  ],
+  'tokenAudit.maxDelay': [
+    'Takes the place of `audit.maxDelay` in audits by token. A request times out after ten times this value, but within 1 to 15 s.',
+    '1 ns to 1 min',
+  ],
 };
 
 const units = { d: 86_400_000_000_000n, s: 1_000_000_000n, ms: 1_000_000n, ns: 1n };
@@ -77,10 +85,16 @@ export async function policy() {
   const { DEFAULT_REPORT_DAY, encodeChange, noticePeriods, policyOfGenesis } =
     await compiled('authority/policy.js');
   const first = policyOfGenesis(new Map(), false);
-  const { audit, approvals, ...others } = encodeChange({ ...first, approvals: {} });
+  const { tokenPolicyOf } = await compiled('authority/token-audits/policy.js');
+  const { audit, approvals, tokenAudit, ...others } = encodeChange({
+    ...first,
+    approvals: {},
+    tokenAudit: tokenPolicyOf(first),
+  });
   const within = (name, map) => Object.entries(map).map(([key, value]) => [`${name}.${key}`, value]);
   const defaults = {
     ...Object.fromEntries([...within('audit', audit), ...within('approvals', approvals)]),
+    ...Object.fromEntries(within('tokenAudit', tokenAudit)),
     ...others,
   };
   requireSame('policy keys', Object.keys(defaults), Object.keys(policyKeys));
@@ -113,7 +127,8 @@ approvals: { permits: 2 }
 
 ${table(['Key', 'Meaning', 'Default', 'Range'], rows)}
 
-\`taactl client set-policy\` overrides values of \`audit\` for one device. The keys from \`approvals\` on need state machine version 6.
+\`taactl client set-policy\` overrides values of \`audit\` and \`maxTokens\` for one device. The keys from \`approvals\` on need state machine
+version 6, and \`tokenAudit\` needs version 7.
 `;
 }
 
@@ -285,6 +300,23 @@ const configKeys = {
       'everybody not named',
     ],
     'notices.staff[].email': ['Where these reminders are sent.', 'required in each item'],
+  },
+  'Access to TSAs': {
+    'tsaAccess[].url': [
+      'The URL of a TSA that is audited by token, as `taactl client show` prints it. The files of this item are used for exactly this URL. They are read again after each failed request.',
+      'required in each item',
+    ],
+    'tsaAccess[].accountFile': [
+      'A file with two lines, name and password, for HTTP Basic authentication.',
+      'none',
+    ],
+    'tsaAccess[].ca': ['A file with roots that are trusted for this TSA, beside the public ones.', 'none'],
+    'tsaAccess[].clientCertificate': [
+      'The TLS client certificate with its chain. Without `clientKey`, a PKCS#12 file or a PEM file that also holds the key.',
+      'none',
+    ],
+    'tsaAccess[].clientKey': ['The private key of that certificate, in PEM or DER.', 'none'],
+    'tsaAccess[].passphraseFile': ['A file with the passphrase of the key or of the PKCS#12 file.', 'none'],
   },
 };
 

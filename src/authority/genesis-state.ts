@@ -13,6 +13,7 @@ import { encodeRecord, leafRandom, type RecordFields } from './records.js';
 import { RegisterState } from './entries/register-state.js';
 import { initialReports } from './subscribers/reports.js';
 import { CommandMemory, OLDEST_VERSION, SUPPORTED_VERSION, type State } from './state.js';
+import { TOKEN_AUDITS_VERSION } from './token-audits/policy.js';
 
 /** @throws AuthorityError for an unusable policy, or a version that this program does not know */
 export function initialState(genesis: Genesis): { readonly state: State; readonly leaf: Uint8Array } {
@@ -23,6 +24,8 @@ export function initialState(genesis: Genesis): { readonly state: State; readonl
   const newer = version < 6 ? partSince6(policy) : undefined;
   if (newer !== undefined)
     throw new AuthorityError('POLICY_MALFORMED', `${newer} in the policy needs state machine version 6`);
+  if (version < TOKEN_AUDITS_VERSION && policy.tokenAudit !== undefined)
+    throw new AuthorityError('POLICY_MALFORMED', 'tokenAudit in the policy needs state machine version 7');
   const state: State = {
     version,
     policy,
@@ -35,6 +38,7 @@ export function initialState(genesis: Genesis): { readonly state: State; readonl
     pending: new Map(),
     nextDeadline: null,
     minute: 0n,
+    minuteSizes: [0, 0],
     denials: new Map(),
     statements: new Map(),
     commands: new CommandMemory(),

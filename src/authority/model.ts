@@ -8,6 +8,7 @@ import type { PersonRole } from '../verify/members/person-orders.js';
 import type { ClockState, DurNs, LeapState, PeerVerdict, ReferenceAnomaly, TaiNs } from '../time/types.js';
 import type { ConfirmedBy } from '../verify/certificate/confirmation.js';
 import type { LeafIndex } from '../audit/types.js';
+import type { TokenFacts } from '../verify/token/audit.js';
 
 /** Audit policy of a device. All lengths in nanoseconds. */
 export interface AuditPolicy {
@@ -55,6 +56,14 @@ export interface Approvals {
   readonly routine?: Approval;
 }
 
+/** What audits by token have in addition to the audit policy. */
+export interface TokenPolicy {
+  /** The most tokens that one audit may request. */
+  readonly maxTokens: number;
+  /** Takes the place of the cluster's `audit.maxDelay`, because a TSA may be distant and must sign before it answers. */
+  readonly maxDelay: DurNs;
+}
+
 export interface ClusterPolicy extends PolicyTerms {
   /** Grows by one at every change. Named in each certificate. */
   readonly version: number;
@@ -72,6 +81,8 @@ export interface ClusterPolicy extends PolicyTerms {
   readonly terminationNotice?: DurNs;
   /** From state machine version 6 on: after how many days each drill is due again. */
   readonly drillDays?: DrillDays;
+  /** From state machine version 7 on. See `tokenPolicyOf` for the defaults. */
+  readonly tokenAudit?: Partial<TokenPolicy>;
 }
 
 /**
@@ -162,6 +173,8 @@ export interface MeasurementFacts {
   /** The client's signed readings (canonical bytes and signature): every node and every auditor checks them. */
   readonly clientStatement: Uint8Array;
   readonly clientSignature: Uint8Array;
+  /** Present in an audit by token, whose tokens take the place of the signed readings (src/verify/token/audit.ts). */
+  readonly tokenAudit?: TokenFacts | undefined;
 }
 
 /** What apply computes from the facts under the policy in force. */
@@ -233,6 +246,19 @@ export interface DeviceStanding {
   readonly units: Uint8Array | null;
 }
 
+/** How a TSA that runs nothing of ours is audited. It has no credentials, no session and no interlock. */
+export interface TokenDevice {
+  readonly url: string;
+  /** 16 bytes that its measurements state as their session. They change with the URL. */
+  readonly session: Uint8Array;
+  /** DER SubjectPublicKeyInfo of each registered time-stamping unit. */
+  readonly keys: readonly Uint8Array[];
+  /** Overrides the budget in the cluster's policy. */
+  readonly maxTokens?: number | undefined;
+  /** The number of its last audit that got a token from another signer. */
+  readonly lastWrongSigner?: number | undefined;
+}
+
 export interface Device {
   /** Opaque id that leaves use; the name stays in a detached body. */
   readonly id: string;
@@ -248,4 +274,6 @@ export interface Device {
   readonly lastSequence: number;
   /** Undefined while the standing has its initial values. */
   readonly standing?: DeviceStanding | undefined;
+  /** From version 7 on: present if the device is audited by token. */
+  readonly tokenAudit?: TokenDevice | undefined;
 }

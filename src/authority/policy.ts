@@ -11,8 +11,9 @@ import { taaOids } from '../base/oids.js';
 import { DRILL_DAYS, drills, type DrillDays } from '../register/drills.js';
 import { AuthorityError } from './errors.js';
 import { personRoles } from '../verify/members/person-orders.js';
-import type { Approval, Approvals, AuditPolicy, ClusterPolicy, ConfirmBy } from './model.js';
+import type { Approval, Approvals, AuditPolicy, ClusterPolicy, ConfirmBy, TokenPolicy } from './model.js';
 import type { RecordFields } from './records.js';
+import { readTokenPolicy } from './token-audits/policy.js';
 
 const MAX_LENGTH = 3_653n * DAY;
 /** The most signatures that a policy can require for one order. */
@@ -55,6 +56,7 @@ export interface PolicyChange {
   readonly terminationNotice?: DurNs;
   /** A drill that is absent stays as it is. */
   readonly drillDays?: DrillDays;
+  readonly tokenAudit?: Partial<TokenPolicy>;
 }
 
 const since6 = ['approvals', 'reportDay', 'suspensionNotice', 'terminationNotice', 'drillDays'] as const;
@@ -123,6 +125,9 @@ export function changePolicy(policy: ClusterPolicy, change: PolicyChange): Clust
     ...(change.drillDays === undefined && policy.drillDays === undefined
       ? {}
       : { drillDays: { ...policy.drillDays, ...change.drillDays } }),
+    ...((change.tokenAudit ?? policy.tokenAudit) && {
+      tokenAudit: { ...policy.tokenAudit, ...change.tokenAudit },
+    }),
   };
 }
 
@@ -164,6 +169,7 @@ export function readChange(reader: CborReader): PolicyChange {
     ...readOptionalDuration(reader, 'suspensionNotice'),
     ...readOptionalDuration(reader, 'terminationNotice'),
     ...(reader.has('drillDays') ? { drillDays: reader.map('drillDays', readDrillDays) } : {}),
+    ...(reader.has('tokenAudit') ? { tokenAudit: reader.map('tokenAudit', readTokenPolicy) } : {}),
   };
   if (change.reportDay === 0) throw new CborError('outOfRange', 'reportDay', 'days begin with 1');
   requireOid('policyOid', change.policyOid, false);
@@ -214,6 +220,7 @@ export function readClusterPolicy(reader: CborReader): ClusterPolicy {
     ...optionalReportDay(reportDay),
     ...noticePeriodFields(change),
     ...(change.drillDays === undefined ? {} : { drillDays: change.drillDays }),
+    ...(change.tokenAudit === undefined ? {} : { tokenAudit: change.tokenAudit }),
   };
 }
 
@@ -244,6 +251,7 @@ export function encodeChange(change: PolicyChange): RecordedChange {
     suspensionNotice: change.suspensionNotice,
     terminationNotice: change.terminationNotice,
     drillDays: change.drillDays && { ...change.drillDays },
+    tokenAudit: change.tokenAudit && { ...change.tokenAudit },
   };
 }
 

@@ -18,6 +18,12 @@ export const refusalReasons = {
   SEAL_OUTDATED: 'The node signed this too many entries ago; it has to sign it anew.',
   NOT_SIGNED_BY_DEVICE:
     'The device did not sign this, for this very audit or order, with a key that it may use.',
+  WRONG_AUDIT_METHOD:
+    'This does not apply to how the device is audited: by token at a URL, or through the SDK or agent.',
+  URL_NOT_ALLOWED: 'The URL is no http or https URL, or it contains a user name, a password or a fragment.',
+  AUDIT_OVERTAKEN: 'Another audit of the device was recorded after this audit by token began.',
+  CHECKPOINT_NOT_RECENT:
+    'The tokens are not bound to a published checkpoint of the last two minutes; measure again.',
   DATED_AHEAD: 'The measurement is dated later than cluster time allows; measure again.',
   AUDIT_UNKNOWN: 'There is no such audit under way or among the device’s recent ones.',
   AUDIT_FINISHED: 'The audit already has its outcome.',

@@ -73,6 +73,10 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     nodes: mapValues(state.nodes, ({ run, version, supports }) => ({ run, version, supports })),
     pending: pending.map(auditBody),
     minute: state.minute,
+    minuteSizes:
+      state.minuteSizes[1] === 0
+        ? undefined
+        : { previous: state.minuteSizes[0], present: state.minuteSizes[1] },
     denials: mapValues(state.denials, ({ identity, reason, suppressed }) => ({
       identity,
       reason,
@@ -182,6 +186,10 @@ function readState(reader: CborReader, genesis: Genesis): State {
     pending: new Map(pending.map((audit) => [auditKey(audit.device, audit.sequence), audit])),
     nextDeadline: null,
     minute: reader.int64('minute'),
+    minuteSizes: reader.optionalMap(
+      'minuteSizes',
+      (sizes) => [sizes.uint('previous'), sizes.uint('present')] as const,
+    ) ?? [0, 0],
     denials: readMapOf(reader, 'denials', readDenials),
     statements: readMapOf(reader, 'statements', readStatement),
     commands: readCommands(reader),

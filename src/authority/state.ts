@@ -5,7 +5,7 @@
  * Invariant: no result depends on the iteration order of a map. Where apply visits several entries, it sorts them.
  */
 
-import type { TaiNs } from '../time/types.js';
+import { durNs, type TaiNs } from '../time/types.js';
 import { concat, equalBytes, hexOf } from '../base/bytes.js';
 import type { SignedOrder } from '../verify/orders.js';
 import type { Backups } from './members/backups.js';
@@ -21,6 +21,7 @@ import type { ReportsState } from './subscribers/reports.js';
 import type { RetiredKeys } from './members/retired-keys.js';
 import { SIGNATURE_VALID_ENTRIES } from './commands/node-signature.js';
 import type { Interruption } from './subscribers/interruption-state.js';
+import { tokenPolicyOf, type MinuteSizes } from './token-audits/policy.js';
 
 /** The state machine versions that this program can apply. To find what a version changes, search for comparisons with `version`. */
 export const OLDEST_VERSION = 5;
@@ -127,6 +128,8 @@ export interface State {
   nextDeadline: TaiNs | null;
   /** Minute of cluster time for which `denials` counts. */
   minute: bigint;
+  /** Kept from version 7 on, for the checkpoints of audits by token. */
+  minuteSizes: MinuteSizes;
   readonly denials: Map<string, Denials>;
   /** By hexadecimal nonce. */
   readonly statements: Map<string, StatementMemory>;
@@ -217,10 +220,11 @@ export const auditKey = (device: string, sequence: number): string => `${device}
 
 export const nonceKey = (nonce: Uint8Array): string => hexOf(nonce);
 
-export const policyFor = (policy: ClusterPolicy, device: Device): AuditPolicy => ({
-  ...policy.audit,
-  ...device.policy,
-});
+export const policyFor = (policy: ClusterPolicy, device: Device): AuditPolicy =>
+  device.tokenAudit === undefined
+    ? { ...policy.audit, ...device.policy }
+    : // No interlock could honour a lease, so none is given.
+      { ...policy.audit, maxDelay: tokenPolicyOf(policy).maxDelay, ...device.policy, lease: durNs(0n) };
 
 export const keysInUse = ({ credentials }: Device): readonly Uint8Array[] =>
   credentials.flatMap(({ spki, suspended }) => (suspended ? [] : [spki]));

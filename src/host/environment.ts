@@ -23,6 +23,7 @@ import { PeerMonitor } from './monitors/peers.js';
 import { randomness } from './process/randomness.js';
 import { SpoolFile } from './spool-file.js';
 import type { Bootstrap, BootstrapOptions } from './bootstrap.js';
+import { TsaClient } from './tsa/client.js';
 
 /** The node's monotonic clock, and its Timers interface on Node's event loop. */
 const hostMono = (): MonoNs => monoNs(process.hrtime.bigint());
@@ -74,6 +75,7 @@ export async function openHostEnvironment({ config, notifier }: HostOptions, boo
     usedLeapList: () => leapList,
     network,
     peerWatch,
+    tsaClient: new TsaClient(config.tsaAccess, process.env),
     metrics: new Metrics(),
     issuingKeys: new IssuingKeys(config, readIssuingFiles(keys), notifier),
   };
@@ -104,6 +106,7 @@ export function createCore(host: HostEnvironment, options: HostOptions, roleChan
       issuesWith: (issuingKey) => issuingKeys.issuesWith(issuingKey),
     },
     documents: host.documents,
+    tsa: host.tsaClient,
     verifier: nodeVerifier,
     clockReading: () => clock.reading(),
     requestPeerRounds: (rounds) => clock.requestPeerRounds(rounds),
@@ -131,6 +134,7 @@ export function createCore(host: HostEnvironment, options: HostOptions, roleChan
 export async function closeHostEnvironment({ lastEnd }: HostOptions, host: HostEnvironment): Promise<void> {
   host.clockPeers.close();
   host.peerWatch.close();
+  host.tsaClient.close();
   host.network.close();
   await host.knownCertificates.close();
   await host.clock.stop();

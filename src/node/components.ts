@@ -48,6 +48,7 @@ import { SignedProposals } from './proposing/signed-proposals.js';
 import type { ProvenSnapshot } from './catch-up/snapshot-pull.js';
 import type { Spool } from './proposing/spool.js';
 import { NodeCommands } from './proposing/node-commands.js';
+import { TokenAuditScheduler } from './token-audits/scheduler.js';
 
 /** The context that outlives the components, because it belongs to the node and not to one of its states. */
 export interface NodeContext {
@@ -103,6 +104,7 @@ export class Components {
   readonly catchUp: CatchUp;
   readonly members: MembershipReconciler;
   readonly holds: Holds;
+  readonly #tokenAudits: TokenAuditScheduler | null;
   readonly erasures = new Erasures();
 
   constructor(node: NodeContext, loaded: LoadedState, callbacks: ComponentCallbacks) {
@@ -148,6 +150,7 @@ export class Components {
     this.catchUp = this.#createCatchUp(loaded);
     this.members = this.#createMembers();
     this.holds = new Holds(authority, this.ledger);
+    this.#tokenAudits = env.tsa === undefined ? null : new TokenAuditScheduler(node, env.tsa);
     node.documents?.restored();
   }
 
@@ -157,6 +160,7 @@ export class Components {
     this.issue();
     this.members.advance();
     this.holds.advance();
+    this.#tokenAudits?.advance();
   }
 
   /** Waits until the node has caught up: otherwise audits that later entries have confirmed would look pending, and be voided. */
@@ -166,6 +170,7 @@ export class Components {
 
   /** Stops the components: they no longer use the disk or send messages. */
   halt(): void {
+    this.#tokenAudits?.stop();
     this.catchUp.stop();
     this.publication.stop();
     this.raft.stop();
@@ -307,6 +312,7 @@ export class Components {
       event: (event, entry) => {
         hooks.event?.(event, entry);
         this.proposals.applied(event, entry);
+        this.#tokenAudits?.applied(event);
         if (event.kind === 'membershipChanged') this.members.changed();
         if (event.kind === 'membershipAnomaly')
           env.notifier.notify({ severity: 'alarm', code: 'MEMBERSHIP_ANOMALY', message: event.detail });

@@ -11,6 +11,7 @@ import type { RaftLogStore } from '../raft/storage.js';
 import type { PeerNetwork } from './peer-network.js';
 import type { ClockReading, MonoNs, Timers } from '../time/types.js';
 import type { SignatureVerifier } from '../base/crypto.js';
+import type { TsaTransport } from './token-audits/transport.js';
 
 /** Stores records that wait until they can be committed. Items are loaded in the order in which they were appended. */
 export interface SpoolStore {
@@ -110,6 +111,8 @@ export interface Environment {
   readonly storage: NodeStorage;
   /** Absent if this node stores no documents. It then accepts no order that names one. */
   readonly documents?: DocumentStore;
+  /** Without it, this node audits no TSA by token. */
+  readonly tsa?: TsaTransport | undefined;
   readonly signer: NodeSigner;
   readonly verifier: SignatureVerifier;
   readonly clockReading: () => ClockReading;

@@ -34,6 +34,8 @@ export interface Observer {
   readonly committed: (duration: DurNs) => void;
   /** From the first probe until certificate and receipt were handed to the session. */
   readonly certified: (duration: DurNs) => void;
+  /** An audit by token has ended on this node. @param outcome `pass`, `fail`, `abandoned`, or the reason why it is inconclusive */
+  readonly tokenAudit?: (outcome: string, requests: number) => void;
 }
 
 export interface NodeCoreOptions {

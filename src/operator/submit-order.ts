@@ -137,7 +137,10 @@ export async function submitSigned(
   return {
     leaf: Number(value.leafIndex),
     raftIndex: Number(value.raftIndex),
-    device: order.command === 'registerClient' ? deviceIdOf(nonce) : null,
+    device:
+      order.command === 'registerClient' || order.command === 'registerTokenClient'
+        ? deviceIdOf(nonce)
+        : null,
     node,
     waiting: value.waiting,
   };

@@ -63,6 +63,6 @@ async function contentsOf(
   if (bytes === null) return { name: null, certificates: [] };
   if (!isRegistration) return { name: null, certificates: decodeUnits(bytes) ?? [] };
   const order = orNull(() => decodeOrderStatement(bytes).order);
-  const identity = order?.command === 'registerClient' ? order.identity : null;
+  const identity = order !== null && 'identity' in order ? order.identity : null;
   return { name: identity && identity.slice(identity.lastIndexOf('/') + 1), certificates: [] };
 }

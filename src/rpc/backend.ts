@@ -143,6 +143,8 @@ export interface ClientView {
   readonly connected: boolean;
   readonly lastAudit: Audit | null;
   readonly lastResults?: LastResults;
+  /** The budget of an audit by token that is in force for this device. */
+  readonly maxTokens?: number;
   readonly held?: boolean;
   /** Undefined if the device has not tried to connect to this node since a recovery. */
   readonly reportedStop?: ReportedStop | undefined;

@@ -128,7 +128,12 @@ function accuracyOf(accuracy: DerReader): bigint {
   );
 }
 
-function readSigner({ signerInfo: info, content, certificates }: TokenEnvelope): TokenSigner | TokenFault {
+/** The state machine calls this too, so what it accepts may change only with a new version. @throws DerError */
+export function readSigner({
+  signerInfo: info,
+  content,
+  certificates,
+}: TokenEnvelope): TokenSigner | TokenFault {
   info.element(Tag.integer);
   const id = readSignerId(info);
   const digestId = intoBer(info).oid();

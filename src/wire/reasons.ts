@@ -309,6 +309,43 @@ export const reasons = {
     meaning: 'Even the shortest round trip was longer than the policy allows.',
     remedy: 'Measure again, or use a nearer node.',
   }),
+  TSA_UNREACHABLE: audit('retry', {
+    meaning: 'The node could not connect to a TSA that is audited by token, or lost the connection.',
+    remedy:
+      'Check the URL, the firewall and the proxy of the node’s site. Name a private CA under tsaAccess in taad.yaml.',
+  }),
+  TSA_TIMEOUT: audit('retry', {
+    meaning: 'The TSA did not answer within ten times the delay limit (1 to 15 s).',
+    remedy: 'Check the TSA and the network. Give a slow TSA a longer --max-delay.',
+  }),
+  TSA_ACCESS_DENIED: audit('retry', {
+    meaning: 'The TSA refused the node’s password or client certificate, or the node cannot read them.',
+    remedy:
+      'Check tsaAccess in taad.yaml on that node, whose URL must be exactly the registered one; run taad --check-config.',
+  }),
+  TSA_HTTP_ERROR: audit('retry', {
+    meaning: 'The TSA answered with an HTTP error or with a redirect, which is never followed.',
+    remedy: 'Check the URL; correct it with taactl client set-url.',
+  }),
+  TSA_REJECTED: audit('retry', {
+    meaning: 'The TSA refused to issue a token, for example with timeNotAvailable.',
+    remedy:
+      'Ask the subscriber to look at the TSA’s log; taactl client show has the reason that the TSA gave.',
+  }),
+  TSA_BAD_RESPONSE: audit('retry', {
+    meaning:
+      'The response is too large, is no time-stamp response, or has a token without a nonce or with an algorithm that is not judged.',
+    remedy: 'Check that the URL is that of an RFC 3161 service; taactl client show says what was wrong.',
+  }),
+  TSA_REPLAYED: audit('retry', {
+    meaning: 'A registered unit signed the token, but for another request.',
+    remedy: 'Look for a cache or an attacker between the node and the TSA.',
+  }),
+  TSA_WRONG_SIGNER: audit('retry', {
+    meaning: 'The token is not signed by a registered unit, or that unit’s key was reported as compromised.',
+    remedy:
+      'If the TSA has a new certificate, register it with taactl client add-unit. Otherwise treat it as an incident.',
+  }),
   TOO_FEW_SAMPLES: audit('retry', {
     meaning: 'Too few probes were answered.',
     remedy: 'Answer probes immediately; check the connection.',

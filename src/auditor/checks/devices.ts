@@ -56,6 +56,7 @@ export class DevicesInLog {
     const read = parse(() => {
       switch (type) {
         case 'registration':
+          if (record.has('method')) return null;
           this.keys.set(reader.text('device'), [{ spki: reader.bytes('spki'), suspended: false }]);
           return null;
         case 'deregistration':
@@ -65,7 +66,8 @@ export class DevicesInLog {
           this.#keyChanged(reader);
           return null;
         case 'measurement':
-          return this.#measurement(reader, signedWith);
+          // Audits by token are checked in ./token-audits.ts.
+          return record.has('tokenAudit') ? null : this.#measurement(reader, signedWith);
         case 'stopAcknowledgement':
           return this.#acknowledgement(reader);
         case 'noticeAcknowledgement':

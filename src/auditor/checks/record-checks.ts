@@ -43,6 +43,7 @@ import { RegisterInLog } from './register.js';
 import type { Precheck } from './precheck.js';
 import { bodyFields } from '../record-view.js';
 import { commonOf, fieldsOf } from '../../authority/records/index.js';
+import { TokenAuditsInLog } from './token-audits.js';
 
 /** Totals for the report. */
 export interface RecordCounts {
@@ -98,6 +99,7 @@ export class RecordChecks {
   private readonly orders: OrdersInLog;
   private readonly recoveries: RecoveriesInLog;
   private readonly doubts: DoubtChecks;
+  private readonly tokenAudits: TokenAuditsInLog;
   private readonly register = new RegisterInLog();
   private readonly issuers = new IssuersInLog();
   private readonly alarming: AlarmingRecord[] = [];
@@ -119,6 +121,7 @@ export class RecordChecks {
     this.orders = new OrdersInLog(genesis);
     this.recoveries = new RecoveriesInLog(genesis);
     this.doubts = new DoubtChecks(genesis);
+    this.tokenAudits = new TokenAuditsInLog(genesis);
     const { leaves } = bootstrapAuthority(genesis, { verifier: nodeVerifier, statements: statementCodec });
     this.first = leaves[0] as Uint8Array;
   }
@@ -197,11 +200,13 @@ export class RecordChecks {
   #checkAuthorisation(index: LeafIndex, type: string, map: CborMap, known: Precheck | null): string | null {
     const standing = this.standings.inspect(type, map);
     const recovery = this.recoveries.inspect(index, type, map);
+    const tokens = this.tokenAudits.inspect(index, type, map, this.members);
     this.issuers.inspect(type, map);
     return (
       this.orders.inspect(index, type, map, this.members.people) ??
       this.devices.inspect(type, map, known?.signedWith) ??
       this.register.inspect(index, type, map) ??
+      tokens ??
       recovery ??
       standing
     );
@@ -209,7 +214,11 @@ export class RecordChecks {
 
   /** Checks a detached body that was read. @returns the leaf that it contradicts, and how; or null */
   inspectBody(hash: string, body: Uint8Array): { readonly leaf: LeafIndex; readonly detail: string } | null {
-    return this.orders.inspectBody(hash, body) ?? this.doubts.inspectBody(hash, body);
+    return (
+      this.orders.inspectBody(hash, body) ??
+      this.doubts.inspectBody(hash, body) ??
+      this.tokenAudits.inspectBody(hash, body)
+    );
   }
 
   /** The faults that can be found only after all records and bodies have been inspected. */

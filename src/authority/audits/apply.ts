@@ -40,6 +40,10 @@ import type { ApplyContext } from '../apply-context.js';
 import { bestSample, clockReason, judge, measuredAt, type InconclusiveReason } from './verdict.js';
 import { interruptionAt } from '../subscribers/interruption-state.js';
 import type { RecordFields } from '../records.js';
+import type { TokenFacts } from '../../verify/token/audit.js';
+import { withoutEvidence } from '../token-audits/encoding.js';
+import { hasWrongSigner, isUnitInForce, refusalOfTokens, withSignerOf } from '../token-audits/evidence.js';
+import { judgeTokens } from '../token-audits/verdict.js';
 
 type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
 
@@ -52,6 +56,8 @@ export function applyMeasure(context: ApplyContext, { facts }: Of<'measure'>): C
   if (interruptionAt(state, member.site) !== undefined) return refuse('SERVICE_SUSPENDED');
   const entry = state.devices.get(facts.device);
   if (entry === undefined) return refuse('DEVICE_UNKNOWN');
+  const { tokenAudit } = facts;
+  if (tokenAudit !== undefined) return applyTokenMeasure(context, entry, { ...facts, tokenAudit });
   const known = auditOfRequest(state, facts.device, facts.session, facts.request);
   if (known !== undefined) {
     const same =
@@ -66,12 +72,36 @@ export function applyMeasure(context: ApplyContext, { facts }: Of<'measure'>): C
   if (!isSignedByDevice(context, entry, facts)) return refuse('NOT_SIGNED_BY_DEVICE');
   if (isAhead(context, facts)) return refuse('DATED_AHEAD');
   const audit = recordMeasurement(context, entry, facts);
-  entry.device = withAudit(state, entry.device, audit);
   entry.sessions = sessionsWith(entry, session, facts.request);
+  return acceptAudit(context, entry, audit);
+}
+
+/** The device chooses no request numbers here, so an audit that is proposed again is recognised by its seed. */
+function applyTokenMeasure(
+  context: ApplyContext,
+  entry: DeviceState,
+  facts: MeasurementFacts & { readonly tokenAudit: TokenFacts },
+): CommandOutcome {
+  const { state, node } = context;
+  const pending = pendingOf(state, ({ device }) => device === facts.device);
+  const isSame = ({ seed }: MeasurementFacts): boolean =>
+    seed !== undefined && facts.seed !== undefined && equalBytes(seed, facts.seed);
+  const known = [...pending, ...entry.recent].find((audit) => audit.node === node && isSame(audit.facts));
+  if (known !== undefined) return accept(known.leaf);
+  if (pending.length >= MAX_PENDING) return refuse('TOO_MANY_PENDING');
+  const refusal = refusalOfTokens(context, entry.device, facts, judgeFor(state, entry, facts));
+  if (refusal !== null) return refusal;
+  if (isAhead(context, facts)) return refuse('DATED_AHEAD');
+  return acceptAudit(context, entry, recordMeasurement(context, entry, facts));
+}
+
+function acceptAudit(context: ApplyContext, entry: DeviceState, audit: Audit): CommandOutcome {
+  const { state } = context;
+  entry.device = withSignerOf(withAudit(state, entry.device, audit), audit);
   if (audit.outcome === null) addPending(state, audit);
   else rememberFinishedAudit(entry, audit);
   context.events.push({ kind: 'measured', audit });
-  if (audit.judgement.verdict === 'fail') deviceFailed(context, audit);
+  if (audit.judgement.verdict === 'fail' || hasWrongSigner(audit)) deviceFailed(context, audit);
   return accept(audit.leaf);
 }
 
@@ -135,6 +165,7 @@ function recordMeasurement(context: ApplyContext, entry: DeviceState, facts: Mea
     terms: { ...termsOf(state) },
     judgement: judgementBody(judgement),
     ...standingFields(state, device),
+    lastWrongSigner: device.tokenAudit?.lastWrongSigner,
   });
   return {
     device: device.id,
@@ -174,7 +205,7 @@ function outcomeOf({ verdict, reason }: Judgement): AuditOutcome | null {
 }
 
 export function judgeFor(state: State, entry: DeviceState, facts: MeasurementFacts): Judgement {
-  return judge(facts, {
+  return (facts.tokenAudit === undefined ? judge : judgeTokens)(facts, {
     policy: policyFor(state.policy, entry.device),
     taaStop: state.policy.taaStop,
     barred: blockingReasonOf(entry),
@@ -183,6 +214,7 @@ export function judgeFor(state: State, entry: DeviceState, facts: MeasurementFac
 
 function blockingReasonOf({ device }: DeviceState): InconclusiveReason | null {
   if (device.stop !== null) return 'CLIENT_STOPPED';
+  if (device.tokenAudit !== undefined) return null;
   return device.credentials.every(({ suspended }) => suspended) ? 'CREDENTIAL_SUSPENDED' : null;
 }
 
@@ -278,6 +310,8 @@ export function contentToCertify(
   const member = memberInForce(state, audit.node);
   if (device === undefined || member === undefined) return null;
   if (isKeyRetired(state, member.issuingKey)) return null;
+  const unitKey = audit.facts.tokenAudit?.unitKey;
+  if (unitKey !== undefined && !isUnitInForce(state, device, unitKey)) return null;
   if (!wasSignerValid(audit, codec.validity(member.issuingCertificate))) return null;
   return contentOf(audit, { clusterId, site: member.site, device }, codec);
 }
@@ -406,6 +440,6 @@ export function earliestDeadline(state: State): State['nextDeadline'] {
 function rememberFinishedAudit(entry: DeviceState, audit: Audit): void {
   const { recent } = entry;
   const at = recent.findLastIndex(({ sequence }) => sequence < audit.sequence) + 1;
-  const all = [...recent.slice(0, at), audit, ...recent.slice(at)];
+  const all = [...recent.slice(0, at), withoutEvidence(audit), ...recent.slice(at)];
   entry.recent = all.slice(-REMEMBERED_AUDITS);
 }

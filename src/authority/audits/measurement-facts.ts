@@ -7,15 +7,21 @@ import type { AuditSample, MeasurementFacts } from '../model.js';
 import { MAX_CLIENT_STATEMENT, MAX_SAMPLES } from '../commands/node-commands.js';
 import { asInstant, isInstant, MAX_LENGTH, readDevice, readLength, readOffset } from '../commands/values.js';
 import type { RecordFields } from '../records.js';
+import { readTokenFacts } from '../token-audits/encoding.js';
+import { TOKEN_AUDITS_VERSION } from '../token-audits/policy.js';
 
 export function factsBody(
   facts: MeasurementFacts,
 ): Pick<RecordFields<'measurement'>, keyof MeasurementFacts> {
-  return { ...facts, samples: facts.samples.map(({ t1, t2, t3, t4 }) => [t1, t2, t3, t4]) };
+  return {
+    ...facts,
+    samples: facts.samples.map(({ t1, t2, t3, t4 }) => [t1, t2, t3, t4]),
+    tokenAudit: facts.tokenAudit && { ...facts.tokenAudit },
+  };
 }
 
-/** @throws CborError */
-export function readFacts(reader: CborReader): MeasurementFacts {
+/** @param version of the state machine; by default one that knows every field @throws CborError */
+export function readFacts(reader: CborReader, version = TOKEN_AUDITS_VERSION): MeasurementFacts {
   return {
     device: readDevice(reader),
     session: reader.bytes('session', { length: 16 }),
@@ -38,6 +44,8 @@ export function readFacts(reader: CborReader): MeasurementFacts {
     seed: reader.optionalBytes('seed', { length: 16 }),
     clientStatement: reader.bytes('clientStatement', { max: MAX_CLIENT_STATEMENT }),
     clientSignature: reader.bytes('clientSignature', { max: 1024 }),
+    ...(version >= TOKEN_AUDITS_VERSION &&
+      reader.has('tokenAudit') && { tokenAudit: reader.map('tokenAudit', readTokenFacts) }),
   };
 }
 

@@ -24,6 +24,7 @@ import {
   type SessionState,
 } from '../state.js';
 import { factsBody, readFacts } from './measurement-facts.js';
+import { readTokenDevice } from '../token-audits/encoding.js';
 
 export function deviceBody({ device, sessions, recent }: DeviceState): CborObject {
   const { subscriber, identity, credentials, policy, stop, held, lastSequence, standing } = device;
@@ -36,6 +37,7 @@ export function deviceBody({ device, sessions, recent }: DeviceState): CborObjec
     held,
     lastSequence,
     standing: standing && { ...standing },
+    tokenAudit: device.tokenAudit && { ...device.tokenAudit },
     sessions: sessions.map(({ id, node, lastRequest }) => ({ id, node, lastRequest })),
     recent: recent.map(auditBody),
   };
@@ -83,6 +85,7 @@ export function readDevice(reader: CborReader, id: string): DeviceState {
     stop: orNull(reader, 'stop', readStop),
     ...(reader.optionalBool('held') === true ? { held: true } : {}),
     lastSequence: reader.uint('lastSequence'),
+    ...(reader.has('tokenAudit') && { tokenAudit: reader.map('tokenAudit', readTokenDevice) }),
     standing: reader.optionalMap('standing', readStanding),
   };
   return {

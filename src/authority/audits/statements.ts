@@ -6,7 +6,7 @@
 import { NS_PER_S, durNs, taiNs, type DurNs, type TaiNs } from '../../time/types.js';
 import { civilFromDays } from '../../time/utc-label.js';
 import type { ClockConfirmation } from '../../verify/certificate/confirmation.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import { sha256, type SignatureVerifier } from '../../base/crypto.js';
 import { isAllowed } from '../../base/allow-list.js';
 import { posixSeconds } from '../../base/calendar.js';
 import type { Genesis } from '../../verify/genesis.js';
@@ -30,6 +30,7 @@ import { parseCertificate, parseCertificateCached, type Certificate } from '../.
 import { readUnitCertificate } from '../../verify/time-stamp-token.js';
 import type { Audit, Device } from '../model.js';
 import { bestSample, measuredAt } from './verdict.js';
+import { resolutionOf } from '../../verify/token/audit.js';
 
 /** The first and the last second in which something is valid. */
 export type Validity = Pick<Certificate, 'notBefore' | 'notAfter'>;
@@ -131,6 +132,7 @@ export function statementOf(audit: Audit, context: StatementContext): TimeAuditS
   const when = measuredAt(facts, best);
   const measured = { earliest: taiNs(when.earliest), latest: taiNs(when.latest) };
   const from = midpoint(measured);
+  const unitKey = facts.tokenAudit?.unitKey;
   const label = (tai: TaiNs): LabelledInstant => ({ tai, utc: utcLabel(tai, facts.taiMinusUtc) });
   return {
     clusterId: context.clusterId,
@@ -165,6 +167,13 @@ export function statementOf(audit: Audit, context: StatementContext): TimeAuditS
       unmonitored: facts.unmonitored,
     },
     confirmation: confirmationOf(audit),
+    ...(unitKey && {
+      tokenAudit: {
+        method: 'rfc3161',
+        resolution: durNs(resolutionOf(facts.samples)),
+        unit: sha256(unitKey),
+      },
+    }),
     validity: { from: label(from), to: label(taiNs(from + policy.certificateLife)) },
     lease: leaseOf(audit),
     extensions: [],

@@ -100,7 +100,7 @@ const inconclusive = (reason: InconclusiveReason, bounds: Bounds): Judgement => 
   ...bounds,
 });
 
-function clockDoubt(facts: MeasurementFacts, { taaStop }: VerdictCriteria): InconclusiveReason | null {
+export function clockDoubt(facts: MeasurementFacts, { taaStop }: VerdictCriteria): InconclusiveReason | null {
   const reason = clockReason(facts.clockState);
   if (reason !== null) return reason;
   if (facts.peers === 'disagree') return 'CLOCK_DISPUTED';

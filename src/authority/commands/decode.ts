@@ -41,7 +41,7 @@ const readers: {
     version: number,
   ) => Extract<NodeCommand, { kind: Kind }>;
 } = {
-  measure: (reader) => ({ kind: 'measure', facts: readFacts(reader) }),
+  measure: (reader, version) => ({ kind: 'measure', facts: readFacts(reader, version) }),
   confirm: (reader) => ({
     kind: 'confirm',
     ...readAuditName(reader),

@@ -12,6 +12,7 @@ import type { NodeCommand } from './node-commands.js';
 import type { ApplyContext } from '../apply-context.js';
 import { evaluateAlerts } from '../subscribers/alerts.js';
 import { expireWaitingOrders } from '../approval/waiting-orders.js';
+import { nextMinuteSizes, TOKEN_AUDITS_VERSION } from '../token-audits/policy.js';
 
 export function applyDenied(
   context: ApplyContext,
@@ -43,6 +44,8 @@ export function runMinutelyTasks(context: ApplyContext): void {
   const { state, time } = context;
   const minute = time / MINUTE;
   if (minute <= state.minute) return;
+  if (state.version >= TOKEN_AUDITS_VERSION)
+    state.minuteSizes = nextMinuteSizes(state.minuteSizes, state.minute * MINUTE, time, context.nextLeaf);
   const counted = [...state.denials].filter(([, { suppressed }]) => suppressed > 0);
   counted.sort(([a], [b]) => compareKeys(a, b));
   for (const [, { identity, reason, suppressed }] of counted) {

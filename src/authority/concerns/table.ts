@@ -68,6 +68,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   // Audits and their terms. Notices, console and report have sections of their own for these.
   registration: NOBODY,
   devicePolicy: NOBODY,
+  tokenUrl: NOBODY,
   clusterPolicy: NOBODY,
   measurement: NOBODY,
   confirmation: NOBODY,

@@ -16,6 +16,7 @@ export const addCredential = orderKind(orderFormat('addCredential', { device, sp
   apply: (context, order, { record }) => {
     const entry = context.state.devices.get(order.device);
     if (entry === undefined) return refuse('DEVICE_UNKNOWN');
+    if (entry.device.tokenAudit !== undefined) return refuse('WRONG_AUDIT_METHOD');
     const { credentials } = entry.device;
     if (credentials.some((known) => equalBytes(known.spki, order.spki))) return refuse('CREDENTIAL_EXISTS');
     if (credentials.length >= MAX_CREDENTIALS) return refuse('TOO_MANY_CREDENTIALS');

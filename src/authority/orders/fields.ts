@@ -5,6 +5,7 @@ import { bytes, text, type Field } from '../../verify/order-fields.js';
 import type { AuditPolicy } from '../model.js';
 import { encodeAuditPolicy, readAuditOverrides } from '../policy.js';
 import { serviceScopes, type ServiceScope } from '../subscribers/interruption-state.js';
+import { readMaxTokens } from '../token-audits/policy.js';
 
 export const device = text({ min: 1, max: 64 });
 export const node = text({ min: 1, max: 64 });
@@ -29,3 +30,5 @@ export const serviceScope: Field<ServiceScope> = {
     })),
   write: (scope) => ({ ...scope }),
 };
+
+export const maxTokens: Field<number> = { read: readMaxTokens, write: (count) => count };

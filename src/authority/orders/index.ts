@@ -43,6 +43,7 @@ import { raiseVersion } from './raise-version.js';
 import { registerClient } from './register-client.js';
 import { registerPerson } from './register-person.js';
 import { registerSubscriberPerson } from './register-subscriber-person.js';
+import { registerTokenClient } from './register-token-client.js';
 import { registerUnits } from './register-units.js';
 import { releaseClient } from './release-client.js';
 import { releaseClock } from './release-clock.js';
@@ -61,6 +62,7 @@ import { setClusterPolicy } from './set-cluster-policy.js';
 import { setDevicePolicy } from './set-device-policy.js';
 import { setNoticeText } from './set-notice-text.js';
 import { setSubscriber } from './set-subscriber.js';
+import { setTokenUrl } from './set-token-url.js';
 import { stopClient } from './stop-client.js';
 import { suspendCredential } from './suspend-credential.js';
 import { suspendPerson } from './suspend-person.js';
@@ -118,6 +120,8 @@ const kinds = {
   correctDoubt,
   withdrawDoubt,
   enterDoubts,
+  registerTokenClient,
+  setTokenUrl,
 };
 
 type Values = { [N in keyof typeof kinds]: (typeof kinds)[N] extends OrderKind<N, infer V> ? V : never };

@@ -6,12 +6,13 @@ import { orderDomain } from '../../verify/orders.js';
 import type { Device } from '../model.js';
 import { encodeAuditPolicy } from '../policy.js';
 import { holdIfUnconfirmed } from '../recovery/hold.js';
-import { accept, refuse } from '../refusals.js';
+import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { stopIfInterrupted } from '../subscribers/interruptions.js';
 import { MAX_DEVICES } from '../state.js';
 import { skipEarlierNotices } from '../subscribers/subscribers.js';
 import { auditPolicy, details } from './fields.js';
-import { orderKind } from './kind.js';
+import { orderKind, type GivenFor } from './kind.js';
+import type { ApplyContext } from '../apply-context.js';
 
 /** The id of the device that a registration creates. The signer can compute it in advance; to others it is opaque. */
 export const deviceIdOf = (nonce: Uint8Array): string =>
@@ -42,37 +43,46 @@ export const registerClient = orderKind(
     }),
     details: (order) => order.details,
     introducedKeys: ({ spki }) => [spki],
-    apply: (context, order, { signed, nonce, record }) => {
-      const { state, genesis } = context;
-      const id = deviceIdOf(nonce);
-      if (!isClientOf(order.identity, genesis.clusterId)) return refuse('IDENTITY_NOT_ALLOWED');
-      if (state.identities.has(order.identity) || state.devices.has(id)) return refuse('ALREADY_REGISTERED');
-      if (state.devices.size >= MAX_DEVICES) return refuse('TOO_MANY_DEVICES');
-      // Otherwise one person could grant policy overrides at registration that need several signatures afterwards.
-      if (Object.keys(order.policy).length > 0 && (state.policy.approvals?.permits?.signatures ?? 1) > 1)
-        return refuse('POLICY_NOT_ALLOWED', 'register it without exceptions, then order them by themselves');
-      const statement = context.detached(signed.statement);
-      const leaf = record({ statement: undefined, statementHash: statement.hash });
-      context.bodies.push(statement);
-      const device: Device = {
-        id,
-        subscriber: order.subscriber,
-        identity: order.identity,
-        credentials: [{ spki: order.spki, suspended: false }],
-        policy: order.policy,
-        stop: null,
-        lastSequence: 0,
-      };
-      const entry = { device, sessions: [], recent: [] };
-      skipEarlierNotices(context, order.subscriber);
-      state.devices.set(id, entry);
-      state.identities.set(order.identity, id);
-      context.events.push({ kind: 'deviceChanged', device });
-      if (!holdIfUnconfirmed(context, entry)) stopIfInterrupted(context, entry);
-      return accept(leaf);
-    },
+    apply: (context, order, given) =>
+      registerDevice(context, order, { credentials: [{ spki: order.spki, suspended: false }] }, given),
   },
 );
+
+/** @param method how the device is audited */
+export function registerDevice(
+  context: ApplyContext,
+  order: Pick<Device, 'subscriber' | 'identity' | 'policy'>,
+  method: Pick<Device, 'credentials' | 'tokenAudit'>,
+  { signed, nonce, record }: GivenFor<'registration'>,
+): CommandOutcome {
+  const { state, genesis } = context;
+  const id = deviceIdOf(nonce);
+  if (!isClientOf(order.identity, genesis.clusterId)) return refuse('IDENTITY_NOT_ALLOWED');
+  if (state.identities.has(order.identity) || state.devices.has(id)) return refuse('ALREADY_REGISTERED');
+  if (state.devices.size >= MAX_DEVICES) return refuse('TOO_MANY_DEVICES');
+  // Otherwise one person could grant policy overrides at registration that need several signatures afterwards.
+  if (Object.keys(order.policy).length > 0 && (state.policy.approvals?.permits?.signatures ?? 1) > 1)
+    return refuse('POLICY_NOT_ALLOWED', 'register it without exceptions, then order them by themselves');
+  const statement = context.detached(signed.statement);
+  const leaf = record({ statement: undefined, statementHash: statement.hash });
+  context.bodies.push(statement);
+  const device: Device = {
+    id,
+    subscriber: order.subscriber,
+    identity: order.identity,
+    ...method,
+    policy: order.policy,
+    stop: null,
+    lastSequence: 0,
+  };
+  const entry = { device, sessions: [], recent: [] };
+  skipEarlierNotices(context, order.subscriber);
+  state.devices.set(id, entry);
+  state.identities.set(order.identity, id);
+  context.events.push({ kind: 'deviceChanged', device });
+  if (!holdIfUnconfirmed(context, entry)) stopIfInterrupted(context, entry);
+  return accept(leaf);
+}
 
 function isClientOf(uri: string, clusterId: string): boolean {
   try {

@@ -9,7 +9,7 @@ import { orderKind } from './kind.js';
 
 /**
  * Replaces the certificates of the device's time-stamping units. They name the TSA, so they are kept as a detached body, and the state
- * holds only the salted hash of the list (src/verify/moment/units.ts).
+ * holds only the salted hash of the list (src/verify/moment/units.ts), and the keys if the device is audited by token.
  */
 export const registerUnits = orderKind(
   orderFormat('registerUnits', {
@@ -34,8 +34,7 @@ export const registerUnits = orderKind(
       details: order.details ?? undefined,
     }),
     details: (order) => order.details,
-    introducedKeys: (_order, body) =>
-      (decodeUnits(body) ?? []).flatMap((der) => readUnitCertificate(der)?.spki ?? []),
+    introducedKeys: (_order, body) => keysIn(body),
     apply: (context, order, { body, record }) => {
       const entry = context.state.devices.get(order.device);
       if (entry === undefined) return refuse('DEVICE_UNKNOWN');
@@ -44,11 +43,20 @@ export const registerUnits = orderKind(
       if (order.details !== null && decodeUnits(body) === null) return refuse('UNITS_INVALID');
       const leaf = record();
       entry.device = { ...entry.device, standing: { ...standing, units: order.details } };
+      const { tokenAudit } = entry.device;
+      if (tokenAudit !== undefined)
+        entry.device = {
+          ...entry.device,
+          tokenAudit: { ...tokenAudit, keys: order.details === null ? [] : keysIn(body) },
+        };
       context.events.push({ kind: 'deviceChanged', device: entry.device });
       return accept(leaf);
     },
   },
 );
+
+const keysIn = (body: Uint8Array): readonly Uint8Array[] =>
+  (decodeUnits(body) ?? []).flatMap((der) => readUnitCertificate(der)?.spki.slice() ?? []);
 
 const isSame = (a: Uint8Array | null, b: Uint8Array | null): boolean =>
   a === null || b === null ? a === b : equalBytes(a, b);

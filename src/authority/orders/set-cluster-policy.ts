@@ -12,6 +12,7 @@ import {
 import { accept, refuse } from '../refusals.js';
 import { notifyClusterPolicyChange } from '../subscribers/policy-change-notices.js';
 import { orderKind } from './kind.js';
+import { TOKEN_AUDITS_VERSION } from '../token-audits/policy.js';
 
 const change: Field<PolicyChange> = {
   read: (reader, key) => reader.map(key, readChange),
@@ -28,7 +29,8 @@ export const setClusterPolicy = orderKind(
   {
     notes: { basedOn: 'version seen' },
     roles: ['admin'],
-    requiredVersion: ({ change }) => (partSince6(change) === undefined ? 0 : 6),
+    requiredVersion: ({ change }) =>
+      change.tokenAudit !== undefined ? TOKEN_AUDITS_VERSION : partSince6(change) === undefined ? 0 : 6,
     approval: 'permits',
     record: 'clusterPolicy',
     // The record holds the whole new policy instead; auditors check it by applying the change to the previous one

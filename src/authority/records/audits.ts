@@ -4,6 +4,7 @@ import { referenceAnomalies } from '../../time/types.js';
 import { clockConditions, clockFields, clockState, peerRounds } from './clocks.js';
 import { device, evidence, run, session } from './declaration.js';
 import { array, bytes, int64, map, oneOf, optional, text, uint } from './fields.js';
+import { tsaFailures } from '../../verify/token/audit.js';
 
 export const auditPolicy = {
   limit: int64('The largest difference from UTC(NICT) that passes, in ns.'),
@@ -73,6 +74,26 @@ export const auditRecords = {
     restrictions: optional(uint('The device’s last `restriction` before the audit, or 0.'), 6),
     lastFailure: optional(uint('The `sequence` of the device’s last failed audit, if there is one.'), 6),
     units: optional(bytes('The `details` of the device’s last `units` record, if it has units.'), 6),
+    tokenAudit: optional(
+      map('Present if the TSA was audited by its tokens. It then has no interlock, and signs no readings.', {
+        checkpoint: bytes('The signed note of the checkpoint that the imprints bind.'),
+        requests: uint('How many requests the node sent.'),
+        tokens: array(
+          bytes(
+            'One token for each sample, without certificates. Its `genTime` is t3, and t2 is one last digit later.',
+          ),
+        ),
+        unitKey: optional(bytes('The key that signed the tokens, as a DER SubjectPublicKeyInfo.')),
+        failure: optional(oneOf(tsaFailures, 'Why there are no tokens.')),
+        detail: optional(text('A few words on the failure.')),
+        rejected: optional(bytes('The token that was replayed or had a wrong signer; nobody checks it.')),
+      }),
+      7,
+    ),
+    lastWrongSigner: optional(
+      uint('The `sequence` of the device’s last audit that ended with `TSA_WRONG_SIGNER`.'),
+      7,
+    ),
   }),
   confirmation: evidence(
     5,

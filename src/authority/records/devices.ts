@@ -23,6 +23,7 @@ const policy = map(
   'The values in which the device’s audit policy differs from that of the cluster.',
   auditOverrides,
 );
+const maxTokens = optional(uint('The device’s own budget of tokens for one audit.'), 7);
 const restriction = optional(uint('The number of this restriction or release of the device, from 1.'), 6);
 const service = optional(
   uint('The leaf of the order that interrupted the service, if that is the cause.'),
@@ -34,8 +35,12 @@ export const deviceRecords = {
   registration: evidence(5, 'A device was registered; names and contacts are in the detached body.', {
     device,
     subscriber,
-    spki,
+    spki: optional(
+      bytes('The device’s public key, as a DER SubjectPublicKeyInfo; absent only with `method`.'),
+    ),
+    method: optional(oneOf(['token'], 'Present if the device is audited by token.'), 7),
     policy,
+    maxTokens,
     details: optional(bytes('The salted hash of the detached body with names and contacts.')),
     ...orderFields,
     ...detachableStatement,
@@ -44,7 +49,19 @@ export const deviceRecords = {
     device,
     reason,
   }),
-  devicePolicy: ordered(5, 'The overrides of a device’s audit policy were replaced.', { device, policy }),
+  devicePolicy: ordered(5, 'The overrides of a device’s audit policy were replaced.', {
+    device,
+    policy,
+    maxTokens,
+  }),
+  tokenUrl: ordered(
+    7,
+    'The URL at which a device is audited by token was replaced; it is the detached body.',
+    {
+      device,
+      details: bytes('The salted hash of the URL.'),
+    },
+  ),
   credential: evidence(5, 'A key of a device was added, suspended, restored, or reported as compromised.', {
     device,
     spki,

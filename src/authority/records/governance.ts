@@ -32,6 +32,15 @@ const policy = map('The whole policy of the cluster.', {
   suspensionNotice: optional(int64('The notice period of an interruption, in ns; 7 days if absent.'), 6),
   terminationNotice: optional(int64('The notice period of a termination, in ns; 91 days if absent.'), 6),
   drillDays: optional(map('The intervals of drills.', drillDays), 6),
+  tokenAudit: optional(
+    map('The policy of audits by token.', {
+      maxTokens: optional(uint('The most tokens that one audit requests; 10 if absent.')),
+      maxDelay: optional(
+        int64('The longest round trip with which such an audit passes, in ns; 400 ms if absent.'),
+      ),
+    }),
+    7,
+  ),
 });
 
 export const governanceRecords = {

@@ -33,6 +33,7 @@ import type { NtpService } from '../ntp/service.js';
 import type { PeerMonitor } from '../monitors/peers.js';
 import { NodeRegisterBackend } from './register.js';
 import type { ReplicationMonitor } from '../monitors/replication.js';
+import { maxTokensFor } from '../../authority/token-audits/policy.js';
 
 const SOURCES_REFRESH_MS = 1000;
 
@@ -218,6 +219,7 @@ export class NodeBackendAdapter {
             connected: core.isConnected(device.id),
             lastAudit: core.authority.audit(device.id, device.lastSequence) ?? null,
             lastResults: lastResultsOf(core.authority, device),
+            maxTokens: maxTokensFor(core.authority.policy(), device),
             held: core.isHeld(device.id),
             reportedStop: core.reportedStop(device.id),
           })),

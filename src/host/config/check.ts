@@ -23,6 +23,7 @@ import { readGenesis, requireConfigFitsGenesis } from './genesis-file.js';
 import { readLeapList } from '../timekeeping/leap-list.js';
 import { noticeConfigWarnings } from './notices.js';
 import { replayStoredLog, RecoveryError } from '../backup/recover.js';
+import { tsaAccessWarnings } from '../tsa/credentials.js';
 
 /** @throws ConfigError and the errors of keys and genesis, each with its remedy */
 export async function checkConfiguration(file: string): Promise<string> {
@@ -45,6 +46,7 @@ export async function checkConfiguration(file: string): Promise<string> {
     ...expiryWarnings(ends),
     ...noticeConfigWarnings(config.notices),
     ...unusableFiles(config.notices),
+    ...tsaAccessWarnings(config.tsaAccess),
     describeSiteLoss(membership),
     `leap-second table ${list.hash.slice(0, 8)}… (${list.source}), TAI − UTC = ${list.entries.at(-1)?.taiMinusUtc ?? 0} s`,
   ];

@@ -10,6 +10,7 @@ import { readClock, type ClockConfig } from './clock.js';
 import { ConfigError, rootSection, type Section } from './section.js';
 import { readNotices, type NoticeConfig } from './notices.js';
 import type { HostPort } from '../../wire/host-port.js';
+import { readTsaAccess, type TsaAccess } from './tsa-access.js';
 
 /** How much of the consensus log is kept, and how fast a node may catch up. None of it can change a record. */
 export interface StoreMaintenance {
@@ -67,6 +68,7 @@ export interface NodeConfig {
   readonly timing: 'lan' | 'wan';
   readonly clock: ClockConfig;
   readonly notices: NoticeConfig;
+  readonly tsaAccess: readonly TsaAccess[];
 }
 
 /**
@@ -98,6 +100,7 @@ export function parseConfig(file: string, text: string): NodeConfig {
     'timing',
     'clock',
     'notices',
+    'tsaAccess',
   ]);
   const lab = root.boolean('lab', false);
   const node = nodeName(root);
@@ -118,6 +121,7 @@ export function parseConfig(file: string, text: string): NodeConfig {
     timing: root.oneOf('timing', ['lan', 'wan'], 'lan'),
     clock: readClock(root.section('clock'), lab),
     notices: readNotices(root.has('notices') ? root.section('notices') : null),
+    tsaAccess: readTsaAccess(root),
   };
   return { ...config, advertise: readAdvertise(root, config.listen) };
 }

@@ -46,7 +46,7 @@ export function trustedRoots(file: string | null): string[] | undefined {
 export function readAccount(file: string): { readonly user: string; readonly pass: string } {
   const [user = '', pass = ''] = readNamedText(file, fileKinds.passphrase).split(/\r?\n/);
   if (user.trim() === '' || pass === '')
-    throw new ConfigError(`${file} must have two lines: the name of the mail account, and its password`);
+    throw new ConfigError(`${file} must have two lines: the name of the account, and its password`);
   return { user: user.trim(), pass };
 }
 

@@ -20,6 +20,7 @@ import { currentCriticalSites } from '../backends/node-status.js';
 import { complianceMetrics, type Compliance } from '../monitors/compliance.js';
 import type { NtpCounts } from '../ntp/worker-protocol.js';
 import { flag, perItem, seconds, type PulledMetrics, type Sample } from './pulled-metric.js';
+import { tsaFailures } from '../../verify/token/audit.js';
 
 /** What a scrape reads from the node. Counters start at 0 with the process. */
 export interface MetricsSnapshot {
@@ -232,6 +233,8 @@ export class Metrics implements Observer {
   readonly #syncs: Histogram;
   readonly #commits: Histogram;
   readonly #certificates: Histogram;
+  readonly #tokenAudits: Counter;
+  readonly #tokenRequests: Counter;
 
   constructor() {
     const registers = [this.#registry];
@@ -270,6 +273,19 @@ export class Metrics implements Observer {
       buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5],
       registers,
     });
+    this.#tokenAudits = new Counter({
+      name: 'taa_audit_by_token_total',
+      help: 'Audits by token on this node, by outcome: pass, fail, abandoned, or the reason why it was inconclusive.',
+      labelNames: ['outcome'],
+      registers,
+    });
+    // `increase` does not see the first value of a series, so those that alerts watch begin at 0.
+    for (const outcome of ['pass', ...tsaFailures]) this.#tokenAudits.inc({ outcome }, 0);
+    this.#tokenRequests = new Counter({
+      name: 'taa_audit_token_requests_total',
+      help: 'Time-stamp requests that this node sent to audited TSAs, which may charge for each.',
+      registers,
+    });
     this.#certificates = new Histogram({
       name: 'taa_audit_certificate_duration_seconds',
       help: 'Time from the first probe of an audit until its certificate and receipt are sent.',
@@ -290,6 +306,10 @@ export class Metrics implements Observer {
   readonly synced = (duration: DurNs): void => this.#syncs.observe(seconds(duration));
   readonly committed = (duration: DurNs): void => this.#commits.observe(seconds(duration));
   readonly certified = (duration: DurNs): void => this.#certificates.observe(seconds(duration));
+  readonly tokenAudit = (outcome: string, requests: number): void => {
+    this.#tokenAudits.inc({ outcome });
+    this.#tokenRequests.inc(requests);
+  };
 
   get contentType(): string {
     return this.#registry.contentType;

@@ -87,6 +87,13 @@ export function policyChanges(now: GetPolicyResponse__Output, change: PolicyChan
   }
   for (const name of ['confirmBy', 'policyOid', 'sourceOid', 'sourceName'] as const)
     add(name, now[name], change[name]);
+  const { maxTokens, maxDelay } = change.tokenAudit ?? {};
+  add('tokenAudit: maxTokens', String(now.maxTokens), maxTokens?.toString());
+  add(
+    'tokenAudit: maxDelay',
+    formatNs(BigInt(now.tokenMaxDelayNs)),
+    maxDelay === undefined ? undefined : formatNs(maxDelay),
+  );
   add('reportDay', String(now.reportDay), change.reportDay?.toString());
   for (const [name, days] of Object.entries(change.drillDays ?? {})) {
     const known = now.drillDays.find(({ drill }) => drill === name);

@@ -11,6 +11,8 @@ import { fingerprintOf } from '../answers.js';
 export async function deviceChanges(connection: Connection, order: Order): Promise<readonly OrderChange[]> {
   if (order.command === 'registerClient')
     return [{ what: 'device', from: null, to: `${order.identity} of ${order.subscriber}` }];
+  if (order.command === 'registerTokenClient')
+    return [{ what: 'device', from: null, to: `${order.identity} of ${order.subscriber}, at ${order.url}` }];
   if (!('device' in order)) return [];
   const { clients } = (await connection.call('ListClients', { device: '' })).value;
   const client = clients.find(({ device }) => device === order.device);
@@ -31,7 +33,7 @@ export async function deviceChanges(connection: Connection, order: Order): Promi
     case 'revokeCredential':
       return [keyChange(client, order.spki, 'compromised')];
     case 'setDevicePolicy':
-      return policyChanges(connection, client, order.policy);
+      return policyChanges(connection, client, order);
     default:
       return [];
   }
@@ -49,14 +51,21 @@ const lengths = ['limit', 'interval', 'maxDelay', 'certificateLife', 'lease', 'v
 /** Also shows exceptions that end because the order does not repeat them, which is easily overlooked. */
 async function policyChanges(
   connection: Connection,
-  { policy: now }: Client__Output,
-  exceptions: Order<'setDevicePolicy'>['policy'],
+  { policy: now, tokenAudit }: Client__Output,
+  { policy: exceptions, maxTokens }: Order<'setDevicePolicy'>,
 ): Promise<readonly OrderChange[]> {
-  const { audit: usual } = (await connection.call('GetPolicy', {})).value;
-  if (now === null || usual === null) return [];
-  return lengths.flatMap((what) => {
+  const { audit, maxTokens: usualTokens, tokenMaxDelayNs } = (await connection.call('GetPolicy', {})).value;
+  if (now === null || audit === null) return [];
+  const usual = tokenAudit === null ? audit : { ...audit, maxDelayNs: tokenMaxDelayNs, leaseNs: '0' };
+  const [fromTokens, toTokens] = [tokenAudit?.maxTokens, maxTokens ?? usualTokens];
+  const budget: readonly OrderChange[] =
+    fromTokens === undefined || fromTokens === toTokens
+      ? []
+      : [{ what: 'maxTokens', from: String(fromTokens), to: String(toTokens) }];
+  const changed = lengths.flatMap((what) => {
     const from = BigInt(now[`${what}Ns`]);
     const to = exceptions[what] ?? BigInt(usual[`${what}Ns`]);
     return from === to ? [] : [{ what, from: formatNs(from), to: formatNs(to) }];
   });
+  return [...changed, ...budget];
 }

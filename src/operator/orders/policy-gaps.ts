@@ -67,7 +67,8 @@ export async function requireHarmlessFor(
   const policy = { ...(await fetchAuditPolicy(connected)), ...differs };
   const client = device === null ? null : await lookUpDevice(connected, device);
   const followed = client === null ? policy : auditPolicyFromProto('policy', client.policy);
-  requireNoGaps(device ?? 'this TSA', policy, followed.interval);
+  // A TSA that is audited by token has no lease that could run out.
+  if (client?.tokenAudit == null) requireNoGaps(device ?? 'this TSA', policy, followed.interval);
   const offset = client === null ? null : offsetOf(client);
   // A device that is already beyond its limit may still get a looser limit.
   if (offset !== null && offset > policy.limit && policy.limit < followed.limit) {

@@ -90,6 +90,7 @@ export async function fileFields(order: Order, file: Uint8Array): Promise<Fields
     const table = parseLeapTable(Buffer.from(file).toString('latin1'), order.source);
     return [size, ['check word', table.hash], ['list ends', posixLabel(Number(table.expiresPosix))]];
   }
+  if (order.command === 'setTokenUrl') return [size, ['url', Buffer.from(file).toString()]];
   if (order.command === 'registerUnits') {
     const { decodeUnits } = await import('../../verify/moment/units.js');
     const { describeUnit } = await import('../units.js');

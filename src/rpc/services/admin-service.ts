@@ -30,6 +30,7 @@ import { unary } from '../handlers.js';
 import { deliveriesTo } from './deliveries.js';
 import { handleGetTrend } from './trend.js';
 import type { Interruption } from '../../authority/subscribers/interruption-state.js';
+import { tokenPolicyOf } from '../../authority/token-audits/policy.js';
 
 /** Bounds of a signed command. Unit: bytes, or characters for texts. */
 const commandLimits = {
@@ -208,6 +209,8 @@ const policyToProto = (policy: ClusterPolicy): GetPolicyResponse => ({
   taaStopNs: policy.taaStop.toString(),
   suspensionNoticeNs: noticePeriods(policy).suspension.toString(),
   terminationNoticeNs: noticePeriods(policy).termination.toString(),
+  maxTokens: tokenPolicyOf(policy).maxTokens,
+  tokenMaxDelayNs: tokenPolicyOf(policy).maxDelay.toString(),
   confirmBy: policy.confirmBy,
   policyOid: policy.policyOid,
   sourceOid: policy.sourceOid,
@@ -246,6 +249,14 @@ export function clientToProto(view: ClientView): Client {
     ownPolicy: Object.keys(device.policy),
     failed: lastResults?.failed ?? false,
     held,
+    ...(device.tokenAudit && {
+      tokenAudit: {
+        url: device.tokenAudit.url,
+        maxTokens: view.maxTokens ?? 0,
+        lastReason: lastAudit?.judgement.reason ?? '',
+        lastDetail: lastAudit?.facts.tokenAudit?.detail ?? '',
+      },
+    }),
     ...(reportedStop && {
       reportedStop: {
         supported: reportedStop.isSupported,

@@ -110,7 +110,7 @@ const failures = {
   25: 'systemFailure',
 };
 
-function reasonsIn(status: DerReader): readonly string[] {
+export function reasonsIn(status: DerReader): readonly string[] {
   const text = status.nextTag === Tag.sequence ? intoBer(status).optional(Tag.utf8String) : undefined;
   const bits = status.optional(Tag.bitString)?.content.subarray(1);
   const isSet = (bit: number): boolean => ((bits?.[bit >> 3] ?? 0) & (0x80 >> (bit & 7))) !== 0;
@@ -120,7 +120,8 @@ function reasonsIn(status: DerReader): readonly string[] {
   ];
 }
 
-function readContentInfo(contentInfo: DerReader): TokenEnvelope | TokenFault {
+/** The state machine calls this too, so what it accepts may change only with a new version. @throws DerError */
+export function readContentInfo(contentInfo: DerReader): TokenEnvelope | TokenFault {
   const type = contentInfo.oid();
   if (type === TIME_STAMPED_DATA) return tokenFaults.envelope;
   if (type !== oids.signedData) throw new DerError('it is not CMS SignedData');

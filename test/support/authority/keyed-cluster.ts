@@ -10,7 +10,7 @@ import { nodeVerifier } from '../../../src/base/crypto.js';
 import { MembersFixture } from '../verify/membership-fixture.js';
 import { Cluster, S, clusterId } from './cluster.js';
 
-interface Detached {
+export interface Detached {
   readonly body: Uint8Array;
   readonly bodySalt: Uint8Array;
 }

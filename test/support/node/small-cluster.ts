@@ -16,12 +16,13 @@ import { SimulatedDisk } from '../simulation/environment/disk.js';
 import { CLUSTER, makeGenesis, orderCommand } from '../simulation/genesis.js';
 import { SimulatedNetwork } from '../simulation/environment/network.js';
 import { Prng } from '../simulation/prng.js';
-import { newLife, Scheduler } from '../simulation/scheduler.js';
+import { newLife, Scheduler, type Life } from '../simulation/scheduler.js';
 import {
   simulatedSign,
   simulatedStatements,
   simulatedVerifier,
 } from '../simulation/environment/signatures.js';
+import type { TsaTransport } from '../../../src/node/token-audits/transport.js';
 
 export const MS = 1_000_000n;
 export const S = 1000n * MS;
@@ -42,6 +43,9 @@ export class SmallNode {
   suspect: SuspectLog | null = null;
   /** The ledger that its program cannot read at the next start. */
   former: FormerLedger | null = null;
+
+  /** How its next process reaches TSAs that are audited by token. */
+  tsa: ((life: Life) => TsaTransport) | null = null;
 
   constructor(id: string, disk: SimulatedDisk, host: Host) {
     this.id = id;
@@ -158,6 +162,7 @@ export class SmallCluster {
           signCommand: (message, done) =>
             done(null, simulatedSign(this.#logKeys.get(node.id) as Uint8Array, message)),
         },
+        tsa: node.tsa?.(life),
         verifier: simulatedVerifier,
         requestPeerRounds: () => undefined,
         releaseClock: (what, number) => node.releases.push({ what, number, how: 'new' }),

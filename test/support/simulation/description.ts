@@ -8,6 +8,7 @@ import type { MemberRole } from '../../../src/verify/members/membership.js';
 import type { DiskFile } from './environment/disk.js';
 import { diskFiles } from './environment/disk.js';
 import { Prng } from './prng.js';
+import { drawTokenTsa, type TokenTsaDescription } from './token-audits/description.js';
 
 /** 'leader' is whoever leads when the fault strikes; a number is a node; -1 is a node that follows. */
 export type Target = 'leader' | 'follower' | number;
@@ -170,6 +171,8 @@ export interface WorldDescription {
   readonly beyond: boolean;
   /** Somebody gives orders about subscribers, interruptions and the register. */
   readonly clerk?: true;
+  /** One more TSA, which is audited by token. */
+  readonly tokenTsa?: TokenTsaDescription;
   /** How often every site is lost and a backup restored. Such a world tells another story, see ./recovery/world.ts. */
   readonly restores?: number;
 }
@@ -255,10 +258,15 @@ export function describe(seed: number): WorldDescription {
   return !changes && prng.chance(0.02) ? widened(world, prng) : world;
 }
 
-/** The world that a campaign runs for a seed: one in twelve restores a backup, and an old cluster may be raised up to the newest version. */
+/**
+ * The world that a campaign runs for a seed. One in twelve restores a backup, a new cluster also audits a TSA by token, and an old cluster
+ * may be raised up to the newest version.
+ */
 export function describeSeed(seed: number): WorldDescription {
   if (new Prng(seed ^ 0x4e57).chance(1 / 12)) return describeRecovery(seed);
   const world = describe(seed);
+  if (world.born === SUPPORTED_VERSION)
+    return { ...world, tokenTsa: drawTokenTsa(new Prng(seed ^ 0x3161), world.faultMs) };
   const [first, ...later] = world.orders;
   if (first?.kind !== 'raise' || world.born >= SUPPORTED_VERSION - 1) return world;
   return { ...world, orders: [first, { kind: 'raise', at: first.at * 1.6 }, ...later] };

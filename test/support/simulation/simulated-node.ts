@@ -26,6 +26,8 @@ import { newLife } from './scheduler.js';
 import { simulatedSign, simulatedStatements, simulatedVerifier } from './environment/signatures.js';
 import { MS } from './units.js';
 import { demand, Violation } from './violation.js';
+import type { TokenInvariants } from './token-audits/invariants.js';
+import type { SimulatedTokenTsa } from './token-audits/tsa.js';
 
 /** Deliberate defects for negative controls. Nothing that ships reads these. */
 export interface NodeMutation {
@@ -54,6 +56,8 @@ export interface NodeContext {
   readonly trailingEntries: number | null;
   /** How the clocks ask each other; null: they do not. */
   readonly datagrams: PeerDatagrams | null;
+  /** The TSA that is audited by token, if the world has one. */
+  readonly byToken?: { readonly tsa: SimulatedTokenTsa; readonly invariants: TokenInvariants } | null;
 }
 
 /** Logs of a few entries, ledgers synced all the time: what takes an hour elsewhere takes a second here. */
@@ -318,6 +322,7 @@ export class SimulatedNode {
       event: (event) =>
         living(() => {
           invariants.event(this.id, event);
+          this.#context.byToken?.invariants.event(event);
           if (event.kind === 'measured') this.#at('measured');
         }),
       role: (role, term) =>
@@ -408,6 +413,7 @@ export class SimulatedNode {
         },
         signCommand: (message, done) => done(null, simulatedSign(logKey, message)),
       },
+      tsa: this.#context.byToken?.tsa.transportFor(this.id, life, () => clock.allowance()),
       verifier: simulatedVerifier,
       clockReading: () => clock.reading(),
       requestPeerRounds: (rounds) => clock.requestPeerRounds(rounds),

@@ -12,7 +12,7 @@ import { initialMembership } from '../../../src/node/membership/initial.js';
 import type { Genesis } from '../../../src/verify/genesis.js';
 import { WAN_TIMING } from '../../../src/raft/timing.js';
 import { nodeId } from '../../../src/raft/types.js';
-import type { SessionPeer } from '../../../src/node/node-api.js';
+import type { SessionPeer, SignedCommandSubmission } from '../../../src/node/node-api.js';
 import { equalBytes } from '../../../src/base/bytes.js';
 import type { OutcomeMessage, SessionResponse } from '../../../src/wire/messages.js';
 import { EXCHANGE_TIMEOUT, Host, Reference } from './environment/clock.js';
@@ -38,6 +38,8 @@ import { Quorums } from './checks/quorums.js';
 import { MS, S } from './units.js';
 import { demand } from './violation.js';
 import { SimulatedWriter } from './writer.js';
+import { TokenInvariants } from './token-audits/invariants.js';
+import { SimulatedTokenTsa } from './token-audits/tsa.js';
 
 const TSA_NAMES = ['honest', 'wrong', 'moody'] as const;
 const LIMIT = 500_000_000n;
@@ -68,6 +70,8 @@ const SNAPSHOT_WITHIN = 4.5 * S;
  * in begins only then; and the next leader may have to be told of all this once more.
  */
 const CONVERGES_WITHIN = 10 * S;
+/** From healing to a certificate by token, at worst: an audit that a fault spoilt, turns of nodes that cannot audit, and ten tokens. */
+const TOKEN_SERVICE_WITHIN = 30 * S;
 /** Clients go on for this long after all is well: an unstable leader would show. */
 const STEADY = 350 * MS;
 /** Clients stop this long before the end, so that everything under way comes to rest. */
@@ -119,6 +123,7 @@ export class World {
   readonly #quorums: Quorums;
   readonly #operator: Operator;
   readonly #clerk: Clerk;
+  readonly #byToken: { readonly tsa: SimulatedTokenTsa; readonly invariants: TokenInvariants } | null = null;
   #certificates = 0;
   #reads = 0;
 
@@ -147,6 +152,13 @@ export class World {
     this.#quorums = new Quorums(this.#nodes, initialMembership(this.#genesis), spares > 0);
     this.#invariants = new Invariants(this.#quorums);
     this.#offsets = [BigInt(this.#prng.between(-40, 40)) * 1_000_000n, 2_000_000_000n, -150_000_000n];
+    if (description.tokenTsa !== undefined) {
+      const prng = new Prng(description.seed ^ 0x75a);
+      const tsa = new SimulatedTokenTsa(this.#scheduler, prng, description.tokenTsa, () =>
+        this.#reference.now(),
+      );
+      this.#byToken = { tsa, invariants: new TokenInvariants(this.#scheduler, tsa) };
+    }
     this.#makeNodes();
     this.#faults = new Faults({
       scheduler: this.#scheduler,
@@ -209,7 +221,11 @@ export class World {
   }
 
   #events(): Record<string, number> {
-    const counts: Record<string, number> = { ...this.#operator.accepted, ...this.#clerk.accepted };
+    const counts: Record<string, number> = {
+      ...this.#operator.accepted,
+      ...this.#clerk.accepted,
+      ...this.#byToken?.invariants.counts,
+    };
     const installs = this.#nodes.reduce((sum, node) => sum + node.installs, 0);
     const repairs = this.#nodes.reduce((sum, node) => sum + node.repairs, 0);
     const { peers, reference } = this.#evidence.confirmed;
@@ -235,6 +251,7 @@ export class World {
     if (this.description.clerk === true) this.#clerk.start();
     if (readEveryMs > 0) this.#readEvery(readEveryMs * MS);
     this.#faults.plan(faults);
+    this.#planTsaFaults();
     const pace = this.description.wide ? WIDE_PACE : 1;
     this.#runUntil(faultMs * MS);
     this.#heal();
@@ -256,12 +273,14 @@ export class World {
     const patience = SERVICE_WITHIN + (this.description.trims ? SNAPSHOT_WITHIN : 0);
     this.#runWhile(() => !this.#isServed(before), healAt + pace * patience);
     this.#demandService(before);
+    if (this.description.tokenTsa?.isAwaited === true) this.#awaitTokenCertificate(pace);
     this.#runWhile(() => !this.#isLevel(), healAt + pace * CONVERGES_WITHIN);
     const term = this.#demandLeader();
     this.#runUntil(this.#scheduler.now + pace * STEADY);
     this.#runWhile(() => this.#invariants.commits < COMMITS, this.#scheduler.now + pace * S);
     for (const writer of this.#writers) writer.stop();
     for (const tsa of this.#tsas) tsa.stop();
+    this.#byToken?.tsa.stop();
     this.#runUntil(this.#scheduler.now + pace * REST);
     // Damage may have gone with the front of a log meanwhile: its node counts again, and may still be fetching records.
     this.#runWhile(() => !this.#isLevel(), this.#scheduler.now + pace * CONVERGES_WITHIN);
@@ -344,6 +363,7 @@ export class World {
         // A change must not find a member behind the logs: it could not be attested (docs/internals/testing.md).
         trailingEntries: !trims ? null : spares > 0 ? 150 : 40,
         datagrams: confirmBy === 'peers' ? this.#datagrams : null,
+        byToken: this.#byToken,
       });
       node.isCalled = at < nodes;
       this.#nodes.push(node);
@@ -379,31 +399,64 @@ export class World {
 
   /** The administrator registers the TSAs with whichever node answers, one after the other. */
   #register(): void {
-    for (const name of TSA_NAMES.slice(0, this.description.tsas)) {
-      const registration = registrationOf(name).command;
-      let at: number | null = null;
-      const attempt = (): void => {
-        at = at === null ? this.#prng.between(0, this.#nodes.length - 1) : (at + 1) % this.#nodes.length;
-        const node = this.#nodes[at];
-        const again = (): void => void this.#scheduler.after(200 * MS, attempt);
-        if (node?.core == null || !node.isServing) {
-          again();
-          return;
-        }
-        let answered = false;
-        node.core.submitSigned(registration, (result) => {
-          answered = true;
-          // A node that is no member any more has nothing to say.
-          const inVain = result.status === 'refused' && result.reason === 'NODE_UNKNOWN';
-          if (result.status === 'unknown' || inVain) again();
-        });
-        // The node may die with the answer.
-        this.#scheduler.after(S, () => {
-          if (!answered) again();
-        });
-      };
-      this.#scheduler.after(500 * MS, attempt);
+    for (const name of TSA_NAMES.slice(0, this.description.tsas))
+      this.#submit([registrationOf(name).command], 500 * MS);
+    this.#submit(this.#byToken?.tsa.registration() ?? [], 500 * MS);
+  }
+
+  /** Submits each order until it is answered, and then the next one. */
+  #submit([order, ...later]: readonly SignedCommandSubmission[], delay: number): void {
+    if (order === undefined) return;
+    let at: number | null = null;
+    const attempt = (): void => {
+      at = at === null ? this.#prng.between(0, this.#nodes.length - 1) : (at + 1) % this.#nodes.length;
+      const node = this.#nodes[at];
+      const again = (): void => void this.#scheduler.after(200 * MS, attempt);
+      if (node?.core == null || !node.isServing) {
+        again();
+        return;
+      }
+      let answered = false;
+      node.core.submitSigned(order, (result) => {
+        answered = true;
+        // A node that is no member any more has nothing to say.
+        const inVain = result.status === 'refused' && result.reason === 'NODE_UNKNOWN';
+        if (result.status === 'unknown' || inVain) again();
+        else if (later.length > 0) this.#submit(later, 0);
+      });
+      // The node may die with the answer.
+      this.#scheduler.after(S, () => {
+        if (!answered) again();
+      });
+    };
+    this.#scheduler.after(delay, attempt);
+  }
+
+  #planTsaFaults(): void {
+    const { faultMs, tokenTsa } = this.description;
+    const tsa = this.#byToken?.tsa;
+    if (tsa === undefined) return;
+    for (const { kind, at, ms } of tokenTsa?.faults ?? []) {
+      this.#scheduler.after(at * MS, () => {
+        this.#trace('tsa', `is ${kind}`);
+        tsa.fault = kind;
+      });
+      this.#scheduler.after(Math.min(at + ms, faultMs) * MS, () => (tsa.fault = null));
     }
+  }
+
+  /** Liveness: a healed cluster certifies a right clock by token too. */
+  #awaitTokenCertificate(pace: number): void {
+    const certificates = (): number => this.#byToken?.invariants.certificates ?? 0;
+    const before = certificates();
+    // Its clock is not set when the reference steps, and may then be wrong.
+    if (this.#reference.stepped !== 0n) return;
+    this.#runWhile(() => certificates() === before, this.#scheduler.now + pace * TOKEN_SERVICE_WITHIN);
+    demand(
+      certificates() > before,
+      'TokenServiceAfterHealing',
+      () => 'the TSA that is audited by token got no certificate',
+    );
   }
 
   #makeClients(): void {

@@ -19,6 +19,7 @@ import { deviceId } from '../../cli/settings.js';
 import { command, group, reason, type Command, withDryRun } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
+import { maxTokensIn, registerByUrl, setUrlCommand } from './token-audits.js';
 
 const durationFlags = {
   limit: 'limit',
@@ -31,12 +32,23 @@ const durationFlags = {
 
 const register = command(
   'register',
-  'register a device with its key',
+  'register a device with its key, or a TSA with its URL for audits by token',
   (sub) =>
     withPolicy(withDryRun(sub))
       .option('client-cert', optionalString("PEM file with the device's certificate"))
       .option('identity', optionalString('taa://<cluster>/client/<name>, with --public-key'))
       .option('public-key', optionalString("PEM file with the device's public key"))
+      .option(
+        'url',
+        optionalString('audit by token: the RFC 3161 service of a TSA that runs no SDK or agent'),
+      )
+      .option('name', optionalString('with --url: what the device is called'))
+      .option('unit', {
+        type: 'string',
+        array: true,
+        describe: 'with --url: certificate files of its time-stamping units',
+      })
+      .conflicts('url', ['client-cert', 'identity', 'public-key', 'details', 'lease'])
       .option('subscriber', requiredString('opaque id of the subscriber'))
       .option(
         'details',
@@ -47,6 +59,10 @@ const register = command(
       .conflicts('client-cert', ['identity', 'public-key']),
   async (flags, session) => {
     const policy = policyFlags(flags);
+    const maxTokens = maxTokensFlag(flags);
+    if (flags.url !== undefined) return registerByUrl(flags, session, flags.url, { policy, maxTokens });
+    if ((flags.name ?? flags.unit ?? maxTokens) !== undefined)
+      throw usageError('--name, --unit and --max-tokens are for audits by token; give --url too');
     const { identity, spki } = await deviceKey(flags);
     const details = flags.details === undefined ? null : await readDetails(flags.details);
     const act: Order = {
@@ -72,6 +88,7 @@ const withPolicy = <T>(cli: Argv<T>) =>
     .option('max-delay', optionalString('longest acceptable round trip'))
     .option('certificate-life', optionalString('evidence validity of a certificate'))
     .option('lease', optionalString('how long a pass permits issuing'))
+    .option('max-tokens', optionalString('the most tokens that one audit by token requests'))
     .option('void-after', optionalString('when an uncertified measurement is given up'));
 
 const setPolicy = command(
@@ -85,12 +102,13 @@ const setPolicy = command(
   async (flags, session) => {
     const { device, none } = flags;
     const policy = policyFlags(flags);
-    if ((Object.keys(policy).length === 0) !== none)
+    const maxTokens = maxTokensFlag(flags);
+    if ((Object.keys(policy).length === 0 && maxTokens === undefined) !== none)
       throw usageError('give at least one exception, e.g. --limit 250ms, or --none');
     await submitOrder(
       flags,
       session,
-      { command: 'setDevicePolicy', device, policy },
+      { command: 'setDevicePolicy', device, policy, maxTokens },
       null,
       async (connected) => {
         await requireHarmlessFor(connected, device, policy);
@@ -99,6 +117,9 @@ const setPolicy = command(
     );
   },
 );
+
+const maxTokensFlag = ({ maxTokens }: { readonly maxTokens?: string | undefined }): number | undefined =>
+  maxTokens === undefined ? undefined : maxTokensIn('--max-tokens', maxTokens);
 
 function policyFlags(flags: Readonly<Record<string, unknown>>): Partial<AuditPolicy> {
   const given = Object.entries(durationFlags).flatMap(([key, flag]): [string, DurNs][] => {
@@ -152,7 +173,7 @@ function order(
 export const clientCommands = group(
   'client',
   'the audited devices (TSA clocks)',
-  'enrol, register, deregister, list, show, history, set-policy, add-key, suspend-key, restore-key, add-unit, remove-unit, ntp-keys, stop, release',
+  'enrol, register, deregister, list, show, history, set-policy, set-url, add-key, suspend-key, restore-key, add-unit, remove-unit, ntp-keys, stop, release',
   [
     enrolCommand,
     register,
@@ -160,6 +181,7 @@ export const clientCommands = group(
     showCommand,
     historyCommand,
     setPolicy,
+    setUrlCommand,
     ...keyCommands,
     ...unitCommands,
     ntpKeysCommand,

@@ -83,7 +83,7 @@ function warnOfKey({ stderr }: Session, file: string, spki: Uint8Array): void {
 }
 
 /** All certificates in a file, as OpenSSL and Windows write them. */
-function readUnitCertificates(file: string): readonly UnitCertificate[] {
+export function readUnitCertificates(file: string): readonly UnitCertificate[] {
   const bytes = readFileOf('CERTIFICATES', file, fileKinds.pem);
   const text = Buffer.from(bytes).toString('latin1');
   const blocks = [...text.matchAll(/-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----([^-]+)-----END/g)];

@@ -19,6 +19,7 @@ import { formatNs } from '../../../../src/time/duration-text.js';
 import { formatSpan } from '../../../../src/operator/time-text.js';
 import { fetchPeople } from '../../../../src/operator/orders/approvers.js';
 import { requiredString } from '../../../shared/options.js';
+import { maxTokensIn } from '../client/token-audits.js';
 
 const show = command(
   'show',
@@ -32,6 +33,14 @@ const show = command(
         renderFields([
           ['version', value.version],
           ...auditFields(value.audit),
+          ...(value.maxTokens === 0
+            ? []
+            : [
+                [
+                  'audits by token',
+                  `at most ${value.maxTokens} tokens, maximum delay ${formatNs(BigInt(value.tokenMaxDelayNs))}`,
+                ] as const,
+              ]),
           ['alarm of a clock', `±${formatNs(BigInt(value.taaAlarmNs))}`],
           ['stop of a clock', `±${formatNs(BigInt(value.taaStopNs))}`],
           ['confirmed by', value.confirmBy],
@@ -123,7 +132,17 @@ export async function readPolicyFile(file: string): Promise<CborObject> {
     else if (key === 'approvals') policy[key] = parseApprovals(file, value);
     else if (key === 'reportDay') policy[key] = parseReportDay(file, value);
     else if (key === 'drillDays') policy[key] = parseDrillDays(file, value);
-    else throw unknownKey(file, key, ['audit', ...lengths, ...texts, 'approvals', 'reportDay', 'drillDays']);
+    else if (key === 'tokenAudit') policy[key] = tokenPolicyIn(file, value);
+    else
+      throw unknownKey(file, key, [
+        'audit',
+        ...lengths,
+        ...texts,
+        'approvals',
+        'reportDay',
+        'drillDays',
+        'tokenAudit',
+      ]);
   }
   return policy;
 }
@@ -175,6 +194,20 @@ function parseApprovals(file: string, value: unknown): CborObject {
 function textOf(file: string, key: string, value: unknown): string {
   if (typeof value === 'string') return value;
   throw usageError(`${file}: ${key} must be a text; put it in quotes: ${key}: "${String(value)}"`);
+}
+
+/** @throws CliError usage */
+function tokenPolicyIn(file: string, value: unknown): CborObject {
+  if (typeof value !== 'object' || value === null)
+    throw usageError(`${file}: tokenAudit: write maxTokens: 10 or maxDelay: 400ms below it`);
+  return Object.fromEntries(
+    Object.entries(value).map(([name, given]: [string, unknown]): [string, number | bigint] => {
+      const key = `tokenAudit.${name}`;
+      if (name === 'maxTokens') return [name, maxTokensIn(`${file}: ${key}`, given)];
+      if (name === 'maxDelay') return [name, parseDuration(`${file}: ${key}`, String(given))];
+      throw unknownKey(file, key, ['maxTokens', 'maxDelay']);
+    }),
+  );
 }
 
 const unknownKey = (file: string, key: string, known: readonly string[]): CliError =>

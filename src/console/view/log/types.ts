@@ -6,6 +6,7 @@ export const inJapanese: Readonly<Record<string, readonly [name: string, says: s
   genesis: ['ジェネシス', 'このジェネシスから、記載のノードとポリシーでクラスタが作成されました。'],
   registration: ['機器の登録', '機器が登録されました。'],
   deregistration: ['登録の取消', '一度も測定されていない機器の登録が取り消されました。'],
+  tokenUrl: ['TSA の URL', 'トークンによる監査に使う URL が置き換えられました。'],
   devicePolicy: ['機器のポリシー', '機器に固有の監査ポリシーが置き換えられました。'],
   clusterPolicy: ['クラスタのポリシー', 'クラスタのポリシーが変更されました。'],
   stopOrder: ['停止指示', '機器に発行の停止が指示されました。'],

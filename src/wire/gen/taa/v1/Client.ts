@@ -4,6 +4,7 @@ import type { AuditPolicy as _taa_v1_AuditPolicy, AuditPolicy__Output as _taa_v1
 import type { Verdict as _taa_v1_Verdict, Verdict__Output as _taa_v1_Verdict__Output } from '../../taa/v1/Verdict.js';
 import type { ClientKey as _taa_v1_ClientKey, ClientKey__Output as _taa_v1_ClientKey__Output } from '../../taa/v1/ClientKey.js';
 import type { ReportedStop as _taa_v1_ReportedStop, ReportedStop__Output as _taa_v1_ReportedStop__Output } from '../../taa/v1/ReportedStop.js';
+import type { TokenAudit as _taa_v1_TokenAudit, TokenAudit__Output as _taa_v1_TokenAudit__Output } from '../../taa/v1/TokenAudit.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Client {
@@ -99,6 +100,10 @@ export interface Client {
    * Cluster time of the measurement of its last audit, whatever the verdict. Unit: TAI ns; 0 if there was none.
    */
   'lastAuditTaiNs'?: (number | string | Long);
+  /**
+   * Present if the device is audited by its time-stamp tokens. It then has no keys, no session and no interlock.
+   */
+  'tokenAudit'?: (_taa_v1_TokenAudit | null);
 }
 
 export interface Client__Output {
@@ -194,4 +199,8 @@ export interface Client__Output {
    * Cluster time of the measurement of its last audit, whatever the verdict. Unit: TAI ns; 0 if there was none.
    */
   'lastAuditTaiNs': (string);
+  /**
+   * Present if the device is audited by its time-stamp tokens. It then has no keys, no session and no interlock.
+   */
+  'tokenAudit': (_taa_v1_TokenAudit__Output | null);
 }

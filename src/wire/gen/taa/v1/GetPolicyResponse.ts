@@ -58,6 +58,14 @@ export interface GetPolicyResponse {
    * When drills are due again. One that is missing is after a year; that of a leap second is not asked for then.
    */
   'drillDays'?: (_taa_v1_DrillPeriod)[];
+  /**
+   * The most tokens that one audit by token requests; 0 from a node that knows no such audits.
+   */
+  'maxTokens'?: (number);
+  /**
+   * The longest round trip with which an audit by token passes. Unit: ns.
+   */
+  'tokenMaxDelayNs'?: (number | string | Long);
 }
 
 export interface GetPolicyResponse__Output {
@@ -113,4 +121,12 @@ export interface GetPolicyResponse__Output {
    * When drills are due again. One that is missing is after a year; that of a leap second is not asked for then.
    */
   'drillDays': (_taa_v1_DrillPeriod__Output)[];
+  /**
+   * The most tokens that one audit by token requests; 0 from a node that knows no such audits.
+   */
+  'maxTokens': (number);
+  /**
+   * The longest round trip with which an audit by token passes. Unit: ns.
+   */
+  'tokenMaxDelayNs': (string);
 }

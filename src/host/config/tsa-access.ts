@@ -1,0 +1,58 @@
+/** The section `tsaAccess` of the configuration: what this node shows to a TSA, and which CA it trusts there. None of it is ever in the log. */
+
+import { isTsaUrl } from '../../authority/token-audits/policy.js';
+import type { Section } from './section.js';
+
+/** All values but the URL are paths of files. */
+export interface TsaAccess {
+  /** Normalised. The files are used for exactly this URL, so an order that names another one cannot obtain them. */
+  readonly url: string;
+  /** Two lines, name and password, for HTTP Basic authentication. */
+  readonly accountFile: string | null;
+  /** Roots that are trusted beside the public ones. */
+  readonly ca: string | null;
+  /** The TLS client certificate with its chain; a PKCS#12 file if there is no `clientKey`. */
+  readonly clientCertificate: string | null;
+  readonly clientKey: string | null;
+  /** The passphrase of the key or of the PKCS#12 file. */
+  readonly passphraseFile: string | null;
+}
+
+export function readTsaAccess(root: Section): readonly TsaAccess[] {
+  const entries: TsaAccess[] = [];
+  for (const section of root.has('tsaAccess') ? root.list('tsaAccess') : []) {
+    const entry = readEntry(section);
+    if (entries.some(({ url }) => url === entry.url))
+      throw section.error('url', 'is named twice', 'merge the two entries');
+    entries.push(entry);
+  }
+  return entries;
+}
+
+function readEntry(section: Section): TsaAccess {
+  section.allow(['url', 'accountFile', 'ca', 'clientCertificate', 'clientKey', 'passphraseFile']);
+  const written = section.text('url');
+  const url = URL.canParse(written) ? new URL(written).href : '';
+  // The value is not repeated in the message, because it may contain a password.
+  if (!isTsaUrl(url))
+    throw section.error(
+      'url',
+      'is no http or https URL without a password',
+      'write it as "taactl client show" does, and put the password into accountFile',
+    );
+  for (const key of ['clientKey', 'passphraseFile'])
+    if (section.has(key) && !section.has('clientCertificate'))
+      throw section.error(key, 'needs a certificate', 'add "clientCertificate: FILE"');
+  for (const key of ['ca', 'clientCertificate'])
+    if (section.has(key) && !url.startsWith('https:'))
+      throw section.error(key, 'has no effect without TLS', 'use the https URL of the TSA');
+  const path = (key: string): string | null => (section.has(key) ? section.path(key) : null);
+  return {
+    url,
+    accountFile: path('accountFile'),
+    ca: path('ca'),
+    clientCertificate: path('clientCertificate'),
+    clientKey: path('clientKey'),
+    passphraseFile: path('passphraseFile'),
+  };
+}

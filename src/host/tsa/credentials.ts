@@ -1,0 +1,83 @@
+/** Reads the files that the section `tsaAccess` names. */
+
+import { createPrivateKey } from 'node:crypto';
+import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
+import { fileKinds, readNamedFile, readNamedText, textOf } from '../../files/named-file.js';
+import { certificatesOf, explainWrongFile } from '../../pki/foreign-files.js';
+import { encodePem } from '../../pki/pem.js';
+import { ConfigError } from '../config/section.js';
+import type { TsaAccess } from '../config/tsa-access.js';
+import { errorText } from '../delivery/network-errors.js';
+import { readAccount, trustedRoots } from '../delivery/secrets.js';
+
+export interface TsaCredentials {
+  /** The value of the header Authorization. */
+  readonly authorization?: string | undefined;
+  /** In PEM, for a proxy; undefined for the roots of Node. */
+  readonly ca?: string[] | undefined;
+  readonly secureContext?: SecureContext | undefined;
+}
+
+/** @throws an error whose message names the file and never contains a secret */
+export function readTsaCredentials(access: TsaAccess): TsaCredentials {
+  const account = access.accountFile === null ? null : readAccount(access.accountFile);
+  const ca = trustedRoots(access.ca);
+  const authorization =
+    account === null
+      ? undefined
+      : `Basic ${Buffer.from(`${account.user}:${account.pass}`).toString('base64')}`;
+  const { clientCertificate, clientKey } = access;
+  if (clientCertificate === null)
+    return { authorization, ca, secureContext: ca && createSecureContext({ ca }) };
+  const identity = clientIdentity(clientCertificate, access);
+  try {
+    return { authorization, ca, secureContext: createSecureContext({ ...identity, ca }) };
+  } catch (cause) {
+    const problem =
+      clientKey === null
+        ? 'cannot be opened as PKCS#12; check passphraseFile, or export it again with AES'
+        : `does not belong to the key ${clientKey}`;
+    throw new ConfigError(`${clientCertificate} ${problem} (${errorText(cause)})`, { cause });
+  }
+}
+
+function clientIdentity(file: string, { clientKey, passphraseFile }: TsaAccess): SecureContextOptions {
+  const passphrase =
+    passphraseFile === null ? '' : readNamedText(passphraseFile, fileKinds.passphrase).replace(/\r?\n$/, '');
+  const bytes = readNamedFile(file, fileKinds.pem);
+  const chain = certificatesOf(bytes);
+  if (chain.length === 0 && clientKey === null) return { pfx: Buffer.from(bytes), passphrase };
+  if (chain.length === 0) throw new ConfigError(`${file} ${explainWrongFile('certificate', file, bytes)}`);
+  const cert = chain.map((der) => encodePem('CERTIFICATE', der)).join('');
+  return { cert, key: privateKeyIn(clientKey ?? file, passphrase) };
+}
+
+/** The key in PEM, from PEM or from PKCS#8 in DER. */
+function privateKeyIn(file: string, passphrase: string): string | Buffer {
+  const bytes = readNamedFile(file, fileKinds.pem);
+  const text = textOf(bytes);
+  try {
+    const key = text.includes('-----BEGIN')
+      ? createPrivateKey({ key: text, passphrase })
+      : createPrivateKey({ key: Buffer.from(bytes), format: 'der', type: 'pkcs8', passphrase });
+    return key.export({ format: 'pem', type: 'pkcs8' });
+  } catch (cause) {
+    throw new ConfigError(`${file} holds no private key that opens; check clientKey and passphraseFile`, {
+      cause,
+    });
+  }
+}
+
+/** For `taad --check-config`. A node starts in spite of these problems, because it must go on auditing the other devices. */
+export const tsaAccessWarnings = (entries: readonly TsaAccess[]): readonly string[] =>
+  entries.flatMap((access) => {
+    try {
+      readTsaCredentials(access);
+    } catch (error) {
+      return [`${access.url} cannot be asked for tokens, because of tsaAccess: ${errorText(error)}`];
+    }
+    const isInClear = access.accountFile !== null && access.url.startsWith('http:');
+    return isInClear
+      ? [`the password for ${access.url} is sent unencrypted; use https if the TSA offers it`]
+      : [];
+  });

@@ -1,0 +1,276 @@
+/**
+ * Measures the clock of a TSA by asking it for time-stamp tokens, one after the other. The result is the facts that this node proposes.
+ *
+ * t1 is read right before a request is handed to an open connection, and t4 first thing when the response has arrived. Whatever happens in
+ * between makes the interval wider, never wrong.
+ */
+
+import { isJudgeable } from '../../authority/audits/measurement-facts.js';
+import type { AuditSample, Judgement, MeasurementFacts } from '../../authority/model.js';
+import {
+  MAX_EVIDENCE_BYTES,
+  MAX_FAILURE_DETAIL,
+  MAX_TOKEN_BYTES,
+} from '../../authority/token-audits/encoding.js';
+import { clamp, durNs, NS_PER_S, taiNs, type ClockReading } from '../../time/types.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import { readingsOfStamp, requestOf, type TokenBinding, type TokenFacts } from '../../verify/token/audit.js';
+import { encodeTimeStampRequest, type TimeStampRequest } from '../../verify/token/request.js';
+import {
+  answersRequest,
+  isStampSignedBy,
+  readStamp,
+  readTimeStampResponse,
+  withoutCertificates,
+  type Stamp,
+} from '../../verify/token/response.js';
+import type { Environment } from '../environment.js';
+import { isSettled, waitBeforeRequest, type AimingPlan } from './aiming.js';
+import type { TsaConnection, TsaProblem, TsaTransport } from './transport.js';
+
+/** No request begins later than this. With the timeouts, the checkpoint of the audit is then still recent when it is recorded. */
+const MAX_DURATION = 25n * NS_PER_S;
+
+/** A TSA that answers within this is too slow, which is recorded with its delay. Later it counts as not answering. */
+const timeoutFor = (maxDelay: bigint) => durNs(clamp(10n * maxDelay, NS_PER_S, 15n * NS_PER_S));
+
+export interface TokenAuditPlan extends AimingPlan {
+  readonly url: string;
+  readonly binding: TokenBinding;
+  /** The keys of the units that are in force. */
+  readonly keys: readonly Uint8Array[];
+  readonly maxDelay: bigint;
+  /** The verdict that apply would reach. */
+  readonly judge: (facts: MeasurementFacts) => Judgement;
+}
+
+export interface TokenAuditResult {
+  /** Null if the node's own clock was disrupted or a leap second came, so that there is nothing to record. */
+  readonly facts: MeasurementFacts | null;
+  readonly requests: number;
+  /** Why the facts hold no tokens. */
+  readonly problem: TsaProblem | null;
+}
+
+type MeasuringEnvironment = Pick<Environment, 'clockReading' | 'timers' | 'verifier'>;
+
+/** The tokens of one unit. Units behind one URL may have clocks of their own, so their tokens are never mixed. */
+interface Series {
+  readonly unitKey: Uint8Array;
+  readonly samples: AuditSample[];
+  readonly tokens: Uint8Array[];
+}
+
+type Rejection = TsaProblem & { readonly rejected?: Uint8Array };
+
+export class TokenAuditRun {
+  readonly #env: MeasuringEnvironment;
+  readonly #transport: TsaTransport;
+  readonly #plan: TokenAuditPlan;
+  readonly #done: (result: TokenAuditResult) => void;
+  readonly #first: ClockReading;
+  /** The series with the most tokens comes first. */
+  readonly #series: Series[] = [];
+  #requests = 0;
+  /** The last reading of the node's clock, and the bounds of TAA − UTC over all readings. */
+  #clock: ClockReading;
+  #low: bigint;
+  #high: bigint;
+  #isOver = false;
+  #release: () => void = () => undefined;
+
+  /** @param done runs once, unless the run is cancelled */
+  constructor(
+    env: MeasuringEnvironment,
+    transport: TsaTransport,
+    plan: TokenAuditPlan,
+    done: (result: TokenAuditResult) => void,
+  ) {
+    this.#env = env;
+    this.#transport = transport;
+    this.#plan = plan;
+    this.#done = done;
+    this.#first = env.clockReading();
+    this.#clock = this.#first;
+    this.#low = this.#first.best - this.#first.latest;
+    this.#high = this.#first.best - this.#first.earliest;
+  }
+
+  get requests(): number {
+    return this.#requests;
+  }
+
+  /** Begins the next request. */
+  advance(): void {
+    const { url, maxDelay } = this.#plan;
+    this.#transport.connect(url, timeoutFor(maxDelay), (connection) => {
+      if (!('failure' in connection)) this.#aim(connection);
+      else if (!this.#isOver) this.#fail(connection);
+    });
+  }
+
+  cancel(): void {
+    this.#isOver = true;
+    this.#release();
+  }
+
+  #aim(connection: TsaConnection): void {
+    if (this.#isOver) {
+      connection.close();
+      return;
+    }
+    const request = requestOf(this.#plan.binding, this.#requests);
+    const bytes = encodeTimeStampRequest(request);
+    const wait = waitBeforeRequest(this.#plan, this.#series[0]?.samples ?? [], this.#env.clockReading().best);
+    const cancelTimer = this.#env.timers.after(durNs(wait), () => {
+      this.#requests += 1;
+      const sent = this.#env.clockReading();
+      connection.exchange(bytes, (response) => {
+        if (!this.#isOver) this.#answered(request, response, sent, this.#env.clockReading());
+      });
+    });
+    this.#release = () => {
+      cancelTimer();
+      connection.close();
+    };
+  }
+
+  #answered(
+    request: TimeStampRequest,
+    response: Uint8Array | TsaProblem,
+    sent: ClockReading,
+    arrived: ClockReading,
+  ): void {
+    this.#release();
+    if (!this.#include(sent) || !this.#include(arrived)) {
+      this.#end(null, null);
+      return;
+    }
+    const checked =
+      response instanceof Uint8Array
+        ? checkResponse(response, request, this.#plan.keys, this.#env.verifier)
+        : response;
+    if ('failure' in checked) {
+      this.#fail(checked);
+      return;
+    }
+    const { t2, t3 } = readingsOfStamp(checked.stamp, arrived.taiMinusUtc);
+    const sample = { t1: sent.best, t2: taiNs(t2), t3: taiNs(t3), t4: arrived.best };
+    if (isJudgeable(sample)) this.#add(checked, sample);
+    else this.#fail(badResponse('genTime is centuries away'));
+  }
+
+  /** Widens the bounds by a reading. @returns false if it cannot be combined with the others */
+  #include(reading: ClockReading): boolean {
+    const { earliest, best, latest, epoch, taiMinusUtc, leap } = reading;
+    const first = this.#first;
+    if (epoch !== first.epoch || taiMinusUtc !== first.taiMinusUtc || leap === 'inProgress') return false;
+    if (reading.state !== 'synchronised' && reading.state !== 'holdover') return false;
+    this.#clock = reading;
+    if (best - latest < this.#low) this.#low = best - latest;
+    if (best - earliest > this.#high) this.#high = best - earliest;
+    return true;
+  }
+
+  #add({ unitKey, token }: CheckedToken, sample: AuditSample): void {
+    let series = this.#series.find((known) => known.unitKey === unitKey);
+    if (series === undefined) this.#series.push((series = { unitKey, samples: [], tokens: [] }));
+    series.samples.push(sample);
+    series.tokens.push(token);
+    this.#series.sort((a, b) => b.samples.length - a.samples.length);
+    const facts = this.#factsOf(series);
+    const bytes = series.tokens.reduce((sum, { length }) => sum + length, 0);
+    if (isSettled(this.#plan, series.samples, this.#plan.judge(facts))) this.#end(facts, null);
+    else if (
+      this.#requests < this.#plan.maxTokens &&
+      bytes + MAX_TOKEN_BYTES <= MAX_EVIDENCE_BYTES &&
+      this.#clock.mono - this.#first.mono < MAX_DURATION
+    )
+      this.advance();
+    else this.#end(this.#factsOf(this.#series[0] ?? series), null);
+  }
+
+  /** Tokens that pass already are kept when a later request fails, unless that shows that the TSA cannot be trusted. */
+  #fail(problem: Rejection): void {
+    const { failure, detail, rejected } = problem;
+    const [series] = this.#series;
+    const facts = series === undefined || rejected !== undefined ? null : this.#factsOf(series);
+    if (facts !== null && this.#plan.judge(facts).verdict === 'pass') this.#end(facts, null);
+    else {
+      const evidence = { tokens: [], failure, detail: detail.slice(0, MAX_FAILURE_DETAIL), rejected };
+      this.#end(this.#facts([], evidence), problem);
+    }
+  }
+
+  #end(facts: MeasurementFacts | null, problem: TsaProblem | null): void {
+    this.cancel();
+    this.#done({ facts, requests: this.#requests, problem });
+  }
+
+  #factsOf({ unitKey, samples, tokens }: Series): MeasurementFacts {
+    return this.#facts([...samples], { unitKey, tokens: [...tokens] });
+  }
+
+  #facts(
+    samples: readonly AuditSample[],
+    evidence: Omit<TokenFacts, 'checkpoint' | 'requests'>,
+  ): MeasurementFacts {
+    const { device, session, request, run, seed, checkpoint } = this.#plan.binding;
+    const clock = this.#clock;
+    return {
+      ...{ device, session, request, run, seed, samples, timescale: 'utc' },
+      taaLow: durNs(this.#low),
+      taaHigh: durNs(this.#high),
+      clockState: clock.state,
+      clockEpoch: clock.epoch,
+      clockSamples: clock.samples,
+      rhoPpb: clock.rhoPpb,
+      taiMinusUtc: clock.taiMinusUtc,
+      leap: clock.leap,
+      unmonitored: clock.unmonitored,
+      anomaly: clock.anomaly,
+      peers: clock.peers,
+      peerRounds: clock.peerRounds,
+      clientStatement: new Uint8Array(0),
+      clientSignature: new Uint8Array(0),
+      tokenAudit: { ...evidence, checkpoint, requests: this.#requests },
+    };
+  }
+}
+
+interface CheckedToken {
+  readonly token: Uint8Array;
+  readonly stamp: Stamp;
+  /** The very element of the plan's keys that signed it. */
+  readonly unitKey: Uint8Array;
+}
+
+const badResponse = (detail: string): TsaProblem => ({ failure: 'TSA_BAD_RESPONSE', detail });
+
+function checkResponse(
+  bytes: Uint8Array,
+  request: TimeStampRequest,
+  keys: readonly Uint8Array[],
+  verifier: SignatureVerifier,
+): CheckedToken | Rejection {
+  const response = readTimeStampResponse(bytes);
+  if (response === null) return badResponse('not a time-stamp response');
+  if (response.status === 'rejected') {
+    // The TSA's own text may name it, so the record gets only the failure bits.
+    const detail = response.reasons.filter((reason) => !reason.startsWith('"')).join(', ');
+    return { failure: 'TSA_REJECTED', detail, cause: response.reasons.join(', ') };
+  }
+  const token = withoutCertificates(response.token);
+  if (token !== null && token.length > MAX_TOKEN_BYTES) return badResponse('the token is too large');
+  const stamp = token === null ? null : readStamp(token);
+  if (token === null || stamp === null) return badResponse('the token is malformed');
+  const { scheme } = stamp.signer;
+  if ('notJudged' in scheme) return badResponse(`signed with ${scheme.notJudged}`);
+  const unitKey = keys.find((key) => isStampSignedBy(stamp, key, verifier));
+  if (unitKey === undefined)
+    return { failure: 'TSA_WRONG_SIGNER', detail: 'no unit in force signed it', rejected: token };
+  if (answersRequest(stamp, request)) return { token, stamp, unitKey };
+  return stamp.nonce === null && answersRequest({ ...stamp, nonce: request.nonce }, request)
+    ? badResponse('the token has no nonce')
+    : { failure: 'TSA_REPLAYED', detail: 'it answers another request', rejected: token };
+}

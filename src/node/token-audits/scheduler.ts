@@ -1,0 +1,227 @@
+/**
+ * Begins this node's audits by token when ./schedule.ts says that it is its turn, and proposes their results. From there on they are
+ * confirmed and certified like any other audit. It keeps nothing that a restart would need.
+ */
+
+import type { AuthorityEvent } from '../../authority/api.js';
+import { ROUNDS_TO_CONFIRM } from '../../authority/audits/issuance.js';
+import type { Device, MeasurementFacts, TokenDevice } from '../../authority/model.js';
+import { maxTokensFor } from '../../authority/token-audits/policy.js';
+import { judgeTokens } from '../../authority/token-audits/verdict.js';
+import { safeText } from '../../base/safe-text.js';
+import { clamp, durNs, NS_PER_MS, NS_PER_S, type ClockReading } from '../../time/types.js';
+import type { NodeContext } from '../components.js';
+import { measuringRefusal } from '../health/impairments.js';
+import { TokenAuditRun, type TokenAuditResult } from './measurement.js';
+import { auditorsInOrder, dueIn, turnLength, turnsToWait } from './schedule.js';
+import type { TsaProblem, TsaTransport } from './transport.js';
+
+/** Audits that one node runs at once. Most of them aim at the same instant, and each response delays the others a little. */
+const MAX_RUNNING = 32;
+/** Turns also depend on which nodes are heard, which no event announces. */
+const SCAN_EVERY = NS_PER_S;
+/** A scan visits every device, so events cause no more than one in this time. */
+const MIN_SCAN_PAUSE = 50n * NS_PER_MS;
+
+/** The next audit of one device. Times are monotonic. */
+interface NextAudit {
+  /** It is planned anew when this value changes: the last audit, the URL or the interval. */
+  readonly key: string;
+  due: bigint;
+  /** Not null from its first request until its proposal is answered. */
+  cancel: (() => void) | null;
+}
+
+export class TokenAuditScheduler {
+  readonly #node: NodeContext;
+  readonly #transport: TsaTransport;
+  readonly #next = new Map<string, NextAudit>();
+  /** The last failure that was logged for each device, so that a TSA that stays down is logged once. */
+  readonly #logged = new Map<string, string>();
+  #scanned = 0n;
+  #scanAt = 0n;
+  /** Since when this node can audit. Without it, all nodes would begin at once after an outage. */
+  #ableSince: bigint | null = null;
+  #isStopped = false;
+
+  constructor(node: NodeContext, transport: TsaTransport) {
+    this.#node = node;
+    this.#transport = transport;
+  }
+
+  applied(event: AuthorityEvent): void {
+    const isConcerned =
+      event.kind === 'measured'
+        ? event.audit.facts.tokenAudit !== undefined
+        : 'device' in event && event.device.tokenAudit !== undefined;
+    if (isConcerned) this.#scanAt = this.#scanned + MIN_SCAN_PAUSE;
+  }
+
+  advance(): void {
+    const now = this.#node.env.mono();
+    if (this.#isStopped || now < this.#scanAt) return;
+    this.#scanned = now;
+    this.#scanAt = now + SCAN_EVERY;
+    const devices = this.#node.components().authority.devices().filter(isAudited);
+    const ids = new Set(devices.map(({ id }) => id));
+    for (const id of this.#next.keys()) if (!ids.has(id)) this.#forget(id);
+    if (devices.length > 0) this.#scan(devices, this.#node.env.clockReading());
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const id of this.#next.keys()) this.#forget(id);
+  }
+
+  #forget(device: string): void {
+    this.#next.get(device)?.cancel?.();
+    this.#next.delete(device);
+  }
+
+  #scan(devices: readonly AuditedDevice[], reading: ClockReading): void {
+    const checkpoint = this.#checkpointIfAble(reading);
+    if (checkpoint === null) {
+      this.#ableSince = null;
+      this.#scanAt = reading.mono + SCAN_EVERY / 4n;
+      return;
+    }
+    const ableSince = (this.#ableSince ??= reading.mono);
+    const planned = devices.map((device) => ({ device, next: this.#plan(device, reading) }));
+    let running = planned.filter(({ next }) => next.cancel !== null).length;
+    const waiting = planned.filter(({ next }) => next.cancel === null && next.due < this.#scanAt);
+    // The longest overdue come first, so that TSAs that hang cannot keep the others waiting for ever.
+    for (const { device, next } of waiting.sort((a, b) => Number(a.next.due - b.next.due))) {
+      const wait = next.due > reading.mono ? 0n : this.#waitForTurn(device, reading);
+      if (wait === null) continue;
+      const begins = (next.due > ableSince ? next.due : ableSince) + wait;
+      if (begins > reading.mono) this.#scanAt = clamp(begins, 0n, this.#scanAt);
+      else if (running++ < MAX_RUNNING) this.#begin(device, next, checkpoint);
+    }
+  }
+
+  /** The note that the imprints bind; null while tokens would be spent on an audit that cannot be recorded or judged. */
+  #checkpointIfAble(reading: ClockReading): Uint8Array | null {
+    const { raft, caughtUp, publication } = this.#node.components();
+    const isAble =
+      raft.status().leader !== null &&
+      caughtUp.isReached &&
+      !this.#node.condition.has('NOT_PUBLISHED') &&
+      reading.leap !== 'inProgress' &&
+      measuringRefusal(this.#node, reading) === null;
+    return isAble ? (publication.newest()?.note ?? null) : null;
+  }
+
+  #plan(device: AuditedDevice, { mono, best }: ClockReading): NextAudit {
+    const { authority } = this.#node.components();
+    const { interval } = authority.policyFor(device);
+    const key = `${device.lastSequence} ${interval} ${device.tokenAudit.url}`;
+    const known = this.#next.get(device.id);
+    if (known?.key === key) return known;
+    this.#forget(device.id);
+    const last = authority.audit(device.id, device.lastSequence);
+    const next = { key, due: mono + (last === undefined ? 0n : dueIn(last, interval, best)), cancel: null };
+    this.#next.set(device.id, next);
+    return next;
+  }
+
+  /** How long after the audit is due this node begins; null if it is not among the auditors. */
+  #waitForTurn(device: Device, { mono }: ClockReading): bigint | null {
+    const { options, clusterTime, components } = this.#node;
+    const { authority } = components();
+    const auditors = authority.membership().current.members.filter(({ kind }) => kind === 'full');
+    const last = authority.audit(device.id, device.lastSequence);
+    const lastSite = last === undefined ? null : (authority.member(last.node)?.site ?? null);
+    const order = auditorsInOrder(
+      auditors,
+      lastSite,
+      device.lastSequence + parseInt(device.id.slice(-2), 16),
+    );
+    const serving = clusterTime.serving(mono);
+    const turns = turnsToWait(options.node, order, lastSite, (node) => serving.includes(node));
+    const { interval } = authority.policyFor(device);
+    return turns === null ? null : BigInt(turns) * turnLength(interval, auditors.length);
+  }
+
+  #begin(device: AuditedDevice, next: NextAudit, checkpoint: Uint8Array): void {
+    const { env, options, run, components } = this.#node;
+    const { authority } = components();
+    const { url, session, keys } = device.tokenAudit;
+    const policy = authority.policyFor(device);
+    const criteria = { policy, taaStop: authority.policy().taaStop, barred: null };
+    const last = authority.audit(device.id, device.lastSequence);
+    const plan = {
+      url,
+      binding: {
+        ...{ cluster: options.genesis.clusterId, node: options.node, run, device: device.id, session },
+        ...{ request: device.lastSequence, seed: env.random(16), checkpoint },
+      },
+      keys: keys.filter((key) => !authority.isKeyRetired(key)),
+      limit: policy.limit,
+      maxDelay: policy.maxDelay,
+      maxTokens: maxTokensFor(authority.policy(), device),
+      // A failed audit stops at its first token, so its interval says too little about where to aim.
+      expected:
+        last?.facts.tokenAudit?.unitKey === undefined || last.judgement.verdict === 'fail'
+          ? null
+          : last.judgement,
+      judge: (facts: MeasurementFacts) => judgeTokens(facts, criteria),
+    };
+    const audit = new TokenAuditRun(env, this.#transport, plan, (result) => {
+      // If nothing comes to the log, this node still spends its budget only once in an interval.
+      next.due = env.mono() + policy.interval;
+      this.#measured(device, next, result);
+    });
+    next.cancel = () => {
+      audit.cancel();
+      options.observer?.tokenAudit?.('abandoned', audit.requests);
+    };
+    audit.advance();
+  }
+
+  #measured(device: Device, next: NextAudit, { facts, requests, problem }: TokenAuditResult): void {
+    const { env, options, components } = this.#node;
+    const { authority, nodeCommands } = components();
+    const judgement = facts === null ? null : authority.judge(facts);
+    const outcome = judgement === null ? 'abandoned' : judgement.reason || judgement.verdict;
+    options.observer?.tokenAudit?.(outcome, requests);
+    const finished = (): void => {
+      next.cancel = null;
+      this.#scanAt = this.#scanned + MIN_SCAN_PAUSE;
+    };
+    if (facts === null) {
+      finished();
+      return;
+    }
+    this.#log(device, problem);
+    const { confirmBy, taaStop } = authority.policy();
+    const passes = judgement?.verdict === 'pass';
+    if (passes && confirmBy === 'peers') env.requestPeerRounds(ROUNDS_TO_CONFIRM);
+    // Apply takes a pass only once cluster time has passed it, and cluster time may lag by the whole width of the leader's bound.
+    const cancel = env.timers.after(durNs(passes ? 2n * taaStop : 0n), () =>
+      nodeCommands.measure(facts, finished),
+    );
+    // What does not pass is proposed even if another node was faster: apply decides whether it still counts.
+    next.cancel = () => {
+      if (passes || this.#isStopped) cancel();
+    };
+  }
+
+  #log({ id, identity }: Device, problem: TsaProblem | null): void {
+    const known = this.#logged.get(id);
+    if (problem === null) this.#logged.delete(id);
+    else this.#logged.set(id, problem.failure);
+    if (problem === null || problem.failure === known) return;
+    const cause = safeText((problem.cause ?? problem.detail).slice(0, 500));
+    this.#node.env.notifier.notify({
+      severity: 'warning',
+      code: problem.failure,
+      message: `the audit by token of ${identity} (${id}) got no usable token: ${cause}`,
+    });
+  }
+}
+
+type AuditedDevice = Device & { readonly tokenAudit: TokenDevice };
+
+/** A stopped device cannot pass, and its tokens may cost money. */
+const isAudited = (device: Device): device is AuditedDevice =>
+  device.tokenAudit !== undefined && device.tokenAudit.keys.length > 0 && device.stop === null;

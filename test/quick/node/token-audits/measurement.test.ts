@@ -1,0 +1,84 @@
+import test from 'ava';
+import { MS } from '../../../support/authority/cluster.js';
+import { Prng } from '../../../support/simulation/prng.js';
+import { causes } from '../../../support/simulation/token-audits/invariants.js';
+import { auditUntil, LoneAuditor } from '../../../support/simulation/token-audits/single-audits.js';
+import type { TokenTsaProfile } from '../../../support/simulation/token-audits/tsa.js';
+
+const auditorOf = (profile: Partial<TokenTsaProfile> = {}): LoneAuditor =>
+  new LoneAuditor(new Prng(1), { offsetMs: 0, driftPpm: 0, decimals: 0, latencyMs: 1, units: 1, ...profile });
+
+test('the truth lies inside the interval of some hundred simulated audits', (t) => {
+  t.true(auditUntil(200).fails > 0);
+});
+
+test('whole seconds pass within 100 ms from at most 8 tokens, and from 2 or 3 once the offset is known', (t) => {
+  for (let offsetMs = -420; offsetMs <= 420; offsetMs += 35) {
+    const auditor = auditorOf({ offsetMs });
+    const audits = [auditor.audit(), auditor.audit(), auditor.audit()];
+    for (const { judgement, requests } of audits) {
+      t.is(judgement.verdict, 'pass');
+      t.true(
+        judgement.high - judgement.low <= 100n * MS && requests <= 8,
+        `${offsetMs} ms: ${requests} tokens`,
+      );
+    }
+    t.true(
+      audits.slice(1).every(({ requests }) => requests <= 3),
+      `${offsetMs} ms`,
+    );
+  }
+});
+
+test('one token is enough if it has milliseconds, or if the clock is seconds off', (t) => {
+  t.like(auditorOf({ decimals: 3, offsetMs: 123 }).audit(), { requests: 1, judgement: { verdict: 'pass' } });
+  t.like(auditorOf({ offsetMs: -2_500 }).audit(), { requests: 1, judgement: { verdict: 'fail' } });
+});
+
+test('a clock near the limit is narrowed down until it is decided, within the budget', (t) => {
+  t.is(auditorOf({ offsetMs: 480 }).audit().judgement.verdict, 'pass');
+  t.is(auditorOf({ offsetMs: -520 }).audit().judgement.verdict, 'fail');
+  t.like(auditorOf({ offsetMs: 500 }).audit(5), { requests: 5, judgement: { reason: 'OFFSET_NOT_DECIDED' } });
+  t.like(auditorOf({ offsetMs: 150 }).audit(2), { requests: 2, judgement: { verdict: 'pass' } });
+});
+
+test('a distant TSA passes with a wider interval, and one beyond the delay limit costs three tokens', (t) => {
+  t.is(auditorOf({ latencyMs: 150 }).audit().judgement.verdict, 'pass');
+  const { requests, judgement } = auditorOf({ latencyMs: 1_200 }).audit();
+  t.deepEqual([requests, judgement.reason], [3, 'DELAY_TOO_LONG']);
+});
+
+test('the tokens of two units behind one URL are not mixed', (t) => {
+  const { judgement, facts, requests } = auditorOf({ units: 2, offsetMs: 200 }).audit();
+  t.is(judgement.verdict, 'pass');
+  t.true(facts.samples.length <= Math.ceil(requests / 2));
+});
+
+test('tokens that contradict each other do not pass, and fail if one of them is certainly wrong', (t) => {
+  for (const [step, expected] of [
+    [300n * MS, 'READINGS_INCONSISTENT'],
+    [5_000n * MS, 'fail'],
+  ] as const) {
+    // Its first token is too slow to settle the audit, and its clock is set right after it.
+    const auditor = auditorOf({ decimals: 3, latencyMs: 100 });
+    const { issued } = auditor.tsa;
+    const remember = issued.set.bind(issued);
+    issued.set = (...token) => {
+      auditor.tsa.stepped = step;
+      return remember(...token);
+    };
+    const { verdict, reason } = auditor.audit().judgement;
+    t.is(reason || verdict, expected);
+  }
+});
+
+for (const [failure, [fault = null]] of Object.entries(causes))
+  test(`a TSA that is ${String(fault)} gets the outcome ${failure}`, (t) => {
+    const auditor = auditorOf();
+    auditor.audit();
+    auditor.tsa.fault = fault;
+    const { judgement, facts, requests } = auditor.audit();
+    t.like(judgement, { verdict: 'inconclusive', reason: failure });
+    t.true(requests <= 1 && facts.samples.length === 0);
+    t.is(facts.tokenAudit?.rejected !== undefined, fault === 'replaying' || fault === 'otherKey');
+  });

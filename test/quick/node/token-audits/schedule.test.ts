@@ -1,0 +1,101 @@
+import test from 'ava';
+import { auditorsInOrder, turnsToWait } from '../../../../src/node/token-audits/schedule.js';
+import { durNs } from '../../../../src/time/types.js';
+import type { CborMap } from '../../../../src/base/cbor.js';
+import { S, SmallCluster } from '../../../support/node/small-cluster.js';
+import { makeGenesis } from '../../../support/simulation/genesis.js';
+import { Prng } from '../../../support/simulation/prng.js';
+import { SimulatedTokenTsa } from '../../../support/simulation/token-audits/tsa.js';
+
+const auditors = ['osaka/o1', 'tokyo/t1', 'tokyo/t2', 'fukuoka/f1'].map((text) => {
+  const [site = '', id = ''] = text.split('/');
+  return { site, id };
+});
+
+test('sites take turns, and so do the nodes of one site', (t) => {
+  const order = (lastSite: string | null, rotation: number): string =>
+    auditorsInOrder(auditors, lastSite, rotation)
+      .map(({ id }) => id)
+      .join(' ');
+  t.is(order('osaka', 0), 't1 t2 f1 o1');
+  t.is(order('osaka', 3), 't2 t1 f1 o1');
+  t.is(order('tokyo', 0), 'f1 o1 t1 t2');
+  t.is(order('a site that is gone', 0), 'f1 o1 t1 t2');
+  t.is(order(null, 1), 'o1 t1 t2 f1');
+});
+
+test('silent nodes are not waited for, but the last site always gives the others one turn', (t) => {
+  const order = auditorsInOrder(auditors, 'osaka', 0);
+  const turns = (isServing: boolean) =>
+    ['t1', 'f1', 'o1', 'w1'].map((id) => turnsToWait(id, order, 'osaka', () => isServing));
+  t.deepEqual(turns(true), [0, 2, 3, null]);
+  t.deepEqual(turns(false), [0, 0, 1, null]);
+});
+
+const INTERVAL = 4n * S;
+
+function audited() {
+  const profile = { offsetMs: 10, driftPpm: 0, decimals: 0, latencyMs: 2, units: 1 };
+  /** The nodes that cannot reach the TSA hear nothing from it, not even a refusal. */
+  const hanging = new Set<string>();
+  const cluster = new SmallCluster(1, {}, makeGenesis(3, 'reference', 7));
+  const tsa = new SimulatedTokenTsa(cluster.scheduler, new Prng(1), profile, () => cluster.reference.now());
+  for (const node of cluster.nodes) {
+    cluster.kill(node);
+    node.tsa = (life) => ({
+      connect: (...call) => {
+        if (!hanging.has(node.id)) tsa.transportFor(node.id, life, () => 0n).connect(...call);
+      },
+    });
+    cluster.boot(node);
+  }
+  cluster.begin();
+  for (const order of tsa.registration({ interval: durNs(INTERVAL) }))
+    cluster.leader?.core?.submitSigned(order, () => undefined);
+  const certificates = (count: number): readonly CborMap[] => {
+    const device = () => cluster.leader?.core?.authority.device(tsa.device);
+    const last = (device()?.lastSequence ?? 0) + count;
+    const isIssued = () => cluster.leader?.core?.authority.audit(tsa.device, last)?.stage === 'issued';
+    cluster.until(isIssued, BigInt(count) * 3n * INTERVAL, 'the TSA is certified');
+    return cluster.records('certificate').slice(-count);
+  };
+  return { cluster, tsa, hanging, certificates };
+}
+
+const nodesOf = (records: readonly CborMap[]): string =>
+  records.map((record) => record.get('node') as string).join(' ');
+
+test('consecutive audits come from different sites, an interval apart, and no token is wasted', (t) => {
+  const { cluster, tsa, certificates } = audited();
+  t.regex(nodesOf(certificates(4)), /^(n1 n2 n3 n1|n2 n3 n1 n2|n3 n1 n2 n3)$/);
+  const times = cluster.records('measurement').map((record) => BigInt(record.get('time') as bigint));
+  t.is(((times[3] ?? 0n) - (times[0] ?? 0n) + S / 2n) / S, (3n * INTERVAL) / S);
+  t.deepEqual([tsa.requests, cluster.records('refused').length], [8, 0]);
+  cluster.order({ command: 'stopClient', device: tsa.device, reason: 'the contract has ended' }, 1);
+  cluster.run(2n * INTERVAL);
+  t.is(tsa.requests, 8, 'a stopped device is not asked');
+});
+
+test('the audits of a lost node are taken over, in the end by the last site', (t) => {
+  const { cluster, hanging, certificates } = audited();
+  const last = nodesOf(certificates(1));
+  const [lost, stuck] = cluster.nodes.filter(({ id }) => id !== last);
+  if (lost === undefined || stuck === undefined) return t.fail();
+  cluster.kill(lost);
+  t.is(nodesOf(certificates(2)), `${stuck.id} ${last}`);
+  hanging.add(stuck.id);
+  t.is(nodesOf(certificates(2)), `${last} ${last}`);
+});
+
+test('a TSA that is down is on record with every attempt, and logged once by each node', (t) => {
+  const { cluster, tsa } = audited();
+  tsa.fault = 'down';
+  cluster.run(3n * INTERVAL);
+  const reasons = cluster
+    .records('measurement')
+    .map((record) => (record.get('judgement') as CborMap).get('reason'));
+  t.true(
+    reasons.length > 3 && reasons.length < 10 && reasons.every((reason) => reason === 'TSA_UNREACHABLE'),
+  );
+  t.is(cluster.notices.filter((line) => line.includes('TSA_UNREACHABLE')).length, 3);
+});
