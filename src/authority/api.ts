@@ -1,6 +1,7 @@
 /** The interface of the replicated state machine. Implemented in ./authority.ts, driven by src/node. */
 
 import type { DetachedBody, LeafIndex } from '../audit/types.js';
+import type { DistrustedRoot } from './members/distrusted-roots.js';
 import type { LastBackup } from './members/backups.js';
 import type { OrderCommand } from './commands/commands.js';
 import type { OrderCheck, UnsignedOrder } from './orders/dry-run.js';
@@ -235,6 +236,8 @@ export interface Authority {
   checkOrder(order: UnsignedOrder): OrderCheck;
   /** Whether this key was replaced or reported as compromised. */
   isKeyRetired(spki: Uint8Array): boolean;
+  /** In the order of their leaves. */
+  distrustedRoots(): readonly DistrustedRoot[];
   /** The hexadecimal SHA-256 of each retired key whose destruction this node has not yet reported. */
   keysToDestroy(node: string): readonly string[];
   membership(): MembershipView;

@@ -34,6 +34,7 @@ import { initialState } from './genesis-state.js';
 import { runMinutelyTasks } from './commands/denials.js';
 import { dispatch, isMember } from './commands/dispatch.js';
 import { applyConfiguration } from './members/member-changes.js';
+import type { DistrustedRoot } from './members/distrusted-roots.js';
 import { isKeyRetired } from './members/retired-keys.js';
 import {
   currentOrFormerMember,
@@ -384,6 +385,10 @@ class StateMachine implements Authority {
 
   isKeyRetired(spki: Uint8Array): boolean {
     return isKeyRetired(this.#state, spki);
+  }
+
+  distrustedRoots(): readonly DistrustedRoot[] {
+    return this.#state.distrustedRoots;
   }
 
   keysToDestroy(node: string): readonly string[] {

@@ -48,6 +48,7 @@ export function initialState(genesis: Genesis): { readonly state: State; readonl
     outbox: emptyOutbox(),
     reports: initialReports(),
     spentKeys: new Map(),
+    distrustedRoots: [],
     doubts: initialDoubts,
     backups: new Map(),
     interruptions: [],

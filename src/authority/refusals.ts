@@ -83,6 +83,8 @@ export const refusalReasons = {
   PERSON_UNKNOWN: 'Nobody is registered under this name.',
   PERSON_EXISTS: 'The name is, or was, somebody’s: names are used once and keep their role.',
   PERSON_NOT_ALLOWED: 'The name or the key cannot be a person’s.',
+  ROOT_UNKNOWN: 'No root of the genesis has this key, or it is distrusted already.',
+  ROOT_NEEDED: 'It is the last trusted root, or the issuing certificate of a member needs it.',
   KEY_USED: 'The key is, or was, somebody’s; make a new one.',
   OWN_AFFAIRS: 'Nobody permits themselves anything; another administrator orders it.',
   LAST_ADMINISTRATOR: 'The only administrator left cannot be suspended; appoint another one first.',

@@ -28,6 +28,7 @@ import { readReports, reportsBody } from './subscribers/reports-snapshot.js';
 import { initialReports } from './subscribers/reports.js';
 import { refusalReasons, refuse, type CommandOutcome, type RefusalReason } from './refusals.js';
 import { backupsBody, readBackups } from './members/backups.js';
+import { distrustedRootsBody, readDistrustedRoots } from './members/distrusted-roots.js';
 import { readRetiredKeys, retiredKeysBody } from './members/retired-keys.js';
 import { MAX_INTERRUPTIONS } from './subscribers/interruptions.js';
 import {
@@ -95,6 +96,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     interruptions: state.interruptions.length === 0 ? undefined : state.interruptions.map(interruptionBody),
     waiting: state.people.waiting.size === 0 ? undefined : mapValues(state.people.waiting, waitingBody),
     spentKeys: retiredKeysBody(state.spentKeys),
+    distrustedRoots: distrustedRootsBody(state.distrustedRoots),
     doubts: doubtStateBody(state.doubts),
     backups: backupsBody(state.backups),
     recoveries: recoveriesBody(state.recoveries),
@@ -198,6 +200,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
     register: reader.optionalMap('register', (inner) => new RegisterState(inner)) ?? new RegisterState(),
     outbox: reader.optionalMap('outbox', readOutbox) ?? emptyOutbox(),
     reports: reader.optionalMap('reports', readReports) ?? initialReports(),
+    distrustedRoots: readDistrustedRoots(reader, version),
     spentKeys: reader.has('spentKeys')
       ? readRetiredKeys(reader.value('spentKeys'))
       : new Map<string, never>(),

@@ -18,6 +18,7 @@ import type { Recovery } from './recovery/history.js';
 import type { CommandOutcome } from './refusals.js';
 import type { RegisterState } from './entries/register-state.js';
 import type { ReportsState } from './subscribers/reports.js';
+import type { DistrustedRoot } from './members/distrusted-roots.js';
 import type { RetiredKeys } from './members/retired-keys.js';
 import { SIGNATURE_VALID_ENTRIES } from './commands/node-signature.js';
 import type { Interruption } from './subscribers/interruption-state.js';
@@ -143,6 +144,8 @@ export interface State {
   readonly outbox: Outbox;
   readonly reports: ReportsState;
   spentKeys: RetiredKeys;
+  /** In the order of their leaves. */
+  distrustedRoots: readonly DistrustedRoot[];
   doubts: DoubtState;
   readonly backups: Backups;
   /** The planned, active and final interruptions of the service, in the order in which they last changed. */

@@ -25,6 +25,7 @@ import { NtpService } from './ntp/service.js';
 import { NodeHistory } from './backends/node-history.js';
 import { startNoticeDelivery, oldestWaitingAge } from './delivery/index.js';
 import { ReplicationMonitor } from './monitors/replication.js';
+import { TrustedRoots } from './keys/trusted-roots.js';
 import { StaffReminders } from './delivery/staff-mail.js';
 import type { HostEnvironment, HostOptions } from './environment.js';
 import type { Closers } from './process/closers.js';
@@ -58,16 +59,22 @@ export function openComponents(
   );
   world.usedLeapList = () => leap.list;
   const delivery = closers.add(startNoticeDelivery(core, config.notices, notifier));
+  const roots = closers.add(new TrustedRoots(core, notifier));
+  const useTls = (material: TlsMaterial): void => {
+    const tls = roots.restrict(material);
+    renewListeners(tls);
+    world.network.renew(tls);
+  };
   const renewal = new CredentialsRenewal({
     config,
-    genesis: world.genesis,
+    // A new certificate must not rest on a distrusted root.
+    get genesis() {
+      return { ...world.genesis, trustAnchors: roots.roots };
+    },
     tls: world.tls,
     contents: world.contents,
     registeredKey: () => ownMember(core)?.tlsKey ?? null,
-    use: (tls) => {
-      renewListeners(tls);
-      world.network.renew(tls);
-    },
+    use: useTls,
     notifier,
   });
   const expiries = (): readonly CertificateExpiry[] => expiriesOf(core, renewal.tls);
@@ -116,6 +123,7 @@ export function openComponents(
       reportIssuer: config.notices.issuer,
       leapList: () => leap.list,
       certificateEnds: expiries,
+      roots,
       disk,
       peers: world.peerWatch,
       administrationOf: (peer) => world.network.administrationOf(peer),
@@ -142,7 +150,20 @@ export function openComponents(
       if (core.raft.status().role === 'leader') await staff.remind(made);
     }),
   );
-  return { records, counts, leap, renewal, ends: expiries, disk, history, served, compliance, ntp };
+  return {
+    records,
+    counts,
+    leap,
+    renewal,
+    roots,
+    useTls,
+    ends: expiries,
+    disk,
+    history,
+    served,
+    compliance,
+    ntp,
+  };
 }
 
 export function renderMetrics(

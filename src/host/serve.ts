@@ -60,6 +60,11 @@ async function serve(node: RunningNode): Promise<Daemon> {
     await closers.close();
     throw error;
   });
+  const { roots, renewal, useTls } = components;
+  roots.watch(() => {
+    useTls(renewal.tls);
+    servers.closeUntrusted(roots.roots);
+  });
   // Close the peer streams first: they never end by themselves, and would hold up the servers.
   closers.add(world.network).start();
   // The core hands leadership over and ends its sessions while the listeners still run.
@@ -75,7 +80,7 @@ async function startListeners(node: RunningNode, components: Components): Promis
   const servers = await startServers({
     clusterId: world.genesis.clusterId,
     listen: config.listen,
-    tls: world.tls,
+    tls: components.roots.restrict(world.tls),
     backend: served.backend,
     peers: world.network,
     calls: world.metrics,

@@ -182,6 +182,17 @@ Reported: {at}
 The key can never be used again. If it is one of yours, please make a new one and have its certificate registered.
 Certificates that rest on this key are in doubt from the time at which somebody else may have had it.`,
   ),
+  rootDistrusted: template(
+    'A root CA of the time authority is no longer trusted',
+    `Somebody else may have the key of one of our root CAs. Our nodes no longer accept certificates that it issued.
+SHA-256 of its public key: {root}
+Reason: {reason}
+Since: {at}
+
+If the TLS certificate of one of your devices or people comes from this root, please ask us for a new one: it cannot connect again.
+The current SDK and taa-agent verify this order and remember it. SDKs of earlier releases cannot: they go on trusting this root, so that its holder could pose as one of our nodes and send them false time. Please update them.
+Audit certificates that were issued before stay valid.`,
+  ),
   keySuspended: template(
     'A key of a device was suspended',
     `A key of {device} was suspended.

@@ -33,6 +33,7 @@ const byKind: { readonly [K in NoticeKind]: readonly Variable<K>[] } = {
   incidentClosed: ['incident', 'since', 'until'],
   reportMade: ['month', 'correction'],
   keyCompromised: ['device', 'node', 'key', 'since', 'reason'],
+  rootDistrusted: ['root', 'reason'],
   keySuspended: ['device', 'reason'],
   keyRestored: ['device', 'reason'],
   doubtRaised: ['doubt', 'cause', 'device', 'node', 'period', 'reason'],

@@ -42,6 +42,8 @@ export function doubtsOf(
 ): readonly Doubt[] {
   const spki = cause === null ? undefined : fieldsOf('keyCompromised', cause.record).spki;
   if (spki !== undefined) return all.filter(({ key }) => key !== null && equalBytes(key, sha256(spki)));
+  // A root alone cannot forge evidence.
+  if (cause?.record.get('type') === 'rootDistrusted') return [];
   if (cause?.name === 'recovery') return all.filter(({ id }) => id === cause.leaf);
   const began = earlier(entry.since ?? 0n, cause?.time ?? entry.since ?? 0n);
   const during = all.filter(

@@ -84,6 +84,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
     '/taa.v1.AdminService/ListInterruptions': people,
     '/taa.v1.AdminService/GetClock': people,
     '/taa.v1.AdminService/GetGenesis': people,
+    '/taa.v1.AdminService/ListCertificates': people,
     // Needs no signed command: it changes nothing that lasts.
     '/taa.v1.AdminService/TransferLeadership': ['admin', 'operator'],
     '/taa.v1.AdminService/ListEntries': people,
@@ -111,6 +112,7 @@ export const access: Readonly<Record<ListenerName, Readonly<Record<string, reado
 /** Methods that reveal data about other parties' devices. Their callers are recorded in the audit log. */
 export const recordedReadMethods: ReadonlySet<string> = new Set([
   '/taa.v1.AdminService/ListClients',
+  '/taa.v1.AdminService/ListCertificates',
   '/taa.v1.LogService/GetEntries',
   '/taa.v1.LogService/ListAudits',
   '/taa.v1.LogService/GetTrend',

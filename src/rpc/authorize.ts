@@ -46,6 +46,8 @@ export interface AuthInterceptorOptions {
   readonly backend: Pick<NodeBackend, 'admission' | 'denied' | 'read'>;
   readonly limits: RpcLimits;
   readonly calls: CallObserver;
+  /** Called for each admitted call, with the caller's certificate in DER. */
+  readonly onAdmitted?: (identity: string, certificate: Uint8Array) => void;
 }
 
 type InterceptedCall = Parameters<ServerInterceptor>[1];
@@ -53,6 +55,7 @@ type InterceptedCall = Parameters<ServerInterceptor>[1];
 interface CertifiedCaller extends Caller {
   /** When the certificate expires. */
   readonly notAfter: PosixSeconds;
+  readonly der: Uint8Array;
 }
 
 export class AuthInterceptor {
@@ -183,6 +186,7 @@ export class AuthInterceptor {
     const refused = this.#refusalOf(caller, !mayCall(listener, method, 'auditor'));
     if (refused) throw refuse(refused);
     if (listener === 'administration' && recordedReadMethods.has(method)) this.#options.backend.read(caller);
+    this.#options.onAdmitted?.(caller.identity, caller.der);
     return caller;
   }
 
@@ -206,6 +210,7 @@ export class AuthInterceptor {
         spki: certificate.spki,
         address,
         notAfter: certificate.notAfter,
+        der: certificate.der,
       };
       if (this.#certificates.size >= 8_192) this.#certificates.clear();
       this.#certificates.set(name, caller);

@@ -184,6 +184,8 @@ export interface AdminBackend {
   interruptions(): ReturnType<Authority['interruptions']>;
   clock(): ClockMessage;
   genesis(): Uint8Array;
+  /** The SHA-256 of the key of each. */
+  distrustedRoots(): Uint8Array[];
   /**
    * Resolves with the new leader. Rejects if this node is not the leader, or nobody took over in time. @param to null for the best
    * candidate

@@ -5,7 +5,9 @@
  */
 
 import type { Server } from '@grpc/grpc-js';
+import type { Http2Session } from 'node:http2';
 import type { Server as NetServer, Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import type { ListenerName } from './access.js';
 import { HandshakePacer } from './handshake-pace.js';
@@ -15,7 +17,7 @@ import { ConcurrencyLimit } from './limits.js';
 export type AcceptErrorListener = (listener: ListenerName | 'metrics', error: Error) => void;
 
 interface Sessions {
-  readonly sessions: ReadonlySet<{ destroy(): void }>;
+  readonly sessions: ReadonlySet<Http2Session>;
 }
 
 const netServersOf = (server: Server): ReadonlyMap<NetServer, Sessions> => {
@@ -108,4 +110,22 @@ export function tolerateAcceptErrors(listener: NetServer, report: (error: Error)
 export function destroyConnections(server: Server): void {
   for (const { sessions } of netServersOf(server).values())
     for (const session of [...sessions]) session.destroy();
+}
+
+/**
+ * Closes the open connections whose certificate is no longer accepted. It checks one in each turn of the event loop, because a thousand
+ * signatures at once would delay the heartbeats.
+ * @param isAccepted gets the caller's certificate in DER
+ */
+export async function reviewConnections(
+  server: Server,
+  isAccepted: (certificate: Uint8Array) => boolean,
+): Promise<void> {
+  for (const session of [...netServersOf(server).values()].flatMap(({ sessions }) => [...sessions])) {
+    await nextTurn();
+    if (session.destroyed) continue;
+    // Undefined for a connection that is being closed.
+    const shown = (session.socket as TLSSocket).getPeerCertificate() as { readonly raw?: Buffer } | null;
+    if (shown?.raw === undefined || !isAccepted(shown.raw)) session.destroy();
+  }
 }

@@ -14,8 +14,12 @@ import {
   destroyConnections,
   keepAccepting,
   limitConnections,
+  reviewConnections,
   type AcceptErrorListener,
 } from './connections.js';
+import { nodeVerifier } from '../base/crypto.js';
+import { isIssuedUnder } from '../verify/roots.js';
+import { SeenCertificates } from './seen-certificates.js';
 import type { NodeBackend } from './backend.js';
 import { AuthInterceptor, type CallObserver } from './authorize.js';
 import { failureStatus, requireReadable, withTolerantDecoder, type Unreadable } from './handlers.js';
@@ -53,8 +57,13 @@ export interface ServersOptions {
 export interface RunningServers {
   /** The ports that were opened; `metrics` is null without that listener. */
   readonly ports: Readonly<Record<ListenerName, number>> & { readonly metrics: number | null };
-  /** New connections get the new certificate. */
+  /** New connections get the new certificate, and must have one of its roots. */
   renew(tls: TlsMaterial): void;
+  /**
+   * Closes the connections of nodes and people whose certificate none of these roots has issued; those with an intermediate CA connect
+   * again. TSAs keep their sessions, which rest on a registered key, so that they can be told of the change.
+   */
+  closeUntrusted(roots: readonly Uint8Array[]): void;
   /** Accepts no new calls, waits up to `graceMs` for open ones, then closes all connections. */
   close(graceMs: number): Promise<void>;
 }
@@ -71,7 +80,8 @@ export async function startServers(options: ServersOptions): Promise<RunningServ
   // grpc-js would write to stderr what is already reported as errors and events.
   setLogVerbosity(logVerbosity.NONE);
   const limits = { ...defaultLimits, ...options.limits };
-  const listeners = listenerNames.map((name) => createListener(name, options, limits));
+  const certificates = new SeenCertificates(options.tls.chain);
+  const listeners = listenerNames.map((name) => createListener(name, options, limits, certificates));
   let operations: OperationsListener | null = null;
   try {
     const ports = { peers: 0, clients: 0, administration: 0 };
@@ -83,7 +93,7 @@ export async function startServers(options: ServersOptions): Promise<RunningServ
     }
     const { metrics } = options.listen;
     if (metrics) operations = await startOperationsListener({ ...options, listen: metrics });
-    return toRunningServers(listeners, operations, ports);
+    return toRunningServers(listeners, operations, ports, certificates);
   } catch (error) {
     for (const { server, health } of listeners) {
       health.close();
@@ -97,11 +107,19 @@ function toRunningServers(
   listeners: readonly Listener[],
   operations: OperationsListener | null,
   ports: Record<ListenerName, number>,
+  certificates: SeenCertificates,
 ): RunningServers {
   return {
     ports: { ...ports, metrics: operations?.port ?? null },
     renew: (tls) => {
       for (const { credentials } of listeners) credentials.renew(tls);
+      certificates.own = tls.chain;
+    },
+    closeUntrusted: (roots) => {
+      const isAccepted = (der: Uint8Array): boolean =>
+        isIssuedUnder([der], roots, Date.now() / 1000, nodeVerifier);
+      for (const { name, server } of listeners)
+        if (name !== 'clients') void reviewConnections(server, isAccepted);
     },
     close: async (graceMs) => {
       await Promise.all([operations?.close(), ...listeners.map((listener) => shutdown(listener, graceMs))]);
@@ -144,9 +162,15 @@ function largestRequest(service: ServiceName, limits: RpcLimits): number {
   }
 }
 
-function createListener(name: ListenerName, options: ServersOptions, limits: RpcLimits): Listener {
+function createListener(
+  name: ListenerName,
+  options: ServersOptions,
+  limits: RpcLimits,
+  certificates: SeenCertificates,
+): Listener {
   const { backend, clusterId, calls, tls } = options;
-  const auth = new AuthInterceptor({ listener: name, clusterId, backend, limits, calls });
+  const onAdmitted = (identity: string, der: Uint8Array): void => certificates.note(identity, der);
+  const auth = new AuthInterceptor({ listener: name, clusterId, backend, limits, calls, onAdmitted });
   const health = new Health(served[name], () => options.unready().length === 0);
   // Each open call can hold an incomplete message of the maximum size, so the laboratory's higher limit applies only in a laboratory.
   const used = served[name].filter((service) => service !== 'taa.v1.LabService' || backend.lab !== null);
@@ -191,7 +215,7 @@ function createListener(name: ListenerName, options: ServersOptions, limits: Rpc
       break;
     }
     case 'administration':
-      add('taa.v1.AdminService', adminHandlers(backend, auth));
+      add('taa.v1.AdminService', adminHandlers(backend, auth, certificates));
       add('taa.v1.LogService', { ...logHandlers(backend, auth), ...historyHandlers(backend, auth) });
       add('taa.v1.LabService', labHandlers(backend.lab, auth));
       break;

@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { nodeVerifier } from '../base/crypto.js';
 import { cachingVerifier } from '../base/signature-cache.js';
 import { expiryWarning } from '../verify/certificate-expiry.js';
+import { isIssuedUnder } from '../verify/roots.js';
 import { CertificateStore } from './certificate-store.js';
 import { Directory, type Endpoint } from './core/directory.js';
 import { DirectoryStore } from './directory-store.js';
@@ -138,6 +139,7 @@ export class TsaClient {
     });
     // The first check is deferred, so that the program can add its listeners.
     this.#timers.push(setTimeout(this.#warnOfExpiry, 0), setInterval(this.#warnOfExpiry, DAY_MS));
+    this.#timers.push(setTimeout(this.#warnOfOwnRoot, 0), setInterval(this.#warnOfOwnRoot, DAY_MS));
     void this.#start();
   }
 
@@ -301,7 +303,11 @@ export class TsaClient {
       ownClock: () => (own === null ? this.#servedReading() : own.read()),
       random: (length) => new Uint8Array(randomBytes(length)),
       sign: credential.sign,
-      verify: (receipt, claim) => verifyClaim(receipt, claim, trust, verifier),
+      // Only a new certificate must rest on a root that is still trusted: earlier ones stay valid as evidence.
+      verify: (receipt, claim) => {
+        const trustAnchors = this.#directory.remainingRoots ?? trust.trustAnchors;
+        return verifyClaim(receipt, claim, { ...trust, trustAnchors }, verifier);
+      },
     };
   }
 
@@ -356,6 +362,7 @@ export class TsaClient {
       received: (message) => {
         if (message.kind === 'notice') this.#onNotice(message, stream);
         else if (message.kind === 'members') this.#onMembers(message, node);
+        else if (message.kind === 'rootDistrusted') this.#onRootDistrusted(message.proof, node);
         else this.#handle({ kind: 'received', link, message });
       },
       lost: (failure) => {
@@ -393,6 +400,13 @@ export class TsaClient {
     this.#handle({ kind: 'nodesChanged', nodes: this.#directory.nodes });
     this.#nodes.closeFormer(from);
     this.#saveDirectory();
+  }
+
+  #onRootDistrusted(proof: Uint8Array, from: string): void {
+    if (!this.#directory.distrust(proof)) return;
+    this.#nodes.closeAllBut([from]);
+    this.#saveDirectory();
+    this.#warnOfOwnRoot();
   }
 
   // ---- the store ---------------------------------------------------------------------------------------------------
@@ -544,6 +558,16 @@ export class TsaClient {
     setImmediate(() =>
       this.#onNotification({ kind: 'error', code: 'CLOCK_UNREADABLE', detail, retryable: true, cause }),
     );
+  };
+
+  /** The nodes will refuse the next handshake, which cannot say why. */
+  readonly #warnOfOwnRoot = (): void => {
+    const roots = this.#directory.remainingRoots;
+    if (roots === null || isIssuedUnder(this.#options.credential.chain, roots, Date.now() / 1000, verifier))
+      return;
+    const detail =
+      'the certificate of this TSA is issued under a distrusted root, so it cannot connect again';
+    this.#emitError(new SdkError('ROOT_DISTRUSTED', detail));
   };
 
   /** Warns that the TSA's TLS certificate expires soon, which nothing else would reveal in time. */

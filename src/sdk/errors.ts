@@ -17,6 +17,8 @@ const ownRemedies = {
     'Name the directory in which the request was made, and enrol there with the file from the operator of the TAA (docs/guides/joining.md).',
   CERTIFICATE_ENDS:
     'Make a new key, have the operator of the TAA issue a certificate for it and register it, and restart with both before that day.',
+  ROOT_DISTRUSTED:
+    "Tell the operator of the TAA. If the certificate is this TSA's, have a new one issued under another root, and restart with it.",
   STORE_UNUSABLE:
     'Use a directory on a local disk that this program can read and write, and no other program uses.',
   STORE_IN_USE:

@@ -23,7 +23,7 @@ import { RpcError } from '../wire/rpc-error.js';
 import { NS_PER_MS, durNs } from '../time/types.js';
 import type { LinkFailure, Survey } from './core/events.js';
 import { monotonicNow } from './local-clocks.js';
-import { channelOptionsFor, credentialsFor } from './tls.js';
+import { DistrustedRootError, channelOptionsFor, credentialsFor } from './tls.js';
 import type { Credential, ExpectedNode } from './tls.js';
 
 export interface SessionStream {
@@ -94,7 +94,8 @@ export class NodeChannel {
   /** Reports a server with the wrong certificate as WRONG_NODE; grpc-js only calls it unreachable. */
   #explainFailure(failure: LinkFailure): LinkFailure {
     if (this.#refusal === null || failure.code !== 'UNREACHABLE') return failure;
-    return { code: 'WRONG_NODE', message: this.#refusal.message, retryable: false, cause: failure.cause };
+    const code = this.#refusal instanceof DistrustedRootError ? 'ROOT_DISTRUSTED' : 'WRONG_NODE';
+    return { code, message: this.#refusal.message, retryable: false, cause: failure.cause };
   }
 
   /** Calls GetTime once; null if there was no response. An error from the node counts as a response, meaning that it has no time. */

@@ -46,7 +46,12 @@ export class NodePool {
     if (known !== undefined && (known.address === address || known.isConnected)) return known;
     known?.close();
     const { cluster, credential } = this.#options;
-    const expected = { cluster, node, tlsKey: () => directory.tlsKeyOf(node) };
+    const expected = {
+      cluster,
+      node,
+      tlsKey: () => directory.tlsKeyOf(node),
+      remainingRoots: () => directory.remainingRoots,
+    };
     const channel = new NodeChannel(address, expected, credential, () => directory.confirm(node, address));
     this.#channels.set(node, channel);
     return channel;
@@ -102,10 +107,14 @@ export class NodePool {
   }
 
   /** Closes the connections to former members, except to the node of the session, which the session leaves by itself. */
-  closeFormer(except: string | null): void {
-    const { nodes } = this.#directory;
+  closeFormer(except: string): void {
+    this.closeAllBut([...this.#directory.nodes, except]);
+  }
+
+  /** A closed connection is opened again when it is needed, with a new handshake. */
+  closeAllBut(nodes: readonly string[]): void {
     for (const [node, channel] of this.#channels) {
-      if (node === except || nodes.includes(node)) continue;
+      if (nodes.includes(node)) continue;
       channel.close();
       this.#channels.delete(node);
     }

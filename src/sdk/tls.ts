@@ -6,14 +6,15 @@
 import { constants, createPrivateKey, createPublicKey, sign } from 'node:crypto';
 import type { KeyObject } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import type { SecureContext } from 'node:tls';
+import type { DetailedPeerCertificate, SecureContext } from 'node:tls';
 import { credentials } from '@grpc/grpc-js';
 import type { ChannelCredentials, ClientOptions } from '@grpc/grpc-js';
 import { ownChain } from '../files/certificate-chain.js';
-import type { SignatureAlgorithm } from '../base/crypto.js';
+import { nodeVerifier, type SignatureAlgorithm } from '../base/crypto.js';
 import { equalBytes } from '../base/bytes.js';
 import { daysLeft } from '../verify/certificate-expiry.js';
 import { peerOf, serverRefusal, tlsContextProfile } from '../verify/peer.js';
+import { isIssuedUnder } from '../verify/roots.js';
 import { keyAlgorithm } from '../base/x509.js';
 import { SdkError } from './errors.js';
 
@@ -28,6 +29,8 @@ export interface TlsOptions {
 
 export interface Credential {
   readonly context: SecureContext;
+  /** DER certificates, the TSA's own first. */
+  readonly chain: readonly Uint8Array[];
   /** The TSA's own identity URI. */
   readonly identity: string;
   /** Whole days until the TSA's certificate expires; negative afterwards. */
@@ -92,6 +95,7 @@ function open(
   });
   return {
     context,
+    chain,
     identity: uri,
     daysLeft: left,
     sign: (message) => new Uint8Array(sign(digest, message, privateKey)),
@@ -113,12 +117,18 @@ export function parsePrivateKey(key: string, passphrase: string | undefined): Ke
   }
 }
 
+export class DistrustedRootError extends Error {
+  override readonly name = 'DistrustedRootError';
+}
+
 /** The node that a connection must reach. */
 export interface ExpectedNode {
   readonly cluster: string;
   readonly node: string;
   /** The key that the membership registers for it, or null. Asked in each handshake, because the client may learn it later. */
   readonly tlsKey: () => Uint8Array | null;
+  /** The roots that are still trusted; null while that is all of the genesis, which the TLS library checks. */
+  readonly remainingRoots: () => readonly Uint8Array[] | null;
 }
 
 /**
@@ -127,19 +137,42 @@ export interface ExpectedNode {
  */
 export function credentialsFor(
   { context }: Credential,
-  { cluster, node, tlsKey }: ExpectedNode,
+  { cluster, node, tlsKey, remainingRoots }: ExpectedNode,
   onHandshake: (refusal: Error | null) => void,
 ): ChannelCredentials {
   return credentials.createFromSecureContext(context, {
     rejectUnauthorized: true,
-    checkServerIdentity: (_host, { raw }) => {
+    checkServerIdentity: (_host, shown) => {
       const identity = { clusterId: cluster, role: 'node', name: node } as const;
       const spki = tlsKey();
-      const refusal = serverRefusal(raw, spki === null ? identity : { ...identity, spki });
+      const refusal =
+        serverRefusal(shown.raw, spki === null ? identity : { ...identity, spki }) ??
+        rootRefusal(shown, node, remainingRoots());
       onHandshake(refusal);
       return refusal ?? undefined;
     },
   });
+}
+
+/** @param shown Node links each certificate to its issuer, and a root to itself */
+function rootRefusal(
+  shown: Partial<DetailedPeerCertificate>,
+  node: string,
+  roots: readonly Uint8Array[] | null,
+): Error | null {
+  if (roots === null) return null;
+  const chain: Uint8Array[] = [];
+  for (
+    let next = shown;
+    next.raw !== undefined && !chain.includes(next.raw);
+    next = next.issuerCertificate ?? {}
+  )
+    chain.push(next.raw);
+  return isIssuedUnder(chain, roots, Date.now() / 1000, nodeVerifier)
+    ? null
+    : new DistrustedRootError(
+        `the certificate of the server that calls itself ${node} is issued under a distrusted root`,
+      );
 }
 
 /** The TLS server name is derived from the node's identity, because it must not be an IP address (RFC 6066 §3). */

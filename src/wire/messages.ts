@@ -43,7 +43,7 @@ export type SessionRequest =
       readonly patience?: DurNs | undefined;
       /** Absent: the client drops its stop order when Welcome names none. */
       readonly stopReport?: StopReport | undefined;
-      /** The client takes `policyChanged` and `members`. Undefined: it does not. */
+      /** The client takes `policyChanged`, `members` and `rootDistrusted`. Undefined: it does not. */
       readonly follows?: boolean | undefined;
     }
   | { readonly kind: 'timeQuery'; readonly nonce: Uint8Array }
@@ -152,6 +152,8 @@ export type SessionResponse =
   | TimeMessage
   | { readonly kind: 'policyChanged'; readonly policy: AuditPolicyMessage }
   | MembersMessage
+  /** The proof that an order has distrusted a root of the genesis. */
+  | { readonly kind: 'rootDistrusted'; readonly proof: Uint8Array }
   | { readonly kind: 'probe'; readonly request: number; readonly nonce: Uint8Array }
   | { readonly kind: 'readingsRequest'; readonly request: number }
   | OutcomeMessage

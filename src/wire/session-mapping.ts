@@ -84,6 +84,7 @@ export const { toProto: responseToProto, fromProto: responseFromProto } = field.
       history: field.anyBytes,
       addresses: field.repeated(field.message<NodeAddress>({ node: field.anyText, address: field.anyText })),
     },
+    rootDistrusted: { proof: field.anyBytes },
     probe: { request: number, nonce: probeNonce },
     readingsRequest: { request: number },
     outcome: {

@@ -320,7 +320,7 @@ export class RecordChecks {
     if (fault !== null) return fault;
     const { node } = verified.statement.auditor;
     const signed = this.hasAllLeaves
-      ? this.issuers.faultOf(node, verified.signer, this.members.membership)
+      ? this.issuers.faultOf(node, verified.signer, this.members.membership, this.genesis.trustAnchors)
       : null;
     if (signed !== null) return signed;
     this.#checkDating(index, verified.statement, measured?.record.time ?? null);

@@ -11,6 +11,7 @@ export const stolenKeyTitles = {
   deviceKey: { en: 'key of the device', ja: '機器の鍵' },
   unitKey: { en: 'key of a time-stamping unit', ja: 'タイムスタンプユニットの鍵' },
   nodeKey: { en: 'issuing key of a node', ja: 'ノードの発行鍵' },
+  rootKey: { en: 'key of a root CA', ja: 'ルート認証局の鍵' },
 } as const satisfies Record<string, Translations>;
 
 /** Why certificates are in doubt. */

@@ -15,6 +15,7 @@ import {
   type Membership,
 } from '../../verify/members/membership.js';
 import type { MembershipOrder } from '../../verify/members/membership-orders.js';
+import { trustedGenesis } from './distrusted-roots.js';
 import { currentMembership, issuerWith, targetMembership, type MembersState } from './members.js';
 import type { GivenFor } from '../orders/kind.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
@@ -66,10 +67,10 @@ export function applyMembershipOrder(
   const refusal = checkAttestable(currentMembership(members), changed.membership);
   if (refusal !== null) return refusal;
   if ('member' in order) {
-    const { genesis, deps } = context;
+    const { deps } = context;
     // The chain is not checked at cluster time, which never goes back: if a false reference had once moved it years ahead, no member could
     // be added for as long. The certificate's validity is checked for each measurement.
-    const fault = deps.statements.memberFault(order.member, genesis, null, deps.verifier);
+    const fault = deps.statements.memberFault(order.member, trustedGenesis(context), null, deps.verifier);
     if (fault !== null) return refuse('MEMBER_NOT_ALLOWED', fault);
   }
   const leaf = record({ withdraws: members.pending?.leaf });

@@ -28,6 +28,7 @@ import { closeEntry } from './close-entry.js';
 import { compromiseKey } from './compromise-key.js';
 import { correctDoubt } from './correct-doubt.js';
 import { deregisterClient } from './deregister-client.js';
+import { distrustRoot } from './distrust-root.js';
 import { enterDoubts } from './enter-doubts.js';
 import { enterLeap } from './enter-leap.js';
 import { eraseDocument } from './erase-document.js';
@@ -122,6 +123,7 @@ const kinds = {
   enterDoubts,
   registerTokenClient,
   setTokenUrl,
+  distrustRoot,
 };
 
 type Values = { [N in keyof typeof kinds]: (typeof kinds)[N] extends OrderKind<N, infer V> ? V : never };

@@ -2,6 +2,7 @@ import { equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { bytes, orderFormat } from '../../verify/order-fields.js';
 import { personWithKey } from '../../verify/members/people.js';
+import { trustedGenesis } from '../members/distrusted-roots.js';
 import { issuerWith, memberInForce } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
 import { isKeyRetired, keyDigest, refusalOfKey, retireKey } from '../members/retired-keys.js';
@@ -24,13 +25,18 @@ export const renewIssuer = orderKind(
     record: 'issuerRenewed',
     recordFields: (order) => ({ renewed: order.node, certificate: order.certificate }),
     apply: (context, order, { record }) => {
-      const { genesis, deps, state } = context;
+      const { deps, state } = context;
       const member = memberInForce(state, order.node);
       if (member === undefined) return refuse('MEMBER_UNKNOWN');
       const issuingKey = deps.statements.keyOf(order.certificate);
       if (issuingKey === null) return refuse('MEMBER_NOT_ALLOWED', 'the certificate cannot be read');
       const issuer = { issuingKey, issuingCertificate: order.certificate };
-      const fault = deps.statements.memberFault({ ...member, ...issuer }, genesis, null, deps.verifier);
+      const fault = deps.statements.memberFault(
+        { ...member, ...issuer },
+        trustedGenesis(context),
+        null,
+        deps.verifier,
+      );
       if (fault !== null) return refuse('MEMBER_NOT_ALLOWED', fault);
       const refusal = refusalOfKey(state, issuingKey);
       if (refusal !== null) return refusal;

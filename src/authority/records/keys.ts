@@ -32,6 +32,14 @@ export const keyRecords = {
     ),
     unattributed: optional(bool('True if the key may have had uses that are not known.'), 7),
   }),
+  rootDistrusted: ordered(
+    7,
+    'No new connection, member or certificate may rest on this root; the signed order.',
+    {
+      key: bytes('The SHA-256 hash of the public key of the root.'),
+      reason,
+    },
+  ),
   keyDestroyed: evidence(6, 'A node destroyed its copy of a key that was replaced or compromised.', {
     key: bytes('The SHA-256 hash of the public key.'),
     why: oneOf(['compromised', 'replaced'], 'Why the key was retired.'),

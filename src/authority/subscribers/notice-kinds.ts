@@ -90,6 +90,8 @@ export interface NoticeFacts {
     readonly key?: 'unitKey' | undefined;
     readonly since?: TaiNs | undefined;
   };
+  /** `root` is the hexadecimal SHA-256 of the key of that root CA. */
+  readonly rootDistrusted: { readonly root: string };
   readonly keySuspended: { readonly device: string };
   readonly keyRestored: { readonly device: string };
   readonly doubtRaised: DoubtFacts;
@@ -116,6 +118,7 @@ const sinceVersion7 = [
   'doubtWithdrawn',
   'recordsLost',
   'holdReleased',
+  'rootDistrusted',
 ] as const;
 
 /** Orders name these kinds, so a later state machine version may only append to the list. */

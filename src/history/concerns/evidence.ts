@@ -74,6 +74,15 @@ export class StolenKeys implements ConcernReader {
 
   add(record: LogRecord): void {
     const { type, leaf, time, map } = record;
+    if (type === 'rootDistrusted') {
+      const { key, reason } = strictFieldsOf(type, map, leaf);
+      this.#reasons.set(leaf, reason);
+      this.#refused.push({
+        key: hexOf(key),
+        concern: beginConcern(record, { cause: 'rootKey', since: null }),
+      });
+      return;
+    }
     const fields = strictFieldsOf('keyCompromised', map, leaf);
     const credential = type === 'credential' ? strictFieldsOf(type, map, leaf) : null;
     if (credential !== null && credential.change !== 'compromised') return;

@@ -45,6 +45,7 @@ export interface NodeBackendOptions {
   /** The node's own leap-seconds.list as it is used now. */
   readonly leapList: () => LeapTable;
   readonly certificateEnds: () => readonly CertificateExpiry[];
+  readonly roots: { readonly warnings: readonly string[] };
   readonly disk: DiskMonitor;
   readonly peers: Pick<PeerMonitor, 'warnings'>;
   readonly administrationOf: (peer: string) => string | null;
@@ -234,6 +235,7 @@ export class NodeBackendAdapter {
       interruptions: () => core.authority.interruptions(),
       clock: () => this.#clockMessage(),
       genesis: () => this.#options.genesisFile,
+      distrustedRoots: () => core.authority.distrustedRoots().map(({ key }) => key),
       transferLeadership: (to) => this.#transferLeadership(to),
     };
   }
@@ -271,6 +273,7 @@ export class NodeBackendAdapter {
         warnings: [
           ...suspicions(this.#core.raft.status()),
           ...expiryWarnings(certificateEnds()),
+          ...this.#options.roots.warnings,
           ...disk.warnings,
           ...peers.warnings,
           ...clocks.warnings,

@@ -68,6 +68,8 @@ export interface SessionNode extends MeasuringNode {
   certified(): boolean;
   /** Returns the same object for as long as the members and their addresses stay the same. */
   members(): MembersMessage;
+  /** The same objects in every call. */
+  distrustProofs(): readonly Uint8Array[];
   /** Creates the notice delivery for a client that accepts notices. */
   notices(device: string, spki: Uint8Array, send: (message: SessionResponse) => void): SessionNotices;
 }
@@ -151,7 +153,7 @@ export class AuditSession {
     switch (message.kind) {
       case 'timeQuery':
         this.#answerTime(message.nonce, reading as ClockReading);
-        // No event reports that a peer has announced another address.
+        // No event reports that a peer has announced another address, or that a proof is ready.
         this.#sendUpdates();
         break;
       case 'auditRequest':
@@ -338,6 +340,7 @@ export class AuditSession {
     const device = authority.device(this.#deviceId);
     if (device !== undefined) this.#updates.updatePolicy(authority.policyFor(device));
     this.#updates.updateMembers(this.#node.members());
+    this.#updates.updateRoots(this.#node.distrustProofs());
   }
 
   #answerTime(nonce: Uint8Array, received: ClockReading): void {

@@ -1,12 +1,13 @@
 /**
- * Keeps a client informed about the cluster while its session lasts: the policy of its device, the members, and where they listen.
- * Each is sent again only when it has changed.
+ * Keeps a client informed about the cluster while its session lasts: the policy of its device, the members, where they listen, and
+ * which roots are distrusted. Each is sent again only when it has changed.
  */
 
 import type { Authority } from '../../authority/api.js';
 import type { AuditPolicy } from '../../authority/model.js';
 import { historyOf, settledPart } from '../../verify/members/member-history.js';
 import type { MembersMessage, SessionResponse } from '../../wire/messages.js';
+import type { Receipts } from './receipts.js';
 
 /** The message about the members, shared by all sessions of a node: the history is encoded once for each change. */
 export class MembersAnnouncement {
@@ -34,11 +35,36 @@ export class MembersAnnouncement {
   }
 }
 
+/** The proofs of distrusted roots, shared by all sessions of a node. A proof never becomes invalid, so each is made once. */
+export class DistrustProofs {
+  /** By the leaf of the order; null while the proof is being made. */
+  readonly #proofs = new Map<number, Uint8Array | null>();
+
+  /** Returns the proofs that are ready, and begins the missing ones, which a later call returns. */
+  current(
+    authority: Pick<Authority, 'distrustedRoots'>,
+    receipts: Pick<Receipts, 'ofDistrust'>,
+  ): readonly Uint8Array[] {
+    return authority.distrustedRoots().flatMap(({ leaf }) => {
+      if (!this.#proofs.has(leaf)) {
+        this.#proofs.set(leaf, null);
+        receipts.ofDistrust(leaf, (_error, proof) => {
+          if (proof === undefined) this.#proofs.delete(leaf);
+          else this.#proofs.set(leaf, proof);
+        });
+      }
+      const proof = this.#proofs.get(leaf);
+      return proof == null ? [] : [proof];
+    });
+  }
+}
+
 /** What one session has told its client. */
 export class ClusterUpdates {
   readonly #send: (message: SessionResponse) => void;
   #policy: AuditPolicy;
   #members: MembersMessage | null = null;
+  readonly #proofs = new Set<Uint8Array>();
 
   /** @param policy as Welcome stated it */
   constructor(policy: AuditPolicy, send: (message: SessionResponse) => void) {
@@ -57,5 +83,13 @@ export class ClusterUpdates {
     if (members === this.#members) return;
     this.#members = members;
     this.#send(members);
+  }
+
+  updateRoots(proofs: readonly Uint8Array[]): void {
+    for (const proof of proofs) {
+      if (this.#proofs.has(proof)) continue;
+      this.#proofs.add(proof);
+      this.#send({ kind: 'rootDistrusted', proof });
+    }
   }
 }

@@ -8,6 +8,7 @@ import type { Authority } from '../../authority/api.js';
 import type { Audit } from '../../authority/model.js';
 import type { StatementCodec } from '../../authority/audits/statements.js';
 import { encodeReceipt, type ProvenLeaf } from '../../verify/log/receipt.js';
+import { encodeDistrustProof } from '../../verify/roots.js';
 
 /** Where the newest published checkpoint is found. */
 export interface PublishedCheckpoint {
@@ -76,6 +77,20 @@ export class Receipts {
           }),
         );
       });
+    });
+  }
+
+  /** The proof for TSAs that the record at this leaf has distrusted a root. Fails until a published checkpoint covers it. */
+  ofDistrust(leaf: number, done: Done<Uint8Array>): void {
+    const checkpoint = this.#published.newest();
+    if (checkpoint === null || checkpoint.size <= leaf) {
+      done(new NoReceiptError(`no published checkpoint covers leaf ${leaf} yet`));
+      return;
+    }
+    const members = this.#authority.membershipSteps(checkpoint.size);
+    this.#prove(leaf, checkpoint.size, (error, record) => {
+      if (error !== null || record === undefined) done(error);
+      else done(null, encodeDistrustProof({ checkpoint: checkpoint.note, members, record }));
     });
   }
 

@@ -10,7 +10,7 @@ import type { Refusal, SessionResponse } from '../../wire/messages.js';
 import { admissionRefusal } from './admission.js';
 import { AdmissionQueue, type AdmissionCounts } from './admission-queue.js';
 import { AuditSession, type SessionNode } from './audit-session.js';
-import { MembersAnnouncement } from './cluster-updates.js';
+import { DistrustProofs, MembersAnnouncement } from './cluster-updates.js';
 import type { NoticeRenderer } from './notice-renderer.js';
 import { measuringRefusal } from '../health/impairments.js';
 import { RecoveryGate } from '../recovery/gate.js';
@@ -28,6 +28,7 @@ export class Sessions {
   readonly #admissionQueue: AdmissionQueue;
   readonly #reported: ReportedStops;
   readonly #members: MembersAnnouncement;
+  readonly #distrustProofs = new DistrustProofs();
   /** Devices that were told to stop by an order that is not committed yet. */
   readonly #stoppedAhead = new Set<string>();
 
@@ -149,6 +150,7 @@ export class Sessions {
       mayMeasure: (reading) => measuringRefusal(this.#node, reading),
       certified: this.#certified,
       members: () => this.#members.current(authority),
+      distrustProofs: () => this.#distrustProofs.current(authority, components().receipts),
     };
   }
 }

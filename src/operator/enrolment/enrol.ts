@@ -13,6 +13,7 @@ import { DAY_S } from '../../time/types.js';
 import { verifyGenesis, type VerifiedGenesis } from '../../verify/genesis.js';
 import { formatIdentity, isIdentityName, type Identity } from '../../verify/identity.js';
 import { peerOf } from '../../verify/peer.js';
+import { trustedRoots } from '../../verify/roots.js';
 import { resolveAnnouncedAddress } from '../../wire/announced-address.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import { parseHostPort } from '../../wire/host-port.js';
@@ -124,15 +125,16 @@ export function orderFor(
   return { command: 'addCredential', device: known.device, spki };
 }
 
-/** The genesis as a node hands it out. @throws CliError if it is not the expected one */
+/** The genesis as a node hands it out, with the roots that are still trusted. @throws CliError if it is not the expected one */
 export async function fetchGenesis(
   connection: Connection,
   expected: VerifiedGenesis | null,
-): Promise<VerifiedGenesis & { readonly file: Uint8Array }> {
+): Promise<VerifiedGenesis & { readonly file: Uint8Array; readonly roots: readonly Uint8Array[] }> {
   const { value, node } = await connection.call('GetGenesis', {});
   const file = new Uint8Array(value.genesis);
   const verified = verifyGenesis(file, nodeVerifier);
-  if (expected === null || equalBytes(expected.hash, verified.hash)) return { ...verified, file };
+  const roots = trustedRoots(verified.genesis.trustAnchors, value.distrustedRoots);
+  if (expected === null || equalBytes(expected.hash, verified.hash)) return { ...verified, file, roots };
   throw new CliError(
     exitCodes.verificationFailed,
     'WRONG_CLUSTER',

@@ -3,6 +3,7 @@
 import type { PolicyChange } from '../../authority/policy.js';
 import type { Approval } from '../../authority/model.js';
 import type { Order } from '../../authority/orders/index.js';
+import { hexOf } from '../../base/bytes.js';
 import type { Connection } from '../connection.js';
 import type { GetPolicyResponse__Output } from '../../wire/gen/taa/v1/GetPolicyResponse.js';
 import { deviceChanges } from './device-changes.js';
@@ -37,6 +38,8 @@ export async function changesOf(connection: Connection, order: Order): Promise<r
         { what: `node ${order.node}`, from: 'member', to: null },
         { what: `node ${order.member.id}`, from: null, to: placeOf(order.member) },
       ];
+    case 'distrustRoot':
+      return [{ what: `root with the key ${hexOf(order.key)}`, from: 'trusted', to: 'distrusted for good' }];
     case 'promoteNode':
       return [{ what: `node ${order.node}`, from: 'standby', to: 'full' }];
     case 'preferSite': {

@@ -31,6 +31,8 @@ export async function consequencesOf(
     case 'promoteNode':
       await checkMembershipOrder(connected.connection, warn, order, isForced);
       return [];
+    case 'distrustRoot':
+      return (await import('./root-checks.js')).checkRootDistrust(connected, order.key, isForced);
     case 'setClusterPolicy':
       await requireHarmless(connected, order.change);
       return [];

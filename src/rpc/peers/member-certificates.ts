@@ -67,11 +67,16 @@ export interface MemberCertificatesOptions {
 
 export class MemberCertificates {
   readonly #options: MemberCertificatesOptions;
-  readonly #trustAnchors: readonly Certificate[];
+  #trustAnchors: readonly Certificate[];
 
   constructor(options: MemberCertificatesOptions) {
     this.#options = options;
     this.#trustAnchors = options.trustAnchors.map(parseCertificate);
+  }
+
+  /** After a root has been distrusted. */
+  setTrustAnchors(roots: readonly Uint8Array[]): void {
+    this.#trustAnchors = roots.map(parseCertificate);
   }
 
   /** Notes the certificate with which a member was admitted. @returns its expiry time if it has expired, otherwise null */

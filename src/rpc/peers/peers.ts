@@ -233,8 +233,12 @@ class GrpcPeerNetwork implements PeerTransport {
   }
 
   renew(tls: TlsMaterial): void {
+    // After a root has been distrusted, every peer has to prove itself again.
+    const hasOtherRoots = tls.trustAnchors.length !== this.#tls.trustAnchors.length;
     this.#tls = tls;
-    for (const { lane, subscription } of this.#links.values()) if (lane === 'bulk') subscription?.redial();
+    this.#certificates.setTrustAnchors(tls.trustAnchors);
+    for (const { lane, subscription } of this.#links.values())
+      if (hasOtherRoots || lane === 'bulk') subscription?.redial();
   }
 
   /** Sends the history of the members, from which the refused node can verify why it is refused. */

@@ -25,6 +25,7 @@ import type { ClientView, NodeBackend, SubscriberView } from '../backend.js';
 import { contactFault } from '../../authority/subscribers/details.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { entryPage } from './entry-page.js';
+import type { SeenCertificates } from '../seen-certificates.js';
 import type { AuthInterceptor } from '../authorize.js';
 import { unary } from '../handlers.js';
 import { deliveriesTo } from './deliveries.js';
@@ -46,6 +47,7 @@ const MAX_PIECE = 1 << 20;
 export function adminHandlers(
   backend: Pick<NodeBackend, 'admin' | 'register' | 'holdings'>,
   auth: AuthInterceptor,
+  certificates: SeenCertificates,
 ) {
   const { admin, register } = backend;
   return unary<AdminServiceDefinition>(auth, {
@@ -171,7 +173,10 @@ export function adminHandlers(
 
     GetGenesis: () => ({
       genesis: admin.genesis(),
+      distrustedRoots: admin.distrustedRoots(),
     }),
+
+    ListCertificates: () => ({ own: [...certificates.own], seen: certificates.list() }),
   });
 }
 

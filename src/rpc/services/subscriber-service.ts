@@ -41,7 +41,7 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
       const { cluster, laboratory, node, site, logSize, clusterTimeTaiNs, reportIssuer } = admin.status();
       return { cluster, laboratory, node, site, logSize, clusterTimeTaiNs, reportIssuer };
     },
-    GetGenesis: () => ({ genesis: admin.genesis() }),
+    GetGenesis: () => ({ genesis: admin.genesis(), distrustedRoots: admin.distrustedRoots() }),
     GetClock: () => measuredClock(admin.clock()),
     // Not queued: it may wait for a long time, and costs nothing meanwhile.
     GetCheckpoint: (request, _caller, signal) => handleGetCheckpoint(log, request, signal),

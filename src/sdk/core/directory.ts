@@ -1,19 +1,22 @@
 /**
- * Which nodes a client may connect to, and at which addresses.
+ * Which nodes a client may connect to, at which addresses, and under which roots.
  *
  * Who is a member follows from the signed history of the members, verified against the genesis, and never from a node's word. Addresses
  * are unsigned hints. Invariant: no hint replaces a configured address, or erases the address at which a node last proved its identity.
  * A stolen node therefore cannot cut a client off from the nodes that it has reached before.
  */
 
-import { decodeMap, orNull } from '../../base/cbor-reader.js';
+import { equalBytes } from '../../base/bytes.js';
+import { asBytes, decodeMap, orNull } from '../../base/cbor-reader.js';
 import { encode } from '../../base/cbor.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
+import { trustOfGenesis } from '../../verify/certificate/bundle.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { historyOf, laterMembers, readHistory, settledPart } from '../../verify/members/member-history.js';
 import type { MembershipStep } from '../../verify/members/membership-chain.js';
 import { MAX_MEMBERS, memberOf, membershipOfGenesis } from '../../verify/members/membership.js';
 import type { Membership } from '../../verify/members/membership.js';
+import { trustedRoots, verifyDistrustProof } from '../../verify/roots.js';
 import type { NodeAddress } from '../../wire/messages.js';
 
 const VERSION = 1;
@@ -52,10 +55,19 @@ export class Directory {
   readonly #addresses = new Map<string, Addresses>();
   #steps: readonly MembershipStep[] = [];
   #membership: Membership;
+  #roots: readonly Uint8Array[];
+  /** One for each distrusted root. Nothing takes one back, not even a recovery that lost the order. */
+  readonly #distrustProofs: Uint8Array[] = [];
 
   constructor(options: DirectoryOptions) {
     this.#options = options;
     this.#membership = membershipOfGenesis(options.genesis);
+    this.#roots = options.genesis.trustAnchors;
+  }
+
+  /** The DER roots that are still trusted; null while that is all of the genesis. */
+  get remainingRoots(): readonly Uint8Array[] | null {
+    return this.#distrustProofs.length === 0 ? null : this.#roots;
   }
 
   /** The names of the nodes to connect to, the configured ones first. Never empty. */
@@ -99,6 +111,18 @@ export class Directory {
     }
   }
 
+  /** @returns whether the bytes prove that a root is distrusted which was trusted until now */
+  distrust(proof: Uint8Array): boolean {
+    if (this.#distrustProofs.some((known) => equalBytes(known, proof))) return false;
+    const { genesis, verifier } = this.#options;
+    const key = verifyDistrustProof(proof, trustOfGenesis(genesis), verifier);
+    const roots = key === null ? this.#roots : trustedRoots(this.#roots, [key]);
+    if (roots.length === this.#roots.length) return false;
+    this.#roots = roots;
+    this.#distrustProofs.push(proof);
+    return true;
+  }
+
   /** The node has proved its identity at this address. */
   confirm(node: string, address: string): void {
     Object.assign(this.#of(node), { confirmed: address, failures: 0 });
@@ -115,18 +139,25 @@ export class Directory {
       const { confirmed, announced } = this.#of(id);
       return { node: id, confirmed, announced };
     });
-    return encode({ v: VERSION, history: historyOf(this.#steps), addresses });
+    return encode({
+      v: VERSION,
+      history: historyOf(this.#steps),
+      addresses,
+      distrusted: this.#distrustProofs,
+    });
   }
 
-  /** Inverse of `encode`. The history is verified again. @returns false if the bytes are damaged or of another cluster */
+  /** Inverse of `encode`. History and proofs are verified again. @returns false if the bytes are damaged or of another cluster */
   restore(bytes: Uint8Array): boolean {
     const stored = orNull(() => decodeStored(bytes));
-    if (stored === null || (stored.history.length > 0 && !this.#follow(stored.history))) return false;
+    if (stored === null) return false;
+    const proven = stored.distrusted.filter((proof) => this.distrust(proof));
+    if (stored.history.length > 0 && !this.#follow(stored.history)) return false;
     const usable = (address: string | undefined): string | undefined =>
       address !== undefined && this.#options.isAddress(address) ? address : undefined;
     for (const { node, confirmed, announced } of stored.addresses)
       this.#addresses.set(node, { confirmed: usable(confirmed), announced: usable(announced), failures: 0 });
-    return true;
+    return proven.length === stored.distrusted.length;
   }
 
   /** @returns whether the history proved a later membership */
@@ -163,6 +194,7 @@ const decodeStored = (bytes: Uint8Array) =>
       reader.version(VERSION);
       return {
         history: reader.bytes('history'),
+        distrusted: reader.array('distrusted', (value, path) => asBytes(value, {}, path)),
         addresses: reader.maps(
           'addresses',
           (entry) => ({

@@ -331,6 +331,7 @@ export class ClientSession {
         // The answer to this query compares the TSA's clock with the new limit.
         session.queries.replan(this.#schedule.interval(message.policy), now);
         break;
+      case 'rootDistrusted': // verified by ./directory.ts
       case 'members': // verified by ./directory.ts, and comes back as `nodesChanged`
       case 'notice': // handled outside the session, in ../notice-inbox.ts
         break;

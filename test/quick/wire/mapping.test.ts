@@ -148,6 +148,7 @@ const responses = (random: Random): readonly SessionResponse[] => [
     history: random.bytes(random.below(300)),
     addresses: Array.from({ length: random.below(4) }, () => ({ node: text(random), address: text(random) })),
   },
+  { kind: 'rootDistrusted', proof: random.bytes(40) },
   { kind: 'probe', request: 3, nonce: random.bytes(16) },
   { kind: 'readingsRequest', request: 3 },
   {

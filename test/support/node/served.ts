@@ -24,6 +24,7 @@ export function doorsOf({ core }: SmallNode): NodeBackend {
       throw new Error('nobody asks');
     },
     certificateEnds: () => [],
+    roots: { warnings: [] },
     disk,
     peers: { warnings: [] },
     administrationOf: () => null,

@@ -322,6 +322,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
           sourceName: 'UTC(NICT)',
         }),
         genesis: () => Buffer.from('genesis'),
+        distrustedRoots: () => [],
       },
       lab,
       admission: (caller, acts) => node.refuse(caller, acts),

@@ -72,11 +72,11 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
   const order = enrolment.orderFor(applicant, known, flags);
   const genesisFile = resolveFlags(flags, session).genesis;
   const expected = genesisFile === undefined ? null : readGenesisFile(genesisFile);
-  const { genesis, hash, file } = await enrolment.fetchGenesis(connection, expected);
+  const { genesis, hash, file, roots } = await enrolment.fetchGenesis(connection, expected);
   const endpoints = chosenEndpoints(flags) ?? (await enrolment.fetchClientEndpoints(connection));
   if (flags.dryRun === true) return printDryRun(flags, session, cluster, order === null ? [] : [{ order }]);
   const chain = await chainOf(applicant, flags, genesis.lab);
-  const validUntil = enrolment.requireAccepted(chain, genesis.trustAnchors);
+  const validUntil = enrolment.requireAccepted(chain, roots);
   const committed = order === null ? null : await submit(order, session, cluster);
   const waiting = committed === null ? null : noteWaiting(committed, session);
   const certificate = chain.map((der) => encodePem('CERTIFICATE', der)).join('');

@@ -75,6 +75,8 @@ const register = command(
     };
     await submitOrder(flags, session, act, details, async (connected) => {
       await requireHarmlessFor(connected, null, policy);
+      const { requireTrustedIssuer } = await import('../../../../src/operator/orders/root-checks.js');
+      if (flags.clientCert !== undefined) await requireTrustedIssuer(connected.connection, flags.clientCert);
       return [];
     });
   },

@@ -28,6 +28,8 @@ async function addKeyOrder(connected: ClusterAccess, file: string): Promise<Orde
   const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
   const { formatIdentity } = await import('../../../../src/verify/identity.js');
   const { certificate, identity } = readCertificateFile(file);
+  const { requireTrustedIssuer } = await import('../../../../src/operator/orders/root-checks.js');
+  await requireTrustedIssuer(connected.connection, file);
   const uri = formatIdentity(identity);
   const client = (await fetchClients(connected, '')).find((each) => each.identity === uri);
   if (client === undefined) {

@@ -9,6 +9,7 @@ import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import { DOUBTS_VERSION } from '../../../../src/verify/doubts/causes.js';
 import { certificatesTable, doubtJson, parsePeriodBound } from '../doubt/text.js';
+import { distrustRootCommand } from './distrust-root.js';
 import { findLaggingNodes } from '../../order/late-nodes.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { printDryRun } from '../../order/submit.js';
@@ -97,7 +98,10 @@ const compromise = command(
     }),
 );
 
-export const keyCommands = group('key', 'keys that must not be used any more', 'compromise', [compromise]);
+export const keyCommands = group('key', 'keys that must not be used any more', 'compromise, distrust-root', [
+  compromise,
+  distrustRootCommand,
+]);
 
 interface CompromiseResult {
   readonly key: GivenKey;
@@ -149,7 +153,10 @@ function printResult(
         ...done.map((each) => [each.command, `${each.whom}: ${stateOf(each)}`] as const),
         ['not applied yet', late.length === 0 ? 'none: every node refuses it' : late.join(', ')],
         ...files.map((file) => ['for the authority', file] as const),
-        ['next', 'give whoever used it another key: taactl client add-key, person rotate, ca renew-issuing'],
+        [
+          'next',
+          'give whoever used it another key: taactl client add-key, person rotate, ca renew-issuing; for a root, key distrust-root',
+        ],
         ...(found?.doubts ?? []).map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
         ...(other === undefined
           ? []

@@ -99,7 +99,7 @@ function register(cli: Argv<GlobalFlags>, session: Session): void {
         ),
     async (flags) => {
       const person = await readPersonCertificate(flags.certificate);
-      await order(flags, session, registrationOf(person, flags.subscriber), person.name);
+      await order(flags, session, registrationOf(person, flags.subscriber), person.name, flags.certificate);
     },
   );
 }
@@ -146,16 +146,30 @@ function rotate(cli: Argv<GlobalFlags>, session: Session): void {
         .option('reason', reason),
     async (flags) => {
       const { name, spki } = await readPersonCertificate(flags.certificate);
-      await order(flags, session, { command: 'rotatePerson', name, spki, reason: flags.reason }, name);
+      await order(
+        flags,
+        session,
+        { command: 'rotatePerson', name, spki, reason: flags.reason },
+        name,
+        flags.certificate,
+      );
     },
   );
 }
 
-const order = (flags: GlobalFlags, session: Session, given: PersonOrder, name: string): Promise<void> =>
-  submitOrder(flags, session, given, null, async ({ connection, credentials }) => [
-    ['person', name],
-    ...(await unconfirmedFields(connection, given, credentials.person.name)),
-  ]);
+/** @param certificate the file from which the order takes a key, if it does */
+const order = (
+  flags: GlobalFlags,
+  session: Session,
+  given: PersonOrder,
+  name: string,
+  certificate?: string,
+): Promise<void> =>
+  submitOrder(flags, session, given, null, async ({ connection, credentials }) => {
+    const { requireTrustedIssuer } = await import('../../../../src/operator/orders/root-checks.js');
+    if (certificate !== undefined) await requireTrustedIssuer(connection, certificate);
+    return [['person', name], ...(await unconfirmedFields(connection, given, credentials.person.name))];
+  });
 
 interface CertifiedPerson {
   readonly name: string;

@@ -54,7 +54,15 @@ const timelineTypes: readonly RecordType[] = [
     'serviceResumed',
     'interruption',
   ] as const),
-  ...(['keyCompromised', 'keyDestroyed', 'issuerRenewed', 'credential', 'units', 'person'] as const),
+  ...([
+    'keyCompromised',
+    'rootDistrusted',
+    'keyDestroyed',
+    'issuerRenewed',
+    'credential',
+    'units',
+    'person',
+  ] as const),
   ...(['clusterPolicy', 'devicePolicy'] as const),
 ];
 

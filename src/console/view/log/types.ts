@@ -31,6 +31,10 @@ export const inJapanese: Readonly<Record<string, readonly [name: string, says: s
   notice: ['通知', '加入者に知らせるべきことが生じました。'],
   issuerRenewed: ['発行用証明書の更新', 'ノードの発行用証明書が更新されました。'],
   keyCompromised: ['鍵の危殆化', 'この鍵は第三者に渡ったおそれがあり、二度と使われません。'],
+  rootDistrusted: [
+    'ルートの信頼の取り消し',
+    'ルート認証局の 1 つが、新しい接続と証明書に使えなくなりました。',
+  ],
   keyDestroyed: ['鍵の破棄', 'ノードが、交換済みまたは危殆化した鍵を破棄しました。'],
   versionRaised: ['版の引き上げ', '状態機械の版が引き上げられました。'],
   sitePreference: ['優先拠点', 'リーダーを置く拠点の指定が変更されました。'],

@@ -101,6 +101,7 @@ function liveSession(
     recovery: { judge: (_device, _report, done) => done(null) },
     notices: unused,
     members: () => members,
+    distrustProofs: () => [],
   };
   const session = new AuditSession(
     node,

@@ -4,6 +4,11 @@ import test from 'ava';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { Directory, type DirectoryOptions } from '../../../../src/sdk/core/directory.js';
 import { historyOf } from '../../../../src/verify/members/member-history.js';
+import { encode } from '../../../../src/base/cbor.js';
+import { leafHash } from '../../../../src/verify/log/merkle.js';
+import { policyOfMembership } from '../../../../src/verify/members/membership.js';
+import { encodeDistrustProof, rootKeyHash } from '../../../../src/verify/roots.js';
+import { genesisFixture } from '../../../support/verify/genesis-fixture.js';
 import { MembersFixture } from '../../../support/verify/membership-fixture.js';
 
 const fixture = new MembersFixture();
@@ -95,4 +100,26 @@ test('a stored directory that is damaged, or of another cluster, is refused as a
   const stranger = directoryWith({ genesis: new MembersFixture().genesis });
   t.false(stranger.restore(stored));
   t.deepEqual(stranger.nodes, ['n2']);
+});
+
+test('a root is distrusted only by a published record of that order, and stays so after a restart', (t) => {
+  const second = genesisFixture().rootDer;
+  const genesis = { ...fixture.genesis, trustAnchors: [fixture.base.rootDer, second] };
+  const recordOf = (type: string): Uint8Array =>
+    encode({ v: 1, type, key: rootKeyHash(fixture.base.rootDer) });
+  const proofOf = (leaf: Uint8Array, signers: readonly string[], inTree = leaf): Uint8Array => {
+    const checkpoint = fixture.note(policyOfMembership(fixture.first), 1, leafHash(inTree), signers);
+    return encodeDistrustProof({ checkpoint, members: [], record: { leaf, index: 0, path: [] } });
+  };
+  const [order, other] = [recordOf('rootDistrusted'), recordOf('keyDestroyed')];
+  const directory = directoryWith({ genesis });
+  const quorum = ['n1', 'n2'];
+  for (const wrong of [proofOf(order, ['n1']), proofOf(other, quorum), proofOf(order, quorum, other), order])
+    t.false(directory.distrust(wrong));
+  t.is(directory.remainingRoots, null);
+  t.true(directory.distrust(proofOf(order, quorum)));
+  t.false(directory.distrust(proofOf(order, ['n2', 'n3'])));
+  const restarted = directoryWith({ genesis });
+  t.true(restarted.restore(directory.encode()));
+  t.deepEqual(restarted.remainingRoots, [second]);
 });

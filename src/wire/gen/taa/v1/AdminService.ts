@@ -18,6 +18,8 @@ import type { GetStatusRequest as _taa_v1_GetStatusRequest, GetStatusRequest__Ou
 import type { GetStatusResponse as _taa_v1_GetStatusResponse, GetStatusResponse__Output as _taa_v1_GetStatusResponse__Output } from '../../taa/v1/GetStatusResponse.js';
 import type { IssueNtpKeyRequest as _taa_v1_IssueNtpKeyRequest, IssueNtpKeyRequest__Output as _taa_v1_IssueNtpKeyRequest__Output } from '../../taa/v1/IssueNtpKeyRequest.js';
 import type { IssueNtpKeyResponse as _taa_v1_IssueNtpKeyResponse, IssueNtpKeyResponse__Output as _taa_v1_IssueNtpKeyResponse__Output } from '../../taa/v1/IssueNtpKeyResponse.js';
+import type { ListCertificatesRequest as _taa_v1_ListCertificatesRequest, ListCertificatesRequest__Output as _taa_v1_ListCertificatesRequest__Output } from '../../taa/v1/ListCertificatesRequest.js';
+import type { ListCertificatesResponse as _taa_v1_ListCertificatesResponse, ListCertificatesResponse__Output as _taa_v1_ListCertificatesResponse__Output } from '../../taa/v1/ListCertificatesResponse.js';
 import type { ListClientsRequest as _taa_v1_ListClientsRequest, ListClientsRequest__Output as _taa_v1_ListClientsRequest__Output } from '../../taa/v1/ListClientsRequest.js';
 import type { ListClientsResponse as _taa_v1_ListClientsResponse, ListClientsResponse__Output as _taa_v1_ListClientsResponse__Output } from '../../taa/v1/ListClientsResponse.js';
 import type { ListDocumentsRequest as _taa_v1_ListDocumentsRequest, ListDocumentsRequest__Output as _taa_v1_ListDocumentsRequest__Output } from '../../taa/v1/ListDocumentsRequest.js';
@@ -163,6 +165,21 @@ export interface AdminServiceClient extends grpc.Client {
   issueNtpKey(argument: _taa_v1_IssueNtpKeyRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_IssueNtpKeyResponse__Output>): grpc.ClientUnaryCall;
   issueNtpKey(argument: _taa_v1_IssueNtpKeyRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_IssueNtpKeyResponse__Output>): grpc.ClientUnaryCall;
   issueNtpKey(argument: _taa_v1_IssueNtpKeyRequest, callback: grpc.requestCallback<_taa_v1_IssueNtpKeyResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The TLS certificates that the called node presents, and has seen since its start.
+   */
+  ListCertificates(argument: _taa_v1_ListCertificatesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  ListCertificates(argument: _taa_v1_ListCertificatesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  ListCertificates(argument: _taa_v1_ListCertificatesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  ListCertificates(argument: _taa_v1_ListCertificatesRequest, callback: grpc.requestCallback<_taa_v1_ListCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The TLS certificates that the called node presents, and has seen since its start.
+   */
+  listCertificates(argument: _taa_v1_ListCertificatesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  listCertificates(argument: _taa_v1_ListCertificatesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  listCertificates(argument: _taa_v1_ListCertificatesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  listCertificates(argument: _taa_v1_ListCertificatesRequest, callback: grpc.requestCallback<_taa_v1_ListCertificatesResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * The registered devices, with their policy and last audit.
@@ -388,6 +405,11 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   IssueNtpKey: grpc.handleUnaryCall<_taa_v1_IssueNtpKeyRequest__Output, _taa_v1_IssueNtpKeyResponse>;
   
   /**
+   * The TLS certificates that the called node presents, and has seen since its start.
+   */
+  ListCertificates: grpc.handleUnaryCall<_taa_v1_ListCertificatesRequest__Output, _taa_v1_ListCertificatesResponse>;
+  
+  /**
    * The registered devices, with their policy and last audit.
    */
   ListClients: grpc.handleUnaryCall<_taa_v1_ListClientsRequest__Output, _taa_v1_ListClientsResponse>;
@@ -458,6 +480,7 @@ export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   GetPolicy: MethodDefinition<_taa_v1_GetPolicyRequest, _taa_v1_GetPolicyResponse, _taa_v1_GetPolicyRequest__Output, _taa_v1_GetPolicyResponse__Output>
   GetStatus: MethodDefinition<_taa_v1_GetStatusRequest, _taa_v1_GetStatusResponse, _taa_v1_GetStatusRequest__Output, _taa_v1_GetStatusResponse__Output>
   IssueNtpKey: MethodDefinition<_taa_v1_IssueNtpKeyRequest, _taa_v1_IssueNtpKeyResponse, _taa_v1_IssueNtpKeyRequest__Output, _taa_v1_IssueNtpKeyResponse__Output>
+  ListCertificates: MethodDefinition<_taa_v1_ListCertificatesRequest, _taa_v1_ListCertificatesResponse, _taa_v1_ListCertificatesRequest__Output, _taa_v1_ListCertificatesResponse__Output>
   ListClients: MethodDefinition<_taa_v1_ListClientsRequest, _taa_v1_ListClientsResponse, _taa_v1_ListClientsRequest__Output, _taa_v1_ListClientsResponse__Output>
   ListDocuments: MethodDefinition<_taa_v1_ListDocumentsRequest, _taa_v1_ListDocumentsResponse, _taa_v1_ListDocumentsRequest__Output, _taa_v1_ListDocumentsResponse__Output>
   ListEntries: MethodDefinition<_taa_v1_ListEntriesRequest, _taa_v1_ListEntriesResponse, _taa_v1_ListEntriesRequest__Output, _taa_v1_ListEntriesResponse__Output>

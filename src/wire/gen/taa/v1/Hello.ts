@@ -27,7 +27,7 @@ export interface Hello {
    */
   'stopReport'?: (_taa_v1_StopReport | null);
   /**
-   * The client follows the cluster: it takes `policy_changed` and `members`.
+   * The client follows the cluster: it takes `policy_changed`, `members` and `root_distrusted`.
    */
   'follows'?: (boolean);
 }
@@ -56,7 +56,7 @@ export interface Hello__Output {
    */
   'stopReport': (_taa_v1_StopReport__Output | null);
   /**
-   * The client follows the cluster: it takes `policy_changed` and `members`.
+   * The client follows the cluster: it takes `policy_changed`, `members` and `root_distrusted`.
    */
   'follows': (boolean);
 }

@@ -13,6 +13,7 @@ import type { Notice as _taa_v1_Notice, Notice__Output as _taa_v1_Notice__Output
 import type { InLine as _taa_v1_InLine, InLine__Output as _taa_v1_InLine__Output } from '../../taa/v1/InLine.js';
 import type { PolicyChanged as _taa_v1_PolicyChanged, PolicyChanged__Output as _taa_v1_PolicyChanged__Output } from '../../taa/v1/PolicyChanged.js';
 import type { Members as _taa_v1_Members, Members__Output as _taa_v1_Members__Output } from '../../taa/v1/Members.js';
+import type { RootDistrusted as _taa_v1_RootDistrusted, RootDistrusted__Output as _taa_v1_RootDistrusted__Output } from '../../taa/v1/RootDistrusted.js';
 
 /**
  * A client must ignore a message that it does not know: later nodes may send others.
@@ -70,7 +71,11 @@ export interface SessionResponse {
    * Follows `welcome`, and comes again when it changes. Sent only if Hello says that the client follows the cluster.
    */
   'members'?: (_taa_v1_Members | null);
-  'message'?: "welcome"|"time"|"probe"|"readingsRequest"|"outcome"|"stopOrder"|"stopRelease"|"goingAway"|"otherProgram"|"notice"|"inLine"|"policyChanged"|"members";
+  /**
+   * Comes in each session for each root that an order has distrusted. Sent only if Hello says that the client follows the cluster.
+   */
+  'rootDistrusted'?: (_taa_v1_RootDistrusted | null);
+  'message'?: "welcome"|"time"|"probe"|"readingsRequest"|"outcome"|"stopOrder"|"stopRelease"|"goingAway"|"otherProgram"|"notice"|"inLine"|"policyChanged"|"members"|"rootDistrusted";
 }
 
 /**
@@ -129,5 +134,9 @@ export interface SessionResponse__Output {
    * Follows `welcome`, and comes again when it changes. Sent only if Hello says that the client follows the cluster.
    */
   'members'?: (_taa_v1_Members__Output | null);
-  'message'?: "welcome"|"time"|"probe"|"readingsRequest"|"outcome"|"stopOrder"|"stopRelease"|"goingAway"|"otherProgram"|"notice"|"inLine"|"policyChanged"|"members";
+  /**
+   * Comes in each session for each root that an order has distrusted. Sent only if Hello says that the client follows the cluster.
+   */
+  'rootDistrusted'?: (_taa_v1_RootDistrusted__Output | null);
+  'message'?: "welcome"|"time"|"probe"|"readingsRequest"|"outcome"|"stopOrder"|"stopRelease"|"goingAway"|"otherProgram"|"notice"|"inLine"|"policyChanged"|"members"|"rootDistrusted";
 }

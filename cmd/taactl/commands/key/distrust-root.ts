@@ -1,0 +1,34 @@
+/** `taactl key distrust-root`: ends the trust in a root of the genesis whose key somebody else may have. */
+
+import { usageError } from '../../../../src/operator/errors.js';
+import { flag, requiredString } from '../../../shared/options.js';
+import { command, reason, withDryRun } from '../../cli/options.js';
+import { submitOrder } from '../../order/submit.js';
+
+const NEXT = 'remove this root from the file that --ca names, on every machine with taactl';
+
+export const distrustRootCommand = command(
+  'distrust-root <root>',
+  'order that no new connection, registration or certificate rests on a root of the genesis; this cannot be undone',
+  (sub) =>
+    withDryRun(sub)
+      .positional('root', requiredString('file with the certificate of that root alone, e.g. ca/ca.crt'))
+      .option('reason', reason)
+      .option('force', flag('order it even if TLS certificates still need this root')),
+  async (flags, session) => {
+    const { certificatesIn } = await import('../../../../src/operator/credentials.js');
+    const { checkRootDistrust } = await import('../../../../src/operator/orders/root-checks.js');
+    const { rootKeyHash } = await import('../../../../src/verify/roots.js');
+    const [root, another] = certificatesIn(flags.root);
+    if (root === undefined || another !== undefined)
+      throw usageError(`${flags.root} holds several certificates; name a file with the stolen root alone`);
+    const key = rootKeyHash(root);
+    await submitOrder(
+      flags,
+      session,
+      { command: 'distrustRoot', key, reason: flags.reason },
+      null,
+      async (connected) => [...(await checkRootDistrust(connected, key, flags.force)), ['next', NEXT]],
+    );
+  },
+);

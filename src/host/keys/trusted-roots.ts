@@ -1,0 +1,62 @@
+/** Keeps the roots that this node's TLS accepts in step with the replicated state, in which an order can distrust one. */
+
+import { nodeVerifier } from '../../base/crypto.js';
+import type { Logger } from '../../node/environment.js';
+import type { NodeCore } from '../../node/node.js';
+import type { TlsMaterial } from '../../pki/tls.js';
+import { isIssuedUnder, trustedRoots } from '../../verify/roots.js';
+
+export class TrustedRoots {
+  readonly #core: NodeCore;
+  readonly #notifier: Logger;
+  #warnings: readonly string[] = [];
+  #stop: () => void = () => undefined;
+
+  constructor(core: NodeCore, notifier: Logger) {
+    this.#core = core;
+    this.#notifier = notifier;
+  }
+
+  /** DER certificates. */
+  get roots(): readonly Uint8Array[] {
+    const distrusted = this.#core.authority.distrustedRoots().map(({ key }) => key);
+    return trustedRoots(this.#core.options.genesis.trustAnchors, distrusted);
+  }
+
+  /** About the credentials that were last passed to `restrict`. */
+  get warnings(): readonly string[] {
+    return this.#warnings;
+  }
+
+  /** Returns the credentials with only the trusted roots, and raises an alarm if the node's own certificate needs another. */
+  restrict(tls: TlsMaterial): TlsMaterial {
+    const { roots } = this;
+    const { genesis, node } = this.#core.options;
+    const isUsable =
+      roots.length === genesis.trustAnchors.length ||
+      isIssuedUnder(tls.chain, roots, Date.now() / 1000, nodeVerifier);
+    const message = `the TLS certificate of ${node} is issued under a distrusted root, so nodes and TSAs refuse it; put one of another root in its place (taactl ca issue --role node --public-key)`;
+    if (!isUsable && this.#warnings.length === 0)
+      this.#notifier.notify({ severity: 'alarm', code: 'ROOT_DISTRUSTED', message });
+    this.#warnings = isUsable ? [] : [message];
+    return { ...tls, trustAnchors: roots };
+  }
+
+  /** Calls `onChange` whenever a root has been distrusted, and at once if one has been already. */
+  watch(onChange: () => void): void {
+    let known = 0;
+    const check = (): void => {
+      const { length } = this.#core.authority.distrustedRoots();
+      if (length === known) return;
+      known = length;
+      // Deferred, because the change closes connections, and the node is in the middle of applying entries.
+      queueMicrotask(onChange);
+    };
+    this.#stop = this.#core.onGrowth(check);
+    check();
+  }
+
+  close(): void {
+    this.#stop();
+  }
+}
