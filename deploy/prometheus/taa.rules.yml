@@ -120,6 +120,13 @@ groups:
         annotations:
           summary: 'TSAs of {{ $labels.job }} without a certificate in force, which may not issue: {{ $value }} ({{ $labels.state }}).'
           runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+      # Other sites take the audits over, so TaaTsaWithoutCertificate stays silent about a firewall or a password at one site.
+      - alert: TaaTokenAuditsFail
+        expr: increase(taa_audit_by_token_total{outcome=~"TSA_.*"}[1h]) > 2.5 or increase(taa_audit_by_token_total{outcome=~"TSA_WRONG_SIGNER|TSA_REPLAYED"}[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} got no usable token from a TSA within the last hour ({{ $labels.outcome }}). Its journal says from which one.'
+          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
 
       - alert: TaaOrderWaits
         expr: max by (job) (taa_node_waiting_orders) > 0

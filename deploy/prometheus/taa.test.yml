@@ -126,6 +126,7 @@ tests:
       - { alertname: TaaLeapTableEnds, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaMembersContradict, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTsaWithoutCertificate, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaTokenAuditsFail, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaCertificateEnds, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaCertificateEndsSoon, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaDiskNearlyFull, eval_time: 2h, exp_alerts: [] }
@@ -318,6 +319,34 @@ tests:
           - exp_labels: { job: taa, state: expired, severity: warning }
             exp_annotations:
               summary: 'TSAs of taa without a certificate in force, which may not issue: 2 (expired).'
+              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+
+  - name: one site cannot reach a TSA, another saw a wrong signer once; a single timeout is no alert
+    interval: 1m
+    input_series:
+      - {
+          series: 'taa_audit_by_token_total{job="taa",instance="tokyo",outcome="TSA_UNREACHABLE"}',
+          values: '0+1x20',
+        }
+      - {
+          series: 'taa_audit_by_token_total{job="taa",instance="osaka",outcome="TSA_WRONG_SIGNER"}',
+          values: '0x10 1x10',
+        }
+      - {
+          series: 'taa_audit_by_token_total{job="taa",instance="osaka",outcome="TSA_TIMEOUT"}',
+          values: '0x10 1x10',
+        }
+    alert_rule_test:
+      - alertname: TaaTokenAuditsFail
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: taa, instance: tokyo, outcome: TSA_UNREACHABLE, severity: warning }
+            exp_annotations:
+              summary: 'tokyo got no usable token from a TSA within the last hour (TSA_UNREACHABLE). Its journal says from which one.'
+              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+          - exp_labels: { job: taa, instance: osaka, outcome: TSA_WRONG_SIGNER, severity: warning }
+            exp_annotations:
+              summary: 'osaka got no usable token from a TSA within the last hour (TSA_WRONG_SIGNER). Its journal says from which one.'
               runbook: docs/guides/troubleshooting.md#when-something-is-wrong
 
   - name: what ends, and what is full
