@@ -7,7 +7,6 @@ import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import yargs from 'yargs';
 import type { RunningConsole } from '../../src/console/server.js';
-import type { LabCluster } from '../../src/lab/lab-cluster.js';
 import { Laboratory } from '../../src/lab/laboratory.js';
 import { whenNpmEnds } from '../../src/lab/npm-watch.js';
 import { shellCommand, shellWord } from '../../src/lab/shell-command.js';
@@ -18,7 +17,7 @@ const print = (line: string): void => {
   process.stdout.write(`${line}\n`);
 };
 
-function printWelcome(cluster: LabCluster): void {
+function printWelcome({ cluster, gate }: Laboratory): void {
   const { directory, clusterId } = cluster.files.plan;
   print('');
   print(`laboratory ${clusterId}: its reference is its own clock, NOT UTC(NICT); its certificates say so`);
@@ -27,6 +26,7 @@ function printWelcome(cluster: LabCluster): void {
       `  ${name.padEnd(8)} administration 127.0.0.1:${ports.administration}  clients 127.0.0.1:${ports.clients}  metrics http://127.0.0.1:${ports.metrics}/metrics`,
     );
   }
+  print(`  TSA       ${gate.url}  (RFC 3161: tsa-honest, behind the gate of its agent)`);
   print(`  files     ${directory}`);
   print('');
   print('to look around in another terminal:');
@@ -39,6 +39,7 @@ function printWelcome(cluster: LabCluster): void {
     TAACTL_CERT: administrator.files.certificate,
     TAACTL_KEY: administrator.files.key,
     TAACTL_GENESIS: cluster.files.genesisFile,
+    TAA_LAB_TSA: gate.url,
   };
   const words = Object.entries(settings).map(([name, value]) => `${name}=${shellWord(value)}`);
   print(`  export ${words.join(' ')}`);
@@ -105,7 +106,7 @@ const farewell = (name: string, kept: string | undefined): string =>
 
 async function startLaboratory(lab: Laboratory): Promise<void> {
   await lab.startNodes();
-  printWelcome(lab.cluster);
+  printWelcome(lab);
   await lab.startTsas();
 }
 

@@ -11,6 +11,7 @@ import {
 import { NS_PER_MS } from '../time/types.js';
 import type { Laboratory } from './laboratory.js';
 import { hasRoomForLeap, passLeapSecond } from './leap-second.js';
+import { endMonth } from './month-end.js';
 import { allRunning, heldClocks, STOPPED_NODE, type LabObservation } from './observation.js';
 import { extendTrail, narrateLeapSecond, narrate, startTrail, type SimpleControl } from './narration.js';
 import { joinMessages, type LabMessage } from './messages.js';
@@ -18,8 +19,8 @@ import { joinMessages, type LabMessage } from './messages.js';
 const POLL_INTERVAL_MS = 250;
 /** Negative, because a positive error would put the wrong TSA exactly on the limit. */
 const REFERENCE_ERROR = -200n * NS_PER_MS;
-/** A leap second blocks all other controls, so it must time out even if a node was killed by hand. */
-const LEAP_TIMEOUT_MS = 600_000;
+/** A skip in time blocks all other controls, so it must time out even if a node was killed by hand. */
+const SKIP_TIMEOUT_MS = 600_000;
 const NARRATIONS_KEPT = 20;
 
 const actions: Readonly<Record<SimpleControl, (lab: Laboratory) => unknown>> = {
@@ -83,6 +84,7 @@ export class LabControls {
       isTsaRight ? 'set-wrong' : 'set-right',
       isReferenceMoved ? 'restore-reference' : 'move-reference',
       'leap-second',
+      'end-month',
       ...(heldClocks(observation).length > 0 ? (['release-clocks'] as const) : []),
     ];
     return levers.map((lever) => ({ lever, hindrance: this.#hindrance(lever, observation) }));
@@ -133,7 +135,8 @@ export class LabControls {
   /** Never rejects. */
   async #follow(lever: LabControl, before: LabObservation, signal: AbortSignal): Promise<void> {
     try {
-      await (lever === 'leap-second' ? this.#leap(signal) : this.#plain(lever, before, signal));
+      if (lever === 'leap-second' || lever === 'end-month') await this.#skip(lever, signal);
+      else await this.#plain(lever, before, signal);
     } catch (error) {
       const { message } = error as Error;
       const failed = { en: `It did not work: ${message}`, ja: `実行できませんでした：${message}` };
@@ -159,10 +162,11 @@ export class LabControls {
     }
   }
 
-  async #leap(ended: AbortSignal): Promise<void> {
-    const signal = AbortSignal.any([ended, AbortSignal.timeout(LEAP_TIMEOUT_MS)]);
+  async #skip(lever: Exclude<LabControl, SimpleControl>, ended: AbortSignal): Promise<void> {
+    const signal = AbortSignal.any([ended, AbortSignal.timeout(SKIP_TIMEOUT_MS)]);
     const tell = (step: LabMessage): void => this.#add({ ending: 'watching', sentences: [step] });
-    this.#add(narrateLeapSecond(await passLeapSecond(this.#lab, { tell, signal })));
+    if (lever === 'end-month') this.#add(await endMonth(this.#lab, { tell, signal }));
+    else this.#add(narrateLeapSecond(await passLeapSecond(this.#lab, { tell, signal })));
   }
 
   #add({ ending, sentences }: Narration): void {

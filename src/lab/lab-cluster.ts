@@ -71,6 +71,9 @@ export const hostClock = (offset = 0n): NonNullable<ConnectOptions['clock']> => 
   },
 });
 
+/** Each TSA of a laboratory has a subscriber of its own. */
+export const subscriberOf = (name: string): string => `subscriber-of-${name}`;
+
 export class LabCluster {
   readonly files: ClusterFiles;
   readonly reference: ReferenceServer;
@@ -259,7 +262,7 @@ export class LabCluster {
     const { administrator } = this.files;
     const committed = await signAndSubmit(this.#connection, administrator, {
       command: 'registerClient',
-      subscriber: `subscriber-of-${name}`,
+      subscriber: subscriberOf(name),
       identity: holder.identity,
       spki: holder.signer.spki,
       policy,

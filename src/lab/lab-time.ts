@@ -15,6 +15,7 @@ import {
   parseLeapTable,
   posixNsFromTai,
   taiMinusUtcAt,
+  withExpiry,
   withLeap,
   type LeapTable,
 } from '../time/leap-table.js';
@@ -45,6 +46,8 @@ export function withNextLeap(table: LeapTable, earliest: TaiNs): LeapTable {
   const midnight = nextMonthPosix(posixNsFromTai(after, table) / NS_PER_S);
   return withLeap(table, midnight, last.taiMinusUtc + 1, NEVER, SOURCE);
 }
+
+export const neverExpiring = (table: LeapTable): LeapTable => withExpiry(table, NEVER, SOURCE);
 
 const host = hostClock();
 

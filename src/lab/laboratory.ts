@@ -1,6 +1,6 @@
 /**
- * `npm start`: three nodes on loopback, a laboratory reference clock, two TSAs through the SDK, one of them 700 ms
- * wrong. Shows what a cluster does for a TSA; proves nothing outside, and says so.
+ * `npm start`: three nodes on loopback, a laboratory reference clock, and two TSAs: one issues tokens behind an agent's gate, and
+ * the other's clock is 700 ms wrong. Shows what a cluster does for a TSA; proves nothing outside, and says so.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -12,11 +12,13 @@ import { formatUtc } from '../time/utc-label.js';
 import { trustOfGenesis } from '../verify/certificate/bundle.js';
 import { verifyGenesis } from '../verify/genesis.js';
 import { readOutline } from './cluster-files.js';
+import { GatedTsa } from './gated-tsa.js';
 import { LabCluster } from './lab-cluster.js';
 import { LabLink } from './lab-link.js';
 import { LabTime } from './lab-time.js';
 import { LabTsa } from './lab-tsa.js';
 import { observeNode } from './observe-node.js';
+import { freePorts } from './ports.js';
 import { CUT_LINK, heldClocks, STOPPED_NODE, type LabObservation } from './observation.js';
 
 /** The clock error of the second TSA. */
@@ -54,6 +56,8 @@ export class Laboratory {
   readonly time: LabTime;
   readonly link: LabLink;
   readonly honest: LabTsa;
+  /** The RFC 3161 service of the honest TSA. */
+  readonly gate: GatedTsa;
   readonly wrong: LabTsa;
   /** When the laboratory and its certificates were created. */
   readonly createdAt: TaiNs;
@@ -61,7 +65,14 @@ export class Laboratory {
   isTsaRight = false;
   readonly #print: (line: string) => void;
 
-  private constructor(cluster: LabCluster, time: LabTime, link: LabLink, print: (line: string) => void) {
+  private constructor(
+    cluster: LabCluster,
+    time: LabTime,
+    link: LabLink,
+    gate: GatedTsa,
+    print: (line: string) => void,
+  ) {
+    this.gate = gate;
     this.cluster = cluster;
     this.time = time;
     this.link = link;
@@ -86,12 +97,14 @@ export class Laboratory {
         directory,
         policy: LAB_POLICY,
         leapSeconds: time.listFile,
+        ntp: true,
         peerAddress,
         clockAddress,
       };
+      const [gatePort = 0] = await freePorts(1);
       const cluster = await LabCluster.prepare(options);
       time.attachReference(cluster.reference);
-      return new Laboratory(cluster, time, link, print);
+      return new Laboratory(cluster, time, link, new GatedTsa(gatePort, print), print);
     } catch (error) {
       await link.close();
       throw error;
@@ -118,7 +131,7 @@ export class Laboratory {
       cluster.register(this.wrong.observation.name),
     ]);
     const software = 'taa laboratory';
-    this.honest.run(cluster.connectTsa(honest, { software }));
+    this.honest.run(await this.gate.start(cluster, honest));
     // This TSA has its own clock, which is not synchronised to the cluster.
     const now = (): TaiNs => taiNs(time.now() + (this.isTsaRight ? 0n : WRONG_BY));
     this.wrong.run(cluster.connectTsa(wrong, { software, clock: { timescale: 'tai', now } }));
@@ -182,7 +195,7 @@ export class Laboratory {
 
   /** Idempotent. */
   async close(): Promise<void> {
-    await Promise.all([this.honest.close(), this.wrong.close()]);
+    await Promise.all([this.gate.close(), this.wrong.close()]);
     await this.cluster.close();
     await this.link.close();
   }

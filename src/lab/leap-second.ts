@@ -3,14 +3,12 @@
  * reference announces the second and inserts it. No node is told anything else. Only the days until the end of the month are skipped.
  */
 
-import { setTimeout as delay } from 'node:timers/promises';
 import { LogReader } from '../operator/log-reader.js';
-import { detailsOf, signAndSubmit } from '../operator/submit-order.js';
 import type { LeapEntry, LeapTable } from '../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../time/types.js';
 import { formatUtc } from '../time/utc-label.js';
 import { recordOf } from '../verify/log/audit-records.js';
-import { leapListOf, withNextLeap } from './lab-time.js';
+import { withNextLeap } from './lab-time.js';
 import type { Laboratory } from './laboratory.js';
 import { isInserted, type LeapPassage } from './leap-passage.js';
 import {
@@ -19,27 +17,19 @@ import {
   answerOf,
   certificateSince,
   decidedSince,
-  heldClocks,
   recordsIn,
   type SeenCertificate,
   type LabObservation,
 } from './observation.js';
-import { listOf, type LabMessage } from './messages.js';
+import { installLeapList, isHeld, pollUntil, waitForArrival, type SkipMonitor } from './time-skip.js';
 import { recordAs } from '../authority/records/index.js';
 
-const POLL_INTERVAL_MS = 250;
 /** How many seconds before the leap second each attempt skips to. If a busy machine misses one, the next month gets a longer lead. */
 const LEADS_S = [15n, 45n, 135n] as const;
 /** For this long after the leap second the clocks ignore the reference, which cannot represent these instants. */
 const REFERENCE_BLACKOUT = 6n * NS_PER_S;
 /** The latest leap second, counted from the laboratory's creation. Its certificates are valid for a year. */
 const LAST_LEAP = 330n * 86_400n * NS_PER_S;
-
-export interface LeapMonitor {
-  /** Called after each completed step. */
-  readonly tell: (step: LabMessage) => void;
-  readonly signal: AbortSignal;
-}
 
 /** False once another leap second would take the laboratory too close to the expiry of its certificates. */
 export const hasRoomForLeap = ({ time, createdAt }: Laboratory): boolean =>
@@ -51,7 +41,7 @@ const lastOf = ({ entries }: LeapTable): LeapEntry => entries.at(-1) ?? entries[
  * Has no timeout of its own.
  * @throws the signal's reason, or RpcError if an order fails
  */
-export async function passLeapSecond(lab: Laboratory, monitor: LeapMonitor): Promise<LeapPassage> {
+export async function passLeapSecond(lab: Laboratory, monitor: SkipMonitor): Promise<LeapPassage> {
   await pollUntil(lab, monitor.signal, ({ honest }) => honest.mayIssue);
   for (const seconds of LEADS_S) {
     const lead = seconds * NS_PER_S;
@@ -67,28 +57,8 @@ export async function passLeapSecond(lab: Laboratory, monitor: LeapMonitor): Pro
   throw new Error('no certificate was issued in the minutes before any of three leap seconds');
 }
 
-async function pollUntil(
-  lab: Laboratory,
-  signal: AbortSignal,
-  holds: (observation: LabObservation) => boolean | Promise<boolean>,
-): Promise<LabObservation> {
-  for (;;) {
-    signal.throwIfAborted();
-    const observation = await lab.observe();
-    if (await holds(observation)) return observation;
-    await delay(POLL_INTERVAL_MS);
-  }
-}
-
-async function announce(lab: Laboratory, table: LeapTable, { tell, signal }: LeapMonitor): Promise<void> {
-  const { operator, files } = lab.cluster;
-  const details = detailsOf(leapListOf(table));
-  const order = { command: 'approveLeapTable', details: details.hash, source: table.source } as const;
-  await signAndSubmit(operator, files.administrator, order, details);
-  await lab.time.install(table);
-  await pollUntil(lab, signal, (observation) =>
-    allRunning(observation, ({ leapList }) => leapList === table.hash),
-  );
+async function announce(lab: Laboratory, table: LeapTable, { tell, signal }: SkipMonitor): Promise<void> {
+  await installLeapList(lab, table, signal);
   const day = formatUtc(taiNs(lastOf(table).sinceTai - 1n), table).slice(0, 10);
   tell({
     en: `The administrator approved a list with a leap second at the end of ${day} (UTC), and the nodes have it.`,
@@ -101,7 +71,7 @@ async function approach(
   lab: Laboratory,
   leap: LeapEntry,
   lead: bigint,
-  { tell, signal }: LeapMonitor,
+  { tell, signal }: SkipMonitor,
 ): Promise<LabObservation | null> {
   const begins = leap.sinceTai - NS_PER_S;
   const arrival = taiNs(begins - lead);
@@ -111,13 +81,7 @@ async function approach(
     ja: `実験環境の日時をその ${lead / NS_PER_S} 秒前まで進めたため、時計は時刻を取り直します。以後はこのコンピュータの時計より先に進んでいるため、ノードが警告を出します。`,
   });
   const isLate = (): boolean => lab.time.now() >= begins;
-  const held: string[] = [];
-  const arrived = await pollUntil(lab, signal, async (observation) => {
-    // A clock sees the skip as a jump of its reference, and the third jump within an hour puts it into quarantine.
-    if (isHeld(observation)) held.push(...(await lab.releaseClocks('the laboratory skipped some days')));
-    return isLate() || allRunning(observation, ({ time }) => time !== null && time.tai > arrival - NS_PER_S);
-  });
-  if (held.length > 0) tell(released(lab.cluster.names.filter((name) => held.includes(name))));
+  const arrived = await waitForArrival(lab, arrival, { tell, signal }, isLate);
   const before = await pollUntil(
     lab,
     signal,
@@ -125,16 +89,6 @@ async function approach(
   );
   return isLate() ? null : before;
 }
-
-function released(nodes: readonly string[]): LabMessage {
-  const { en, ja } = listOf(nodes);
-  return {
-    en: `That jump was one too many for the clocks of ${en}: the administrator released them.`,
-    ja: `この時刻の飛びで${ja}の時計が止まったため、管理者が解除しました。`,
-  };
-}
-
-const isHeld = (observation: LabObservation): boolean => heldClocks(observation).length > 0;
 
 const isAuditedSince = (earlier: LabObservation, observation: LabObservation): boolean =>
   allRunning(observation, ({ clock }) => clock === 'serving') &&
@@ -145,7 +99,7 @@ async function cross(
   lab: Laboratory,
   table: LeapTable,
   before: LabObservation,
-  { signal }: LeapMonitor,
+  { signal }: SkipMonitor,
 ): Promise<LeapPassage> {
   const leap = lastOf(table);
   const certificates: SeenCertificate[] =

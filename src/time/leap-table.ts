@@ -269,6 +269,12 @@ export function withLeap(
   ]);
 }
 
+/** The same leap seconds with another expiry. */
+export function withExpiry(table: LeapTable, expiresPosix: bigint, source: string): LeapTable {
+  const rows = table.entries.map((e) => [e.posixSeconds + NTP_TO_POSIX_S, e.taiMinusUtc] as const);
+  return makeTable(source, table.updatedPosix + NTP_TO_POSIX_S, expiresPosix + NTP_TO_POSIX_S, rows);
+}
+
 /**
  * The table known when this release was made: IERS Bulletin C 72 (6 July 2026), no leap second at the end of
  * December 2026, TAI − UTC = 37 s since 2017-01-01, expires 2027-06-28.

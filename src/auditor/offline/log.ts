@@ -26,7 +26,7 @@ const PAGE = 256;
 export type DirectoryLog = LogSource & Pick<LogReader, 'page' | 'body'>;
 
 /** Includes the registered devices, because people know them by name and the log has only ids. */
-interface CopiedLog extends DirectoryLog {
+export interface CopiedLog extends DirectoryLog {
   readonly devices: readonly NamedDevice[];
   /** The state at the end of the log. */
   readonly authority: Authority;

@@ -4,6 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
+import { format, parse } from 'node:path';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import type { EvidenceSource, FetchedDoubts } from '../../../../src/auditor/evidence/source.js';
@@ -11,6 +12,7 @@ import { describeRefusal } from '../../../../src/verify/answer/messages.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
 import { isDoubtsFile, readMomentQuery, type Asked } from '../../../../src/verify/moment/index.js';
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
+import type { TimeStampToken } from '../../../../src/verify/time-stamp-token.js';
 import { readEvidenceFile } from './files.js';
 import { answerMoment, momentFromFlags, finalFlag } from './verify.js';
 import { lookUpDevice, selectDevice } from '../../../../src/operator/device-lookup.js';
@@ -28,21 +30,22 @@ import {
 import { renderFields } from '../../../shared/output/table.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { flag, requiredString, optionalString } from '../../../shared/options.js';
+import { flag, optionalString } from '../../../shared/options.js';
 
 interface GetFlags extends GlobalFlags {
-  readonly device: string;
+  /** Undefined only with a token, whose signer then names the device. */
+  readonly device?: string | undefined;
   readonly out: string;
   readonly dataDir?: string | undefined;
   readonly final?: boolean | undefined;
 }
 
 export const getCommand = command(
-  'get <device> [sequence]',
+  'get [device] [sequence]',
   'fetch evidence of any age with the doubts file: the certificate of one audit, or with --at or --token all about a moment',
   (sub) =>
     sub
-      .positional('device', deviceId)
+      .positional('device', optionalString(`${deviceId.describe}; with --token it is found from the signer`))
       .positional('sequence', { type: 'number', describe: 'number of the audit, from 1' })
       .option('at', optionalString('instead of an audit: the audits around this time, 2026-11-24T12:00:00Z'))
       .option(
@@ -54,10 +57,15 @@ export const getCommand = command(
       .option('final', finalFlag)
       .option(
         'out',
-        requiredString('writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket'),
+        optionalString(
+          'writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket; default with --token: its file without the extension',
+        ),
       )
       .option('data-dir', optionalString('from a copied data directory, when no node runs any more')),
-  async (flags, session) => {
+  async (given, session) => {
+    if (given.device === undefined && given.token === undefined)
+      throw usageError('name the device, or give a time-stamp token with --token FILE');
+    const flags = { ...given, out: given.out ?? defaultOut(given.token) };
     const { sequence } = flags;
     const asked = momentFromFlags(flags);
     if ([sequence !== undefined, asked !== null, flags.doubtsOnly].filter(Boolean).length !== 1)
@@ -73,6 +81,12 @@ export const getCommand = command(
   },
 );
 
+function defaultOut(token: string | undefined): string {
+  if (token === undefined) throw usageError('give --out NAME, with which the names of the files begin');
+  const { dir, name } = parse(token);
+  return format({ dir, name });
+}
+
 function requireNew(names: readonly string[]): void {
   for (const name of names) if (existsSync(name)) throw usageError(`${name} exists; choose another --out`);
 }
@@ -86,18 +100,25 @@ async function withSource<T>(
   flags: GetFlags,
   session: Session,
   work: (source: EvidenceSource) => Promise<T>,
+  token: TimeStampToken | null = null,
 ): Promise<T> {
   const { clusterSource, directorySource } = await import('../../../../src/auditor/evidence/source.js');
+  const { deviceInCluster, deviceInCopy } = await import('../../../../src/auditor/evidence/token-signer.js');
+  const { device = '' } = flags;
+  const signed = flags.device === undefined ? token : null;
   if (flags.dataDir !== undefined) {
     const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
-    return withDirectoryLog(flags.dataDir, (log) =>
-      work(directorySource(log, selectDevice(log.devices, flags.device))),
+    return withDirectoryLog(flags.dataDir, async (log) =>
+      work(
+        directorySource(log, signed ? await deviceInCopy(log, signed) : selectDevice(log.devices, device)),
+      ),
     );
   }
   // Look the device up first: a search for an unknown one would read the whole log.
-  return withConnection(flags, session, async (connected) =>
-    work(clusterSource(connected.connection, await lookUpDevice(connected, flags.device))),
-  );
+  return withConnection(flags, session, async (connected) => {
+    const client = await (signed ? deviceInCluster(connected, signed) : lookUpDevice(connected, device));
+    return work(clusterSource(connected.connection, client));
+  });
 }
 
 /**
@@ -167,8 +188,11 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
   }
   const given = resolveFlags(flags, session).genesis;
   const { evidenceOfMoment } = await import('../../../../src/auditor/evidence/source.js');
-  const { bracket, fetched, inLog, files, genesisFile, name } = await withSource(flags, session, (source) =>
-    evidenceOfMoment(source, asked, question.when),
+  const { bracket, fetched, inLog, files, genesisFile, name } = await withSource(
+    flags,
+    session,
+    (source) => evidenceOfMoment(source, asked, question.when),
+    question.token,
   );
   const { writeTogether } = await import('../../../../src/operator/new-files.js');
   writeTogether([{ file, contents: bracket }]);

@@ -14,6 +14,7 @@ export const controlSlots = {
   'move-reference': 'reference',
   'restore-reference': 'reference',
   'leap-second': 'leap',
+  'end-month': 'month',
   'release-clocks': 'release',
 } as const;
 

@@ -48,6 +48,7 @@ export const messages = bilingual({
       tsa: 'Which TSA gets a certificate?',
       reference: 'What if the source of time itself is wrong?',
       leap: 'What happens at 23:59:60? This takes half a minute.',
+      month: 'What does a subscriber receive when the month is over?',
       release: 'Clocks that distrust their reference wait for a person.',
     },
     levers: {
@@ -60,6 +61,7 @@ export const messages = bilingual({
       'move-reference': 'Move the reference by 200 ms',
       'restore-reference': 'Move the reference back',
       'leap-second': 'Insert a leap second',
+      'end-month': 'End the month',
       'release-clocks': 'Release the clocks',
     },
     endings: {
@@ -111,6 +113,7 @@ export const messages = bilingual({
       tsa: 'どの TSA が証明書を受け取れる？',
       reference: '時刻源そのものが誤っていたら？',
       leap: '23:59:60 には何が起きる？30 秒ほどかかります。',
+      month: '月が終わると、加入者には何が届く？',
       release: '基準を信用できなくなった時計は、人の判断を待ちます。',
     },
     levers: {
@@ -123,6 +126,7 @@ export const messages = bilingual({
       'move-reference': '基準を 200 ms ずらす',
       'restore-reference': '基準を元に戻す',
       'leap-second': 'うるう秒を入れる',
+      'end-month': '月を終わらせる',
       'release-clocks': '時計を解除する',
     },
     endings: {

@@ -25,7 +25,7 @@ import { cluster as pki } from '../../../support/rpc/fake-node.js';
 import { TwoSubscribers } from '../../../support/rpc/two-subscribers.js';
 import { audited, bracketOf, thefts, token } from '../../../support/verify/answer-stories.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
-import { makeToken } from '../../../support/verify/token-maker.js';
+import { makeToken, unitCertificate } from '../../../support/verify/token-maker.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 
 const AT = '2026-12-23T00:06:26Z';
@@ -209,6 +209,20 @@ test('cert get, cert show --later and the console all know of a stolen key', asy
     t.deepEqual(decodeBracket(Buffer.from(bracket.base64, 'base64')).doubts, doubts);
     t.is(list.name, bracket.name.replace('.bracket', '.doubts'));
   }
+});
+
+test('cert get finds the device from the signer of a token, also after its unit was removed', async (t) => {
+  const world = audited(new TwoSubscribers(7));
+  t.true(world.cluster.authority.devices().length > 1);
+  world.units([unitCertificate(generateKey('ecdsa-p256'))]);
+  const { file, cert } = await served(t, world, await world.doubtsFile());
+  const got = await cert('get', '--token', file('contract.tsr', token));
+  t.regex(got.out, /^Yes: .* TSA tsa1 /, got.err);
+  t.true(existsSync(file('contract.bracket')) && existsSync(file('contract.doubts')));
+  const stranger = await cert('get', '--token', file('other.tsr', makeToken(generateKey('ecdsa-p256'))));
+  t.regex(stranger.err, /no device was found whose time-stamping unit signed this token/);
+  t.is((await cert('get', '--at', AT, '--out', file('case'))).code, 2, 'a time names no device');
+  t.is((await cert('get', 'tsa1', '--at', AT)).code, 2, 'nor a file');
 });
 
 test('cert get keeps a doubts file that knows more, survives a failed call for one, and calls a changed token altered', async (t) => {

@@ -1,0 +1,91 @@
+/** Finds the device that a time-stamp token came from, by the registered unit that signed it. */
+
+import { recordAs } from '../../authority/records/index.js';
+import { hexOf } from '../../base/bytes.js';
+import { fetchClients } from '../../operator/answers.js';
+import type { ClusterAccess } from '../../operator/connection.js';
+import { nameOf } from '../../operator/device-lookup.js';
+import { CliError, exitCodes, usageError } from '../../operator/errors.js';
+import { LogReader } from '../../operator/log-reader.js';
+import { recordOf } from '../../verify/log/audit-records.js';
+import { decodeUnits } from '../../verify/moment/units.js';
+import { isTokenOf, readUnitCertificate, type TimeStampToken } from '../../verify/time-stamp-token.js';
+import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import type { CopiedLog } from '../offline/log.js';
+
+/** A device, and the hash of a list of units that it has or had. */
+interface UnitsOfDevice {
+  readonly device: string;
+  readonly units: Uint8Array | null | undefined;
+}
+
+/** A subscriber cannot search the log, so only the present units of their devices are tried. @throws CliError */
+export async function deviceInCluster(access: ClusterAccess, token: TimeStampToken): Promise<Client__Output> {
+  const reader = new LogReader(access.connection);
+  const clients = await fetchClients(access, '');
+  const earlier = access.connection.isOfSubscriber ? [] : await unitsOnRecord(reader);
+  return deviceOfToken(token, clients, [...clients, ...earlier], reader);
+}
+
+/** A copied log has no index, so only the present units are tried. @throws CliError */
+export function deviceInCopy(log: CopiedLog, token: TimeStampToken): Promise<CopiedLog['devices'][number]> {
+  const lists = log.authority.devices().map(({ id, standing }) => ({ device: id, units: standing?.units }));
+  return deviceOfToken(token, log.devices, lists, log);
+}
+
+/** Every list of units that was ever registered: an old token's unit may have been removed since. */
+async function unitsOnRecord(reader: Pick<LogReader, 'find' | 'size'>): Promise<readonly UnitsOfDevice[]> {
+  const range = { start: 0, end: await reader.size(), limit: Infinity, newest: false };
+  return (await reader.find({ filter: { type: 'units' }, ...range })).flatMap(({ leaf }) => {
+    const record = recordAs('units', recordOf(leaf));
+    return record?.device === undefined ? [] : [{ device: record.device, units: record.details }];
+  });
+}
+
+/**
+ * This only selects the evidence to fetch. Whether the unit was registered at the token's time is judged from that evidence.
+ * @throws CliError unless exactly one of the devices has a unit that signed the token
+ */
+async function deviceOfToken<T extends { readonly device: string; readonly identity: string }>(
+  token: TimeStampToken,
+  devices: readonly T[],
+  lists: readonly UnitsOfDevice[],
+  reader: Pick<LogReader, 'body'>,
+): Promise<T> {
+  const signed = new Map<string, boolean>();
+  const signers = new Set<string>();
+  for (const { device, units } of lists) {
+    if (units == null || units.length === 0 || signers.has(device)) continue;
+    const isSigner = signed.get(hexOf(units)) ?? (await hasSigner(reader, units, token));
+    signed.set(hexOf(units), isSigner);
+    if (isSigner) signers.add(device);
+  }
+  const found = devices.filter(({ device }) => signers.has(device));
+  const [only] = found;
+  if (only === undefined)
+    throw new CliError(
+      exitCodes.failed,
+      'NOT_FOUND',
+      'no device was found whose time-stamping unit signed this token; if you know the device, name it: taactl cert get DEVICE --token FILE',
+    );
+  if (found.length === 1) return only;
+  throw usageError(
+    `the unit that signed this token is or was registered for ${found.map(nameOf).join(', ')}; name the device: taactl cert get DEVICE --token FILE`,
+  );
+}
+
+async function hasSigner(
+  reader: Pick<LogReader, 'body'>,
+  hash: Uint8Array,
+  token: TimeStampToken,
+): Promise<boolean> {
+  try {
+    const units = (decodeUnits((await reader.body(hash)).body) ?? []).map(readUnitCertificate);
+    return units.some((unit) => unit !== null && isTokenOf(token, unit));
+  } catch (error) {
+    // Detached bodies can be erased.
+    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return false;
+    throw error;
+  }
+}

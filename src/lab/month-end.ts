@@ -1,0 +1,90 @@
+/**
+ * Ends the month of a running laboratory, by switching it off until the day on which its reports are due. No node is told anything: they
+ * make and confirm the reports by their own schedule.
+ */
+
+import { recordAs } from '../authority/records/index.js';
+import type { Narration } from '../console/view/lab/api.js';
+import { LogReader } from '../operator/log-reader.js';
+import { posixNsFromTai, taiFromPosixNs } from '../time/leap-table.js';
+import { beginningOf, formatMonth, monthAt } from '../time/month.js';
+import { NS_PER_S, SECONDS_PER_DAY } from '../time/types.js';
+import { formatUtc } from '../time/utc-label.js';
+import { recordOf } from '../verify/log/audit-records.js';
+import { subscriberOf } from './lab-cluster.js';
+import { neverExpiring } from './lab-time.js';
+import type { Laboratory } from './laboratory.js';
+import { listOf } from './messages.js';
+import { certificateSince, recordsIn, type LabObservation } from './observation.js';
+import { installLeapList, pollUntil, waitForArrival, type SkipMonitor } from './time-skip.js';
+
+/** Reports are due within the first minute of their day. */
+const AFTER_MIDNIGHT_S = 120n;
+
+/**
+ * Has no timeout of its own.
+ * @throws the signal's reason, or RpcError if an order fails
+ */
+export async function endMonth(lab: Laboratory, monitor: SkipMonitor): Promise<Narration> {
+  const { cluster, time } = lab;
+  const { tell, signal } = monitor;
+  // Past the expiry of the built-in list, the nodes would doubt the skipped midnight and certify nothing.
+  const table = neverExpiring(time.table);
+  if (table.hash !== time.table.hash) await installLeapList(lab, table, signal);
+  const month = monthAt(posixNsFromTai(time.now(), table) / NS_PER_S);
+  const { value: policy } = await cluster.operator.call('GetPolicy', {});
+  const due = beginningOf(month + 1) + BigInt(policy.reportDay - 1) * SECONDS_PER_DAY;
+  const arrival = taiFromPosixNs((due + AFTER_MIDNIGHT_S) * NS_PER_S, table);
+  const before = await lab.observe();
+  // A running clock would take the skip for a fault of its own, and put its last ten minutes of certificates in doubt.
+  await Promise.all(cluster.names.map((node) => cluster.process(node).stop()));
+  await time.skipTo(arrival);
+  const [name, day] = [formatMonth(month), formatUtc(arrival, table).slice(0, 10)];
+  tell({
+    en: `The nodes were stopped, and start again on ${day}, when the reports on ${name} are due. From now on the laboratory’s calendar is ahead of this computer’s, as the nodes will warn.`,
+    ja: `全ノードを止め、実験環境の日時を ${name} の月次レポートを作成する ${day} まで進めて、起動し直します。以後はこのコンピュータの時計より先に進んでいるため、ノードが警告を出します。`,
+  });
+  signal.throwIfAborted();
+  await lab.startNodes();
+  const arrived = await waitForArrival(lab, arrival, monitor);
+  const subscriber = subscriberOf(before.honest.name);
+  const confirmers = (now: LabObservation): Promise<readonly string[]> =>
+    confirmersOf(lab, { subscriber, month: name, start: recordsIn(before), end: recordsIn(now) });
+  const after = await pollUntil(
+    lab,
+    signal,
+    async (now) => certificateSince(arrived, now.honest) !== null && (await confirmers(now)).length > 0,
+  );
+  const { en, ja } = listOf(await confirmers(after));
+  const command = `taactl report get ${subscriber} ${name}`;
+  return {
+    ending: 'goesOn',
+    sentences: [
+      {
+        en: `One node derived the report of ${before.honest.name} from the log, and ${en} confirmed it by deriving the same bytes. The skipped days appear in it as time without a certificate.`,
+        ja: `1 台のノードがログから ${before.honest.name} の月次レポートを作成し、${ja}が同じ内容を独立に作成して確認しました。飛ばした日は、証明書のない期間として載っています。`,
+      },
+      {
+        en: `Open it on the page Reports, or write it as a PDF: ${command} --language en`,
+        ja: `「レポート」のページで開くか、次のコマンドで PDF に書き出せます：${command} --language ja`,
+      },
+    ],
+  };
+}
+
+async function confirmersOf(
+  { cluster }: Laboratory,
+  wanted: {
+    readonly subscriber: string;
+    readonly month: string;
+    readonly start: number;
+    readonly end: number;
+  },
+): Promise<readonly string[]> {
+  const { subscriber, month, start, end } = wanted;
+  const query = { filter: { type: 'reportConfirmed' }, start, end, limit: 256, newest: false };
+  return (await new LogReader(cluster.operator).find(query)).flatMap(({ leaf }) => {
+    const record = recordAs('reportConfirmed', recordOf(leaf));
+    return record?.subscriber === subscriber && record.month === month ? (record.node ?? []) : [];
+  });
+}

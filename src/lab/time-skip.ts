@@ -1,0 +1,70 @@
+/** The steps that the leap second and the end of a month have in common: both skip days of a running laboratory. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { detailsOf, signAndSubmit } from '../operator/submit-order.js';
+import type { LeapTable } from '../time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '../time/types.js';
+import { leapListOf } from './lab-time.js';
+import type { Laboratory } from './laboratory.js';
+import { listOf, type LabMessage } from './messages.js';
+import { allRunning, heldClocks, type LabObservation } from './observation.js';
+
+const POLL_INTERVAL_MS = 250;
+
+export interface SkipMonitor {
+  /** Called after each completed step. */
+  readonly tell: (step: LabMessage) => void;
+  readonly signal: AbortSignal;
+}
+
+export async function pollUntil(
+  lab: Laboratory,
+  signal: AbortSignal,
+  holds: (observation: LabObservation) => boolean | Promise<boolean>,
+): Promise<LabObservation> {
+  for (;;) {
+    signal.throwIfAborted();
+    const observation = await lab.observe();
+    if (await holds(observation)) return observation;
+    await delay(POLL_INTERVAL_MS);
+  }
+}
+
+/** Has the administrator approve a leap-second list, and waits until every running node uses it. */
+export async function installLeapList(lab: Laboratory, table: LeapTable, signal: AbortSignal): Promise<void> {
+  const { operator, files } = lab.cluster;
+  const details = detailsOf(leapListOf(table));
+  const order = { command: 'approveLeapTable', details: details.hash, source: table.source } as const;
+  await signAndSubmit(operator, files.administrator, order, details);
+  await lab.time.install(table);
+  await pollUntil(lab, signal, (observation) =>
+    allRunning(observation, ({ leapList }) => leapList === table.hash),
+  );
+}
+
+export const isHeld = (observation: LabObservation): boolean => heldClocks(observation).length > 0;
+
+/** After a skip to `arrival`, waits until every clock has followed, or until `isLate`. */
+export async function waitForArrival(
+  lab: Laboratory,
+  arrival: TaiNs,
+  { tell, signal }: SkipMonitor,
+  isLate = (): boolean => false,
+): Promise<LabObservation> {
+  const held: string[] = [];
+  const arrived = await pollUntil(lab, signal, async (observation) => {
+    // A clock sees the skip as a jump of its reference, and the third jump within an hour puts it into quarantine.
+    if (isHeld(observation)) held.push(...(await lab.releaseClocks('the laboratory skipped some days')));
+    return isLate() || allRunning(observation, ({ time }) => time !== null && time.tai > arrival - NS_PER_S);
+  });
+  if (held.length > 0) tell(released(lab.cluster.names.filter((name) => held.includes(name))));
+  return arrived;
+}
+
+function released(nodes: readonly string[]): LabMessage {
+  const { en, ja } = listOf(nodes);
+  return {
+    en: `That jump was one too many for the clocks of ${en}: the administrator released them.`,
+    ja: `この時刻の飛びで${ja}の時計が止まったため、管理者が解除しました。`,
+  };
+}
