@@ -7,7 +7,7 @@ import { createPrivateKey } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { stringify } from 'yaml';
-import { startAgent, type Agent } from '../agent/agent.js';
+import { Agent } from '../agent/agent.js';
 import { readAgentConfig } from '../agent/config.js';
 import { errorText } from '../agent/log.js';
 import { versionFor } from '../authority/orders/index.js';
@@ -38,8 +38,12 @@ export class GatedTsa {
     return `http://127.0.0.1:${this.#port}/`;
   }
 
-  /** @returns the agent's SDK client */
-  async start(cluster: LabCluster, device: RegisteredClient): Promise<TsaClient> {
+  /** @param onClient is given the agent's SDK client before its first event */
+  async start(
+    cluster: LabCluster,
+    device: RegisteredClient,
+    onClient: (client: TsaClient) => void,
+  ): Promise<void> {
     const directory = dirname(device.files.certificate);
     const unit = openUnit(directory, device.name);
     // Before the first audit, because a token is tied to the units that the audit before it names.
@@ -57,12 +61,13 @@ export class GatedTsa {
       gate: { listen: `127.0.0.1:${this.#port}`, tsa: this.#server.url },
     };
     writeFileSync(file, stringify(settings));
-    this.#agent = await startAgent(readAgentConfig(file), {
+    this.#agent = new Agent(readAgentConfig(file), {
       // The laboratory prints the audits itself.
       log: () => undefined,
       fatal: (error) => this.#print(`the agent of ${device.name} has failed: ${errorText(error)}`),
     });
-    return this.#agent.client;
+    onClient(this.#agent.client);
+    await this.#agent.startThreads();
   }
 
   async close(): Promise<void> {

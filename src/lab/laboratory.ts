@@ -131,10 +131,10 @@ export class Laboratory {
       cluster.register(this.wrong.observation.name),
     ]);
     const software = 'taa laboratory';
-    this.honest.run(await this.gate.start(cluster, honest));
     // This TSA has its own clock, which is not synchronised to the cluster.
     const now = (): TaiNs => taiNs(time.now() + (this.isTsaRight ? 0n : WRONG_BY));
     this.wrong.run(cluster.connectTsa(wrong, { software, clock: { timescale: 'tai', now } }));
+    await this.gate.start(cluster, honest, (client) => this.honest.run(client));
   }
 
   /** Waits for the clocks to synchronise. Nodes refuse audits until then, and a refusal should not be a newcomer's first sight. */

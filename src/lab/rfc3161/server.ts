@@ -27,9 +27,9 @@ export const timeStampListener =
       response.writeHead(status, { 'content-type': 'text/plain', allow: 'POST', connection: 'close' });
       response.end(`${text}\n`);
     };
-    if (request.method !== 'POST') return refuse(405, 'Send a time-stamp request (RFC 3161) with POST.');
-    if (request.headers['content-type']?.split(';')[0]?.trim().toLowerCase() !== QUERY_TYPE)
-      return refuse(415, `Send the header Content-Type: ${QUERY_TYPE}.`);
+    const type = request.headers['content-type']?.split(';')[0]?.trim().toLowerCase();
+    if (request.method !== 'POST') refuse(405, 'Send a time-stamp request (RFC 3161) with POST.');
+    else if (type !== QUERY_TYPE) refuse(415, `Send the header Content-Type: ${QUERY_TYPE}.`);
     let body = Buffer.alloc(0);
     request.on('data', (chunk: Buffer) => {
       if (response.headersSent) return;

@@ -4,6 +4,10 @@ import test from 'ava';
 import type { NtpSummary } from '../../../src/authority/ntp.js';
 import { decodeReport } from '../../../src/report/core/format.js';
 import { ReportDeriver } from '../../../src/report/derive.js';
+import { csvOf } from '../../../src/report/rendering/csv.js';
+import { htmlOf } from '../../../src/report/rendering/html.js';
+import { withoutNames } from '../../../src/report/rendering/names.js';
+import { reportPage } from '../../../src/report/rendering/report-page.js';
 import { parseMonth } from '../../../src/time/month.js';
 import { durNs } from '../../../src/time/types.js';
 import { MS, typesOf, type Step } from '../../support/authority/cluster.js';
@@ -66,6 +70,10 @@ test('a report adds up the NTP days of its month by node, counts a repeated one 
     ...{ first: at('2026-11-01T00:00:01Z'), last: at('2026-11-02T23:59:59Z') },
   };
   t.deepEqual(await derive(), [[fromN2]]);
+  const { report, hash } = await log.report('2026-11');
+  const names = withoutNames(report);
+  t.regex(htmlOf(reportPage(report, hash, names, 'en')), /from n2: responses 120, days 2, .* ±7 ms/);
+  t.regex(csvOf(report, hash, names, 'en'), /^ntp,d-.*,2026-11-02 23:59:59,.*,n2,120\r$/m);
   const size = log.cluster.leaves.length;
   const late = summary(device, '2026-11-30', 3);
   served(log, 'n1', '2026-12-05', late, summary(device, '2026-12-01', 4));

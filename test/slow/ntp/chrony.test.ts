@@ -200,3 +200,15 @@ test.serial(
     t.is(audit.code, 0, audit.out + audit.err);
   },
 );
+
+test.serial('the keys of a deregistered device stop working', async (t) => {
+  const all = await servers();
+  await untilServing(all);
+  const before = await Promise.all(all.map(({ node }) => counted(node, 'unauthenticated')));
+  t.is((await taactl('client', 'deregister', 'appliance', '--reason', 'retired')).code, 0);
+  for (const [at, server] of all.entries())
+    await until(`a refusal by ${server.node}`, async () => {
+      await ask(server).catch(() => null);
+      return (await counted(server.node, 'unauthenticated')) > (before[at] ?? 0);
+    });
+});

@@ -49,7 +49,8 @@ async function callConsole<Query extends Readonly<Record<string, string>>, Answe
   query: Query,
 ): Promise<Answer> {
   const [, origin = '', token = ''] = /(http:\S+)\/#token=(\S+)/.exec(printed) ?? [];
-  const headers = { origin, [TOKEN_HEADER]: token, 'content-type': 'application/json' };
+  // A kept connection would time out unnoticed while a shell blocks this process.
+  const headers = { origin, [TOKEN_HEADER]: token, 'content-type': 'application/json', connection: 'close' };
   const response = await fetch(`${origin}/api/${name}`, {
     method: 'POST',
     headers,
