@@ -28,7 +28,11 @@ export type CosignerInput =
   | { readonly kind: 'signFailed'; readonly size: TreeSize }
   | { readonly kind: 'message'; readonly from: string; readonly bytes: Uint8Array }
   /** Periodic, and once right after construction. */
-  | { readonly kind: 'tick' };
+  | {
+      readonly kind: 'tick';
+      /** How many more ticks to wait for the peers before a retry, because signing takes that long. Default: 0. */
+      readonly signerTicks?: number;
+    };
 
 export type CosignerEffect =
   /** Answer with `witnessSaved` after fsync. At most one is outstanding. A failure must end the process. */

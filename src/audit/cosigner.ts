@@ -107,7 +107,8 @@ export class Cosigner {
   #claims: Claim[] = [];
   /** The size signed last, if it was still unpublished at the last tick; otherwise 0. */
   #awaited: TreeSize = 0;
-  /** `#awaited` if it was the same at the last two ticks, otherwise 0. This node stops waiting for that size. */
+  #ticksAwaited = 0;
+  /** `#awaited` once it has stayed the same for two ticks and the signer's, otherwise 0. This node stops waiting for that size. */
   #stale: TreeSize = 0;
   /** Signing failed: no further attempt before the next tick. */
   #isSigningPaused = false;
@@ -185,7 +186,7 @@ export class Cosigner {
         this.#takeMessage(input.from, input.bytes);
         break;
       case 'tick':
-        this.#tick(clock);
+        this.#tick(clock, input.signerTicks ?? 0);
         break;
     }
   }
@@ -282,7 +283,7 @@ export class Cosigner {
     }
   }
 
-  #tick(clock: number | null): void {
+  #tick(clock: number | null, signerTicks: number): void {
     this.#isSigningPaused = false;
     const newest = this.#boundaries.newest()?.size ?? 0;
     const isAwaited = this.#published < Math.min(this.#due, newest);
@@ -291,10 +292,13 @@ export class Cosigner {
     this.#stampLate(clock);
     const latest = this.#latestOwn();
     const awaited = latest > this.#published ? latest : 0;
-    this.#stale = awaited === this.#awaited ? awaited : 0;
+    this.#ticksAwaited = awaited === this.#awaited ? this.#ticksAwaited + 1 : 0;
+    this.#stale = this.#ticksAwaited > signerTicks ? awaited : 0;
     this.#awaited = awaited;
     // The first tick after signing only starts the wait: the peers' cosignatures may still be on their way.
     if (!isAwaited || awaited !== this.#stale) return;
+    // A retry makes the peers begin sizes of their own. With slow signers that would only delay the size that is being signed here.
+    if (signerTicks > 0 && (this.#job !== null || this.#saving !== null)) return;
     this.#recipients.clearHelpers();
     this.#allowNewest();
     const waiting = [...this.#own.values()].filter(({ size }) => size > this.#published);

@@ -46,6 +46,7 @@ import { Receipts } from './sessions/receipts.js';
 import { LEDGER_SYNC_INTERVAL, Replica } from './replica.js';
 import { SignedProposals } from './proposing/signed-proposals.js';
 import type { ProvenSnapshot } from './catch-up/snapshot-pull.js';
+import type { SupervisedSigner } from './signing/supervised-signer.js';
 import type { Spool } from './proposing/spool.js';
 import { NodeCommands } from './proposing/node-commands.js';
 import { TokenAuditScheduler } from './token-audits/scheduler.js';
@@ -57,6 +58,8 @@ export interface NodeContext {
   /** The random id of this process. */
   readonly run: Uint8Array;
   readonly condition: NodeCondition;
+  /** The same object as `env.signer`, with the health of the keys. */
+  readonly signer: SupervisedSigner;
   readonly clusterTime: ClusterTime;
   readonly clockGossip: ClockGossip;
   readonly leapMonitor: LeapTableMonitor;
@@ -218,6 +221,7 @@ export class Components {
 
   #isReady(): boolean {
     const { env, options, condition } = this.#node;
+    if (!this.#node.signer.isAvailable('log')) return false;
     const { commitIndex, appliedIndex } = this.raft.status();
     return isReady({
       kind: memberOf(this.authority.membership().current, options.node)?.kind,
@@ -266,10 +270,11 @@ export class Components {
   }
 
   #createIssuance(): Issuance {
-    const { env, options, run, measured, leapMonitor } = this.#node;
+    const { env, options, run, measured, leapMonitor, signer } = this.#node;
     return new Issuance(env, this.authority, options.node, run, this.nodeCommands, {
       step: (kind, audit) => options.hooks.step?.(kind, audit),
-      mayIssue: (reading) => reading.leap !== 'doubtful' && !leapMonitor.differs(this.authority),
+      mayIssue: (reading) =>
+        signer.refusal() === null && reading.leap !== 'doubtful' && !leapMonitor.differs(this.authority),
       isOwn: (facts) => measured.has(facts),
     });
   }

@@ -9,9 +9,12 @@ import type { LedgerStore, WitnessStore } from '../audit/storage.js';
 import type { ClockRelease } from '../authority/model.js';
 import type { RaftLogStore } from '../raft/storage.js';
 import type { PeerNetwork } from './peer-network.js';
-import type { ClockReading, MonoNs, Timers } from '../time/types.js';
+import { durNs, NS_PER_MS, type ClockReading, type MonoNs, type Timers } from '../time/types.js';
 import type { SignatureVerifier } from '../base/crypto.js';
 import type { TsaTransport } from './token-audits/transport.js';
+
+/** The interval of the periodic tasks, which run even when no message arrives: clock gossip, cosigning, snapshots, issuance. */
+export const TICK = durNs(100n * NS_PER_MS);
 
 /** Stores records that wait until they can be committed. Items are loaded in the order in which they were appended. */
 export interface SpoolStore {
@@ -81,6 +84,8 @@ export interface SuspectLog {
   } | null;
 }
 
+export type SigningKey = 'issuing' | 'log';
+
 /** A node's own keys, one purpose each. `done` may run at once (key file) or later (HSM). */
 export interface NodeSigner {
   /** Issuing key: signs time-audit statements. ECDSA P-256/SHA-256, DER signature. */
@@ -91,6 +96,8 @@ export interface NodeSigner {
   cosign(message: Uint8Array, done: (error: Error | null, signature?: Uint8Array) => void): void;
   /** Log key: signs node commands (src/authority/commands/node-signature.ts). Ed25519. */
   signCommand(message: Uint8Array, done: (error: Error | null, signature?: Uint8Array) => void): void;
+  /** Names the token that holds the key. Null or absent: the key is in this process, and signs at once. */
+  tokenOf?(key: SigningKey): string | null;
 }
 
 /** Logs events that the operator should see now, such as alarms and refusals to serve. Their records are in the audit log. */

@@ -5,9 +5,8 @@
 
 import { decodeKeptSnapshot } from '../audit/kept-snapshot.js';
 import type { LedgerOrigin } from '../audit/storage.js';
-import { durNs, NS_PER_MS } from '../time/types.js';
 import { INSTALLING, SHUTTING_DOWN, SUSPECT } from './health/condition.js';
-import type { SuspectLog } from './environment.js';
+import { TICK, type SuspectLog } from './environment.js';
 import type { LogRepairDeps } from './catch-up/log-repair.js';
 import type { OwnEvents } from './own-events.js';
 import {
@@ -21,9 +20,6 @@ import type { Sessions } from './sessions/sessions.js';
 import type { TrackedStorage } from './tracked-storage.js';
 import type { ProvenSnapshot } from './catch-up/snapshot-pull.js';
 import type { PeriodicTasks } from './tick.js';
-
-/** The interval of the periodic tasks, which run even when no message arrives: clock gossip, cosigning, snapshots, issuance. */
-const TICK = durNs(100n * NS_PER_MS);
 
 /** The components that all incarnations share, in addition to the `NodeContext`. */
 export interface SharedComponents {

@@ -10,7 +10,7 @@
 import type { Ledger } from '../audit/ledger.js';
 import type { Authority } from '../authority/api.js';
 import type { Raft } from '../raft/driver-api.js';
-import { votersOf } from '../verify/members/membership.js';
+import { memberOf, votersOf } from '../verify/members/membership.js';
 import type { Refusal, SessionResponse } from '../wire/messages.js';
 import type { DocumentStore, Environment } from './environment.js';
 import { DocumentReplicator } from './catch-up/documents.js';
@@ -35,6 +35,7 @@ import { ENDED_BY_RECOVERY } from './recovery/holds.js';
 import type { ReportedStop } from './recovery/reported-stops.js';
 import type { Receipts } from './sessions/receipts.js';
 import { Sessions } from './sessions/sessions.js';
+import { SupervisedSigner } from './signing/supervised-signer.js';
 import { trackStorage } from './tracked-storage.js';
 import { Spool } from './proposing/spool.js';
 import type { NodeCommands } from './proposing/node-commands.js';
@@ -82,8 +83,12 @@ export class NodeCore {
     );
   }
 
-  #createContext(env: Environment): NodeContext {
+  #createContext(given: Environment): NodeContext {
     const components = (): Components => this.#running;
+    const signer = new SupervisedSigner(given, () =>
+      memberOf(this.authority.membership().current, this.options.node),
+    );
+    const env = { ...given, signer };
     // Only voters count: a node that has yet to join, or never votes,
     // may not even be running, and its clock is not waited for.
     const clusterTime = new ClusterTime(
@@ -96,6 +101,7 @@ export class NodeCore {
       options: this.options,
       run: env.random(16),
       condition: new NodeCondition(env.notifier),
+      signer,
       clusterTime,
       clockGossip: new ClockGossip(env, clusterTime),
       leapMonitor: new LeapTableMonitor(env.notifier),
@@ -172,6 +178,10 @@ export class NodeCore {
 
   get publication(): Publication {
     return this.#running.publication;
+  }
+
+  get signer(): SupervisedSigner {
+    return this.#node.signer;
   }
 
   get receipts(): Receipts {
@@ -264,9 +274,9 @@ export class NodeCore {
     return status.leader !== null && !this.#node.condition.diverged;
   }
 
-  /** Like `certified`, for full members only: a client that stayed with a witness or a standby would never get a certificate. */
+  /** Like `certified`, for full members whose keys can sign: a client that stayed with any other node would get no certificate. */
   canCertify(): boolean {
-    return this.certified() && isFullMember(this.#node);
+    return this.certified() && isFullMember(this.#node) && this.signer.refusal() === null;
   }
 
   onGrowth(listener: (size: number) => void): () => void {

@@ -12,7 +12,7 @@ import type { ClockReading } from '../time/types.js';
 import { posixSeconds } from '../base/calendar.js';
 import type { CheckpointPolicy } from '../verify/log/checkpoint-policy.js';
 import { readCheckpoint } from '../verify/log/checkpoint.js';
-import type { Environment } from './environment.js';
+import { TICK, type Environment } from './environment.js';
 
 export interface PublicationListener {
   readonly published: (size: number, note: Uint8Array) => void;
@@ -49,6 +49,8 @@ export class Publication {
   #cosigner: Cosigner | null = null;
   #newest: { size: number; note: Uint8Array } | null = null;
   readonly #waiting = new Set<Waiting>();
+  /** The newest request for a signature of each form. */
+  readonly #signing = new Map<string, CosignerEffect>();
   #stopped = false;
 
   constructor(
@@ -145,8 +147,10 @@ export class Publication {
     this.#stopped = true;
   }
 
-  tick(): void {
-    this.#step({ kind: 'tick' });
+  /** @param signerLatency the time that one signature of the log key takes */
+  tick(signerLatency = 0n): void {
+    // A peer with a token like ours may have to finish a checkpoint before it signs ours: four signatures in all.
+    this.#step({ kind: 'tick', signerTicks: Number((4n * signerLatency) / TICK) });
   }
 
   #open(witness: WitnessState | null, published: Uint8Array | null, boundary: TreeHead | null): void {
@@ -218,7 +222,10 @@ export class Publication {
 
   #sign(effect: Extract<CosignerEffect, { kind: 'sign' }>): void {
     const { size, form } = effect;
+    this.#signing.set(form, effect);
     this.#env.signer.cosign(effect.message, (error, signature) => {
+      // After a failure the same size is signed again with another time, which a late answer to the first attempt does not cover.
+      if (this.#signing.get(form) !== effect) return;
       if (error !== null || signature === undefined) this.#step({ kind: 'signFailed', size });
       else this.#step({ kind: 'signed', size, form, signature });
     });

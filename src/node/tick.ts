@@ -5,7 +5,7 @@
 
 import { isServing } from '../clock/core/peer-relation.js';
 import { logIndex, nodeId } from '../raft/types.js';
-import { type ClockReading, HOUR } from '../time/types.js';
+import { type ClockReading, HOUR, NS_PER_S } from '../time/types.js';
 import { memberOf, votersOf } from '../verify/members/membership.js';
 import { ClockHandover } from './cluster-time/clock-handover.js';
 import { ClockStateMonitor, type ClockChange } from './cluster-time/clock-monitor.js';
@@ -15,6 +15,9 @@ import { impairmentsOf } from './health/impairments.js';
 import { IdleEntryTimer } from './proposing/idle-entry.js';
 import type { NodeContext } from './components.js';
 import { PublicationMonitor, whyUnpublished } from './health/publication-monitor.js';
+
+/** A signer process that is restarted, or a token that is plugged in again at once, is not worth an election. */
+const SIGNER_HANDOVER_AFTER = 10n * NS_PER_S;
 
 export class PeriodicTasks {
   readonly #node: NodeContext;
@@ -27,6 +30,7 @@ export class PeriodicTasks {
   readonly #logReads: Denials;
   readonly #formerRemoval: FormerLedgerRemoval;
   #hasBeenReady = false;
+  #hasHandedOverForSigner = false;
 
   constructor(node: NodeContext) {
     const { env, components } = node;
@@ -73,8 +77,9 @@ export class PeriodicTasks {
     if (caughtUp.isReached) leapMonitor.check(authority, nodeCommands);
     clockGossip.send(reading, members.peers());
     this.#handOver(isLeader, reading);
+    this.#superviseSigner(isLeader);
     this.#checkPublication();
-    publication.tick();
+    publication.tick(this.#node.signer.logKeyLatency);
     replica.tick();
     const { names } = authority.register();
     catchUp.tick(isLeader, names.erasure?.index);
@@ -113,6 +118,18 @@ export class PeriodicTasks {
       return clusterTime.serving(reading.mono).filter((id) => memberOf(current, id)?.kind === 'full');
     });
     if (successor !== null) raft.transferLeadership(nodeId(successor), () => undefined);
+  }
+
+  /** A leader needs its log key for notices and reports. It hands over once in each outage, since the others may be no better off. */
+  #superviseSigner(leads: boolean): void {
+    const { signer, components } = this.#node;
+    signer.tick();
+    const outage = signer.outage('log');
+    if (outage === null) this.#hasHandedOverForSigner = false;
+    else if (leads && outage > SIGNER_HANDOVER_AFTER && !this.#hasHandedOverForSigner) {
+      this.#hasHandedOverForSigner = true;
+      components().raft.transferLeadership(null, () => undefined);
+    }
   }
 
   #checkPublication(): void {

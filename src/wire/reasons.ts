@@ -113,6 +113,11 @@ export const reasons = {
       'The certificate with which this node signs has expired, or will expire before an audit started now is completed.',
     remedy: 'Connect to another node; renew the certificate of this one (taactl node renew-issuing).',
   }),
+  SIGNER_UNAVAILABLE: call('UNAVAILABLE', 'retry', {
+    meaning: 'A signing key of this node is on a PKCS#11 token that is absent, late or faulty.',
+    remedy:
+      'Connect to another node. `taactl status` names the cause; the node comes back by itself when the token signs again.',
+  }),
   NO_ISSUING_KEY: call('UNAVAILABLE', 'retry', {
     meaning:
       'The key with which this node signs certificates was reported as compromised, or the node does not have the new one.',

@@ -30,7 +30,7 @@ export function startNoticeDelivery(core: NodeCore, config: NoticeConfig, notifi
     node,
     sign: (message) =>
       new Promise((resolve, reject) => {
-        environment.signer.signCommand(message, (error, signature) => {
+        core.signer.signWebhook(message, (error, signature) => {
           if (signature === undefined) reject(error ?? new Error('the log key did not sign'));
           else resolve(signature);
         });

@@ -20,15 +20,15 @@ export function impairmentsOf(node: NodeContext): readonly string[] {
   else if (!caughtUp.isReached || !catchUp.ledgerComplete) reasons.add('CATCHING_UP');
   // A witness or a standby needs no clock to be healthy.
   const refusal = isFullMember(node) ? measuringRefusal(node, env.clockReading()) : null;
-  for (const found of [refusal, aloneRefusal(components().authority)])
+  for (const found of [refusal, node.signer.refusal(), aloneRefusal(components().authority)])
     if (found !== null) reasons.add(found.reason);
   return [...reasons].sort();
 }
 
 /** What was found and what to do, for each impairment that has such a sentence. */
-export function impairmentDetailsOf({ condition, components }: NodeContext): readonly string[] {
-  const alone = aloneRefusal(components().authority);
-  return [...condition.details(), ...(alone === null ? [] : [`${alone.reason}: ${alone.detail}`])];
+export function impairmentDetailsOf({ condition, components, signer }: NodeContext): readonly string[] {
+  const found = [signer.refusal(), aloneRefusal(components().authority)].filter((each) => each !== null);
+  return [...condition.details(), ...found.map(({ reason, detail }) => `${reason}: ${detail}`)];
 }
 
 /** Whether this node is a full member, which audits clients and issues certificates. */
@@ -55,7 +55,7 @@ export function measuringRefusal(node: NodeContext, reading: ClockReading): Refu
       detail: 'the service of this site is interrupted; connect to another',
     };
   if (leapMonitor.differs(authority)) return LEAP_TABLE_NOT_APPROVED;
-  const keyless = keyRefusal(node, member.issuingKey);
+  const keyless = node.signer.refusal() ?? keyRefusal(node, member.issuingKey);
   if (keyless !== null) return keyless;
   const { taaStop, audit } = authority.policy();
   const untrusted = clockRefusal(reading, taaStop);

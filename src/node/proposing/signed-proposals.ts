@@ -21,6 +21,9 @@ const BATCHES_SINCE_VERSION = 6;
 /** A node sends at most two batches within this window, which is as many as one audit needs. */
 const WINDOW = durNs(60n * NS_PER_MS);
 
+/** The pause before commands are signed again that the log key has failed to sign. */
+const SIGN_AGAIN = durNs(250n * NS_PER_MS);
+
 type Done = (result: CommandResult) => void;
 
 /** An encoded command that is not signed yet. */
@@ -35,6 +38,9 @@ export class SignedProposals {
   readonly #applied: () => number;
   /** The queued commands, in groups that must not be split. */
   #waiting: (readonly UnsignedCommand[])[] = [];
+  /** Signatures that a token is still making. Commands collect meanwhile, so that a slow token signs few, large batches. */
+  #signing = 0;
+  #isSendScheduled = false;
   /** When the last two batches were sent. */
   #sentAt: readonly [MonoNs | null, MonoNs | null] = [null, null];
 
@@ -57,17 +63,20 @@ export class SignedProposals {
   /** Like `Proposals.submit`: signs and proposes one command at once, without batching. */
   submit(nonce: Uint8Array, payload: Uint8Array, timeout: DurNs, done: Done): void {
     const applied = this.#applied();
-    this.#signer.signCommand(commandToBeSigned(payload, applied), (error, signature) => {
-      // Like a proposal that finds no leader: the caller tries again or gives up.
-      if (error !== null || signature === undefined) {
-        done({ status: 'unknown', leader: null });
-        return;
-      }
-      this.#proposals.submit(nonce, encodeSignedCommand(payload, applied, signature), timeout, (result) => {
-        if (isOutdated(result)) this.submit(nonce, payload, timeout, done);
-        else done(result);
-      });
-    });
+    const again = (left: readonly UnsignedCommand[]): void => {
+      for (const command of left) this.submit(nonce, payload, command.timeout, done);
+    };
+    this.#sign(
+      commandToBeSigned(payload, applied),
+      [{ nonce, payload, timeout, done }],
+      again,
+      (signature) => {
+        this.#proposals.submit(nonce, encodeSignedCommand(payload, applied, signature), timeout, (result) => {
+          if (isOutdated(result)) this.submit(nonce, payload, timeout, done);
+          else done(result);
+        });
+      },
+    );
   }
 
   /** @param group commands that only make sense together, in this order */
@@ -77,7 +86,12 @@ export class SignedProposals {
       return;
     }
     this.#waiting.push(group);
-    if (this.#waiting.length > 1) return;
+    this.#scheduleSend();
+  }
+
+  #scheduleSend(): void {
+    if (this.#isSendScheduled || this.#signing > 0 || this.#waiting.length === 0) return;
+    this.#isSendScheduled = true;
     const now = this.#proposals.now();
     const [beforeLast] = this.#sentAt;
     const free = beforeLast === null ? now : beforeLast + WINDOW;
@@ -86,6 +100,7 @@ export class SignedProposals {
   }
 
   #send(): void {
+    this.#isSendScheduled = false;
     this.#sentAt = [this.#sentAt[1], this.#proposals.now()];
     const entries: (readonly UnsignedCommand[])[] = [];
     while (this.#waiting.length > 0) entries.push(this.#next());
@@ -122,10 +137,41 @@ export class SignedProposals {
         else one.done(result);
       },
     }));
-    this.#signer.signCommand(batchToBeSigned(payload, applied), (error, signature) => {
-      if (error === null && signature !== undefined)
-        this.#proposals.submitBatch(encodeSignedBatch(payload, applied, signature), awaited);
-      else for (const { done } of commands) done({ status: 'unknown', leader: null });
+    this.#sign(
+      batchToBeSigned(payload, applied),
+      commands,
+      (left) => this.submitBatched(left),
+      (signature) => this.#proposals.submitBatch(encodeSignedBatch(payload, applied, signature), awaited),
+    );
+  }
+
+  /**
+   * A key that cannot sign is treated like a missing leader: each command is tried again until its timeout ends, so that a token which
+   * is away for a moment costs no record.
+   * @param again gets the commands that have time left, with that time as their timeout
+   */
+  #sign(
+    message: Uint8Array,
+    commands: readonly UnsignedCommand[],
+    again: (left: readonly UnsignedCommand[]) => void,
+    signed: (signature: Uint8Array) => void,
+  ): void {
+    const begun = this.#proposals.now();
+    this.#signing += 1;
+    this.#signer.signCommand(message, (error, signature) => {
+      this.#signing -= 1;
+      this.#scheduleSend();
+      if (error === null && signature !== undefined) {
+        signed(signature);
+        return;
+      }
+      const spent = this.#proposals.now() - begun + SIGN_AGAIN;
+      const left = commands.flatMap((one) =>
+        one.timeout > spent ? [{ ...one, timeout: durNs(one.timeout - spent) }] : [],
+      );
+      if (left.length > 0) this.#proposals.after(SIGN_AGAIN, () => again(left));
+      for (const { timeout, done } of commands)
+        if (timeout <= spent) done({ status: 'unknown', leader: null });
     });
   }
 }

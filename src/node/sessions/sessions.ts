@@ -19,6 +19,12 @@ import { SessionNotices } from './session-notices.js';
 import type { SessionCaller, SessionPeer } from '../node-api.js';
 import type { NodeContext } from '../components.js';
 
+/** The cause names files and tokens, and is for the operator only. */
+const NO_LOG_KEY: Refusal = {
+  reason: 'SIGNER_UNAVAILABLE',
+  detail: 'this node cannot sign at the moment; connect to another',
+};
+
 export class Sessions {
   readonly #node: NodeContext;
   readonly #certified: () => boolean;
@@ -68,9 +74,11 @@ export class Sessions {
     send: (message: SessionResponse) => boolean,
     end: (reason: Refusal | null) => void,
   ): SessionPeer {
-    const { condition, components } = this.#node;
+    const { condition, components, signer } = this.#node;
     const { authority } = components();
-    const refused = condition.unable ?? admissionRefusal(authority, { ...caller, role: 'client' });
+    // The opening of a session is a signed command.
+    const unable = condition.unable ?? (signer.isAvailable('log') ? null : NO_LOG_KEY);
+    const refused = unable ?? admissionRefusal(authority, { ...caller, role: 'client' });
     const device = authority.deviceByIdentity(caller.identity);
     if (refused !== null || device === undefined) {
       end(refused);

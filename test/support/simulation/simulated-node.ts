@@ -6,7 +6,7 @@ import type { TransitionEvent } from '../../../src/clock/core/events.js';
 import { NodeCore } from '../../../src/node/node.js';
 import type { NodeCoreHooks } from '../../../src/node/node.js';
 import { MemberEmptiedError } from '../../../src/node/membership/reconciler.js';
-import type { Environment, SuspectLog } from '../../../src/node/environment.js';
+import type { Environment, NodeSigner, SuspectLog } from '../../../src/node/environment.js';
 import { StorageFailure } from '../../../src/raft/errors.js';
 import type { Raft, RaftLimits, TimingProfile } from '../../../src/raft/driver-api.js';
 import { durNs, type DurNs } from '../../../src/time/types.js';
@@ -20,6 +20,7 @@ import type { Invariants } from './checks/invariants.js';
 import { readCosigned } from './checks/cosigned.js';
 import type { SimulatedNetwork } from './environment/network.js';
 import type { PeerDatagrams } from './environment/peer-datagrams.js';
+import { onToken, type TokenDescription } from './environment/token.js';
 import type { Prng } from './prng.js';
 import type { Life, Scheduler } from './scheduler.js';
 import { newLife } from './scheduler.js';
@@ -43,6 +44,8 @@ export interface NodeContext {
   readonly invariants: Invariants;
   readonly logKey: Uint8Array;
   readonly issuingKey: Uint8Array;
+  /** Absent or null: the keys are files. */
+  readonly token?: TokenDescription | null;
   readonly mutation: NodeMutation;
   readonly trace: (who: string, what: string) => void;
   /** The process found that it cannot go on, and a fault of the world explains it. */
@@ -100,6 +103,8 @@ export class SimulatedNode {
   installs = 0;
   /** Times that it has made its log whole again. */
   repairs = 0;
+  /** The kinds of fault that have hit a signature of its token. */
+  readonly tokenFaults = new Set<string>();
   #wipes = 0;
   #ledgerRotFound = false;
   #armed: { readonly point: CrashPoint; left: number } | null = null;
@@ -366,8 +371,24 @@ export class SimulatedNode {
     if (kind === 'confirm' || kind === 'sign' || kind === 'propose' || kind === 'deliver') this.#at(kind);
   }
 
+  #signer(life: Life): NodeSigner {
+    const { scheduler, invariants, issuingKey, logKey, token = null } = this.#context;
+    const signer: NodeSigner = {
+      issue: (message, done) => done(null, simulatedSign(issuingKey, message)),
+      cosign: (message, done) => {
+        if (life.alive) invariants.signs(this.id, readCosigned(message));
+        done(null, simulatedSign(logKey, message));
+      },
+      signCommand: (message, done) => done(null, simulatedSign(logKey, message)),
+    };
+    if (token === null) return signer;
+    return onToken(signer, token, { scheduler, life, prng: this.#prng.fork() }, (kind) =>
+      this.tokenFaults.add(kind),
+    );
+  }
+
   #environment(life: Life, clock: SimulatedClock): Environment {
-    const { scheduler, network, invariants, issuingKey, logKey } = this.#context;
+    const { scheduler, network } = this.#context;
     const prng = this.#prng.fork();
     const peers = network.attach(this.id, life, this.incarnation);
     return {
@@ -405,14 +426,7 @@ export class SimulatedNode {
         suspect: this.suspect,
         spool: this.disk.spoolStore(life),
       },
-      signer: {
-        issue: (message, done) => done(null, simulatedSign(issuingKey, message)),
-        cosign: (message, done) => {
-          if (life.alive) invariants.signs(this.id, readCosigned(message));
-          done(null, simulatedSign(logKey, message));
-        },
-        signCommand: (message, done) => done(null, simulatedSign(logKey, message)),
-      },
+      signer: this.#signer(life),
       tsa: this.#context.byToken?.tsa.transportFor(this.id, life, () => clock.allowance()),
       verifier: simulatedVerifier,
       clockReading: () => clock.reading(),

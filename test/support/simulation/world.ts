@@ -7,6 +7,7 @@ import { checkpointPolicy, logOrigin } from '../../../src/verify/log/checkpoint-
 import { profiles } from '../../../src/clock/core/profile.js';
 import { RETRY_MAX } from '../../../src/node/proposing/proposals.js';
 import type { CommandResult } from '../../../src/node/proposing/proposals.js';
+import { RECOVERY_TIMEOUT, SIGN_TIMEOUT } from '../../../src/node/signing/supervised-signer.js';
 import { durNs } from '../../../src/time/types.js';
 import { initialMembership } from '../../../src/node/membership/initial.js';
 import type { Genesis } from '../../../src/verify/genesis.js';
@@ -239,7 +240,18 @@ export class World {
     for (const [name, count] of Object.entries(seen)) {
       if (count > 0) counts[name] = count;
     }
+    for (const node of this.#nodes) for (const kind of node.tokenFaults) counts[`token ${kind}`] = 1;
     return counts;
+  }
+
+  /** SignerReturns: a node uses its token again by itself, even if the last request before the healing is never answered. */
+  #demandSigners(): void {
+    if (this.description.tokens === undefined) return;
+    const unavailable = (): readonly SimulatedNode[] =>
+      this.#healthy.filter((node) => node.ready && node.core?.signer.refusal() != null);
+    this.#runUntil(this.#scheduler.now + Number(SIGN_TIMEOUT) + 200 * MS);
+    this.#runWhile(() => unavailable().length > 0, this.#scheduler.now + Number(RECOVERY_TIMEOUT) + S);
+    demand(unavailable().length === 0, 'SignerReturns', () => `${unavailable()[0]?.id} still cannot sign`);
   }
 
   #live(): void {
@@ -260,6 +272,7 @@ export class World {
       this.#runUntil(this.#scheduler.now + pace * 2 * LEADER_WITHIN);
       return;
     }
+    this.#demandSigners();
     if (this.#invariants.leaderChanges === 0) this.#deposeTheOnlyLeader(pace);
     const healAt = this.#scheduler.now;
     const before = this.#tsas[0]?.certificates ?? 0;
@@ -354,6 +367,7 @@ export class World {
         // What a log key looks like to whoever verifies.
         logKey: policy.nodes[at]?.spki ?? member.logKey,
         issuingKey: member.issuingKey,
+        token: this.description.tokens?.[at] ?? null,
         mutation: this.#setup.mutation ?? {},
         trace: (who, what) => this.#trace(who, what),
         ended: (node) => this.#faults.died(node),
