@@ -16,6 +16,8 @@ import type { CborMap, CborValue } from '../src/base/cbor.js';
 import { trustOfGenesis, verifyCertificateBundle } from '../src/verify/certificate/bundle.js';
 import { nodeVerifier } from '../src/base/crypto.js';
 import { verifyGenesis } from '../src/verify/genesis.js';
+import { moveToToken } from '../src/pki/signers/index.js';
+import { childrenOf, hasSoftHsm, SoftHsm } from '../test/support/hsm/softhsm.js';
 import { registerMany } from '../test/support/crowd/crowd.js';
 import type { FromTsas, Tally, ToTsas } from './logs/audited-messages.js';
 import { cpuSeconds, fdatasyncMs, QuietMoments, watchOthers, workDirectory } from './support/machine.js';
@@ -39,13 +41,15 @@ interface Options {
   readonly beside: string;
   /** Not 0: a second cluster is measured, in which so many notices wait. */
   readonly undelivered: number;
+  /** A second cluster is measured, whose issuing and log keys are in SoftHSM2. */
+  readonly hsm: boolean;
   /** Where each node leaves its processor profile; empty: nowhere. */
   readonly profile: string;
   readonly directory: string;
 }
 
 const USAGE =
-  '--clients 1,8, --every 0.1, --seconds 8, --rounds 1, --processes 1, --beside CHECKOUT, --undelivered 0, --profile DIRECTORY, --wait 15, --dir /var/tmp';
+  '--clients 1,8, --every 0.1, --seconds 8, --rounds 1, --processes 1, --beside CHECKOUT, --undelivered 0, --hsm none|softhsm, --profile DIRECTORY, --wait 15, --dir /var/tmp';
 const SHORTEST_INTERVAL_S = 0.1;
 /** Code is slower until V8 has compiled it. */
 const WARM_MS = 2_000;
@@ -57,7 +61,7 @@ const own = (path: string): string => fileURLToPath(new URL(path, import.meta.ur
 
 /** A cluster under test, with the SDK of the same build. */
 interface Side {
-  readonly name: 'this' | 'beside' | 'undelivered';
+  readonly name: 'this' | 'beside' | 'undelivered' | 'softhsm';
   readonly cluster: LabCluster;
   readonly holders: readonly CertificateHolder[];
   readonly sdk: string;
@@ -79,6 +83,8 @@ export async function audit(args: readonly string[]): Promise<void> {
       sides.push(side);
       await leaveUndelivered(side.cluster, options.undelivered);
     }
+    if (options.hsm) sides.push(await start('softhsm', own('../src'), directory, options));
+    const rates = new Map<string, number>();
     const receipts = new Map(sides.map((side) => [side, [] as string[]]));
     const quiet = new QuietMoments(options.timeoutMs);
     for (let round = 0; round < options.rounds; round++)
@@ -86,6 +92,8 @@ export async function audit(args: readonly string[]): Promise<void> {
         for (const side of sides) {
           const { receipts: issued, ...result } = await measure(side, clients, options, quiet, directory);
           receipts.get(side)?.push(...issued);
+          const key = `${side.name} ${clients}`;
+          rates.set(key, (rates.get(key) ?? 0) + result.auditsPerSecond);
           print({
             bench: 'audit',
             build: side.name,
@@ -94,6 +102,10 @@ export async function audit(args: readonly string[]): Promise<void> {
             ...result,
           });
         }
+    for (const clients of options.hsm ? options.clients : []) {
+      const ratio = (rates.get(`softhsm ${clients}`) ?? 0) / (rates.get(`this ${clients}`) ?? 0);
+      print({ bench: 'audit', clients, softHsmToFiles: rounded(ratio) });
+    }
     for (const [side, issued] of receipts) requireAllValid(side, issued);
     const { nodes, entries, leaves } = await stopAndWalk((sides[0] as Side).cluster, new Acknowledged());
     const certificates = [...receipts.values()].reduce((sum, issued) => sum + issued.length, 0);
@@ -117,15 +129,22 @@ async function start(
   )) as typeof LabModule;
   // An option of Node, not of the program, and not allowed in NODE_OPTIONS.
   const profiled = `exec "$0" --cpu-prof --cpu-prof-dir=${profile}/${name} "$@"`;
-  const cluster = await LabCluster.start({
+  const cluster = await LabCluster.prepare({
     directory: join(directory, name),
     policy: policyFor(everyMs),
     ...(name === 'undelivered' ? { notices: await absentMailServer() } : {}),
     ...(profile === '' ? {} : { process: { wrapper: ['sh', '-c', profiled] } }),
   });
   whenInterrupted(() => {
-    for (const node of cluster.names) cluster.process(node).signal('SIGKILL');
+    for (const node of cluster.names) if (cluster.isRunning(node)) cluster.process(node).signal('SIGKILL');
   });
+  try {
+    if (name === 'softhsm') moveKeysToSoftHsm(cluster, join(directory, 'hsm'));
+    await Promise.all(cluster.names.map((node) => cluster.startNode(node)));
+  } catch (error) {
+    await cluster.close();
+    throw error;
+  }
   const names = Array.from({ length: Math.max(...clients) }, (_, n) => `tsa-${n + 1}`);
   return {
     name,
@@ -134,6 +153,16 @@ async function start(
     sdk: join(source, 'sdk', 'index.js'),
     stores: join(directory, `stores-of-${name}`),
   };
+}
+
+/** Each node gets a token of its own. */
+function moveKeysToSoftHsm({ names, files }: LabCluster, directory: string): void {
+  const hsm = new SoftHsm(directory);
+  for (const node of names) {
+    const token = hsm.initToken(node);
+    for (const key of ['issuing', 'log'])
+      moveToToken(join(files.plan.directory, 'nodes', node, 'keys', `${key}.key`), null, token.uri(key));
+  }
 }
 
 /** Leases as long as the audits ask for, but never shorter than those of the laboratory. */
@@ -157,7 +186,10 @@ async function measure(side: Side, count: number, options: Options, quiet: Quiet
     await tsas.permitted();
     await sleep(WARM_MS);
     const { cluster } = side;
-    const pids = cluster.names.map((name) => cluster.process(name).pid);
+    // The signer processes count as part of their nodes.
+    const pids = cluster.names
+      .map((name) => cluster.process(name).pid)
+      .flatMap((pid) => [pid, ...childrenOf(pid)]);
     await quiet.next([...pids, ...tsas.pids]);
     const fdatasync = fdatasyncMs(directory);
     const others = watchOthers([...pids, ...tsas.pids]);
@@ -288,13 +320,18 @@ function readOptions(args: readonly string[]): Options {
       processes: '1',
       beside: '',
       undelivered: '0',
+      hsm: 'none',
       profile: '',
       wait: '15',
       dir: '/var/tmp',
     },
     USAGE,
   );
+  if (!['none', 'softhsm'].includes(values.hsm)) throw new BenchError('--hsm is none or softhsm');
+  if (values.hsm === 'softhsm' && !hasSoftHsm)
+    throw new BenchError('--hsm softhsm needs the Debian package softhsm2');
   return {
+    hsm: values.hsm === 'softhsm',
     clients: numbersOf('clients', values.clients, USAGE),
     everyMs: 1000 * positive('every', values.every, SHORTEST_INTERVAL_S, USAGE),
     runMs: 1000 * positive('seconds', values.seconds, 0.1, USAGE),

@@ -23,6 +23,7 @@ taad --check-config FILE                      check a configuration file and wha
 taad ready --config FILE                      ask the running node whether it is ready; exit code 0 if it is
 taad backup --config FILE --to DIR            bring the backup in DIR up to date, while the node runs
   [--keys-passphrase-file FILE]               with the keys of the node, encrypted with this passphrase
+  [--spare-log-key URI]                       with a reference to its log key on a spare PKCS#11 token
 taad restore --config FILE --from DIR         make the data directory of a new member, or for a recovery, from a backup
   [--checkpoint FILE…]                        compare it with checkpoints, receipts or other backups, and name what is lost
 taad recover --config FILE                    what is to be ordered so that this node can go on alone

@@ -14,6 +14,10 @@ witnesses=''
 # The first one signs the genesis. Two must sign whatever permits something ("approvals" below).
 administrators='yamada suzuki tanaka'
 
+# The PKCS#11 URI at which the key $1 is to be generated: root, root2, SITE-issuing or SITE-log. Where this prints nothing, the key
+# is a file. docs/guides/hsm.md has an example.
+key_uri() { :; }
+
 # What differs from the default policy; an order can change all of it later.
 policy() {
   cat <<POLICY
@@ -53,18 +57,29 @@ umask 077
 read -r first others <<<"$administrators"
 
 new_passphrase() { (set -o noclobber && head -c 32 /dev/urandom | base64 >"$1"); }
-for name in ca ca2 $administrators; do new_passphrase "$name.pass"; done
-taactl ca init --out ca --name "$organization TAA root" --organization "$organization" --passphrase-file ca.pass
-taactl ca init --out ca2 --name "$organization TAA root 2" --organization "$organization" --passphrase-file ca2.pass --years 30
+for name in $administrators; do new_passphrase "$name.pass"; done
+
+# Makes the root $2 in the directory $1: on its token, or as a file with the passphrase $1.pass.
+new_root() {
+  local out=$1 uri place=(--passphrase-file "$1.pass")
+  uri=$(key_uri "$2")
+  if [[ $uri ]]; then place=(--root-key "$uri"); else new_passphrase "$out.pass"; fi
+  taactl ca init --out "$out" --organization "$organization" "${place[@]}" "${@:3}"
+}
+new_root ca root --name "$organization TAA root"
+new_root ca2 root2 --name "$organization TAA root 2" --years 30
 cat ca/ca.crt ca2/ca.crt >roots.crt
 
-issue() { taactl ca issue --authority ca --authority-passphrase-file ca.pass --cluster "$cluster" "$@"; }
+authority=(--authority ca) && [[ -e ca.pass ]] && authority+=(--authority-passphrase-file ca.pass)
+issue() { taactl ca issue "${authority[@]}" --cluster "$cluster" "$@"; }
 for site in $sites; do
   name=${site%=*}
   kind=full && [[ " $witnesses " == *" $name "* ]] && kind=witness
   # Each site has its own, so that what is stolen at one site opens no keys of another.
   new_passphrase "keys-$name.pass"
-  issue --role node --kind "$kind" --name "$name" --site "$name" --days 1095 --out "nodes/$name" --passphrase-file "keys-$name.pass"
+  issuing=$(key_uri "$name-issuing") log=$(key_uri "$name-log")
+  issue ${issuing:+--issuing-key "$issuing"} ${log:+--log-key "$log"} \
+    --role node --kind "$kind" --name "$name" --site "$name" --days 1095 --out "nodes/$name" --passphrase-file "keys-$name.pass"
 done
 for name in $administrators; do issue --role admin --name "$name" --out people --passphrase-file "$name.pass"; done
 

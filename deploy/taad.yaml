@@ -20,6 +20,10 @@ genesis: genesis
 # nobody else, or they belong to root and are readable by one group (0440). They may be symbolic links, as Kubernetes
 # (defaultMode: 0400) and systemd (LoadCredential=) mount them.
 keys: { directory: keys, passphraseFile: keys.pass, tlsCertificate: tls.crt }
+# issuing.key and log.key may refer to keys on a PKCS#11 token; docs/guides/hsm.md explains that, and these further entries of "keys":
+#   pinFile: FILE    the PIN of the token, in the place of the pin-source of each URI
+#   issuing: 'URI'   a PKCS#11 URI in the place of issuing.key
+#   log: 'URI'       the same for log.key
 
 # One address for each function. Bind administration and metrics to internal networks.
 listen:

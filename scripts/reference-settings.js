@@ -165,6 +165,9 @@ const configKeys = {
       'The certificate of `tls.key`. A new file is loaded without a restart.',
       'required',
     ],
+    'keys.issuing': ['The [PKCS#11 URI](../guides/hsm.md#naming-a-key) of the issuing key.', '`issuing.key`'],
+    'keys.log': ['The PKCS#11 URI of the log key.', '`log.key`'],
+    'keys.pinFile': ['The file with the PIN of the token.', 'the `pin-source` of each URI'],
   },
   Network: {
     'listen.peers': ['The TCP address for the other nodes.', 'required'],

@@ -35,6 +35,7 @@ const fileErrorCodes = [
   'KEY_FILE_MODE',
   'KEY_FILE_SIZE',
   'KEY_NAME',
+  'KEY_TYPE',
   'KEY_UNREADABLE',
   'KEY_NOT_ENCRYPTED',
   'KEY_WEAKLY_PROTECTED',

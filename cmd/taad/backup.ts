@@ -23,16 +23,22 @@ function createProgressReporter(): BackupOutput {
 const file = { type: 'string' } as const;
 
 export async function backupCommand(args: readonly string[]): Promise<number> {
-  const options = { config: file, to: file, 'keys-passphrase-file': file };
+  const options = { config: file, to: file, 'keys-passphrase-file': file, 'spare-log-key': file };
   const {
     config,
     to,
     'keys-passphrase-file': passphrase,
+    'spare-log-key': spareLogKey,
   } = parseOptions({ args: [...args], options }).values;
   if (!config || !to) throw usageError('give taad backup --config FILE --to DIRECTORY');
+  if (spareLogKey !== undefined && passphrase === undefined)
+    throw usageError('--spare-log-key needs --keys-passphrase-file FILE, for the copy of the TLS key');
   // Give way to the node on processor and disk: Linux derives the I/O priority from the CPU priority.
   setPriority(constants.priority.PRIORITY_LOW);
-  await backUp({ configFile: config, to, keysPassphraseFile: passphrase ?? null }, createProgressReporter());
+  await backUp(
+    { configFile: config, to, keysPassphraseFile: passphrase ?? null, spareLogKey },
+    createProgressReporter(),
+  );
   return 0;
 }
 

@@ -55,8 +55,16 @@ groups:
         annotations:
           summary: 'The cluster {{ $labels.job }} publishes nothing, so no audit ends. Too few nodes sign its log.'
           runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+      # By the number of failures too: a token that is overloaded fails and recovers in turn.
+      - alert: TaaSignerUnavailable
+        expr: taa_node_signer_available == 0 or increase(taa_node_signer_failures_total[2m]) > 2
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The {{ $labels.key }} key of {{ $labels.instance }} does not sign on its token; taactl status says why.'
+          runbook: docs/guides/troubleshooting.md#alarms
       - alert: TaaNodeImpaired
-        expr: taa_node_impairment{reason!~"CLOCK_.+|NOT_PUBLISHED"} == 1
+        expr: taa_node_impairment{reason!~"CLOCK_.+|NOT_PUBLISHED|SIGNER_UNAVAILABLE"} == 1
         for: 10m
         labels: { severity: warning }
         annotations:

@@ -117,6 +117,7 @@ tests:
       - { alertname: TaaNoLeader, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaOneMoreLossStopsService, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNotPublished, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaSignerUnavailable, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNodeImpaired, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaClockDoesNotServe, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaClockInHoldover, eval_time: 2h, exp_alerts: [] }
@@ -225,6 +226,20 @@ tests:
           - exp_labels: { job: taa, instance: tokyo, reason: CATCHING_UP, severity: warning }
             exp_annotations:
               summary: 'tokyo does not do all of its work: CATCHING_UP.'
+              runbook: docs/guides/troubleshooting.md#alarms
+
+  - name: a token is unplugged for a minute, and later for good
+    interval: 1m
+    input_series:
+      - { series: 'taa_node_signer_available{job="taa",instance="tokyo",key="log"}', values: '1 0 1x8 0x10' }
+    alert_rule_test:
+      - { alertname: TaaSignerUnavailable, eval_time: 5m, exp_alerts: [] }
+      - alertname: TaaSignerUnavailable
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels: { job: taa, instance: tokyo, key: log, severity: warning }
+            exp_annotations:
+              summary: 'The log key of tokyo does not sign on its token; taactl status says why.'
               runbook: docs/guides/troubleshooting.md#alarms
 
   - name: a clock loses its reference, until it does not serve any more

@@ -3,7 +3,6 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { statementCodec } from '../authority/audits/statements.js';
-import { nodeSigner } from '../pki/signer.js';
 import { DEFAULT_LIMITS, LAN_TIMING, WAN_TIMING } from '../raft/timing.js';
 import { durNs, NS_PER_S, monoNs, type DurNs, type MonoNs, type Timers } from '../time/types.js';
 import { createPeerNetwork } from '../rpc/peers/peers.js';
@@ -17,6 +16,7 @@ import type { StoreMaintenance } from './config/index.js';
 import { readIssuingFiles } from './keys/credentials.js';
 import { KnownCertificatesFile } from './keys/known-certificates.js';
 import { IssuingKeys } from './keys/issuing-keys.js';
+import { SigningKeys } from './keys/signing-keys.js';
 import { Metrics } from './metrics/index.js';
 import { suspectLog } from './node-store.js';
 import { PeerMonitor } from './monitors/peers.js';
@@ -64,6 +64,7 @@ export async function openHostEnvironment({ config, notifier }: HostOptions, boo
     knownCertificates,
     onEvent: (event) => peerWatch.onEvent(event),
   });
+  const signingKeys = new SigningKeys(config);
   const names = { cluster: genesis.clusterId, node: config.node, peers: config.peers };
   return {
     ...bootstrap,
@@ -77,7 +78,9 @@ export async function openHostEnvironment({ config, notifier }: HostOptions, boo
     peerWatch,
     tsaClient: new TsaClient(config.tsaAccess, process.env),
     metrics: new Metrics(),
-    issuingKeys: new IssuingKeys(config, readIssuingFiles(keys), notifier),
+    signingKeys,
+    logKey: signingKeys.open('log', keys.source('log')),
+    issuingKeys: new IssuingKeys(config, readIssuingFiles(keys), signingKeys, notifier),
   };
 }
 
@@ -85,7 +88,7 @@ export type HostEnvironment = Awaited<ReturnType<typeof openHostEnvironment>>;
 
 export function createCore(host: HostEnvironment, options: HostOptions, roleChanged: () => void): NodeCore {
   const { config, notifier } = options;
-  const { store, spool, clock, keys, issuingKeys } = host;
+  const { store, spool, clock, logKey, issuingKeys } = host;
   const environment: Environment = {
     mono: hostMono,
     random: randomness,
@@ -101,7 +104,9 @@ export function createCore(host: HostEnvironment, options: HostOptions, roleChan
       suspect: store.suspect === null ? null : suspectLog(store.suspect),
     },
     signer: {
-      ...nodeSigner(keys.signer('issuing'), keys.signer('log')),
+      cosign: (message, done) => logKey.sign(message, done),
+      signCommand: (message, done) => logKey.sign(message, done),
+      tokenOf: (key) => (key === 'log' ? logKey : issuingKeys).token,
       issue: (message, done) => issuingKeys.issue(message, done),
       issuesWith: (issuingKey) => issuingKeys.issuesWith(issuingKey),
     },
@@ -132,6 +137,7 @@ export function createCore(host: HostEnvironment, options: HostOptions, roleChan
 }
 
 export async function closeHostEnvironment({ lastEnd }: HostOptions, host: HostEnvironment): Promise<void> {
+  host.signingKeys.close();
   host.clockPeers.close();
   host.peerWatch.close();
   host.tsaClient.close();

@@ -6,20 +6,22 @@
  */
 
 import { createPublicKey } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import { ownChain } from '../files/certificate-chain.js';
 import { fileKinds, readNamedFile, textOf } from '../files/named-file.js';
 import { createRoot, openAuthority, type CertificateAuthority } from '../pki/ca.js';
 import { explainWrongFile } from '../pki/foreign-files.js';
-import { readKeyFile } from '../pki/key-store.js';
 import { encodePem, pemContents } from '../pki/pem.js';
-import { generateKey, rawEd25519, softwareSigner, spkiOf } from '../pki/signer.js';
+import { rawEd25519, spkiOf } from '../pki/signer.js';
+import { isTokenUri, openSigner, tokenKeyAt } from '../pki/signers/index.js';
 import { formatIdentity, type Identity } from '../verify/identity.js';
 import type { MemberRole } from '../verify/members/membership.js';
 import { certificateRequestIn } from './enrolment/certificate-request.js';
 import { certificatesIn, CredentialError } from './credentials.js';
-import { refuseExisting, writeTogether } from './new-files.js';
+import { refuseExisting, writeTogether, type NewFile } from './new-files.js';
+import { withNewKeys, type NewKey, type TokenChoice } from './new-keys.js';
 import { DAY_S } from '../time/types.js';
 
 export interface AuthorityRequest {
@@ -29,6 +31,8 @@ export interface AuthorityRequest {
   readonly years: number;
   /** Null keeps the key in the clear: laboratories only. */
   readonly passphrase: Uint8Array | null;
+  /** Absent: the key is a file. */
+  readonly rootKey?: TokenChoice | undefined;
 }
 
 /** Makes a root with an ECDSA P-384 key. @throws FileExistsError */
@@ -39,23 +43,22 @@ export function initAuthority(request: AuthorityRequest): {
   const files = authorityFiles(request.directory);
   refuseExisting(Object.values(files));
   const now = nowSeconds();
-  const key = generateKey('ecdsa-p384');
-  const certificate = createRoot(
-    {
-      commonName: request.commonName,
-      ...(request.organization === null ? {} : { organization: request.organization }),
-      notBefore: now,
-      notAfter: now + request.years * 365 * DAY_S,
-    },
-    softwareSigner(key),
-  );
-  writeTogether(
-    [
-      { file: files.key, key, passphrase: request.passphrase },
-      { file: files.certificate, contents: encodePem('CERTIFICATE', certificate) },
-    ],
-    request.directory,
-  );
+  withNewKeys(request.passphrase, (newKey) => {
+    const key = newKey(files.key, 'ecdsa-p384', request.rootKey);
+    const certificate = createRoot(
+      {
+        commonName: request.commonName,
+        ...(request.organization === null ? {} : { organization: request.organization }),
+        notBefore: now,
+        notAfter: now + request.years * 365 * DAY_S,
+      },
+      key.signer,
+    );
+    writeTogether(
+      [key.file, { file: files.certificate, contents: encodePem('CERTIFICATE', certificate) }],
+      request.directory,
+    );
+  });
   return files;
 }
 
@@ -64,13 +67,21 @@ const authorityFiles = (directory: string) => ({
   key: join(directory, 'ca.key'),
 });
 
-/** @throws KeyFileError, KeyProtectionError, CredentialError */
+/** Whether the root's key is on a token, and so needs no passphrase. */
+export const isAuthorityOnToken = (directory: string, key = authorityFiles(directory).key): boolean =>
+  isTokenUri(key) || (existsSync(key) && tokenKeyAt(key) !== null);
+
+/**
+ * @param key file or PKCS#11 URI of the root's key
+ * @throws KeyFileError, KeyProtectionError, TokenError, CredentialError
+ */
 export function openAuthorityDirectory(
   directory: string,
   passphrase: Uint8Array | null,
+  key = authorityFiles(directory).key,
 ): CertificateAuthority {
   const files = authorityFiles(directory);
-  const signer = softwareSigner(readKeyFile(files.key, passphrase));
+  const signer = openSigner(key, passphrase);
   const found = certificatesIn(files.certificate);
   const [certificate] = ownChain(found, signer.spki) ?? found;
   return openAuthority(certificate as Uint8Array, signer);
@@ -98,31 +109,43 @@ interface Issued {
 export const issueHolder = (request: HolderRequest): Issued => issueAs(request.identity.name, 'tls', request);
 
 /** A new certificate for the issuing key of a node, or for a new key. @throws FileExistsError, IssueRefusedError */
-export const issueIssuer = (request: Omit<HolderRequest, 'dnsNames' | 'ipAddresses'>): Issued =>
-  issueAs(`${request.identity.name}-issuing`, 'statement', { ...request, dnsNames: [], ipAddresses: [] });
+export const issueIssuer = (
+  request: Omit<HolderRequest, 'dnsNames' | 'ipAddresses'>,
+  token?: TokenChoice,
+): Issued =>
+  issueAs(
+    `${request.identity.name}-issuing`,
+    'statement',
+    { ...request, dnsNames: [], ipAddresses: [] },
+    token,
+  );
 
-function issueAs(name: string, purpose: 'tls' | 'statement', request: HolderRequest): Issued {
+function issueAs(
+  name: string,
+  purpose: 'tls' | 'statement',
+  request: HolderRequest,
+  token?: TokenChoice,
+): Issued {
   const { authority, identity, out, days, passphrase, dnsNames, ipAddresses } = request;
   const certificateFile = join(out, `${name}.crt`);
   const keyFile = join(out, `${name}.key`);
   refuseExisting([certificateFile, ...(request.spki === null ? [keyFile] : [])]);
-  const made = request.spki === null ? generateKey('ecdsa-p256') : null;
-  const certificate = authority.issue({
-    identity,
-    purpose,
-    spki: request.spki ?? spkiOf(made as NonNullable<typeof made>),
-    dnsNames,
-    ipAddresses,
-    ...validity(days),
+  const certify = (spki: Uint8Array): NewFile => ({
+    file: certificateFile,
+    contents: encodePem(
+      'CERTIFICATE',
+      authority.issue({ identity, purpose, spki, dnsNames, ipAddresses, ...validity(days) }),
+    ),
   });
-  writeTogether(
-    [
-      ...(made === null ? [] : [{ file: keyFile, key: made, passphrase }]),
-      { file: certificateFile, contents: encodePem('CERTIFICATE', certificate) },
-    ],
-    out,
-  );
-  return { certificate: certificateFile, key: made === null ? null : keyFile };
+  if (request.spki !== null) {
+    writeTogether([certify(request.spki)], out);
+    return { certificate: certificateFile, key: null };
+  }
+  withNewKeys(passphrase, (newKey) => {
+    const { signer, file } = newKey(keyFile, 'ecdsa-p256', token);
+    writeTogether([file, certify(signer.spki)], out);
+  });
+  return { certificate: certificateFile, key: keyFile };
 }
 
 export interface NodeRequest {
@@ -136,6 +159,9 @@ export interface NodeRequest {
   readonly passphrase: Uint8Array | null;
   readonly dnsNames: readonly string[];
   readonly ipAddresses: readonly string[];
+  /** Absent: the key is a file, as the TLS key always is. */
+  readonly issuingKey?: TokenChoice | undefined;
+  readonly logKey?: TokenChoice | undefined;
 }
 
 export interface IssuedNode {
@@ -147,24 +173,35 @@ export interface IssuedNode {
 
 /** A node's keys and certificates: `keys/`, `tls.crt`, `member.yaml`. @throws FileExistsError, IssueRefusedError */
 export function issueNode(request: NodeRequest): IssuedNode {
-  const { authority, identity, out } = request;
+  const { out } = request;
   const files = {
     keys: join(out, 'keys'),
     tlsCertificate: join(out, 'tls.crt'),
     member: join(out, 'member.yaml'),
   };
   refuseExisting(Object.values(files));
-  const made = {
-    tls: generateKey('ecdsa-p256'),
-    issuing: generateKey('ecdsa-p256'),
-    log: generateKey('ed25519'),
-  };
+  withNewKeys(request.passphrase, (newKey) =>
+    writeNode(request, files, {
+      tls: newKey(join(files.keys, 'tls.key'), 'ecdsa-p256'),
+      issuing: newKey(join(files.keys, 'issuing.key'), 'ecdsa-p256', request.issuingKey),
+      log: newKey(join(files.keys, 'log.key'), 'ed25519', request.logKey),
+    }),
+  );
+  return files;
+}
+
+function writeNode(
+  request: NodeRequest,
+  files: IssuedNode,
+  made: Readonly<Record<'tls' | 'issuing' | 'log', NewKey>>,
+): void {
+  const { authority, identity } = request;
   const period = validity(request.days);
   // Issued before anything is written, so that a refusal leaves nothing behind.
   const tls = authority.issue({
     identity,
     purpose: 'tls',
-    spki: spkiOf(made.tls),
+    spki: made.tls.signer.spki,
     dnsNames: request.dnsNames,
     ipAddresses: request.ipAddresses,
     ...period,
@@ -172,31 +209,26 @@ export function issueNode(request: NodeRequest): IssuedNode {
   const issuing = authority.issue({
     identity,
     purpose: 'statement',
-    spki: spkiOf(made.issuing),
+    spki: made.issuing.signer.spki,
     ...period,
   });
-  const logKey = rawEd25519(spkiOf(made.log));
+  const logKey = rawEd25519(made.log.signer.spki);
   const member = {
     identity: formatIdentity(identity),
     site: request.site,
     kind: request.kind,
-    tlsKey: Buffer.from(spkiOf(made.tls)).toString('base64'),
+    tlsKey: Buffer.from(made.tls.signer.spki).toString('base64'),
     logKey: Buffer.from(logKey).toString('base64'),
     issuingCertificate: encodePem('CERTIFICATE', issuing),
   };
   writeTogether(
     [
-      ...Object.entries(made).map(([name, key]) => ({
-        file: join(files.keys, `${name}.key`),
-        key,
-        passphrase: request.passphrase,
-      })),
+      ...Object.values(made).map(({ file }) => file),
       { file: files.tlsCertificate, contents: encodePem('CERTIFICATE', tls) },
       { file: files.member, contents: stringify(member) },
     ],
     files.keys,
   );
-  return files;
 }
 
 /** SubjectPublicKeyInfo in a PEM file. @throws CredentialError, NamedFileError */

@@ -22,6 +22,8 @@ export function refuseExisting(files: readonly string[]): void {
 
 export type NewFile =
   | { readonly file: string; readonly contents: string | Uint8Array }
+  /** A key reference, which is as private as a key file. */
+  | { readonly file: string; readonly reference: string }
   | { readonly file: string; readonly key: KeyObject; readonly passphrase: Uint8Array | null };
 
 /**
@@ -35,6 +37,7 @@ export function writeTogether(files: readonly NewFile[], directory?: string): vo
     if (directory !== undefined) undo.push(...makeDirectory(directory));
     for (const made of files) {
       if ('key' in made) writeSecretFile(made.file, protectKey(made.key, made.passphrase));
+      else if ('reference' in made) writeSecretFile(made.file, made.reference);
       else writeNewFile(made.file, made.contents, 0o644);
       undo.push(() => unlinkSync(made.file));
     }

@@ -8,8 +8,9 @@ import { join } from 'node:path';
 import { verifyChecksums } from '../files/checksums.js';
 import { readYaml, YamlError } from '../files/yaml-text.js';
 import { KeyProtectionError } from '../pki/key-protection.js';
-import { readKeyFile, readPassphrase } from '../pki/key-store.js';
-import { softwareSigner, type Signer, type SynchronousSigner } from '../pki/signer.js';
+import { readPassphrase } from '../pki/key-store.js';
+import type { Signer, SynchronousSigner } from '../pki/signer.js';
+import { isTokenUri, openSigner } from '../pki/signers/index.js';
 import { taiFromDate } from '../time/leap-table.js';
 import { taiNs } from '../time/types.js';
 import { equalBytes } from '../base/bytes.js';
@@ -29,11 +30,14 @@ import type { Person } from './submit-order.js';
 /** By how much the survivor's clock may be ahead of the administrator's. */
 const CLOCK_TOLERANCE_MS = 300_000;
 
-/** The log key in a copy of a member's directory of keys. @throws KeyFileError, KeyProtectionError */
+/**
+ * @param directory a copy of a member's key directory, or the PKCS#11 URI of its log key
+ * @throws KeyFileError, KeyProtectionError, TokenError
+ */
 export function readLogKey(directory: string, passphraseFile: string | null): SynchronousSigner {
-  const file = join(directory, 'log.key');
+  const file = isTokenUri(directory) ? directory : join(directory, 'log.key');
   try {
-    return softwareSigner(readKeyFile(file, passphraseFile === null ? null : readPassphrase(passphraseFile)));
+    return openSigner(file, passphraseFile === null ? null : readPassphrase(passphraseFile));
   } catch (cause) {
     if (!(cause instanceof KeyProtectionError)) throw cause;
     // A damaged key fails as a wrong passphrase does. Checksums only explain a failure: a damaged list must not prevent a recovery.

@@ -31,7 +31,13 @@ import { isTokenUri } from './signers/pkcs11/uri.js';
 import { CodedError } from '../base/errors.js';
 
 export class KeyFileError extends CodedError<
-  'KEY_FILE_MODE' | 'KEY_FILE_SIZE' | 'KEY_FILE_MISSING' | 'KEY_EXISTS' | 'KEY_NAME' | 'PASSPHRASE_EMPTY'
+  | 'KEY_FILE_MODE'
+  | 'KEY_FILE_SIZE'
+  | 'KEY_FILE_MISSING'
+  | 'KEY_EXISTS'
+  | 'KEY_NAME'
+  | 'KEY_TYPE'
+  | 'PASSPHRASE_EMPTY'
 > {
   override readonly name = 'KeyFileError';
 }

@@ -82,33 +82,3 @@ export function rawEd25519(spki: Uint8Array): Uint8Array {
   if (keyAlgorithm(spki) !== 'ed25519') throw new TypeError('the log key must be an Ed25519 key');
   return spki.slice(-32);
 }
-
-/** Combines a node's issuing key and log key into the signer that its environment requires. */
-export function nodeSigner(
-  issuing: Signer,
-  log: Signer,
-): {
-  issue(message: Uint8Array, done: SignDone): void;
-  cosign(message: Uint8Array, done: SignDone): void;
-  signCommand(message: Uint8Array, done: SignDone): void;
-} {
-  if (issuing.algorithm !== 'ecdsa-p256-sha256') {
-    throw new TypeError(
-      `the issuing key must be ECDSA P-256, this one is ${issuing.algorithm}; generate another`,
-    );
-  }
-  if (log.algorithm !== 'ed25519') {
-    throw new TypeError(`the log key must be Ed25519, this one is ${log.algorithm}; generate another`);
-  }
-  return {
-    issue: (message, done) => {
-      issuing.sign(message, done);
-    },
-    cosign: (message, done) => {
-      log.sign(message, done);
-    },
-    signCommand: (message, done) => {
-      log.sign(message, done);
-    },
-  };
-}

@@ -19,6 +19,7 @@ import { READ_TIMEOUT, readWhenCurrent } from '../../node/proposing/linearizable
 import type { NodeCore } from '../../node/node.js';
 import { suspicions } from '../../node/membership/participant-monitor.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
+import { recoverabilityWarnings } from '../monitors/recoverability.js';
 import { expiryWarnings, type CertificateExpiry } from '../keys/certificate-expiry.js';
 import { clockStatus } from '../timekeeping/status.js';
 import type { Delivery } from '../delivery/index.js';
@@ -274,6 +275,7 @@ export class NodeBackendAdapter {
           ...suspicions(this.#core.raft.status()),
           ...expiryWarnings(certificateEnds()),
           ...this.#options.roots.warnings,
+          ...recoverabilityWarnings(this.#core),
           ...disk.warnings,
           ...peers.warnings,
           ...clocks.warnings,

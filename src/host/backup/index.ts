@@ -46,6 +46,8 @@ export interface BackupOptions {
   readonly to: string;
   /** Null if no keys are to be copied. */
   readonly keysPassphraseFile: string | null;
+  /** URI of the node's log key on a spare token. */
+  readonly spareLogKey?: string | undefined;
   /** How long to wait until the node has recorded the backup. It affects only the final message. */
   readonly recordTimeoutMs?: number;
 }
@@ -66,7 +68,8 @@ export async function backUp(options: BackupOptions, output: BackupOutput): Prom
   const config = readConfig(options.configFile);
   const { keysPassphraseFile, recordTimeoutMs = RECORD_TIMEOUT_MS } = options;
   // Open the keys first, so that an error shows before a run that may take an hour.
-  const keys = keysPassphraseFile === null ? null : encryptKeyCopies(config, keysPassphraseFile);
+  const keys =
+    keysPassphraseFile === null ? null : encryptKeyCopies(config, keysPassphraseFile, options.spareLogKey);
   // Only a warning: a nightly job that has always used this passphrase must keep making backups.
   const weakness =
     keysPassphraseFile === null ? null : passphraseWeakness(readPassphrase(keysPassphraseFile));
@@ -127,7 +130,11 @@ async function run(context: BackupRun): Promise<string | null> {
     `${files} files (${(written / MIB).toFixed(1)} MiB) written, ${removed} erased ones removed; ` +
       `all of it${unverified === '' ? '' : ` except ${unverified}`} was read back, and verified against the published root ${hexOf(ledger.head().root)}`,
   );
-  if (keys !== null)
+  if (keys !== null && !withKeys.includes(nodeId))
+    tell.warn(
+      `the log key of ${nodeId} is on a token and was NOT copied; name a spare token with --spare-log-key URI`,
+    );
+  else if (keys !== null)
     tell.say(`keys/${nodeId} in it holds the keys of this node; keep the passphrase elsewhere`);
   if (authority.stateMachineVersion() < RECORDED_SINCE) return null;
   return writeBackupMarker(node.directory.path, {

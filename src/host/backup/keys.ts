@@ -7,6 +7,7 @@
 import { createPrivateKey } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { Authority } from '../../authority/api.js';
 import { bytesOf, equalBytes } from '../../base/bytes.js';
 import { syncDirectory } from '../../files/atomic-file.js';
@@ -16,12 +17,17 @@ import { openKey, protectKey } from '../../pki/key-protection.js';
 import { readPassphrase } from '../../pki/key-store.js';
 import { encodePem, pemContents } from '../../pki/pem.js';
 import { spkiOf } from '../../pki/signer.js';
+import { TokenError } from '../../pki/signers/pkcs11/errors.js';
+import { openTokenKey, proveKey } from '../../pki/signers/pkcs11/index.js';
+import { encodeKeyReference } from '../../pki/signers/pkcs11/reference.js';
+import { parseTokenUri, type TokenUri } from '../../pki/signers/pkcs11/uri.js';
 import { listDirectory } from '../../store/backup/files.js';
 import { keyDirectoriesIn } from '../../store/backup-key-files.js';
 import type { BackupWriter } from '../../store/index.js';
 import type { Member, Membership } from '../../verify/members/membership.js';
 import type { NodeConfig } from '../config/index.js';
 import { openKeys } from '../keys/credentials.js';
+import { rejectedPinsFile, type KeySource } from '../keys/signing-keys.js';
 
 /** The log key is written last, so a directory that has it is complete. */
 const KEYS = ['tls', 'issuing', 'log'] as const;
@@ -29,20 +35,53 @@ const KEYS = ['tls', 'issuing', 'log'] as const;
 /** Files by name, in the order in which they are to be written. */
 export type KeyCopies = ReadonlyMap<string, Uint8Array>;
 
-/** Encrypts a copy of each key, and verifies it by decrypting it again. @throws KeyFileError, KeyProtectionError, NamedFileError */
-export function encryptKeyCopies(config: NodeConfig, passphraseFile: string): KeyCopies {
+/**
+ * Encrypts a copy of each key file, and verifies it by decrypting it again. A key on a token cannot be copied. For the issuing key, which
+ * an order can replace, the backup gets a reference. A `log.key` in a backup counts towards a recovery, so it refers only to a spare token.
+ * @param spareLogKey URI of the log key on another token; null if there is none
+ * @throws KeyFileError, KeyProtectionError, NamedFileError, TokenError
+ */
+export function encryptKeyCopies(
+  config: NodeConfig,
+  passphraseFile: string,
+  spareLogKey: string | null = null,
+): KeyCopies {
   const passphrase = readPassphrase(passphraseFile);
   const keys = openKeys(config);
   const files = new Map<string, Uint8Array>();
+  const add = (name: string, spki: Uint8Array, contents: string): void => {
+    files.set(`${name}.pub`, bytesOf(encodePem('PUBLIC KEY', spki)));
+    files.set(`${name}.key`, bytesOf(contents));
+  };
+  const addReference = (name: string, uri: TokenUri, spki: Uint8Array): void =>
+    add(name, spki, encodeKeyReference({ ...uri, pinSource: null }, spki));
   files.set('tls.crt', readNamedFile(config.keys.tlsCertificate, fileKinds.pem));
   for (const name of KEYS) {
-    const pem = protectKey(createPrivateKey(keys.tlsKey(name)), passphrase);
-    const spki = spkiOf(openKey(pem, passphrase, `the copy of ${name}.key`));
-    if (!equalBytes(spki, keys.signer(name).spki)) throw new Error(`the copy of ${name}.key is another key`);
-    files.set(`${name}.pub`, bytesOf(encodePem('PUBLIC KEY', spki)));
-    files.set(`${name}.key`, bytesOf(pem));
+    const source =
+      name === 'tls' ? { pem: keys.tlsKey(name), spki: keys.signer(name).spki } : keys.source(name);
+    if (name === 'log' && spareLogKey !== null) {
+      const uri = parseTokenUri(spareLogKey);
+      addReference(name, uri, proveSpare(config, source, uri));
+    } else if ('pem' in source) {
+      const pem = protectKey(createPrivateKey(source.pem), passphrase);
+      const spki = spkiOf(openKey(pem, passphrase, `the copy of ${name}.key`));
+      if (!equalBytes(spki, source.spki)) throw new Error(`the copy of ${name}.key is another key`);
+      add(name, spki, pem);
+    } else if (name === 'issuing' && source.spki !== null) addReference(name, source.uri, source.spki);
   }
   return files;
+}
+
+/** Makes the spare sign, and shows that it is not the node's own token. @returns the public key @throws TokenError */
+function proveSpare(config: NodeConfig, own: KeySource, uri: TokenUri): Uint8Array {
+  if ('pem' in own) return proveKey(openTokenKey({ uri, spki: own.spki })).spki;
+  const { spki, custody } = openTokenKey(own, { rejectedPinsFile: rejectedPinsFile(config) });
+  if (isDeepStrictEqual(proveKey(openTokenKey({ uri, spki })).custody.token, custody.token))
+    throw new TokenError(
+      'PKCS11_URI_INVALID',
+      `--spare-log-key names the token "${custody.token.label}" that the node itself uses; a spare is another token`,
+    );
+  return spki;
 }
 
 /**
@@ -51,12 +90,18 @@ export function encryptKeyCopies(config: NodeConfig, passphraseFile: string): Ke
  */
 export async function copyKeys(writer: BackupWriter, node: string, copies: KeyCopies): Promise<void> {
   const directory = `keys/${node}`;
-  const { damaged } = verifyChecksums(join(writer.path, directory));
+  const { damaged, checksums: before } = verifyChecksums(join(writer.path, directory));
   await rm(join(writer.path, directory, CHECKSUMS), { force: true });
   for (const [name, bytes] of copies) await writer.write(`${directory}/${name}`, bytes);
-  const checksums = new Map([...copies].map(([name, bytes]) => [name, checksumOf(bytes)]));
+  // A copy that was made before its key moved to a token cannot be made again, and stays.
+  const checksums = new Map(before);
+  for (const [name, bytes] of copies) checksums.set(name, checksumOf(bytes));
   await writer.write(`${directory}/${CHECKSUMS}`, encodeChecksums(checksums));
-  writer.mended.push(...damaged.map(({ name }) => `${directory}/${name}`));
+  writer.mended.push(
+    ...damaged
+      .filter(({ name }) => copies.has(name) || name === CHECKSUMS)
+      .map(({ name }) => `${directory}/${name}`),
+  );
 }
 
 /** Removes keys that were replaced or reported as stolen, and those of former members. @returns the removed files */

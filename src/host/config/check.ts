@@ -16,6 +16,7 @@ import { addressText, type HostPort } from '../../wire/host-port.js';
 import { certificateExpiries, expiryWarnings } from '../keys/certificate-expiry.js';
 import { ConfigError } from './section.js';
 import { readConfig, type NodeConfig } from './index.js';
+import { checkTokenKeys } from '../keys/token-check.js';
 import { openCredentials } from '../keys/credentials.js';
 import { unusableFiles } from '../delivery/secrets.js';
 import { operatorMessage } from '../process/failure.js';
@@ -31,7 +32,7 @@ export async function checkConfiguration(file: string): Promise<string> {
   const { genesis } = readGenesis(config);
   requireConfigFitsGenesis(config, genesis);
   requireDistinctPeers(file, config);
-  const { tls } = openCredentials(config, genesis.genesis);
+  const { keys, tls } = openCredentials(config, genesis.genesis);
   const ends = certificateExpiries(config.node, tls.chain, null, Math.floor(Date.now() / 1000));
   const notice = await engineNotice(config);
   const list = readLeapList(config.clock.leapSeconds);
@@ -43,6 +44,7 @@ export async function checkConfiguration(file: string): Promise<string> {
       ? ['laboratory: certificates carry a test policy and prove nothing outside']
       : []),
     ...(notice === null ? [] : [notice]),
+    ...checkTokenKeys(config, keys, genesis.genesis),
     ...expiryWarnings(ends),
     ...noticeConfigWarnings(config.notices),
     ...unusableFiles(config.notices),

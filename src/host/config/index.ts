@@ -6,6 +6,8 @@
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
 import { fileKinds, NamedFileError, readNamedText } from '../../files/named-file.js';
+import { TokenError } from '../../pki/signers/pkcs11/errors.js';
+import { parseTokenUri, type TokenUri } from '../../pki/signers/pkcs11/uri.js';
 import { readClock, type ClockConfig } from './clock.js';
 import { ConfigError, rootSection, type Section } from './section.js';
 import { readNotices, type NoticeConfig } from './notices.js';
@@ -43,6 +45,11 @@ export interface NodeConfig {
     readonly tlsCertificate: string;
     /** Where the node keeps the NTP keys that it shares with devices. */
     readonly ntpFile: string;
+    /** Keys on a token, in the place of issuing.key and log.key. */
+    readonly issuing?: TokenUri;
+    readonly log?: TokenUri;
+    /** File that holds the PIN of the token; it overrides the pin-source of every URI. */
+    readonly pinFile?: string;
   };
   readonly lab: boolean;
   /** The genesis does not name this node: an administrator orders it in, and it joins with an empty data directory. */
@@ -165,7 +172,7 @@ function readStore(store: Section | null): Pick<NodeConfig, 'storeEngine' | 'mai
 
 function readKeys(root: Section, lab: boolean): NodeConfig['keys'] {
   const keys = root.section('keys');
-  keys.allow(['directory', 'passphraseFile', 'tlsCertificate', 'ntpFile']);
+  keys.allow(['directory', 'passphraseFile', 'tlsCertificate', 'ntpFile', 'issuing', 'log', 'pinFile']);
   if (!keys.has('passphraseFile') && !lab) {
     throw keys.error(
       'passphraseFile',
@@ -178,7 +185,19 @@ function readKeys(root: Section, lab: boolean): NodeConfig['keys'] {
     passphraseFile: keys.has('passphraseFile') ? keys.path('passphraseFile') : null,
     tlsCertificate: keys.path('tlsCertificate'),
     ntpFile: keys.has('ntpFile') ? keys.path('ntpFile') : join(keys.path('directory'), 'ntp-keys'),
+    ...(keys.has('issuing') && { issuing: readTokenUri(keys, 'issuing') }),
+    ...(keys.has('log') && { log: readTokenUri(keys, 'log') }),
+    ...(keys.has('pinFile') && { pinFile: keys.path('pinFile') }),
   };
+}
+
+function readTokenUri(keys: Section, key: string): TokenUri {
+  try {
+    return parseTokenUri(keys.text(key), keys.directory);
+  } catch (error) {
+    if (!(error instanceof TokenError)) throw error;
+    throw keys.error(key, error.message, `without "${key}:", the key is ${key}.key in keys.directory`);
+  }
 }
 
 function readListen(listen: Section): NodeConfig['listen'] {

@@ -56,6 +56,11 @@ export class Section {
     return this;
   }
 
+  /** The directory of the configuration file, from which relative paths count. */
+  get directory(): string {
+    return dirname(this.#file);
+  }
+
   has(key: string): boolean {
     return this.#values.has(key);
   }

@@ -9,17 +9,18 @@ import { ownChain } from '../../files/certificate-chain.js';
 import { fileKinds, NamedFileError, readNamedFile } from '../../files/named-file.js';
 import { certificatesOf, explainWrongFile } from '../../pki/foreign-files.js';
 import { openKeyDirectory, readPassphrase, type KeyStore } from '../../pki/key-store.js';
-import { rawEd25519 } from '../../pki/signer.js';
 import type { TlsMaterial } from '../../pki/tls.js';
 import { checkMemberChain } from '../../rpc/peers/member-certificates.js';
 import { equalBytes } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import type { Genesis, GenesisMember } from '../../verify/genesis.js';
 import { formatIdentity } from '../../verify/identity.js';
+import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
 import { peerOf } from '../../verify/peer.js';
 import { CertificateError, checkChain, parseCertificate } from '../../base/x509.js';
 import type { NodeConfig } from '../config/index.js';
 import { operatorMessage } from '../process/failure.js';
+import { readKeySource, type KeySource, type SigningKeyName } from './signing-keys.js';
 
 export type CredentialErrorCode = 'TLS_CERTIFICATE_UNUSABLE' | 'KEY_NOT_OF_MEMBER';
 
@@ -33,28 +34,33 @@ export class CredentialError extends Error {
   }
 }
 
-/** Private keys in PKCS#8 PEM, a form that can be passed between threads. */
 export interface IssuingFiles {
-  readonly present: string;
+  readonly present: KeySource;
   /** Null if there is no next key. */
-  readonly next: string | null;
+  readonly next: KeySource | null;
   /** Why the next key's file cannot be used, or null. */
   readonly unusable: string | null;
 }
 
 /** @throws KeyFileError, KeyProtectionError if the present key cannot be opened */
-export function readIssuingFiles(keys: KeyStore): IssuingFiles {
-  const present = keys.tlsKey('issuing');
+export function readIssuingFiles(keys: NodeKeys): IssuingFiles {
+  const present = keys.source('issuing');
   if (!keys.has('issuing.next')) return { present, next: null, unusable: null };
   try {
-    return { present, next: keys.tlsKey('issuing.next'), unusable: null };
+    return { present, next: keys.source('issuing.next'), unusable: null };
   } catch (error) {
     return { present, next: null, unusable: operatorMessage(error) };
   }
 }
 
+/** The key directory of a node, and the tokens that it or the configuration refers to. */
+export interface NodeKeys extends KeyStore {
+  /** @throws KeyFileError, KeyProtectionError, TokenError */
+  source(name: SigningKeyName): KeySource;
+}
+
 export interface NodeCredentials {
-  readonly keys: KeyStore;
+  readonly keys: NodeKeys;
   readonly tls: TlsMaterial;
 }
 
@@ -76,16 +82,20 @@ export function openCredentials(config: NodeConfig, genesis: Genesis): NodeCrede
 }
 
 /** @throws KeyFileError */
-export function openKeys({ keys: { directory, passphraseFile } }: Pick<NodeConfig, 'keys'>): KeyStore {
-  const passphrase = passphraseFile === null ? null : readPassphrase(passphraseFile);
-  return openKeyDirectory({ directory, passphrase });
+export function openKeys({ keys }: Pick<NodeConfig, 'keys'>): NodeKeys {
+  const passphrase = keys.passphraseFile === null ? null : readPassphrase(keys.passphraseFile);
+  const files = openKeyDirectory({ directory: keys.directory, passphrase });
+  return { ...files, source: (name) => readKeySource(keys, files, name) };
 }
 
 /** @param hasRun skips the check of the issuing key, which an order in the log may have replaced */
-function requireKeysOf(member: GenesisMember, keys: KeyStore, directory: string, hasRun: boolean): void {
+function requireKeysOf(member: GenesisMember, keys: NodeKeys, directory: string, hasRun: boolean): void {
+  // The public key behind a URI is not known yet. The node compares it when the token signs.
+  const matches = ({ spki }: KeySource, expected: Uint8Array): boolean =>
+    spki === null || equalBytes(spki, expected);
   const wrong = [
-    ...(hasRun || equalBytes(keys.signer('issuing').spki, member.issuingKey) ? [] : ['issuing.key']),
-    ...(equalBytes(rawEd25519(keys.signer('log').spki), member.logKey) ? [] : ['log.key']),
+    ...(hasRun || matches(keys.source('issuing'), member.issuingKey) ? [] : ['issuing.key']),
+    ...(matches(keys.source('log'), ed25519Spki(member.logKey)) ? [] : ['log.key']),
   ];
   if (wrong.length === 0) return;
   throw new CredentialError(

@@ -3,16 +3,16 @@
  * node signs with it, without a restart. Its file then replaces the old one, which is destroyed, and the node records the destruction.
  */
 
-import { createPrivateKey } from 'node:crypto';
 import { join } from 'node:path';
 import { equalBytes } from '../../base/bytes.js';
 import type { Logger, NodeSigner } from '../../node/environment.js';
 import { destroyRetiredKey, rotateKeyFile } from '../../pki/key-store.js';
-import { softwareSigner, type SignDone, type Signer } from '../../pki/signer.js';
+import type { SignDone } from '../../pki/signer.js';
 import { keyDigest } from '../../authority/members/retired-keys.js';
 import type { IssuingFiles } from './credentials.js';
 import type { IssuingAnswer } from './credentials-worker.js';
 import { fingerprintOf, openKeysInWorker } from './credentials-renewal.js';
+import type { SigningKey, SigningKeys } from './signing-keys.js';
 import type { NodeConfig } from '../config/index.js';
 import { operatorMessage } from '../process/failure.js';
 import { DAY_MS } from '../../time/types.js';
@@ -30,12 +30,13 @@ export interface OrderedKeys {
 
 export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   readonly #config: Pick<NodeConfig, 'keys'>;
+  readonly #signingKeys: SigningKeys;
   readonly #notifier: Logger;
   readonly #open: () => Promise<IssuingAnswer>;
-  #present: Signer;
-  #next: Signer | null;
+  #present: SigningKey;
+  #next: SigningKey | null;
   /** The previous key, kept until the certificates that are being signed with it are done. */
-  #former: Signer | null = null;
+  #former: SigningKey | null = null;
   #ordered: OrderedKeys | null = null;
   #timer: NodeJS.Timeout | null = null;
   /** Fingerprints of the files when they were last loaded, and (`#seen`) at the last poll. */
@@ -47,14 +48,16 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   constructor(
     config: NodeConfig,
     files: IssuingFiles,
+    signingKeys: SigningKeys,
     notifier: Logger,
     open = (): Promise<IssuingAnswer> => openKeysInWorker({ issuingOf: config }),
   ) {
     this.#config = config;
+    this.#signingKeys = signingKeys;
     this.#notifier = notifier;
     this.#open = open;
-    this.#present = signerOf(files.present);
-    this.#next = files.next === null ? null : signerOf(files.next);
+    this.#present = signingKeys.open('issuing', files.present);
+    this.#next = files.next === null ? null : signingKeys.open('issuing.next', files.next);
     if (files.unusable !== null) this.#warn(files.unusable);
   }
 
@@ -65,16 +68,27 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   }
 
   issuesWith(issuingKey: Uint8Array): boolean {
-    return this.#held().some(({ spki }) => equalBytes(spki, issuingKey));
+    return this.#find(issuingKey) !== undefined;
   }
 
-  #held(): readonly Signer[] {
+  /** The token of the key in force; null if that is a file, or not here. */
+  get token(): string | null {
+    return this.#inForce()?.token ?? null;
+  }
+
+  /** A key whose token has not answered yet may be the one. */
+  #find(issuingKey: Uint8Array): SigningKey | undefined {
+    const held = this.#held();
+    return held.find((key) => isKey(key, issuingKey)) ?? held.find(({ spki }) => spki === null);
+  }
+
+  #held(): readonly SigningKey[] {
     return [this.#present, this.#next, this.#former].filter((signer) => signer !== null);
   }
 
-  #inForce(): Signer | undefined {
+  #inForce(): SigningKey | undefined {
     const ordered = this.#ordered?.inForce() ?? null;
-    return ordered === null ? this.#present : this.#held().find(({ spki }) => equalBytes(spki, ordered));
+    return ordered === null ? this.#present : this.#find(ordered);
   }
 
   /** Starts polling the files and following the orders. */
@@ -105,7 +119,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
         this.#loaded = found;
         this.#load(await this.#open());
       }
-      if (isSettled) this.#reconcile();
+      if (isSettled) await this.#reconcile();
     } catch (error) {
       this.#warn(operatorMessage(error));
     }
@@ -116,22 +130,27 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
       this.#warn(files.problem);
       return;
     }
-    const present = signerOf(files.present);
-    if (!equalBytes(present.spki, this.#present.spki)) this.#former = this.#present;
+    const present = this.#signingKeys.open('issuing', files.present);
+    if (present.spki !== null && !isKey(this.#present, present.spki)) this.#former = this.#present;
     this.#present = present;
-    this.#next = files.next === null ? null : signerOf(files.next);
+    this.#next = files.next === null ? null : this.#signingKeys.open('issuing.next', files.next);
     if (files.unusable !== null) this.#warn(files.unusable);
   }
 
   /** Promotes the next key once it is in force, and records the destruction of keys that are no longer here. */
-  #reconcile(): void {
+  async #reconcile(): Promise<void> {
     const ordered = this.#ordered;
     const inForce = ordered?.inForce() ?? null;
     if (ordered === null || inForce === null) return;
-    if (this.#next !== null && equalBytes(this.#next.spki, inForce)) this.#promote(this.#next);
-    const digests = [this.#present, this.#next].flatMap((key) => (key === null ? [] : [keyDigest(key.spki)]));
-    const gone = ordered.toDestroy().find((digest) => !digests.includes(digest));
+    if (this.#next !== null && isKey(this.#next, inForce)) await this.#promote(this.#next);
+    const held = [this.#present, this.#next].filter((key) => key !== null);
+    const mayBeHeld = (digest: string): boolean =>
+      held.some(({ spki }) => spki === null || keyDigest(spki) === digest);
+    const gone = ordered.toDestroy().find((digest) => !mayBeHeld(digest));
     if (gone === undefined || this.#isRecordingDestruction) return;
+    // Somebody who replaces a key reference by hand leaves the key on its token.
+    if (this.#former?.spki != null && keyDigest(this.#former.spki) === gone)
+      await this.#former.destroyOnToken();
     destroyRetiredKey(this.#config.keys.directory, 'issuing');
     this.#isRecordingDestruction = true;
     ordered.destroyed(new Uint8Array(Buffer.from(gone, 'hex')), () => {
@@ -139,8 +158,16 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     });
   }
 
-  #promote(next: Signer): void {
-    const { directory } = this.#config.keys;
+  async #promote(next: SigningKey): Promise<void> {
+    const { directory, issuing } = this.#config.keys;
+    if (issuing !== undefined) {
+      this.#warn(
+        'the new issuing key is in force, but keys.issuing in taad.yaml still takes the place of issuing.key; destroy the old key on its token, remove that line, rename issuing.next.key to issuing.key, and restart the node',
+      );
+      return;
+    }
+    // The key before its reference: after a crash in between, the reference still says what is to be destroyed.
+    if (next.spki !== null && !isKey(this.#present, next.spki)) await this.#present.destroyOnToken();
     try {
       rotateKeyFile(directory, 'issuing', 'issuing.next');
     } catch (error) {
@@ -156,8 +183,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     this.#notifier.notify({
       severity: 'info',
       code: 'ISSUING_KEY_REPLACED',
-      message:
-        'the new issuing key is in force, and the file of the old one was destroyed; destroy its copies, too',
+      message: 'the new issuing key is in force, and the old one was destroyed; destroy its copies, too',
     });
   }
 
@@ -170,4 +196,5 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   }
 }
 
-const signerOf = (pem: string): Signer => softwareSigner(createPrivateKey(pem));
+const isKey = ({ spki }: SigningKey, wanted: Uint8Array): boolean =>
+  spki !== null && equalBytes(spki, wanted);

@@ -7,6 +7,7 @@
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { AdmissionCounts } from '../../node/sessions/admission-queue.js';
 import type { NodeCore, Observer } from '../../node/node.js';
+import type { TokenKeyStatus } from '../../node/signing/supervised-signer.js';
 import type { RaftStatus } from '../../raft/driver-api.js';
 import type { CallEvent } from '../../rpc/authorize.js';
 import type { PeerLaneStatistics } from '../../rpc/peers/peers.js';
@@ -49,6 +50,8 @@ export interface MetricsSnapshot {
   readonly waitingOrders: number;
   /** Age of the oldest notice that is still queued for a contact; 0 if there is none. */
   readonly oldestWaitingNoticeNs: bigint;
+  /** Absent or empty if the signing keys are files. */
+  readonly tokenKeys?: readonly TokenKeyStatus[];
   readonly outcomes: NodeCore['outcomeCounts'];
   readonly sessions: number;
   readonly arrivals: AdmissionCounts;
@@ -70,6 +73,7 @@ export const coreSnapshot = (core: NodeCore) => ({
   publishedSize: core.publication.publishedSize,
   pending: core.authority.pending(core.options.node).length,
   waitingOrders: core.authority.waitingOrders().length,
+  tokenKeys: core.signer.status(),
   outcomes: core.outcomeCounts,
   sessions: core.sessionCount,
   arrivals: core.arrivals,
@@ -79,6 +83,10 @@ const raftRoles = ['follower', 'preCandidate', 'candidate', 'leader'] as const;
 
 const perLane = perItem(['peer', 'lane'], ({ lanes }: MetricsSnapshot) =>
   lanes.map((link) => [{ peer: link.peer, lane: link.lane }, link] as const),
+);
+
+const perTokenKey = perItem(['key'], ({ tokenKeys = [] }: MetricsSnapshot) =>
+  tokenKeys.map((status) => [{ key: status.key }, status] as const),
 );
 
 const pulled: PulledMetrics<MetricsSnapshot> = {
@@ -113,6 +121,24 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
       certificates.map(({ certificate, daysLeft }) => [{ certificate }, daysLeft * 86_400] as const),
     ['certificate'],
   ],
+  ...perTokenKey({
+    taa_node_signer_available: [
+      '1 while this key (issuing or log) signs on its PKCS#11 token. A key in a file has no value.',
+      ({ isAvailable }) => flag(isAvailable),
+    ],
+    taa_node_signer_latency_seconds: [
+      'Moving average of the time that the token of this key needs for a signature.',
+      ({ latency }) => seconds(latency),
+    ],
+    taa_node_signer_queued_signatures: [
+      'Signatures that wait for the token of this key.',
+      ({ queued }) => queued,
+    ],
+    taa_node_signer_failures_total: [
+      'Signatures of this key that failed, came too late or did not verify.',
+      ({ failures }) => failures,
+    ],
+  }),
   taa_storage_data_directory_free_bytes: [
     'Free space for the data directory. The ledger only grows; a node that cannot write stops.',
     ({ space }) => (space === null ? [] : [[{}, space.free]]),

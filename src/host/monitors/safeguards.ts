@@ -19,7 +19,7 @@ export function passphraseProtection({
   // The medium with the passphrase may be removed after the start.
   if (file === undefined) return { besideKeys: false, weak: false };
   return {
-    besideKeys: file.dev === statSync(join(directory, 'log.key')).dev,
+    besideKeys: file.dev === statSync(join(directory, 'tls.key')).dev,
     weak: passphraseWeakness(readPassphrase(passphraseFile)) !== null,
   };
 }

@@ -232,11 +232,12 @@ export class SupervisedSigner implements NodeSigner {
         code: 'SIGNER_UNAVAILABLE',
         message: this.#detail(key),
       });
-    else if (before !== NOT_TRIED)
+    // An event of severity info calls off the alarm with its code.
+    else if (before !== NOT_TRIED && this.refusal() === null)
       this.#env.notifier.notify({
         severity: 'info',
-        code: 'SIGNER_AVAILABLE',
-        message: `the ${key} key signs again`,
+        code: REASON,
+        message: 'called off: the token signs again',
       });
   }
 }

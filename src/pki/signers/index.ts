@@ -13,7 +13,7 @@ import { destroyFileKey, generateFileKey, openFileKey, replaceFileKey } from './
 import { destroyTokenKey, generateTokenKey, importTokenKey, openTokenKey } from './pkcs11/index.js';
 import { encodeKeyReference, readKeyReference, type TokenKeyName } from './pkcs11/reference.js';
 import { isTokenUri, parseTokenUri } from './pkcs11/uri.js';
-import type { StoredKey, TokenCustody } from './stored-key.js';
+import type { KeyCustody, StoredKey, TokenCustody } from './stored-key.js';
 
 export { isTokenUri };
 export type { KeyCustody, StoredKey, TokenCustody } from './stored-key.js';
@@ -69,4 +69,13 @@ export function destroySigner(
     if (!isTokenUri(location)) rmSync(location);
   }
   return { algorithm, spki, custody };
+}
+
+/** Where a key is kept, for people. */
+export function custodyText(custody: KeyCustody): string {
+  if (custody.kind === 'file')
+    return `in the file ${custody.path}, ${custody.encrypted ? 'encrypted' : 'NOT encrypted'}`;
+  const { uri, token, imported, extractable } = custody;
+  const origin = imported ? 'imported' : 'generated there';
+  return `${uri} (${token.model}, serial ${token.serial}), ${origin}, ${extractable ? 'EXTRACTABLE' : 'not extractable'}`;
 }

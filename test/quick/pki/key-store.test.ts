@@ -22,14 +22,7 @@ import {
   writeSecretFile,
 } from '../../../src/pki/key-store.js';
 import { encodePem } from '../../../src/pki/pem.js';
-import {
-  generateKey,
-  nodeSigner,
-  rawEd25519,
-  softwareSigner,
-  spkiOf,
-  type Signer,
-} from '../../../src/pki/signer.js';
+import { generateKey, rawEd25519, softwareSigner, spkiOf, type Signer } from '../../../src/pki/signer.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { hasOpenssl } from '../../support/openssl.js';
 
@@ -204,24 +197,9 @@ test('a passphrase comes from a private file', (t) => {
   t.throws(() => readSecretFile(fresh('absent')), { code: 'KEY_FILE_MISSING' });
 });
 
-test('a node’s two keys stand behind one signer, each for its one use', (t) => {
-  const issuing = softwareSigner(generateKey('ecdsa-p256'));
-  const log = softwareSigner(generateKey('ed25519'));
-  const signer = nodeSigner(issuing, log);
-  signer.cosign(message, (error, signature) => {
-    t.is(error, null);
-    t.true(nodeVerifier.verify('ed25519', log.spki, message, signature ?? new Uint8Array(0)));
-  });
-  signer.issue(message, (error, signature) => {
-    t.is(error, null);
-    t.true(nodeVerifier.verify('ecdsa-p256-sha256', issuing.spki, message, signature ?? new Uint8Array(0)));
-  });
-  t.is(rawEd25519(log.spki).length, 32);
-  t.throws(() => nodeSigner(log, issuing), { message: /must be ECDSA P-256/ });
-  t.throws(() => nodeSigner(issuing, softwareSigner(generateKey('ecdsa-p384'))), {
-    message: /must be Ed25519/,
-  });
-  t.throws(() => rawEd25519(issuing.spki));
+test('only an Ed25519 key has the raw form of a log key', (t) => {
+  t.is(rawEd25519(softwareSigner(generateKey('ed25519')).spki).length, 32);
+  t.throws(() => rawEd25519(softwareSigner(generateKey('ecdsa-p256')).spki));
 });
 
 if (!hasOpenssl)

@@ -3,7 +3,7 @@
 import type { Order } from '../../../src/authority/orders/index.js';
 import { NodeCore } from '../../../src/node/node.js';
 import type { NodeCoreHooks, NodeCoreOptions } from '../../../src/node/node.js';
-import type { SuspectLog } from '../../../src/node/environment.js';
+import type { NodeSigner, SuspectLog } from '../../../src/node/environment.js';
 import { LAN_TIMING } from '../../../src/raft/timing.js';
 import type { FormerLedger } from '../../../src/audit/storage.js';
 import type { TreeHead } from '../../../src/audit/types.js';
@@ -43,6 +43,8 @@ export class SmallNode {
   suspect: SuspectLog | null = null;
   /** The ledger that its program cannot read at the next start. */
   former: FormerLedger | null = null;
+  /** Puts a token between the node and its keys at the next start. */
+  wrapSigner = (signer: NodeSigner): NodeSigner => signer;
 
   /** How its next process reaches TSAs that are audited by token. */
   tsa: ((life: Life) => TsaTransport) | null = null;
@@ -155,13 +157,13 @@ export class SmallCluster {
           suspect: node.suspect,
           spool: node.disk.spoolStore(life),
         },
-        signer: {
+        signer: node.wrapSigner({
           issue: (message, done) => done(null, simulatedSign(member.issuingKey, message)),
           cosign: (message, done) =>
             done(null, simulatedSign(this.#logKeys.get(node.id) as Uint8Array, message)),
           signCommand: (message, done) =>
             done(null, simulatedSign(this.#logKeys.get(node.id) as Uint8Array, message)),
-        },
+        }),
         tsa: node.tsa?.(life),
         verifier: simulatedVerifier,
         requestPeerRounds: () => undefined,

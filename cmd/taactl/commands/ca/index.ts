@@ -22,6 +22,7 @@ import { readFileOf } from '../../../../src/operator/trust.js';
 import { command, group } from '../../cli/options.js';
 import { wholeNumber, usageError } from '../../../../src/operator/errors.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
+import { authorityKeyOption, existingKeysFlag, tokenChoice, tokenKeyOption } from './token-keys.js';
 
 const labFlag = flag('laboratory: keep keys in the clear');
 
@@ -58,6 +59,18 @@ async function readNewKeyPassphrase(
   return passphrase;
 }
 
+/** A root on a token has a PIN in the place of a passphrase. @throws CliError usage */
+async function readAuthorityPassphrase(flags: {
+  readonly authority: string;
+  readonly authorityKey?: string | undefined;
+  readonly authorityPassphraseFile?: string | undefined;
+  readonly lab: boolean;
+}): Promise<Uint8Array | null> {
+  const { isAuthorityOnToken } = await import('../../../../src/operator/issuing.js');
+  if (isAuthorityOnToken(flags.authority, flags.authorityKey)) return null;
+  return readKeyPassphrase('--authority-passphrase-file', flags.authorityPassphraseFile, flags.lab);
+}
+
 const init = command(
   'init',
   'make a root key and certificate',
@@ -67,9 +80,12 @@ const init = command(
       .option('name', requiredString('common name of the authority'))
       .option('organization', optionalString('organization in the name'))
       .option('years', { type: 'number', default: 10, describe: 'validity' })
+      .option('root-key', tokenKeyOption('key'))
+      .option('existing-keys', existingKeysFlag)
       .option('lab', labFlag),
   async (flags, session) => {
-    const passphrase = await readNewKeyPassphrase(flags, session);
+    const rootKey = tokenChoice('--root-key', flags.rootKey, flags.existingKeys);
+    const passphrase = rootKey === undefined ? await readNewKeyPassphrase(flags, session) : null;
     const { initAuthority } = await import('../../../../src/operator/issuing.js');
     const made = initAuthority({
       directory: flags.out,
@@ -77,6 +93,7 @@ const init = command(
       organization: flags.organization ?? null,
       years: wholeNumber('--years', flags.years, 1, 30),
       passphrase,
+      rootKey,
     });
     printFields(session, flags, { ...made });
   },
@@ -89,6 +106,7 @@ const issue = command(
     sub
       .option('authority', requiredString('directory of taactl ca init'))
       .option('authority-passphrase-file', optionalString('passphrase of its key'))
+      .option('authority-key', authorityKeyOption)
       .option('cluster', requiredString('cluster id, e.g. taa.example.jp'))
       .option('role', { choices: roles, demandOption: true, describe: 'what the holder is' })
       .option('name', requiredString('name of the holder, unique in its role'))
@@ -114,6 +132,9 @@ const issue = command(
         array: true,
         describe: 'node only: addresses in the TLS certificate',
       })
+      .option('issuing-key', tokenKeyOption('issuing key of a node'))
+      .option('log-key', tokenKeyOption('log key of a node'))
+      .option('existing-keys', existingKeysFlag)
       .option('lab', labFlag),
   async (flags, session) => {
     const isMadeHere = flags.publicKey === undefined;
@@ -123,18 +144,20 @@ const issue = command(
     if (isNewNode) requireNodeName(flags.name);
     requireNames(flags.site, flags.dns ?? []);
     requireOwnName(flags, flags.dns ?? []);
-    const caPassphrase = await readKeyPassphrase(
-      '--authority-passphrase-file',
-      flags.authorityPassphraseFile,
-      flags.lab,
-    );
+    const issuingKey = tokenChoice('--issuing-key', flags.issuingKey, flags.existingKeys);
+    const logKey = tokenChoice('--log-key', flags.logKey, flags.existingKeys);
+    if (!isNewNode && (issuingKey ?? logKey) !== undefined)
+      throw usageError(
+        '--issuing-key and --log-key are for a new node: give --role node, and no --public-key',
+      );
+    const caPassphrase = await readAuthorityPassphrase(flags);
     const passphrase = isMadeHere ? await readNewKeyPassphrase(flags, session) : null;
     const issuing = await import('../../../../src/operator/issuing.js');
     const { formatIdentity } = await import('../../../../src/verify/identity.js');
     const identity = { clusterId: flags.cluster, role: flags.role, name: flags.name };
     const uri = formatIdentity(identity);
     const common = {
-      authority: issuing.openAuthorityDirectory(flags.authority, caPassphrase),
+      authority: issuing.openAuthorityDirectory(flags.authority, caPassphrase, flags.authorityKey),
       identity,
       out: flags.out,
       days: wholeNumber('--days', flags.days, 1, 3653),
@@ -147,6 +170,8 @@ const issue = command(
         ...common,
         site: flags.site ?? '',
         kind: flags.kind,
+        issuingKey,
+        logKey,
       });
       printFields(session, flags, { identity: uri, ...files });
     } else {
@@ -337,30 +362,34 @@ const renewIssuing = command(
       .positional('public-key', optionalString('the present key: openssl pkey -in keys/issuing.key -pubout'))
       .option('authority', requiredString('directory of taactl ca init'))
       .option('authority-passphrase-file', optionalString('passphrase of its key'))
+      .option('authority-key', authorityKeyOption)
       .option('cluster', requiredString('cluster id, e.g. taa.example.jp'))
       .option('name', requiredString('name of the node'))
       .option('out', requiredString('directory for the files'))
       .option('days', { type: 'number', default: 365, describe: 'validity' })
+      .option('issuing-key', tokenKeyOption('new key'))
+      .option('existing-keys', existingKeysFlag)
       .option('lab', labFlag),
   async (flags, session) => {
     const issuing = await import('../../../../src/operator/issuing.js');
     requireNodeName(flags.name);
-    const ofAuthority = '--authority-passphrase-file';
-    const authorityPassphrase = await readKeyPassphrase(
-      ofAuthority,
-      flags.authorityPassphraseFile,
-      flags.lab,
-    );
     const { publicKey } = flags;
-    const passphrase = publicKey === undefined ? await readNewKeyPassphrase(flags, session) : null;
-    const { key, ...files } = issuing.issueIssuer({
-      authority: issuing.openAuthorityDirectory(flags.authority, authorityPassphrase),
-      identity: { clusterId: flags.cluster, role: 'node', name: flags.name },
-      out: flags.out,
-      days: wholeNumber('--days', flags.days, 1, 3653),
-      passphrase,
-      spki: publicKey === undefined ? null : issuing.publicKeyIn(publicKey),
-    });
+    const token = tokenChoice('--issuing-key', flags.issuingKey, flags.existingKeys);
+    if (token !== undefined && publicKey !== undefined)
+      throw usageError('give --issuing-key or a public key, not both');
+    const authorityPassphrase = await readAuthorityPassphrase(flags);
+    const passphrase = (publicKey ?? token) === undefined ? await readNewKeyPassphrase(flags, session) : null;
+    const { key, ...files } = issuing.issueIssuer(
+      {
+        authority: issuing.openAuthorityDirectory(flags.authority, authorityPassphrase, flags.authorityKey),
+        identity: { clusterId: flags.cluster, role: 'node', name: flags.name },
+        out: flags.out,
+        days: wholeNumber('--days', flags.days, 1, 3653),
+        passphrase,
+        spki: publicKey === undefined ? null : issuing.publicKeyIn(publicKey),
+      },
+      token,
+    );
     printFields(session, flags, key === null ? files : { ...files, key, next: NEXT });
   },
 );

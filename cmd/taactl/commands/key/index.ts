@@ -32,6 +32,7 @@ import {
   findingsOf,
 } from '../../../../src/procedures/key-compromise.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
+import { importCommand, showCommand } from './token.js';
 
 const compromise = command(
   'compromise <lost-key>',
@@ -98,10 +99,12 @@ const compromise = command(
     }),
 );
 
-export const keyCommands = group('key', 'keys that must not be used any more', 'compromise, distrust-root', [
-  compromise,
-  distrustRootCommand,
-]);
+export const keyCommands = group(
+  'key',
+  'private keys: on tokens, and those that must not be used any more',
+  'show, import, compromise, distrust-root',
+  [showCommand, importCommand, compromise, distrustRootCommand],
+);
 
 interface CompromiseResult {
   readonly key: GivenKey;

@@ -58,7 +58,12 @@ const sign = command(
     sub
       .positional('file', requiredString('the recovery file'))
       .option('member', requiredString('name of the member'))
-      .option('keys', requiredString("copy of the member's directory of keys, which holds log.key"))
+      .option(
+        'keys',
+        requiredString(
+          "copy of the member's directory of keys, which holds log.key; or the PKCS#11 URI of its log key",
+        ),
+      )
       .option('keys-passphrase-file', optionalString('passphrase of these keys')),
   async (flags, session) => {
     const resolved = resolveFlags(flags, session);

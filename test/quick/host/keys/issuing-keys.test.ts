@@ -8,6 +8,7 @@ import { nodeVerifier } from '../../../../src/base/crypto.js';
 import type { NodeConfig } from '../../../../src/host/config/index.js';
 import { readIssuingFiles, openKeys } from '../../../../src/host/keys/credentials.js';
 import { IssuingKeys } from '../../../../src/host/keys/issuing-keys.js';
+import { SigningKeys } from '../../../../src/host/keys/signing-keys.js';
 import { operatorMessage } from '../../../../src/host/process/failure.js';
 import { openKeyDirectory, rotateKeyFile } from '../../../../src/pki/key-store.js';
 import { directoryFor } from '../../../support/directory-for.js';
@@ -27,6 +28,7 @@ function world(t: ExecutionContext) {
     const keys = new IssuingKeys(
       config,
       read(),
+      new SigningKeys(config),
       { notify: ({ code, message }) => told.push(`${code} ${message}`) },
       () => {
         try {
@@ -141,6 +143,15 @@ test('a node that was killed while it destroyed the old key finishes that before
   await looks(started());
   t.deepEqual(readdirSync(directory), ['issuing.key']);
   t.is(log.destroyed.length, 1);
+});
+
+test('a new key of another type is named as such, and the node signs on', async (t) => {
+  const { directory, old, told, started, looks, signsWith } = world(t);
+  const keys = started();
+  openKeyDirectory({ directory, passphrase: null }).generate('issuing.next', 'ed25519');
+  await looks(keys);
+  t.true(signsWith(keys, old));
+  t.regex(told.join(), /issuing\.next\.key is a key for ed25519, but one for ecdsa-p256-sha256 is needed/);
 });
 
 test('a new key that cannot be read is told once, and the node signs on', async (t) => {

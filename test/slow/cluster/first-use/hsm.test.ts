@@ -1,0 +1,365 @@
+/** Follows docs/guides/hsm.md with SoftHSM2, from empty tokens to a production cluster under load, and then breaks the tokens. */
+
+import { createPrivateKey, randomInt } from 'node:crypto';
+import {
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+  mkdirSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { nodeVerifier } from '../../../../src/base/crypto.js';
+import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { freePorts } from '../../../../src/lab/ports.js';
+import { startReferenceServer, type ReferenceServer } from '../../../../src/lab/reference-server.js';
+import { TaadProcess } from '../../../../src/lab/taad-process.js';
+import { readLogKey } from '../../../../src/operator/recovery-file.js';
+import { readKeyFile, readPassphrase } from '../../../../src/pki/key-store.js';
+import { spkiOf } from '../../../../src/pki/signer.js';
+import { tokenKeyAt } from '../../../../src/pki/signers/index.js';
+import { connect, type TsaClient, type VerifiedCertificate } from '../../../../src/sdk/index.js';
+import { RELEASES, releasedProgram } from '../../../support/cluster/released-program.js';
+import { until } from '../../../support/cluster/until.js';
+import { childrenOf, hasSoftHsm, SOFTHSM_LIBRARY } from '../../../support/hsm/softhsm.js';
+import { hasOpenssl } from '../../../support/openssl.js';
+import { runInShell, runnableBlocks } from '../../../support/taactl/documents.js';
+import { taactl } from '../../../support/taactl/run.js';
+
+const scene = hasSoftHsm && hasOpenssl ? test.serial : test.serial.skip;
+const blocks = runnableBlocks('guides/hsm.md');
+const block = (words: string): string => blocks.find((text) => text.includes(words)) ?? 'false';
+
+const sites = ['tokyo', 'osaka', 'fukuoka'];
+const network = `127.${randomInt(2, 250)}.${randomInt(2, 250)}`;
+const directory = mkdtempSync(join(tmpdir(), 'taa-hsm-'));
+const at = (...names: readonly string[]): string => join(directory, ...names);
+const environment = { SOFTHSM2_CONF: at('softhsm2.conf'), TAACTL_CONFIG: at('taactl/yamada/config.yaml') };
+const uri = (token: string, object: string): string =>
+  `pkcs11:token=${token};object=${object}?module-path=${SOFTHSM_LIBRARY}&pin-source=file:${at(`${token}.pin`)}`;
+
+const nodes = new Map<string, TaadProcess>();
+const metricsPorts = new Map<string, number>();
+const certificates: VerifiedCertificate[] = [];
+/** The private scalars of the keys that were files once. */
+const importedSecrets: Buffer[] = [];
+let reference: ReferenceServer | undefined;
+let tsa: TsaClient | undefined;
+
+test.after.always(async () => {
+  await tsa?.close();
+  await Promise.all([...nodes.values()].map((node) => node.kill()));
+  await reference?.stop();
+  rmSync(directory, { recursive: true, force: true });
+});
+
+function shell(script: string, site = ''): string {
+  const { code, out, err } = runInShell(`${block('key_uri()')}\n${script}`, directory, {
+    ...environment,
+    SITE: site,
+  });
+  if (code !== 0) throw new Error(`${script}\n${out}${err}`);
+  return out;
+}
+
+function edit(file: string, change: (text: string) => string): () => void {
+  const before = readFileSync(at(file), 'utf8');
+  writeFileSync(at(file), change(before));
+  return () => writeFileSync(at(file), before);
+}
+
+function launch(name: string): TaadProcess {
+  const files = { configuration: at('nodes', name, 'taad.yaml'), logFile: at(`${name}.log`) };
+  const node = new TaadProcess({ name, ...files, metricsPort: metricsPorts.get(name) ?? 0, environment });
+  nodes.set(name, node);
+  return node;
+}
+
+const nodeOf = (site: string): TaadProcess => nodes.get(site) as TaadProcess;
+const page = async (site: string, path: string): Promise<string> =>
+  (await fetch(`http://127.0.0.1:${metricsPorts.get(site)}${path}`)).text();
+const status = async (): Promise<string> => (await taactl(['status'], environment)).out;
+const journal = (site: string): string => readFileSync(at(`${site}.log`), 'utf8');
+
+async function certified(by: (node: string) => boolean = () => true): Promise<void> {
+  const before = certificates.length;
+  await until(
+    'two more certificates',
+    () => certificates.slice(before).filter(({ node }) => by(node)).length >= 2,
+  );
+}
+
+async function unavailable(t: ExecutionContext, site: string, cause: RegExp): Promise<void> {
+  await until(String(cause), async () => cause.test(await page(site, '/readyz')));
+  const shown = await status();
+  t.regex(shown, new RegExp(`^${site}: SIGNER_UNAVAILABLE: .*${cause.source}`, 'm'));
+  t.log(/^\w+: SIGNER_UNAVAILABLE.*/m.exec(shown)?.[0]);
+  t.regex(await page(site, '/metrics'), /^taa_node_signer_available\{key="\w+"\} 0$/m);
+  await certified((node) => node !== site);
+}
+
+/** Every file outside the tokens that holds a key which is on a token: in the clear, or under any passphrase that lies about. */
+function filesWithTokenKeys(): readonly string[] {
+  const files = readdirSync(directory, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => relative(directory, join(entry.parentPath, entry.name)))
+    .filter((file) => !file.startsWith('tokens/'));
+  const onTokens = files
+    .filter((file) => /(ca|issuing|log)\.key$/.test(file))
+    .map((file) => tokenKeyAt(at(file))?.spki);
+  const wanted = onTokens.flatMap((spki) => (spki == null ? [] : [hexOf(spki)]));
+  const passphrases = new Map(
+    files.filter((file) => file.endsWith('.pass')).map((file) => [file, readPassphrase(at(file))]),
+  );
+  const publicKeyOf = (key: string, file: string): string => {
+    // Decrypting is slow, so the passphrase whose name is closest to the file's goes first.
+    const closeness = (name: string): number =>
+      name.split(/\W/).filter((word) => file.split(/\W/).includes(word)).length;
+    for (const [, passphrase] of [...passphrases].sort(([a], [b]) => closeness(b) - closeness(a))) {
+      try {
+        return hexOf(spkiOf(createPrivateKey({ key, passphrase: Buffer.from(passphrase) })));
+      } catch {
+        // It is the passphrase of another key.
+      }
+    }
+    throw new Error(`no passphrase opens a key in ${file}`);
+  };
+  const opened = new Map<string, string>();
+  return files.filter((file) => {
+    const bytes = readFileSync(at(file));
+    const keys =
+      bytes.toString('latin1').match(/-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]+-----END [A-Z ]+-----/g) ?? [];
+    for (const key of keys) if (!opened.has(key)) opened.set(key, publicKeyOf(key, file));
+    const forms = importedSecrets.flatMap((secret) => [
+      secret,
+      secret.toString('hex'),
+      secret.toString('base64url'),
+    ]);
+    return (
+      keys.some((key) => wanted.includes(opened.get(key) ?? '')) || forms.some((form) => bytes.includes(form))
+    );
+  });
+}
+
+test('the guide on keys in hardware has the same commands in both languages', (t) => {
+  t.deepEqual(runnableBlocks('ja/hsm.md'), blocks);
+});
+
+scene('the guide leads from empty tokens to a cluster that certifies', async (t) => {
+  t.timeout(400_000);
+  process.env['SOFTHSM2_CONF'] = environment.SOFTHSM2_CONF;
+  reference = await startReferenceServer();
+  const script = ['192.0.2.1', '198.51.100.1', '203.0.113.1']
+    .reduce(
+      (text, address, i) => text.replaceAll(address, `${network}.${i + 1}`),
+      readFileSync(join(findPackageRoot(), 'deploy/new-cluster.sh'), 'utf8'),
+    )
+    .replace('key_uri() { :; }', () => block('key_uri()'))
+    .replace('yamada suzuki tanaka', 'yamada')
+    .replace('approvals: { permits: 2 }\n', '')
+    .replace('/var/lib/taad', 'data')
+    .replace('profile: public-nict', 'profile: leased')
+    .replace('ntp.nict.jp:123', `127.0.0.1:${reference.port}`);
+  writeFileSync(at('new-cluster.sh'), script);
+  const made = shell(`unset TAACTL_CONFIG\n${block('--init-token')}${block('bash new-cluster.sh')}`);
+  t.regex(made, /^kept +pkcs11:token=tokyo;object=tokyo-log .*generated there, not extractable$/m);
+  t.log(made.slice(made.lastIndexOf('\nkey ')));
+
+  const ports = await freePorts(sites.length);
+  for (const [i, site] of sites.entries()) {
+    metricsPorts.set(site, ports[i] ?? 0);
+    edit(`nodes/${site}/taad.yaml`, (text) => text.replace(':7404', `:${ports[i]}`));
+  }
+  await Promise.all(sites.map((site) => launch(site).ready()));
+  t.deepEqual(
+    sites.map((site) => childrenOf(nodeOf(site).pid).length),
+    [1, 0, 0],
+  );
+  for (const site of sites)
+    t.notRegex(readFileSync(`/proc/${nodeOf(site).pid}/maps`, 'utf8'), /koffi|softhsm/);
+
+  shell(`taactl ca issue --authority ca --cluster taa.example.jp --role client --name tsa-1 --out clients --passphrase-file yamada.pass
+    taactl client register --client-cert clients/tsa-1.crt --subscriber s-0001`);
+  const key = readKeyFile(at('clients/tsa-1.key'), readPassphrase(at('yamada.pass')));
+  mkdirSync(at('store'));
+  tsa = connect({
+    cluster: 'taa.example.jp',
+    trust: readFileSync(at('genesis')),
+    endpoints: sites.map((node, i) => ({ node, address: `${network}.${i + 1}:7402` })),
+    tls: {
+      ca: readFileSync(at('roots.crt'), 'utf8'),
+      cert: readFileSync(at('clients/tsa-1.crt'), 'utf8'),
+      key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    },
+    store: at('store'),
+    auditEveryNs: 500_000_000n,
+  });
+  tsa.on('certificate', (certificate) => certificates.push(certificate));
+  tsa.on('error', () => undefined);
+  await certified();
+});
+
+scene('the other nodes move to tokens one after the other, while certificates go on', async (t) => {
+  t.timeout(400_000);
+  for (const site of ['osaka', 'fukuoka']) {
+    for (const name of ['issuing', 'log']) {
+      const key = readKeyFile(
+        at('nodes', site, 'keys', `${name}.key`),
+        readPassphrase(at('nodes', site, 'keys.pass')),
+      );
+      importedSecrets.push(Buffer.from(key.export({ format: 'jwk' }).d ?? '', 'base64url'));
+    }
+    t.regex(
+      shell(block('key import').replace('shred -u', ': '), site),
+      /^log key: .*imported, not extractable$/m,
+    );
+    await nodeOf(site).stop();
+    await certified((node) => node !== site);
+    await launch(site).ready();
+  }
+  shell(
+    block('key import')
+      .split('\n')
+      .find((line) => line.startsWith('shred')) ?? '',
+    'osaka',
+  );
+});
+
+scene('status warns until a quorum of log keys has spares, which can sign a recovery', async (t) => {
+  t.timeout(200_000);
+  const warning = /^tokyo: the log key is lost with its token.*/m;
+  t.log(warning.exec(await status())?.[0]);
+  t.throws(
+    () =>
+      shell(
+        block('--spare-log-key').replace('uri spare', 'uri osaka').replaceAll('backup-$SITE', 'refused'),
+        'osaka',
+      ),
+    {
+      message: /a spare is another token/,
+    },
+  );
+  shell(block('--spare-log-key'), 'osaka');
+  t.regex(await status(), warning);
+  shell(block('--spare-log-key'), 'fukuoka');
+  await until('no warning', async () => !warning.test(await status()));
+  t.deepEqual(
+    readLogKey(uri('spare', 'osaka-log'), null).spki,
+    tokenKeyAt(at('backup-osaka/keys/osaka/log.key'))?.spki,
+  );
+});
+
+scene('no file outside the tokens holds one of their private keys, once the archives are destroyed', (t) => {
+  t.timeout(200_000);
+  t.deepEqual(filesWithTokenKeys(), ['fukuoka.tar']);
+});
+
+scene('a new issuing key is generated on the token, and the old one is destroyed there', async (t) => {
+  t.timeout(200_000);
+  shell(block('renew-issuing'), 'tokyo');
+  await until('the replacement', () => journal('tokyo').includes('ISSUING_KEY_REPLACED'));
+  t.throws(() => shell('taactl key show "$(uri tokyo tokyo-issuing)"'), { message: /PKCS11_KEY_MISSING/ });
+  await nodeOf('tokyo').ready();
+});
+
+scene('the signer process is killed under load, and is started again', async (t) => {
+  t.timeout(200_000);
+  for (const site of sites) {
+    const [signer = NaN] = childrenOf(nodeOf(site).pid);
+    // Stopped first, so that it dies in the middle of a request.
+    process.kill(signer, 'SIGSTOP');
+    await until('a late signature', async () =>
+      (await page(site, '/readyz')).includes('did not answer within 2 s'),
+    );
+    process.kill(signer, 'SIGKILL');
+    await nodeOf(site).ready();
+    await certified();
+    t.regex(journal(site), /SIGNER_UNAVAILABLE.*called off: the token signs again/);
+  }
+});
+
+scene('the token is removed and put back: the TSA moves, and the node returns by itself', async (t) => {
+  t.timeout(200_000);
+  await certified();
+  const site = certificates.at(-1)?.node ?? '';
+  const label = (name: string): boolean => readFileSync(at('tokens', name, 'token.object')).includes(site);
+  const token = readdirSync(at('tokens')).find(label) ?? '';
+  renameSync(at('tokens', token), at('unplugged'));
+  await unavailable(t, site, /PKCS11_TOKEN_ABSENT: the token pkcs11:token=\w+ is not present/);
+  renameSync(at('unplugged'), at('tokens', token));
+  await nodeOf(site).ready();
+});
+
+scene(
+  'a wrong PIN is tried once, also across a restart, and the right one is taken without a restart',
+  async (t) => {
+    t.timeout(200_000);
+    const restore = edit('tokyo.pin', () => 'not-the-pin\n');
+    for (let starts = 0; starts < 2; starts += 1) {
+      await nodeOf('tokyo').stop();
+      launch('tokyo');
+      await unavailable(t, 'tokyo', /PKCS11_PIN_WRONG: the token "tokyo" rejected the PIN/);
+    }
+    t.regex(
+      readFileSync(at('nodes/tokyo/data/rejected-pins'), 'utf8'),
+      /^\w+\n$/,
+      'one line for each attempt',
+    );
+    restore();
+    await nodeOf('tokyo').ready();
+  },
+);
+
+scene('with URIs in taad.yaml, a key of another type and a missing library are named', async (t) => {
+  t.timeout(300_000);
+  const startWith = async (log: string): Promise<() => void> => {
+    await nodeOf('osaka').stop();
+    const keys = `keys: { issuing: '${uri('osaka', 'osaka-issuing')}', log: '${log}',`;
+    const restore = edit('nodes/osaka/taad.yaml', (text) => text.replace('keys: {', () => keys));
+    launch('osaka');
+    return restore;
+  };
+  const faults = [
+    [
+      uri('osaka', 'osaka-issuing'),
+      /PKCS11_KEY_TYPE: .* is a key for ecdsa-p256-sha256, but one for ed25519 is needed/,
+    ],
+    [
+      uri('osaka', 'osaka-log').replace(SOFTHSM_LIBRARY, at('absent.so')),
+      /PKCS11_LIBRARY_UNUSABLE: .*absent\.so/,
+    ],
+  ] as const;
+  for (const [log, cause] of faults) {
+    const restore = await startWith(log);
+    await unavailable(t, 'osaka', cause);
+    t.throws(() => shell('taad --check-config nodes/osaka/taad.yaml'), { message: cause });
+    restore();
+  }
+  await startWith(uri('osaka', 'osaka-log'));
+  await nodeOf('osaka').ready();
+});
+
+scene(
+  'nothing was lost: the log verifies, and OpenSSL and the released verifiers accept the certificates',
+  async (t) => {
+    t.timeout(400_000);
+    await certified();
+    await tsa?.close();
+    shell(`${block('openssl cms')}taactl audit verify`);
+    t.true(new Set(certificates.map(({ node }) => node)).size > 1);
+    const genesis = new Uint8Array(readFileSync(at('genesis')));
+    const { verify } = await releasedProgram(RELEASES[6]);
+    const trust = verify.trustOfGenesis(verify.verifyGenesis(genesis, nodeVerifier).genesis);
+    t.deepEqual(
+      certificates.filter(
+        ({ receipt }) => !verify.verifyCertificateBundle(null, receipt, trust, nodeVerifier).ok,
+      ),
+      [],
+    );
+  },
+);
