@@ -554,6 +554,21 @@ test('records that nobody waited for were cosigned one by one, while a certifica
   t.deepEqual(asked, [{ kind: 'saveWitness', state: headAt(10) }], 'a peer needs it');
 });
 
+test('a cosigner waits longer for its peers the slower signing is, and does not retry while it signs', (t) => {
+  const ticksUntilRetry = (signerTicks: number): number => {
+    const desk = new Desk();
+    desk.cosign(10);
+    let ticks = 1;
+    while (!kinds(desk.step({ kind: 'tick', signerTicks })).includes('broadcast')) ticks += 1;
+    return ticks;
+  };
+  t.deepEqual([0, 6].map(ticksUntilRetry), [2, 8]);
+  const signing = new Desk();
+  signing.step(boundary(10));
+  signing.step({ kind: 'witnessSaved', size: 10 });
+  for (let tick = 0; tick < 20; tick++) t.deepEqual(signing.step({ kind: 'tick', signerTicks: 6 }), []);
+});
+
 function applyAll(world: World): void {
   for (const node of world.nodes) world.apply(node);
 }

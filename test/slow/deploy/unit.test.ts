@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
@@ -41,6 +41,16 @@ unitTest(`the unit is accepted by systemd-analyze verify${reason}`, (t) => {
   const { status, output } = analyse('verify', '--recursive-errors=yes', '--man=no', path);
   remove();
   t.is(status, 0, output);
+});
+
+unitTest(`the drop-in for tokens is accepted, and shows the node its devices${reason}`, (t) => {
+  const { path, remove } = installed();
+  t.teardown(remove);
+  mkdirSync(`${path}.d`);
+  cpSync(join(unit, '..', 'taad-token.conf'), join(`${path}.d`, 'token.conf'));
+  const { status, output } = analyse('verify', '--recursive-errors=yes', '--man=no', path);
+  t.is(status, 0, output);
+  t.regex(analyse('security', '--offline=true', path).output, /PrivateDevices= +Service potentially has access/);
 });
 
 unitTest(`a misspelt key is refused${reason}`, (t) => {

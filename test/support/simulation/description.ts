@@ -7,7 +7,7 @@ import { OLDEST_VERSION, SUPPORTED_VERSION } from '../../../src/authority/state.
 import type { MemberRole } from '../../../src/verify/members/membership.js';
 import type { DiskFile } from './environment/disk.js';
 import { diskFiles } from './environment/disk.js';
-import { drawToken, type TokenDescription } from './environment/token.js';
+import { drawHsm, type HsmDescription } from './environment/hsm.js';
 import { Prng } from './prng.js';
 import { drawTokenTsa, type TokenTsaDescription } from './token-audits/description.js';
 
@@ -174,8 +174,8 @@ export interface WorldDescription {
   readonly clerk?: true;
   /** One more TSA, which is audited by token. */
   readonly tokenTsa?: TokenTsaDescription;
-  /** By node: the token that holds its signing keys. Null or absent: they are files. */
-  readonly tokens?: readonly (TokenDescription | null)[];
+  /** By node: the HSM that holds its signing keys. Null or absent: they are files. */
+  readonly hsms?: readonly (HsmDescription | null)[];
   /** How often every site is lost and a backup restored. Such a world tells another story, see ./recovery/world.ts. */
   readonly restores?: number;
 }
@@ -267,7 +267,7 @@ export function describe(seed: number): WorldDescription {
  */
 export function describeSeed(seed: number): WorldDescription {
   if (new Prng(seed ^ 0x4e57).chance(1 / 12)) return describeRecovery(seed);
-  const world = new Prng(seed ^ 0x70ce).chance(1 / 8) ? describeWithTokens(seed) : describe(seed);
+  const world = new Prng(seed ^ 0x70ce).chance(1 / 8) ? describeWithHsms(seed) : describe(seed);
   if (world.born === SUPPORTED_VERSION)
     return { ...world, tokenTsa: drawTokenTsa(new Prng(seed ^ 0x3161), world.faultMs) };
   const [first, ...later] = world.orders;
@@ -409,14 +409,14 @@ export function describeBeyond(seed: number): WorldDescription {
   return { ...world, beyond: true, faults: [...world.faults, ...lost].sort((a, b) => a.at - b.at) };
 }
 
-/** Most of its nodes sign with a token, which has faults of its own. */
-export function describeWithTokens(seed: number): WorldDescription {
+/** Most of its nodes sign with an HSM, which has faults of its own. */
+export function describeWithHsms(seed: number): WorldDescription {
   const world = describe(seed);
   const prng = new Prng(seed ^ 0x11c5);
-  const tokens = Array.from({ length: world.nodes + world.spares }, () =>
-    prng.chance(0.8) ? drawToken(prng, world.faultMs) : null,
+  const hsms = Array.from({ length: world.nodes + world.spares }, () =>
+    prng.chance(0.8) ? drawHsm(prng, world.faultMs) : null,
   );
-  return { ...world, tokens };
+  return { ...world, hsms };
 }
 
 export const describeWithClerk = (seed: number): WorldDescription => ({

@@ -20,7 +20,7 @@ import type { Invariants } from './checks/invariants.js';
 import { readCosigned } from './checks/cosigned.js';
 import type { SimulatedNetwork } from './environment/network.js';
 import type { PeerDatagrams } from './environment/peer-datagrams.js';
-import { onToken, type TokenDescription } from './environment/token.js';
+import { onHsm, type HsmDescription } from './environment/hsm.js';
 import type { Prng } from './prng.js';
 import type { Life, Scheduler } from './scheduler.js';
 import { newLife } from './scheduler.js';
@@ -45,7 +45,7 @@ export interface NodeContext {
   readonly logKey: Uint8Array;
   readonly issuingKey: Uint8Array;
   /** Absent or null: the keys are files. */
-  readonly token?: TokenDescription | null;
+  readonly hsm?: HsmDescription | null;
   readonly mutation: NodeMutation;
   readonly trace: (who: string, what: string) => void;
   /** The process found that it cannot go on, and a fault of the world explains it. */
@@ -103,8 +103,8 @@ export class SimulatedNode {
   installs = 0;
   /** Times that it has made its log whole again. */
   repairs = 0;
-  /** The kinds of fault that have hit a signature of its token. */
-  readonly tokenFaults = new Set<string>();
+  /** The kinds of fault that have hit a signature of its HSM. */
+  readonly hsmFaults = new Set<string>();
   #wipes = 0;
   #ledgerRotFound = false;
   #armed: { readonly point: CrashPoint; left: number } | null = null;
@@ -372,7 +372,7 @@ export class SimulatedNode {
   }
 
   #signer(life: Life): NodeSigner {
-    const { scheduler, invariants, issuingKey, logKey, token = null } = this.#context;
+    const { scheduler, invariants, issuingKey, logKey, hsm = null } = this.#context;
     const signer: NodeSigner = {
       issue: (message, done) => done(null, simulatedSign(issuingKey, message)),
       cosign: (message, done) => {
@@ -381,9 +381,9 @@ export class SimulatedNode {
       },
       signCommand: (message, done) => done(null, simulatedSign(logKey, message)),
     };
-    if (token === null) return signer;
-    return onToken(signer, token, { scheduler, life, prng: this.#prng.fork() }, (kind) =>
-      this.tokenFaults.add(kind),
+    if (hsm === null) return signer;
+    return onHsm(signer, hsm, { scheduler, life, prng: this.#prng.fork() }, (kind) =>
+      this.hsmFaults.add(kind),
     );
   }
 

@@ -240,13 +240,13 @@ export class World {
     for (const [name, count] of Object.entries(seen)) {
       if (count > 0) counts[name] = count;
     }
-    for (const node of this.#nodes) for (const kind of node.tokenFaults) counts[`token ${kind}`] = 1;
+    for (const node of this.#nodes) for (const kind of node.hsmFaults) counts[`hsm ${kind}`] = 1;
     return counts;
   }
 
-  /** SignerReturns: a node uses its token again by itself, even if the last request before the healing is never answered. */
+  /** SignerReturns: a node uses its HSM again by itself, even if the last request before the healing is never answered. */
   #demandSigners(): void {
-    if (this.description.tokens === undefined) return;
+    if (this.description.hsms === undefined) return;
     const unavailable = (): readonly SimulatedNode[] =>
       this.#healthy.filter((node) => node.ready && node.core?.signer.refusal() != null);
     this.#runUntil(this.#scheduler.now + Number(SIGN_TIMEOUT) + 200 * MS);
@@ -367,7 +367,7 @@ export class World {
         // What a log key looks like to whoever verifies.
         logKey: policy.nodes[at]?.spki ?? member.logKey,
         issuingKey: member.issuingKey,
-        token: this.description.tokens?.[at] ?? null,
+        hsm: this.description.hsms?.[at] ?? null,
         mutation: this.#setup.mutation ?? {},
         trace: (who, what) => this.#trace(who, what),
         ended: (node) => this.#faults.died(node),

@@ -72,4 +72,4 @@ export const importCommand = command(
 );
 
 const NEXT =
-  'restart the node if it uses the key, destroy the other copies of the file, and record the import';
+  'restart the node if it uses the key, destroy the other copies of the file, and record the import: taactl register open key-destruction';

@@ -4,6 +4,7 @@ import test from 'ava';
 import { decodeSignedCommand, decodeSignedBatch } from '../../../../src/authority/commands/node-signature.js';
 import { Proposals, type CommandResult } from '../../../../src/node/proposing/proposals.js';
 import { SignedProposals, type UnsignedCommand } from '../../../../src/node/proposing/signed-proposals.js';
+import type { SignDone } from '../../../../src/pki/signer.js';
 import { logIndex } from '../../../../src/raft/types.js';
 import { durNs, NS_PER_MS, NS_PER_S, type MonoNs } from '../../../../src/time/types.js';
 import { newLife, Scheduler } from '../../../support/simulation/scheduler.js';
@@ -14,6 +15,8 @@ class Desk {
   readonly scheduler = new Scheduler();
   version = 6;
   applied = 10;
+  /** Answers at once, unless a test puts a token here. */
+  sign = (done: SignDone): void => done(null, new Uint8Array(64));
   /** Payloads of the proposed entries. */
   readonly entries: Uint8Array[] = [];
   /** Number of the command and its status. */
@@ -26,7 +29,7 @@ class Desk {
   );
   readonly #sealed = new SignedProposals(
     this.#proposals,
-    { signCommand: (_message, done) => done(null, new Uint8Array(64)) },
+    { signCommand: (_message, done) => this.sign(done) },
     () => this.version,
     () => this.applied,
   );
@@ -146,4 +149,27 @@ test('each has an end of its patience, and before version 6 an entry of its own'
   desk.apply(1);
   desk.run(Number(NS_PER_S / NS_PER_MS) + 1);
   t.deepEqual(desk.told, ['2 accepted', '1 unknown']);
+});
+
+test('commands collect while a slow token signs, and share the next signature', (t) => {
+  const desk = new Desk();
+  desk.sign = (done) => void desk.scheduler.after(150 * MS, () => done(null, new Uint8Array(64)));
+  for (const number of [1, 2, 3, 4]) {
+    desk.say(number);
+    desk.run(40);
+  }
+  desk.run(300);
+  t.deepEqual(desk.contents, [[1], [2, 3, 4]]);
+});
+
+test('commands outlast a token that is away for a moment, but not their timeout', (t) => {
+  for (const awayMs of [600, 1200]) {
+    const desk = new Desk();
+    desk.sign = (done) =>
+      desk.scheduler.now < awayMs * MS ? done(new Error('absent')) : done(null, new Uint8Array(64));
+    desk.say(1, 2);
+    desk.run(900);
+    t.deepEqual(desk.contents, awayMs === 600 ? [[1, 2]] : []);
+    t.deepEqual(desk.told, awayMs === 600 ? [] : ['1 unknown', '2 unknown']);
+  }
 });

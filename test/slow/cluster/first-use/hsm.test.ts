@@ -39,7 +39,7 @@ const sites = ['tokyo', 'osaka', 'fukuoka'];
 const network = `127.${randomInt(2, 250)}.${randomInt(2, 250)}`;
 const directory = mkdtempSync(join(tmpdir(), 'taa-hsm-'));
 const at = (...names: readonly string[]): string => join(directory, ...names);
-const environment = { SOFTHSM2_CONF: at('softhsm2.conf'), TAACTL_CONFIG: at('taactl/yamada/config.yaml') };
+const environment = { SOFTHSM2_CONF: at('softhsm2.conf'), HOME: directory };
 const uri = (token: string, object: string): string =>
   `pkcs11:token=${token};object=${object}?module-path=${SOFTHSM_LIBRARY}&pin-source=file:${at(`${token}.pin`)}`;
 
@@ -103,6 +103,16 @@ async function unavailable(t: ExecutionContext, site: string, cause: RegExp): Pr
   await certified((node) => node !== site);
 }
 
+/** Empty for a file that the storage engine of a running node has removed meanwhile. */
+function contentsOf(file: string): Buffer {
+  try {
+    return readFileSync(at(file));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return Buffer.alloc(0);
+    throw error;
+  }
+}
+
 /** Every file outside the tokens that holds a key which is on a token: in the clear, or under any passphrase that lies about. */
 function filesWithTokenKeys(): readonly string[] {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true })
@@ -131,7 +141,7 @@ function filesWithTokenKeys(): readonly string[] {
   };
   const opened = new Map<string, string>();
   return files.filter((file) => {
-    const bytes = readFileSync(at(file));
+    const bytes = contentsOf(file);
     const keys =
       bytes.toString('latin1').match(/-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]+-----END [A-Z ]+-----/g) ?? [];
     for (const key of keys) if (!opened.has(key)) opened.set(key, publicKeyOf(key, file));
@@ -166,9 +176,11 @@ scene('the guide leads from empty tokens to a cluster that certifies', async (t)
     .replace('profile: public-nict', 'profile: leased')
     .replace('ntp.nict.jp:123', `127.0.0.1:${reference.port}`);
   writeFileSync(at('new-cluster.sh'), script);
-  const made = shell(`unset TAACTL_CONFIG\n${block('--init-token')}${block('bash new-cluster.sh')}`);
+  const made = shell(`${block('--init-token')}${block('bash new-cluster.sh')}`);
   t.regex(made, /^kept +pkcs11:token=tokyo;object=tokyo-log .*generated there, not extractable$/m);
   t.log(made.slice(made.lastIndexOf('\nkey ')));
+
+  shell('mkdir .config && ln -s ../taactl/yamada .config/taactl');
 
   const ports = await freePorts(sites.length);
   for (const [i, site] of sites.entries()) {
@@ -192,12 +204,11 @@ scene('the guide leads from empty tokens to a cluster that certifies', async (t)
     trust: readFileSync(at('genesis')),
     endpoints: sites.map((node, i) => ({ node, address: `${network}.${i + 1}:7402` })),
     tls: {
-      ca: readFileSync(at('roots.crt'), 'utf8'),
       cert: readFileSync(at('clients/tsa-1.crt'), 'utf8'),
       key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
     },
     store: at('store'),
-    auditEveryNs: 500_000_000n,
+    auditEveryNs: 1_000_000_000n,
   });
   tsa.on('certificate', (certificate) => certificates.push(certificate));
   tsa.on('error', () => undefined);
@@ -222,6 +233,10 @@ scene('the other nodes move to tokens one after the other, while certificates go
     await certified((node) => node !== site);
     await launch(site).ready();
   }
+  t.regex(
+    shell(`${block('register open')}taactl register list`, 'osaka'),
+    /key-destruction|Destruction of keys/,
+  );
   shell(
     block('key import')
       .split('\n')
@@ -254,10 +269,13 @@ scene('status warns until a quorum of log keys has spares, which can sign a reco
   );
 });
 
-scene('no file outside the tokens holds one of their private keys, once the archives are destroyed', (t) => {
-  t.timeout(200_000);
-  t.deepEqual(filesWithTokenKeys(), ['fukuoka.tar']);
-});
+scene(
+  'no file outside the tokens holds one of their private keys, except the archive that was left on purpose',
+  (t) => {
+    t.timeout(200_000);
+    t.deepEqual(filesWithTokenKeys(), ['fukuoka.tar']);
+  },
+);
 
 scene('a new issuing key is generated on the token, and the old one is destroyed there', async (t) => {
   t.timeout(200_000);
@@ -350,7 +368,7 @@ scene(
     t.timeout(400_000);
     await certified();
     await tsa?.close();
-    shell(`${block('openssl cms')}taactl audit verify`);
+    shell(`AUDIT=${certificates.at(-1)?.sequence}\n${block('openssl cms')}taactl audit verify`);
     t.true(new Set(certificates.map(({ node }) => node)).size > 1);
     const genesis = new Uint8Array(readFileSync(at('genesis')));
     const { verify } = await releasedProgram(RELEASES[6]);

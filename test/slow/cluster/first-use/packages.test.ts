@@ -91,6 +91,10 @@ test.serial('a tarball compiled RocksDB for eleven minutes; now it brings the la
   const pointless = files.filter((name) => name.endsWith('.map') && !isWhole(name));
   t.deepEqual(pointless, [], 'source maps that point nowhere');
 
+  const koffi = join(dist, '..', 'node_modules', 'koffi');
+  t.notRegex(readFileSync(join(koffi, 'package.json'), 'utf8'), /"scripts"/);
+  await run(folder, process.execPath, join(dist, 'src', 'pki', 'signers', 'pkcs11', 'cryptoki.js'));
+
   const taad = join(prefix, 'bin', 'taad');
   t.regex(await run(folder, taad, 'build-rocksdb', '--help'), /^usage: /);
   const empty = newFolder('empty');

@@ -10,7 +10,7 @@ import type { SessionPeer } from '../../../src/node/node-api.js';
 import { durNs, monoNs, taiNs } from '../../../src/time/types.js';
 import { MS, S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
 import { simulatedSign } from '../../support/simulation/environment/signatures.js';
-import { onToken } from '../../support/simulation/environment/token.js';
+import { onHsm } from '../../support/simulation/environment/hsm.js';
 import { CLUSTER, clientKey, makeGenesis, registrationOf } from '../../support/simulation/genesis.js';
 import { Prng } from '../../support/simulation/prng.js';
 import { WORLD_START_TAI } from '../../support/simulation/units.js';
@@ -139,7 +139,7 @@ for (const version of [5, SUPPORTED_VERSION])
           signatures += 1;
           signer.cosign(message, done);
         };
-        return onToken({ ...signer, cosign }, token, { scheduler, life: node.life, prng }, () => undefined);
+        return onHsm({ ...signer, cosign }, token, { scheduler, life: node.life, prng }, () => undefined);
       };
       cluster.boot(node);
     }

@@ -4,10 +4,10 @@ import type { Prng } from '../prng.js';
 import type { Life, Scheduler } from '../scheduler.js';
 import { MS } from '../units.js';
 
-export const tokenFaultKinds = ['late', 'wrong', 'absent', 'silent'] as const;
+export const hsmFaultKinds = ['late', 'wrong', 'absent', 'silent'] as const;
 
-export interface TokenFault {
-  readonly kind: (typeof tokenFaultKinds)[number];
+export interface HsmFault {
+  readonly kind: (typeof hsmFaultKinds)[number];
   /** When it begins and how long it lasts, in milliseconds. */
   readonly at: number;
   readonly ms: number;
@@ -15,29 +15,29 @@ export interface TokenFault {
   readonly share: number;
 }
 
-export interface TokenDescription {
+export interface HsmDescription {
   readonly latencyMs: number;
   /** True: one signature at a time. False: each takes a time of its own, so that answers overtake each other. */
   readonly isSerial: boolean;
-  readonly faults: readonly TokenFault[];
+  readonly faults: readonly HsmFault[];
 }
 
 /** All faults end with the phase of faults, which lasts `faultMs`. */
-export function drawToken(prng: Prng, faultMs: number): TokenDescription {
-  const faults = Array.from({ length: prng.between(0, 3) }, (): TokenFault => {
+export function drawHsm(prng: Prng, faultMs: number): HsmDescription {
+  const faults = Array.from({ length: prng.between(0, 3) }, (): HsmFault => {
     const at = prng.between(0, faultMs - 200);
     const ms = Math.min(prng.between(100, 1500), faultMs - at);
-    return { kind: prng.pick(tokenFaultKinds), at, ms, share: prng.pick([0.3, 1]) };
+    return { kind: prng.pick(hsmFaultKinds), at, ms, share: prng.pick([0.3, 1]) };
   });
   return { latencyMs: prng.pick([1, 5, 20]), isSerial: prng.chance(0.5), faults };
 }
 
 /** Wraps a signer that answers at once. @param struck called for each request that a fault hits */
-export function onToken(
+export function onHsm(
   signer: NodeSigner,
-  { latencyMs, isSerial, faults }: TokenDescription,
+  { latencyMs, isSerial, faults }: HsmDescription,
   world: { readonly scheduler: Scheduler; readonly life: Life; readonly prng: Prng },
-  struck: (kind: TokenFault['kind']) => void,
+  struck: (kind: HsmFault['kind']) => void,
 ): NodeSigner {
   const { scheduler, life, prng } = world;
   let busyUntil = 0;
