@@ -75,13 +75,15 @@ async function fetchFacts(connection: Connection): Promise<ClusterFacts> {
       drillDays: drillDaysIn(policy.drillDays),
     },
     people: people.value.people,
-    devices: clients.value.clients.map(({ device, subscriber, stopped, held, policy: own }) => ({
+    devices: clients.value.clients.map(({ device, subscriber, stopped, held, tokenAudit, policy: own }) => ({
       id: device,
       subscriber,
       stopped,
       held,
       limit: BigInt(own?.limitNs ?? 0),
       lease: BigInt(own?.leaseNs ?? 0),
+      interval: BigInt(own?.intervalNs ?? 0),
+      byToken: tokenAudit != null,
     })),
     subscribers: subscribers.value.subscribers.map(({ subscriber, details, settledBefore }) => ({
       id: subscriber,

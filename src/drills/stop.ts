@@ -48,7 +48,13 @@ const stopMethods = (device: string): readonly StopMethod[] => [
 export async function stopDrill(connected: ClusterAccess, name: string, withinMs: number): Promise<Drill> {
   if (connected.credentials.identity.role !== 'admin')
     throw new CliError(exitCodes.denied, 'DRILL_REFUSED', 'only an admin could release the device again');
-  const { device, stopped } = await lookUpDevice(connected, name);
+  const { device, stopped, tokenAudit } = await lookUpDevice(connected, name);
+  if (tokenAudit != null)
+    throw new CliError(
+      exitCodes.failed,
+      'DRILL_REFUSED',
+      `${name} is audited by token and has no interlock, so it cannot acknowledge a stop; name a device that runs the SDK or taa-agent`,
+    );
   if (stopped)
     throw new CliError(
       exitCodes.failed,

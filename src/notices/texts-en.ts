@@ -26,7 +26,8 @@ Please check that the clocks of your devices are accurate enough.`,
 When: {at}
 Reason: {reason}
 
-Until the order is lifted, the device can issue no time-stamps and gets no certificates.
+Until the order is lifted, the device must issue no time-stamps and gets no certificates.
+{interlock}
 Please check that it has stopped, and contact us.`,
   ),
   deviceReleased: template(
@@ -42,7 +43,8 @@ It can issue time-stamps again once it has passed its next audit.`,
     `{device} has failed its audit.
 Since: {since}
 
-It can issue no time-stamps until it passes again.
+It must issue no time-stamps until it passes again.
+{interlock}
 Please check its clock and where that gets its time from. You will hear once a day while this goes on, and when it is over.`,
   ),
   deviceStillFailing: template(
@@ -51,7 +53,8 @@ Please check its clock and where that gets its time from. You will hear once a d
 Since: {since}
 Failed so far: {failures}
 
-It can issue no time-stamps until it passes again. Please check its clock and where that gets its time from.`,
+It must issue no time-stamps until it passes again. Please check its clock and where that gets its time from.
+{interlock}`,
   ),
   deviceRecovered: template(
     'A device passes its audits again',
@@ -265,5 +268,25 @@ When: {at}
 Reason: {reason}
 
 A released device can issue time-stamps again once it has passed its next audit, unless a stop order stands against it.`,
+  ),
+  tokensUnusable: template(
+    'A TSA cannot be audited',
+    `We requested time-stamps from {device} to audit its clock, and got none that we can use.
+Outcome: {outcome}
+Since: {since}
+Audits with this outcome: {failures}
+
+Its clock is vouched for only between two passed audits that are at most three intervals apart, with no unregistered key between them.
+Please check the TSA, and tell us if its URL, our account or its certificate has changed. If it signs with a key that you do not know, stop it.
+You will hear once a day while this goes on, and when it is over.`,
+  ),
+  tokensUsable: template(
+    'A TSA can be audited again',
+    `{device} has passed an audit again.
+Earlier outcome: {outcome}
+It lasted from {since} until {until}.
+Audits with this outcome: {failures}
+
+To learn whether a time-stamp of this period is vouched for, run taactl cert get --token.`,
   ),
 };

@@ -27,6 +27,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 理由: {reason}
 
 停止が解除されるまで、この機器はタイムスタンプを発行できません。時刻差証明書も発行されません。
+{interlock}
 機器が停止していることをご確認のうえ、下記へご連絡ください。`,
   ),
   deviceReleased: template(
@@ -43,6 +44,7 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 発生日時: {since}
 
 合格するまで、この機器はタイムスタンプを発行できません。
+{interlock}
 機器の時刻と、その同期元をご確認ください。続く場合は 1 日 1 回お知らせし、回復したときにもお知らせします。`,
   ),
   deviceStillFailing: template(
@@ -51,7 +53,8 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 発生日時: {since}
 これまでの不合格: {failures} 回
 
-合格するまで、この機器はタイムスタンプを発行できません。機器の時刻と、その同期元をご確認ください。`,
+合格するまで、この機器はタイムスタンプを発行できません。機器の時刻と、その同期元をご確認ください。
+{interlock}`,
   ),
   deviceRecovered: template(
     '時刻監査の合格（回復）',
@@ -266,5 +269,25 @@ export const textsJa: { readonly [K in NoticeKind]: string } = {
 理由: {reason}
 
 発行停止の指示が出ていない機器は、次の時刻監査に合格すると、タイムスタンプの発行を再開できます。`,
+  ),
+  tokensUnusable: template(
+    'TSA を監査できません',
+    `時刻監査のため {device} にタイムスタンプを要求しましたが、使用できるものが得られませんでした。
+結果: {outcome}
+発生日時: {since}
+この結果となった監査: {failures} 回
+
+時計が保証されるのは、合格した 2 回の監査が監査間隔の 3 倍以内にあり、その間に未登録の鍵による署名がない期間だけです。
+TSA の状態をご確認のうえ、URL、監査用アカウント、証明書に変更があればお知らせください。心当たりのない鍵で署名している場合は、TSA を停止してください。
+続く場合は 1 日 1 回お知らせし、回復したときにもお知らせします。`,
+  ),
+  tokensUsable: template(
+    'TSA の監査の再開',
+    `{device} が再び時刻監査に合格しました。
+それまでの結果: {outcome}
+期間: {since} から {until} まで
+この結果となった監査: {failures} 回
+
+この期間のタイムスタンプが保証されるかどうかは、taactl cert get --token で確認できます。`,
   ),
 };

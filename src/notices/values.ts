@@ -8,6 +8,8 @@ import type { LeapTable } from '../time/leap-table.js';
 import { formatNs } from '../time/duration-text.js';
 import { taiNs } from '../time/types.js';
 import { formatJst, formatUtc } from '../time/utc-label.js';
+import { tsaFailureTitles } from '../verify/answer/token-audit-messages.js';
+import { tsaFailures } from '../verify/token/audit.js';
 import { oneLine } from './template.js';
 import type { Values } from './variables.js';
 import type { Language } from '../base/language.js';
@@ -88,8 +90,20 @@ function textOf(
   if (typeof value !== 'string') return null;
   if (name === 'cause') return causeTitle('doubt', value, language);
   if (name === 'key') return causeTitle('keyCompromised', value, language);
+  if (name === 'interlock') return noInterlock[language];
+  if (name === 'outcome') return outcomeText(value, language);
   const known = name === 'device' ? nameOf(value) : undefined;
   return known === undefined ? oneLine(value) : `${oneLine(known)} (${value})`;
+}
+
+const noInterlock = {
+  en: 'This TSA has no interlock, so it goes on issuing until you stop it. Please stop it now.',
+  ja: 'この TSA にはインターロックがなく、お客様が停止するまで発行を続けます。直ちに停止してください。',
+} as const;
+
+function outcomeText(reason: string, language: Language): string {
+  const known = tsaFailures.find((failure) => failure === reason);
+  return known === undefined ? oneLine(reason) : `${tsaFailureTitles[language][known]} (${reason})`;
 }
 
 /** A line with an absent value is left out of a message, but the period of a doubt must be stated even if one end is open. */

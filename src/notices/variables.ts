@@ -15,10 +15,10 @@ type Variable<K extends NoticeKind> =
 
 const byKind: { readonly [K in NoticeKind]: readonly Variable<K>[] } = {
   termsChanged: ['device', 'changes'],
-  deviceStopped: ['device', 'reason'],
+  deviceStopped: ['device', 'reason', 'interlock'],
   deviceReleased: ['device', 'reason'],
-  deviceFailing: ['device', 'since'],
-  deviceStillFailing: ['device', 'since', 'failures'],
+  deviceFailing: ['device', 'since', 'interlock'],
+  deviceStillFailing: ['device', 'since', 'failures', 'interlock'],
   deviceRecovered: ['device', 'since', 'until', 'failures'],
   clockOut: ['node', 'site', 'since'],
   clockBack: ['node', 'site', 'since', 'until'],
@@ -41,6 +41,8 @@ const byKind: { readonly [K in NoticeKind]: readonly Variable<K>[] } = {
   doubtWithdrawn: ['doubt', 'cause', 'device', 'node', 'period', 'reason'],
   recordsLost: ['incident', 'since', 'until'],
   holdReleased: ['device', 'released', 'reason'],
+  tokensUnusable: ['device', 'outcome', 'since', 'failures'],
+  tokensUsable: ['device', 'outcome', 'since', 'until', 'failures'],
 };
 
 export const variablesOf = (kind: NoticeKind): readonly string[] => [...commonVariables, ...byKind[kind]];

@@ -42,7 +42,7 @@ import { interruptionAt } from '../subscribers/interruption-state.js';
 import type { RecordFields } from '../records.js';
 import type { TokenFacts } from '../../verify/token/audit.js';
 import { withoutEvidence } from '../token-audits/encoding.js';
-import { hasWrongSigner, isUnitInForce, refusalOfTokens, withSignerOf } from '../token-audits/evidence.js';
+import { isUnitInForce, refusalOfTokens, withSignerOf } from '../token-audits/evidence.js';
 import { judgeTokens } from '../token-audits/verdict.js';
 
 type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
@@ -101,7 +101,8 @@ function acceptAudit(context: ApplyContext, entry: DeviceState, audit: Audit): C
   if (audit.outcome === null) addPending(state, audit);
   else rememberFinishedAudit(entry, audit);
   context.events.push({ kind: 'measured', audit });
-  if (audit.judgement.verdict === 'fail' || hasWrongSigner(audit)) deviceFailed(context, audit);
+  if (audit.judgement.verdict === 'fail' || audit.facts.tokenAudit?.failure !== undefined)
+    deviceFailed(context, audit);
   return accept(audit.leaf);
 }
 

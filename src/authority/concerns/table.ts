@@ -158,6 +158,8 @@ export const concernsOfNotice: { readonly [K in NoticeKind]: readonly ConcernKin
   deviceFailing: NOBODY,
   deviceStillFailing: NOBODY,
   deviceRecovered: NOBODY,
+  tokensUnusable: NOBODY,
+  tokensUsable: NOBODY,
   termsChanged: NOBODY,
   clockBack: NOBODY,
   recoveryExpected: NOBODY,

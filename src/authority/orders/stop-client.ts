@@ -2,6 +2,7 @@ import type { LeafIndex } from '../../audit/types.js';
 import { orderFormat, reason } from '../../verify/order-fields.js';
 import { voidForStop } from '../audits/apply.js';
 import type { Happened } from '../commands/commands.js';
+import { interlockFact } from '../subscribers/notice-kinds.js';
 import { notify } from '../subscribers/outbox.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { isOrderedStop } from '../recovery/hold.js';
@@ -40,7 +41,8 @@ export const stopClient = orderKind(orderFormat('stopClient', { device, reason }
     context.events.push({ kind: 'stopOrdered', device: entry.device });
     voidForStop(context, new Set([order.device]));
     const subscribers = [entry.device.subscriber];
-    notify(context, { kind: 'deviceStopped', leaf, subscribers, facts: { device: order.device } });
+    const facts = { device: order.device, ...interlockFact(entry.device) };
+    notify(context, { kind: 'deviceStopped', leaf, subscribers, facts });
     // A device that was passing its audits is stopped without notice, so its subscriber is due an explanation.
     if (lastAuditPassed && stop === null)
       openIncident(context, { cause: 'emergencyStop', leaf, subscribers });

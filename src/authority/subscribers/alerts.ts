@@ -1,5 +1,5 @@
 /**
- * Alerts about lasting problems: a device that fails its audits, or a TAA clock outside its stated accuracy. Subscribers are notified at
+ * Alerts about lasting problems: a device that fails its audits, a TSA that gives no usable token, or a TAA clock outside its stated accuracy. Subscribers are notified at
  * once when an alert begins and ends, and daily while a device keeps failing. To keep a flapping alert from flooding them, only the first
  * few ends in a day are notified at once; later ones only after the recovery has lasted.
  */
@@ -7,9 +7,11 @@
 import type { LeafIndex } from '../../audit/types.js';
 import { clockReason, NS_PER_S, taiNs, type ClockState, type TaiNs, HOUR, DAY } from '../../time/types.js';
 import { compareKeys } from '../../base/cbor.js';
+import { tsaFailures, type TsaFailure } from '../../verify/token/audit.js';
 import { allSubscribers } from './entry-notices.js';
 import { memberInForce } from '../members/members.js';
 import type { Audit } from '../model.js';
+import { interlockFact } from './notice-kinds.js';
 import { notify } from './outbox.js';
 import { openIncident } from '../entries/register.js';
 import type { ApplyContext } from '../apply-context.js';
@@ -20,7 +22,8 @@ const CLOCK_GRACE_PERIOD = 300n * NS_PER_S;
 const MAX_IMMEDIATE_END_NOTICES = 3;
 
 export interface SubscriberAlert {
-  readonly of: 'device' | 'clock';
+  /** Each outcome of an audit by token is an alert of its own, so that a TSA that is down does not hide a wrong clock or signer. */
+  readonly of: 'device' | 'clock' | TsaFailure;
   /** The id of the device or the node. */
   readonly id: string;
   readonly since: TaiNs;
@@ -44,14 +47,19 @@ const keyOf = (of: SubscriberAlert['of'], id: string): string => `${of}/${id}`;
 
 // ---- devices -------------------------------------------------------------------------------------------------------
 
-export function deviceFailed(context: ApplyContext, { device, leaf }: Audit): void {
-  const known = context.state.outbox.troubles.get(keyOf('device', device));
-  if (known === undefined || known.isOver) raiseAlert(context, 'device', device, leaf, known, 1);
+/** Call it for the verdict `fail`, and for an audit by token that got no usable token. */
+export function deviceFailed(context: ApplyContext, { device, leaf, facts }: Audit): void {
+  const of = facts.tokenAudit?.failure ?? 'device';
+  const known = context.state.outbox.troubles.get(keyOf(of, device));
+  if (known === undefined || known.isOver) raiseAlert(context, of, device, leaf, known, 1);
   else storeAlert(context, { ...known, failures: known.failures + 1, well: null });
 }
 
-export const devicePassed = (context: ApplyContext, { device }: Audit, leaf: LeafIndex): void =>
+export function devicePassed(context: ApplyContext, { device, facts }: Audit, leaf: LeafIndex): void {
   resolveAlert(context, keyOf('device', device), leaf);
+  if (facts.tokenAudit !== undefined)
+    for (const of of tsaFailures) resolveAlert(context, keyOf(of, device), leaf);
+}
 
 // ---- clocks --------------------------------------------------------------------------------------------------------
 
@@ -125,7 +133,7 @@ export function evaluateAlerts(context: ApplyContext): void {
     else if (isOver) continue;
     else if (well !== null && context.time - well >= HOUR) notifyAlertEnded(context, alert, leaf);
     else if (told === null && context.time - since >= CLOCK_GRACE_PERIOD) notifyAlertRaised(context, alert);
-    else if (alert.of === 'device' && next <= context.time) notifyStillFailing(context, alert);
+    else if (alert.of !== 'clock' && next <= context.time) notifyStillFailing(context, alert);
   }
 }
 
@@ -133,7 +141,10 @@ function notifyAlertRaised(context: ApplyContext, alert: SubscriberAlert): void 
   const { of, id, since, leaf, failures } = alert;
   storeAlert(context, { ...alert, told: failures });
   if (of === 'device') {
-    notify(context, { kind: 'deviceFailing', leaf, ...toOwner(context, id), facts: { device: id, since } });
+    const facts = { device: id, since, ...interlockOf(context, id) };
+    notify(context, { kind: 'deviceFailing', leaf, ...toOwner(context, id), facts });
+  } else if (of !== 'clock') {
+    notifyNoToken(context, alert);
   } else {
     const clock = clockOf(context, id);
     notify(context, { kind: 'clockOut', leaf, subscribers: 'all', facts: { ...clock, since } });
@@ -151,8 +162,15 @@ function notifyStillFailing(context: ApplyContext, alert: SubscriberAlert): void
   const { id, since, leaf, failures, told } = alert;
   storeAlert(context, { ...alert, told: failures, next: taiNs(alert.next + DAY) });
   if (failures === told) return;
-  const facts = { device: id, since, failures };
-  notify(context, { kind: 'deviceStillFailing', leaf, ...toOwner(context, id), facts });
+  const facts = { device: id, since, failures, ...interlockOf(context, id) };
+  if (alert.of === 'device')
+    notify(context, { kind: 'deviceStillFailing', leaf, ...toOwner(context, id), facts });
+  else notifyNoToken(context, alert);
+}
+
+function notifyNoToken(context: ApplyContext, { of, id, since, leaf, failures }: SubscriberAlert): void {
+  const facts = { device: id, outcome: of, since, failures };
+  notify(context, { kind: 'tokensUnusable', leaf, ...toOwner(context, id), facts });
 }
 
 function notifyAlertEnded(context: ApplyContext, alert: SubscriberAlert, leaf: LeafIndex): void {
@@ -162,6 +180,9 @@ function notifyAlertEnded(context: ApplyContext, alert: SubscriberAlert, leaf: L
   if (of === 'device') {
     const facts = { device: id, since, until, failures };
     notify(context, { kind: 'deviceRecovered', leaf, ...toOwner(context, id), facts });
+  } else if (of !== 'clock') {
+    const facts = { device: id, outcome: of, since, until, failures };
+    notify(context, { kind: 'tokensUsable', leaf, ...toOwner(context, id), facts });
   } else {
     const facts = { ...clockOf(context, id), since, until };
     notify(context, { kind: 'clockBack', leaf, subscribers: 'all', facts });
@@ -172,6 +193,9 @@ function toOwner({ state }: ApplyContext, device: string): { readonly subscriber
   const owner = state.devices.get(device)?.device.subscriber;
   return { subscribers: owner === undefined ? [] : [owner] };
 }
+
+const interlockOf = ({ state }: ApplyContext, device: string) =>
+  interlockFact(state.devices.get(device)?.device);
 
 const clockOf = (
   { state }: ApplyContext,

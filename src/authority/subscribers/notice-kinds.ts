@@ -4,7 +4,7 @@
  */
 
 import type { TaiNs } from '../../time/types.js';
-import type { AuditPolicy } from '../model.js';
+import type { AuditPolicy, Device } from '../model.js';
 
 /** The scope of a suspension, an interruption or a termination. An absent field means all sites or all devices. */
 export interface NoticeScope {
@@ -22,6 +22,22 @@ interface DoubtFacts {
   readonly until?: TaiNs | undefined;
 }
 
+/** Present only for a TSA that is audited by token: nothing but its owner can stop it. */
+interface InterlockFact {
+  readonly interlock?: 'none';
+}
+
+export const interlockFact = (device: Device | undefined): InterlockFact =>
+  device?.tokenAudit === undefined ? {} : { interlock: 'none' };
+
+/** Audits by token that ended in the same way. `outcome` is their error reason, such as TSA_WRONG_SIGNER. */
+interface TokenOutcomeFacts {
+  readonly device: string;
+  readonly outcome: string;
+  readonly since: TaiNs;
+  readonly failures: number;
+}
+
 /** The facts that each kind of notice adds to the record that it is about. */
 export interface NoticeFacts {
   /** The audit policy changed for one device, or for all without overrides. Only the changed values are listed. */
@@ -30,12 +46,12 @@ export interface NoticeFacts {
     readonly was: Partial<AuditPolicy>;
     readonly now: Partial<AuditPolicy>;
   };
-  readonly deviceStopped: { readonly device: string };
+  readonly deviceStopped: InterlockFact & { readonly device: string };
   readonly deviceReleased: { readonly device: string };
   /** Sent at the device's first failed audit. */
-  readonly deviceFailing: { readonly device: string; readonly since: TaiNs };
+  readonly deviceFailing: InterlockFact & { readonly device: string; readonly since: TaiNs };
   /** Sent daily while the device keeps failing, with the number of failed audits so far. */
-  readonly deviceStillFailing: {
+  readonly deviceStillFailing: InterlockFact & {
     readonly device: string;
     readonly since: TaiNs;
     readonly failures: number;
@@ -106,6 +122,10 @@ export interface NoticeFacts {
   };
   /** How many of the subscriber's devices were released from that hold; a single one is named. */
   readonly holdReleased: { readonly device?: string | undefined; readonly released: number };
+  /** A TSA that is audited by token gave no usable token. Sent at the first such audit, and daily while it goes on. */
+  readonly tokensUnusable: TokenOutcomeFacts;
+  /** It has passed an audit again. */
+  readonly tokensUsable: TokenOutcomeFacts & { readonly until: TaiNs };
 }
 
 export type NoticeKind = keyof NoticeFacts;
@@ -119,6 +139,8 @@ const sinceVersion7 = [
   'recordsLost',
   'holdReleased',
   'rootDistrusted',
+  'tokensUnusable',
+  'tokensUsable',
 ] as const;
 
 /** Orders name these kinds, so a later state machine version may only append to the list. */

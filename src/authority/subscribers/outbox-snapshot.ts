@@ -4,6 +4,7 @@ import { taiNs } from '../../time/types.js';
 import { encodeOnce, type CborObject, type EncodedCbor } from '../../base/cbor.js';
 import { asBytes, asText, asUint, type CborReader } from '../../base/cbor-reader.js';
 import { asMap, readMapOf } from '../snapshot-readers.js';
+import { tsaFailures } from '../../verify/token/audit.js';
 import { emptyOutbox, enqueueNotice, type Notice, type Outbox } from './outbox.js';
 import type { SubscriberState } from './subscribers.js';
 import type { SubscriberAlert } from './alerts.js';
@@ -60,7 +61,7 @@ const readSubscriber = (reader: CborReader): SubscriberState => ({
 });
 
 const readAlert = (reader: CborReader): SubscriberAlert => ({
-  of: reader.oneOf('of', ['device', 'clock']),
+  of: reader.oneOf('of', ['device', 'clock', ...tsaFailures]),
   id: reader.text('id'),
   since: taiNs(reader.int64('since')),
   leaf: reader.uint('leaf'),

@@ -64,7 +64,7 @@ export function publishedSize(
   return size !== undefined && verifyCheckpoint(note, policyAtSize(size), verifier).ok ? size : null;
 }
 
-export const hasWrongSigner = ({ facts }: Audit): boolean => facts.tokenAudit?.failure === 'TSA_WRONG_SIGNER';
+const hasWrongSigner = ({ facts }: Audit): boolean => facts.tokenAudit?.failure === 'TSA_WRONG_SIGNER';
 
 /** The device after this audit was recorded. */
 export const withSignerOf = (device: Device, audit: Audit): Device =>

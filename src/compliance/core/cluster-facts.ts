@@ -61,6 +61,9 @@ export interface DeviceFacts {
   /** The limit and lease of the device's audit policy. Unit: ns. */
   readonly limit: bigint;
   readonly lease: bigint;
+  readonly interval: bigint;
+  /** It is audited by its time-stamp tokens, and so has no interlock and no lease. */
+  readonly byToken: boolean;
 }
 
 export interface SubscriberFacts {
@@ -111,7 +114,7 @@ export function factsOf(
       .people()
       .map(({ name, role, suspended, subscriber = '' }) => ({ name, role, suspended, subscriber })),
     devices: authority.devices().map((device) => {
-      const { limit, lease } = authority.policyFor(device);
+      const { limit, lease, interval } = authority.policyFor(device);
       return {
         id: device.id,
         subscriber: device.subscriber,
@@ -119,6 +122,8 @@ export function factsOf(
         held: device.held !== undefined,
         limit,
         lease,
+        interval,
+        byToken: device.tokenAudit !== undefined,
       };
     }),
     subscribers: [...authority.subscribers()].map(([id, { details, contacts }]) => ({

@@ -67,6 +67,8 @@ export function assess(
       : [{ kind: 'orders', count: staff.waitingOrders } as const]),
     ...('matters' in known ? ownConcerns(known) : recordedConcerns(known)),
   ];
+  const byToken = devices.filter((device) => device.byToken).length;
+  const inState = (wanted: Device['state']): number => devices.filter(({ state }) => state === wanted).length;
   return {
     ...{ leader, members, links, concerns },
     now: now === 0n ? null : label(now),
@@ -74,7 +76,8 @@ export function assess(
     verdict: 'matters' in known ? ownVerdictOf(concerns, known) : verdictOf(survey, concerns, known),
     otherMatters: own?.matters?.filter(({ status }) => status !== 'open') ?? [],
     limits: staff?.limits ?? null,
-    devices: { all: devices.length, issuing: devices.filter(({ state }) => state === 'certified').length },
+    devices: { all: devices.length - byToken, issuing: inState('certified') },
+    byToken: { all: byToken, passing: inState('withoutInterlock') },
     records: Number(best.logSize),
   };
 }

@@ -1,6 +1,7 @@
 /** Derives a device's current state from a node's ListClients answer. */
 
 import type { Connection } from '../../operator/connection.js';
+import { MAX_INTERVALS_APART } from '../../verify/moment/clock.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { Device, DeviceState } from '../view/devices.js';
@@ -26,6 +27,7 @@ export function deviceOf(client: Client__Output, present: Present): Device {
     name: nameOf(client),
     subscriber: client.subscriber,
     state,
+    byToken: client.tokenAudit != null,
     auditAgeS: audited === null ? null : seconds(now - audited),
     certificate: sequence === 0 ? null : { sequence, at: label(at), ageS: seconds(now - at) },
     leaseLeftS: state === 'certified' ? seconds(BigInt(client.leaseEndTaiNs) - now) : null,
@@ -46,6 +48,7 @@ function stateOf(client: Client__Output, { now, isCurrent }: Present): DeviceSta
   if (keys.length > 0 && keys.every(({ compromised }) => compromised)) return 'compromised';
   if (client.held) return 'held';
   if (client.stopped) return 'stopped';
+  if (client.tokenAudit != null) return tokenStateOf(client, { now, isCurrent });
   if (keys.every(({ suspended }) => suspended)) return 'suspended';
   if (client.lastSequence === '0') return 'new';
   if (client.failed || client.lastVerdict === 'VERDICT_FAIL') return 'failed';
@@ -60,6 +63,19 @@ function stateOf(client: Client__Output, { now, isCurrent }: Present): DeviceSta
   if (!isSilent && !isCertified && client.lastVerdict === 'VERDICT_PASS') return 'unknown';
   if (!isCurrent) return 'outdated';
   return isSilent ? 'silent' : 'expired';
+}
+
+function tokenStateOf(client: Client__Output, { now, isCurrent }: Present): DeviceState {
+  const reason = client.tokenAudit?.lastReason ?? '';
+  if (client.lastSequence === '0') return 'new';
+  if (client.failed || client.lastVerdict === 'VERDICT_FAIL') return 'failed';
+  if (reason === 'TSA_WRONG_SIGNER') return 'wrongSigner';
+  if (reason.startsWith('TSA_')) return 'noToken';
+  // The first audit may have passed and still be waiting for its certificate.
+  const isFirstPass = client.lastSequence === '1' && client.lastVerdict === 'VERDICT_PASS';
+  const passed = BigInt(isFirstPass ? client.lastAuditTaiNs : client.certifiedTaiNs);
+  if (now - passed <= MAX_INTERVALS_APART * BigInt(client.policy?.intervalNs ?? 0)) return 'withoutInterlock';
+  return isCurrent ? 'uncertified' : 'outdated';
 }
 
 /**

@@ -59,6 +59,7 @@ async function detailsOf(connection: Connection, device: string): Promise<api.De
     connectedTo: sessions
       .filter((each) => 'value' in each && each.value.clients[0]?.connected)
       .map(({ node }) => node),
+    url: client.tokenAudit?.url ?? null,
     lastSequence: Number(client.lastSequence),
     isHeld: client.held,
     limit: Number(policy?.limitNs),

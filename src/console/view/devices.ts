@@ -10,12 +10,18 @@ export const alertStates = [
   /** All of the TSA's keys were reported as stolen. */
   'compromised',
   'failed',
+  /** Its last audit by token was answered with a key that is not registered. */
+  'wrongSigner',
   /** Held after a recovery of the cluster. */
   'held',
   /** It has not been audited for several intervals. */
   'silent',
   /** It is audited, but got no certificate in time. */
   'expired',
+  /** Its last audit by token got no usable token. */
+  'noToken',
+  /** It is audited by token, and has had no certificate for three intervals. */
+  'uncertified',
   'stopped',
   /** It has no usable key, but one that can be restored. */
   'suspended',
@@ -25,7 +31,14 @@ export const alertStates = [
 export type AlertState = (typeof alertStates)[number];
 
 /** The worst first. `unknown`: the node is too old to tell of leases. */
-export const deviceStates = [...alertStates, 'new', 'unknown', 'certified', 'audited'] as const;
+export const deviceStates = [
+  ...alertStates,
+  'new',
+  'unknown',
+  'certified',
+  'audited',
+  'withoutInterlock',
+] as const;
 export type DeviceState = (typeof deviceStates)[number];
 
 export const isAlertState = (state: DeviceState): state is AlertState =>
@@ -36,6 +49,8 @@ export interface Device {
   readonly name: string;
   readonly subscriber: string;
   readonly state: DeviceState;
+  /** It is audited by its time-stamp tokens, and so has no interlock and no lease. */
+  readonly byToken: boolean;
   /** Age of its last audit, whatever the verdict. Null if there was none, or the node is too old to tell. */
   readonly auditAgeS: number | null;
   readonly certificate: { readonly sequence: number; readonly at: string; readonly ageS: number } | null;
@@ -48,6 +63,9 @@ export interface Device {
 export const deviceTones: Readonly<Record<DeviceState, Tone>> = {
   compromised: 'bad',
   failed: 'bad',
+  wrongSigner: 'bad',
+  noToken: 'warn',
+  uncertified: 'warn',
   held: 'warn',
   silent: 'warn',
   expired: 'warn',
@@ -58,6 +76,7 @@ export const deviceTones: Readonly<Record<DeviceState, Tone>> = {
   unknown: 'quiet',
   certified: 'good',
   audited: 'good',
+  withoutInterlock: 'good',
 };
 
 export const deviceMessages = bilingual<Readonly<Record<DeviceState, string>>>({
@@ -74,6 +93,10 @@ export const deviceMessages = bilingual<Readonly<Record<DeviceState, string>>>({
     unknown: 'Passed last audit',
     certified: 'May issue',
     audited: 'Audited only',
+    wrongSigner: 'Wrong signer',
+    noToken: 'No token',
+    uncertified: 'Not certified',
+    withoutInterlock: 'Passed, no interlock',
   },
   ja: {
     compromised: '鍵の危殆化',
@@ -88,6 +111,10 @@ export const deviceMessages = bilingual<Readonly<Record<DeviceState, string>>>({
     unknown: '前回の監査に合格',
     certified: '発行可',
     audited: '監査のみ',
+    wrongSigner: '署名者の不一致',
+    noToken: 'トークン取得不可',
+    uncertified: '証明書なし',
+    withoutInterlock: '合格（インターロックなし）',
   },
 });
 
@@ -100,6 +127,18 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
     ],
     failed: [
       'Its clock is outside the limit. Its owner corrects the clock; the next audit that passes permits issuing again.',
+    ],
+    wrongSigner: [
+      'The TSA answered with a key that is not registered for it. Its owner says whether the unit is new; only then does the TAA register it.',
+      'taactl client add-unit DEVICE CERTIFICATE',
+    ],
+    noToken: [
+      'The TSA gave no usable time-stamp at its last audit. Its history names the outcome and the node that asked.',
+      'taactl client history DEVICE',
+    ],
+    uncertified: [
+      'The TSA has had no certificate for three intervals, so its clock is not vouched for. It needs a registered unit, and its history shows what its audits found.',
+      'taactl client history DEVICE',
     ],
     held: [
       'The cluster was recovered, and stops given shortly before may be lost. The TAA checks this, and then releases the TSA.',
@@ -133,6 +172,18 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
     failed: [
       '時計の時刻差が規格値を超えています。所有者が時計を合わせ、次の監査に合格すると再び発行できます。',
     ],
+    wrongSigner: [
+      'TSA が、登録されていない鍵で署名して応答しました。新しいユニットであることを所有者に確認できた場合に限り、TAA が登録します。',
+      'taactl client add-unit DEVICE CERTIFICATE',
+    ],
+    noToken: [
+      '直近の監査で、使用できるタイムスタンプが得られませんでした。結果と、要求したノードは履歴で確認できます。',
+      'taactl client history DEVICE',
+    ],
+    uncertified: [
+      '監査間隔の 3 倍を過ぎても証明書が発行されておらず、時計は保証されていません。ユニットが登録されているかと、履歴の監査結果を確認してください。',
+      'taactl client history DEVICE',
+    ],
     held: [
       'クラスタを復旧したため、直前の停止指示が失われている可能性があります。TAA が確認したうえで保留を解除します。',
       'taactl recovery review',
@@ -163,6 +214,11 @@ export function deviceAdvice(state: AlertState, language: Language, isOfSubscrib
   const [text, ...commands] = advice[language][state];
   return [text, !isOfSubscriber && commands.map((command, i) => [i === 0 ? ' ' : ' → ', code(command)])];
 }
+
+export const noInterlockMessage = bilingual({
+  en: 'A TSA that is audited by token has no interlock. After a failed audit or a stop order it goes on issuing until its owner stops it.',
+  ja: 'トークンで監査する TSA にはインターロックがありません。監査に不合格となっても、停止を指示しても、所有者が停止するまで発行を続けます。',
+});
 
 export const deviceBadge = (state: DeviceState, language: Language): Tag =>
   badge(deviceTones[state], deviceMessages[language][state]);

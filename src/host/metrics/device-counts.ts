@@ -3,6 +3,7 @@
 import type { Authority } from '../../authority/api.js';
 import type { Device } from '../../authority/model.js';
 import type { LastResults } from '../../rpc/backend.js';
+import { MAX_INTERVALS_APART } from '../../verify/moment/clock.js';
 
 /**
  * `certified`: the lease of the last certificate is running. `expired`: that lease has ended. `failed`: the last audit found the clock
@@ -17,7 +18,7 @@ export interface DeviceCounts {
   readonly oldestCertificate: bigint | null;
 }
 
-type DeviceAudits = Pick<Authority, 'devices' | 'audit'>;
+type DeviceAudits = Pick<Authority, 'devices' | 'audit' | 'policyFor'>;
 
 /** @param now TAI, ns */
 export function countDevices(authority: DeviceAudits, now: bigint): DeviceCounts {
@@ -38,16 +39,22 @@ function deviceStateOf(
   now: bigint,
 ): { readonly state: DeviceState; readonly age: bigint } {
   const without = (state: DeviceState) => ({ state, age: 0n });
-  if (device.stop !== null || device.credentials.every(({ suspended }) => suspended))
+  const byToken = device.tokenAudit !== undefined;
+  if (device.stop !== null || (!byToken && device.credentials.every(({ suspended }) => suspended)))
     return without('stopped');
   if (device.lastSequence === 0) return without('new');
   const { certified, failed } = lastResultsOf(authority, device);
   if (failed || certified === null) return without(failed ? 'failed' : 'expired');
   const age = now - certified.at;
-  return { state: age <= certified.lease ? 'certified' : 'expired', age };
+  // A TSA without interlock has no lease. Its certificate counts for as long as the next one could still vouch for the time between.
+  const counts = byToken ? MAX_INTERVALS_APART * authority.policyFor(device).interval : certified.lease;
+  return { state: age <= counts ? 'certified' : 'expired', age };
 }
 
-export function lastResultsOf(authority: DeviceAudits, { id, lastSequence }: Device): LastResults {
+export function lastResultsOf(
+  authority: Pick<Authority, 'audit'>,
+  { id, lastSequence }: Device,
+): LastResults {
   let failed = false;
   for (let sequence = lastSequence; sequence > 0; sequence--) {
     const audit = authority.audit(id, sequence);

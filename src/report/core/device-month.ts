@@ -166,10 +166,11 @@ export class DeviceMonth {
 
   /** @param standards the device's own standards; empty if it follows the cluster's */
   report(standards: readonly Standard[]): Omit<DeviceReport, 'ntp'> {
-    const { device, registered, removed } = this.#device;
+    const { device, byToken, registered, removed } = this.#device;
     const gaps = this.#gaps();
     return {
       device,
+      withoutInterlock: byToken,
       registered,
       removed,
       standards,

@@ -24,6 +24,7 @@ export interface OverrideSince {
 export interface DeviceOnRecord {
   readonly device: string;
   readonly subscriber: string;
+  readonly byToken: boolean;
   readonly registered: TaiNs;
   removed: TaiNs | null;
   readonly overrides: OverrideSince[];
@@ -41,6 +42,7 @@ export class DevicesOnRecord {
       this.#devices.set(device, {
         device,
         subscriber: reader.subscriber,
+        byToken: reader.method === 'token',
         registered: since,
         removed: null,
         overrides: [{ since, policy: overridesIn(reader) }],

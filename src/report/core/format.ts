@@ -70,6 +70,11 @@ const sinceVersion2 = <T>({ read, write }: Field<T>, absent: NoInfer<T>): Field<
 });
 
 const flag: Field<boolean> = { read: (reader, key) => reader.bool(key), write: (value) => value };
+/** A flag that is written only if it is true. */
+const marker: Field<boolean> = {
+  read: (reader, key) => reader.has(key) && reader.bool(key),
+  write: (value) => value || undefined,
+};
 const int: Field<number> = { read: (reader, key) => reader.int(key), write: (value): CborInput => value };
 const integer: Field<bigint> = {
   read: (reader, key) => reader.int64(key),
@@ -147,6 +152,8 @@ const ntp = {
 
 const device = {
   device: words,
+  /** The device is audited by its time-stamp tokens, and nothing stops it when an audit fails. */
+  withoutInterlock: sinceVersion2(marker, false),
   registered: instant,
   /** When its registration was taken back. */
   removed: orNull(instant),

@@ -7,6 +7,7 @@ import type { CborMap } from '../../base/cbor.js';
 import { CborReader, isMap } from '../../base/cbor-reader.js';
 import type { ClusterPolicy } from '../../authority/model.js';
 import { DEFAULT_AUDIT_POLICY, readClusterPolicy } from '../../authority/policy.js';
+import { tokenPolicyOf } from '../../authority/token-audits/policy.js';
 import { ConcernLog, concernRecordTypes } from '../../history/concerns/concern-log.js';
 import { beginningOf, formatMonth, type Month } from '../../time/month.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
@@ -204,6 +205,7 @@ export class ReportContext {
     const { limit, interval, maxDelay, certificateLife } = {
       ...DEFAULT_AUDIT_POLICY,
       ...policy?.policy.audit,
+      ...(device?.byToken === true && { maxDelay: tokenPolicyOf(policy?.policy ?? {}).maxDelay }),
       ...override,
     };
     return { limit, interval, maxDelay, certificateLife };

@@ -72,7 +72,11 @@ function rowsOf(report: MonthlyReport, names: ReportNames): readonly Row[] {
       const id = device.device;
       const name = nameOf(names, id);
       return [
-        row('device', id, name, period, { ...counts(device.audits), ...range(device.offset) }),
+        row('device', id, name, period, {
+          ...counts(device.audits),
+          ...range(device.offset),
+          kind: device.withoutInterlock ? 'withoutInterlock' : '',
+        }),
         ...device.days.map(({ day, offset, ...results }) => ({
           ...{ about: 'device-day', id, name, ...dates(report, day) },
           ...counts(results),

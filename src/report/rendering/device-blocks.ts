@@ -35,6 +35,7 @@ function factsOf(device: DeviceReport, shown: RenderContext): readonly (readonly
   const units = names.devices.get(device.device)?.units ?? [];
   return [
     [words.deviceId, device.device],
+    ...(device.withoutInterlock ? [[words.method, words.byToken] as const] : []),
     ...units.map((unit, i): readonly [string, string] => [i === 0 ? words.units : '', unit]),
     [words.registered, `${utc(device.registered)} UTC`],
     ...(device.removed === null ? [] : [[words.removed, `${utc(device.removed)} UTC`] as const]),

@@ -1,5 +1,6 @@
 /** The report's messages in English and Japanese. Unknown codes are shown unchanged. */
 
+import { tsaFailureTitles } from '../../verify/answer/token-audit-messages.js';
 import type { Results } from '../core/format.js';
 import { countText } from './figures.js';
 import type { Language } from '../../base/language.js';
@@ -61,6 +62,11 @@ const english = {
   undecided: 'Other',
   range: 'TSA - UTC(NICT) [ms]',
   undecidedText: 'Other: audits that were inconclusive, given up, or not finished.',
+  method: 'Method',
+  byToken: 'by time-stamp tokens, without interlock',
+  byTokenText:
+    '* Audited by its time-stamp tokens, without interlock: nothing stops this TSA when an audit fails. Even while a certificate is ' +
+    'valid, its clock is vouched for only between two passed audits that are at most three intervals apart.',
   noValue: 'not measured',
   clocks: 'Clocks of the Time Assessment Authority',
   clocksText: (source: string): string =>
@@ -158,6 +164,7 @@ const english = {
     NOT_CONFIRMED: 'clock of the TAA not confirmed in time',
     NOT_ISSUED_IN_TIME: 'no certificate in time',
     NODE_REMOVED: 'measuring node left the TAA',
+    ...tsaFailureTitles.en,
   } as Readonly<Record<string, string>>,
 };
 
@@ -217,6 +224,11 @@ const japanese: ReportMessages = {
   undecided: 'その他',
   range: 'TSA－UTC(NICT) [ms]',
   undecidedText: 'その他：判定不能、取りやめ、結果待ちの監査。',
+  method: '監査の方法',
+  byToken: 'タイムスタンプトークンによる監査（インターロックなし）',
+  byTokenText:
+    '* タイムスタンプトークンによる監査で、インターロックはありません。監査に不合格でも、TSAは自動では停止しません。' +
+    '証明書の有効期間内でも、時計が保証されるのは、監査間隔の3倍以内にある2回の合格の間だけです。',
   noValue: '測定なし',
   clocks: 'TAA時計の精度',
   clocksText: (source) => `各拠点のTAA時計は、${source}にトレーサブルな基準と繰り返し比較しています。`,
@@ -311,6 +323,7 @@ const japanese: ReportMessages = {
     NOT_CONFIRMED: 'TAA時計の確認が間に合わず',
     NOT_ISSUED_IN_TIME: '証明書の発行が間に合わず',
     NODE_REMOVED: '測定したノードがTAAから離脱',
+    ...tsaFailureTitles.ja,
   },
 };
 

@@ -124,8 +124,8 @@ function results({ report, names, words }: RenderContext): readonly Block[] {
         { title: words.range, width: 27, right: true },
         { title: words.uncoveredShort, width: 15, right: true },
       ],
-      rows: devices.map(({ device, audits, offset, uncovered }) => [
-        nameOf(names, device),
+      rows: devices.map(({ device, withoutInterlock, audits, offset, uncovered }) => [
+        `${withoutInterlock ? '* ' : ''}${nameOf(names, device)}`,
         countText(audits.certified),
         ...(hasDoubts ? [countText(audits.inDoubt)] : []),
         countText(audits.failed),
@@ -135,6 +135,7 @@ function results({ report, names, words }: RenderContext): readonly Block[] {
       ]),
     },
     ...(devices.some(({ audits }) => othersOf(audits) > 0) ? [paragraph(words.undecidedText)] : []),
+    ...(devices.some(({ withoutInterlock }) => withoutInterlock) ? [paragraph(words.byTokenText)] : []),
   ];
 }
 

@@ -96,6 +96,10 @@ function describeClock(judged: JudgedMoment): PartMessage {
       `the clock was vouched for within ${limit}, because the moment lies in the lease of audit ${first}`,
       `監査 ${first} のリース期間内であり、時計は ±${limit} の範囲で保証されていました`,
     );
+  const moved = bilingual(
+    'The URL of the TSA was changed in between, so the audits may have measured different clocks.',
+    'ただし、その間に TSA の URL が変更されており、2 回の監査が別の時計を測定した可能性があります。',
+  );
   const restarted = bilingual(
     'The program of the TSA was restarted in between, perhaps with another clock.',
     'ただし、その間に TSA のプログラムが再起動しており、別の時計を使った可能性があります。',
@@ -103,7 +107,7 @@ function describeClock(judged: JudgedMoment): PartMessage {
   return because(
     `the clock was vouched for within ${limit}, because audit ${first} was passed before the moment and audit ${next} after it, and none failed in between`,
     `前の監査 ${first} と後の監査 ${next} に合格し、間に不合格はないため、時計は ±${limit} の範囲で保証されていました`,
-    clock.sameSession || judged.withoutInterlock ? undefined : restarted,
+    clock.sameSession ? undefined : judged.withoutInterlock ? moved : restarted,
   );
 }
 

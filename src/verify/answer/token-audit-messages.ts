@@ -1,10 +1,36 @@
 /** What answers and certificates say about a TSA that is audited by its time-stamp tokens, and therefore has no interlock. */
 
 import { hexOf } from '../../base/bytes.js';
+import type { Language } from '../../base/language.js';
 import type { TokenAudit } from '../certificate/token-audit.js';
 import { isFromTwoSites, isSignerAudited } from '../moment/facts.js';
 import type { JudgedMoment } from '../moment/index.js';
+import type { TsaFailure } from '../token/audit.js';
 import { bidiIsolate, bilingual, length, type Bilingual, type Line } from './text.js';
+
+/** Why a TSA gave no usable token, in the few words that notices, reports and the console show. */
+export const tsaFailureTitles: Readonly<Record<Language, Readonly<Record<TsaFailure, string>>>> = {
+  en: {
+    TSA_UNREACHABLE: 'TSA not reachable',
+    TSA_TIMEOUT: 'TSA did not answer in time',
+    TSA_ACCESS_DENIED: 'TSA denied access',
+    TSA_HTTP_ERROR: 'HTTP error of the TSA',
+    TSA_REJECTED: 'TSA rejected the request',
+    TSA_BAD_RESPONSE: 'unusable response of the TSA',
+    TSA_REPLAYED: 'token of another request',
+    TSA_WRONG_SIGNER: 'token signed with an unregistered key',
+  },
+  ja: {
+    TSA_UNREACHABLE: 'TSAに接続できない',
+    TSA_TIMEOUT: 'TSAが時間内に応答しない',
+    TSA_ACCESS_DENIED: 'TSAがアクセスを拒否',
+    TSA_HTTP_ERROR: 'TSAのHTTPエラー',
+    TSA_REJECTED: 'TSAが要求を拒否',
+    TSA_BAD_RESPONSE: 'TSAの応答が不正',
+    TSA_REPLAYED: '別の要求に対するトークン',
+    TSA_WRONG_SIGNER: '未登録の鍵で署名されたトークン',
+  },
+};
 
 export const noInterlockLine: Line = {
   field: 'interlock',

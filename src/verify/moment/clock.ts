@@ -10,8 +10,8 @@ export const MAX_INTERVALS_APART = 3n;
 
 export type ClockAnswer =
   /**
-   * `sameSession` is false if the TSA's program restarted in between, since it may then have read another clock. It is always false for
-   * audits by token, which do not see a restart.
+   * `sameSession` is false if the TSA's program restarted in between, or its URL was changed if it is audited by token. The two audits
+   * may then have measured different clocks.
    */
   | { readonly vouched: true; readonly by: 'bracket'; readonly sameSession: boolean }
   | { readonly vouched: true; readonly by: 'lease' }
@@ -69,7 +69,7 @@ export function judgeClock(
       answer: {
         vouched: true,
         by: 'bracket',
-        sameSession: before.tokenAudit === null && isSameSession(before, after),
+        sameSession: isSameSession(before, after),
       },
       failure,
     };

@@ -137,6 +137,28 @@ test('a device may issue until its lease ends, it fails or it is stopped', (t) =
     t.like(deviceWith(client), { state, leaseLeftS: state === 'certified' ? 0 : null });
 });
 
+test('a TSA that is audited by token never may issue, and its state names what its last audit found', (t) => {
+  const byToken = (age: bigint, lastReason = ''): Client => ({
+    ...quietFor(age),
+    keys: [],
+    certifiedTaiNs: String(NOW - age),
+    tokenAudit: { url: 'https://tsa.example/', lastReason },
+  });
+  for (const [client, state] of [
+    [byToken(3n * MINUTE), 'withoutInterlock'],
+    [byToken(3n * MINUTE + 1n), 'uncertified'],
+    [byToken(0n, 'DELAY_TOO_LONG'), 'withoutInterlock'],
+    [byToken(0n, 'TSA_TIMEOUT'), 'noToken'],
+    [byToken(0n, 'TSA_WRONG_SIGNER'), 'wrongSigner'],
+    [{ ...byToken(0n, 'TSA_TIMEOUT'), failed: true }, 'failed'],
+    [{ ...byToken(0n), stopped: true }, 'stopped'],
+  ] satisfies [Client, string][])
+    t.like(deviceWith(client), { state, byToken: true, leaseLeftS: null });
+  const devices = [byToken(0n), byToken(0n, 'TSA_WRONG_SIGNER')].map((client) => deviceWith(client));
+  const said = textOf(overviewView(assess(surveyOf([fukuoka, osaka, tokyo], []), devices, inside), 'en'));
+  t.regex(said, /pass without interlock\s*1 of 2.*One TSA signed with an unregistered key/s);
+});
+
 test('a device whose only key was stolen needs a new key, and nobody is advised to lift a stop', (t) => {
   const device = deviceWith({ ...quietFor(5n * DAY), keys: [stolen] });
   const said = textOf(overviewView(assess(surveyOf([fukuoka, osaka, tokyo], []), [device], inside), 'en'));

@@ -113,7 +113,7 @@ test('a text with a variable that does not exist is refused when it is given, wi
   };
   t.is(
     fault('Stopped\r\nSince {since}'),
-    'line 2: there is no {since} in a notice of this kind; use one of {subscriber}, {service}, {number}, {at}, {contact}, {device}, {reason}',
+    'line 2: there is no {since} in a notice of this kind; use one of {subscriber}, {service}, {number}, {at}, {contact}, {device}, {reason}, {interlock}',
   );
   t.regex(fault('Stopped\n{device'), /line 2: a single "\{"/);
   t.regex(fault('\uFEFF\n\n'), /line 1: the first line is the subject/);

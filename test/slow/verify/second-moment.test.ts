@@ -4,7 +4,7 @@ import { execFile, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import { bracketFromLog } from '../../../src/auditor/evidence/bracket.js';
 import { withDoubt } from '../../../src/auditor/evidence/source.js';
 import { taiNs } from '../../../src/time/types.js';
@@ -16,6 +16,7 @@ import { reportClockFault, thefts, unitKey } from '../../support/verify/answer-s
 import { unitCertificate } from '../../support/verify/token-maker.js';
 import { AuditedDevice, DAY, LEASE, instant } from '../../support/verify/audited-device.js';
 import { fixture } from '../../support/verify/fixtures.js';
+import { betweenPasses, stealUnit, TokenStory } from '../../support/verify/token-audit-stories.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const hasPython = spawnSync('python3', ['--version']).status === 0;
@@ -79,17 +80,12 @@ const doubtStories: typeof stories = {
 for (const [title, between] of Object.entries({ ...stories, ...lateStories, ...doubtStories })) {
   needsPython(`both verifiers say the same when ${title}`, async (t) => {
     t.timeout(120_000);
-    const directory = directoryFor(t, 'taa-second-moment-');
     const tsa = new AuditedDevice(7);
     const first = tsa.audit();
     between(tsa);
     tsa.audit();
     tsa.wait(2n * DAY + 50n * S);
     tsa.audit();
-    const file = (name: string, bytes: Uint8Array): string => {
-      writeFileSync(join(directory, name), bytes);
-      return join(directory, name);
-    };
     const moments = [-10n, 10n, 90n, 190n, 250n, 370n, 90_000n].map((seconds) => first + seconds * S);
     const [asked, doubts] = [instant(first + 10n * S), await tsa.doubtsFile()];
     const bracket = withDoubt(
@@ -98,24 +94,61 @@ for (const [title, between] of Object.entries({ ...stories, ...lateStories, ...d
       asked,
       tsa.trust,
     );
-    const beside = decodeBracket(bracket).doubts === undefined ? ['--doubts', file('doubts', doubts)] : [];
-    const files = [file('genesis', tsa.genesisFile), file('bracket', bracket), ...beside];
-    const { stdout, stderr } = await promisify(execFile)(
-      'python3',
-      [fixture('../second-verifier/verify_moment.py'), ...files, ...moments.map(String)],
-      { env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1' } },
-    );
-    const own = moments.map((moment) => {
-      const judged = judgeMoment([bracket, doubts], instant(moment), tsa.trust, nodeVerifier);
-      if (!judged.ok) throw new Error(judged.message);
-      const { clock, issuing, answer } = judged;
-      const settled = issuing.permitted && issuing.settled;
-      return { clock: clock.vouched, issuing: issuing.permitted, settled, answer };
-    });
-    const second = stdout
-      .trimEnd()
-      .split('\n')
-      .map((line): unknown => JSON.parse(line));
-    t.deepEqual(second, own, stderr);
+    await compareVerifiers(t, tsa, [bracket, doubts], moments);
   });
+}
+
+const tokenStories: Readonly<Record<string, () => TokenStory>> = {
+  ...Object.fromEntries(
+    Object.entries(betweenPasses).map(([title, [happens]]) => [
+      title,
+      () => new TokenStory(happens).passAgain(),
+    ]),
+  ),
+  'the unit was stolen': () => {
+    const story = new TokenStory().passAgain();
+    stealUnit(story);
+    return story;
+  },
+};
+
+for (const [title, tell] of Object.entries(tokenStories)) {
+  needsPython(`both verifiers say the same of audits by token when ${title}`, async (t) => {
+    t.timeout(120_000);
+    const story = tell();
+    const moments = [-20n, 0n, 30n, 52n, 400n].map((seconds) => story.moment + seconds * S);
+    await compareVerifiers(t, story.source, await story.evidence(), moments);
+  });
+}
+
+async function compareVerifiers(
+  t: ExecutionContext,
+  tsa: Pick<AuditedDevice, 'genesisFile' | 'trust'>,
+  [bracket, doubts]: readonly [Uint8Array, Uint8Array],
+  moments: readonly bigint[],
+): Promise<void> {
+  const directory = directoryFor(t, 'taa-second-moment-');
+  const file = (name: string, bytes: Uint8Array): string => {
+    writeFileSync(join(directory, name), bytes);
+    return join(directory, name);
+  };
+  const beside = decodeBracket(bracket).doubts === undefined ? ['--doubts', file('doubts', doubts)] : [];
+  const files = [file('genesis', tsa.genesisFile), file('bracket', bracket), ...beside];
+  const { stdout, stderr } = await promisify(execFile)(
+    'python3',
+    [fixture('../second-verifier/verify_moment.py'), ...files, ...moments.map(String)],
+    { env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1' } },
+  );
+  const own = moments.map((moment) => {
+    const judged = judgeMoment([bracket, doubts], instant(moment), tsa.trust, nodeVerifier);
+    if (!judged.ok) throw new Error(judged.message);
+    const { clock, issuing, answer } = judged;
+    const settled = issuing.permitted && issuing.settled;
+    return { clock: clock.vouched, issuing: issuing.permitted, settled, answer };
+  });
+  const second = stdout
+    .trimEnd()
+    .split('\n')
+    .map((line): unknown => JSON.parse(line));
+  t.deepEqual(second, own, stderr);
 }

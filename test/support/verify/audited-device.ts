@@ -65,6 +65,10 @@ export class AuditedDevice {
     this.device = this.cluster.authority.deviceByIdentity(identity)?.id ?? '';
   }
 
+  get keyed() {
+    return this.#keyed;
+  }
+
   get genesis() {
     return this.#keyed.genesis;
   }

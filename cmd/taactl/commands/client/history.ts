@@ -46,7 +46,7 @@ export const historyCommand = command(
     const to = given.to ?? now;
     const from = given.from ?? taiNs(to - DAY);
     const query = { device: flags.device, period: { from, to: to - 1n }, failed: flags.failed };
-    const { device, rows, known } = await (flags.dataDir === undefined
+    const { device, byToken, rows, known } = await (flags.dataDir === undefined
       ? fromCluster(flags, session, query)
       : fromDirectory(flags.dataDir, session, query));
     const audits = rows.map((row) => ({ ...row, doubts: doubtsOfAudit(known?.doubts ?? [], device, row) }));
@@ -57,12 +57,16 @@ export const historyCommand = command(
       return;
     }
     const output = flags.json ? 'json' : flags.output;
-    print(session, { ...flags, output }, documentOf(device, { from, to }, audits, areDoubtsKnown), () =>
-      [
-        `${device}, ${utc(from)} to ${utc(to)}: ${summaryOf(audits)}\n`,
-        auditTable(audits),
-        ...(areDoubtsKnown ? [] : [`${DOUBTS_UNKNOWN}\n`]),
-      ].join('\n'),
+    print(
+      session,
+      { ...flags, output },
+      documentOf(device, { from, to }, audits, areDoubtsKnown, byToken),
+      () =>
+        [
+          `${device}${byToken ? ' (audited by token, without interlock)' : ''}, ${utc(from)} to ${utc(to)}: ${summaryOf(audits)}\n`,
+          auditTable(audits),
+          ...(areDoubtsKnown ? [] : [`${DOUBTS_UNKNOWN}\n`]),
+        ].join('\n'),
     );
   },
 );
@@ -70,6 +74,7 @@ export const historyCommand = command(
 interface DeviceHistory {
   /** The device's id; the query has the name as the person typed it. */
   readonly device: string;
+  readonly byToken: boolean;
   readonly rows: readonly AuditRow[];
   readonly known: ListedDoubts | null;
 }
@@ -80,9 +85,9 @@ const fromCluster = (flags: LogFlags, session: Session, query: PastAuditQuery): 
     const { listDoubts } = await import('../../../../src/operator/doubts.js');
     await connection.askNewest();
     await warnOfStaleLeapTable(connected, session);
-    const { device } = await lookUpDevice(connected, query.device);
+    const { device, tokenAudit } = await lookUpDevice(connected, query.device);
     const rows = await fetchAudits(connection, session, { ...query, device });
-    return { device, rows, known: await listDoubts(connection) };
+    return { device, byToken: tokenAudit != null, rows, known: await listDoubts(connection) };
   });
 
 async function fetchAudits(
@@ -109,7 +114,8 @@ async function fromDirectory(path: string, session: Session, query: PastAuditQue
     const rows = await pastAudits(log, { ...query, device }, () => warnOfLogScan(session));
     const { doubts, unknownUntil } = log.authority.doubts();
     const isKept = log.authority.stateMachineVersion() >= DOUBTS_VERSION;
-    return { device, rows, known: isKept ? { doubts, complete: unknownUntil === null } : null };
+    const byToken = log.authority.device(device)?.tokenAudit !== undefined;
+    return { device, byToken, rows, known: isKept ? { doubts, complete: unknownUntil === null } : null };
   });
 }
 
@@ -190,7 +196,15 @@ const documentOf = (
   { from, to }: { readonly from: TaiNs; readonly to: TaiNs },
   audits: readonly Audit[],
   doubtsKnown: boolean,
-): Json => ({ device, from: utc(from), to: utc(to), doubtsKnown, audits: audits.map(auditJson) });
+  withoutInterlock: boolean,
+): Json => ({
+  device,
+  withoutInterlock,
+  from: utc(from),
+  to: utc(to),
+  doubtsKnown,
+  audits: audits.map(auditJson),
+});
 
 function auditJson(row: Audit): Json {
   const { found, end } = row;

@@ -8,6 +8,7 @@ import {
   deviceAdvice,
   deviceMessages,
   isAlertState,
+  noInterlockMessage,
   alertStates,
   type Device,
 } from '../../../../src/console/view/devices.js';
@@ -104,8 +105,8 @@ const documentOf = ({ keys, connected: _one, units: _hash, judged, ...client }: 
   })),
 });
 
-function stateOf({ judged: { state }, stopAcknowledged }: ClientWithState): string {
-  if (!isAlertState(state)) return 'active';
+function stateOf({ judged: { state, byToken }, stopAcknowledged }: ClientWithState): string {
+  if (!isAlertState(state)) return byToken ? 'active, no interlock' : 'active';
   return state === 'stopped' && !stopAcknowledged ? 'stop ordered' : deviceMessages.en[state].toLowerCase();
 }
 
@@ -122,12 +123,14 @@ const adviceFor = (clients: readonly ClientWithState[], { connection }: ClusterA
       (state) =>
         `\n${deviceMessages.en[state]}: ${textOf(deviceAdvice(state, 'en', connection.isOfSubscriber))}\n`,
     )
+    .concat(clients.some(({ judged }) => judged.byToken) ? `\n${noInterlockMessage.en}\n` : [])
     .join('');
 
-const connectedTo = (client: ListedClient): string => client.connectedTo.join(', ') || '-';
+const connectedTo = (client: ListedClient): string =>
+  client.tokenAudit == null ? client.connectedTo.join(', ') || '-' : 'by token';
 
 const lastInterval = (client: Client__Output): string =>
-  enumLabel(client.lastVerdict) === null
+  enumLabel(client.lastVerdict) === null || client.tokenAudit?.lastReason.startsWith('TSA_') === true
     ? '-'
     : `[${formatNs(BigInt(client.lastLowNs), true)}, ${formatNs(BigInt(client.lastHighNs), true)}]`;
 
@@ -157,7 +160,9 @@ function clientFields(client: ClientWithState, units: readonly ReturnType<typeof
     ['identity', client.identity],
     ['state', stateOf(client)],
     ...(client.stopped ? ([['stop order', `leaf ${client.stopOrder}: ${client.stopReason}`]] as const) : []),
-    ['connected to', connectedTo(client)],
+    ...(client.tokenAudit == null
+      ? [['connected to', connectedTo(client)] as const]
+      : tokenFields(client.tokenAudit)),
     ['last audit', client.lastSequence],
     ['audited', auditAge(client)],
     ['last verdict', enumLabel(client.lastVerdict) ?? '-'],
@@ -175,6 +180,20 @@ function clientFields(client: ClientWithState, units: readonly ReturnType<typeof
         ['time-stamping unit', `${subject}, until ${until} (SHA-256 ${hash})`] as const,
     ),
   ]);
+}
+
+function tokenFields({
+  url,
+  maxTokens,
+  lastReason,
+  lastDetail,
+}: NonNullable<Client__Output['tokenAudit']>): readonly (readonly [name: string, value: string])[] {
+  const outcome = lastDetail === '' ? lastReason : `${lastReason} (${lastDetail})`;
+  return [
+    ['audited by token at', url],
+    ['tokens for one audit', `at most ${maxTokens}`],
+    ...(lastReason === '' ? [] : [['last outcome', outcome] as const]),
+  ];
 }
 
 /** The audit policy as output fields. */

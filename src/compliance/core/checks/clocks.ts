@@ -1,6 +1,7 @@
 /** Compliance checks on the TAA's own clocks and on the audited clocks. */
 
 import { NS_PER_S, HOUR_S, DAY_S } from '../../../time/types.js';
+import { MAX_INTERVALS_APART } from '../../../verify/moment/clock.js';
 import type { DeviceFacts } from '../cluster-facts.js';
 import {
   amber,
@@ -198,9 +199,18 @@ export const devicesMeasured: Check = (context) => {
   const silent = facts.devices
     .filter(({ id, stopped }) => !stopped && now - (measurementOf(id)?.time ?? 0) > DAY_S)
     .map(({ id }) => id);
-  if (silent.length === 0) return found;
+  const unusable = facts.devices
+    .filter(({ id, stopped }) => !stopped && tsaFailureOf(measurementOf(id)) !== undefined)
+    .map(({ id }) => id);
+  const withoutToken = amber(
+    `the last audit got no usable token from ${abbreviatedList(unusable)}`,
+    `直近の監査で使用できるトークンが得られなかった機器：${abbreviatedList(unusable)}`,
+    { remedy: ['taactl client list'] },
+  );
+  const measured = unusable.length === 0 ? found : [...found, withoutToken];
+  if (silent.length === 0) return measured;
   return [
-    ...found,
+    ...measured,
     amber(
       `not measured in the last 24 hours, and not stopped: ${abbreviatedList(silent)}`,
       `停止中でないのに直近 24 時間の計測がない機器：${abbreviatedList(silent)}`,
@@ -216,13 +226,27 @@ export const certificatesIssued = recentRecordCheck('certificate', 'certificate'
 /** Twice the maximum number of devices. */
 const ACKNOWLEDGEMENTS = 8_192;
 
+export const devicesStoppable = withDevices((context) => {
+  const { devices } = context.facts;
+  const withInterlock = devices.filter(({ byToken }) => !byToken);
+  const without = abbreviatedList(devices.filter(({ byToken }) => byToken).map(({ id }) => id));
+  const unstoppable = amber(
+    `audited by token, without interlock: ${without}; the subscriber is told of a failure at once, and must stop the TSA itself`,
+    `トークンで監査しており、インターロックがない機器：${without}。不合格は直ちに通知しますが、TSA の停止は加入者が行う必要があります`,
+  );
+  return [
+    ...(withInterlock.length === 0 ? [] : stopsAcknowledged(context, withInterlock)),
+    ...(without === '' ? [] : [unstoppable]),
+  ];
+});
+
 /** A device counts as stoppable only if it has signed an acknowledgement of a stop. */
-export const devicesStoppable = withDevices(({ facts, past, now }) => {
+function stopsAcknowledged({ past, now }: CheckContext, devices: readonly DeviceFacts[]): readonly Finding[] {
   const last = new Map<string, PastRecord>();
   for (const record of past.records({ type: 'stopAcknowledgement' }, ACKNOWLEDGEMENTS).toReversed())
     last.set(record.fields('measurement').device, record);
   const olderThan = (age: number): readonly string[] =>
-    facts.devices.map(({ id }) => id).filter((id) => now - (last.get(id)?.time ?? 0) > age);
+    devices.map(({ id }) => id).filter((id) => now - (last.get(id)?.time ?? 0) > age);
   const drill = (ids: readonly string[]) => ({
     remedy: ids.slice(0, MAX_NAMED_ITEMS).map((id) => `taactl drill stop ${id}`),
   });
@@ -243,30 +267,41 @@ export const devicesStoppable = withDevices(({ facts, past, now }) => {
         drill(soon),
       ),
     ];
-  const { length } = facts.devices;
-  const records = facts.devices.slice(0, MAX_NAMED_ITEMS).map(({ id }) => last.get(id));
+  const { length } = devices;
+  const records = devices.slice(0, MAX_NAMED_ITEMS).map(({ id }) => last.get(id));
   return [
     green(
-      `every device (${length}) acknowledged a stop within a year`,
-      `全 ${length} 台が 1 年以内に停止指示に確認応答しました`,
+      `every device with an interlock (${length}) acknowledged a stop within a year`,
+      `インターロックのある全 ${length} 台が 1 年以内に停止指示に確認応答しました`,
       { records },
     ),
   ];
-});
+}
 
 function verdictOf({ fields }: PastRecord): string {
   return fields('measurement').judgement.verdict;
 }
 
 /** Allows one extra second, because both times were rounded to the second. */
-const isWithin = (lease: bigint, record: PastRecord | undefined, now: number): boolean =>
-  record !== undefined && now - record.time <= Number(lease / NS_PER_S) + 1;
+function isRecentFor(
+  { byToken, interval, lease }: DeviceFacts,
+  record: PastRecord | undefined,
+  now: number,
+): boolean {
+  const longest = byToken ? MAX_INTERVALS_APART * interval : lease;
+  return record !== undefined && now - record.time <= Number(longest / NS_PER_S) + 1;
+}
+
+/** The error reason of an audit by token that got no usable token, and so measured nothing. */
+const tsaFailureOf = (record: PastRecord | undefined): string | undefined =>
+  record?.fields('measurement').tokenAudit?.failure;
 
 /** Gives one finding per device. A stopped device issues nothing, whatever its clock says. */
 export const devicesWithinLimit = withDevices(({ facts, past, now }) => {
   const certificateOf = past.newestOfEach('certificate', facts.devices.length);
   const measurementOf = past.newestOfEach('measurement', facts.devices.length);
-  return facts.devices.map(({ id, stopped, limit, lease }) => {
+  return facts.devices.map((device) => {
+    const { id, stopped, limit, byToken } = device;
     const [record, measured] = [certificateOf(id), measurementOf(id)];
     const more = { records: [record], remedy: [`taactl client history ${id}`] };
     if (stopped) return amber(`${id} is ordered to stop`, `${id} は停止指示中です`, more);
@@ -276,7 +311,18 @@ export const devicesWithinLimit = withDevices(({ facts, past, now }) => {
         ...more,
         records: [measured],
       });
-    return !isWithin(lease, record, now)
+    if (tsaFailureOf(measured) === 'TSA_WRONG_SIGNER')
+      return red(`${id} signed with an unregistered key`, `${id} は未登録の鍵で署名しました`, {
+        ...more,
+        records: [measured],
+      });
+    if (byToken && !isRecentFor(device, record, now))
+      return red(
+        `${id} has had no certificate for three intervals`,
+        `${id} には監査間隔の 3 倍以内の証明書がありません`,
+        more,
+      );
+    return !isRecentFor(device, record, now)
       ? red(`${id} has no certificate whose lease runs`, `${id} には発行許可期間内の証明書がありません`, more)
       : green(
           `${id} is certified within ±${millisecondsOf(limit)}`,
@@ -289,10 +335,11 @@ export const devicesWithinLimit = withDevices(({ facts, past, now }) => {
 /** Ignores the verdict, because a failed audit also shows that faults are detected. */
 export const everyDeviceMeasured = withDevices(({ facts, past, now }) => {
   const measurementOf = past.newestOfEach('measurement', facts.devices.length);
-  return facts.devices.map(({ id, stopped, lease }) => {
+  return facts.devices.map((device) => {
+    const { id, stopped } = device;
     const record = measurementOf(id);
     const more = { records: [record], remedy: [`taactl client history ${id}`] };
-    return isWithin(lease, record, now)
+    return isRecentFor(device, record, now) && tsaFailureOf(record) === undefined
       ? green(`${id} is being measured`, `${id} は計測されています`, more)
       : finding(stopped ? 'amber' : 'red', `${id} is not being measured`, `${id} は計測されていません`, more);
   });

@@ -76,7 +76,9 @@ export interface Overview {
   /** Null for a subscriber. */
   readonly links: readonly Link[] | null;
   readonly limits: ClockLimits | null;
+  /** Those with an interlock. */
   readonly devices: { readonly all: number; readonly issuing: number };
+  readonly byToken: { readonly all: number; readonly passing: number };
   readonly records: number;
   /** The most serious first. */
   readonly concerns: readonly Concern[];

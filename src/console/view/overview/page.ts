@@ -37,7 +37,7 @@ const verdictTones: Readonly<Record<Verdict, Tone>> = {
 
 export function overviewView(shown: Overview, language: Language): Child {
   const say = messages[language];
-  const { verdict, members, links, devices, concerns, otherMatters } = shown;
+  const { verdict, members, links, devices, byToken, concerns, otherMatters } = shown;
   const answering = members.filter(({ clock }) => clock !== null);
   const bounds = answering.flatMap(({ clock }) => clock?.bound ?? []);
   const item = (concern: Concern): Tag => concernItem(concern, language, links === null);
@@ -46,6 +46,9 @@ export function overviewView(shown: Overview, language: Language): Child {
     h('div', { role: 'status' }, banner(verdictTones[verdict], say.verdicts[verdict])),
     figures([
       { name: say.issuing, value: say.of(count(devices.issuing), count(devices.all)) },
+      ...(byToken.all === 0
+        ? []
+        : [{ name: say.byToken, value: say.of(count(byToken.passing), count(byToken.all)) }]),
       { name: say.answering, value: say.of(count(answering.length), count(members.length)) },
       { name: say.worst, value: bounds.length === 0 ? '–' : `±${length(Math.max(...bounds))}` },
       { name: say.records, value: count(shown.records) },

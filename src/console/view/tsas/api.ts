@@ -11,6 +11,8 @@ export const devices = route<EmptyQuery, readonly Device[]>('tsas');
 /** Lengths are in ns. */
 export interface DeviceDetails extends Device {
   readonly connectedTo: readonly string[];
+  /** Where nodes request its tokens; null unless it is audited by token. */
+  readonly url: string | null;
   /** The number of its last audit. Numbers jump at a recovery, so this is no count. */
   readonly lastSequence: number;
   /** After a recovery. Only `taactl recovery release` lifts a hold. */

@@ -7,6 +7,7 @@ import {
   deviceMessages,
   foundText,
   isAlertState,
+  noInterlockMessage,
 } from '../devices.js';
 import { count, length, momentText, signed, span, time } from '../format.js';
 import { address, h, untrustedText, type Child, type Tag } from '../html.js';
@@ -84,12 +85,20 @@ export function openDevice(visit: Visit, device: string): void {
   );
 }
 
-function orderButton(visit: Visit, { id, name, stop, isHeld }: api.DeviceDetails, onDone: () => void): Child {
+function orderButton(
+  visit: Visit,
+  { id, name, stop, isHeld, byToken }: api.DeviceDetails,
+  onDone: () => void,
+): Child {
   if (isHeld && stop !== null) return null;
   const say = messages[visit.language];
   const [command, route, { action, title, explanation }] =
     stop === null
-      ? (['stopClient', api.stop, say.stop] as const)
+      ? ([
+          'stopClient',
+          api.stop,
+          byToken ? { ...say.stop, explanation: say.stopByToken } : say.stop,
+        ] as const)
       : (['releaseClient', api.release, say.release] as const);
   const send = (reason: string) => visit.request(route, { device: id, reason });
   const order = (): void =>
@@ -104,7 +113,7 @@ function orderButton(visit: Visit, { id, name, stop, isHeld }: api.DeviceDetails
 }
 
 export function deviceStatus(details: api.DeviceDetails, language: Language, isOfSubscriber: boolean): Child {
-  const { state, stop, isHeld, leaseLeftS, found } = details;
+  const { state, stop, isHeld, leaseLeftS, found, byToken } = details;
   const say = messages[language];
   return [
     isAlertState(state) &&
@@ -119,8 +128,9 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
       banner(
         'warn',
         say.stoppedFor(untrustedText(stop.reason)),
-        h('p', {}, stop.acknowledged ? say.acknowledged : say.unacknowledged),
+        !byToken && h('p', {}, stop.acknowledged ? say.acknowledged : say.unacknowledged),
       ),
+    byToken && note(noInterlockMessage[language]),
     figures([
       { name: say.state, value: deviceBadge(state, language) },
       { name: say.found, value: foundText(found) },
@@ -202,9 +212,11 @@ function aboutCard(details: api.DeviceDetails, language: Language): Tag {
     facts([
       [say.id, code(details.id)],
       [say.subscriber, untrustedText(details.subscriber)],
-      [say.connectedTo, untrustedText(details.connectedTo.join(', ') || '–')],
+      details.url === null
+        ? [say.connectedTo, untrustedText(details.connectedTo.join(', ') || '–')]
+        : [say.auditedAt, untrustedText(details.url)],
       [say.interval, span(details.interval / 1e9, language)],
-      [say.lease, span(details.lease / 1e9, language)],
+      [say.lease, details.byToken ? '–' : span(details.lease / 1e9, language)],
       [say.lastSequence, details.lastSequence === 0 ? '–' : String(details.lastSequence)],
     ]),
     h('p', {}, link(say.log, 'log', { device: details.id })),

@@ -26,6 +26,7 @@ export const messages = bilingual({
     back: '← All TSAs',
     about: 'This TSA',
     connectedTo: 'Connected to',
+    auditedAt: 'Audited by token at',
     limit: 'Limit',
     interval: 'Audited every',
     lease: 'Lease',
@@ -41,6 +42,8 @@ export const messages = bilingual({
       explanation:
         'The TSA stops issuing at once, and its subscriber is told. It stays stopped until an administrator releases it.',
     },
+    stopByToken:
+      'This TSA has no interlock. Its audits end and its subscriber is told, but only the subscriber can stop it.',
     release: {
       action: 'Release',
       title: (name: Child): Child => ['Release ', name],
@@ -101,6 +104,7 @@ export const messages = bilingual({
     back: '← TSA の一覧',
     about: 'この TSA について',
     connectedTo: '接続先',
+    auditedAt: 'トークンの要求先',
     limit: '規格値',
     interval: '監査の間隔',
     lease: 'リース',
@@ -115,6 +119,8 @@ export const messages = bilingual({
       title: (name) => [name, ' を停止'],
       explanation: 'TSA は直ちに発行を停止し、加入者に通知されます。管理者が解除するまで停止は続きます。',
     },
+    stopByToken:
+      'この TSA にはインターロックがありません。監査を止めて加入者に通知しますが、TSA を停止できるのは加入者だけです。',
     release: {
       action: '停止を解除',
       title: (name) => [name, ' の停止を解除'],

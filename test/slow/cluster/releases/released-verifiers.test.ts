@@ -3,8 +3,10 @@
 import test from 'ava';
 import { withDoubt } from '../../../../src/auditor/evidence/source.js';
 import { receiptFromLog } from '../../../../src/auditor/evidence/receipt.js';
+import { readCertificateRecord } from '../../../../src/verify/log/audit-records.js';
 import { audited, bracketOf, made, thefts, token } from '../../../support/verify/answer-stories.js';
-import { AuditedDevice } from '../../../support/verify/audited-device.js';
+import { TokenStory } from '../../../support/verify/token-audit-stories.js';
+import { AuditedDevice, instant } from '../../../support/verify/audited-device.js';
 import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
 
 for (const release of Object.values(RELEASES))
@@ -28,5 +30,39 @@ for (const release of Object.values(RELEASES))
       if (release === RELEASES[5]) return;
       t.like(verify.judgeMoment([clean], { at: made }, trust, verify.nodeVerifier), { covered: true });
       t.like(verify.judgeMoment([doubted], { at: made }, trust, verify.nodeVerifier), { ok: false });
+    },
+  );
+
+for (const release of Object.values(RELEASES))
+  test.serial(
+    `${release} accepts a certificate by token, and never finds that issuing was permitted`,
+    async (t) => {
+      t.timeout(900_000);
+      const { verify } = await releasedProgram(release);
+      const story = new TokenStory().passAgain();
+      const { source, tsa } = story;
+      const trust = verify.trustOfGenesis(
+        verify.verifyGenesis(source.genesisFile, verify.nodeVerifier).genesis,
+      );
+      const receipt = await receiptFromLog(source.log(), tsa.device, 1);
+      const audit = verify.verifyCertificateBundle(null, receipt, trust, verify.nodeVerifier);
+      if (!audit.ok) throw new Error(audit.message);
+      // The first release judges no moment. Its SDK takes the permission from the lease alone.
+      t.like(audit.statement, { verdict: 'pass', lease: 0n });
+      if (release === RELEASES[5]) return;
+      // Its answer can change only at these instants.
+      const { earliest, latest } = audit.statement.measuredAt;
+      const recorded = readCertificateRecord(audit.receipt.issuance.leaf)?.time ?? 0n;
+      const moments = [earliest, latest, recorded, story.moment].flatMap((time) => [
+        time - 1n,
+        time,
+        time + 1n,
+      ]);
+      const [bracket] = await story.evidence();
+      for (const files of [[bracket], [receipt]])
+        for (const moment of moments) {
+          const judged = verify.judgeMoment(files, instant(moment), trust, verify.nodeVerifier);
+          t.like(judged, { ok: true, covered: false, issuing: { permitted: false } });
+        }
     },
   );

@@ -1,0 +1,36 @@
+/** What the criteria and the metrics make of a TSA that is audited by token. */
+
+import test from 'ava';
+import { countDevices } from '../../../src/host/metrics/device-counts.js';
+import { S } from '../../support/authority/cluster.js';
+import { TokenAuditedDevice } from '../../support/authority/token-device.js';
+import { Story } from '../../support/compliance/story.js';
+
+test('a TSA without interlock is never shown as stoppable, and counts as accurate for three intervals', async (t) => {
+  const tsa = new TokenAuditedDevice();
+  const { cluster } = tsa;
+  const story = Object.assign(new Story(7, false), { cluster });
+  const colours = async () => [
+    await story.colour('TIS-7.7.2-01', 'etsi-319-421'),
+    await story.colour('TIS-7.7.2-05', 'etsi-319-421'),
+    countDevices(cluster.authority, cluster.now).states.certified,
+  ];
+  const wait = (seconds: bigint): void => {
+    cluster.now += seconds * S;
+    story.passDays(0);
+  };
+  wait(5n);
+  tsa.audit();
+  t.regex(await story.faults('T3'), /^amber: audited by token, without interlock: d-/m);
+  t.notRegex(await story.faults('T3'), /no stop acknowledged/);
+  wait(170n);
+  t.deepEqual(await colours(), ['green', 'green', 1]);
+  wait(20n);
+  t.deepEqual(await colours(), ['red', 'red', 0]);
+  tsa.audit();
+  tsa.fail('TSA_TIMEOUT');
+  t.deepEqual(await colours(), ['green', 'red', 1]);
+  t.regex(await story.faults('O1.1'), /amber: the last audit got no usable token/);
+  tsa.fail('TSA_WRONG_SIGNER');
+  t.is(await story.colour('TIS-7.7.2-01', 'etsi-319-421'), 'red');
+});

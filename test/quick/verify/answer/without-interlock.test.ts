@@ -1,0 +1,143 @@
+/** The answer about a TSA that is audited by token. */
+
+import test from 'ava';
+import { receiptFromLog } from '../../../../src/auditor/evidence/receipt.js';
+import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
+import { createUnit, type TimeStampingUnit } from '../../../../src/lab/rfc3161/unit.js';
+import { examine, recognise } from '../../../../src/public/examination.js';
+import { answerOf } from '../../../../src/public/outcome-messages.js';
+import { taiNs } from '../../../../src/time/types.js';
+import {
+  describeCertificate,
+  describeMoment,
+  judgeCertificate,
+  judgeMoment,
+  nodeVerifier,
+  verifyCertificateBundle,
+  type Asked,
+  type JudgedMoment,
+} from '../../../../src/verify/index.js';
+import { encodeTimeStampRequest } from '../../../../src/verify/token/request.js';
+import { S } from '../../../support/authority/cluster.js';
+import { instant } from '../../../support/verify/audited-device.js';
+import { betweenPasses, stealUnit, TokenStory } from '../../../support/verify/token-audit-stories.js';
+
+function judge(
+  story: TokenStory,
+  files: readonly Uint8Array[],
+  asked: Asked = instant(story.moment),
+): JudgedMoment {
+  const judged = judgeMoment(files, asked, story.source.trust, nodeVerifier);
+  if (!judged.ok) throw new Error(judged.message);
+  return judged;
+}
+
+const answerAbout = async (story: TokenStory, asked: Asked = instant(story.moment)): Promise<JudgedMoment> =>
+  judge(story, await story.evidence(asked), asked);
+
+const lineOf = (judged: JudgedMoment, field: string): string | undefined =>
+  describeMoment(judged).lines.find((line) => line.field === field)?.text.en;
+
+function tokenAt(time: bigint, unit: TimeStampingUnit): Asked {
+  const request = encodeTimeStampRequest({ digest: new Uint8Array(32), nonce: 1n });
+  return { token: answerTimeStampRequest(request, unit, time - 37n * S, { wholeSeconds: true }) };
+}
+
+for (const [title, [happens, answer, because]] of Object.entries(betweenPasses))
+  test(`between two passes by token ${title}: ${answer}`, async (t) => {
+    const judged = await answerAbout(new TokenStory(happens).passAgain());
+    t.like(judged, {
+      answer,
+      covered: because === undefined,
+      withoutInterlock: true,
+      clock: because === undefined ? { by: 'bracket' } : { because },
+      issuing: { permitted: false },
+    });
+    t.notRegex(JSON.stringify(describeMoment(judged)), /permitted|\blease|undefined/);
+  });
+
+test('the answer without interlock says whether two sites audited', async (t) => {
+  const [two, one] = [new TokenStory().passAgain(), new TokenStory().passAgain('n1')];
+  const { title, tone } = describeMoment(await answerAbout(two));
+  t.is(tone, 'good');
+  t.regex(title.en, /^Yes, without interlock: .* from two sites/);
+  t.regex(title.ja, /^はい（インターロックなし）：.*2 つの拠点/);
+  t.regex(describeMoment(await answerAbout(one)).title.en, /^Yes, without interlock: .* from one site/);
+  t.regex(lineOf(await answerAbout(one), 'sites') ?? '', /rest on that site alone/);
+});
+
+test('one pass by token vouches for no moment, not even that of its measurement', async (t) => {
+  const story = new TokenStory();
+  const { before, answer } = await answerAbout(story);
+  const measured = await answerAbout(story, instant(before?.statement.measuredAt.earliest ?? 0n));
+  t.deepEqual([answer, measured.answer], ['notShown', 'notShown']);
+  t.regex(lineOf(measured, 'clock') ?? '', /vouched for only between two/);
+});
+
+test('two receipts cannot hide a wrong signer or a failure between them', async (t) => {
+  for (const title of ['another key signed', 'the clock was wrong']) {
+    const story = new TokenStory(betweenPasses[title]?.[0]).passAgain();
+    const receipts = [1, 3].map((sequence) => receiptFromLog(story.source.log(), story.tsa.device, sequence));
+    const [, doubts] = await story.evidence();
+    t.is(judge(story, [...(await Promise.all(receipts)), doubts]).answer, 'notShown', title);
+  }
+});
+
+test('a TSA without interlock that was ordered to stop gets a no', async (t) => {
+  const story = new TokenStory(({ source, tsa: { device } }) =>
+    source.order({ command: 'stopClient', device, reason: 'unpaid' }),
+  );
+  story.wait(10n * S);
+  const judged = await answerAbout(story, instant(story.moment + 15n * S));
+  t.regex(describeMoment(judged).title.en, /^No: a stop order stood since/);
+});
+
+test('without interlock, the answer waits for a doubts file but not for settlement', async (t) => {
+  const story = new TokenStory().passAgain();
+  const [bracket] = await story.evidence();
+  const judged = judge(story, [bracket]);
+  t.deepEqual([judged.answer, judged.missing], ['provisional', ['doubts']]);
+  t.regex(describeMoment(judged).title.en, /^Provisional, without interlock: /);
+});
+
+test('a stolen unit key puts the audits in doubt that it signed, and the moments before them', async (t) => {
+  const story = new TokenStory().passAgain();
+  stealUnit(story);
+  const [bracket] = await story.evidence();
+  t.is(judge(story, [bracket]).answer, 'inDoubt');
+});
+
+test('the answer about a token says if the audits measured another unit, or another URL', async (t) => {
+  const story = new TokenStory();
+  const { tsa } = story;
+  const [spare, foreign] = ['Spare', 'Foreign'].map((name) =>
+    createUnit(name, { notBefore: 1_700_000_000, notAfter: 2_100_000_000 }),
+  ) as [TimeStampingUnit, TimeStampingUnit];
+  tsa.units([tsa.unit.certificate, spare.certificate]);
+  const time = story.passAgain().tsa.cluster.now;
+  const url = new TextEncoder().encode('https://other.example/');
+  tsa.orderWith(url, (details) => ({ command: 'setTokenUrl', device: tsa.device, details }));
+  story.passAgain('n1');
+  const [own, other] = [
+    await answerAbout(story, tokenAt(time, tsa.unit)),
+    await answerAbout(story, tokenAt(time, spare)),
+  ];
+  t.deepEqual([own.answer, lineOf(own, 'unit')], ['yesWithoutInterlock', undefined]);
+  t.regex(lineOf(own, 'clock') ?? '', /The URL of the TSA was changed/);
+  t.regex(lineOf(other, 'unit') ?? '', /measured another time-stamping unit/);
+  t.is((await answerAbout(story, tokenAt(time, foreign))).answer, 'no');
+});
+
+test('a certificate by token says that there is no interlock, also in verify.html', async (t) => {
+  const story = new TokenStory().passAgain();
+  const { source, tsa } = story;
+  const [receipt, [, doubts]] = [await receiptFromLog(source.log(), tsa.device, 1), await story.evidence()];
+  const audit = verifyCertificateBundle(null, receipt, source.trust, nodeVerifier);
+  const judged = audit.ok ? judgeCertificate(audit, [doubts], source.trust, nodeVerifier) : audit;
+  if (!judged.ok) throw new Error(judged.message);
+  t.regex(describeCertificate(judged).title.en, /^Yes, without interlock: the certificate is genuine/);
+  const files = [source.genesisFile, receipt, doubts].map(recognise);
+  const page = JSON.stringify(answerOf(examine({ files, at: '', published: '' }), taiNs(tsa.cluster.now)));
+  t.regex(page, /By 2 RFC 3161 tokens with a resolution of 1(\.0+)?\ss, without interlock/);
+  t.regex(page, /nothing stops it when an audit fails/);
+});

@@ -1,0 +1,251 @@
+/** A real cluster audits TSAs that contain none of this project's code: `openssl ts`, and BouncyCastle with planted offsets. */
+
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { LabCluster } from '../../../src/lab/lab-cluster.js';
+import { LAB_POLICY } from '../../../src/lab/laboratory.js';
+import { freePorts } from '../../../src/lab/ports.js';
+import { LogReader } from '../../../src/operator/log-reader.js';
+import { durNs } from '../../../src/time/types.js';
+import { readMeasurementRecord, readCertificateRecord } from '../../../src/verify/log/audit-records.js';
+import { readSignedData } from '../../../src/verify/certificate/cms.js';
+import { decodeStatement, type TimeAuditStatement } from '../../../src/verify/index.js';
+import { AgentProcess, writeAgentFiles } from '../../support/agent/setup.js';
+import { commandLine, connection } from '../../support/cluster/command-line.js';
+import { until } from '../../support/cluster/until.js';
+import { hasOpenssl } from '../../support/openssl.js';
+import { runInShell, runnableBlocks } from '../../support/taactl/documents.js';
+import {
+  hasBouncyCastle,
+  makeUnit,
+  plantOffset,
+  startBouncyCastleTsa,
+  startOpensslTsa,
+  type RealTsa,
+  type Unit,
+} from '../../support/tsa/real-tsas.js';
+
+const GUIDE = 'guides/token-audits.md';
+const MS = 1_000_000n;
+
+const hasTools = hasOpenssl && spawnSync('curl', ['--version']).status === 0;
+const hasJava = hasTools && hasBouncyCastle();
+const needsTools = hasTools ? test.serial : test.serial.skip;
+const needsJava = hasJava ? test.serial : test.serial.skip;
+
+let directory: string;
+let cluster: LabCluster;
+let unit: Unit;
+let bouncyCastle: RealTsa;
+const closers: (() => Promise<void>)[] = [];
+
+test.before(async () => {
+  directory = mkdtempSync(join(tmpdir(), 'taa-real-tsas-'));
+  if (!hasTools) return;
+  unit = makeUnit(join(directory, 'unit'), 'Example Unit 1');
+  cluster = await LabCluster.start({ directory: join(directory, 'cluster'), policy: LAB_POLICY });
+  closers.push(() => cluster.close());
+  if (!hasJava) return;
+  bouncyCastle = await startBouncyCastleTsa(unit);
+  closers.push(() => bouncyCastle.close());
+});
+
+test.after.always(async () => {
+  await Promise.all(closers.map((close) => close()));
+  rmSync(directory, { recursive: true, force: true });
+});
+
+/** taactl as the administrator. @throws unless it succeeds */
+async function admin(...args: string[]) {
+  const ran = await commandLine(cluster)(...args);
+  if (ran.code !== 0) throw new Error(`taactl ${args.join(' ')}: ${ran.out}${ran.err}`);
+  return ran;
+}
+
+const register = (name: string, url: string, interval: string) =>
+  admin(
+    ...['client', 'register', '--url', url, '--name', name, '--subscriber', 'example-corp'],
+    ...['--unit', unit.certificate, '--interval', interval],
+  );
+
+interface PastAudit {
+  readonly utc: string;
+  readonly result: string;
+  readonly reason: string;
+  readonly lowNs: string;
+  readonly highNs: string;
+}
+
+const historyOf = async (name: string): Promise<readonly PastAudit[]> =>
+  (await admin('client', 'history', name, '--json')).json()['audits'] as PastAudit[];
+
+/** The first audit with this result or reason that is measured after `time`, in POSIX ms. */
+async function auditAfter(name: string, time: number, outcome: string): Promise<PastAudit> {
+  const found: PastAudit[] = [];
+  await until(`${outcome} of ${name}`, async () => {
+    // Asking ten times a second would take more processor time than the audits.
+    await new Promise((resolve) => setTimeout(resolve, 900));
+    const matches = ({ utc, result, reason }: PastAudit): boolean =>
+      Date.parse(utc) > time && [result, reason].includes(outcome);
+    return found.push(...(await historyOf(name)).filter(matches)) > 0;
+  });
+  return found[0] as PastAudit;
+}
+
+/** A shell in a new folder, with the administrator's settings, the unit's certificate and `TSA_URL`. */
+function shellFor(name: string, url: string): (script: string) => string {
+  const folder = join(directory, name);
+  mkdirSync(folder);
+  copyFileSync(unit.certificate, join(folder, 'unit.pem'));
+  const { administrator, genesisFile } = cluster.files;
+  const environment = {
+    TAACTL_ENDPOINTS: connection(administrator, cluster.ports)[1] ?? '',
+    TAACTL_CA: administrator.files.authority,
+    TAACTL_CERT: administrator.files.certificate,
+    TAACTL_KEY: administrator.files.key,
+    TAACTL_GENESIS: genesisFile,
+    TSA_URL: url,
+    no_proxy: '127.0.0.1',
+  };
+  return (script) => {
+    const { code, out, err } = runInShell(script.replaceAll('appliance-1', name), folder, environment);
+    if (code !== 0) throw new Error(`${script} ended with ${code}: ${out}${err}`);
+    return out;
+  };
+}
+
+/** The first word of each line. Ids and times differ between runs, and these labels do not. */
+const labelsOf = (output: string): readonly string[] => output.match(/^[A-Za-z]+\b(?!-)/gm) ?? [];
+
+/** @param offset of the TSA's clock, in ns */
+async function followGuide(t: ExecutionContext, name: string, url: string, offset: bigint): Promise<void> {
+  const [registration = '', status = '', stamp = '', get = '', verify = ''] = runnableBlocks(GUIDE);
+  const shell = shellFor(name, url);
+  shell(registration);
+  const first = await auditAfter(name, 0, 'passed');
+  t.true(BigInt(first.lowNs) <= offset && offset <= BigInt(first.highNs), JSON.stringify(first));
+  // A genTime in whole seconds stands for that whole second, so the audits around the token must keep clear of it.
+  await until('the next second but one', () => Date.now() > Date.parse(first.utc) + 2_000);
+  const shown = shell(`${status}${stamp}`);
+  await auditAfter(name, Date.now() + 2_000, 'passed');
+  const answer = shell(get);
+  t.log(shown, answer);
+  t.regex(answer, /^Yes, without interlock: the clock was vouched for by audits from two sites/);
+  t.regex(answer, /^signer +Yes: the token was signed by CN=Example Unit 1/m);
+  t.regex(shell(verify), /^Yes, without interlock: /);
+  const page = readFileSync(join(findPackageRoot(), 'docs', GUIDE), 'utf8');
+  const documented = [...page.matchAll(/```text\n([^`]*)```/g)].flatMap(([, text = '']) => labelsOf(text));
+  const seen = labelsOf(shown + answer);
+  t.deepEqual(
+    documented.filter((label) => !seen.includes(label)),
+    [],
+  );
+}
+
+needsTools('the guide to audits by token works with openssl ts, and its end is noticed', async (t) => {
+  t.timeout(300_000);
+  t.deepEqual(runnableBlocks('ja/token-audits.md'), runnableBlocks(GUIDE));
+  const tsa = await startOpensslTsa(unit);
+  closers.push(() => tsa.close());
+  await followGuide(t, 'openssl-1', tsa.url, 0n);
+  await tsa.close();
+  await auditAfter('openssl-1', 0, 'TSA_UNREACHABLE');
+  t.regex((await admin('client', 'list')).out, /openssl-1 +no token/);
+  t.regex((await admin('notice', 'list')).out, /tokensUnusable/);
+  await admin('client', 'stop', 'openssl-1', '--reason', 'it has ended');
+});
+
+needsJava('the guide works with BouncyCastle, and a clock that goes wrong gets a no', async (t) => {
+  t.timeout(300_000);
+  const url = `${bouncyCastle.url}guide`;
+  await plantOffset(url, 337);
+  await followGuide(t, 'bouncy-1', url, 337n * MS);
+  await plantOffset(url, -1_800);
+  const failed = await auditAfter('bouncy-1', 0, 'failed');
+  const asked = await commandLine(cluster)(
+    ...['cert', 'get', 'bouncy-1', '--at', failed.utc, '--out', join(directory, 'wrong')],
+  );
+  t.is(asked.code, 6);
+  t.regex(asked.out, /^No: audit \d+ failed/);
+  t.regex((await admin('notice', 'list')).out, /deviceFailing/);
+  await admin('client', 'stop', 'bouncy-1', '--reason', 'its clock is wrong');
+});
+
+needsJava(
+  'the gate of taa-agent passes a right token of BouncyCastle, and withholds a wrong one',
+  async (t) => {
+    t.timeout(300_000);
+    const { pem } = await cluster.register('gated', { lease: durNs(600_000n * MS) });
+    const [gate, tsa] = [`127.0.0.1:${(await freePorts(1))[0]}`, `${bouncyCastle.url}gated?milliseconds`];
+    const identity = { trust: cluster.files.genesis, tls: pem, endpoints: cluster.clientEndpoints() };
+    const agent = new AgentProcess(
+      writeAgentFiles(join(directory, 'agent'), identity, { gate: { listen: gate, tsa } }),
+    );
+    t.teardown(() => agent.kill());
+    await agent.logged('OPEN');
+    const shell = shellFor('gated', `http://${gate}/`);
+    const stamp = runnableBlocks(GUIDE)[2] ?? '';
+    const verify = 'openssl ts -verify -queryfile contract.tsq -in contract.tsr -CAfile unit.pem';
+    t.regex(shell(`${stamp}${verify}`), /Verification: OK/);
+    await plantOffset(tsa, 5_000);
+    t.regex(shell(`${stamp}openssl ts -reply -in contract.tsr -text`), /time source is not available/);
+    await agent.logged('TOKEN_TIME_WRONG');
+  },
+);
+
+const DEVICES = 40;
+const AUDITS = 200;
+
+needsJava(
+  'the planted offset lies inside the certified interval in each of 200 audits by token',
+  async (t) => {
+    t.timeout(600_000);
+    const log = new LogReader(cluster.operator);
+    let read = await log.size();
+    const planted = new Map<string, bigint>();
+    for (let i = 0; i < DEVICES; i++) {
+      // From −390 to +390 ms, so that the TSAs' seconds begin at different instants. Every fourth has fractions in genTime.
+      const [offset, url] = [-390 + 20 * i, `${bouncyCastle.url}${i}${i % 4 === 3 ? '?milliseconds' : ''}`];
+      await plantOffset(url, offset);
+      await register(`planted-${i}`, url, '6s');
+    }
+    const { value } = await cluster.operator.call('ListClients', {});
+    for (const { device, identity } of value.clients) {
+      const [, i] = /planted-(\d+)$/.exec(identity) ?? [];
+      if (i !== undefined) planted.set(device, BigInt(-390 + 20 * Number(i)) * MS);
+    }
+    const certified: TimeAuditStatement[] = [];
+    const failed: number[] = [];
+    await until(`${AUDITS} certificates`, async () => {
+      await new Promise((resolve) => setTimeout(resolve, 900));
+      for await (const { index, leaf } of log.leaves(read, await log.size())) {
+        read = index + 1;
+        const [measured, issued] = [readMeasurementRecord(leaf), readCertificateRecord(leaf)];
+        if (measured?.judgement.verdict === 'fail') failed.push(index);
+        if (issued !== null && planted.has(issued.device))
+          certified.push(decodeStatement(readSignedData(issued.der).content));
+      }
+      return (
+        certified.length >= AUDITS && new Set(certified.map(({ audited }) => audited.device)).size === DEVICES
+      );
+    });
+    const isWrong = ({ audited, result }: TimeAuditStatement): boolean => {
+      const truth = planted.get(audited.device) ?? 0n;
+      return truth < result.low || result.high < truth;
+    };
+    t.deepEqual([certified.filter(isWrong), failed], [[], []]);
+    const widths = certified
+      .map(({ result }) => Number(result.high - result.low) / 1e6)
+      .sort((a, b) => a - b);
+    t.log(
+      `${widths.length} audits; width in ms: median ${widths[widths.length >> 1]}, largest ${widths.at(-1)}`,
+    );
+    t.true(certified.some(({ tokenAudit }) => tokenAudit?.resolution === 1_000n * MS));
+    t.true(certified.some(({ tokenAudit }) => tokenAudit?.resolution === MS));
+    await admin('audit', 'verify');
+  },
+);
