@@ -75,6 +75,6 @@ test('a rejection names its reasons, and no damaged response throws or changes t
   for (let at = 0; at < response.length; at++) {
     t.is(stampIn(response.subarray(0, at)), null);
     const stamp = stampIn(response.with(at, (response[at] ?? 0) ^ (1 << at % 8)));
-    if (stamp !== null && isStampSignedBy(stamp, key, nodeVerifier)) t.is(stamp.posixNs, time);
+    if (stamp !== null && isStampSignedBy(stamp, key, nodeVerifier)) t.is(time, stamp.posixNs);
   }
 });
