@@ -16,6 +16,7 @@ const hello = {
   session: new Uint8Array(16).fill(9),
   software: 'test 1.0',
   notices: true,
+  follows: true,
   patience: durNs(10_000_000_000n),
 } as const;
 const nonce = new Uint8Array(16).fill(5);
