@@ -6,10 +6,23 @@ import { Prng } from '../../support/simulation/prng.js';
 import { TokenInvariants } from '../../support/simulation/token-audits/invariants.js';
 import { LoneAuditor } from '../../support/simulation/token-audits/single-audits.js';
 
-const auditor = new LoneAuditor(new Prng(1), { offsetMs: 200, driftPpm: 0, decimals: 0, latencyMs: 1, units: 1 });
+const auditor = new LoneAuditor(new Prng(1), {
+  offsetMs: 200,
+  driftPpm: 0,
+  decimals: 0,
+  latencyMs: 1,
+  units: 1,
+});
 const { facts, judgement } = auditor.audit();
 const tokenAudit = facts.tokenAudit ?? { checkpoint: new Uint8Array(0), requests: 0, tokens: [] };
-const sound = { device: auditor.tsa.device, sequence: 1, node: 'n1', facts, judgement, policy: { lease: 0n } } as Audit;
+const sound = {
+  device: auditor.tsa.device,
+  sequence: 1,
+  node: 'n1',
+  facts,
+  judgement,
+  policy: { lease: 0n },
+} as Audit;
 
 function check(audits: readonly Audit[]): void {
   const invariants = new TokenInvariants(auditor.scheduler, auditor.tsa);
@@ -37,5 +50,8 @@ const broken: Readonly<Record<string, readonly Audit[]>> = {
 for (const [name, audits] of Object.entries(broken))
   test(`the invariant ${name} can fail`, (t) => {
     check([sound]);
-    t.like(t.throws(() => check(audits)), { invariant: name });
+    t.like(
+      t.throws(() => check(audits)),
+      { invariant: name },
+    );
   });

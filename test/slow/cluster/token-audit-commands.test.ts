@@ -59,14 +59,17 @@ async function device() {
   return client;
 }
 
-test.serial('a registration with a password in its URL, or without a unit, is refused before it is signed', async (t) => {
-  const withPassword = await register(url.replace('//', `//taa:${PASSWORD}@`));
-  t.regex(withPassword.err, /must not contain a name or password/);
-  t.notRegex(withPassword.err, new RegExp(PASSWORD));
-  t.regex((await register(url)).err, /give --unit FILE/);
-  t.regex((await register(url, '--max-tokens', '17')).err, /from 1 to 16/);
-  t.deepEqual((await cluster.operator.call('ListClients', {})).value.clients, []);
-});
+test.serial(
+  'a registration with a password in its URL, or without a unit, is refused before it is signed',
+  async (t) => {
+    const withPassword = await register(url.replace('//', `//taa:${PASSWORD}@`));
+    t.regex(withPassword.err, /must not contain a name or password/);
+    t.notRegex(withPassword.err, new RegExp(PASSWORD));
+    t.regex((await register(url)).err, /give --unit FILE/);
+    t.regex((await register(url, '--max-tokens', '17')).err, /from 1 to 16/);
+    t.deepEqual((await cluster.operator.call('ListClients', {})).value.clients, []);
+  },
+);
 
 test.serial('the password is sent only once the registered URL is the configured one', async (t) => {
   t.timeout(300_000);
@@ -87,16 +90,30 @@ test.serial('the password is sent only once the registered URL is the configured
     t.false(Buffer.from(bytes).includes(PASSWORD));
 });
 
-test.serial('budget and delay limit are changed for the cluster and for one device, and the log verifies', async (t) => {
-  t.timeout(300_000);
-  const file = join(directory, 'policy.yaml');
-  writeFileSync(file, 'tokenAudit: { maxTokens: 6, maxDelay: 600ms }\n');
-  t.is((await taactl('policy', 'change', file, '--based-on', '1')).code, 0);
-  t.regex((await taactl('policy', 'show')).out, /audits by token +at most 6 tokens, maximum delay 600/);
-  t.like(await device(), { tokenAudit: { maxTokens: 6 }, policy: { maxDelayNs: '600000000', leaseNs: '0' } });
-  const changed = await taactl('client', 'set-policy', 'appliance', '--max-tokens', '4', '--interval', '1h');
-  t.is(changed.code, 0, changed.err);
-  t.like(await device(), { tokenAudit: { maxTokens: 4 } });
-  const verified = await taactl('audit', 'verify');
-  t.is(verified.code, 0, verified.out + verified.err);
-});
+test.serial(
+  'budget and delay limit are changed for the cluster and for one device, and the log verifies',
+  async (t) => {
+    t.timeout(300_000);
+    const file = join(directory, 'policy.yaml');
+    writeFileSync(file, 'tokenAudit: { maxTokens: 6, maxDelay: 600ms }\n');
+    t.is((await taactl('policy', 'change', file, '--based-on', '1')).code, 0);
+    t.regex((await taactl('policy', 'show')).out, /audits by token +at most 6 tokens, maximum delay 600/);
+    t.like(await device(), {
+      tokenAudit: { maxTokens: 6 },
+      policy: { maxDelayNs: '600000000', leaseNs: '0' },
+    });
+    const changed = await taactl(
+      'client',
+      'set-policy',
+      'appliance',
+      '--max-tokens',
+      '4',
+      '--interval',
+      '1h',
+    );
+    t.is(changed.code, 0, changed.err);
+    t.like(await device(), { tokenAudit: { maxTokens: 4 } });
+    const verified = await taactl('audit', 'verify');
+    t.is(verified.code, 0, verified.out + verified.err);
+  },
+);

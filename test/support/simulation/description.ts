@@ -262,14 +262,16 @@ export function describe(seed: number): WorldDescription {
 }
 
 /**
- * The world that a campaign runs for a seed. One in twelve restores a backup, a new cluster also audits a TSA by token, and an old cluster
+ * The world that a campaign runs for a seed. One in twelve restores a backup, most new clusters also audit a TSA by token, and an old cluster
  * may be raised up to the newest version.
  */
 export function describeSeed(seed: number): WorldDescription {
   if (new Prng(seed ^ 0x4e57).chance(1 / 12)) return describeRecovery(seed);
   const world = new Prng(seed ^ 0x70ce).chance(1 / 8) ? describeWithHsms(seed) : describe(seed);
-  if (world.born === SUPPORTED_VERSION)
-    return { ...world, tokenTsa: drawTokenTsa(new Prng(seed ^ 0x3161), world.faultMs) };
+  const prng = new Prng(seed ^ 0x3161);
+  // Such a world costs a fifth more.
+  if (world.born === SUPPORTED_VERSION && prng.chance(0.7))
+    return { ...world, tokenTsa: drawTokenTsa(prng, world.faultMs) };
   const [first, ...later] = world.orders;
   if (first?.kind !== 'raise' || world.born >= SUPPORTED_VERSION - 1) return world;
   return { ...world, orders: [first, { kind: 'raise', at: first.at * 1.6 }, ...later] };

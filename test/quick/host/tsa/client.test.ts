@@ -42,16 +42,28 @@ test('a password goes to exactly its URL, and no redirect is followed', async (t
   const { origin, requests } = await httpServer(t, ({ url }) =>
     url === '/moved' ? [307, { location: '/other' }] : [200, {}, 'token'],
   );
-  const entries = [`${origin.toUpperCase()}/tsa?worker=A`, `${origin}/moved`].map((url) => ({ url, accountFile: 'account' }));
+  const entries = [`${origin.toUpperCase()}/tsa?worker=A`, `${origin}/moved`].map((url) => ({
+    url,
+    accountFile: 'account',
+  }));
   const client = new TsaClient(accessIn(directory, entries), {});
-  for (const path of ['/tsa?worker=A', '/tsa?worker=B', '/tsa']) t.is(await outcomeOf(client, origin + path), 'token');
+  for (const path of ['/tsa?worker=A', '/tsa?worker=B', '/tsa'])
+    t.is(await outcomeOf(client, origin + path), 'token');
   t.is(await outcomeOf(client, `${origin}/moved`), 'TSA_HTTP_ERROR: HTTP 307, a redirect');
   const basic = `Basic ${Buffer.from('taa:pass: wörd').toString('base64')}`;
   t.deepEqual(
     requests.map(({ url, headers }) => [url, headers.authorization]),
-    [['/tsa?worker=A', basic], ['/tsa?worker=B', undefined], ['/tsa', undefined], ['/moved', basic]],
+    [
+      ['/tsa?worker=A', basic],
+      ['/tsa?worker=B', undefined],
+      ['/tsa', undefined],
+      ['/moved', basic],
+    ],
   );
-  t.like(requests[0], { headers: { 'content-type': 'application/timestamp-query' }, body: Buffer.from(REQUEST) });
+  t.like(requests[0], {
+    headers: { 'content-type': 'application/timestamp-query' },
+    body: Buffer.from(REQUEST),
+  });
 });
 
 const misbehaviours: Readonly<Record<string, readonly [RequestListener, RegExp, timeoutMs?: number]>> = {
@@ -60,9 +72,18 @@ const misbehaviours: Readonly<Record<string, readonly [RequestListener, RegExp, 
   'never answers': [() => undefined, /^TSA_TIMEOUT/, 100],
   'never ends its response': [(_, response) => response.write('a'), /^TSA_TIMEOUT/, 100],
   'hangs up': [({ socket }) => socket.destroy(), /^TSA_UNREACHABLE/],
-  'cuts its response off': [({ socket }) => socket.end('HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\na'), /^TSA_UNREACHABLE/],
-  'speaks no HTTP': [({ socket }) => socket.end('SSH-2.0\r\n'), /^TSA_BAD_RESPONSE: the response is not HTTP/],
-  'sends too much': [(_, response) => response.write(Buffer.alloc(MAX_RESPONSE_BYTES + 1)), /^TSA_BAD_RESPONSE: .*256 KiB/],
+  'cuts its response off': [
+    ({ socket }) => socket.end('HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\na'),
+    /^TSA_UNREACHABLE/,
+  ],
+  'speaks no HTTP': [
+    ({ socket }) => socket.end('SSH-2.0\r\n'),
+    /^TSA_BAD_RESPONSE: the response is not HTTP/,
+  ],
+  'sends too much': [
+    (_, response) => response.write(Buffer.alloc(MAX_RESPONSE_BYTES + 1)),
+    /^TSA_BAD_RESPONSE: .*256 KiB/,
+  ],
 };
 
 for (const [name, [listener, expected, timeoutMs]] of Object.entries(misbehaviours))
@@ -76,11 +97,14 @@ test('a connection to a TSA waits for its request, and says so if the TSA has cl
   const client = new TsaClient([], {});
   const connect = async (): Promise<{ connection: TsaConnection; socket: Socket }> => {
     const accepted = once(server, 'connection');
-    const connection = await new Promise<TsaConnection | TsaProblem>((done) => client.connect(url, durNs(MINUTE), done));
+    const connection = await new Promise<TsaConnection | TsaProblem>((done) =>
+      client.connect(url, durNs(MINUTE), done),
+    );
     if ('failure' in connection) throw new Error(connection.detail);
     return { connection, socket: (await accepted)[0] as Socket };
   };
-  const exchange = (connection: TsaConnection) => new Promise<Uint8Array | TsaProblem>((done) => connection.exchange(REQUEST, done));
+  const exchange = (connection: TsaConnection) =>
+    new Promise<Uint8Array | TsaProblem>((done) => connection.exchange(REQUEST, done));
   t.deepEqual(await exchange((await connect()).connection), new Uint8Array(Buffer.from('token')));
   const closed = await connect();
   await once(closed.socket.end(), 'close');
@@ -95,35 +119,59 @@ test('a TSA with a private CA and client certificates is reached, also through a
   const ca = privateCa(directory);
   const tls = { ...ca.issue(), ca: readFileSync(ca.file), requestCert: true };
   const { url } = await serve(t, (_, response) => response.end('token'), tls);
-  const clientWith = (entry: object, variables = {}) => new TsaClient(accessIn(directory, [{ url, ...entry }]), variables);
+  const clientWith = (entry: object, variables = {}) =>
+    new TsaClient(accessIn(directory, [{ url, ...entry }]), variables);
   t.is(await outcomeOf(clientWith({}), url), 'TSA_UNREACHABLE: unknown CA');
   t.regex(await outcomeOf(clientWith({ ca: 'ca.cer' }), url), /^TSA_(ACCESS_DENIED|UNREACHABLE)/);
 
-  const entry = { ca: 'ca.cer', clientCertificate: 'own.pem', clientKey: 'own.key', passphraseFile: 'passphrase' };
+  const entry = {
+    ca: 'ca.cer',
+    clientCertificate: 'own.pem',
+    clientKey: 'own.key',
+    passphraseFile: 'passphrase',
+  };
   const client = clientWith(entry);
   t.is(await outcomeOf(client, url), 'TSA_ACCESS_DENIED: a file of tsaAccess cannot be used');
   const { cert, key } = ca.issue();
-  const encrypted = { format: 'der', type: 'pkcs8', cipher: 'aes-256-cbc', passphrase: 'open sesame' } as const;
+  const encrypted = {
+    format: 'der',
+    type: 'pkcs8',
+    cipher: 'aes-256-cbc',
+    passphrase: 'open sesame',
+  } as const;
   writeFileSync(join(directory, 'own.pem'), cert.replaceAll('\n', '\r\n'));
   writeFileSync(join(directory, 'own.key'), createPrivateKey(key).export(encrypted));
   writeFileSync(join(directory, 'passphrase'), 'wrong\n');
-  t.regex(tsaAccessWarnings(accessIn(directory, [{ url, ...entry }])).join(), /own\.key holds no private key that opens/);
+  t.regex(
+    tsaAccessWarnings(accessIn(directory, [{ url, ...entry }])).join(),
+    /own\.key holds no private key that opens/,
+  );
   writeFileSync(join(directory, 'passphrase'), 'open sesame\r\n');
   t.is(await outcomeOf(client, url), 'token');
 
   writeFileSync(join(directory, 'both.pem'), key + cert);
   const proxy = await proxyServer(t);
-  t.is(await outcomeOf(clientWith({ ca: 'ca.crt', clientCertificate: 'both.pem' }, { HTTPS_PROXY: proxy.origin }), url), 'token');
+  t.is(
+    await outcomeOf(
+      clientWith({ ca: 'ca.crt', clientCertificate: 'both.pem' }, { HTTPS_PROXY: proxy.origin }),
+      url,
+    ),
+    'token',
+  );
   t.deepEqual(proxy.tunnels, [new URL(url).host]);
 });
 
 test('mistakes in tsaAccess are named, without repeating a password', (t) => {
   const directory = directoryFor(t);
-  const messageOf = (...entries: readonly object[]): string => t.throws(() => accessIn(directory, entries)).message;
+  const messageOf = (...entries: readonly object[]): string =>
+    t.throws(() => accessIn(directory, entries)).message;
   t.notRegex(messageOf({ url: 'https://taa:secret@tsa.example/' }), /secret/);
   t.regex(messageOf({ url: 'https://tsa.example' }, { url: 'https://TSA.example:443/' }), /is named twice/);
   t.regex(messageOf({ url: 'http://tsa.example/', ca: 'ca.pem' }), /no effect without TLS/);
   t.regex(messageOf({ url: 'https://tsa.example/', clientKey: 'own.key' }), /needs a certificate/);
   writeFileSync(join(directory, 'account'), 'taa\nsecret\n');
-  t.regex(tsaAccessWarnings(accessIn(directory, [{ url: 'http://tsa.example/', accountFile: 'account' }])).join(), /sent unencrypted/);
+  t.regex(
+    tsaAccessWarnings(accessIn(directory, [{ url: 'http://tsa.example/', accountFile: 'account' }])).join(),
+    /sent unencrypted/,
+  );
 });
