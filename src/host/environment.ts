@@ -24,6 +24,7 @@ import { randomness } from './process/randomness.js';
 import { SpoolFile } from './spool-file.js';
 import type { Bootstrap, BootstrapOptions } from './bootstrap.js';
 import { TsaClient } from './tsa/client.js';
+import { mergeRoundRequests } from './timekeeping/round-requests.js';
 
 /** The node's monotonic clock, and its Timers interface on Node's event loop. */
 const hostMono = (): MonoNs => monoNs(process.hrtime.bigint());
@@ -114,7 +115,7 @@ export function createCore(host: HostEnvironment, options: HostOptions, roleChan
     tsa: host.tsaClient,
     verifier: nodeVerifier,
     clockReading: () => clock.reading(),
-    requestPeerRounds: (rounds) => clock.requestPeerRounds(rounds),
+    requestPeerRounds: mergeRoundRequests((rounds) => clock.requestPeerRounds(rounds)),
     releaseClock: (what, number) => clock.release(what, number),
     releasesOnRecord: (releases) => clock.releasesOnRecord(releases),
     notifier,

@@ -78,18 +78,20 @@ export function message<Message, Sent = unknown>(fields: Fields<Message>): Codec
     return { ours, proto, codec, name: snakeCase(proto) };
   });
   return {
-    toProto: (values) =>
-      Object.fromEntries(
-        known.map(({ ours, proto, codec }) => [proto, codec.toProto((values as Values)[ours])]),
-      ) as Sent,
+    // Plain loops, because an audit takes a dozen messages and `Object.fromEntries` is several times slower.
+    toProto: (values) => {
+      const sent: Record<string, unknown> = {};
+      for (const { ours, proto, codec } of known) sent[proto] = codec.toProto((values as Values)[ours]);
+      return sent as Sent;
+    },
     fromProto: (within, sent) => {
       const values = present(within, sent) as Values;
       const prefix = within === '' ? '' : `${within}.`;
-      return Object.fromEntries(
-        known
-          .filter(({ proto, codec }) => codec.isLater !== true || values[proto] != null)
-          .map(({ ours, proto, codec, name }) => [ours, codec.fromProto(prefix + name, values[proto])]),
-      ) as Message;
+      const read: Record<string, unknown> = {};
+      for (const { ours, proto, codec, name } of known)
+        if (codec.isLater !== true || values[proto] != null)
+          read[ours] = codec.fromProto(prefix + name, values[proto]);
+      return read as Message;
     },
   };
 }
@@ -123,7 +125,10 @@ export function oneOf<Message extends { readonly kind: string }>(
   others: string,
 ) {
   const codecs = new Map(
-    Object.entries<unknown>(kinds).map(([kind, fields]) => [kind, message(fields as Fields<Message>)]),
+    Object.entries<unknown>(kinds).map(([kind, fields]) => [
+      kind,
+      { ...message(fields as Fields<Message>), name: snakeCase(kind) },
+    ]),
   );
   return {
     toProto: (ours: Message): object => ({ [ours.kind]: codecs.get(ours.kind)?.toProto(ours) }),
@@ -132,7 +137,7 @@ export function oneOf<Message extends { readonly kind: string }>(
       const { message: kind = '' } = proto;
       const codec = codecs.get(kind);
       if (codec === undefined) throw new MalformedMessage('message', others);
-      return { ...codec.fromProto(snakeCase(kind), (proto as Values)[kind]), kind };
+      return { ...codec.fromProto(codec.name, (proto as Values)[kind]), kind };
     },
   };
 }

@@ -101,8 +101,19 @@ export interface StatementContext {
   readonly device: Pick<Device, 'subscriber'>;
 }
 
-/** The content to certify, or null when the facts make no consistent statement. */
+/** The last content that was made. The measuring node asks three times in a row: to sign, to see that nothing changed, and to assemble. */
+let last: { readonly inputs: readonly unknown[]; readonly content: Uint8Array | null } | null = null;
+
+/** The content to certify, or null when the facts make no consistent statement. The caller must not change it. */
 export function contentOf(audit: Audit, context: StatementContext, codec: StatementCodec): Uint8Array | null {
+  // All of these are immutable, so comparing them by identity is enough.
+  const inputs = [audit, codec, context.clusterId, context.site, context.device];
+  if (last?.inputs.every((input, at) => input === inputs[at]) !== true)
+    last = { inputs, content: encodeContent(audit, context, codec) };
+  return last.content;
+}
+
+function encodeContent(audit: Audit, context: StatementContext, codec: StatementCodec): Uint8Array | null {
   try {
     const statement = statementOf(audit, context);
     return statement === null ? null : codec.encode(statement);

@@ -10,7 +10,7 @@ import type { ProposeResult, Raft } from '../../raft/driver-api.js';
 import type { Entry } from '../../raft/types.js';
 import type { DurNs, MonoNs, Timers } from '../../time/types.js';
 import { durNs, NS_PER_MS } from '../../time/types.js';
-import { equalBytes } from '../../base/bytes.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
 
 /** First wait before a refused proposal is tried again; doubled up to RETRY_MAX. */
 const RETRY_MIN = durNs(20n * NS_PER_MS);
@@ -47,6 +47,8 @@ interface Waiting {
     string,
     { readonly done: AwaitedCommand['done']; readonly cancelDeadline: () => void }
   >;
+  /** The applied payload that was last found to equal `payload`. Comparing again for each command of a batch would be quadratic. */
+  applied: Uint8Array | null;
   wait: DurNs;
   leader: string | null;
   /** Raft's last answer; null while a proposal is outstanding. */
@@ -111,6 +113,7 @@ export class Proposals {
       payload,
       begun: this.#mono(),
       awaited: new Map(),
+      applied: null,
       wait: RETRY_MIN,
       leader: null,
       last: null,
@@ -118,7 +121,7 @@ export class Proposals {
       cancelRetry: () => undefined,
     };
     for (const { nonce, timeout, done } of commands) {
-      const key = keyOf(nonce);
+      const key = hexOf(nonce);
       const giveUp = (): void => this.#finish(key, outcomeAtDeadline(waiting));
       waiting.awaited.set(key, { done, cancelDeadline: this.#timers.after(timeout, giveUp) });
       this.#waiting.set(key, waiting);
@@ -131,9 +134,11 @@ export class Proposals {
   applied(event: AuthorityEvent, { index, payload }: Pick<Entry, 'index' | 'payload'>): void {
     // Fast path: the commands of all nodes pass through here, and mostly this node waits for none.
     if (this.#waiting.size === 0 || (event.kind !== 'accepted' && event.kind !== 'refused')) return;
-    const key = keyOf(event.nonce);
+    const key = hexOf(event.nonce);
     const waiting = this.#waiting.get(key);
-    if (waiting === undefined || !isAnswer(event.kind, payload, waiting.payload)) return;
+    if (waiting === undefined) return;
+    if (waiting.applied !== payload && equalBytes(payload, waiting.payload)) waiting.applied = payload;
+    if (waiting.applied !== payload && !isAnswer(event.kind, payload, waiting.payload)) return;
     if (event.kind === 'accepted') {
       this.#onCommit(durNs(this.#mono() - waiting.begun));
       this.#finish(key, { status: 'accepted', leaf: event.leaf, raftIndex: index });
@@ -214,10 +219,4 @@ const isAnswer = (kind: 'accepted' | 'refused', payload: Uint8Array, proposed: U
 
 function outcomeAtDeadline({ last, mayCommit, leader }: Waiting): CommandResult {
   return last === 'overloaded' && !mayCommit ? { status: 'overloaded' } : { status: 'unknown', leader };
-}
-
-function keyOf(nonce: Uint8Array): string {
-  let key = '';
-  for (const byte of nonce) key += byte.toString(16).padStart(2, '0');
-  return key;
 }

@@ -48,6 +48,12 @@ export class OwnMeasurements {
 
 const none = new Uint8Array(16);
 
+/** The facts in the replicated state are one immutable object from the measurement to the outcome, and are looked up at each step. */
+const fingerprints = new WeakMap<MeasurementFacts, string>();
+
 /** The hash of all facts of a measurement, in the encoding that apply reads. */
-const fingerprint = (facts: MeasurementFacts): string =>
-  hexOf(sha256(encodeCommand('', none, { kind: 'measure', facts })));
+function fingerprint(facts: MeasurementFacts): string {
+  const known = fingerprints.get(facts) ?? hexOf(sha256(encodeCommand('', none, { kind: 'measure', facts })));
+  fingerprints.set(facts, known);
+  return known;
+}
