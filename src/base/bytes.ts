@@ -42,8 +42,9 @@ export function hexOf(bytes: Uint8Array): string {
   return text;
 }
 
+const SLOT_BITS = 13;
 /** Short texts that were decoded last, in the slot of their hash. Keys and names recur in every record. */
-const recentTexts = new Array<string>(1024).fill('');
+const recentTexts = new Array<string>(1 << SLOT_BITS).fill('');
 const MAX_RECENT_TEXT = 48;
 
 /**
@@ -59,7 +60,8 @@ export function shortAsciiText(bytes: Uint8Array, from: number, to: number): str
     if (byte > 0x7f) return null;
     hash = (Math.imul(hash, 31) + byte) | 0;
   }
-  const slot = (hash ^ (hash >>> 10)) & (recentTexts.length - 1);
+  // Multiplying by 2^32 divided by the golden ratio spreads similar texts over the slots.
+  const slot = Math.imul(hash, 0x9e37_79b1) >>> (32 - SLOT_BITS);
   const recent = recentTexts[slot] as string;
   let same = 0;
   if (recent.length === length)

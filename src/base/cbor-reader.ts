@@ -182,6 +182,7 @@ export class CborReader {
 
   /** Throws if any key has not been read. Called by `readMap`. */
   end(): void {
+    if (this.#read.size === this.#map.size) return;
     for (const key of this.#map.keys()) {
       if (!this.#read.has(key))
         throw new CborError('unknownKey', this.#path(key), 'this key is not part of the format');

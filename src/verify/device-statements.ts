@@ -48,14 +48,23 @@ const MAX_PROBES = 64;
  * this node, so that no other node can use what the device signed.
  * @param number of the probe, from 0
  */
-export const probeNonce = ({ node, run, seed }: Prober, number: number): Uint8Array =>
-  sha256(concat([probeDomain, seed, run, Uint8Array.of(number), bytesOf(node)])).slice(0, 16);
+export const probeNonce = (prober: Prober, number: number): Uint8Array => noncesOf(prober)(number);
+
+/** The inputs of an audit's nonces differ in one octet, so they share one buffer. */
+function noncesOf({ node, run, seed }: Prober): (number: number) => Uint8Array {
+  const input = concat([probeDomain, seed, run, Uint8Array.of(0), bytesOf(node)]);
+  return (number) => {
+    input[probeDomain.length + seed.length + run.length] = number;
+    return sha256(input).slice(0, 16);
+  };
+}
 
 /** Whether the readings answer distinct probes of this prober, in order. Probes may be missing, because some are lost. */
 function answerProbesOf(prober: Prober, readings: readonly Reading[]): boolean {
+  const nonceOf = noncesOf(prober);
   let number = 0;
   return readings.every(({ nonce }) => {
-    while (number < MAX_PROBES) if (equalBytes(probeNonce(prober, number++), nonce)) return true;
+    while (number < MAX_PROBES) if (equalBytes(nonceOf(number++), nonce)) return true;
     return false;
   });
 }
@@ -106,8 +115,8 @@ export function isMeasurementSigned(
   keys: readonly Uint8Array[],
   verifier: SignatureVerifier,
 ): boolean {
-  const { samples, clientStatement, clientSignature } = measured;
-  const readings = readingsOf(clientStatement, { ...measured, cluster });
+  const { device, session, request, timescale, samples, clientStatement, clientSignature } = measured;
+  const readings = readingsOf(clientStatement, { cluster, device, session, request, timescale });
   return (
     readings?.length === samples.length &&
     answerProbesOf(prober, readings) &&

@@ -5,12 +5,12 @@
  */
 
 import { readFacts } from '../../authority/audits/measurement-facts.js';
-import { CborKeyPicker } from '../../base/cbor-pick.js';
+import type { CborMap } from '../../base/cbor.js';
 import { CborReader, orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { verifyStatement, type VerifiedStatement } from '../../verify/certificate/signed-statement.js';
 import type { Genesis } from '../../verify/genesis.js';
-import { readCertificateRecord, recordOf } from '../../verify/log/audit-records.js';
+import { certificateIn, recordOf } from '../../verify/log/audit-records.js';
 import { areReadingsSigned, type DeviceKeys } from './devices.js';
 
 export type Precheck =
@@ -24,24 +24,18 @@ export type Precheck =
 
 export type PrecheckTrust = Pick<Genesis, 'clusterId' | 'trustAnchors'>;
 
-const types = new CborKeyPicker(['type']);
-
 /** @param keys the keys to try for each device; they may be out of date */
 export function precheck(leaf: Uint8Array, trust: PrecheckTrust, keys: DeviceKeys): Precheck | null {
-  return orNull(() => {
-    const type = types.pick(leaf).get('type');
-    if (type === 'measurement') return precheckMeasurement(leaf, trust, keys);
-    return type === 'certificate' ? precheckCertificate(leaf, trust) : null;
-  });
+  const record = recordOf(leaf);
+  if (record?.get('type') === 'measurement') return orNull(() => precheckMeasurement(record, trust, keys));
+  return record?.get('type') === 'certificate' ? precheckCertificate(record, trust) : null;
 }
 
 function precheckMeasurement(
-  leaf: Uint8Array,
+  record: CborMap,
   { clusterId }: PrecheckTrust,
   keys: DeviceKeys,
 ): Precheck | null {
-  const record = recordOf(leaf);
-  if (record === null) return null;
   const reader = new CborReader(record, 'measurement');
   const facts = readFacts(reader);
   const key = keys
@@ -50,8 +44,8 @@ function precheckMeasurement(
   return key === undefined ? null : { signedWith: key.spki };
 }
 
-function precheckCertificate(leaf: Uint8Array, { clusterId, trustAnchors }: PrecheckTrust): Precheck | null {
-  const record = readCertificateRecord(leaf);
+function precheckCertificate(map: CborMap, { clusterId, trustAnchors }: PrecheckTrust): Precheck | null {
+  const record = certificateIn(map);
   const verified = record && verifyStatement(record.der, { trustAnchors, clusterId }, nodeVerifier);
   return verified?.ok === true
     ? { certificate: { statement: verified.statement, signer: verified.signer } }

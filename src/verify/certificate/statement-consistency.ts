@@ -46,7 +46,7 @@ function requireNames(statement: TimeAuditStatement): void {
   check(isClusterId(clusterId), 'the cluster id is not a DNS-like name in lower case');
   check(isIdentityName(auditor.node), 'the node is not a name');
   for (const name of [policy.oid, source.oid, ...extensions.map((extension) => extension.oid)]) {
-    check(name === null || isOid(name), `${JSON.stringify(name)} is not an object identifier`);
+    if (name !== null && !isOid(name)) check(false, `${JSON.stringify(name)} is not an object identifier`);
   }
   for (const text of [
     source.name,
@@ -136,23 +136,29 @@ function requireInstants({ measuredAt, validity }: TimeAuditStatement): void {
   }
 }
 
-const labelPattern = /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)\.(\d{9})Z$/;
+const labelPattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{9}Z$/;
 
 /**
  * The UTC nanoseconds that a label names, or null if it is malformed. 23:59:60 counts as the second after :59, so that
  * adding the TAI − UTC from before the leap gives TAI within the inserted second, too.
  */
 function parseUtcLabel(text: string): bigint | null {
-  const match = labelPattern.exec(text);
-  if (!match) return null;
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = match.slice(1, 7).map(Number);
+  if (!labelPattern.test(text)) return null;
+  const [year, month, day] = [digitsIn(text, 0, 4), digitsIn(text, 5, 7), digitsIn(text, 8, 10)];
+  const [hour, minute, second] = [digitsIn(text, 11, 13), digitsIn(text, 14, 16), digitsIn(text, 17, 19)];
   const leap = second === 60 && minute === 59 && hour === 23;
   if (month < 1 || month > 12 || hour > 23 || minute > 59 || (second > 59 && !leap)) return null;
   const days = daysFromCivil(year, month, day);
   const date = civilFromDays(days);
   if (date.month !== month || date.day !== day) return null;
   const seconds = days * 86_400 + hour * 3600 + minute * 60 + second;
-  return BigInt(seconds) * NS_PER_S + BigInt(match[7] ?? '0');
+  return BigInt(seconds) * NS_PER_S + BigInt(digitsIn(text, 20, 29));
+}
+
+function digitsIn(text: string, from: number, to: number): number {
+  let value = 0;
+  for (let at = from; at < to; at++) value = 10 * value + text.charCodeAt(at) - 0x30;
+  return value;
 }
 
 function check(holds: boolean, otherwise: string): void {

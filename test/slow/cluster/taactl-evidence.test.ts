@@ -250,7 +250,7 @@ test.serial('the commands of docs/guides/auditor.md run as written', async (t) =
   const auditorFiles = connection(cluster.files.enrol('auditor', 'auditor-2'), cluster.ports);
   const [, endpoints = '', , ca = '', , cert = '', , key = ''] = auditorFiles;
   cpSync(cluster.files.genesisFile, file('genesis'));
-  const [certificates = '', offline = '', running = ''] = [
+  const [certificates = '', offline = '', running = '', resumed = ''] = [
     'guides/auditor.md',
     'guides/verify-log.md',
   ].flatMap((page) => runnableBlocks(page));
@@ -266,6 +266,9 @@ test.serial('the commands of docs/guides/auditor.md run as written', async (t) =
   await cluster.startNode('osaka');
   const ran = runInShell(offline, directory);
   t.is(ran.code, 0, ran.err + ran.out);
+  const again = runInShell(resumed, directory);
+  t.is(again.code, 0, again.err + again.out);
+  t.regex(again.out, /not read again +the first \d+ leaves/);
   rmSync(file('copy'), { recursive: true });
 });
 
