@@ -14,6 +14,7 @@ import { crowd } from './crowd.js';
 import { disk } from './disk.js';
 import { BenchError } from './support/errors.js';
 import { failover } from './failover.js';
+import { gate } from './gate.js';
 import { indexes } from './indexes.js';
 import { memory } from './memory.js';
 import { month } from './month.js';
@@ -31,6 +32,7 @@ const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void
   crowd,
   disk,
   failover,
+  gate,
   indexes,
   memory,
   month,

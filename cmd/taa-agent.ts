@@ -7,10 +7,14 @@ import { operatorMessage, stackOf } from '../src/host/process/failure.js';
 import { packageVersion } from '../src/host/process/version.js';
 import { log } from './taa-agent/log.js';
 
-const USAGE = `taa-agent check                   say what is wrong with the configuration and the host; exit code 1 if anything is
-taa-agent run                     run the agent
-taa-agent close                   close every output in place of an agent that has ended
-  [--config FILE]                 for every command: the configuration; by default /etc/taa-agent/agent.yaml, if it exists
+const USAGE = `taa-agent request --name NAME    make the key of this TSA, and a request for the operator of the TAA
+taa-agent enrol FILE             take the file with which the operator has answered
+  [--genesis-hash HEX]           refuse it unless its genesis has this hash
+taa-agent check                  say what is wrong with the agent's files and the host; exit code 1 if anything is
+taa-agent run                    run the agent
+taa-agent close                  close every output in place of an agent that has ended
+  [--config FILE]                for every command: the configuration; by default /etc/taa-agent/agent.yaml, if it exists
+  [--directory DIR]              for every command: where key and receipts are; by default /var/lib/taa-agent
 taa-agent --help | --version
 `;
 
@@ -20,7 +24,14 @@ function commandLine() {
   try {
     return parseArgs({
       allowPositionals: true,
-      options: { config: { type: 'string' }, help: { type: 'boolean' }, version: { type: 'boolean' } },
+      options: {
+        config: { type: 'string' },
+        directory: { type: 'string' },
+        name: { type: 'string' },
+        'genesis-hash': { type: 'string' },
+        help: { type: 'boolean' },
+        version: { type: 'boolean' },
+      },
     });
   } catch (error) {
     // What follows the first sentence is about arguments that begin with a dash.
@@ -35,8 +46,23 @@ async function main(): Promise<number | null> {
     process.stdout.write(values.help === true ? USAGE : `${packageVersion()}\n`);
     return 0;
   }
-  const config = () => readAgentConfig(values.config ?? null);
-  switch (positionals.join(' ')) {
+  const [command = '', ...files] = positionals;
+  const { name, 'genesis-hash': genesisHash, directory } = values;
+  const config = () => readAgentConfig(values.config ?? null, directory);
+  if (directory === '') throw new UsageError('--directory is empty');
+  if (name !== undefined && command !== 'request') throw new UsageError('--name belongs to request');
+  if (command !== 'enrol' && (files.length > 0 || genesisHash !== undefined))
+    throw new UsageError('only enrol takes a file or --genesis-hash');
+  switch (command) {
+    case 'request':
+      if (name === undefined) throw new UsageError('give the name of this TSA, such as --name tsa-1');
+      (await import('./taa-agent/join.js')).requestCommand(config(), name);
+      return 0;
+    case 'enrol':
+      if (files[0] === undefined || files.length > 1)
+        throw new UsageError("give one file, the operator's answer");
+      (await import('./taa-agent/join.js')).enrolCommand(config(), files[0], genesisHash);
+      return 0;
     case 'run':
       await (await import('./taa-agent/run.js')).run(config());
       return null;
@@ -47,7 +73,7 @@ async function main(): Promise<number | null> {
     case '':
       throw new UsageError('give a command');
     default:
-      throw new UsageError(`there is no command "${positionals.join(' ')}"`);
+      throw new UsageError(`there is no command "${command}"`);
   }
 }
 

@@ -1,24 +1,27 @@
 // `npm run pack-release [-- DIR]` packs the whole release as taa-VERSION.tgz: programs, libraries, documents and the tested dependencies.
 // Unlike `npm pack`, it always includes the build and declares no install script, for which npm would ask approval. With --deb or --image,
-// the same release is packed together with a Node runtime.
+// the same release is packed together with a Node runtime. With --agent, taa-agent is packed instead, in the same three forms.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { build } from './build.js';
 import { readCommandLine, wrongUse } from './command-line.js';
 import { packFolder } from './pack-folder.js';
+import { writeAgent } from './pack/agent.js';
 import { debTools, packDeb } from './pack/deb.js';
 import { imageTools, packImage } from './pack/image.js';
 import { findNode, layOutProgram, programTools } from './pack/program.js';
 import { copyRelease } from './pack/release.js';
 import { CannotPack, requireTools } from './pack/tools.js';
 
-const usage = `usage: npm run pack-release [-- [--deb] [--image] [--node FOLDER] [DIR]]
+const usage = `usage: npm run pack-release [-- [--agent] [--deb] [--image] [--node FOLDER] [DIR]]
 Writes taa-VERSION.tgz to DIR, by default the current directory. On Debian or Ubuntu, for the processor of this machine, instead:
   --deb            a Debian package
   --image          a container image, as an archive for "podman load" or "docker load"
-  --node FOLDER    the Node that both bring along: an unpacked archive from nodejs.org; by default the one that runs this`;
+  --node FOLDER    the Node that both bring along: an unpacked archive from nodejs.org; by default the one that runs this
+With --agent, each of the three is taa-agent, the program beside a TSA, and not the node.`;
 const { values, positionals } = readCommandLine(usage, {
+  agent: { type: 'boolean' },
   deb: { type: 'boolean' },
   image: { type: 'boolean' },
   node: { type: 'string' },
@@ -28,9 +31,9 @@ if (positionals.length > 1) wrongUse(usage, 'give one directory');
 if (values.node !== undefined && !isWithNode) wrongUse(usage, '--node belongs to --deb or --image');
 const destination = resolve(positionals[0] ?? '.');
 
-function packTarball(work) {
+async function packTarball(work) {
   build();
-  copyRelease(work);
+  await (values.agent ? writeAgent : copyRelease)(work);
   packFolder(work, destination);
 }
 
@@ -45,7 +48,7 @@ async function packWithNode(work) {
   mkdirSync(destination, { recursive: true });
   // The service account must be able to read the packed files, whatever the packer's umask.
   process.umask(0o022);
-  const program = layOutProgram(join(work, 'root'), node);
+  const program = await layOutProgram(join(work, 'root'), node, values.agent ? 'taa-agent' : 'taad');
   // The image is built first, because the Debian package adds its own files to the same folder.
   if (values.image) console.log(await packImage(program, join(work, 'image'), destination));
   if (values.deb) console.log(await packDeb(program, destination));

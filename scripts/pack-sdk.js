@@ -1,11 +1,12 @@
 // `npm run pack-sdk [-- DIR]`: SDK and verifier as a package of their own, taa-sdk-VERSION.tgz, in DIR. It is for a TSA, which needs no
 // server: one program without dependencies and native code, and one file of types. Both come from the same sources as taa/sdk.
-import { copyFileSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { createRequire, isBuiltin } from 'node:module';
-import { join, posix } from 'node:path';
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { build } from './build.js';
 import { readCommandLine } from './command-line.js';
 import { packFolder } from './pack-folder.js';
+import { bundle, copyGuides, notices } from './pack/bundle.js';
 
 const usage =
   'usage: npm run pack-sdk [-- DIR]; the package is written to DIR, by default the current directory';
@@ -15,52 +16,17 @@ const folder = join(root, 'dist', 'taa-sdk');
 const parts = ['sdk', 'verify'];
 const write = (name, text) => writeFileSync(join(folder, name), text);
 
-/** The SDK's protobuf definitions as JSON, because a bundle has no .proto files beside it. */
-function definitions() {
-  const loader = createRequire(import.meta.url).resolve('@grpc/proto-loader');
-  const { Root } = createRequire(loader)('protobufjs');
-  const all = new Root();
-  all.resolvePath = (_origin, name) => join(root, 'proto', name);
-  return JSON.stringify(
-    all.loadSync(['time', 'audit', 'report'].map((name) => `taa/v1/${name}.proto`)).toJSON(),
-  );
-}
-
-const embeddedDefinitions = {
-  name: 'embedded definitions',
-  setup(bundle) {
-    bundle.onLoad({ filter: /[\\/]src[\\/]wire[\\/]definitions\.js$/ }, () => ({
-      contents: `import { fromJSON } from '@grpc/proto-loader';
-        export const loadDefinitions = (conversion) => fromJSON(${definitions()}, conversion);`,
-      resolveDir: root,
-    }));
-  },
-};
-
 /**
  * Writes program.js. Each part is evaluated on first use, so a verifier does not load gRPC.
  * @returns the bundled source files
  */
-async function writeProgram() {
-  const { build: bundle } = await import('esbuild');
+function writeProgram() {
   const getters = parts.map((part) => `get ${part}() { return require('./dist/src/${part}/index.js'); }`);
-  const { metafile, warnings } = await bundle({
+  return bundle({
     stdin: { contents: `module.exports = { ${getters.join(', ')} };`, resolveDir: root },
-    absWorkingDir: root,
     outfile: join(folder, 'program.js'),
-    bundle: true,
-    platform: 'node',
     format: 'cjs',
-    target: 'node20.19',
-    plugins: [embeddedDefinitions],
-    metafile: true,
-    logLevel: 'warning',
   });
-  const outside = Object.values(metafile.outputs).flatMap(({ imports }) => imports.map(({ path }) => path));
-  const missing = outside.filter((name) => !isBuiltin(name));
-  if (warnings.length > 0 || missing.length > 0)
-    throw new Error(`the program is not complete: ${missing.join(', ') || 'see the warnings above'}`);
-  return Object.keys(metafile.inputs);
 }
 
 /** The names of the values and types that a part exports. */
@@ -106,23 +72,6 @@ async function writeEntries(part) {
   write(`${part}.d.mts`, types);
 }
 
-/**
- * The licence notices of the bundled packages.
- * @param sources the bundled source files
- */
-function notices(sources) {
-  const folders = new Set(
-    sources.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []),
-  );
-  const texts = [...folders].sort().map((path) => {
-    const { name, version } = JSON.parse(readFileSync(join(root, path, 'package.json'), 'utf8'));
-    const file = readdirSync(join(root, path)).find((entry) => /^licen[cs]e/i.test(entry));
-    if (file === undefined) throw new Error(`${name} has no licence file, and must not be passed on`);
-    return `${name} ${version}\n\n${readFileSync(join(root, path, file), 'utf8').trim()}\n`;
-  });
-  return `program.js contains these packages.\n\n${texts.join(`\n${'-'.repeat(80)}\n\n`)}`;
-}
-
 function manifest() {
   const { version, license, engines } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
   const entry = (part) => ({
@@ -158,20 +107,10 @@ const guides = {
   'reference/error-reasons.md': 'error-reasons.md',
 };
 
-/** Adapts a guide to this package: rewrites the import name, and drops links to pages that are not included. */
-const asPacked = (path) =>
-  readFileSync(join(root, 'docs', path), 'utf8')
-    .replaceAll("from 'taa/sdk'", "from 'taa-sdk'")
-    .replaceAll(/\[([^\]]+)\]\((?!https:)([^)#]+)([^)]*)\)/g, (_, text, file, section) => {
-      const name = guides[posix.join(posix.dirname(path), file)];
-      return name === undefined ? text : `[${text}](${name}${section})`;
-    });
-
 function copyDocuments() {
   copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
   copyFileSync(join(import.meta.dirname, 'pack-sdk.md'), join(folder, 'README.md'));
-  mkdirSync(join(folder, 'docs'));
-  for (const [path, name] of Object.entries(guides)) write(join('docs', name), asPacked(path));
+  copyGuides(folder, guides);
 }
 
 build();

@@ -1,47 +1,50 @@
-// Builds the Debian package: program, systemd units, manual pages and shell completion. Maintainer scripts are in deploy/debian.
+// Builds the Debian package: program, systemd units, manual pages and shell completion. Maintainer scripts are in deploy/debian, and
+// those of the agent in deploy/agent/debian.
 import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { taactlPages, taadPage } from './manual.js';
-import { HOME, NODE } from './program.js';
+import { agentPage, taactlPages, taadPage } from './manual.js';
 import { librariesOf, link, packagesOf, run, write } from './tools.js';
 
 export const debTools = { '/usr/bin/dpkg-deb': 'dpkg' };
 
-const NEEDRESTART = '/etc/needrestart/conf.d/taad.conf';
 const completions = {
   bash: (name) => `usr/share/bash-completion/completions/${name}`,
   zsh: (name) => `usr/share/zsh/vendor-completions/_${name}`,
 };
 
 const writeCompressed = (path, text) => write(`${path}.gz`, gzipSync(text, { level: 9 }));
-const deployed = ({ root }, name) => readFileSync(join(root, HOME, 'deploy', name), 'utf8');
+const deployed = ({ home }, name) => readFileSync(join(home, 'deploy', name), 'utf8');
 /** Runs a packaged program with the packaged Node, and returns its output. */
-const ask = ({ root }, name, ...args) => run(join(root, NODE), [join(root, 'usr/bin', name), ...args]);
+const ask = ({ root, home }, name, ...args) =>
+  run(join(home, 'bin/node'), [join(root, 'usr/bin', name), ...args]);
 
-async function addHelp(program) {
-  const { describeProgram } = await import('../../dist/cmd/taactl/commands/completion/description.js');
-  const pages = [
-    taadPage(ask(program, 'taad', '--help'), program),
-    ...taactlPages(await describeProgram(), ask(program, 'taactl', '--help'), program),
-  ];
+function addPages(program, pages) {
   for (const { name, section, text } of pages)
     writeCompressed(join(program.root, `usr/share/man/man${section}/${name}.${section}`), text);
+}
+
+async function addTaadHelp(program) {
+  const { describeProgram } = await import('../../dist/cmd/taactl/commands/completion/description.js');
+  addPages(program, [
+    taadPage(ask(program, 'taad', '--help'), program),
+    ...taactlPages(await describeProgram(), ask(program, 'taactl', '--help'), program),
+  ]);
   for (const name of ['taad', 'taactl'])
     for (const [shell, path] of Object.entries(completions))
       write(join(program.root, path(name)), ask(program, name, 'completion', shell));
 }
 
 function addDocuments(program, { Version, Maintainer }) {
-  const folder = join(program.root, 'usr/share/doc/taad');
-  link(join(folder, 'docs'), '../../../lib/taad/docs');
+  const folder = join(program.root, 'usr/share/doc', program.name);
+  link(join(folder, 'docs'), `../../../lib/${program.name}/docs`);
   write(join(folder, 'copyright'), deployed(program, 'debian/copyright'));
   const date = program.date.toUTCString().replace('GMT', '+0000');
   const entry = `  * Release ${program.version} with Node ${program.nodeVersion}.`;
   writeCompressed(
     join(folder, 'changelog'),
-    `taad (${Version}) stable; urgency=medium\n\n${entry}\n\n -- ${Maintainer}  ${date}\n`,
+    `${program.name} (${Version}) stable; urgency=medium\n\n${entry}\n\n -- ${Maintainer}  ${date}\n`,
   );
 }
 
@@ -64,22 +67,24 @@ function addControl(program, fields) {
   const files = run('find', [root, '-type', 'f', '-print0']).split('\0').filter(Boolean).sort();
   const kibibytes = files.reduce((sum, file) => sum + Math.ceil(statSync(file).size / 1024), 0);
   const md5 = (file) => createHash('md5').update(readFileSync(file)).digest('hex');
-  const sums = files.filter((file) => file !== join(root, NEEDRESTART));
+  const conffiles = files.filter((file) => file.startsWith(join(root, 'etc/')));
+  const sums = files.filter((file) => !conffiles.includes(file));
   const lines = Object.entries({ ...fields, 'Installed-Size': kibibytes }).map(
     (field) => `${field.join(': ')}\n`,
   );
   write(join(root, 'DEBIAN/control'), lines.join('') + deployed(program, 'debian/control'));
   write(join(root, 'DEBIAN/md5sums'), sums.map((file) => `${md5(file)}  ${relative(root, file)}\n`).join(''));
-  write(join(root, 'DEBIAN/conffiles'), `${NEEDRESTART}\n`);
+  write(join(root, 'DEBIAN/conffiles'), conffiles.map((file) => `/${relative(root, file)}\n`).join(''));
   for (const script of ['preinst', 'postinst', 'prerm', 'postrm'])
-    write(join(root, 'DEBIAN', script), deployed(program, `debian/${script}`), 0o755);
+    if (existsSync(join(program.home, 'deploy/debian', script)))
+      write(join(root, 'DEBIAN', script), deployed(program, `debian/${script}`), 0o755);
 }
 
 /** @returns the name of the package in `destination` */
 export async function packDeb(program, destination) {
   const { DEBFULLNAME = 'TAA maintainers', DEBEMAIL = 'taa@example.jp' } = process.env;
   const fields = {
-    Package: 'taad',
+    Package: program.name,
     // The same release with a newer Node is an upgrade. dpkg marks a pre-release with ~ where npm uses -.
     Version: `${program.version.replaceAll('-', '~')}+node${program.nodeVersion}`,
     Architecture: program.architecture,
@@ -87,13 +92,19 @@ export async function packDeb(program, destination) {
     Depends: dependencies(program).join(', '),
   };
   // Debian Policy 10.1: /lib is a link into /usr, and no package may install files through it.
-  for (const unit of ['taad.service', 'taad-backup.service', 'taad-backup.timer'])
+  for (const unit of program.units)
     write(join(program.root, 'usr/lib/systemd/system', unit), deployed(program, unit));
-  write(join(program.root, NEEDRESTART), deployed(program, 'debian/needrestart.conf'));
-  await addHelp(program);
+  const files = {
+    ...program.files,
+    [`etc/needrestart/conf.d/${program.name}.conf`]: 'debian/needrestart.conf',
+  };
+  for (const [path, source] of Object.entries(files))
+    write(join(program.root, path), deployed(program, source));
+  if (program.name === 'taad') await addTaadHelp(program);
+  else addPages(program, [agentPage(ask(program, program.name, '--help'), program)]);
   addDocuments(program, fields);
   addControl(program, fields);
-  const name = `taad_${fields.Version}_${fields.Architecture}.deb`;
+  const name = `${program.name}_${fields.Version}_${fields.Architecture}.deb`;
   // Ubuntu would choose zstd, which older Debian cannot read. The usual level takes minutes.
   const env = {
     DPKG_DEB_COMPRESSOR_TYPE: 'xz',

@@ -9,14 +9,14 @@ export const imageTools = { '/usr/bin/tini': 'tini', '/usr/bin/prlimit': 'util-l
 
 /** A numeric user id, so that Kubernetes can verify that it is not root. */
 const ACCOUNT = 65532;
-const DATA = 'var/lib/taad';
+const dataOf = ({ name }) => `var/lib/${name}`;
 
-const entrypoint = [
+const entrypointOf = ({ name }) => [
   // The first process of a container cannot be killed from inside, and a node whose disk has failed ends by killing itself.
   ...['/usr/bin/tini', '--'],
   // A core file would hold the decrypted private keys, and a pod cannot set this limit.
   ...['/usr/bin/prlimit', '--core=0', '--'],
-  '/usr/bin/taad',
+  `/usr/bin/${name}`,
 ];
 
 /** Writes the system files of the image, without the program, to `root`. */
@@ -35,19 +35,22 @@ function layOutSystem(root, program) {
     write(join(root, 'usr/share/doc', name, 'copyright'), readFileSync(`/usr/share/doc/${name}/copyright`));
   }
   write(join(root, 'etc/os-release'), readFileSync('/etc/os-release'));
-  write(join(root, 'etc/passwd'), `taad:x:${ACCOUNT}:${ACCOUNT}::/${DATA}:/nonexistent\n`);
-  write(join(root, 'etc/group'), `taad:x:${ACCOUNT}:\n`);
+  write(
+    join(root, 'etc/passwd'),
+    `${program.name}:x:${ACCOUNT}:${ACCOUNT}::/${dataOf(program)}:/nonexistent\n`,
+  );
+  write(join(root, 'etc/group'), `${program.name}:x:${ACCOUNT}:\n`);
   write(join(root, 'etc/nsswitch.conf'), 'hosts: files dns\n');
   // taad treats an empty machine id as an unknown host. The host's own file is mounted here.
   write(join(root, 'etc/machine-id'), '');
-  for (const folder of ['etc/taad', 'tmp']) mkdirSync(join(root, folder));
+  for (const folder of [`etc/${program.name}`, 'tmp']) mkdirSync(join(root, folder));
   chmodSync(join(root, 'tmp'), 0o1777);
-  mkdirSync(join(root, DATA), { mode: 0o700 });
+  mkdirSync(join(root, dataOf(program)), { mode: 0o700 });
 }
 
 /** Declares no `Volumes`: a node without a mounted disk must fail, rather than vote from a volume that vanishes with its container. */
 function configuration(program, layers) {
-  const unit = readFileSync(join(program.root, 'usr/lib/taad/deploy/taad.service'), 'utf8');
+  const unit = readFileSync(join(program.home, `deploy/${program.name}.service`), 'utf8');
   const environment = [...unit.matchAll(/^Environment=(.*)$/gm)].map(([, setting]) => setting);
   return {
     created: program.date.toISOString(),
@@ -56,11 +59,11 @@ function configuration(program, layers) {
     config: {
       User: `${ACCOUNT}:${ACCOUNT}`,
       Env: ['PATH=/usr/bin', ...environment],
-      Entrypoint: entrypoint,
-      Cmd: ['--config', '/etc/taad/taad.yaml'],
+      Entrypoint: entrypointOf(program),
+      Cmd: program.command,
       WorkingDir: '/',
       Labels: {
-        'org.opencontainers.image.title': 'taad',
+        'org.opencontainers.image.title': program.name,
         'org.opencontainers.image.description': program.description,
         'org.opencontainers.image.version': `${program.version}+node${program.nodeVersion}`,
       },
@@ -95,9 +98,9 @@ async function addLayers(layout, system, program) {
   layOutSystem(system, program);
   return [
     await addBlob(layout, 'layer.v1.tar', (file) => {
-      tar(program, 0, ['-cf', file, '-C', system, `--exclude=./${DATA}`, '.']);
+      tar(program, 0, ['-cf', file, '-C', system, `--exclude=./${dataOf(program)}`, '.']);
       // A new volume of Docker or Podman takes its owner from here.
-      tar(program, ACCOUNT, ['-rf', file, '-C', system, `./${DATA}`]);
+      tar(program, ACCOUNT, ['-rf', file, '-C', system, `./${dataOf(program)}`]);
     }),
     await addBlob(layout, 'layer.v1.tar', (file) => tar(program, 0, ['-cf', file, '-C', program.root, '.'])),
   ];
@@ -117,7 +120,7 @@ export async function packImage(program, work, destination) {
     json({ schemaVersion: 2, mediaType, config, layers }),
   );
   // A name without a registry would be looked for at a public one, where anybody may own it.
-  const image = `localhost/taad:${program.version}`;
+  const image = `localhost/${program.name}:${program.version}`;
   const annotations = { 'org.opencontainers.image.ref.name': image, 'io.containerd.image.name': image };
   const files = {
     'oci-layout': { imageLayoutVersion: '1.0.0' },
@@ -125,7 +128,7 @@ export async function packImage(program, work, destination) {
     'manifest.json': [{ Config: pathOf(config), RepoTags: [image], Layers: layers.map(pathOf) }],
   };
   for (const [name, value] of Object.entries(files)) json(value)(join(layout, name));
-  const name = `taad_${program.version}+node${program.nodeVersion}_${program.architecture}.oci.tar`;
+  const name = `${program.name}_${program.version}+node${program.nodeVersion}_${program.architecture}.oci.tar`;
   tar(program, 0, [
     '--force-local',
     '-cf',

@@ -41,15 +41,15 @@ const seeAlso = (...pages) => [
   `The guides, in English and Japanese, are in ${italic('/usr/lib/taad/docs')}.`,
 ];
 
-/** @param help what `taad --help` prints: forms and what they do, in two columns; an indented form adds to the one above it */
-export function taadPage(help, release) {
+/** @param help what `NAME --help` prints: forms and what they do, in two columns; an indented form adds to the one above it */
+function usageSections(name, help) {
   const rows = help
     .trimEnd()
     .split('\n')
     .map((line) => {
       const [, indent, form, does] = /^( *)(\S.*?)(?: {2,}(.*))?$/.exec(line) ?? [];
-      if (form === undefined || !(indent !== '' || form.startsWith('taad ')))
-        throw new Error(`taad --help has a line that is no command: ${line}`);
+      if (form === undefined || !(indent !== '' || form.startsWith(`${name} `)))
+        throw new Error(`${name} --help has a line that is no command: ${line}`);
       return { isAddition: indent !== '', form, does };
     });
   const commands = rows
@@ -61,9 +61,38 @@ export function taadPage(help, release) {
     ...(isAddition || i === 0 ? [] : ['.br']),
     plain(form),
   ]);
+  return { SYNOPSIS: synopsis, COMMANDS: commands };
+}
+
+export function agentPage(help, release) {
+  return page(
+    {
+      name: 'taa-agent',
+      section: 8,
+      summary: 'have the clock of a TSA audited, and stop the TSA when it must not issue',
+    },
+    release,
+    {
+      ...usageSections('taa-agent', help),
+      SIGNALS: [
+        ...item(bold('SIGTERM'), 'close every output, and stop'),
+        ...item(bold('SIGHUP'), 'take up a new HTTPS certificate of the gate'),
+      ],
+      FILES: [
+        ...item(italic('/etc/taa-agent/agent.yaml'), 'the configuration'),
+        ...item(
+          italic('/var/lib/taa-agent'),
+          'key, enrolment, receipts and notices; it stays when the package is removed or purged',
+        ),
+        ...item(italic('/usr/lib/taa-agent/docs'), 'the guides, in English and Japanese'),
+      ],
+    },
+  );
+}
+
+export function taadPage(help, release) {
   return page({ name: 'taad', section: 8, summary: 'node of a Time Assessment Authority' }, release, {
-    SYNOPSIS: synopsis,
-    COMMANDS: commands,
+    ...usageSections('taad', help),
     SIGNALS: [
       ...item(bold('SIGTERM'), 'stop; a leader hands over first'),
       ...item(bold('SIGHUP'), 'take up a new TLS certificate; in a terminal, stop'),

@@ -1,12 +1,11 @@
-// The file layout shared by the Debian package and the image: the release and its own Node in /usr/lib/taad, programs in /usr/bin. Debian
+// The file layout shared by the Debian package and the image: the release and its own Node in /usr/lib/NAME, programs in /usr/bin. Debian
 // 12's Node 18 is too old, and a bundled Node changes only with an upgrade of the program, one site at a time.
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { writeAgent } from './agent.js';
 import { copyRelease } from './release.js';
 import { CannotPack, link, run, write } from './tools.js';
 
-export const HOME = '/usr/lib/taad';
-export const NODE = `${HOME}/bin/node`;
 export const programTools = { '/usr/bin/dpkg-query': 'dpkg', '/usr/bin/ldd': 'libc-bin' };
 
 /** Architectures with a prebuilt LevelDB, mapped from Node's name to the name used by Debian and images. */
@@ -58,34 +57,67 @@ function keepOwnBinary(modules, arch) {
 function replaceIn(file, from, to) {
   const text = readFileSync(file, 'utf8');
   if (!text.includes(from)) throw new Error(`${file} no longer says ${from}`);
-  write(file, text.replace(from, to));
+  write(file, text.replaceAll(from, to));
 }
 
-/** Fills the folder `root`, which stands for `/`. */
-export function layOutProgram(root, node) {
-  const home = join(root, HOME);
-  const { version, description, bin } = copyRelease(home);
-  mkdirSync(join(home, 'bin'));
-  copyFileSync(node.binary, join(root, NODE));
-  copyFileSync(node.licence, `${join(root, NODE)}.LICENSE`);
-  for (const file of [...Object.values(bin), 'deploy/taad.service', 'deploy/taad-backup.service'])
-    replaceIn(join(home, file), '/usr/bin/env node', NODE);
-  for (const [name, file] of Object.entries(bin)) link(join(root, 'usr/bin', name), `../lib/taad/${file}`);
+/** Copies the release of the node and of taactl to `home`. @returns its package.json, with its native libraries as `binaries` */
+function copyTaad(home, arch) {
+  const manifest = copyRelease(home);
   const engines = ['classic-level', 'rocksdb'].flatMap((name) =>
     keepOwnBinaries(
       join(home, 'node_modules', name, 'prebuilds'),
-      (platform) => platform === `linux-${node.arch}`,
+      (platform) => platform === `linux-${arch}`,
     ),
   );
-  const koffi = keepOwnBinary(join(home, 'node_modules'), node.arch);
+  return { ...manifest, binaries: [...engines, keepOwnBinary(join(home, 'node_modules'), arch)] };
+}
+
+/** What differs between the products. `command` is the image's default; `files` maps a path of the Debian package to a file in deploy/. */
+const products = {
+  taad: {
+    copy: copyTaad,
+    units: ['taad.service', 'taad-backup.service', 'taad-backup.timer'],
+    files: {},
+    command: ['--config', '/etc/taad/taad.yaml'],
+  },
+  'taa-agent': {
+    copy: writeAgent,
+    units: ['taa-agent.service'],
+    files: {
+      'etc/taa-agent/agent.yaml': 'agent.yaml',
+      'usr/share/polkit-1/rules.d/50-taa-agent.rules': '50-taa-agent.rules',
+    },
+    command: ['run'],
+  },
+};
+
+/** Fills the folder `root`, which stands for `/`. @param name of the product: of its package, account, folders and main program */
+export async function layOutProgram(root, node, name) {
+  const { copy, units, files, command } = products[name];
+  const home = join(root, 'usr/lib', name);
+  const { version, description, bin, binaries = [] } = await copy(home, node.arch);
+  const nodeFile = join(home, 'bin', 'node');
+  mkdirSync(dirname(nodeFile));
+  copyFileSync(node.binary, nodeFile);
+  copyFileSync(node.licence, `${nodeFile}.LICENSE`);
+  const services = units.filter((unit) => unit.endsWith('.service')).map((unit) => `deploy/${unit}`);
+  for (const file of [...Object.values(bin), ...services])
+    replaceIn(join(home, file), '/usr/bin/env node', `/usr/lib/${name}/bin/node`);
+  for (const [program, file] of Object.entries(bin))
+    link(join(root, 'usr/bin', program), `../lib/${name}/${file}`);
   run('chmod', ['-R', 'u=rwX,go=rX', root]);
   return {
+    name,
     root,
+    home,
+    units,
+    files,
+    command,
     version,
     description,
     nodeVersion: node.version,
     architecture: architectures[node.arch],
-    binaries: [join(root, NODE), ...engines, koffi],
+    binaries: [nodeFile, ...binaries],
     // The convention of reproducible builds: with the same date, the same checkout and Node give the same bytes.
     date: new Date(1000 * Number(process.env.SOURCE_DATE_EPOCH ?? Math.floor(Date.now() / 1000))),
   };

@@ -1,6 +1,6 @@
 /**
  * The agent (docs/guides/agent.md): the SDK as a program beside any TSA. This is its main thread, which answers the nodes' probes and
- * therefore serves no requests. It publishes the SDK's state four times a second, and at once when that changes.
+ * therefore serves no requests. It publishes the SDK's state twice a second, and at once when that changes.
  *
  *   main thread ── snapshot in shared memory ──┬─► ./gate-worker.ts      the reverse proxy
  *   (SDK, inbox, pruning)                      └─► ./outputs-worker.ts   status, NTP, SignServer, commands, watchdog
@@ -13,7 +13,7 @@ import type { TsaClient, TsaClock, VerifiedCertificate } from '../sdk/index.js';
 import { monotonicNow } from '../sdk/local-clocks.js';
 import { everyTick } from '../sdk/ticks.js';
 import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
-import { DAY_MS, NS_PER_MS } from '../time/types.js';
+import { DAY_MS, NS_PER_MS, type MonoNs } from '../time/types.js';
 import type { AgentConfig } from './config.js';
 import { closedBy, nextSnapshot, statusAt } from './core/status.js';
 import type { SdkState, Snapshot, Statistics } from './core/status.js';
@@ -26,7 +26,8 @@ import { pruneReceipts } from './pruning.js';
 import { SharedState } from './shared-state.js';
 import { startThread, type Thread } from './threads.js';
 
-const PUBLISH_EVERY = 250n * NS_PER_MS;
+/** A quarter of the life of a snapshot. */
+const PUBLISH_EVERY = 500n * NS_PER_MS;
 const INBOX_RETRY_MS = 600_000;
 /** The reason of a stop order is a person's text, and the snapshot has a fixed size. */
 const MAX_REASON = 2_000;
@@ -93,7 +94,7 @@ export class Agent {
     this.#publish();
     // On the SDK's own timer: a second one would wake an idle process more often.
     this.#endTicks = everyTick(({ after }) => {
-      if (after - (this.#snapshot?.clocks.after ?? 0n) >= PUBLISH_EVERY) this.#publish();
+      if (this.#isPublicationDue(after)) this.#publish();
     });
   }
 
@@ -188,6 +189,14 @@ export class Agent {
       (error: unknown) =>
         this.#record({ severity: 'alarm', code: 'PRUNING_FAILED', message: errorText(error) }),
     );
+  }
+
+  #isPublicationDue(now: MonoNs): boolean {
+    if (this.#snapshot === null) return true;
+    const { clocks, sdk } = this.#snapshot;
+    // The SDK has no event for a renewed lease, which the other threads must know before the old one ends.
+    const isLeaseEnding = sdk.interlock.open && sdk.interlock.permission.until - now < PUBLISH_EVERY;
+    return isLeaseEnding || now - clocks.after >= PUBLISH_EVERY;
   }
 
   #publish(): void {

@@ -1,4 +1,4 @@
-/** The agent's YAML file (docs/reference/agent.md). Only that file is read here: closing must work even if keys are unreadable. */
+/** The agent's YAML file (docs/guides/agent-reference.md). Only that file is read here: closing must work even if keys are unreadable. */
 
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
@@ -83,18 +83,22 @@ export const configKeys = {
   chrony: ['configuration', 'commandPort'],
 } as const;
 
-/** @param file null for the default file, which may be missing @throws ConfigError, NamedFileError */
-export function readAgentConfig(file: string | null): AgentConfig {
+/**
+ * @param file null for the default file, which may be missing
+ * @param directory overrides the key of that name
+ * @throws ConfigError, NamedFileError
+ */
+export function readAgentConfig(file: string | null, directory?: string): AgentConfig {
   const path = file ?? DEFAULT_CONFIG;
   const text = file === null && !existsSync(path) ? '' : readNamedText(path, fileKinds.configuration);
-  return parseAgentConfig(path, text);
+  return parseAgentConfig(path, text, directory);
 }
 
 /** @throws ConfigError */
-export function parseAgentConfig(file: string, text: string): AgentConfig {
+export function parseAgentConfig(file: string, text: string, givenDirectory?: string): AgentConfig {
   // Every key is optional, so a file may have nothing but comments.
   const root = rootSection(file, /^\s*(?!---\s*$)[^#\s]/m.test(text) ? text : '{}').allow(configKeys['']);
-  const directory = optionalPath(root, 'directory') ?? DEFAULT_DIRECTORY;
+  const directory = givenDirectory ?? optionalPath(root, 'directory') ?? DEFAULT_DIRECTORY;
   const gate = root.has('gate') ? gateOf(root.section('gate')) : null;
   const signServer = root.has('signServer') ? signServerOf(root.section('signServer')) : null;
   if (gate !== null && signServer !== null && keepsClientPath(new URL(gate.tsa)))

@@ -7,6 +7,7 @@
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { Server as HttpsServer } from 'node:https';
+import { hexOf } from '../base/bytes.js';
 import { NS_PER_MS } from '../time/types.js';
 import { keepsClientPath } from './address.js';
 import type { GateConfig } from './config.js';
@@ -172,16 +173,17 @@ export class Gate {
   /** The answer that the client gets instead of the token; null if the token may leave. */
   #withheld(token: Token, before: Open, closings: number): Answer | null {
     const { status: after, snapshot } = this.#shared.observe();
-    const withheld = `the token with serial number 0x${token.serial} and genTime ${token.genTime} was withheld`;
+    const withheld = (): string =>
+      `the token with serial number 0x${hexOf(token.serial)} and genTime ${token.genTime} was withheld`;
     if (!after.open || snapshot.closings !== closings) {
-      const message = `${withheld}: the agent closed while the TSA made it`;
+      const message = `${withheld()}: the agent closed while the TSA made it`;
       this.#log({ severity: 'warning', code: 'TOKEN_WITHHELD', message });
       return rejection('closedMeanwhile', TIME_NOT_AVAILABLE);
     }
     const error = contradiction(token, before, after);
     if (error === null) return null;
     const by = error > 0n ? `${error / NS_PER_MS} ms ahead of` : `${-error / NS_PER_MS} ms behind`;
-    const message = `${withheld}: it is at least ${by} distributed time. Check that the TSA reads the clock that the agent has audited`;
+    const message = `${withheld()}: it is at least ${by} distributed time. Check that the TSA reads the clock that the agent has audited`;
     this.#log({ severity: 'alarm', code: 'TOKEN_TIME_WRONG', message });
     return rejection('wrongTime', TIME_NOT_AVAILABLE);
   }
@@ -191,7 +193,7 @@ export class Gate {
 function refusalOf({ method, url = '', headers }: IncomingMessage): Answer | null {
   if (method !== 'POST')
     return httpError('refused', 405, 'Send an RFC 3161 request by POST.', 'Allow', 'POST');
-  if (!url.startsWith('/')) return httpError('refused', 400, 'The target of a request must be a path.');
+  if (!/^\/[!-~]*$/.test(url)) return httpError('refused', 400, 'The target of a request must be a path.');
   if (!/^application\/timestamp-(query|request)\s*(;|$)/i.test(headers['content-type'] ?? ''))
     return httpError('refused', 415, 'Send the header Content-Type: application/timestamp-query.');
   // These authenticate a connection, and the gate uses each of its connections to the TSA for many clients.

@@ -3,26 +3,35 @@
 import { join } from 'node:path';
 import { nodeVerifier } from '../base/crypto.js';
 import { fileKinds, readNamedFile, readNamedText } from '../files/named-file.js';
-import { SdkError, type ConnectOptions } from '../sdk/index.js';
+import { SdkError, enrolledOptions, type ConnectOptions } from '../sdk/index.js';
 import { verifyGenesis } from '../verify/genesis.js';
 import type { AgentConfig } from './config.js';
-import { AgentError, errorText } from './log.js';
+import { errorText } from './log.js';
 import { readCertificates } from './network.js';
+
+/** Undefined if the key is not encrypted. @throws NamedFileError */
+export const passphraseOf = ({ passphraseFile }: AgentConfig): string | undefined =>
+  passphraseFile === null
+    ? undefined
+    : readNamedText(passphraseFile, fileKinds.passphrase).replace(/\r?\n$/, '');
 
 /** @throws NamedFileError, AgentError, SdkError */
 export function connectOptionsOf(config: AgentConfig): ConnectOptions {
-  const { directory, credentials, endpoints, passphraseFile } = config;
-  if (credentials === null)
-    throw new AgentError('NOT_ENROLLED', 'name genesis, certificate, key and endpoints');
+  const { directory, credentials, endpoints } = config;
+  const store = join(directory, 'store');
+  const passphrase = passphraseOf(config);
+  if (credentials === null) {
+    const enrolled = enrolledOptions(directory, passphrase);
+    const others = enrolled.endpoints.filter(({ node }) => !endpoints.some((own) => own.node === node));
+    return { ...enrolled, endpoints: [...endpoints, ...others], store };
+  }
   const trust = readNamedFile(credentials.genesis, fileKinds.genesis);
   const tls = {
     cert: readCertificates(credentials.certificate),
     key: readNamedText(credentials.key, fileKinds.pem),
-    ...(passphraseFile === null
-      ? {}
-      : { passphrase: readNamedText(passphraseFile, fileKinds.passphrase).replace(/\r?\n$/, '') }),
+    ...(passphrase === undefined ? {} : { passphrase }),
   };
-  return { cluster: clusterOf(trust), trust, endpoints, tls, store: join(directory, 'store') };
+  return { cluster: clusterOf(trust), trust, endpoints, tls, store };
 }
 
 function clusterOf(genesis: Uint8Array): string {

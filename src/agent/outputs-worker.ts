@@ -12,7 +12,7 @@ import { createStatusServer } from './outputs/status-server.js';
 import { startWatchdog } from './outputs/watchdog.js';
 import { runThread } from './threads.js';
 
-/** A quarter of the life of a snapshot, so that two refreshes in a row may be lost before what was told expires. */
+/** What is told lasts for at least 1.5 s, so one refresh may be lost and the next one late. */
 const REFRESH_MS = 500;
 
 await runThread(async ({ config, shared, log }) => {
@@ -29,6 +29,8 @@ await runThread(async ({ config, shared, log }) => {
     clearTimeout(timer);
     timer = setTimeout(refresh, Math.min(leftMs, REFRESH_MS));
   };
+  // Status and NTP judge the snapshot when they are asked, and need no timer.
+  if (outputs.length === 0 && watchdog === null) return { stop: () => Promise.resolve() };
   refresh();
   return {
     changed: refresh,

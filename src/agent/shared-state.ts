@@ -9,7 +9,7 @@ import { deserialize, serialize } from 'node:v8';
 import { monotonicNow } from '../sdk/local-clocks.js';
 import { statusAt, type AgentStatus, type HostClocks, type Snapshot } from './core/status.js';
 
-/** How a request to the gate ended. docs/reference/agent.md explains each. */
+/** How a request to the gate ended. docs/guides/agent-reference.md explains each. */
 export const gateOutcomes = [
   'granted',
   'rejectedByTsa',
@@ -23,7 +23,7 @@ export const gateOutcomes = [
 export type GateOutcome = (typeof gateOutcomes)[number];
 
 /** A snapshot has about 1 kB; its texts are cut to length, and its error codes come from a closed list. */
-const SLOT_BYTES = 32_768;
+const SLOT_BYTES = 16_384;
 const COUNTERS_AT = 8;
 const SLOTS_AT = COUNTERS_AT + 8 * gateOutcomes.length;
 

@@ -129,8 +129,8 @@ export function statusAt(snapshot: Snapshot, now: HostClocks): AgentStatus {
   const { clocks, sdk, resumedAt } = snapshot;
   const { interlock, limit } = sdk;
   if (isStale(snapshot, now)) return closedBy('AGENT_STALLED');
-  if (!interlock.open) return interlock;
   if (resumedAt !== null && clocks.after - resumedAt < STALL_RECOVERY) return closedBy('AGENT_STALLED');
+  if (!interlock.open) return interlock;
   const { permission } = interlock;
   if (now.after >= permission.until) return closedBy('LEASE_EXPIRED');
   if (hasStepped(clocks, now)) return closedBy('CLOCK_JUMPED');

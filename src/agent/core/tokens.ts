@@ -1,17 +1,31 @@
 /** What the gate knows of RFC 3161: whether a TSA's response holds a token, whether its time is possible, and how to reject a request. */
 
 import { berElementAt, berReader, intoBer } from '../../base/ber.js';
-import { hexOf } from '../../base/bytes.js';
-import { DerError, Tag, bitString, integer, sequence, utf8String } from '../../base/der.js';
+import { equalBytes } from '../../base/bytes.js';
+import {
+  DerError,
+  DerReader,
+  Tag,
+  bitString,
+  context,
+  integer,
+  oid,
+  sequence,
+  utf8String,
+} from '../../base/der.js';
+import { oids } from '../../base/oids.js';
 import { NS_PER_S } from '../../time/types.js';
 import { daysFromCivil } from '../../time/utc-label.js';
 import { openEnvelope } from '../../verify/token/envelope.js';
 import type { Open } from './status.js';
 
+/** The first PKIStatus that grants no token. */
+const REJECTION = 2;
+const TST_INFO = oid(oids.timeStampToken);
+
 export interface Token {
   readonly kind: 'token';
-  /** Hexadecimal. */
-  readonly serial: string;
+  readonly serial: Uint8Array;
   /** As the token writes it, e.g. 20261124120000.25Z. */
   readonly genTime: string;
   /** The TSA's clock read from `from` to just before `to`: `genTime` leaves out digits. POSIX nanoseconds. */
@@ -28,12 +42,34 @@ export type TsaResponse =
 /** The signature is not verified: that is the client's task, and the gate trusts its TSA for everything but the time. Never throws. */
 export function readResponse(body: Uint8Array): TsaResponse {
   try {
-    const envelope = openEnvelope(body);
+    const envelope = openDerResponse(body) ?? openEnvelope(body);
     if (!('fault' in envelope)) return tokenIn(envelope.content);
     return isStatusAlone(body) ? { kind: 'rejection' } : { kind: 'unreadable', why: envelope.en };
   } catch (error) {
     if (!(error instanceof DerError)) throw error;
     return { kind: 'unreadable', why: error.message };
+  }
+}
+
+/**
+ * Finds the TSTInfo of a granted response in DER without copying, as nearly every TSA sends it; null for anything else. `openEnvelope`
+ * reads every form, but takes as long as all the rest of a request.
+ */
+function openDerResponse(body: Uint8Array): { readonly content: Uint8Array } | null {
+  try {
+    const response = DerReader.whole(body, Tag.sequence);
+    if (response.into(Tag.sequence).count() >= REJECTION) return null;
+    const contentInfo = response.into(Tag.sequence);
+    contentInfo.element(Tag.oid);
+    const signedData = contentInfo.into(context(0, true)).into(Tag.sequence);
+    signedData.element(Tag.integer);
+    signedData.element(Tag.set);
+    const encapsulated = signedData.into(Tag.sequence);
+    if (!equalBytes(encapsulated.element(Tag.oid).bytes, TST_INFO)) return null;
+    return encapsulated.into(context(0, true)).element(Tag.octetString);
+  } catch (error) {
+    if (error instanceof DerError) return null;
+    throw error;
   }
 }
 
@@ -45,10 +81,18 @@ function isStatusAlone(body: Uint8Array): boolean {
 }
 
 function tokenIn(tstInfo: Uint8Array): Token {
-  const info = intoBer(berReader(tstInfo));
-  for (const tag of [Tag.integer, Tag.oid, Tag.sequence]) info.element(tag);
-  const serial = hexOf(info.element(Tag.integer).content.subarray(0, 64));
-  const genTime = String.fromCharCode(...info.element(Tag.generalizedTime).content.subarray(0, 64));
+  const { content } = berElementAt(tstInfo, 0);
+  let at = 0;
+  const next = (expected: number): Uint8Array => {
+    const element = berElementAt(content, at);
+    if (element.tag !== expected) throw new DerError('its TSTInfo is malformed');
+    at = element.end;
+    return element.content.subarray(0, 64);
+  };
+  // Version, policy and imprint come first.
+  for (const tag of [Tag.integer, Tag.oid, Tag.sequence]) next(tag);
+  const serial = next(Tag.integer);
+  const genTime = next(Tag.generalizedTime).reduce((text, code) => text + String.fromCharCode(code), '');
   const parts = /^(\d{4})(\d\d)(\d\d)([01]\d|2[0-3])([0-5]\d)([0-5]\d|60)(?:\.(\d{1,9})\d*)?Z$/.exec(genTime);
   if (parts === null) throw new DerError('its genTime is no instant of UTC');
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = parts.slice(1, 7).map(Number);
@@ -73,9 +117,6 @@ export function contradiction({ from, to }: Token, before: Open, after: Open): b
   if (from - latest >= after.limit) return from - latest;
   return earliest - to >= after.limit ? to - earliest : null;
 }
-
-/** The first PKIStatus that grants no token. */
-const REJECTION = 2;
 
 /** A TimeStampResp that rejects, with one bit of PKIFailureInfo (RFC 3161 §2.4.2). */
 function rejection(bit: number, text: string): Uint8Array {

@@ -1,9 +1,6 @@
 /** The whole agent, with its threads, against nodes whose sessions are scripted. */
 
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import test from 'ava';
 import { startAgent } from '../../../src/agent/agent.js';
@@ -12,21 +9,19 @@ import { TIME_NOT_AVAILABLE, readResponse } from '../../../src/agent/core/tokens
 import { errorText, type AgentEvent } from '../../../src/agent/log.js';
 import { freePorts } from '../../../src/lab/ports.js';
 import { post, writeAgentFiles } from '../../support/agent/setup.js';
-import { genTimeOf, granted } from '../../support/agent/snapshots.js';
+import { startScriptedTsa } from '../../support/agent/snapshots.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
 
 test('the agent opens with a pass, closes with a stop order, and leaves everything closed when it stops', async (t) => {
   const { cluster, options } = await startCluster(t, ['n1']);
-  const tsa = createServer((_, response) => response.end(granted(genTimeOf(Date.now()))));
-  await once(tsa.listen(0, '127.0.0.1'), 'listening');
-  t.teardown(() => tsa.close().closeAllConnections());
+  const tsa = await startScriptedTsa(t);
   const [gate, status] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
   const directory = directoryFor(t, 'taa-agent-');
   const config = readAgentConfig(
     writeAgentFiles(directory, options, {
-      gate: { listen: gate, tsa: `http://127.0.0.1:${(tsa.address() as AddressInfo).port}` },
+      gate: { listen: gate, tsa },
       status,
       statusFile: 'status.json',
     }),

@@ -189,6 +189,22 @@ test('only time-stamp requests of limited size reach the TSA', async (t) => {
   t.is(scene.received.length, 0);
 });
 
+test('a request that Node could not send on is refused, and the gate goes on', async (t) => {
+  const { port, stamp } = await setUp(t);
+  const heads = [
+    '/a\tb HTTP/1.1',
+    'http://127.0.0.1/ HTTP/1.1',
+    '/ HTTP/1.1\r\nA: \x01',
+    '/ HTTP/1.1\r\nA b: c',
+  ];
+  for (const head of heads) {
+    const socket = connect(port, '127.0.0.1');
+    socket.write(`POST ${head}\r\nHost: gate\r\nContent-Type: application/timestamp-query\r\n\r\n`);
+    t.regex(await text(socket), /^HTTP\/1.1 400/, head);
+  }
+  t.deepEqual(await stamp(), TOKEN);
+});
+
 test('a TSA that redirects, says too much, breaks off or is down gives 502', async (t) => {
   const { scene, send, tsa } = await setUp(t);
   const faults: readonly (typeof scene.answer)[] = [

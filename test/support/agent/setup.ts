@@ -8,6 +8,7 @@ import { createInterface } from 'node:readline';
 import { stringify } from 'yaml';
 import type { AgentEvent } from '../../../src/agent/log.js';
 import type { ConnectOptions } from '../../../src/sdk/index.js';
+import { until } from '../cluster/until.js';
 
 export const agentProgram = join(import.meta.dirname, '..', '..', '..', 'cmd', 'taa-agent.js');
 
@@ -63,11 +64,9 @@ export class AgentProcess {
 
   /** Resolves once the agent has logged this code. @throws if it ends before */
   async logged(code: string): Promise<void> {
-    while (!this.events.some((event) => event.code === code)) {
-      if (this.child.exitCode !== null || this.child.signalCode !== null)
-        throw new Error(`the agent ended without ${code}: ${JSON.stringify(this.events)}`);
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
+    const isLogged = (): boolean => this.events.some((event) => event.code === code);
+    await until(code, () => isLogged() || this.child.exitCode !== null || this.child.signalCode !== null);
+    if (!isLogged()) throw new Error(`the agent ended without ${code}: ${JSON.stringify(this.events)}`);
   }
 
   async kill(): Promise<void> {

@@ -1,5 +1,9 @@
 /** Snapshots as the agent's main thread publishes them, and responses of a TSA. */
 
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import type { ExecutionContext } from 'ava';
 import type { HostClocks, KnownTime, SdkState, Snapshot } from '../../../src/agent/core/status.js';
 import { nextSnapshot } from '../../../src/agent/core/status.js';
 import { integer, sequence } from '../../../src/base/der.js';
@@ -62,6 +66,12 @@ const key = generateKey('ecdsa-p256');
 export const granted = (genTime: string): Buffer =>
   Buffer.from(sequence(sequence(integer(0)), makeToken(key, { genTime })));
 
-/** In whole seconds. */
-export const genTimeOf = (posixMs: number): string =>
-  new Date(posixMs).toISOString().replace(/[-:T]|\.\d+/g, '');
+/** A TSA that grants every request a token with the host's time in whole seconds. @returns its URL */
+export async function startScriptedTsa(t: ExecutionContext): Promise<string> {
+  const tsa = createServer((_, response) =>
+    response.end(granted(new Date().toISOString().replace(/[-:T]|\.\d+/g, ''))),
+  );
+  await once(tsa.listen(0, '127.0.0.1'), 'listening');
+  t.teardown(() => tsa.close().closeAllConnections());
+  return `http://127.0.0.1:${(tsa.address() as AddressInfo).port}/tsa`;
+}

@@ -1,0 +1,210 @@
+/**
+ * The gate of `taa-agent`, beside nginx as a plain proxy and a bare Node proxy, in front of the same TSA. Three real nodes audit the agent
+ * every second meanwhile. Memory and idle processor time are compared with those of a bare SDK client plus the bare proxy.
+ */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { LabCluster } from '../src/lab/lab-cluster.js';
+import { freePorts } from '../src/lab/ports.js';
+import { NS_PER_S, durNs } from '../src/time/types.js';
+import { nginxPath, startNginx } from '../test/support/agent/nginx.js';
+import { AgentProcess, writeAgentFiles } from '../test/support/agent/setup.js';
+import { load } from './gate/load.js';
+import { BenchError } from './support/errors.js';
+import { whenInterrupted } from './support/interrupt.js';
+import { workDirectory } from './support/machine.js';
+import { optionsOf, positive } from './support/options.js';
+import { print } from './support/print.js';
+import { median, rounded } from './support/statistics.js';
+import { startCluster } from './support/taa-target.js';
+
+const USAGE = '--seconds 1, --rounds 3, --idle 10, --connections 16, --dir /var/tmp';
+/** Code is slower until V8 has compiled it. */
+const WARM_MS = 2_000;
+/** After a start, V8 collects garbage once more when the process has been quiet for 8 s. */
+const SETTLE_MS = 10_000;
+const targets = ['direct', 'nginx', 'bareProxy', 'gate'] as const;
+type Target = (typeof targets)[number];
+
+/** Every process that the bench has started is killed when the bench ends. */
+const kills: (() => void)[] = [];
+
+export async function gate(args: readonly string[]): Promise<void> {
+  const given = optionsOf(
+    args,
+    { seconds: '1', rounds: '3', idle: '10', connections: '16', dir: '/var/tmp' },
+    USAGE,
+  );
+  const number = (name: keyof typeof given, least: number): number =>
+    positive(name, given[name], least, USAGE);
+  const [runMs, idleMs] = [1000 * number('seconds', 0.1), 1000 * number('idle', 1)];
+  const [rounds, connections] = [number('rounds', 1), number('connections', 1)];
+  if (nginxPath === undefined) throw new BenchError('nginx is not on the PATH; on Debian: apt install nginx');
+  const directory = workDirectory(given.dir);
+  const cleanUp = (): void => {
+    for (const kill of kills.splice(0)) kill();
+    rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+  };
+  whenInterrupted(cleanUp);
+  const cluster = await startCluster({ directory: join(directory, 'cluster'), policy: new Map() });
+  try {
+    const [direct = 0, nginx = 0, bareProxy = 0, gatePort = 0, idleGate = 0] = await freePorts(5);
+    const [proxy, client, idle, busy] = await Promise.all([
+      startPeer('bare-proxy', String(bareProxy), String(direct)),
+      startClient(cluster, directory),
+      startAgent(cluster, directory, 'idle', [idleGate, direct], 60n),
+      startAgent(cluster, directory, 'busy', [gatePort, direct], 1n),
+      startPeer('tsa', String(direct)),
+      startProxyingNginx(directory, nginx, direct),
+    ]);
+    await compareIdle(idle.pid, [client, proxy], idleMs);
+    const auditsBefore = await busy.audits();
+    await compareLoad({ direct, nginx, bareProxy, gate: gatePort }, rounds, connections, runMs);
+    const audits = await busy.audits();
+    const during = (verdict: string): number => audits(verdict) - auditsBefore(verdict);
+    print({
+      bench: 'gate',
+      audits: { pass: during('pass'), inconclusive: during('inconclusive'), fail: during('fail') },
+      memoryAfterLoad: compared('MiB', residentMiB(busy.pid), residentMiB(client) + residentMiB(proxy)),
+    });
+  } finally {
+    await cluster.close();
+    cleanUp();
+  }
+}
+
+async function compareIdle(agent: number, bare: readonly number[], idleMs: number): Promise<void> {
+  const sum = (of: (pid: number) => number): number => bare.reduce((total, pid) => total + of(pid), 0);
+  await sleep(SETTLE_MS);
+  const [agentBefore, bareBefore] = [processorMs(agent), sum(processorMs)];
+  await sleep(idleMs);
+  const perSecond = (ms: number): number => (1000 * ms) / idleMs;
+  print({
+    bench: 'gate',
+    idleMemory: compared('MiB', residentMiB(agent), sum(residentMiB)),
+    idleProcessor: compared(
+      'ms/s',
+      perSecond(processorMs(agent) - agentBefore),
+      perSecond(sum(processorMs) - bareBefore),
+    ),
+  });
+}
+
+/** The targets take turns in every round, so that a disturbance of the machine meets all of them. */
+async function compareLoad(
+  ports: Readonly<Record<Target, number>>,
+  rounds: number,
+  connections: number,
+  runMs: number,
+): Promise<void> {
+  const samples: {
+    readonly target: Target;
+    readonly p50Ms: number;
+    readonly rate: number;
+    readonly withoutToken: number;
+  }[] = [];
+  for (const target of ['bareProxy', 'gate'] as const) await load(ports[target], connections, WARM_MS);
+  for (let round = 0; round < rounds; round++)
+    for (const target of targets) {
+      const [one, many] = [
+        await load(ports[target], 1, runMs),
+        await load(ports[target], connections, runMs),
+      ];
+      const withoutToken = one.withoutToken + many.withoutToken;
+      samples.push({
+        target,
+        p50Ms: median(one.latenciesMs),
+        rate: (1000 * many.latenciesMs.length) / runMs,
+        withoutToken,
+      });
+    }
+  const of = (target: Target, key: 'p50Ms' | 'rate' | 'withoutToken'): number[] =>
+    samples.filter((sample) => sample.target === target).map((sample) => sample[key]);
+  for (const target of targets)
+    print({
+      bench: 'gate',
+      target,
+      addedP50Ms: rounded(median(of(target, 'p50Ms')) - median(of('direct', 'p50Ms'))),
+      requestsPerSecond: rounded(median(of(target, 'rate'))),
+      ofNginx: rounded(median(of(target, 'rate')) / median(of('nginx', 'rate'))),
+      withoutToken: of(target, 'withoutToken').reduce((a, b) => a + b),
+    });
+}
+
+const compared = (unit: string, agent: number, bare: number): object => ({
+  unit,
+  agent: rounded(agent),
+  bare: rounded(bare),
+  ratio: rounded(agent / bare),
+});
+
+const residentMiB = (pid: number): number =>
+  Number(/^VmRSS:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'))?.[1]) / 1024;
+
+/** Of all threads. /proc/PID/stat counts in steps of 10 ms, which is what an idle process uses in seconds. */
+const processorMs = (pid: number): number =>
+  readdirSync(`/proc/${pid}/task`).reduce(
+    (sum, thread) => sum + parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1')) / 1e6,
+    0,
+  );
+
+/** Runs a program of ./gate/. @returns its process id, once it is ready */
+async function startPeer(name: string, ...args: readonly string[]): Promise<number> {
+  const child = spawn(process.execPath, [join(import.meta.dirname, 'gate', `${name}.js`), ...args], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  kills.push(() => child.kill('SIGKILL'));
+  await Promise.race([once(child.stdout, 'data'), once(child, 'exit')]);
+  if (child.pid === undefined || child.exitCode !== null) throw new BenchError(`${name} did not start`);
+  return child.pid;
+}
+
+async function register(cluster: LabCluster, name: string, intervalS: bigint) {
+  const interval = durNs(intervalS * NS_PER_S);
+  const { pem } = await cluster.register(name, { interval, lease: durNs(3n * interval) });
+  return { trust: cluster.files.genesis, endpoints: cluster.clientEndpoints(), tls: pem };
+}
+
+async function startClient(cluster: LabCluster, directory: string): Promise<number> {
+  const { trust, ...options } = await register(cluster, 'bare', 60n);
+  const more = { cluster: cluster.files.plan.clusterId, trust: Buffer.from(trust).toString('base64') };
+  return startPeer('bare-client', JSON.stringify({ ...options, ...more, store: join(directory, 'bare') }));
+}
+
+async function startAgent(
+  cluster: LabCluster,
+  directory: string,
+  name: string,
+  [port, tsa]: readonly [number, number],
+  intervalS: bigint,
+) {
+  const status = `127.0.0.1:${(await freePorts(1)).join()}`;
+  const settings = { gate: { listen: `127.0.0.1:${port}`, tsa: `http://127.0.0.1:${tsa}` }, status };
+  const agent = new AgentProcess(
+    writeAgentFiles(join(directory, name), await register(cluster, name, intervalS), settings),
+  );
+  kills.push(() => agent.child.kill('SIGKILL'));
+  await agent.logged('OPEN');
+  const audits = async (): Promise<(verdict: string) => number> => {
+    const text = await (await fetch(`http://${status}/metrics`)).text();
+    return (verdict) => Number(new RegExp(`verdict="${verdict}"} (\\d+)`).exec(text)?.[1]);
+  };
+  return { pid: agent.child.pid ?? 0, audits };
+}
+
+async function startProxyingNginx(directory: string, port: number, tsa: number): Promise<void> {
+  const nginx = await startNginx(
+    directory,
+    `upstream tsa { server 127.0.0.1:${tsa}; keepalive 256; keepalive_requests 1000000000; }
+     server {
+       listen 127.0.0.1:${port};
+       keepalive_requests 1000000000;
+       location / { proxy_pass http://tsa; proxy_http_version 1.1; proxy_set_header Connection ""; }
+     }`,
+  );
+  kills.push(() => nginx.kill());
+}

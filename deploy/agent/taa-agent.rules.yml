@@ -1,0 +1,66 @@
+# What the operator of a TSA must know about taa-agent, as rules for Prometheus. To use them:
+#
+#   rule_files: [taa-agent.rules.yml]
+#   scrape_configs:
+#     - job_name: tsa-agent # the rules of the TAA's nodes take every job whose name begins with taa for theirs
+#       static_configs: [{ targets: ['127.0.0.1:7410'] }] # "status" in agent.yaml
+#
+# Severity "critical" wakes somebody up; "warning" can wait for the morning. After a change: promtool test rules taa-agent.test.yml
+groups:
+  - name: taa-agent
+    rules:
+      - alert: TaaAgentDown
+        expr: up{job="tsa-agent"} == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The agent does not answer, so its TSA is closed. See systemctl status taa-agent.
+      - alert: TaaAgentClosed
+        expr: taa_agent_open == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The TSA must not issue. The path /status of the agent gives code, reason and remedy.
+      - alert: TaaAgentClosesOften
+        expr: increase(taa_agent_closings_total[15m]) > 3
+        labels: { severity: warning }
+        annotations:
+          summary: The agent keeps closing and opening. Its log gives the code of each closure.
+      - alert: TaaAgentAuditsNotPassed
+        expr: sum without (verdict) (increase(taa_agent_audits_total{verdict!="pass"}[15m])) > 2
+        labels: { severity: warning }
+        annotations:
+          summary: Audits end without a certificate. The log of the agent gives their reasons.
+      - alert: TaaAgentClockNearLimit
+        expr: taa_agent_clock_error_seconds > taa_agent_clock_limit_seconds / 2
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The audited clock has used half of its limit. See chronyc tracking.
+      - alert: TaaAgentTokensWithheld
+        expr: increase(taa_agent_gate_requests_total{outcome=~"wrongTime|unreadable"}[5m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: The gate withholds tokens whose time is wrong or cannot be read. Check which clock the TSA reads.
+      - alert: TaaAgentTsaFails
+        expr: increase(taa_agent_gate_requests_total{outcome="tsaFailed"}[5m]) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: The TSA behind the gate is down, slow or failing. The log of the agent says which.
+      - alert: TaaAgentOutputFails
+        expr: taa_agent_output_failing == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: The agent may be unable to stop the TSA. See OUTPUT_FAILED in its log.
+      - alert: TaaAgentError
+        expr: time() - taa_agent_last_error_timestamp_seconds{code=~"VERIFICATION_FAILED|CERTIFICATE_SHARED|ROOT_DISTRUSTED|CERTIFICATE_NOT_STORED|STOP_NOT_STORED|STORE_UNUSABLE|CLOCK_JUMPED|INBOX_FAILED|PRUNING_FAILED"} < 900
+        labels: { severity: warning }
+        annotations:
+          summary: The agent has logged an error that somebody must look at. The label gives its code.
+      - alert: TaaAgentCredentialExpires
+        expr: taa_agent_credential_expiry_timestamp_seconds - time() < 30 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: The certificate of the agent expires within 30 days. Enrol it again.

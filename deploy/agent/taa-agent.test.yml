@@ -1,0 +1,138 @@
+# promtool test rules taa-agent.test.yml: each alert fires for the agent "ill", and is silent for the agent "well".
+rule_files: [taa-agent.rules.yml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - series: up{job="tsa-agent",instance="well"}
+        values: '1x30'
+      - series: up{job="tsa-agent",instance="ill"}
+        values: '0x30'
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: TaaAgentDown
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: critical }
+            exp_annotations:
+              summary: The agent does not answer, so its TSA is closed. See systemctl status taa-agent.
+  - interval: 1m
+    input_series:
+      - series: taa_agent_open{job="tsa-agent",instance="well"}
+        values: '1x30'
+      - series: taa_agent_open{job="tsa-agent",instance="ill"}
+        values: '0x30'
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: TaaAgentClosed
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: critical }
+            exp_annotations:
+              summary: The TSA must not issue. The path /status of the agent gives code, reason and remedy.
+  - interval: 1m
+    input_series:
+      - series: taa_agent_closings_total{job="tsa-agent",instance="well"}
+        values: '1x30'
+      - series: taa_agent_closings_total{job="tsa-agent",instance="ill"}
+        values: '0+1x30'
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: TaaAgentClosesOften
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: warning }
+            exp_annotations:
+              summary: The agent keeps closing and opening. Its log gives the code of each closure.
+  - interval: 1m
+    input_series:
+      - series: taa_agent_audits_total{job="tsa-agent",instance="well",verdict="inconclusive"}
+        values: '1x30'
+      - series: taa_agent_audits_total{job="tsa-agent",instance="ill",verdict="inconclusive"}
+        values: '0+1x30'
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: TaaAgentAuditsNotPassed
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: warning }
+            exp_annotations:
+              summary: Audits end without a certificate. The log of the agent gives their reasons.
+  - interval: 1m
+    input_series:
+      - series: taa_agent_clock_error_seconds{job="tsa-agent",instance="well"}
+        values: '0.01x30'
+      - series: taa_agent_clock_error_seconds{job="tsa-agent",instance="ill"}
+        values: '0.3x30'
+      - series: taa_agent_clock_limit_seconds{job="tsa-agent",instance="well"}
+        values: '0.5x30'
+      - series: taa_agent_clock_limit_seconds{job="tsa-agent",instance="ill"}
+        values: '0.5x30'
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: TaaAgentClockNearLimit
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: warning }
+            exp_annotations:
+              summary: The audited clock has used half of its limit. See chronyc tracking.
+  - interval: 1m
+    input_series:
+      - series: taa_agent_gate_requests_total{job="tsa-agent",instance="well",outcome="wrongTime"}
+        values: '1x30'
+      - series: taa_agent_gate_requests_total{job="tsa-agent",instance="ill",outcome="wrongTime"}
+        values: '0+1x30'
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: TaaAgentTokensWithheld
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: critical, outcome: wrongTime }
+            exp_annotations:
+              summary: The gate withholds tokens whose time is wrong or cannot be read. Check which clock the TSA reads.
+  - interval: 1m
+    input_series:
+      - series: taa_agent_gate_requests_total{job="tsa-agent",instance="well",outcome="tsaFailed"}
+        values: '1x30'
+      - series: taa_agent_gate_requests_total{job="tsa-agent",instance="ill",outcome="tsaFailed"}
+        values: '0+1x30'
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: TaaAgentTsaFails
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: critical, outcome: tsaFailed }
+            exp_annotations:
+              summary: The TSA behind the gate is down, slow or failing. The log of the agent says which.
+  - interval: 1m
+    input_series:
+      - series: taa_agent_output_failing{job="tsa-agent",instance="well",output="commands"}
+        values: '0x30'
+      - series: taa_agent_output_failing{job="tsa-agent",instance="ill",output="commands"}
+        values: '1x30'
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: TaaAgentOutputFails
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: critical, output: commands }
+            exp_annotations:
+              summary: The agent may be unable to stop the TSA. See OUTPUT_FAILED in its log.
+  - interval: 1m
+    input_series:
+      - series: taa_agent_last_error_timestamp_seconds{job="tsa-agent",instance="well",code="INBOX_FAILED"}
+        values: '60x30'
+      - series: taa_agent_last_error_timestamp_seconds{job="tsa-agent",instance="ill",code="INBOX_FAILED"}
+        values: '1500x30'
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: TaaAgentError
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: warning, code: INBOX_FAILED }
+            exp_annotations:
+              summary: The agent has logged an error that somebody must look at. The label gives its code.
+  - interval: 1m
+    input_series:
+      - series: taa_agent_credential_expiry_timestamp_seconds{job="tsa-agent",instance="well"}
+        values: '9000000x30'
+      - series: taa_agent_credential_expiry_timestamp_seconds{job="tsa-agent",instance="ill"}
+        values: '90000x30'
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: TaaAgentCredentialExpires
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: warning }
+            exp_annotations:
+              summary: The certificate of the agent expires within 30 days. Enrol it again.

@@ -1,0 +1,55 @@
+// What the agent consists of, however it is packed: its program joined into a few files, without dependencies or native code.
+import { chmodSync, copyFileSync, cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { bundle, copyGuides, notices } from './bundle.js';
+import { checkout } from './release.js';
+import { write } from './tools.js';
+
+const guides = {
+  'guides/agent.md': 'agent.md',
+  'ja/agent.md': 'agent.ja.md',
+  'guides/joining.md': 'joining.md',
+  'ja/joining.md': 'joining.ja.md',
+  'guides/agent-reference.md': 'agent-reference.md',
+  'ja/agent-reference.md': 'agent-reference.ja.md',
+  'reference/error-reasons.md': 'error-reasons.md',
+};
+
+/** Writes the package into `folder`. @returns its package.json */
+export async function writeAgent(folder) {
+  const { version, license, engines } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
+  const manifest = {
+    name: 'taa-agent',
+    version,
+    description:
+      'Has the clock of any TSA audited by a Time Assessment Authority, and stops the TSA when it must not issue',
+    license,
+    private: true,
+    type: 'module',
+    engines,
+    bin: { 'taa-agent': 'taa-agent.js' },
+  };
+  write(join(folder, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
+  // All in one folder, so that the threads are found beside the file that starts them, as in src/agent.
+  const sources = await bundle({
+    entryPoints: [
+      'dist/cmd/taa-agent.js',
+      'dist/src/agent/gate-worker.js',
+      'dist/src/agent/outputs-worker.js',
+    ],
+    outdir: folder,
+    entryNames: '[name]',
+    format: 'esm',
+    splitting: true,
+    banner: {
+      js: `import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);`,
+    },
+  });
+  chmodSync(join(folder, 'taa-agent.js'), 0o755);
+  write(join(folder, 'THIRD-PARTY-NOTICES.txt'), notices(sources));
+  copyFileSync(join(checkout, 'LICENSE'), join(folder, 'LICENSE'));
+  copyFileSync(join(import.meta.dirname, 'agent.md'), join(folder, 'README.md'));
+  cpSync(join(checkout, 'deploy', 'agent'), join(folder, 'deploy'), { recursive: true });
+  copyGuides(folder, guides);
+  return manifest;
+}

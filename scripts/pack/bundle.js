@@ -1,0 +1,87 @@
+// For the packages that a TSA installs, the SDK and the agent: programs without dependencies, their licence notices and their guides.
+import { readFileSync, readdirSync } from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
+import { join, posix } from 'node:path';
+import { checkout as root } from './release.js';
+import { write } from './tools.js';
+
+/** The SDK's protobuf definitions as JSON, because a bundle has no .proto files beside it. */
+function definitions() {
+  const loader = createRequire(import.meta.url).resolve('@grpc/proto-loader');
+  const { Root } = createRequire(loader)('protobufjs');
+  const all = new Root();
+  all.resolvePath = (_origin, name) => join(root, 'proto', name);
+  return JSON.stringify(
+    all.loadSync(['time', 'audit', 'report'].map((name) => `taa/v1/${name}.proto`)).toJSON(),
+  );
+}
+
+const embeddedDefinitions = {
+  name: 'embedded definitions',
+  setup(build) {
+    build.onLoad({ filter: /[\\/]src[\\/]wire[\\/]definitions\.js$/ }, () => ({
+      contents: `import { fromJSON } from '@grpc/proto-loader';
+        export const loadDefinitions = (conversion) => fromJSON(${definitions()}, conversion);`,
+      resolveDir: root,
+    }));
+  },
+};
+
+/**
+ * Joins compiled modules with every package that they import.
+ * @param options of esbuild: what goes in, and where it is written
+ * @returns the bundled source files
+ */
+export async function bundle(options) {
+  const { build } = await import('esbuild');
+  const { metafile, warnings } = await build({
+    absWorkingDir: root,
+    bundle: true,
+    platform: 'node',
+    target: 'node20.19',
+    plugins: [embeddedDefinitions],
+    metafile: true,
+    logLevel: 'warning',
+    ...options,
+  });
+  const imports = Object.values(metafile.outputs).flatMap((output) => output.imports);
+  const missing = imports
+    .filter(({ path, external }) => external && !isBuiltin(path))
+    .map(({ path }) => path);
+  if (warnings.length > 0 || missing.length > 0)
+    throw new Error(`the program is not complete: ${missing.join(', ') || 'see the warnings above'}`);
+  return Object.keys(metafile.inputs);
+}
+
+/**
+ * The licence notices of the bundled packages.
+ * @param sources the bundled source files
+ */
+export function notices(sources) {
+  const folders = new Set(
+    sources.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []),
+  );
+  const texts = [...folders].sort().map((path) => {
+    const { name, version } = JSON.parse(readFileSync(join(root, path, 'package.json'), 'utf8'));
+    const file = readdirSync(join(root, path)).find((entry) => /^licen[cs]e/i.test(entry));
+    if (file === undefined) throw new Error(`${name} has no licence file, and must not be passed on`);
+    return `${name} ${version}\n\n${readFileSync(join(root, path, file), 'utf8').trim()}\n`;
+  });
+  return `The program contains these packages.\n\n${texts.join(`\n${'-'.repeat(80)}\n\n`)}`;
+}
+
+/**
+ * Copies pages into docs/ of a package. It rewrites the SDK's import name, and drops links to pages that are not included.
+ * @param guides the path of each page in docs/ → its name in the package
+ */
+export function copyGuides(folder, guides) {
+  for (const [path, packedName] of Object.entries(guides)) {
+    const packed = readFileSync(join(root, 'docs', path), 'utf8')
+      .replaceAll("from 'taa/sdk'", "from 'taa-sdk'")
+      .replaceAll(/\[([^\]]+)\]\((?!https:)([^)#]+)([^)]*)\)/g, (_, text, file, section) => {
+        const name = guides[posix.join(posix.dirname(path), file)];
+        return name === undefined ? text : `[${text}](${name}${section})`;
+      });
+    write(join(folder, 'docs', packedName), packed);
+  }
+}

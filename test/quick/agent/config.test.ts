@@ -1,0 +1,128 @@
+/** The configuration, its documents, and what `taa-agent check` finds. */
+
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { checkHostFiles } from '../../../src/agent/check.js';
+import { configKeys, parseAgentConfig } from '../../../src/agent/config.js';
+import { agentMetrics } from '../../../src/agent/outputs/metrics.js';
+import { gateOutcomes } from '../../../src/agent/shared-state.js';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { directoryFor } from '../../support/directory-for.js';
+
+const read = (path: string): string => readFileSync(join(findPackageRoot(), path), 'utf8');
+const parse = (text: string) => parseAgentConfig('/etc/agent.yaml', text);
+
+test('the shipped configuration switches nothing on, and each of its lines switches one thing on', (t) => {
+  const shipped = read('deploy/agent/agent.yaml');
+  for (const text of [shipped, '', '---\r\n# nothing\r\n']) t.deepEqual(parse(text), parse('{}'));
+  const all = parse(shipped.replaceAll(/^#(?=\w)/gm, '').replaceAll('\n', '\r\n'));
+  const { gate, signServer, commands, status, statusFile, ntp, keepReceiptsS } = all;
+  t.false([gate, signServer, commands, status, statusFile, ntp, keepReceiptsS].includes(null));
+  t.is(keepReceiptsS, 400 * 86_400);
+});
+
+test('a configuration that would defeat the agent is refused, with line and remedy', (t) => {
+  const gate = (tsa: string): string => `gate: { listen: 0.0.0.0:8318, tsa: '${tsa}' }`;
+  const refused = {
+    'gaet: {}': /:1: gaet: unknown key/,
+    'ntp: 0.0.0.0:123': /no loopback address/,
+    'clock: distributed': /only by NTP/,
+    'onClose: systemctl stop tsa': /must be a list/,
+    'onClose: [systemctl stop tsa]': /no shell splits it/,
+    'onOpen: [systemctl, start, tsa]': /add onClose/,
+    'keepReceipts: 7d': /is not possible/,
+    'genesis: g': /certificate: is missing/,
+    [gate('127.0.0.1:8080')]: /no HTTP URL/,
+    [gate('http://u:secret@127.0.0.1')]: /^(?!.*secret).*user name or password/,
+    [gate('http://localhost:8318/')]: /the gate itself/,
+    [`${gate('http://127.0.0.1:8080')}\nsignServer: { url: 'http://127.0.0.1:8080/p', worker: w }`]:
+      /anybody could set/,
+  };
+  for (const [text, message] of Object.entries(refused)) t.throws(() => parse(text), { message }, text);
+});
+
+for (const page of ['guides/agent-reference.md', 'ja/agent-reference.md'])
+  test(`${page} has every key, metric, outcome and alert of the agent`, (t) => {
+    const keys = Object.entries(configKeys).flatMap(([section, names]) =>
+      names.map((name) => (section === '' ? name : `${section}.${name}`)),
+    );
+    const alerts = read('deploy/agent/taa-agent.rules.yml').match(/(?<=alert: )\w+/g) ?? [];
+    const text = read(`docs/${page}`);
+    const names = [...keys, ...Object.keys(agentMetrics), ...gateOutcomes, ...alerts];
+    t.deepEqual(
+      names.filter((name) => !new RegExp(`\`${name}[\`{]`).test(text)),
+      [],
+    );
+  });
+
+test("the agent's alerts ask only for metrics that it has", (t) => {
+  const named = read('deploy/agent/taa-agent.rules.yml').match(/taa_agent_\w+/g) ?? [];
+  t.true(named.length > 5);
+  t.deepEqual(
+    named.filter((name) => !(name in agentMetrics)),
+    [],
+  );
+});
+
+/** The codes of the problems on a host with this chrony.conf, in which DIR stands for its folder. */
+function problems(t: ExecutionContext, chronyConf: string, settings: object = {}): readonly string[] {
+  const directory = directoryFor(t);
+  mkdirSync(join(directory, 'sources.d'));
+  writeFileSync(join(directory, 'sources.d', 'agent.sources'), 'server localhost port 1123\n');
+  writeFileSync(join(directory, 'more.conf'), 'Server 127.0.0.1 iburst port 1123\r\n');
+  writeFileSync(join(directory, 'chrony.conf'), chronyConf.replaceAll('DIR', directory));
+  const yaml = {
+    chrony: { configuration: 'chrony.conf' },
+    ntp: '127.0.0.1:1123',
+    status: '127.0.0.1:1',
+    ...settings,
+  };
+  const findings = checkHostFiles(parseAgentConfig(join(directory, 'agent.yaml'), JSON.stringify(yaml)));
+  return findings.filter(({ level }) => level === 'problem').map(({ code }) => code);
+}
+
+test('check finds a chronyd that slews too fast, or that may follow the agent', (t) => {
+  const cases = {
+    'maxslewrate 500': [],
+    'maxslewrate 501': ['CHRONY_SLEW'],
+    '# maxslewrate 500': ['CHRONY_SLEW'],
+    'maxslewrate 7\ninclude DIR/missing.conf': ['CHRONY_SLEW'],
+    'maxslewrate 7\nleapsecmode slew': ['CHRONY_LEAP_SECOND'],
+    'maxslewrate 7\ninclude DIR/more.conf': ['CHRONY_FOLLOWS_AGENT'],
+    'maxslewrate 7\nsourcedir DIR/sources.d': ['CHRONY_FOLLOWS_AGENT'],
+    'maxslewrate 7\nserver 127.0.0.1 port 1123 noselect\nserver 127.0.0.1\nserver 192.0.2.1 port 1123': [],
+  };
+  for (const [conf, expected] of Object.entries(cases)) t.deepEqual(problems(t, conf), expected, conf);
+});
+
+test('check finds commands that cannot run, and an agent that stops nothing', (t) => {
+  const slow = 'maxslewrate 7';
+  t.deepEqual(problems(t, slow, { onClose: [process.execPath] }), []);
+  t.deepEqual(problems(t, slow, { onClose: ['sudo', 'systemctl'], onOpen: ['/no/such/program'] }), [
+    'COMMAND',
+    'COMMAND',
+  ]);
+  t.deepEqual(problems(t, slow, { status: undefined }), ['NO_OUTPUT']);
+});
+
+(existsSync('/proc/net/tcp') ? test : test.skip)(
+  'check finds a TSA that can be reached past the gate',
+  async (t) => {
+    const withTsa = (address: string): readonly string[] =>
+      problems(t, 'maxslewrate 7', { gate: { listen: '127.0.0.1:1', tsa: `http://${address}` } });
+    for (const [host, expected] of [
+      ['127.0.0.1', []],
+      ['0.0.0.0', ['TSA_PORT']],
+      [undefined, ['TSA_PORT']],
+    ] as const) {
+      const server = createServer((socket) => socket.destroy());
+      await once(server.listen({ port: 0, host }), 'listening');
+      t.deepEqual(withTsa(`127.0.0.1:${(server.address() as AddressInfo).port}`), [...expected], host);
+      server.close();
+    }
+    t.deepEqual(withTsa('192.0.2.1:8080'), ['TSA_PORT']);
+  },
+);

@@ -1,0 +1,232 @@
+/**
+ * One agent process with every output, and each way in which it must close. No systemd runs: the test listens on the notification socket,
+ * and does what deploy/agent/taa-agent.service tells systemd to do. Times are logged, and not asserted.
+ */
+
+import { execFile, spawn } from 'node:child_process';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import test, { type ExecutionContext } from 'ava';
+import { readResponse } from '../../../src/agent/core/tokens.js';
+import { freePorts } from '../../../src/lab/ports.js';
+import type { SessionHost } from '../../../src/rpc/backend.js';
+import type { LeapState } from '../../../src/time/types.js';
+import {
+  AgentProcess,
+  agentEnvironment,
+  agentProgram,
+  post,
+  writeAgentFiles,
+} from '../../support/agent/setup.js';
+import { SignServerStandIn } from '../../support/agent/sign-server.js';
+import { startScriptedTsa } from '../../support/agent/snapshots.js';
+import { until } from '../../support/cluster/until.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { RealCluster, startCluster } from '../../support/sdk/real-cluster.js';
+
+class LeapingCluster extends RealCluster {
+  leap: LeapState = 'none';
+
+  override host(node: string): SessionHost {
+    const host = super.host(node);
+    return {
+      open: (caller, send, ...rest) =>
+        host.open(
+          caller,
+          (message) => send(message.kind === 'time' ? { ...message, leap: this.leap } : message),
+          ...rest,
+        ),
+    };
+  }
+}
+
+const LISTENER = String.raw`use Socket; $| = 1; socket(S, AF_UNIX, SOCK_DGRAM, 0); bind(S, pack_sockaddr_un($ARGV[0])) or die;
+  print $line while defined recv(S, $line, 999, 0);`;
+
+/** @returns the messages that arrive at a Unix datagram socket */
+async function listenAsSystemd(t: ExecutionContext, socket: string): Promise<readonly string[]> {
+  const listener = spawn('perl', ['-e', LISTENER, socket], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const messages: string[] = [];
+  t.teardown(() => listener.kill());
+  createInterface(listener.stdout).on('line', (line) => messages.push(line));
+  await until('the socket', () => existsSync(socket));
+  return messages;
+}
+
+async function isNtpSynchronised(port: number): Promise<boolean> {
+  const socket = createSocket('udp4');
+  try {
+    socket.send(Buffer.alloc(48).fill(0x23, 0, 1).fill(1, 40), port, '127.0.0.1');
+    const [response] = (await once(socket, 'message', { signal: AbortSignal.timeout(5_000) })) as [Buffer];
+    return response.readUInt8(0) >> 6 !== 3;
+  } finally {
+    socket.close();
+  }
+}
+
+async function setUp(t: ExecutionContext) {
+  const { cluster, options, servers } = await startCluster(t, ['n1'], new LeapingCluster());
+  const tsa = await startScriptedTsa(t);
+  const signServer = await SignServerStandIn.start(t);
+  const [gate = 0, status = 0, ntp = 0] = await freePorts(3);
+  const directory = directoryFor(t, 'taa-agent-');
+  const [running, hang, socket] = [
+    join(directory, 'running'),
+    join(directory, 'hang'),
+    join(directory, 'notify'),
+  ];
+  const config = writeAgentFiles(directory, options, {
+    gate: { listen: `127.0.0.1:${gate}`, tsa },
+    signServer: signServer.config,
+    status: `127.0.0.1:${status}`,
+    ntp: `127.0.0.1:${ntp}`,
+    statusFile: 'status.json',
+    onClose: ['rm', '-f', running],
+    onOpen: ['touch', running],
+  });
+  const notified = await listenAsSystemd(t, socket);
+  const preload = pathToFileURL(join(import.meta.dirname, '../../support/agent/hang-main-thread.js')).href;
+  const agent = new AgentProcess(config, {
+    env: { NOTIFY_SOCKET: socket, TAA_TEST_HANG: hang, NODE_OPTIONS: `--import=${preload}` },
+  });
+  t.teardown(() => agent.kill());
+  const file = () =>
+    JSON.parse(readFileSync(join(directory, 'status.json'), 'utf8')) as { code: string; expiresMs: number };
+  /** Whether each output that needs no answer of the agent lets the TSA issue. */
+  const passive = () => ({
+    signServer: signServer.issues,
+    file: file().expiresMs > Date.now(),
+    command: existsSync(running),
+  });
+  const outputs = async () => ({
+    gate: readResponse(await post(`http://127.0.0.1:${gate}/`, Buffer.from('a request'))).kind === 'token',
+    healthz: (await fetch(`http://127.0.0.1:${status}/healthz`)).ok,
+    auth: (await fetch(`http://127.0.0.1:${status}/auth`)).ok,
+    ...passive(),
+  });
+  const untilAll = async (isOpen: boolean): Promise<void> => {
+    const begun = performance.now();
+    await until(`every output to be ${isOpen ? 'open' : 'closed'}`, async () =>
+      Object.values(await outputs()).every((one) => one === isOpen),
+    );
+    if (!isOpen) t.log(`closed after ${Math.round(performance.now() - begun)} ms`);
+  };
+  const execStopPost = () =>
+    promisify(execFile)(process.execPath, [agentProgram, 'close', '--config', config], {
+      env: agentEnvironment,
+    });
+  await agent.logged('OPEN');
+  await untilAll(true);
+  return {
+    cluster,
+    servers,
+    agent,
+    signServer,
+    notified,
+    hang,
+    ntp,
+    file,
+    passive,
+    outputs,
+    untilAll,
+    execStopPost,
+  };
+}
+
+const ALL_CLOSED = { signServer: false, file: false, command: false };
+
+test.serial(
+  'a stop order and a leap second in doubt close every output; only the doubt silences NTP',
+  async (t) => {
+    const { cluster, signServer, ntp, file, untilAll } = await setUp(t);
+    cluster.order('suspect');
+    await untilAll(false);
+    t.is(signServer.entries.get('TIMESOURCE0_INSYNC')?.value, 'false');
+    await until('NTP', () => isNtpSynchronised(ntp));
+    cluster.release();
+    await untilAll(true);
+    cluster.leap = 'doubtful';
+    await untilAll(false);
+    await until('the code', () => file().code === 'LEAP_SECOND_IN_DOUBT');
+    t.false(await isNtpSynchronised(ntp));
+    cluster.leap = 'none';
+    await untilAll(true);
+  },
+);
+
+test.serial(
+  'when the main thread hangs, the other threads close everything, and stop feeding the watchdog',
+  async (t) => {
+    const { agent, notified, hang, ntp, file, untilAll } = await setUp(t);
+    await until('the watchdog', () => notified.includes('WATCHDOG=1'));
+    t.is(notified[0], 'READY=1');
+    writeFileSync(hang, '');
+    agent.child.kill('SIGUSR2');
+    await untilAll(false);
+    await until('the code', () => file().code === 'AGENT_STALLED');
+    t.false(await isNtpSynchronised(ntp));
+    await until('silence', async () => {
+      const before = notified.length;
+      await sleep(1_200);
+      return notified.length === before;
+    });
+    rmSync(hang);
+    await untilAll(true);
+    await agent.logged('AGENT_STALLED');
+  },
+);
+
+for (const signal of ['SIGSTOP', 'SIGKILL'] as const)
+  test.serial(
+    `after ${signal}, what the agent has told expires by itself, and ExecStopPost stops the TSA`,
+    async (t) => {
+      const { agent, signServer, passive, outputs, file, execStopPost } = await setUp(t);
+      agent.child.kill(signal);
+      const asked = outputs().then(
+        () => 'answered',
+        () => 'no answer',
+      );
+      // WatchdogSec, and a margin for the delivery of the signal.
+      await sleep(2_200);
+      t.like(passive(), { signServer: false, file: false });
+      await agent.kill();
+      t.is(await asked, 'no answer');
+      const begun = performance.now();
+      await execStopPost();
+      t.log(`ExecStopPost took ${Math.round(performance.now() - begun)} ms`);
+      t.deepEqual(passive(), ALL_CLOSED);
+      t.deepEqual(
+        [file().code, signServer.entries.get('TIMESOURCE0_INSYNC')?.value],
+        ['AGENT_STOPPED', 'false'],
+      );
+    },
+  );
+
+test.serial('without a node the lease closes everything, and NTP ends in holdover', async (t) => {
+  const { servers, ntp, file, untilAll } = await setUp(t);
+  await servers.get('n1')?.close(50);
+  await untilAll(false);
+  await until('the code', () => file().code === 'LEASE_EXPIRED');
+  await until('holdover', async () => !(await isNtpSynchronised(ntp)));
+  t.is(file().code, 'LEASE_EXPIRED');
+});
+
+test.serial('on SIGTERM the agent closes everything before it ends', async (t) => {
+  const { agent, passive } = await setUp(t);
+  agent.child.kill('SIGTERM');
+  t.is(await agent.exited, 0);
+  t.deepEqual(passive(), ALL_CLOSED);
+});
+
+test.serial('after an error that nobody handled, the agent closes everything and ends with 70', async (t) => {
+  const { agent, passive } = await setUp(t);
+  agent.child.kill('SIGUSR2');
+  t.is(await agent.exited, 70);
+  t.deepEqual(passive(), ALL_CLOSED);
+});
