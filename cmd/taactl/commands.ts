@@ -28,6 +28,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   drill: async () => (await import('./commands/drill/index.js')).drillCommands,
   report: async () => (await import('./commands/report/index.js')).reportCommands,
   audit: async () => (await import('./commands/audit/index.js')).auditCommands,
+  archive: async () => (await import('./commands/archive/index.js')).archiveCommands,
   cert: async () => (await import('./commands/cert/index.js')).certCommands,
   ca: async () => (await import('./commands/ca/index.js')).caCommands,
   completion: async () => (await import('./commands/completion/index.js')).completionCommand,

@@ -3,13 +3,12 @@
  * show.
  */
 
-import type { Authority } from '../../authority/api.js';
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { NOT_KEPT, type FetchedDoubts } from '../../operator/doubts.js';
 import type { LogReader } from '../../operator/log-reader.js';
 import { recordOf } from '../../verify/log/audit-records.js';
-import { DOUBTS_VERSION, type KeyUses } from '../../verify/doubts/causes.js';
+import { DOUBTS_VERSION, type KeyUses, type KnownDoubts } from '../../verify/doubts/causes.js';
 import { doubtRecordTypes, DoubtsInLog } from '../../verify/doubts/doubts-in-log.js';
 import { doubtsFileOf } from '../../verify/doubts/file.js';
 import { KeyHistory, keyRecordTypes, type Issuer } from '../../verify/doubts/key-history.js';
@@ -21,13 +20,19 @@ import type { LogSource } from './receipt.js';
 
 type Log = LogSource & Pick<LogReader, 'body'> & Partial<Pick<LogReader, 'find'>>;
 
+/** What the state at the end of a log knows about doubts. */
+export interface DoubtKeeper {
+  stateMachineVersion(): number;
+  doubts(): KnownDoubts & { readonly lastRoot: { readonly leaf: number } | null };
+}
+
 /**
- * The doubts file of a device from a backup or a copied data directory, with the last root that is published there.
+ * The doubts file of a device from a backup, an archive or a copied data directory, with the last root that is published there.
  * @throws RpcError; ProofError if the copy contradicts itself
  */
 export async function doubtsFileFromLog(
   log: Log & {
-    readonly authority: Pick<Authority, 'doubts' | 'stateMachineVersion'>;
+    readonly authority: DoubtKeeper;
     readonly published: number;
   },
   device: string,

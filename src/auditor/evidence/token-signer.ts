@@ -12,7 +12,7 @@ import { decodeUnits } from '../../verify/moment/units.js';
 import { isTokenOf, readUnitCertificate, type TimeStampToken } from '../../verify/time-stamp-token.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import type { CopiedLog } from '../offline/log.js';
+import type { NamedDevice, StoredLog } from '../offline/log.js';
 
 /** A device, and the hash of a list of units that it has or had. */
 interface UnitsOfDevice {
@@ -29,10 +29,8 @@ export async function deviceInCluster(access: ClusterAccess, token: TimeStampTok
 }
 
 /** A copied log has no index, so only the present units are tried. @throws CliError */
-export function deviceInCopy(log: CopiedLog, token: TimeStampToken): Promise<CopiedLog['devices'][number]> {
-  const lists = log.authority.devices().map(({ id, standing }) => ({ device: id, units: standing?.units }));
-  return deviceOfToken(token, log.devices, lists, log);
-}
+export const deviceInCopy = (log: StoredLog, token: TimeStampToken): Promise<NamedDevice> =>
+  deviceOfToken(token, log.devices, log.devices, log);
 
 /** Every list of units that was ever registered: an old token's unit may have been removed since. */
 async function unitsOnRecord(reader: Pick<LogReader, 'find' | 'size'>): Promise<readonly UnitsOfDevice[]> {

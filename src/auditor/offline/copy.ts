@@ -2,12 +2,19 @@
 
 import { closeSync, cpSync, linkSync, mkdirSync, openSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { isArchive } from '../../store/archive/reader.js';
 import { isBackup, StoreError } from '../../store/index.js';
 
 /** @throws StoreError DIRECTORY_NOT_FOUND, DIRECTORY_UNUSABLE */
 export function requireDataDirectory(path: string): void {
   // Either file shows that it is, or was, a data directory.
   if (exists(join(path, 'VERSION')) || exists(join(path, 'identity')) || isBackup(path)) return;
+  if (isArchive(path))
+    throw new StoreError(
+      'DIRECTORY_NOT_FOUND',
+      `${path} is an archive, which has the log but not the state of a node`,
+      'Verify it with taactl archive verify; this command needs a backup or a data directory',
+    );
   throw new StoreError(
     'DIRECTORY_NOT_FOUND',
     `${path} is not a data directory`,

@@ -17,31 +17,47 @@ import { addLastRecords, type LedgerState } from './last-records.js';
 import { checkpointIn } from '../evidence/leaf-proof.js';
 import type { LogReader } from '../../operator/log-reader.js';
 import type { LogSource } from '../evidence/receipt.js';
+import { isArchive } from '../../store/archive/reader.js';
+import { openArchiveLog } from '../archive/log.js';
+import type { DoubtKeeper } from '../evidence/doubts-from-log.js';
+import { ledgerLog, type LedgerLog } from './ledger-log.js';
 import { withScratch } from './scratch.js';
-
-/** Leaves that are read at once. */
-const PAGE = 256;
 
 /** What can be read of a log without a running node. */
 export type DirectoryLog = LogSource & Pick<LogReader, 'page' | 'body'>;
 
-/** Includes the registered devices, because people know them by name and the log has only ids. */
-export interface CopiedLog extends DirectoryLog {
+/** The log of a copied data directory, a backup or an archive. */
+export interface StoredLog extends DirectoryLog, LedgerLog {
+  /** People know devices by name, and the log has only ids. */
   readonly devices: readonly NamedDevice[];
-  /** The state at the end of the log. */
-  readonly authority: Authority;
+  readonly authority: DoubtKeeper;
   readonly genesis: Genesis;
   readonly genesisFile: Uint8Array;
   /** Size of the newest checkpoint; 0 without one. */
   readonly published: number;
 }
-interface NamedDevice {
+
+export interface NamedDevice {
   readonly device: string;
   readonly identity: string;
+  /** True if it is audited by token, and so has no interlock. */
+  readonly byToken: boolean;
+  /** The hash of the list of its time-stamping units at the end of the log. */
+  readonly units: Uint8Array | null;
 }
 
-/** Nothing is written into the directory: its databases are opened on a private copy. @throws StoreError */
-export async function withDirectoryLog<T>(path: string, work: (log: CopiedLog) => Promise<T>): Promise<T> {
+interface CopiedLog extends StoredLog {
+  /** The state at the end of the log. */
+  readonly authority: Authority;
+}
+
+/** Opens a copied data directory, a backup or an archive, and writes nothing into it. @throws StoreError, CliError */
+export async function withDirectoryLog<T>(path: string, work: (log: StoredLog) => Promise<T>): Promise<T> {
+  return isArchive(path) ? work(await openArchiveLog(path)) : withDirectoryState(path, work);
+}
+
+/** For work that needs the whole state, which an archive does not have. Databases are opened on a private copy. @throws StoreError */
+export async function withDirectoryState<T>(path: string, work: (log: CopiedLog) => Promise<T>): Promise<T> {
   requireDataDirectory(path);
   if (isBackup(path)) return work(await openCopiedLog(await Backup.open(path)));
   return withScratch('taa-log-', async (copy) => {
@@ -86,21 +102,21 @@ async function openCopiedLog(directory: Stored): Promise<CopiedLog> {
   if (image === null) throw new RpcError('NOT_FOUND', 'the ledger of this directory is empty');
   const { ledger, authority, bodies } = await latestOf(directory, image);
   const { size } = ledger;
-  const read = (start: number, count: number): Promise<readonly Uint8Array[]> =>
-    promisifyCall((done) => ledger.leaves(start, Math.min(count, size - start), done));
   const newest = await promisifyCall<Uint8Array | null>((done) => store.newestCheckpoint(done));
   return {
     authority,
     genesis: verifyGenesis(directory.genesis, nodeVerifier).genesis,
     genesisFile: directory.genesis,
     published: newest === null ? 0 : checkpointIn(newest).size,
-    devices: authority.devices().map(({ id, identity }) => ({ device: id, identity })),
-    size: () => Promise.resolve(size),
-    page: async (start, count) => (start < size ? await read(start, count) : []),
-    leaves: async function* (start, end) {
-      for (let index = start; index < end;)
-        for (const leaf of await read(index, Math.min(PAGE, end - index))) yield { index: index++, leaf };
-    },
+    devices: authority
+      .devices()
+      .map(({ id, identity, tokenAudit, standing }) => ({
+        device: id,
+        identity,
+        byToken: tokenAudit !== undefined,
+        units: standing?.units ?? null,
+      })),
+    ...ledgerLog(ledger),
     checkpoint: async (minSize) => {
       const note = await promisifyCall<Uint8Array | null>((done) => store.readCheckpoint(minSize ?? 0, done));
       const covered = note === null ? Infinity : checkpointIn(note).size;
@@ -110,10 +126,6 @@ async function openCopiedLog(directory: Stored): Promise<CopiedLog> {
       const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
       return { note, size: covered, members };
     },
-    inclusionProof: async (index, of) => ({
-      leaf: await promisifyCall<Uint8Array>((done) => ledger.leaf(index, done)),
-      path: await promisifyCall<readonly Uint8Array[]>((done) => ledger.inclusionProof(index, of, done)),
-    }),
     body: async (hash) => {
       const found =
         bodies.get(hexOf(hash)) ??

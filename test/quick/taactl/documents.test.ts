@@ -1,12 +1,12 @@
 /** What the documents tell a reader to do exists: commands with their options, scripts, files and sections. */
 
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import test from 'ava';
 import { encodePem } from '../../../src/pki/pem.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 import { commandsIn, refusalOf } from '../../support/taactl/documented-commands.js';
-import { runInShell, runnableBlocks, type ScriptResult } from '../../support/taactl/documents.js';
+import { runInShell, runnableBlocks } from '../../support/taactl/documents.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { hasOpenssl } from '../../support/openssl.js';
 
@@ -157,39 +157,3 @@ if (!hasOpenssl) console.log('skipped: what an auditor does with openssl (packag
     t.regex(runInShell(block.replace('2026-11-18', '2029-11-18'), directory).err, /certificate has expired/);
   },
 );
-
-const TSA = `[tsa]
-default_tsa = service
-[service]
-serial = serial
-signer_digest = sha256
-default_policy = 1.2.3.4
-digests = sha512
-ess_cert_id_alg = sha256
-`;
-
-/** A time-stamping service of its own answers `2026.tsq`. */
-const ANSWER = `
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tsa.key -out tsa-roots.crt \\
-  -subj /CN=service -addext 'extendedKeyUsage=critical,timeStamping'
-openssl ts -reply -config tsa.cnf -queryfile 2026.tsq -signer tsa-roots.crt -inkey tsa.key -out 2026.tsr
-`;
-
-for (const document of ['guides/archiving.md', 'ja/archiving.md']) {
-  (hasOpenssl ? test : test.skip)(
-    `docs/${document}: an archive that was time-stamped shows any change`,
-    (t) => {
-      const directory = directoryFor(t, 'taa-archive-');
-      const run = (script: string): ScriptResult => runInShell(script, directory);
-      const [request = '', verify = ''] = runnableBlocks(document, 'run-with-openssl');
-      mkdirSync(join(directory, 'archive', 'copy'), { recursive: true });
-      writeFileSync(join(directory, 'archive', 'copy', 'a record'), 'as it was');
-      writeFileSync(join(directory, 'tsa.cnf'), TSA);
-      writeFileSync(join(directory, 'serial'), '01');
-      for (const script of [request, ANSWER, verify]) t.like(run(script), { code: 0 });
-      writeFileSync(join(directory, 'archive', 'copy', 'a record'), 'as it is');
-      t.regex(run(verify).err, /did NOT match/);
-      t.like(run(`${request}\n${verify}`), { code: 1 }, 'hashed anew, it is not what was time-stamped');
-    },
-  );
-}

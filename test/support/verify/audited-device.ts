@@ -91,8 +91,8 @@ export class AuditedDevice {
     return trustOfGenesis(this.#keyed.genesis);
   }
 
-  order(act: Order): void {
-    this.#keyed.order(act);
+  order(act: Order, detached?: { readonly body: Uint8Array; readonly bodySalt: Uint8Array }): void {
+    this.#keyed.order(act, detached);
   }
 
   /** A node that cannot commit carries this order out now. @returns records it, once the node can */

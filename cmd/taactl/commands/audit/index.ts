@@ -93,7 +93,9 @@ export interface LogFlags extends GlobalFlags {
   readonly dataDir?: string | undefined;
 }
 
-export const dataDir = optionalString('read a copied data directory instead of a running node');
+export const dataDir = optionalString(
+  'read an archive, a backup or a copied data directory instead of a node',
+);
 
 /** The log of a running node or, with --data-dir, of a copied data directory. */
 export async function withLog<T>(

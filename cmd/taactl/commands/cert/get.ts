@@ -61,7 +61,7 @@ export const getCommand = command(
           'writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket; default with --token: its file without the extension',
         ),
       )
-      .option('data-dir', optionalString('from a copied data directory, when no node runs any more')),
+      .option('data-dir', optionalString('from an archive, a backup or a copied data directory')),
   async (given, session) => {
     if (given.device === undefined && given.token === undefined)
       throw usageError('name the device, or give a time-stamp token with --token FILE');

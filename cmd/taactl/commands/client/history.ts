@@ -110,11 +110,10 @@ async function fromDirectory(path: string, session: Session, query: PastAuditQue
   const { pastAudits } = await import('../../../../src/auditor/evidence/history-queries.js');
   const { DOUBTS_VERSION } = await import('../../../../src/verify/doubts/causes.js');
   return withDirectoryLog(path, async (log) => {
-    const { device } = selectDevice(log.devices, query.device);
+    const { device, byToken } = selectDevice(log.devices, query.device);
     const rows = await pastAudits(log, { ...query, device }, () => warnOfLogScan(session));
     const { doubts, unknownUntil } = log.authority.doubts();
     const isKept = log.authority.stateMachineVersion() >= DOUBTS_VERSION;
-    const byToken = log.authority.device(device)?.tokenAudit !== undefined;
     return { device, byToken, rows, known: isKept ? { doubts, complete: unknownUntil === null } : null };
   });
 }

@@ -35,10 +35,10 @@ export const withFiling = async (
 
 /** Ignores records beyond the copy's last published checkpoint, because nothing in the copy proves them. */
 async function withCopy<T>(path: string, work: (source: ComplianceSource) => Promise<T>): Promise<T> {
-  const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
+  const { withDirectoryState } = await import('../../../../src/auditor/offline/log.js');
   const { CopiedHistory } = await import('../../../../src/auditor/offline/copied-history.js');
   const { keptSizes } = await import('../../../../src/auditor/offline/copied-documents.js');
-  return withDirectoryLog(path, async (log) => {
+  return withDirectoryState(path, async (log) => {
     const history = new CopiedHistory(path, log, Math.max(1, Math.min(await log.size(), log.published)));
     const named = log.authority.register().documents;
     try {

@@ -48,7 +48,7 @@ import { requiredString, optionalString } from '../../../shared/options.js';
 
 const subscriber = requiredString('opaque id of the subscriber, as its devices are registered with it');
 const month = requiredString('month in UTC, e.g. 2026-11');
-const dataDir = optionalString('read a copied data directory instead of a running node');
+const dataDir = optionalString('read an archive, a backup or a copied data directory instead of a node');
 const number = { type: 'number', describe: 'number of the report; default: the newest' } as const;
 
 /** @throws CliError usage */

@@ -77,6 +77,14 @@ test('an auditor lists, verifies and prints the reports of a copied directory', 
   t.is(compared.code, 0, compared.err);
 });
 
+test('a report is derived from an archive as from the directory that was exported', async (t) => {
+  const [data, archive] = [await right, join(scratch, 'archive')];
+  // This log was made without its detached bodies.
+  t.regex((await taactl(['archive', 'export', archive, '--data-dir', data])).out, /MISSING/);
+  const verify = (path: string) => taactl(['report', 'verify', 's-1', '2026-11', '--data-dir', path]);
+  t.like(await verify(archive), { code: 0, out: (await verify(data)).out });
+});
+
 test('a report that the log does not give is found out', async (t) => {
   const ran = await taactl(['report', 'verify', 's-1', '2026-11', '--data-dir', await copy(false)]);
   t.is(ran.code, 4);

@@ -1,0 +1,13 @@
+/** `taactl archive …`: the log as plain files that need no software of ours, and the evidence records that keep them valid. */
+
+import { group } from '../../cli/options.js';
+import { exportCommand } from './export.js';
+import { renewCommand } from './renew.js';
+import { verifyCommand } from './verify.js';
+
+export const archiveCommands = group(
+  'archive',
+  'the whole log as plain files for long-term storage, with evidence records (RFC 4998)',
+  'export, verify, renew',
+  [exportCommand, verifyCommand, renewCommand],
+);

@@ -1,0 +1,166 @@
+/** `taactl archive renew`: makes or renews the evidence records of an archive or of a single file, and notes the next renewal in the register. */
+
+import { basename, resolve } from 'node:path';
+import {
+  dayLabel,
+  renewEvidenceRecord,
+  requireRenewable,
+  type ProtectedData,
+  type RenewalOptions,
+  type RenewedRecord,
+} from '../../../../src/auditor/archive/evidence.js';
+import { renewArchive } from '../../../../src/auditor/archive/renew.js';
+import { isTsaUrl } from '../../../../src/authority/token-audits/policy.js';
+import { TsaClient } from '../../../../src/host/tsa/client.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { fetchRenewalEntry, orderNextRenewal } from '../../../../src/operator/register/renewal.js';
+import { encodeEvidenceRecord, recordHashes } from '../../../../src/verify/renewal/evidence-record.js';
+import { optionalString, requiredString } from '../../../shared/options.js';
+import { replaceFile, requireWritable } from '../../../shared/output/output.js';
+import { renderFields } from '../../../shared/output/table.js';
+import { command } from '../../cli/options.js';
+import { print, warnerOf, withConnection, type Session } from '../../cli/settings.js';
+import { noteWaiting } from '../../order/waiting.js';
+import { documentMaker } from '../register/entry-options.js';
+import {
+  fileOptions,
+  nextRenewalOf,
+  posixNow,
+  progressOf,
+  readRoots,
+  readSingleFile,
+  recordJson,
+  recordText,
+  target,
+  trustedGenesisOf,
+  type TargetFlags,
+} from './shared.js';
+
+const TIMEOUT_MS = 60_000;
+
+const kinds = {
+  initial: 'first time-stamp',
+  timeStamp: 'time-stamp renewal',
+  hashTree: 'hash-tree renewal',
+} as const;
+
+export const renewCommand = command(
+  'renew <target>',
+  'time-stamp an archive or a file, or renew its evidence records (RFC 4998) before certificates or algorithms age',
+  (sub) =>
+    sub
+      .positional('target', target)
+      .option('tsa', requiredString('URL of an RFC 3161 service that this cluster does not audit'))
+      .option('tsa-roots', requiredString('root certificates of this service and of all earlier ones (PEM)'))
+      .option('hash', {
+        choices: recordHashes,
+        describe: 'default: sha512 for a new record, else its own; a stronger one makes a hash-tree renewal',
+      })
+      .option('entry', {
+        type: 'number',
+        describe: 'entry of the register (record-keeping) whose due date becomes that of the next renewal',
+      })
+      .options(fileOptions)
+      .option('tsa-account-file', optionalString('file with name and password at the service, on two lines'))
+      .option('tsa-ca', optionalString('private CA of its https server (PEM)'))
+      .option('tsa-cert', optionalString('TLS client certificate for the service (PEM, or PKCS#12)'))
+      .option('tsa-key', optionalString('private key of --tsa-cert, if that is PEM'))
+      .option('tsa-passphrase-file', optionalString('file with the passphrase of that key')),
+  async (flags, session) => {
+    const url = URL.canParse(flags.tsa) ? new URL(flags.tsa).href : '';
+    if (!isTsaUrl(url))
+      throw usageError(
+        '--tsa is an http or https URL without a password; put the password into --tsa-account-file',
+      );
+    const access = {
+      url,
+      accountFile: flags.tsaAccountFile ?? null,
+      ca: flags.tsaCa ?? null,
+      clientCertificate: flags.tsaCert ?? null,
+      clientKey: flags.tsaKey ?? null,
+      passphraseFile: flags.tsaPassphraseFile ?? null,
+    };
+    const client = new TsaClient([access], session.environment);
+    const options = {
+      roots: readRoots(flags.tsaRoots),
+      hash: flags.hash,
+      request: (der: Uint8Array) => client.request(url, der, TIMEOUT_MS),
+    };
+    const single = readSingleFile(flags);
+    const { entry } = flags;
+    // A wrong entry is found before a time-stamp is paid for.
+    if (entry !== undefined)
+      await withConnection(flags, session, (connected) => fetchRenewalEntry(connected, entry));
+    const renewed =
+      single === null
+        ? await renewArchive(
+            flags.target,
+            { ...options, trusted: trustedGenesisOf(flags, session), progress: progressOf(session, 'read') },
+            posixNow,
+          )
+        : [await renewFile(single, { ...options, now: posixNow() })];
+    await finish(flags, session, renewed);
+  },
+);
+
+async function renewFile(data: ProtectedData, options: RenewalOptions): Promise<RenewedRecord> {
+  const { file, record, required } = data;
+  requireWritable('--record', file);
+  const renewal = requireRenewable(data, options);
+  const covered = typeof record === 'string' ? 0 : (record.chains.at(-1)?.stamps[0]?.lists[0]?.length ?? 0);
+  // A hash-tree renewal protects only the files that it is given.
+  if (renewal.kind === 'hashTree' && covered === 2 && required.size === 1)
+    throw usageError(`${file} covers a second file, which would lose its protection; name it with --token`);
+  const renewed = await renewEvidenceRecord(file, renewal, options);
+  await replaceFile(file, encodeEvidenceRecord(renewed.record), 0o644);
+  return renewed;
+}
+
+async function finish(
+  flags: TargetFlags & { readonly entry?: number | undefined },
+  session: Session,
+  renewed: readonly RenewedRecord[],
+): Promise<void> {
+  const { entry } = flags;
+  const warn = warnerOf(session);
+  const due = nextRenewalOf(renewed.map(({ verified }) => verified)) ?? posixNow();
+  if (due <= posixNow())
+    warn('the certificate of this service ends within 90 days; renew again with one that lasts longer');
+  for (const { file } of renewed.filter(({ verified }) => verified.hasLapsed))
+    warn(`${file} was renewed only after a certificate had ended, so it no longer proves its first date`);
+  const committed =
+    entry === undefined
+      ? null
+      : await withConnection(flags, session, async (connected) =>
+          orderNextRenewal(
+            connected,
+            entry,
+            basename(resolve(flags.target)),
+            due,
+            await documentMaker(flags, session),
+          ),
+        ).catch((error: unknown) => {
+          warn(
+            `the renewal is stored, but not noted; run taactl register change ${entry} --due ${dayLabel(due)}`,
+          );
+          throw error;
+        });
+  const waiting = committed && noteWaiting(committed, session);
+  const document = {
+    evidenceRecords: renewed.map(({ file, kind, verified }) => ({
+      renewal: kind,
+      ...recordJson(file, verified),
+    })),
+    nextRenewal: dayLabel(due),
+    entry: entry ?? null,
+    ...waiting?.json,
+  };
+  print(session, flags, document, () =>
+    renderFields([
+      ...renewed.map(({ file, kind, verified }) => [kinds[kind], recordText(file, verified)] as const),
+      ['next renewal', `due on ${dayLabel(due)}`],
+      ['register', entry === undefined ? 'not noted; give --entry NUMBER to be reminded' : `entry ${entry}`],
+      ...(waiting?.fields ?? []),
+    ]),
+  );
+}

@@ -1,0 +1,175 @@
+/** `taactl archive verify`: verifies an archive, or the evidence record of a single file, and says when the next renewal is due. */
+
+import {
+  dayLabel,
+  judgeEvidenceRecord,
+  type EvidenceTrust,
+  type JudgedRecord,
+  type ProtectedData,
+} from '../../../../src/auditor/archive/evidence.js';
+import { verifyArchive, type ArchiveReport } from '../../../../src/auditor/archive/verify.js';
+import { verdictOf, type AuditFinding, type AuditReport } from '../../../../src/auditor/audit-report.js';
+import { throttleProgress } from '../../../../src/auditor/progress.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { flag, optionalString } from '../../../shared/options.js';
+import type { Json } from '../../../shared/output/output.js';
+import { renderFields } from '../../../shared/output/table.js';
+import { command } from '../../cli/options.js';
+import { print, warnerOf, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { progressReporter, readSavedCheckpoints, reportJson, reportTable } from '../audit/verify.js';
+import {
+  CONFIDENTIAL,
+  fileOptions,
+  nextRenewalOf,
+  posixNow,
+  progressOf,
+  readRoots,
+  readSingleFile,
+  recordJson,
+  recordText,
+  target,
+  trustedGenesisOf,
+  type TargetFlags,
+} from './shared.js';
+
+type Fields = readonly (readonly [name: string, value: string])[];
+
+interface Outcome {
+  readonly findings: readonly AuditFinding[];
+  readonly evidence: readonly JudgedRecord[];
+  /** Null unless the records of a log were checked. */
+  readonly audit: AuditReport | null;
+  readonly document: Readonly<Record<string, Json>>;
+  readonly fields: Fields;
+}
+
+export const verifyCommand = command(
+  'verify <target>',
+  'verify an archive, or the evidence record of a file, offline; say when the next renewal is due',
+  (sub) =>
+    sub
+      .positional('target', target)
+      .option(
+        'tsa-roots',
+        optionalString('root certificates of all services that have time-stamped it (PEM)'),
+      )
+      .option(
+        'files-only',
+        flag('check files and evidence records, but not the signatures in the records; much faster'),
+      )
+      .option('checkpoint', {
+        type: 'string',
+        array: true,
+        describe: 'checkpoint saved earlier; the archive must contain its tree',
+      })
+      .options(fileOptions),
+  async (flags, session) => {
+    const trust = { roots: flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots), now: posixNow() };
+    const single = readSingleFile(flags);
+    if (flags.checkpoint !== undefined && (single !== null || flags.filesOnly))
+      throw usageError(
+        '--checkpoint needs the records of an archive, so it goes with neither a file nor --files-only',
+      );
+    printOutcome(
+      flags,
+      session,
+      single === null ? await ofArchive(flags, session, trust) : ofFile(single, trust),
+    );
+  },
+);
+
+function ofFile(data: ProtectedData, trust: EvidenceTrust): Outcome {
+  const judged = judgeEvidenceRecord(data, trust);
+  if (judged.verified === null && judged.findings.length === 0)
+    throw usageError(
+      `there is no evidence record ${data.file}; name it with --record, or make one with taactl archive renew`,
+    );
+  const files = [...data.required.keys()];
+  const fields = [['files', `${files.join(', ')}; what they say is judged by taactl cert verify`]] as const;
+  return { findings: judged.findings, evidence: [judged], audit: null, document: { files }, fields };
+}
+
+async function ofArchive(
+  flags: TargetFlags & { readonly filesOnly: boolean; readonly checkpoint?: string[] | undefined },
+  session: Session,
+  trust: EvidenceTrust,
+): Promise<Outcome> {
+  const trusted = trustedGenesisOf(flags, session);
+  const earlier = readSavedCheckpoints(flags, trusted?.genesis ?? null);
+  if (trusted === null)
+    warnerOf(session)(
+      'no --genesis was given: the archive is checked against its own genesis, which proves only that it is consistent in itself',
+    );
+  const report = await verifyArchive(flags.target, {
+    ...trust,
+    trusted,
+    filesOnly: flags.filesOnly,
+    progress: progressOf(session, 'read'),
+    audit: { earlier, progress: throttleProgress(progressReporter(session)) },
+  });
+  const { head, audit } = report;
+  const document = {
+    confidential: true,
+    trustedGenesis: trusted && hexOf(trusted.hash),
+    size: head && String(head.size),
+    root: head && hexOf(head.root),
+  };
+  const fields: Fields = [
+    ['CONFIDENTIAL', CONFIDENTIAL],
+    ['genesis', trusted === null ? "the archive's own" : hexOf(trusted.hash)],
+    ...(audit === null ? unauditedFields(head) : []),
+    ...unstampedFields(report),
+  ];
+  return { ...report, document, fields };
+}
+
+const unauditedFields = (head: ArchiveReport['head']): Fields => [
+  ['tree', head === null ? 'not verified' : `${head.size} leaves, root ${hexOf(head.root)}`],
+  ['records', 'their contents were not checked'],
+];
+
+function unstampedFields({ head, evidence }: ArchiveReport): Fields {
+  const covered = evidence.findLast(({ verified }) => verified !== null)?.size ?? 0;
+  if (head === null || covered === head.size) return [];
+  return [['not time-stamped', `records ${covered} to ${head.size - 1}; run taactl archive renew`]];
+}
+
+const exitCodeOf = {
+  intact: exitCodes.ok,
+  incomplete: exitCodes.notFullyChecked,
+  damaged: exitCodes.verificationFailed,
+} as const;
+
+function printOutcome(
+  flags: GlobalFlags,
+  session: Session,
+  { findings, evidence, audit, document, fields }: Outcome,
+): void {
+  const verdict = verdictOf(findings);
+  const records = evidence.flatMap(({ file, verified }) => (verified === null ? [] : [{ file, verified }]));
+  const due = nextRenewalOf(records.map(({ verified }) => verified));
+  const whole = {
+    ...(audit && reportJson(audit)),
+    verdict,
+    ...document,
+    evidenceRecords: records.map(({ file, verified }) => recordJson(file, verified)),
+    nextRenewal: due === null ? null : dayLabel(due),
+    findings: findings.map((finding) => ({ ...finding })),
+  };
+  print(session, flags, whole, () => {
+    const own: Fields = [
+      ...fields,
+      ...records.map(({ file, verified }) => ['evidence record', recordText(file, verified)] as const),
+      ...(due === null ? [] : [['next renewal', `due on ${dayLabel(due)}`] as const]),
+    ];
+    const head =
+      audit === null
+        ? renderFields([['verdict', verdict === 'intact' ? verdict : verdict.toUpperCase()], ...own])
+        : reportTable({ ...audit, verdict, findings: [] }, own);
+    if (findings.length === 0) return head;
+    // A table would shorten the names of files.
+    return `${head}\n${findings.map(({ code, where, detail }) => `${code}: ${where}: ${detail}\n`).join('')}`;
+  });
+  session.exitCode = exitCodeOf[verdict];
+}

@@ -1,0 +1,37 @@
+/** A running cluster as the source of an export. An export can take hours, so it outlasts a node's restart and its rate limit. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Connection } from '../../operator/connection.js';
+import { LogReader } from '../../operator/log-reader.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import type { ExportSource } from './export.js';
+
+/** The pause grows with each attempt; together they last about two minutes. */
+const PAUSE_MS = 500;
+const ATTEMPTS = 20;
+
+async function retrying<T>(call: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await call();
+    } catch (error) {
+      if (attempt === ATTEMPTS || !RpcError.from(error).retryable) throw error;
+      await delay(PAUSE_MS * attempt);
+    }
+  }
+}
+
+/** @throws RpcError */
+export async function clusterExportSource(connection: Connection): Promise<ExportSource> {
+  await connection.askNewest();
+  const log = new LogReader(connection);
+  return {
+    genesisFile: new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
+    // It covers everything that was committed before this command, such as an erasure.
+    newest: await log.checkpoint(await log.size()).catch(() => log.checkpoint()),
+    page: (start, count) => retrying(() => log.page(start, count)),
+    inclusionProof: (leaf, size) => retrying(() => log.inclusionProof(leaf, size)),
+    consistencyProof: (first, second) => retrying(() => log.consistencyProof(first, second)),
+    body: (hash) => retrying(() => log.body(hash)),
+  };
+}

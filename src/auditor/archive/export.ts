@@ -1,0 +1,230 @@
+/**
+ * Exports a log into an archive, or extends one. Every run walks the whole log. A bundle that the archive has already is kept if the signed
+ * tree contains it, and fetched otherwise, so the same code begins, extends, continues and repairs an archive. The source is not trusted:
+ * only what the checkpoint proves is written.
+ */
+
+import { checkBody } from '../../audit/fill.js';
+import {
+  decodeBundle,
+  encodeBundle,
+  entriesPath,
+  fullTiles,
+  TILE_HEIGHT,
+  TILE_WIDTH,
+  tilePath,
+} from '../../audit/tiles.js';
+import { FullTile, TreeEdge } from '../../audit/tree.js';
+import { bytesOf, concat, equalBytes } from '../../base/bytes.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { CliError, exitCodes, usageError } from '../../operator/errors.js';
+import type { LogReader } from '../../operator/log-reader.js';
+import { exportPath, partialBundlePath, partialTilePath } from '../../store/archive/layout.js';
+import type { Archive } from '../../store/archive/reader.js';
+import { ArchiveWriter } from '../../store/archive/writer.js';
+import { isContentOf, saltedPath } from '../../store/backup/files.js';
+import { fileNameOf, type SaltedName } from '../../store/backup/head.js';
+import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
+import { readCheckpoint } from '../../verify/log/checkpoint.js';
+import { leafHash, verifyConsistency, verifyInclusion } from '../../verify/log/merkle.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import { ProofError } from '../evidence/leaf-proof.js';
+import type { ProgressCallback } from '../progress.js';
+import { readOwnGenesis, verifyHead, type ArchiveHead } from './head.js';
+import { LogSurvey } from './survey.js';
+
+export interface ExportSource extends Pick<
+  LogReader,
+  'page' | 'inclusionProof' | 'consistencyProof' | 'body'
+> {
+  readonly genesisFile: Uint8Array;
+  /** The checkpoint at which the archive is to end. */
+  readonly newest: Pick<ArchiveHead, 'note' | 'members'>;
+}
+
+export interface ExportResult {
+  readonly head: ArchiveHead;
+  /** The size at which the archive ended before; 0 for a new one. */
+  readonly previousSize: number;
+  readonly written: ArchiveWriter['written'];
+  readonly bodies: number;
+  readonly removedBodies: number;
+  /** Hexadecimal hashes of bodies that neither the source nor the archive has, although no order erased them. */
+  readonly missingBodies: readonly string[];
+}
+
+/** @throws CliError, ProofError, RpcError, StoreError */
+export async function exportArchive(
+  path: string,
+  source: ExportSource,
+  progress: ProgressCallback = () => undefined,
+): Promise<ExportResult> {
+  const { genesis, hash } = verifyGenesis(source.genesisFile, nodeVerifier);
+  const offered = verifyHead(genesis, source.newest.note, source.newest.members);
+  if ('problem' in offered)
+    throw new ProofError(`the source's ${offered.file} ${offered.problem}; use another node or copy`);
+  return ArchiveWriter.withWriter(path, async (writer) => {
+    const { archive } = writer;
+    const own = readOwnGenesis(archive);
+    if ('hash' in own && !equalBytes(own.hash, hash))
+      throw usageError(
+        `${path} is the archive of another cluster, because its genesis differs; name another directory`,
+      );
+    await requireExtension(archive, source, offered);
+    const previousSize = treeIn(archive, 'checkpoint')?.size ?? 0;
+    const head = storedHead(archive, genesis, offered) ?? offered;
+    await writer.begin('bytes' in own ? own.bytes : source.genesisFile);
+    // Written before the partial tiles, because the next export finds those of an interrupted run by this folder.
+    await writer.putListed(exportPath(head.size, 'checkpoint'), head.note);
+    await writer.putListed(exportPath(head.size, 'members'), head.members);
+    const survey = await copyTree(writer, source, head, progress);
+    const positions = survey.registrations.map((leaf) => `${leaf}\n`).join('');
+    await writer.putListed(exportPath(head.size, 'registrations'), bytesOf(positions));
+    const { files, missingBodies } = await copyBodies(writer, source, survey);
+    const removedBodies = await writer.finish(head.size, head.note, files);
+    return { head, previousSize, written: writer.written, bodies: files.size, removedBodies, missingBodies };
+  });
+}
+
+function treeIn(archive: Archive, file: string): Pick<ArchiveHead, 'size' | 'root'> | null {
+  const note = archive.unaltered(file);
+  return note === null ? null : (readCheckpoint(note)?.checkpoint ?? null);
+}
+
+/** Runs before anything is written: the archive may be the only proof of a log that was rolled back or rewritten. */
+async function requireExtension(archive: Archive, source: ExportSource, head: ArchiveHead): Promise<void> {
+  const exported = (await archive.exportSizes()).map((size) => exportPath(size, 'checkpoint'));
+  for (const file of ['checkpoint', ...exported]) {
+    const earlier = treeIn(archive, file);
+    if (earlier === null) continue;
+    if (earlier.size > head.size)
+      throw new CliError(
+        exitCodes.failed,
+        'ARCHIVE_AHEAD',
+        `the archive has a checkpoint of ${earlier.size} records, and the source only ${head.size}; use a newer source. If there is none, the log was rolled back: keep this archive unchanged, and export into a new directory`,
+      );
+    const proof = earlier.size === head.size ? [] : await source.consistencyProof(earlier.size, head.size);
+    if (!verifyConsistency(earlier.size, head.size, proof, earlier.root, head.root))
+      throw new CliError(
+        exitCodes.verificationFailed,
+        'ARCHIVE_DIVERGED',
+        `the log does not continue the ${earlier.size} records of ${archive.path}/${file}, so it was recovered or rewritten. Keep this archive unchanged, because it is the proof, and export into a new directory`,
+      );
+  }
+}
+
+/** Nodes hold the same checkpoint with different signatures. One that is stored stays, because an evidence record may cover its bytes. */
+function storedHead(archive: Archive, genesis: Genesis, offered: ArchiveHead): ArchiveHead | null {
+  const { size } = offered;
+  const note = archive.unaltered(exportPath(size, 'checkpoint')) ?? archive.unaltered('checkpoint');
+  if (note === null) return null;
+  const head = verifyHead(genesis, note, archive.unaltered(exportPath(size, 'members')) ?? offered.members);
+  return 'size' in head && head.size === size ? head : null;
+}
+
+const notInTree = (file: string): ProofError =>
+  new ProofError(
+    `the source's records for ${file} are not those of its checkpoint; use another node or copy`,
+  );
+
+async function copyTree(
+  writer: ArchiveWriter,
+  source: ExportSource,
+  head: ArchiveHead,
+  progress: ProgressCallback,
+): Promise<LogSurvey> {
+  const [edge, survey] = [new TreeEdge(), new LogSurvey()];
+  const tiles: (readonly [file: string, hashes: Uint8Array])[] = [];
+  const append = ({ leaves, hashes }: HashedLeaves): void => {
+    leaves.forEach((leaf, at) => survey.add(edge.size + at, leaf));
+    for (const hash of hashes)
+      edge.append(hash, (level, index, tile) => tiles.push([tilePath(level, index), tile.hashes()]));
+  };
+  for (let index = 0; index < fullTiles(head.size, 0); index++) {
+    const bundle = await provenBundle(writer.archive, source, head, index);
+    await writer.put(entriesPath(index), encodeBundle(bundle.leaves));
+    append(bundle);
+    for (const [file, hashes] of tiles.splice(0)) await writer.put(file, hashes);
+    progress(edge.size, head.size);
+  }
+  const tail = await fetchLeaves(source, edge.size, head.size);
+  append(tail);
+  if (!equalBytes(edge.root(), head.root)) throw notInTree(partialBundlePath(head.size));
+  if (tail.leaves.length > 0) await writer.put(partialBundlePath(head.size), encodeBundle(tail.leaves));
+  for (const [level, hashes] of edge.hashes().entries())
+    if (hashes.length > 0) await writer.put(partialTilePath(head.size, level), concat(hashes));
+  return survey;
+}
+
+interface HashedLeaves {
+  readonly leaves: readonly Uint8Array[];
+  readonly hashes: readonly Uint8Array[];
+}
+
+const hashed = (leaves: readonly Uint8Array[]): HashedLeaves => ({ leaves, hashes: leaves.map(leafHash) });
+
+async function fetchLeaves(source: ExportSource, start: number, end: number): Promise<HashedLeaves> {
+  const leaves: Uint8Array[] = [];
+  while (start + leaves.length < end) {
+    const page = await source.page(start + leaves.length, end - start - leaves.length);
+    if (page.length === 0) break;
+    leaves.push(...page);
+  }
+  return hashed(leaves);
+}
+
+async function provenBundle(
+  archive: Archive,
+  source: ExportSource,
+  { size, root }: ArchiveHead,
+  index: number,
+): Promise<HashedLeaves> {
+  const first = index * TILE_WIDTH;
+  // Above its lowest eight steps, the audit path of a leaf is that of its bundle in the tree whose leaves are bundles.
+  const path = (await source.inclusionProof(first, size)).path.slice(TILE_HEIGHT);
+  const isInTree = ({ hashes }: HashedLeaves): boolean =>
+    hashes.length === TILE_WIDTH &&
+    verifyInclusion(index, Math.ceil(size / TILE_WIDTH), FullTile.build(concat(hashes)).root, path, root);
+  const stored = hashed(decodeBundle(archive.optional(entriesPath(index)) ?? new Uint8Array(0)) ?? []);
+  if (isInTree(stored)) return stored;
+  const fetched = await fetchLeaves(source, first, first + TILE_WIDTH);
+  if (isInTree(fetched)) return fetched;
+  throw notInTree(entriesPath(index));
+}
+
+async function copyBodies(writer: ArchiveWriter, source: ExportSource, { bodies }: LogSurvey) {
+  const present = await writer.archive.bodies();
+  const isSound = (name: SaltedName): boolean => {
+    const bytes = writer.archive.optional(saltedPath('bodies', name));
+    return bytes !== null && isContentOf(name, bytes);
+  };
+  const [files, missingBodies] = [new Set<string>(), new Array<string>()];
+  for (const hash of bodies.keys()) {
+    const stored = present.get(hash);
+    const name = stored !== undefined && isSound(stored) ? stored : await copyBody(writer, source, hash);
+    if (name === null) missingBodies.push(hash);
+    else files.add(fileNameOf(name));
+  }
+  return { files, missingBodies };
+}
+
+/** Null if the source does not have it. */
+async function copyBody(
+  writer: ArchiveWriter,
+  source: ExportSource,
+  hex: string,
+): Promise<SaltedName | null> {
+  const hash = Buffer.from(hex, 'hex');
+  const found = await source.body(hash).catch((error: unknown) => {
+    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return null;
+    throw error;
+  });
+  if (found === null) return null;
+  const { salt, body } = found;
+  if (!checkBody({ hash, salt, bytes: body }))
+    throw new ProofError(
+      `the source's detached body ${hex} does not have this hash; use another node or copy`,
+    );
+  await writer.put(saltedPath('bodies', { hash, salt }), body);
+  return { hash, salt };
+}

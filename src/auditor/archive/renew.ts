@@ -1,0 +1,47 @@
+/** Makes or renews the evidence records of an archive: one for the current export, and those that earlier exports have. */
+
+import { ArchiveWriter } from '../../store/archive/writer.js';
+import { encodeEvidenceRecord } from '../../verify/renewal/evidence-record.js';
+import {
+  DEFAULT_HASH,
+  refusedRenewal,
+  renewEvidenceRecord,
+  requireRenewable,
+  type RenewalOptions,
+  type RenewedRecord,
+} from './evidence.js';
+import { inspectArchive, type InspectionOptions } from './inspect.js';
+import { unfinishedError } from './log.js';
+
+/**
+ * Reads all files first, so that no time-stamp is spent on a damaged archive. Each record is stored as soon as it is renewed.
+ * @param now is read for each time-stamp, because reading an archive can take hours
+ * @throws CliError, StoreError
+ */
+export const renewArchive = (
+  path: string,
+  options: Omit<RenewalOptions, 'now'> & InspectionOptions,
+  now: () => number,
+): Promise<readonly RenewedRecord[]> =>
+  ArchiveWriter.withWriter(path, async (writer) => {
+    const { archive } = writer;
+    if (archive.isUnfinished) throw unfinishedError(archive);
+    const { findings, log } = await inspectArchive(archive, {
+      ...options,
+      hash: options.hash ?? DEFAULT_HASH,
+    });
+    // An evidence record is judged by its own contents, because an interrupted renewal leaves its checksum behind.
+    const damaged = findings.find(({ isGap, where }) => !isGap && !where.endsWith('/evidence.ers'));
+    if (damaged !== undefined) throw refusedRenewal(damaged);
+    const planned = (log?.exports ?? []).map((each) => ({
+      ...each,
+      renewal: requireRenewable(each, { ...options, now: now() }),
+    }));
+    const renewed: RenewedRecord[] = [];
+    for (const { head, file, renewal } of planned) {
+      const result = await renewEvidenceRecord(file, renewal, { ...options, now: now() });
+      await writer.putEvidenceRecord(head.size, encodeEvidenceRecord(result.record));
+      renewed.push(result);
+    }
+    return renewed;
+  });

@@ -1,0 +1,38 @@
+/** Collects from the leaves of a log what an archive holds beside the tree: the detached bodies, and the positions of the registrations. */
+
+import { hexOf } from '../../base/bytes.js';
+import { CborKeyPicker } from '../../base/cbor-pick.js';
+import { orNull } from '../../base/cbor-reader.js';
+import { fieldsOf } from '../../authority/records/index.js';
+import { recordOf } from '../../verify/log/audit-records.js';
+import { bodyFields } from '../record-view.js';
+
+const picker = new CborKeyPicker(['type', ...bodyFields]);
+
+export class LogSurvey {
+  /** By hexadecimal hash, the first leaf that names each body. Bodies that an order has erased are left out. */
+  readonly bodies = new Map<string, number>();
+  /** The leaves of the types `registration`, `deregistration` and `units`. */
+  readonly registrations: number[] = [];
+  /** Only subscribers' details may be erased, because all other bodies are evidence. */
+  readonly #erasable = new Set<string>();
+
+  /** Takes the leaves in the order of the log. */
+  add(index: number, leaf: Uint8Array): void {
+    const record = orNull(() => picker.pick(leaf));
+    if (record === null) return;
+    const type = record.get('type');
+    for (const field of bodyFields) {
+      const hash = record.get(field);
+      if (!(hash instanceof Uint8Array) || hash.length !== 32) continue;
+      const name = hexOf(hash);
+      if (!this.bodies.has(name)) this.bodies.set(name, index);
+      if (type === 'subscriber') this.#erasable.add(name);
+    }
+    if (type === 'registration' || type === 'deregistration' || type === 'units')
+      this.registrations.push(index);
+    if (type !== 'subscriberErased') return;
+    for (const hash of fieldsOf(type, recordOf(leaf) ?? record).bodies ?? [])
+      if (hash !== undefined && this.#erasable.delete(hexOf(hash))) this.bodies.delete(hexOf(hash));
+  }
+}

@@ -1,0 +1,55 @@
+/** Verifies an archive: its files, then its records with the checks of `taactl audit verify`, and its evidence records. */
+
+import { exportPath } from '../../store/archive/layout.js';
+import { Archive } from '../../store/archive/reader.js';
+import { verdictOf, type AuditFinding, type AuditReport } from '../audit-report.js';
+import { auditNode, type NodeAuditOptions } from '../node-audit.js';
+import { judgeEvidenceRecord, type EvidenceTrust, type JudgedRecord } from './evidence.js';
+import { inspectArchive, type InspectionOptions } from './inspect.js';
+import { archiveLog } from './log.js';
+
+export interface ArchiveOptions extends InspectionOptions, EvidenceTrust {
+  /** Skips the checks of the records, which take most of the time. */
+  readonly filesOnly: boolean;
+  readonly audit: Omit<NodeAuditOptions, 'genesis' | 'primary' | 'others'>;
+}
+
+export interface ArchiveReport extends Pick<AuditReport, 'verdict' | 'findings'> {
+  /** Null if the tree could not be verified. */
+  readonly head: AuditReport['head'] | null;
+  /** Null if the records were not checked. */
+  readonly audit: AuditReport | null;
+  /** One for each export that has an evidence record, and for the current one. */
+  readonly evidence: readonly (JudgedRecord & { readonly size: number })[];
+}
+
+/** The inspection reports the same bodies, by the names of their files. */
+const isAboutBodyFile = ({ code }: AuditFinding): boolean => code === 'bodyWithheld';
+
+/** @throws StoreError; errors of the file system */
+export async function verifyArchive(path: string, options: ArchiveOptions): Promise<ArchiveReport> {
+  const archive = new Archive(path);
+  const { findings: ofFiles, log } = await inspectArchive(archive, options);
+  if (log === null)
+    return { verdict: verdictOf(ofFiles), findings: ofFiles, head: null, audit: null, evidence: [] };
+  const { genesis, head, exports } = log;
+  const exported = exports
+    .slice(0, -1)
+    .map(({ head: { size, note } }) => ({ name: exportPath(size, 'checkpoint'), note }));
+  const audit = options.filesOnly
+    ? null
+    : await auditNode({
+        ...options.audit,
+        genesis: genesis.genesis,
+        primary: { node: 'archive', reader: await archiveLog(archive, head) },
+        others: [],
+        earlier: [...options.audit.earlier, ...exported],
+      });
+  const evidence = exports.map((each) => ({ ...judgeEvidenceRecord(each, options), size: each.head.size }));
+  const findings = [
+    ...ofFiles,
+    ...(audit?.findings.filter((finding) => !isAboutBodyFile(finding)) ?? []),
+    ...evidence.flatMap((each) => each.findings),
+  ];
+  return { verdict: verdictOf(findings), findings, head, audit, evidence };
+}

@@ -1,0 +1,98 @@
+/** Reads the files of an archive (./layout.ts). It writes nothing, and verifies no signatures or proofs. */
+
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { listDirectory, listSaltedFiles } from '../backup/files.js';
+import type { SaltedName } from '../backup/head.js';
+import { codeOf, StoreError } from '../errors.js';
+import {
+  checksumOf,
+  CHECKSUMS,
+  decodeChecksumList,
+  exportPath,
+  FORMAT,
+  FORMAT_FILE,
+  UNFINISHED,
+  type Checksums,
+} from './layout.js';
+
+/** A bundle has at most 16 MiB, and an evidence record a few megabytes for each hash algorithm. */
+const MAX_FILE_BYTES = 256 * 2 ** 20;
+
+/** Why a file has no contents; a phrase that follows its name. */
+export type FileProblem =
+  'is missing' | 'is not a file' | 'is larger than any file of an archive' | 'cannot be read from the disk';
+
+/** Any of these shows that a directory is, or was to become, an archive. */
+export const isArchive = (path: string): boolean =>
+  [FORMAT_FILE, UNFINISHED].some((name) => existsSync(join(path, name))) ||
+  ['exports', 'tile'].every((name) => existsSync(join(path, name)));
+
+export class Archive {
+  readonly path: string;
+  /** Null if SHA256SUMS is missing or damaged. */
+  readonly checksums: Checksums | null;
+  /** True if the last export was interrupted, or is running. What `checkpoint` covers is there all the same. */
+  readonly isUnfinished: boolean;
+
+  /** @throws StoreError ARCHIVE_NEWER_VERSION; errors of the file system */
+  constructor(path: string) {
+    this.path = path;
+    const format = Buffer.from(this.optional(FORMAT_FILE) ?? []).toString('latin1');
+    const list = this.optional(CHECKSUMS);
+    this.checksums = list === null ? null : decodeChecksumList(list);
+    this.isUnfinished = existsSync(join(path, UNFINISHED));
+    if (format !== FORMAT && /^taa-archive [1-9]\d*\n$/.test(format) && this.unaltered(FORMAT_FILE) !== null)
+      throw new StoreError(
+        'ARCHIVE_NEWER_VERSION',
+        `${path} has the format ${format.trim()}, and this program knows ${FORMAT.trim()}`,
+        'Use a newer release, or the verifier in the archive',
+      );
+  }
+
+  /** @throws errors of the file system that say nothing about the archive, such as a lack of permission */
+  read(file: string): Uint8Array | FileProblem {
+    try {
+      const found = statSync(join(this.path, file));
+      if (!found.isFile()) return 'is not a file';
+      if (found.size > MAX_FILE_BYTES) return 'is larger than any file of an archive';
+      const bytes = readFileSync(join(this.path, file));
+      return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+    } catch (error) {
+      if (['ENOENT', 'ENOTDIR'].includes(codeOf(error))) return 'is missing';
+      if (codeOf(error) === 'EIO') return 'cannot be read from the disk';
+      throw error;
+    }
+  }
+
+  optional(file: string): Uint8Array | null {
+    const read = this.read(file);
+    return typeof read === 'string' ? null : read;
+  }
+
+  /** Like `optional`, but also null if the file contradicts SHA256SUMS. */
+  unaltered(file: string): Uint8Array | null {
+    const [bytes, listed] = [this.optional(file), this.checksums?.get(file)];
+    return bytes === null || listed === undefined || listed === checksumOf(bytes) ? bytes : null;
+  }
+
+  /** The files in `bodies`, by hexadecimal hash. */
+  bodies(): Promise<ReadonlyMap<string, SaltedName>> {
+    return listSaltedFiles(join(this.path, 'bodies'));
+  }
+
+  /** The sizes of the exports that have a folder or a line in SHA256SUMS, ascending. */
+  async exportSizes(): Promise<readonly number[]> {
+    const folders = (await listDirectory(join(this.path, 'exports'))).map((name) => `exports/${name}/`);
+    const sizes = [...folders, ...(this.checksums?.keys() ?? [])].flatMap(
+      (file) => /^exports\/([1-9]\d{0,14})\//.exec(file)?.[1] ?? [],
+    );
+    return [...new Set(sizes)].map(Number).sort((a, b) => a - b);
+  }
+
+  /** Also true if the record was lost, so that its loss stays visible. */
+  hasEvidenceRecord(size: number): boolean {
+    const file = exportPath(size, 'evidence.ers');
+    return this.checksums?.has(file) === true || existsSync(join(this.path, file));
+  }
+}

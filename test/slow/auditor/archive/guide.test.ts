@@ -1,0 +1,78 @@
+/** The commands of docs/guides/archiving.md, as written, with a running cluster and an outside time-stamping service. */
+
+import { execFile, spawnSync } from 'node:child_process';
+import { copyFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import test from 'ava';
+import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { LabCluster } from '../../../../src/lab/lab-cluster.js';
+import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
+import { startTimeStampServer } from '../../../../src/lab/rfc3161/server.js';
+import { encodePem } from '../../../../src/pki/pem.js';
+import { commandLine, connection } from '../../../support/cluster/command-line.js';
+import { until } from '../../../support/cluster/until.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { runnableBlocks } from '../../../support/taactl/documents.js';
+
+const hasPython = spawnSync('python3', ['--version']).status === 0;
+
+(hasPython ? test.serial : test.serial.skip)(
+  `the guide exports a running cluster, verifies and renews the archive, and the register knows when it is due${hasPython ? '' : ' (Debian: apt install python3)'}`,
+  async (t) => {
+    t.timeout(240_000);
+    const directory = directoryFor(t, 'taa-archive-guide-');
+    const file = (name: string): string => join(directory, name);
+    const cluster = await LabCluster.start({ directory: file('cluster'), policy: LAB_POLICY });
+    t.teardown(() => cluster.close());
+    const service = await startTimeStampServer();
+    t.teardown(() => service.close());
+    const asAdmin = commandLine(cluster);
+    const holder = cluster.files.enrol('client', 'tsa-1');
+    await asAdmin('client', 'register', '--client-cert', holder.files.certificate, '--subscriber', 's-0001');
+    const tsa = cluster.connectTsa(holder, { store: file('tsa') });
+    await tsa.permitted(60_000).finally(() => tsa.close());
+    const opened = await asAdmin(
+      'register',
+      'open',
+      'record-keeping',
+      '--title',
+      'Archive',
+      '--note',
+      'In the safe.',
+      '-o',
+      'json',
+    );
+    t.like(opened.json(), { entry: '1' });
+    await until('the entry on every node', async () => (await asAdmin('register', 'show', '1')).code === 0);
+    copyFileSync(cluster.files.genesisFile, file('genesis'));
+    writeFileSync(file('tsa-roots.pem'), encodePem('CERTIFICATE', service.unit.root));
+
+    // The service runs in this process, so the shell must not block it.
+    const context = connection(cluster.files.administrator, cluster.ports).map((word) => `'${word}'`);
+    const taactl = `taactl() { '${process.execPath}' '${findPackageRoot()}/dist/cmd/taactl.js' "$@" ${context.join(' ')}; }`;
+    const script = [taactl, ...runnableBlocks('guides/archiving.md')].join('\n');
+    const env = { ...process.env, HOME: directory, TSA_URL: service.url };
+    const { stdout } = await promisify(execFile)('bash', ['-euc', script], { cwd: directory, env });
+    t.log(stdout);
+    t.regex(stdout, /"verdict": "intact"/);
+    t.regex(stdout, /first time-stamp +exports/);
+
+    const report = await asAdmin(
+      'archive',
+      'verify',
+      file('archive'),
+      '--tsa-roots',
+      file('tsa-roots.pem'),
+      '-o',
+      'json',
+    );
+    const due = String(report.json()['nextRenewal']);
+    t.like((await asAdmin('register', 'show', '1', '-o', 'json')).json(), {
+      due,
+      note: `In the safe.\nRenew the evidence records of archive by ${due}.`,
+    });
+    const wrongEntry = ['--tsa', service.url, '--tsa-roots', file('tsa-roots.pem'), '--entry', '99'];
+    t.not((await asAdmin('archive', 'renew', file('archive'), ...wrongEntry)).code, 0);
+  },
+);
