@@ -46,7 +46,7 @@ const closers: (() => Promise<void>)[] = [];
 test.before(async () => {
   directory = mkdtempSync(join(tmpdir(), 'taa-real-tsas-'));
   if (!hasTools) return;
-  unit = makeUnit(join(directory, 'unit'), 'Example Unit 1');
+  unit = makeUnit(join(directory, 'unit'), 'Example Unit 1', 'ec');
   cluster = await LabCluster.start({ directory: join(directory, 'cluster'), policy: LAB_POLICY });
   closers.push(() => cluster.close());
   if (!hasJava) return;
@@ -97,10 +97,10 @@ async function auditAfter(name: string, time: number, outcome: string): Promise<
 }
 
 /** A shell in a new folder, with the administrator's settings, the unit's certificate and `TSA_URL`. */
-function shellFor(name: string, url: string): (script: string) => string {
+function shellFor(name: string, url: string, { certificate }: Unit = unit): (script: string) => string {
   const folder = join(directory, name);
   mkdirSync(folder);
-  copyFileSync(unit.certificate, join(folder, 'unit.pem'));
+  copyFileSync(certificate, join(folder, 'unit.pem'));
   const { administrator, genesisFile } = cluster.files;
   const environment = {
     TAACTL_ENDPOINTS: connection(administrator, cluster.ports)[1] ?? '',
@@ -122,9 +122,15 @@ function shellFor(name: string, url: string): (script: string) => string {
 const labelsOf = (output: string): readonly string[] => output.match(/^[A-Za-z]+\b(?!-)/gm) ?? [];
 
 /** @param offset of the TSA's clock, in ns */
-async function followGuide(t: ExecutionContext, name: string, url: string, offset: bigint): Promise<void> {
+async function followGuide(
+  t: ExecutionContext,
+  name: string,
+  url: string,
+  offset: bigint,
+  signer = unit,
+): Promise<void> {
   const [registration = '', status = '', stamp = '', get = '', verify = ''] = runnableBlocks(GUIDE);
-  const shell = shellFor(name, url);
+  const shell = shellFor(name, url, signer);
   shell(registration);
   const first = await auditAfter(name, 0, 'passed');
   t.true(BigInt(first.lowNs) <= offset && offset <= BigInt(first.highNs), JSON.stringify(first));
@@ -133,7 +139,6 @@ async function followGuide(t: ExecutionContext, name: string, url: string, offse
   const shown = shell(`${status}${stamp}`);
   await auditAfter(name, Date.now() + 2_000, 'passed');
   const answer = shell(get);
-  t.log(shown, answer);
   t.regex(answer, /^Yes, without interlock: the clock was vouched for by audits from two sites/);
   t.regex(answer, /^signer +Yes: the token was signed by CN=Example Unit 1/m);
   t.regex(shell(verify), /^Yes, without interlock: /);
@@ -149,9 +154,10 @@ async function followGuide(t: ExecutionContext, name: string, url: string, offse
 needsTools('the guide to audits by token works with openssl ts, and its end is noticed', async (t) => {
   t.timeout(300_000);
   t.deepEqual(runnableBlocks('ja/token-audits.md'), runnableBlocks(GUIDE));
-  const tsa = await startOpensslTsa(unit);
+  const rsaUnit = makeUnit(join(directory, 'rsa'), 'Example Unit 1');
+  const tsa = await startOpensslTsa(rsaUnit);
   closers.push(() => tsa.close());
-  await followGuide(t, 'openssl-1', tsa.url, 0n);
+  await followGuide(t, 'openssl-1', tsa.url, 0n, rsaUnit);
   await tsa.close();
   await auditAfter('openssl-1', 0, 'TSA_UNREACHABLE');
   t.regex((await admin('client', 'list')).out, /openssl-1 +no token/);
@@ -197,7 +203,7 @@ needsJava(
   },
 );
 
-const DEVICES = 40;
+const DEVICES = 25;
 const AUDITS = 200;
 
 needsJava(
@@ -206,17 +212,19 @@ needsJava(
     t.timeout(600_000);
     const log = new LogReader(cluster.operator);
     let read = await log.size();
+    // From −384 to +384 ms, so that the TSAs' seconds begin at different instants.
+    const offsetOf = (i: number): number => 32 * (i - 12);
+    await Promise.all(
+      Array.from({ length: DEVICES }, async (_, i) => {
+        const url = `${bouncyCastle.url}${i}${i % 4 === 3 ? '?milliseconds' : ''}`;
+        await plantOffset(url, offsetOf(i));
+        await register(`planted-${i}`, url, '4s');
+      }),
+    );
     const planted = new Map<string, bigint>();
-    for (let i = 0; i < DEVICES; i++) {
-      // From −390 to +390 ms, so that the TSAs' seconds begin at different instants. Every fourth has fractions in genTime.
-      const [offset, url] = [-390 + 20 * i, `${bouncyCastle.url}${i}${i % 4 === 3 ? '?milliseconds' : ''}`];
-      await plantOffset(url, offset);
-      await register(`planted-${i}`, url, '6s');
-    }
-    const { value } = await cluster.operator.call('ListClients', {});
-    for (const { device, identity } of value.clients) {
+    for (const { device, identity } of (await cluster.operator.call('ListClients', {})).value.clients) {
       const [, i] = /planted-(\d+)$/.exec(identity) ?? [];
-      if (i !== undefined) planted.set(device, BigInt(-390 + 20 * Number(i)) * MS);
+      if (i !== undefined) planted.set(device, BigInt(offsetOf(Number(i))) * MS);
     }
     const certified: TimeAuditStatement[] = [];
     const failed: number[] = [];

@@ -17,6 +17,7 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cms.jcajce.JcaSimpleSignerInfoGeneratorBuilder;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.operator.jcajce.JcaDigestCalculatorProviderBuilder;
@@ -27,7 +28,7 @@ import org.bouncycastle.tsp.TimeStampTokenGenerator;
 import org.bouncycastle.util.CollectionStore;
 
 /**
- * An RFC 3161 TSA on loopback, made with BouncyCastle. Arguments: the PEM files of an RSA key and its certificate. It prints its port,
+ * An RFC 3161 TSA on loopback, made with BouncyCastle. Arguments: the PEM files of an EC key and its certificate. It prints its port,
  * and ends when its standard input is closed.
  *
  * Every path is a clock of its own. POST requests a token, with genTime in whole seconds unless the query is "milliseconds". PUT sets
@@ -39,11 +40,12 @@ public class BouncyCastleTsa {
   private long serial = 0;
 
   BouncyCastleTsa(String keyFile, String certificateFile) throws Exception {
-    PrivateKey key = new JcaPEMKeyConverter().getPrivateKey((PrivateKeyInfo) readPem(keyFile));
+    BouncyCastleProvider provider = new BouncyCastleProvider();
+    PrivateKey key = new JcaPEMKeyConverter().setProvider(provider).getPrivateKey((PrivateKeyInfo) readPem(keyFile));
     X509CertificateHolder certificate = (X509CertificateHolder) readPem(certificateFile);
     tokens =
         new TimeStampTokenGenerator(
-            new JcaSimpleSignerInfoGeneratorBuilder().build("SHA256withRSA", key, certificate),
+            new JcaSimpleSignerInfoGeneratorBuilder().setProvider(provider).build("SHA256withECDSA", key, certificate),
             new JcaDigestCalculatorProviderBuilder().build().get(new AlgorithmIdentifier(NISTObjectIdentifiers.id_sha256)),
             new ASN1ObjectIdentifier("1.2.3.4.1"));
     tokens.addCertificates(new CollectionStore<>(List.of(certificate)));

@@ -19,7 +19,8 @@ export interface Unit {
   readonly certificate: string;
 }
 
-export function makeUnit(directory: string, commonName: string): Unit {
+/** @param key as `openssl req -newkey` takes it. BouncyCastle gets P-256: with RSA, a busy machine cannot serve many audits at once */
+export function makeUnit(directory: string, commonName: string, key: 'rsa:2048' | 'ec' = 'rsa:2048'): Unit {
   mkdirSync(directory, { recursive: true });
   const configuration = [
     `[ req ]\ndistinguished_name = dn\nprompt = no\n[ dn ]\nCN = ${commonName}`,
@@ -29,8 +30,8 @@ export function makeUnit(directory: string, commonName: string): Unit {
   ];
   writeFileSync(join(directory, 'unit.cnf'), configuration.join('\n'));
   writeFileSync(join(directory, 'serial'), '01\n');
-  const request =
-    'req -x509 -newkey rsa:2048 -nodes -keyout unit.key -out unit.pem -days 30 -config unit.cnf -extensions unit';
+  const curve = key === 'ec' ? ' -pkeyopt ec_paramgen_curve:P-256' : '';
+  const request = `req -x509 -newkey ${key}${curve} -nodes -keyout unit.key -out unit.pem -days 30 -config unit.cnf -extensions unit`;
   execFileSync('openssl', request.split(' '), { cwd: directory, stdio: 'pipe' });
   return { directory, key: join(directory, 'unit.key'), certificate: join(directory, 'unit.pem') };
 }
@@ -45,7 +46,7 @@ export interface RealTsa {
 export const startOpensslTsa = ({ directory }: Unit): Promise<RealTsa> =>
   start(process.execPath, [join(import.meta.dirname, 'openssl-tsa-main.js')], directory);
 
-/** Every path under its URL is a clock of its own, in whole seconds unless the URL ends with `?milliseconds`. */
+/** It needs a unit with an EC key. Every path under its URL is a clock of its own, in whole seconds unless the URL ends with `?milliseconds`. */
 export function startBouncyCastleTsa({ directory, key, certificate }: Unit): Promise<RealTsa> {
   const source = join(findPackageRoot(), 'test/support/tsa/BouncyCastleTsa.java');
   // Without nodelay, a response waits 40 ms for the acknowledgement of its header.
