@@ -1,11 +1,16 @@
 /** `taactl key show` and `key import`: keys on PKCS#11 tokens. They run where the key is, and need no cluster. */
 
+import { basename } from 'node:path';
+import { usageError } from '../../../../src/operator/errors.js';
 import type { StoredKey } from '../../../../src/pki/signers/index.js';
 import { fingerprintOf } from '../../../../src/operator/answers.js';
 import { command } from '../../cli/options.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
+
+/** A TLS key whose file was destroyed could never be used again. */
+const MOVABLE = /^(ca|log|(.+-)?issuing(\.next)?)\.key$/;
 
 const keyPassphrase = optionalString('passphrase of the key file');
 
@@ -59,6 +64,10 @@ export const importCommand = command(
   async (flags, session) => {
     const { importSigner, moveToToken } = await import('../../../../src/pki/signers/index.js');
     const { file, to, keepFile } = flags;
+    if (!keepFile && !MOVABLE.test(basename(file)))
+      throw usageError(
+        `${file} is not named like a root, issuing or log key, and a TLS key is needed as a file; give ca.key, issuing.key or log.key, or copy the key with --keep-file`,
+      );
     const key = (keepFile ? importSigner : moveToToken)(
       file,
       await passphraseIn(flags.keyPassphraseFile),
