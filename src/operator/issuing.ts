@@ -21,7 +21,7 @@ import type { MemberRole } from '../verify/members/membership.js';
 import { certificateRequestIn } from './enrolment/certificate-request.js';
 import { certificatesIn, CredentialError } from './credentials.js';
 import { refuseExisting, writeTogether, type NewFile } from './new-files.js';
-import { withNewKeys, type NewKey, type TokenChoice } from './new-keys.js';
+import { withNewKeys, type NewKey, type TokenChoice } from './keys/new-keys.js';
 import { DAY_S } from '../time/types.js';
 
 export interface AuthorityRequest {

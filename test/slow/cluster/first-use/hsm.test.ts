@@ -98,7 +98,6 @@ async function unavailable(t: ExecutionContext, site: string, cause: RegExp): Pr
   await until(String(cause), async () => cause.test(await page(site, '/readyz')));
   const shown = await status();
   t.regex(shown, new RegExp(`^${site}: SIGNER_UNAVAILABLE: .*${cause.source}`, 'm'));
-  t.log(/^\w+: SIGNER_UNAVAILABLE.*/m.exec(shown)?.[0]);
   t.regex(await page(site, '/metrics'), /^taa_node_signer_available\{key="\w+"\} 0$/m);
   await certified((node) => node !== site);
 }
@@ -113,7 +112,14 @@ function contentsOf(file: string): Buffer {
   }
 }
 
-/** Every file outside the tokens that holds a key which is on a token: in the clear, or under any passphrase that lies about. */
+/** A private key that this passphrase does not open fails the test. */
+function passphraseFileOf(file: string): string {
+  const site = sites.find((name) => file.includes(name));
+  if (site !== undefined) return file.startsWith('backup-') ? `backup-${site}.pass` : `keys-${site}.pass`;
+  return file.startsWith('ca2/') ? 'ca2.pass' : 'yamada.pass';
+}
+
+/** Every file outside the tokens that holds a key which is on a token: in the clear, or encrypted. */
 function filesWithTokenKeys(): readonly string[] {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -123,22 +129,10 @@ function filesWithTokenKeys(): readonly string[] {
     .filter((file) => /(ca|issuing|log)\.key$/.test(file))
     .map((file) => tokenKeyAt(at(file))?.spki);
   const wanted = onTokens.flatMap((spki) => (spki == null ? [] : [hexOf(spki)]));
-  const passphrases = new Map(
-    files.filter((file) => file.endsWith('.pass')).map((file) => [file, readPassphrase(at(file))]),
-  );
-  const publicKeyOf = (key: string, file: string): string => {
-    // Decrypting is slow, so the passphrase whose name is closest to the file's goes first.
-    const closeness = (name: string): number =>
-      name.split(/\W/).filter((word) => file.split(/\W/).includes(word)).length;
-    for (const [, passphrase] of [...passphrases].sort(([a], [b]) => closeness(b) - closeness(a))) {
-      try {
-        return hexOf(spkiOf(createPrivateKey({ key, passphrase: Buffer.from(passphrase) })));
-      } catch {
-        // It is the passphrase of another key.
-      }
-    }
-    throw new Error(`no passphrase opens a key in ${file}`);
-  };
+  const publicKeyOf = (key: string, file: string): string =>
+    hexOf(
+      spkiOf(createPrivateKey({ key, passphrase: Buffer.from(readPassphrase(at(passphraseFileOf(file)))) })),
+    );
   const opened = new Map<string, string>();
   return files.filter((file) => {
     const bytes = contentsOf(file);
@@ -178,7 +172,6 @@ scene('the guide leads from empty tokens to a cluster that certifies', async (t)
   writeFileSync(at('new-cluster.sh'), script);
   const made = shell(`${block('--init-token')}${block('bash new-cluster.sh')}`);
   t.regex(made, /^kept +pkcs11:token=tokyo;object=tokyo-log .*generated there, not extractable$/m);
-  t.log(made.slice(made.lastIndexOf('\nkey ')));
 
   shell('mkdir .config && ln -s ../taactl/yamada .config/taactl');
 
@@ -248,7 +241,6 @@ scene('the other nodes move to tokens one after the other, while certificates go
 scene('status warns until a quorum of log keys has spares, which can sign a recovery', async (t) => {
   t.timeout(200_000);
   const warning = /^tokyo: the log key is lost with its token.*/m;
-  t.log(warning.exec(await status())?.[0]);
   t.throws(
     () =>
       shell(

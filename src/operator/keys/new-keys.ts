@@ -1,11 +1,11 @@
 /** The keys that a command of the certificate authority makes: each in a file, or on a token with a key reference as its file. */
 
-import { generateKey, softwareSigner, type KeyKind, type SynchronousSigner } from '../pki/signer.js';
-import { keyReference } from '../pki/signers/index.js';
-import { destroyTokenKey, generateTokenKey, openTokenKey } from '../pki/signers/pkcs11/index.js';
-import type { TokenKeyName } from '../pki/signers/pkcs11/reference.js';
-import { parseTokenUri } from '../pki/signers/pkcs11/uri.js';
-import type { NewFile } from './new-files.js';
+import { generateKey, softwareSigner, type KeyKind, type SynchronousSigner } from '../../pki/signer.js';
+import { keyReference } from '../../pki/signers/index.js';
+import { destroyTokenKey, generateTokenKey, openTokenKey } from '../../pki/signers/pkcs11/index.js';
+import type { TokenKeyName } from '../../pki/signers/pkcs11/reference.js';
+import { parseTokenUri } from '../../pki/signers/pkcs11/uri.js';
+import type { NewFile } from '../new-files.js';
 
 export interface TokenChoice {
   readonly uri: string;
