@@ -10,6 +10,8 @@ export const refusalReasons = {
   NODE_IS_WITNESS: 'Only a full member in force measures and certifies; use such a node.',
   NOT_THE_MEASURING_NODE: 'Only the node that measured may confirm, issue or void its audit.',
   NOT_LABORATORY: 'The genesis of this cluster says that it is no laboratory.',
+  MINUTES_NOT_SIGNED:
+    'Everybody whom the minutes name must be registered staff, not suspended, and must sign them with their registered key.',
   DEVICE_UNKNOWN: 'No such device is registered.',
   REQUEST_REUSED: 'The session used this request number for another measurement; count up.',
   REQUEST_FORGOTTEN: 'The request number is below the session’s newest and no longer remembered; count up.',

@@ -118,6 +118,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   nodeStarted: NOBODY,
   nodeStopping: NOBODY,
   nodeReport: NOBODY,
+  keyCeremony: NOBODY,
   ntpKeyIssued: NOBODY,
   ntpServed: NOBODY,
   backupMade: NOBODY,

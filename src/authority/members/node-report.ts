@@ -38,6 +38,20 @@ export const SAFEGUARDS_SINCE = 7;
 
 export const mailProtections = ['unconfigured', 'tls', 'local', 'clear', 'credentialsInClear'] as const;
 
+/** `notEncrypted`: no dm-crypt is seen; a disk or a hypervisor may still encrypt. */
+export const volumeEncryptions = ['encrypted', 'notEncrypted', 'unknown'] as const;
+export type VolumeEncryption = (typeof volumeEncryptions)[number];
+
+export const keyNames = ['root', 'tls', 'issuing', 'log'] as const;
+
+export interface KeyInUse {
+  readonly name: (typeof keyNames)[number];
+  /** SHA-256 of the DER SubjectPublicKeyInfo. */
+  readonly digest: Uint8Array;
+  /** Absent for a root, whose private key no node has. */
+  readonly place?: 'file' | 'token' | undefined;
+}
+
 /** How well the configuration of a node protects its secrets, which only that node can see. */
 export interface Safeguards {
   /** Absent if the keys are not encrypted. */
@@ -55,6 +69,10 @@ export interface Safeguards {
   readonly mail: (typeof mailProtections)[number];
   /** Where the TAA policy of `practice` is published. */
   readonly policyUrl?: string | undefined;
+  /** The node's own keys, and the roots of its genesis. */
+  readonly keys?: readonly KeyInUse[] | undefined;
+  /** Of the volume with the data directory. */
+  readonly dataVolume?: VolumeEncryption | undefined;
 }
 
 /** A digest whose changes are tracked from one report to the next. */
@@ -210,6 +228,14 @@ const readSafeguards = (safeguards: CborReader): Safeguards => ({
   tlsKey: safeguards.map('tlsKey', readTracked),
   mail: safeguards.oneOf('mail', mailProtections),
   policyUrl: safeguards.optionalText('policyUrl', { max: MAX_URL }),
+  ...(safeguards.has('keys') && { keys: safeguards.maps('keys', readKeyInUse, MAX_LISTED) }),
+  ...(safeguards.has('dataVolume') && { dataVolume: safeguards.oneOf('dataVolume', volumeEncryptions) }),
+});
+
+const readKeyInUse = (key: CborReader): KeyInUse => ({
+  name: key.oneOf('name', keyNames),
+  digest: key.bytes('digest', { length: 32 }),
+  place: key.has('place') ? key.oneOf('place', ['file', 'token']) : undefined,
 });
 
 const readHost = (host: CborReader): HostFacts => ({

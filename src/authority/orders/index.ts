@@ -29,6 +29,7 @@ import { compromiseKey } from './compromise-key.js';
 import { correctDoubt } from './correct-doubt.js';
 import { deregisterClient } from './deregister-client.js';
 import { distrustRoot } from './distrust-root.js';
+import { recordCeremony } from './record-ceremony.js';
 import { enterDoubts } from './enter-doubts.js';
 import { enterLeap } from './enter-leap.js';
 import { eraseDocument } from './erase-document.js';
@@ -124,6 +125,7 @@ const kinds = {
   registerTokenClient,
   setTokenUrl,
   distrustRoot,
+  recordCeremony,
 };
 
 type Values = { [N in keyof typeof kinds]: (typeof kinds)[N] extends OrderKind<N, infer V> ? V : never };

@@ -15,6 +15,13 @@ export const keyRecords = {
     certificate: bytes('The new issuing certificate, in DER.'),
     replaces: optional(bytes('The SHA-256 hash of the previous public key, if the key is new.')),
   }),
+  keyCeremony: ordered(
+    7,
+    'Keys were generated, imported or destroyed before several people, who all signed the minutes.',
+    {
+      minutes: bytes('The minutes with their signatures.'),
+    },
+  ),
   keyCompromised: ordered(6, 'Somebody else may have this key: it never comes back, in any role.', {
     spki,
     since: optional(int64('Since when the key may be in other hands, in TAI ns; absent if unknown.')),

@@ -112,6 +112,21 @@ export const nodeRecords = {
             'How the mail server is reached.',
           ),
           policyUrl: optional(text('Where the TAA policy is published.')),
+          keys: optional(
+            array(
+              map('The node’s own keys, and the roots of its genesis.', {
+                name: oneOf(['root', 'tls', 'issuing', 'log'], 'What the key is for.'),
+                digest: bytes('The SHA-256 hash of the public key.'),
+                place: optional(oneOf(['file', 'token'], 'Where the private key is; absent for a root.')),
+              }),
+            ),
+          ),
+          dataVolume: optional(
+            oneOf(
+              ['encrypted', 'notEncrypted', 'unknown'],
+              'Whether the data directory lies on a dm-crypt volume.',
+            ),
+          ),
         }),
         7,
       ),

@@ -1,11 +1,13 @@
 /** Gathers the daily report of this node (src/authority/members/node-report.ts), and puts it on record. */
 
 import { once } from 'node:events';
+import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import {
   readNodeReport,
   SAFEGUARDS_SINCE,
   type ComparedClock,
+  type KeyInUse,
   type NodeReport,
   type ReportedKey,
   type ReportedSource,
@@ -22,11 +24,13 @@ import { queryServerClock, canSteer, type ClockService, type ClockSourceOptions 
 import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
+import { readKeyReference } from '../../pki/signers/pkcs11/reference.js';
 import type { TlsMaterial } from '../../pki/tls.js';
 import { promisifyCall } from '../../store/index.js';
 import { posixNsFromTai } from '../../time/leap-table.js';
 import { durNs, NS_PER_S, taiNs } from '../../time/types.js';
 import { recordOf } from '../../verify/log/audit-records.js';
+import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
 import { memberOf, type Member } from '../../verify/members/membership.js';
 import { addressText } from '../../wire/host-port.js';
 import { RpcError } from '../../wire/rpc-error.js';
@@ -35,6 +39,7 @@ import { DailyJob } from './daily-job.js';
 import { operatorMessage } from '../process/failure.js';
 import type { HostClockMonitor } from '../timekeeping/host-clock.js';
 import { mailProtection, passphraseProtection } from '../monitors/safeguards.js';
+import { volumeEncryption } from '../monitors/volume.js';
 import type { NodeHistory } from '../backends/node-history.js';
 import type { Installation } from './node-report-worker.js';
 import type { PracticeMonitor } from '../monitors/practice-statement.js';
@@ -96,7 +101,9 @@ async function report(node: NodeReportDeps, closed: AbortSignal): Promise<boolea
     ...(await clocksOf(node)),
     practice: node.practice.examined,
     safeguards:
-      core.authority.stateMachineVersion() < SAFEGUARDS_SINCE ? undefined : safeguardsOf(node, last, now),
+      core.authority.stateMachineVersion() < SAFEGUARDS_SINCE
+        ? undefined
+        : safeguardsOf(node, member, last, now),
   };
   closed.throwIfAborted();
   const result = await new Promise<CommandResult>((resolve) =>
@@ -133,6 +140,7 @@ export function trackedSince<T extends Tracked>(
 
 function safeguardsOf(
   { config, practice, tls }: NodeReportDeps,
+  member: Member,
   last: PreviousReport | null,
   now: number,
 ): Safeguards {
@@ -143,7 +151,27 @@ function safeguardsOf(
     tlsKey: trackedSince(before, { digest: sha256(parseCertificate(certificate).spki) }, now),
     mail: mailProtection(config.notices.smtp),
     policyUrl: practice.url,
+    keys: keysInUse(config, member, tls()),
+    dataVolume: volumeEncryption(config.dataDirectory),
   };
+}
+
+function keysInUse(
+  { keys }: NodeConfig,
+  member: Member,
+  { chain, trustAnchors }: TlsMaterial,
+): readonly KeyInUse[] {
+  const digestOf = (certificate: Uint8Array): Uint8Array => sha256(parseCertificate(certificate).spki);
+  const signing = (name: 'issuing' | 'log', spki: Uint8Array): KeyInUse => {
+    const isOnToken = (keys[name] ?? readKeyReference(join(keys.directory, `${name}.key`))) !== null;
+    return { name, digest: sha256(spki), place: isOnToken ? 'token' : 'file' };
+  };
+  return [
+    ...chain.slice(0, 1).map((der): KeyInUse => ({ name: 'tls', digest: digestOf(der), place: 'file' })),
+    ...(member.kind === 'witness' ? [] : [signing('issuing', member.issuingKey)]),
+    signing('log', ed25519Spki(member.logKey)),
+    ...trustAnchors.map((der): KeyInUse => ({ name: 'root', digest: digestOf(der) })),
+  ];
 }
 
 async function inspectInstallation({ listen }: NodeConfig, signal: AbortSignal): Promise<Installation> {

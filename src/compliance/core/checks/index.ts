@@ -5,6 +5,7 @@ import * as clocks from './clocks.js';
 import * as controls from './controls.js';
 import * as hosts from './hosts.js';
 import { incidentChecks } from './incidents.js';
+import { keysAccountedFor } from './key-custody.js';
 import * as keys from './keys.js';
 import { subscribersTold } from './notices.js';
 import * as practice from './practice.js';
@@ -20,6 +21,7 @@ export const checks = {
   ...controls,
   ...hosts,
   ...keys,
+  keysAccountedFor,
   ...practice,
   ...subscribers,
   ...incidentChecks,

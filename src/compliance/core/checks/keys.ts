@@ -20,7 +20,11 @@ const encryptionCommands = (passin: string): readonly string[] => [
   RESTART,
 ];
 
-export const keysEncrypted = dailyReportCheck(({ keys, safeguards }, context) => {
+export const keysEncrypted = dailyReportCheck(({ keys: all, safeguards }, context) => {
+  const onToken = (safeguards?.keys ?? []).flatMap(({ name, place }): string[] =>
+    place === 'token' ? [name] : [],
+  );
+  const keys = all.filter(({ name }) => !onToken.includes(name));
   const names = keys.map(({ name }) => name).join(', ');
   const [en, ja] = [
     `its keys (${names}) are files encrypted with AES-256 under a passphrase`,
@@ -54,8 +58,8 @@ export const keysEncrypted = dailyReportCheck(({ keys, safeguards }, context) =>
       },
     );
   return green(
-    `${en} that lies on another volume; no hardware security module`,
-    `${ja}。パスフレーズは別のボリュームにあります（HSM は使いません）`,
+    `${en} that lies on another volume${onToken.length > 0 ? '' : '; no hardware security module'}`,
+    `${ja}。パスフレーズは別のボリュームにあります${onToken.length > 0 ? '' : '（HSM は使いません）'}`,
     {},
   );
 });

@@ -117,6 +117,7 @@ export const japanTaa: Scheme = {
           'keysEncrypted',
           'severalSign',
           'newKeysWitnessed',
+          'keysAccountedFor',
         ),
         row(
           'O1.4',
@@ -300,6 +301,7 @@ export const japanTaa: Scheme = {
           'keysEncrypted',
           'keysInTime',
           'newKeysWitnessed',
+          'keysAccountedFor',
           'endedKeysDestroyed',
         ),
         row(
@@ -309,8 +311,16 @@ export const japanTaa: Scheme = {
           '複数人管理による鍵の生成',
           'severalSign',
           'newKeysWitnessed',
+          'keysAccountedFor',
         ),
-        row('O10.2', 'enforces', 'Secret keys are kept safely', '鍵の保管', 'keysEncrypted'),
+        row(
+          'O10.2',
+          'enforces',
+          'Secret keys are kept safely',
+          '鍵の保管',
+          'keysEncrypted',
+          'keysAccountedFor',
+        ),
         row('O10.3', 'enforces', 'Keys have a period of validity', '鍵の有効期間', 'keysInTime'),
         row('O10.4', 'performs', 'Keys that ended are destroyed', '鍵の廃棄', 'endedKeysDestroyed'),
       ],

@@ -69,6 +69,10 @@ export const inJapanese: Readonly<Record<string, readonly [name: string, says: s
   nodeStarted: ['ノードの起動', 'ノードのプロセスが起動しました。'],
   nodeStopping: ['ノードの停止', 'ノードのプロセスが、指示に従って停止します。'],
   nodeReport: ['ノードの日報', 'ノードが、ファイル、版、時刻源、鍵などの状態を報告しました。'],
+  keyCeremony: [
+    'キーセレモニー',
+    '複数人の立会いのもとで鍵を生成、取り込み、または廃棄し、全員が議事録に署名しました。',
+  ],
   ntpKeyIssued: ['NTP 鍵の交付', 'ノードが、装置と共有する NTP の鍵を担当者に渡しました。'],
   ntpServed: ['NTP による時刻配信', '装置が NTP でノードから時刻を受け取りました（1 日分の集計）。'],
   backupMade: ['バックアップ', 'ノードのバックアップが作成され、読み戻して検証されました。'],

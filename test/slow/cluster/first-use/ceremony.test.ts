@@ -1,0 +1,49 @@
+/** docs/guides/ceremony.md against a real node: the minutes reach log, register and criteria. */
+
+import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { LabCluster } from '../../../../src/lab/lab-cluster.js';
+import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
+import { signAndSubmit } from '../../../../src/operator/submit-order.js';
+import { commandLine } from '../../../support/cluster/command-line.js';
+import { recordsOf } from '../../../support/cluster/one-node.js';
+import { until } from '../../../support/cluster/until.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { runInShell, runnableBlocks } from '../../../support/taactl/documents.js';
+
+test('the ceremony of the guide is entered, and the criteria list the keys of a real node', async (t) => {
+  t.timeout(300_000);
+  const blocks = runnableBlocks('guides/ceremony.md');
+  t.deepEqual(runnableBlocks('ja/ceremony.md'), blocks);
+  const directory = directoryFor(t, 'taa-ceremony-');
+  const cluster = await LabCluster.start({
+    directory: join(directory, 'lab'),
+    sites: ['tokyo'],
+    policy: LAB_POLICY,
+  });
+  t.teardown(() => cluster.close());
+  const taactl = commandLine(cluster);
+  mkdirSync(join(directory, 'people'));
+  for (const name of ['yamada', 'suzuki']) {
+    const { files, signer } = cluster.files.enrol('admin', name);
+    copyFileSync(files.key, join(directory, 'people', `${name}.key`));
+    const order = { command: 'registerPerson', name, role: 'admin', spki: signer.spki } as const;
+    await signAndSubmit(cluster.operator, cluster.files.administrator, order);
+  }
+  // The keys of a laboratory's people have no passphrase.
+  const script = blocks.join('\n').replaceAll(/ --passphrase-file (yamada|suzuki)\.pass/g, '');
+  writeFileSync(join(directory, 'ca.pass'), 'n5Vq0sKx8LrT2eWz7YhB4mCd\n', { mode: 0o600 });
+  const held = runInShell(script, directory);
+  t.is(held.code, 0, held.err);
+  const entered = await taactl('ceremony', 'enter', join(directory, 'root.minutes'));
+  t.is(entered.code, 0, entered.err);
+  t.regex((await taactl('register', 'show', '1')).out, /held[^]*minutes\.txt/);
+  await until('a daily report', async () => {
+    cluster.process('tokyo').signal('SIGHUP');
+    return (await recordsOf(cluster, 'tokyo')).some((record) => record.get('type') === 'nodeReport');
+  });
+  t.regex((await taactl('compliance', 'status', '-o', 'json')).out, /key tokyo log \w+: in a file/);
+  const audit = await taactl('audit', 'verify');
+  t.is(audit.code, 0, audit.out + audit.err);
+});
