@@ -18,6 +18,10 @@ import { maxTokensFor } from './policy.js';
 export const isUnitInForce = (state: State, { tokenAudit }: Device, key: Uint8Array): boolean =>
   tokenAudit?.keys.some((known) => equalBytes(known, key)) === true && !isKeyRetired(state, key);
 
+/** Whether no answer may vouch for the time around this audit. */
+export const isRestricting = ({ tokenAudit }: MeasurementFacts, { verdict }: Judgement): boolean =>
+  verdict === 'fail' || tokenAudit?.failure === 'TSA_WRONG_SIGNER';
+
 /** Why the measurement is refused, or null. @param judgement what it would be judged */
 export function refusalOfTokens(
   { state, genesis, deps, node, time, nextLeaf }: ApplyContext,
@@ -25,14 +29,14 @@ export function refusalOfTokens(
   facts: MeasurementFacts & { readonly tokenAudit: TokenFacts },
   judgement: Judgement,
 ): CommandRefusal | null {
-  const { checkpoint, requests, unitKey, failure } = facts.tokenAudit;
+  const { checkpoint, requests, unitKey } = facts.tokenAudit;
   if (device.tokenAudit === undefined) return refuse('WRONG_AUDIT_METHOD');
   const { timescale, clientStatement, clientSignature } = facts;
   if (timescale !== 'utc' || clientStatement.length + clientSignature.length > 0) return refuse('MALFORMED');
   if (!equalBytes(facts.session, device.tokenAudit.session))
     return refuse('AUDIT_OVERTAKEN', 'the URL of the device was changed during the audit');
   // Of two nodes that audit at once, the first counts. What restricts is recorded in any case, as long as its checkpoint is recent.
-  const restricts = judgement.verdict === 'fail' || failure === 'TSA_WRONG_SIGNER';
+  const restricts = isRestricting(facts, judgement);
   if (!restricts && facts.request !== device.lastSequence) return refuse('AUDIT_OVERTAKEN');
   if (!restricts && requests > maxTokensFor(state.policy, device))
     return refuse('POLICY_CHANGED', 'the audit took more tokens than the policy allows');

@@ -14,6 +14,7 @@ import {
 } from '../../authority/token-audits/encoding.js';
 import { clamp, durNs, NS_PER_S, taiNs, type ClockReading } from '../../time/types.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
+import { unjudgedKey } from '../../verify/token/algorithms.js';
 import { readingsOfStamp, requestOf, type TokenBinding, type TokenFacts } from '../../verify/token/audit.js';
 import { encodeTimeStampRequest, type TimeStampRequest } from '../../verify/token/request.js';
 import {
@@ -247,6 +248,13 @@ interface CheckedToken {
 
 const badResponse = (detail: string): TsaProblem => ({ failure: 'TSA_BAD_RESPONSE', detail });
 
+/** Signature algorithms that need a type of key of their own. The other unjudged ones, such as SHA-1, may be used by any key. */
+const otherKeyTypes: readonly string[] = ['Ed25519', 'Ed448', 'DSA'];
+
+/** Whether none of these keys can have signed with this unjudged algorithm. */
+const excludesKeys = (algorithm: string, keys: readonly Uint8Array[]): boolean =>
+  otherKeyTypes.includes(algorithm) && keys.every((key) => unjudgedKey(key) !== algorithm);
+
 function checkResponse(
   bytes: Uint8Array,
   request: TimeStampRequest,
@@ -265,7 +273,8 @@ function checkResponse(
   const stamp = token === null ? null : readStamp(token);
   if (token === null || stamp === null) return badResponse('the token is malformed');
   const { scheme } = stamp.signer;
-  if ('notJudged' in scheme) return badResponse(`signed with ${scheme.notJudged}`);
+  if ('notJudged' in scheme && !excludesKeys(scheme.notJudged, keys))
+    return badResponse(`signed with ${scheme.notJudged}`);
   const unitKey = keys.find((key) => isStampSignedBy(stamp, key, verifier));
   if (unitKey === undefined)
     return { failure: 'TSA_WRONG_SIGNER', detail: 'no unit in force signed it', rejected: token };

@@ -6,10 +6,11 @@
 import type { AuthorityEvent } from '../../authority/api.js';
 import { ROUNDS_TO_CONFIRM } from '../../authority/audits/issuance.js';
 import type { Device, MeasurementFacts, TokenDevice } from '../../authority/model.js';
+import { isRestricting } from '../../authority/token-audits/evidence.js';
 import { maxTokensFor } from '../../authority/token-audits/policy.js';
 import { judgeTokens } from '../../authority/token-audits/verdict.js';
 import { safeText } from '../../base/safe-text.js';
-import { clamp, durNs, NS_PER_MS, NS_PER_S, type ClockReading } from '../../time/types.js';
+import { clamp, durNs, MINUTE, NS_PER_MS, NS_PER_S, type ClockReading } from '../../time/types.js';
 import type { NodeContext } from '../components.js';
 import { measuringRefusal } from '../health/impairments.js';
 import { TokenAuditRun, type TokenAuditResult } from './measurement.js';
@@ -22,6 +23,10 @@ const MAX_RUNNING = 32;
 const SCAN_EVERY = NS_PER_S;
 /** A scan visits every device, so events cause no more than one in this time. */
 const MIN_SCAN_PAUSE = 50n * NS_PER_MS;
+
+/** How long a failed audit or a wrong signer is proposed. After that, its checkpoint is no longer recent. */
+const PROPOSE_FOR = 2n * MINUTE;
+const RETRY_PAUSE = durNs(100n * NS_PER_MS);
 
 /** The next audit of one device. Times are monotonic. */
 interface NextAudit {
@@ -180,7 +185,7 @@ export class TokenAuditScheduler {
 
   #measured(device: Device, next: NextAudit, { facts, requests, problem }: TokenAuditResult): void {
     const { env, options, components } = this.#node;
-    const { authority, nodeCommands } = components();
+    const { authority } = components();
     const judgement = facts === null ? null : authority.judge(facts);
     const outcome = judgement === null ? 'abandoned' : judgement.reason || judgement.verdict;
     options.observer?.tokenAudit?.(outcome, requests);
@@ -188,22 +193,34 @@ export class TokenAuditScheduler {
       next.cancel = null;
       this.#scanAt = this.#scanned + MIN_SCAN_PAUSE;
     };
-    if (facts === null) {
+    if (facts === null || judgement === null) {
       finished();
       return;
     }
     this.#log(device, problem);
     const { confirmBy, taaStop } = authority.policy();
-    const passes = judgement?.verdict === 'pass';
+    const passes = judgement.verdict === 'pass';
+    const retryUntil = isRestricting(facts, judgement) ? env.mono() + PROPOSE_FOR : null;
     if (passes && confirmBy === 'peers') env.requestPeerRounds(ROUNDS_TO_CONFIRM);
     // Apply takes a pass only once cluster time has passed it, and cluster time may lag by the whole width of the leader's bound.
     const cancel = env.timers.after(durNs(passes ? 2n * taaStop : 0n), () =>
-      nodeCommands.measure(facts, finished),
+      this.#propose(facts, retryUntil, finished),
     );
     // What does not pass is proposed even if another node was faster: apply decides whether it still counts.
     next.cancel = () => {
       if (passes || this.#isStopped) cancel();
     };
+  }
+
+  /** If an election made the node drop a failed audit, the passes before and after it would vouch for a clock that was seen to be wrong. */
+  #propose(facts: MeasurementFacts, retryUntil: bigint | null, done: () => void): void {
+    const { env, components } = this.#node;
+    if (this.#isStopped) return;
+    components().nodeCommands.measure(facts, ({ status }) => {
+      const isAnswered = status === 'accepted' || status === 'refused';
+      if (isAnswered || retryUntil === null || env.mono() >= retryUntil || this.#isStopped) done();
+      else env.timers.after(RETRY_PAUSE, () => this.#propose(facts, retryUntil, done));
+    });
   }
 
   #log({ id, identity }: Device, problem: TsaProblem | null): void {

@@ -1,4 +1,6 @@
 import test from 'ava';
+import { oid, sequence } from '../../../../src/base/der.js';
+import { oids } from '../../../../src/base/oids.js';
 import { MS } from '../../../support/authority/cluster.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { causes } from '../../../support/simulation/token-audits/invariants.js';
@@ -82,3 +84,13 @@ for (const [failure, [fault = null]] of Object.entries(causes))
     t.true(requests <= 1 && facts.samples.length === 0);
     t.is(facts.tokenAudit?.rejected !== undefined, fault === 'replaying' || fault === 'otherKey');
   });
+
+test('a token of another type of key has a wrong signer, while one with SHA-1 may be from a registered unit', (t) => {
+  const reasonWith = (algorithm: string): string => {
+    const auditor = auditorOf();
+    auditor.tsa.algorithm = sequence(oid(algorithm));
+    return auditor.audit().judgement.reason;
+  };
+  t.is(reasonWith(oids.ed25519), 'TSA_WRONG_SIGNER');
+  t.is(reasonWith('1.2.840.10045.4.1'), 'TSA_BAD_RESPONSE');
+});

@@ -99,3 +99,23 @@ test('a TSA that is down is on record with every attempt, and logged once by eac
   );
   t.is(cluster.notices.filter((line) => line.includes('TSA_UNREACHABLE')).length, 3);
 });
+
+test('a wrong signer that is seen just before the quorum is lost is recorded when it is back', (t) => {
+  const { cluster, tsa, hanging, certificates } = audited();
+  certificates(1);
+  // A leader would keep the entry in its own log, so a follower must be the one that asks.
+  hanging.add(cluster.leader?.id ?? '');
+  const { requests } = tsa;
+  tsa.fault = 'otherKey';
+  cluster.until(() => tsa.requests > requests, 3n * INTERVAL, 'a node asks');
+  tsa.fault = null;
+  const ids = cluster.nodes.map(({ id }) => id);
+  cluster.network.cut(ids.flatMap((from) => ids.filter((to) => to !== from).map((to) => `${from}>${to}`)));
+  cluster.run(8n * S);
+  cluster.network.heal();
+  cluster.run(8n * S);
+  const reasons = cluster
+    .records('measurement')
+    .map((record) => (record.get('judgement') as CborMap).get('reason'));
+  t.is(reasons.filter((reason) => reason === 'TSA_WRONG_SIGNER').length, 1);
+});

@@ -73,6 +73,8 @@ export class SimulatedTokenTsa {
   /** The faults that any node has met. */
   readonly shown = new Set<TsaFault>();
   fault: TsaFault | null = null;
+  /** The signature algorithm that its tokens name. */
+  algorithm = ALGORITHM;
   /** Added to its clock. */
   stepped = 0n;
   requests = 0;
@@ -191,7 +193,7 @@ export class SimulatedTokenTsa {
     const signed = signToken(info, {
       hash: { name: 'sha256', oid: oids.sha256 },
       signerId: sequence(NAME, integer(1)),
-      algorithm: ALGORITHM,
+      algorithm: this.algorithm,
       attributes: [],
       certificate: null,
       sign: (message) => simulatedSign(key, message),
