@@ -5,7 +5,6 @@ import { parseArgs } from 'node:util';
 import { readAgentConfig } from '../src/agent/config.js';
 import { operatorMessage, stackOf } from '../src/host/process/failure.js';
 import { packageVersion } from '../src/host/process/version.js';
-import { log } from './taa-agent/log.js';
 
 const USAGE = `taa-agent request --name NAME    make the key of this TSA, and a request for the operator of the TAA
 taa-agent enrol FILE             take the file with which the operator has answered
@@ -69,7 +68,7 @@ async function main(): Promise<number | null> {
     case 'check':
       return (await import('./taa-agent/check.js')).check(config());
     case 'close':
-      return (await (await import('../src/agent/outputs/index.js')).closeOutputs(config(), log)) ? 0 : 1;
+      return (await import('./taa-agent/close.js')).close(values.config ?? null);
     case '':
       throw new UsageError('give a command');
     default:

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { fileKinds, readNamedText } from '../files/named-file.js';
-import { rootSection, type Section } from '../host/config/section.js';
+import { ConfigError, rootSection, type Section } from '../host/config/section.js';
 import type { Endpoint } from '../sdk/index.js';
 import { DAY_S } from '../time/types.js';
 import { addressText, type HostPort } from '../wire/host-port.js';
@@ -12,6 +12,7 @@ import { hostOf, isLoopback, keepsClientPath, portOf } from './address.js';
 
 export const DEFAULT_CONFIG = '/etc/taa-agent/agent.yaml';
 const DEFAULT_DIRECTORY = '/var/lib/taa-agent';
+const DEFAULT_COMMAND_TIMEOUT_S = 120;
 
 /** Paths of PEM files. */
 export interface KeyPairFiles {
@@ -68,6 +69,9 @@ export interface AgentConfig {
   readonly chrony: { readonly configuration: string | null; readonly commandPort: number };
 }
 
+/** The outputs that must be told when the agent closes. */
+export type OutputsConfig = Pick<AgentConfig, 'commands' | 'signServer' | 'statusFile'>;
+
 /** The keys of each section. A test compares them with the reference page. */
 export const configKeys = {
   '': [
@@ -92,6 +96,33 @@ export function readAgentConfig(file: string | null, directory?: string): AgentC
   const path = file ?? DEFAULT_CONFIG;
   const text = file === null && !existsSync(path) ? '' : readNamedText(path, fileKinds.configuration);
   return parseAgentConfig(path, text, directory);
+}
+
+/**
+ * What can still be read of the outputs in a file that `readAgentConfig` refuses. The file may have been edited while the agent ran, and
+ * a mistake in another key must not leave the TSA running.
+ * @throws ConfigError, NamedFileError if the file is unreadable or no YAML
+ */
+export function readRemainingOutputs(file: string | null): OutputsConfig {
+  const path = file ?? DEFAULT_CONFIG;
+  const root = rootSection(path, readNamedText(path, fileKinds.configuration));
+  const unlessFaulty = <T>(key: string, read: () => T): T | null => {
+    try {
+      return root.has(key) ? read() : null;
+    } catch (error) {
+      if (error instanceof ConfigError) return null;
+      throw error;
+    }
+  };
+  return {
+    commands: unlessFaulty('onClose', () => ({
+      close: commandOf(root, 'onClose'),
+      open: null,
+      timeoutMs: 1000 * DEFAULT_COMMAND_TIMEOUT_S,
+    })),
+    signServer: unlessFaulty('signServer', () => signServerOf(root.section('signServer'))),
+    statusFile: unlessFaulty('statusFile', () => root.path('statusFile')),
+  };
 }
 
 /** @throws ConfigError */
@@ -206,24 +237,25 @@ function ntpOf(root: Section): HostPort | null {
   );
 }
 
+function commandOf(root: Section, key: string): Command {
+  const [program = '', ...args] = root.texts(key);
+  if (program === '' || (args.length === 0 && /^[^/]*\s/.test(program)))
+    throw root.error(
+      key,
+      'names no program',
+      `no shell splits it, so write e.g. ${key}: [systemctl, stop, tsa]`,
+    );
+  return [program, ...args];
+}
+
 function commandsOf(root: Section): CommandsConfig | null {
-  const commandOf = (key: string): Command => {
-    const [program = '', ...args] = root.texts(key);
-    if (program === '' || (args.length === 0 && /^[^/]*\s/.test(program)))
-      throw root.error(
-        key,
-        'names no program',
-        `no shell splits it, so write e.g. ${key}: [systemctl, stop, tsa]`,
-      );
-    return [program, ...args];
-  };
   if (!root.has('onClose')) {
     if (!root.has('onOpen')) return null;
     throw root.error('onOpen', 'would start what nothing stops', 'add onClose');
   }
   return {
-    close: commandOf('onClose'),
-    open: root.has('onOpen') ? commandOf('onOpen') : null,
-    timeoutMs: 1000 * root.seconds('commandTimeout', 1, 3_600, 120),
+    close: commandOf(root, 'onClose'),
+    open: root.has('onOpen') ? commandOf(root, 'onOpen') : null,
+    timeoutMs: 1000 * root.seconds('commandTimeout', 1, 3_600, DEFAULT_COMMAND_TIMEOUT_S),
   };
 }

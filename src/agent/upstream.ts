@@ -4,6 +4,7 @@ import { Agent, request as httpRequest, type ClientRequest } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { hostOf, portOf } from './address.js';
 import type { KeyPairFiles } from './config.js';
+import { errorText } from './log.js';
 import { readBody, readCertificates, readKeyPair } from './network.js';
 
 export interface UpstreamOptions {
@@ -62,7 +63,8 @@ export class Upstream {
     done: (result: UpstreamResponse | Error) => void,
   ): () => void {
     const { url, timeoutMs, maxResponseBytes } = this.#options;
-    const all = ['Host', url.host, 'Content-Length', String(body.length), ...headers];
+    // Content-Length comes last: after it, Node throws on a Content-Disposition that is not ASCII.
+    const all = ['Host', url.host, ...headers, 'Content-Length', String(body.length)];
     let current: ClientRequest | null = null;
     const cancel = (): void => {
       clearTimeout(timer);
@@ -109,7 +111,15 @@ export class Upstream {
       });
       request.end(body);
     };
-    attempt(this.#pool);
+    try {
+      attempt(this.#pool);
+    } catch (cause) {
+      // A header that Node refuses to send must fail this request, and not the thread.
+      clearTimeout(timer);
+      const error = new Error(`the request cannot be sent: ${errorText(cause)}`, { cause });
+      const soon = setImmediate(done, error);
+      return () => clearImmediate(soon);
+    }
     return cancel;
   }
 

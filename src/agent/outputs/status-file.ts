@@ -13,6 +13,7 @@ export class StatusFile implements Output {
   /** The newest text that has not been written yet. */
   #next: string | null = null;
   #writing: Promise<void> | null = null;
+  #isFirstWrite = true;
 
   constructor(path: string, log: Log) {
     this.health = new OutputHealth('statusFile', log);
@@ -40,6 +41,9 @@ export class StatusFile implements Output {
   async #write(text: string): Promise<string | null> {
     const temporary = `${this.#path}${TEMPORARY_SUFFIX}`;
     try {
+      // An agent that was killed may have left it.
+      if (this.#isFirstWrite) await rm(temporary, { force: true });
+      this.#isFirstWrite = false;
       await writeFile(temporary, text, { flag: 'wx' });
       // The TSA's account reads it, whatever the agent's umask is.
       await chmod(temporary, 0o644);

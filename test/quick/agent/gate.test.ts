@@ -91,6 +91,14 @@ test('request, token and authentication pass the gate unchanged', async (t) => {
   t.deepEqual(scene.outcomes, ['rejectedByTsa', 'granted']);
 });
 
+test('a file name that is not ASCII passes in a header', async (t) => {
+  const { scene, send } = await setUp(t);
+  const disposition = Buffer.from('attachment; filename="契約.tsq"').toString('latin1');
+  const response = await send({ headers: { ...QUERY_HEADERS, 'Content-Disposition': disposition } });
+  t.deepEqual(Buffer.from(await response.arrayBuffer()), TOKEN);
+  t.is(scene.received[0]?.request.headers['content-disposition'], disposition);
+});
+
 test('with a path in its URL, the TSA gets no other one', async (t) => {
   const { scene, send } = await setUp(t, {}, '/process?workerName=Stamps');
   await send({}, '/process?workerName=Status');

@@ -70,11 +70,14 @@ test('a SignServer with another clock is not told true, and a wrong worker is na
 
 test('the status file has the newest status, and is removed if it cannot be replaced', async (t) => {
   const path = join(directoryFor(t), 'status.json');
-  const file = new StatusFile(path, () => undefined);
+  writeFileSync(`${path}.new`, 'left by an agent that was killed');
+  const events: AgentEvent[] = [];
+  const file = new StatusFile(path, (event) => events.push(event));
   for (const status of [stopped, stopped, open]) file.update(status, clocksAt(0));
   await file.finish();
   t.like(JSON.parse(readFileSync(path, 'utf8')), { open: true, sequence: 4, expiresMs: NOON_MS + 2_000 });
   t.is(statSync(path).mode & 0o777, 0o644);
+  t.deepEqual(events, []);
   mkdirSync(`${path}.new`);
   file.update(stopped, clocksAt(0));
   await file.finish();
