@@ -71,6 +71,10 @@ const policyKeys = {
     'Takes the place of `audit.maxDelay` in audits by token. A request times out after ten times this value, but within 1 to 15 s.',
     '1 ns to 1 min',
   ],
+  anchors: [
+    'The URLs of the outside RFC 3161 services that [time-stamp a checkpoint each day](../guides/anchoring.md). A change replaces the whole list.',
+    'at most 8',
+  ],
 };
 
 const units = { d: 86_400_000_000_000n, s: 1_000_000_000n, ms: 1_000_000n, ns: 1n };
@@ -90,6 +94,7 @@ export async function policy() {
     ...first,
     approvals: {},
     tokenAudit: tokenPolicyOf(first),
+    anchors: '',
   });
   const within = (name, map) => Object.entries(map).map(([key, value]) => [`${name}.${key}`, value]);
   const defaults = {
@@ -128,7 +133,7 @@ approvals: { permits: 2 }
 ${table(['Key', 'Meaning', 'Default', 'Range'], rows)}
 
 \`taactl client set-policy\` overrides values of \`audit\` and \`maxTokens\` for one device. The keys from \`approvals\` on need state machine
-version 6, and \`tokenAudit\` needs version 7.
+version 6, and \`tokenAudit\` and \`anchors\` need version 7.
 `;
 }
 

@@ -136,6 +136,13 @@ groups:
           summary: '{{ $labels.instance }} got no usable token from a TSA within the last hour ({{ $labels.outcome }}). Its journal says from which one.'
           runbook: docs/guides/troubleshooting.md#when-something-is-wrong
 
+      - alert: TaaAnchorOverdue
+        expr: max by (job) (taa_node_anchors_overdue) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Outside services that have not time-stamped a checkpoint of {{ $labels.job }} for two days: {{ $value }}. The records of type anchorFailed say why.'
+          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+
       - alert: TaaOrderWaits
         expr: max by (job) (taa_node_waiting_orders) > 0
         for: 1h

@@ -128,6 +128,7 @@ tests:
       - { alertname: TaaMembersContradict, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTsaWithoutCertificate, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTokenAuditsFail, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaAnchorOverdue, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaCertificateEnds, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaCertificateEndsSoon, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaDiskNearlyFull, eval_time: 2h, exp_alerts: [] }
@@ -362,6 +363,19 @@ tests:
           - exp_labels: { job: taa, instance: osaka, outcome: TSA_WRONG_SIGNER, severity: warning }
             exp_annotations:
               summary: 'osaka got no usable token from a TSA within the last hour (TSA_WRONG_SIGNER). Its journal says from which one.'
+              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+
+  - name: an outside service stays down
+    interval: 1m
+    input_series:
+      - { series: 'taa_node_anchors_overdue{job="taa",instance="tokyo"}', values: '1x10' }
+    alert_rule_test:
+      - alertname: TaaAnchorOverdue
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { job: taa, severity: warning }
+            exp_annotations:
+              summary: 'Outside services that have not time-stamped a checkpoint of taa for two days: 1. The records of type anchorFailed say why.'
               runbook: docs/guides/troubleshooting.md#when-something-is-wrong
 
   - name: what ends, and what is full

@@ -73,6 +73,7 @@ async function fetchFacts(connection: Connection): Promise<ClusterFacts> {
       terminationNotice: BigInt(policy.terminationNoticeNs),
       reportDay: policy.reportDay,
       drillDays: drillDaysIn(policy.drillDays),
+      ...(policy.anchors.length > 0 && { anchors: policy.anchors }),
     },
     people: people.value.people,
     devices: clients.value.clients.map(({ device, subscriber, stopped, held, tokenAudit, policy: own }) => ({

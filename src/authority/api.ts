@@ -30,6 +30,7 @@ import type {
 } from './model.js';
 import type { Interruption } from './subscribers/interruption-state.js';
 import type { Language } from '../base/language.js';
+import type { AnchorService } from './anchors.js';
 
 export interface WaitingView {
   /** The leaf of the record that proposed the order. */
@@ -236,6 +237,8 @@ export interface Authority {
   checkOrder(order: UnsignedOrder): OrderCheck;
   /** Whether this key was replaced or reported as compromised. */
   isKeyRetired(spki: Uint8Array): boolean;
+  /** The outside services that were asked for a time-stamp. The policy may no longer name all of them. */
+  anchorServices(): readonly AnchorService[];
   /** In the order of their leaves. */
   distrustedRoots(): readonly DistrustedRoot[];
   /** The hexadecimal SHA-256 of each retired key whose destruction this node has not yet reported. */

@@ -383,6 +383,10 @@ class StateMachine implements Authority {
     return checkOrder(this.#state, this.#genesis, this.#deps, order);
   }
 
+  anchorServices(): State['anchors'] {
+    return this.#state.anchors;
+  }
+
   isKeyRetired(spki: Uint8Array): boolean {
     return isKeyRetired(this.#state, spki);
   }

@@ -14,6 +14,7 @@ import { RegisterState } from './entries/register-state.js';
 import { initialReports } from './subscribers/reports.js';
 import { CommandMemory, OLDEST_VERSION, SUPPORTED_VERSION, type State } from './state.js';
 import { TOKEN_AUDITS_VERSION } from './token-audits/policy.js';
+import { ANCHORS_VERSION } from './anchor-policy.js';
 
 /** @throws AuthorityError for an unusable policy, or a version that this program does not know */
 export function initialState(genesis: Genesis): { readonly state: State; readonly leaf: Uint8Array } {
@@ -24,6 +25,8 @@ export function initialState(genesis: Genesis): { readonly state: State; readonl
   const newer = version < 6 ? partSince6(policy) : undefined;
   if (newer !== undefined)
     throw new AuthorityError('POLICY_MALFORMED', `${newer} in the policy needs state machine version 6`);
+  if (version < ANCHORS_VERSION && policy.anchors !== undefined)
+    throw new AuthorityError('POLICY_MALFORMED', 'anchors in the policy needs state machine version 7');
   if (version < TOKEN_AUDITS_VERSION && policy.tokenAudit !== undefined)
     throw new AuthorityError('POLICY_MALFORMED', 'tokenAudit in the policy needs state machine version 7');
   const state: State = {
@@ -39,6 +42,7 @@ export function initialState(genesis: Genesis): { readonly state: State; readonl
     nextDeadline: null,
     minute: 0n,
     minuteSizes: [0, 0],
+    anchors: [],
     denials: new Map(),
     statements: new Map(),
     commands: new CommandMemory(),

@@ -83,6 +83,8 @@ export interface ClusterPolicy extends PolicyTerms {
   readonly drillDays?: DrillDays;
   /** From state machine version 7 on. See `tokenPolicyOf` for the defaults. */
   readonly tokenAudit?: Partial<TokenPolicy>;
+  /** From state machine version 7 on: the URLs of the outside services that time-stamp checkpoints. */
+  readonly anchors?: readonly string[];
 }
 
 /**

@@ -14,6 +14,7 @@ import { personRoles } from '../verify/members/person-orders.js';
 import type { Approval, Approvals, AuditPolicy, ClusterPolicy, ConfirmBy, TokenPolicy } from './model.js';
 import type { RecordFields } from './records.js';
 import { readTokenPolicy } from './token-audits/policy.js';
+import { readAnchorUrls } from './anchor-policy.js';
 
 const MAX_LENGTH = 3_653n * DAY;
 /** The most signatures that a policy can require for one order. */
@@ -57,6 +58,8 @@ export interface PolicyChange {
   /** A drill that is absent stays as it is. */
   readonly drillDays?: DrillDays;
   readonly tokenAudit?: Partial<TokenPolicy>;
+  /** Replaces the whole list. */
+  readonly anchors?: readonly string[];
 }
 
 const since6 = ['approvals', 'reportDay', 'suspensionNotice', 'terminationNotice', 'drillDays'] as const;
@@ -128,6 +131,8 @@ export function changePolicy(policy: ClusterPolicy, change: PolicyChange): Clust
     ...((change.tokenAudit ?? policy.tokenAudit) && {
       tokenAudit: { ...policy.tokenAudit, ...change.tokenAudit },
     }),
+    ...(policy.anchors && { anchors: policy.anchors }),
+    ...(change.anchors && { anchors: change.anchors }),
   };
 }
 
@@ -170,6 +175,7 @@ export function readChange(reader: CborReader): PolicyChange {
     ...readOptionalDuration(reader, 'terminationNotice'),
     ...(reader.has('drillDays') ? { drillDays: reader.map('drillDays', readDrillDays) } : {}),
     ...(reader.has('tokenAudit') ? { tokenAudit: reader.map('tokenAudit', readTokenPolicy) } : {}),
+    ...(reader.has('anchors') ? { anchors: readAnchorUrls(reader) } : {}),
   };
   if (change.reportDay === 0) throw new CborError('outOfRange', 'reportDay', 'days begin with 1');
   requireOid('policyOid', change.policyOid, false);
@@ -221,6 +227,7 @@ export function readClusterPolicy(reader: CborReader): ClusterPolicy {
     ...noticePeriodFields(change),
     ...(change.drillDays === undefined ? {} : { drillDays: change.drillDays }),
     ...(change.tokenAudit === undefined ? {} : { tokenAudit: change.tokenAudit }),
+    ...(change.anchors === undefined ? {} : { anchors: change.anchors }),
   };
 }
 
@@ -252,6 +259,7 @@ export function encodeChange(change: PolicyChange): RecordedChange {
     terminationNotice: change.terminationNotice,
     drillDays: change.drillDays && { ...change.drillDays },
     tokenAudit: change.tokenAudit && { ...change.tokenAudit },
+    anchors: change.anchors,
   };
 }
 

@@ -47,6 +47,7 @@ import {
   type WaitingOrder,
 } from './state.js';
 import { serviceScopes, type Interruption } from './subscribers/interruption-state.js';
+import { readAnchorServices } from './anchors.js';
 
 /**
  * The newest format. Format 2 added the members, 3 the people, 4 the releases of clocks, 5 the preferred site. Before state machine version
@@ -73,6 +74,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     devices: mapValues(state.devices, deviceBody),
     nodes: mapValues(state.nodes, ({ run, version, supports }) => ({ run, version, supports })),
     pending: pending.map(auditBody),
+    anchors: state.anchors.length === 0 ? undefined : state.anchors.map((service) => ({ ...service })),
     minute: state.minute,
     minuteSizes:
       state.minuteSizes[1] === 0
@@ -187,6 +189,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
     nodes: readMapOf(reader, 'nodes', readNode),
     pending: new Map(pending.map((audit) => [auditKey(audit.device, audit.sequence), audit])),
     nextDeadline: null,
+    anchors: readAnchorServices(reader),
     minute: reader.int64('minute'),
     minuteSizes: reader.optionalMap(
       'minuteSizes',

@@ -23,6 +23,7 @@ import type { RetiredKeys } from './members/retired-keys.js';
 import { SIGNATURE_VALID_ENTRIES } from './commands/node-signature.js';
 import type { Interruption } from './subscribers/interruption-state.js';
 import { tokenPolicyOf, type MinuteSizes } from './token-audits/policy.js';
+import type { AnchorService } from './anchors.js';
 
 /** The state machine versions that this program can apply. To find what a version changes, search for comparisons with `version`. */
 export const OLDEST_VERSION = 5;
@@ -131,6 +132,8 @@ export interface State {
   minute: bigint;
   /** Kept from version 7 on, for the checkpoints of audits by token. */
   minuteSizes: MinuteSizes;
+  /** The outside services that were asked for a time-stamp, in the order of their last attempts. */
+  anchors: readonly AnchorService[];
   readonly denials: Map<string, Denials>;
   /** By hexadecimal nonce. */
   readonly statements: Map<string, StatementMemory>;

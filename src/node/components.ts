@@ -50,6 +50,7 @@ import type { SupervisedSigner } from './signing/supervised-signer.js';
 import type { Spool } from './proposing/spool.js';
 import { NodeCommands } from './proposing/node-commands.js';
 import { TokenAuditScheduler } from './token-audits/scheduler.js';
+import { Anchoring } from './anchoring.js';
 
 /** The context that outlives the components, because it belongs to the node and not to one of its states. */
 export interface NodeContext {
@@ -108,6 +109,7 @@ export class Components {
   readonly members: MembershipReconciler;
   readonly holds: Holds;
   readonly #tokenAudits: TokenAuditScheduler | null;
+  readonly #anchoring: Anchoring | null;
   readonly erasures = new Erasures();
 
   constructor(node: NodeContext, loaded: LoadedState, callbacks: ComponentCallbacks) {
@@ -154,6 +156,7 @@ export class Components {
     this.members = this.#createMembers();
     this.holds = new Holds(authority, this.ledger);
     this.#tokenAudits = env.tsa === undefined ? null : new TokenAuditScheduler(node, env.tsa);
+    this.#anchoring = env.tsa === undefined ? null : new Anchoring(node, env.tsa);
     node.documents?.restored();
   }
 
@@ -164,6 +167,7 @@ export class Components {
     this.members.advance();
     this.holds.advance();
     this.#tokenAudits?.advance();
+    this.#anchoring?.advance();
   }
 
   /** Waits until the node has caught up: otherwise audits that later entries have confirmed would look pending, and be voided. */
@@ -174,6 +178,7 @@ export class Components {
   /** Stops the components: they no longer use the disk or send messages. */
   halt(): void {
     this.#tokenAudits?.stop();
+    this.#anchoring?.stop();
     this.catchUp.stop();
     this.publication.stop();
     this.raft.stop();

@@ -80,6 +80,10 @@ export async function exportArchive(
     const survey = await copyTree(writer, source, head, progress);
     const positions = survey.registrations.map((leaf) => `${leaf}\n`).join('');
     await writer.putListed(exportPath(head.size, 'registrations'), bytesOf(positions));
+    for (const { leaf, checkpoint, token } of survey.anchors) {
+      await writer.putListed(`anchors/${leaf}.checkpoint`, checkpoint);
+      await writer.putListed(`anchors/${leaf}.tst`, token);
+    }
     const { files, missingBodies } = await copyBodies(writer, source, survey);
     const removedBodies = await writer.finish(head.size, head.note, files);
     return { head, previousSize, written: writer.written, bodies: files.size, removedBodies, missingBodies };

@@ -6,6 +6,7 @@ import { orNull } from '../../base/cbor-reader.js';
 import { fieldsOf } from '../../authority/records/index.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { bodyFields } from '../record-view.js';
+import { readAnchorRecord, type AnchorRecord } from '../anchors.js';
 
 const picker = new CborKeyPicker(['type', ...bodyFields]);
 
@@ -14,6 +15,7 @@ export class LogSurvey {
   readonly bodies = new Map<string, number>();
   /** The leaves of the types `registration`, `deregistration` and `units`. */
   readonly registrations: number[] = [];
+  readonly anchors: AnchorRecord[] = [];
   /** Only subscribers' details may be erased, because all other bodies are evidence. */
   readonly #erasable = new Set<string>();
 
@@ -31,6 +33,8 @@ export class LogSurvey {
     }
     if (type === 'registration' || type === 'deregistration' || type === 'units')
       this.registrations.push(index);
+    const anchor = type === 'anchor' ? readAnchorRecord(index, leaf) : null;
+    if (anchor !== null) this.anchors.push(anchor);
     if (type !== 'subscriberErased') return;
     for (const hash of fieldsOf(type, recordOf(leaf) ?? record).bodies ?? [])
       if (hash !== undefined && this.#erasable.delete(hexOf(hash))) this.bodies.delete(hexOf(hash));

@@ -18,7 +18,7 @@ import { judgeMoment, type Asked, type MomentQuery } from '../../verify/moment/i
 import { bracketFromLog } from './bracket.js';
 import type { DirectoryLog } from '../offline/log.js';
 import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
-import { receiptFromLog, receiptOf } from './receipt.js';
+import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
 import { nameOf } from '../../operator/device-lookup.js';
 
 /** Without an index, a log is searched for doubts only if it can be read in about a minute. */
@@ -41,7 +41,7 @@ export interface EvidenceSource {
   readonly bracket: (when: MomentQuery['when']) => Promise<Uint8Array>;
   readonly doubts: () => Promise<FetchedDoubts>;
   /** Null for a subscriber, who cannot read the records that cause doubts. */
-  readonly wholeLog: Parameters<typeof doubtsFromLog>[0] | null;
+  readonly wholeLog: (Parameters<typeof doubtsFromLog>[0] & LogSource) | null;
   readonly genesisFile: () => Promise<Uint8Array>;
 }
 

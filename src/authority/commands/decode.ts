@@ -28,6 +28,7 @@ import {
   type NodeCommandKind,
 } from './node-commands.js';
 import { readDevice, readInstant, readLength, readMonth, readOffset } from './values.js';
+import { readAnchorAttempt } from '../anchors.js';
 
 const REASON = /^[A-Z][A-Z0-9_]{0,63}$/;
 
@@ -146,6 +147,7 @@ const readers: {
     kind: 'ntpServed',
     summaries: reader.maps('summaries', readNtpSummary, MAX_NTP_SUMMARIES),
   }),
+  anchor: (reader) => ({ kind: 'anchor', ...readAnchorAttempt(reader) }),
   keyDestroyed: (reader) => ({ kind: 'keyDestroyed', key: reader.bytes('key', { length: 32 }) }),
   diverged: (reader) => ({ kind: 'diverged', detail: readText(reader, 'detail') }),
   forkEvidence: (reader) => ({

@@ -29,6 +29,7 @@ import { applySigned } from '../approval/signed-orders.js';
 import { acknowledgeNotice, noticesSent } from '../subscribers/subscribers.js';
 import { keyDestroyed } from '../members/retired-keys.js';
 import type { ApplyContext } from '../apply-context.js';
+import { applyAnchor } from '../anchors.js';
 
 export const isMember = ({ state, node }: ApplyContext): boolean => knownMember(state, node) !== undefined;
 
@@ -75,6 +76,8 @@ export function dispatch(context: ApplyContext, command: Command): CommandOutcom
       return applyNtpKeyIssued(context, command);
     case 'ntpServed':
       return applyNtpServed(context, command.summaries);
+    case 'anchor':
+      return applyAnchor(context, command);
     case 'keyDestroyed':
       return keyDestroyed(context, command);
     case 'diverged':

@@ -6,6 +6,7 @@ import type { BackupMade } from '../members/backups.js';
 import type { MeasurementFacts } from '../model.js';
 import type { NodeReport } from '../members/node-report.js';
 import type { NtpKeyIssue, NtpSummary } from '../ntp.js';
+import type { AnchorAttempt } from '../anchors.js';
 
 export type { BackupMade };
 
@@ -140,6 +141,7 @@ export type NodeCommand =
   | { readonly kind: 'nodeReport'; readonly report: NodeReport }
   | ({ readonly kind: 'backupMade' } & BackupMade)
   | ({ readonly kind: 'ntpKeyIssued' } & NtpKeyIssue)
+  | ({ readonly kind: 'anchor' } & AnchorAttempt)
   | { readonly kind: 'ntpServed'; readonly summaries: readonly NtpSummary[] }
   /** The node has destroyed its copy of the replaced or compromised key with this SHA-256. */
   | { readonly kind: 'keyDestroyed'; readonly key: Uint8Array }
@@ -243,6 +245,7 @@ export const nodeCommandKinds = [
   'doubtRoot',
   'ntpKeyIssued',
   'ntpServed',
+  'anchor',
 ] as const satisfies readonly NodeCommandKind[];
 
 /** The kinds that were added in state machine version 6. */
@@ -258,7 +261,12 @@ export const nodeCommandsSince6: readonly NodeCommandKind[] = [
 ];
 
 /** The kinds that were added in state machine version 7. */
-export const nodeCommandsSince7: readonly NodeCommandKind[] = ['doubtRoot', 'ntpKeyIssued', 'ntpServed'];
+export const nodeCommandsSince7: readonly NodeCommandKind[] = [
+  'doubtRoot',
+  'ntpKeyIssued',
+  'ntpServed',
+  'anchor',
+];
 
 export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;
 

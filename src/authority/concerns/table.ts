@@ -121,6 +121,8 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   keyCeremony: NOBODY,
   ntpKeyIssued: NOBODY,
   ntpServed: NOBODY,
+  anchor: NOBODY,
+  anchorFailed: NOBODY,
   backupMade: NOBODY,
   diverged: NOBODY,
   forkEvidence: NOBODY,

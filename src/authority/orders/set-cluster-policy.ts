@@ -30,7 +30,11 @@ export const setClusterPolicy = orderKind(
     notes: { basedOn: 'version seen' },
     roles: ['admin'],
     requiredVersion: ({ change }) =>
-      change.tokenAudit !== undefined ? TOKEN_AUDITS_VERSION : partSince6(change) === undefined ? 0 : 6,
+      (change.tokenAudit ?? change.anchors) !== undefined
+        ? TOKEN_AUDITS_VERSION
+        : partSince6(change) === undefined
+          ? 0
+          : 6,
     approval: 'permits',
     record: 'clusterPolicy',
     // The record holds the whole new policy instead; auditors check it by applying the change to the previous one

@@ -41,6 +41,7 @@ const policy = map('The whole policy of the cluster.', {
     }),
     7,
   ),
+  anchors: optional(array(text('The URL of an outside service that time-stamps checkpoints.')), 7),
 });
 
 export const governanceRecords = {

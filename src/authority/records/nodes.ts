@@ -12,6 +12,7 @@ import {
   run,
 } from './declaration.js';
 import { array, bool, bytes, int64, map, oneOf, optional, text, uint } from './fields.js';
+import { anchorFailures } from '../anchor-policy.js';
 
 const identity = text('The identity in the caller’s certificate.');
 const name = text('The name.');
@@ -154,6 +155,17 @@ export const nodeRecords = {
     last: int64('When the last one was sent, in TAI ns.'),
     responses: uint('How many requests with the device’s key were answered with time.'),
     bound: int64('The largest error bound that a response stated, in ns.'),
+  }),
+  anchor: evidence(7, 'An outside RFC 3161 service time-stamped a published checkpoint.', {
+    service: text('The URL of the service.'),
+    size: uint('The number of leaves that the checkpoint covers.'),
+    checkpoint: bytes('The signed note. Its SHA-256 hash is the imprint of the token.'),
+    token: bytes('The TimeStampToken, with the certificates that the service sent.'),
+  }),
+  anchorFailed: operation(7, 'An outside service gave no valid time-stamp for a checkpoint.', {
+    service: text('The URL of the service.'),
+    failure: oneOf(anchorFailures, 'Why there is no token, or why it was refused.'),
+    since: int64('The time of its last token, or else of the first attempt, in TAI ns.'),
   }),
   diverged: operation(5, 'A node found that its own tree differs from the published one.', {
     detail,

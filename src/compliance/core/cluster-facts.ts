@@ -29,6 +29,8 @@ export interface ClusterFacts {
     readonly terminationNotice: bigint;
     readonly reportDay: number;
     readonly drillDays: DrillDays;
+    /** The outside services that time-stamp checkpoints; absent if there are none. */
+    readonly anchors?: readonly string[];
   };
   readonly people: readonly PersonFacts[];
   readonly devices: readonly DeviceFacts[];
@@ -109,6 +111,7 @@ export function factsOf(
       terminationNotice: termination,
       reportDay: policy.reportDay ?? DEFAULT_REPORT_DAY,
       drillDays: policy.drillDays ?? {},
+      ...(policy.anchors?.[0] !== undefined && { anchors: policy.anchors }),
     },
     people: authority
       .people()

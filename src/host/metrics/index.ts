@@ -260,6 +260,7 @@ export class Metrics implements Observer {
   readonly #commits: Histogram;
   readonly #certificates: Histogram;
   readonly #tokenAudits: Counter;
+  readonly #anchorsOverdue: Gauge;
   readonly #tokenRequests: Counter;
 
   constructor() {
@@ -312,6 +313,11 @@ export class Metrics implements Observer {
       help: 'Time-stamp requests that this node sent to audited TSAs, which may charge for each.',
       registers,
     });
+    this.#anchorsOverdue = new Gauge({
+      name: 'taa_node_anchors_overdue',
+      help: 'Outside services of the policy that have given no valid time-stamp on a checkpoint for two days.',
+      registers,
+    });
     this.#certificates = new Histogram({
       name: 'taa_audit_certificate_duration_seconds',
       help: 'Time from the first probe of an audit until its certificate and receipt are sent.',
@@ -332,6 +338,7 @@ export class Metrics implements Observer {
   readonly synced = (duration: DurNs): void => this.#syncs.observe(seconds(duration));
   readonly committed = (duration: DurNs): void => this.#commits.observe(seconds(duration));
   readonly certified = (duration: DurNs): void => this.#certificates.observe(seconds(duration));
+  readonly anchorsOverdue = (count: number): void => this.#anchorsOverdue.set(count);
   readonly tokenAudit = (outcome: string, requests: number): void => {
     this.#tokenAudits.inc({ outcome });
     this.#tokenRequests.inc(requests);

@@ -29,6 +29,7 @@ import { clampToRecordable } from '../cluster-time/last-known.js';
 import type { OwnMeasurements } from '../sessions/own-measurements.js';
 import type { UnsignedCommand, SignedProposals } from './signed-proposals.js';
 import type { Spool } from './spool.js';
+import type { AnchorAttempt } from '../../authority/anchors.js';
 
 /** The timeout of a command that a caller waits for. */
 const COMMAND_TIMEOUT: DurNs = durNs(5n * NS_PER_S);
@@ -271,6 +272,11 @@ export class NodeCommands {
   /** Needs state machine version 7. */
   ntpServed(summaries: readonly NtpSummary[], done: Done): void {
     this.#propose({ kind: 'ntpServed', summaries }, COMMAND_TIMEOUT, done);
+  }
+
+  /** Needs state machine version 7. */
+  anchor(attempt: AnchorAttempt): void {
+    this.#propose({ kind: 'anchor', ...attempt }, RECORD_TIMEOUT, ignoreResult);
   }
 
   /** @param key SHA-256 of its DER SubjectPublicKeyInfo */

@@ -97,6 +97,8 @@ export function policyChanges(now: GetPolicyResponse__Output, change: PolicyChan
     formatNs(BigInt(now.tokenMaxDelayNs)),
     maxDelay === undefined ? undefined : formatNs(maxDelay),
   );
+  if (change.anchors !== undefined)
+    add('anchors', now.anchors.join(' ') || 'none', change.anchors.join(' ') || 'none');
   add('reportDay', String(now.reportDay), change.reportDay?.toString());
   for (const [name, days] of Object.entries(change.drillDays ?? {})) {
     const known = now.drillDays.find(({ drill }) => drill === name);

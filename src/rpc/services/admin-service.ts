@@ -216,6 +216,7 @@ const policyToProto = (policy: ClusterPolicy): GetPolicyResponse => ({
   terminationNoticeNs: noticePeriods(policy).termination.toString(),
   maxTokens: tokenPolicyOf(policy).maxTokens,
   tokenMaxDelayNs: tokenPolicyOf(policy).maxDelay.toString(),
+  anchors: [...(policy.anchors ?? [])],
   confirmBy: policy.confirmBy,
   policyOid: policy.policyOid,
   sourceOid: policy.sourceOid,

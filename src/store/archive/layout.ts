@@ -8,6 +8,7 @@
  *    checkpoint                   the end of the archive; replacing this file commits an export
  *    tile/                        bundles and tiles as in a backup, and the partial ones of `checkpoint`
  *    bodies/<hash>.<salt>         as in a backup
+ *    anchors/<leaf>.*             the checkpoint and the outside token of each `anchor` record
  *    exports/<size>/              the files that belong to one checkpoint (`ExportFile`)
  *    SHA256SUMS                   covers the files that the tree does not
  */

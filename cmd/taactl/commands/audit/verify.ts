@@ -30,6 +30,8 @@ import { command } from '../../cli/options.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { optionalString } from '../../../shared/options.js';
+import { tsaRootsOption, withAnchors } from './anchors.js';
+import { readRoots } from '../archive/shared.js';
 
 export const verifyCommand = command(
   'verify',
@@ -47,6 +49,7 @@ export const verifyCommand = command(
         'state',
         optionalString('continue from this file of yours and update it; only new records are read'),
       )
+      .option('tsa-roots', tsaRootsOption)
       .option('threads', optionalString('number of worker threads; by default one for each core, up to 8')),
   async (flags, session) => {
     // Check this first, because verifying a long log takes hours.
@@ -62,6 +65,7 @@ type VerifyFlags = GlobalFlags & {
   readonly saveCheckpoint?: string | undefined;
   readonly state?: string | undefined;
   readonly threads?: string | undefined;
+  readonly tsaRoots?: string | undefined;
 };
 
 const MAX_THREADS = 64;
@@ -130,6 +134,7 @@ async function verifyDirectory(flags: VerifyFlags, path: string, session: Sessio
   const { DirectoryAuditor } = await import('../../../../src/auditor/offline/auditor.js');
   const trusted = genesis === undefined ? null : readGenesisFile(genesis);
   const earlier = readSavedCheckpoints(flags, trusted?.genesis ?? null);
+  const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
   const options = await runOptions(flags, trusted);
   if (trusted === null) {
     session.stderr.write(
@@ -137,12 +142,16 @@ async function verifyDirectory(flags: VerifyFlags, path: string, session: Sessio
     );
   }
   const auditor = new DirectoryAuditor(progressReporter(session));
-  const report = await auditor
+  const audited = await auditor
     .audit({ path, genesis: trusted, earlier, ...options })
     .finally(() => auditor.close());
+  const { report, ...anchors } = await withAnchors(audited, roots, async (work) =>
+    (await import('../../../../src/auditor/offline/log.js')).withDirectoryLog(path, work),
+  );
   const { directory, log } = report;
   const document = {
     ...reportJson(report),
+    ...anchors.document,
     trustedGenesis: trusted === null ? null : hexOf(trusted.hash),
     directory: directory === null ? null : { ...directory },
     log:
@@ -165,6 +174,7 @@ async function verifyDirectory(flags: VerifyFlags, path: string, session: Sessio
       ['directory', directory === null ? path : `${path}: node ${directory.node} of ${directory.cluster}`],
       ['consensus log', log === null ? '-' : replayText(log)],
       ['witness', report.witnessed === null ? '-' : `size ${report.witnessed}`],
+      ...anchors.rows,
     ]),
   );
   if (flags.saveCheckpoint !== undefined) await keepCheckpoint(flags.saveCheckpoint, report, session);
@@ -182,6 +192,7 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
   const resolved = resolveFlags(flags, session);
   const trusted = readGenesisFile(requireSetting(resolved, 'genesis', 'all trust starts from it'));
   const earlier = readSavedCheckpoints(flags, trusted.genesis);
+  const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
   const options = await runOptions(flags, trusted);
   await withConnection(flags, session, async ({ connection, only, credentials }) => {
     if (credentials.identity.clusterId !== trusted.genesis.clusterId) {
@@ -198,7 +209,7 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
     const [primary, ...others] = await reachableFirst(readers);
     if (primary === undefined) throw usageError('--endpoints names no node');
     const progress = throttleProgress(progressReporter(session));
-    const report = await auditNode({
+    const audited = await auditNode({
       genesis: trusted.genesis,
       primary,
       others,
@@ -206,8 +217,10 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
       progress,
       ...options,
     });
+    const { report, ...anchors } = await withAnchors(audited, roots, (work) => work(primary.reader));
     const document = {
       ...reportJson(report),
+      ...anchors.document,
       trustedGenesis: hexOf(trusted.hash),
       downloadedFrom: primary.node,
       comparedWith: others.map(({ node }) => node),
@@ -217,6 +230,7 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
         ['genesis', hexOf(trusted.hash)],
         ['downloaded from', primary.node],
         ['compared with', others.map(({ node }) => node).join(', ') || '-'],
+        ...anchors.rows,
       ]),
     );
     if (flags.saveCheckpoint !== undefined) await keepCheckpoint(flags.saveCheckpoint, report, session);

@@ -14,7 +14,7 @@ import { isDoubtsFile, readMomentQuery, type Asked } from '../../../../src/verif
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
 import type { TimeStampToken } from '../../../../src/verify/time-stamp-token.js';
 import { readEvidenceFile } from './files.js';
-import { answerMoment, momentFromFlags, finalFlag } from './verify.js';
+import { answerMoment, momentFromFlags, finalFlag, type AnswerDetails } from './verify.js';
 import { lookUpDevice, selectDevice } from '../../../../src/operator/device-lookup.js';
 import { printAnswer, type Fields } from './moment-text.js';
 import { command } from '../../cli/options.js';
@@ -31,6 +31,8 @@ import { renderFields } from '../../../shared/output/table.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
 import { flag, optionalString } from '../../../shared/options.js';
+import { coverageJson, coverageText, tsaRootsOption } from '../audit/anchors.js';
+import { readRoots } from '../archive/shared.js';
 
 interface GetFlags extends GlobalFlags {
   /** Undefined only with a token, whose signer then names the device. */
@@ -38,6 +40,7 @@ interface GetFlags extends GlobalFlags {
   readonly out: string;
   readonly dataDir?: string | undefined;
   readonly final?: boolean | undefined;
+  readonly tsaRoots?: string | undefined;
 }
 
 export const getCommand = command(
@@ -55,6 +58,7 @@ export const getCommand = command(
       .conflicts('at', 'token')
       .option('doubts-only', flag('fetch only the current doubts file, for evidence that you have'))
       .option('final', finalFlag)
+      .option('tsa-roots', tsaRootsOption)
       .option(
         'out',
         optionalString(
@@ -74,6 +78,8 @@ export const getCommand = command(
       );
     if (flags.final && asked === null)
       throw usageError('--final is for the answer about a moment; judge a receipt with taactl cert verify');
+    if (flags.tsaRoots !== undefined && asked === null)
+      throw usageError('--tsa-roots is for the answer about a moment; give --at TIME or --token FILE');
     requireReplaceable(`${flags.out}.doubts`);
     if (asked !== null) await getBracket(flags, session, asked);
     else if (sequence !== undefined) await getReceipt(flags, session, sequence);
@@ -188,10 +194,14 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
   }
   const given = resolveFlags(flags, session).genesis;
   const { evidenceOfMoment } = await import('../../../../src/auditor/evidence/source.js');
-  const { bracket, fetched, inLog, files, genesisFile, name } = await withSource(
+  const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
+  const { bracket, fetched, inLog, files, genesisFile, name, anchored } = await withSource(
     flags,
     session,
-    (source) => evidenceOfMoment(source, asked, question.when),
+    async (source) => {
+      const evidence = await evidenceOfMoment(source, asked, question.when);
+      return { ...evidence, anchored: await anchorDetails(source, evidence.bracket, roots) };
+    },
     question.token,
   );
   const { writeTogether } = await import('../../../../src/operator/new-files.js');
@@ -207,8 +217,28 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
     {
       name,
       inLog,
-      fields: [['bracket', file], ...fields],
-      document: { bracket: file, ...document },
+      fields: [['bracket', file], ...fields, ...anchored.fields],
+      document: { bracket: file, ...document, ...anchored.document },
     },
   );
+}
+
+/** Names the earliest outside time-stamp that covers the bracket. @param roots null if none were given */
+async function anchorDetails(
+  { wholeLog }: EvidenceSource,
+  bracket: Uint8Array,
+  roots: readonly Uint8Array[] | null,
+): Promise<AnswerDetails> {
+  if (roots === null) return { fields: [], document: {} };
+  if (wholeLog === null)
+    throw usageError(
+      "--tsa-roots needs the whole log, which a subscriber cannot read; leave it out, or ask the TAA's auditor",
+    );
+  const { anchorOfBracket } = await import('../../../../src/auditor/anchors.js');
+  const found = await anchorOfBracket(wholeLog, bracket, roots);
+  const text =
+    found === null
+      ? 'no time-stamp under these roots covers the evidence yet'
+      : `the evidence ${coverageText(found)}`;
+  return { fields: [['anchor', text]], document: { anchor: found && coverageJson(found) } };
 }

@@ -57,6 +57,7 @@ const show = command(
           ...(value.reportDay === 0
             ? []
             : [['monthly reports', `on day ${value.reportDay} of the next month`] as const]),
+          ...value.anchors.map((url) => ['anchored by', url] as const),
           ...value.drillDays.map(({ drill, days }) => [`drill ${drill}`, `every ${days} days`] as const),
         ]),
       );
@@ -133,6 +134,7 @@ export async function readPolicyFile(file: string): Promise<CborObject> {
     else if (key === 'reportDay') policy[key] = parseReportDay(file, value);
     else if (key === 'drillDays') policy[key] = parseDrillDays(file, value);
     else if (key === 'tokenAudit') policy[key] = tokenPolicyIn(file, value);
+    else if (key === 'anchors') policy[key] = anchorsIn(file, value);
     else
       throw unknownKey(file, key, [
         'audit',
@@ -142,6 +144,7 @@ export async function readPolicyFile(file: string): Promise<CborObject> {
         'reportDay',
         'drillDays',
         'tokenAudit',
+        'anchors',
       ]);
   }
   return policy;
@@ -207,6 +210,14 @@ function tokenPolicyIn(file: string, value: unknown): CborObject {
       if (name === 'maxDelay') return [name, parseDuration(`${file}: ${key}`, String(given))];
       throw unknownKey(file, key, ['maxTokens', 'maxDelay']);
     }),
+  );
+}
+
+/** @throws CliError usage */
+function anchorsIn(file: string, value: unknown): readonly string[] {
+  if (Array.isArray(value) && value.every((url) => typeof url === 'string')) return value;
+  throw usageError(
+    `${file}: anchors is a list of URLs; write anchors: [https://tsa.example/], or anchors: [] for none`,
   );
 }
 

@@ -10,6 +10,7 @@ import * as keys from './keys.js';
 import { subscribersTold } from './notices.js';
 import * as practice from './practice.js';
 import * as subscribers from './subscribers.js';
+import { anchoredOutside } from './anchors.js';
 
 /** Makes a check that is always amber, for a criterion that the software cannot demonstrate. */
 const alwaysAmber =
@@ -25,6 +26,7 @@ export const checks = {
   ...practice,
   ...subscribers,
   ...incidentChecks,
+  anchoredOutside,
   subscribersTold,
   jisUnshown: alwaysAmber(
     'conformity to JIS X 5094 is not claimed clause by clause; the examiner judges it',

@@ -77,6 +77,7 @@ export const japanTaa: Scheme = {
           '証明書と発行記録の保存・改ざん検知',
           'recordsHavePeriods',
           'logTamperEvident',
+          'anchoredOutside',
           'recoveryReported',
         ),
         row(

@@ -66,6 +66,10 @@ export interface GetPolicyResponse {
    * The longest round trip with which an audit by token passes. Unit: ns.
    */
   'tokenMaxDelayNs'?: (number | string | Long);
+  /**
+   * The URLs of the outside services that time-stamp checkpoints.
+   */
+  'anchors'?: (string)[];
 }
 
 export interface GetPolicyResponse__Output {
@@ -129,4 +133,8 @@ export interface GetPolicyResponse__Output {
    * The longest round trip with which an audit by token passes. Unit: ns.
    */
   'tokenMaxDelayNs': (string);
+  /**
+   * The URLs of the outside services that time-stamp checkpoints.
+   */
+  'anchors': (string)[];
 }

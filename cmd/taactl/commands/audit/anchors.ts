@@ -1,0 +1,78 @@
+/** The option `--tsa-roots` of `taactl audit verify` and `taactl cert get`, and what they print about outside time-stamps. */
+
+import type { AnchorLog, AnchorReport, Coverage } from '../../../../src/auditor/anchors.js';
+import type { AuditReport } from '../../../../src/auditor/audit-report.js';
+import { posixLabel } from '../../../../src/base/calendar.js';
+import { safeText } from '../../../../src/base/safe-text.js';
+import { optionalString } from '../../../shared/options.js';
+
+export const tsaRootsOption = optionalString(
+  'root certificates of outside time-stamp services; verifies the anchors',
+);
+
+/** How many lines of each kind the table shows. The JSON output has all. */
+const MAX_LINES = 10;
+
+type Rows = readonly (readonly [string, string])[];
+
+export const coverageText = ({ anchor, isLate }: Coverage): string =>
+  `existed at ${posixLabel(anchor.time)}, says "${safeText(anchor.signer)}" (leaf ${anchor.leaf})${isLate ? '; LATE by more than two days: ask why, since a rewritten log can be stamped again' : ''}`;
+
+export const coverageJson = ({ anchor, first, isLate }: Coverage) => ({
+  firstLeaf: String(first),
+  lastLeaf: String(anchor.tree.size - 1),
+  time: posixLabel(anchor.time),
+  signer: anchor.signer,
+  service: anchor.service,
+  leafIndex: String(anchor.leaf),
+  late: isLate,
+});
+
+/**
+ * Verifies the anchors of a log that was just verified. One that contradicts the log makes the verdict `damaged`.
+ * @param roots null if none were given
+ */
+export async function withAnchors<Report extends AuditReport>(
+  report: Report,
+  roots: readonly Uint8Array[] | null,
+  withLog: (work: (log: AnchorLog) => Promise<AnchorReport>) => Promise<AnchorReport>,
+) {
+  if (roots === null || report.verdict !== 'intact') {
+    const count = report.records.byType['anchor'] ?? 0;
+    const why = roots === null ? 'give --tsa-roots FILE' : 'the log must be intact first';
+    const rows: Rows = count === 0 ? [] : [['anchors', `${count}, not verified: ${why}`]];
+    return { report, rows, document: {} };
+  }
+  const { surveyAnchors } = await import('../../../../src/auditor/anchors.js');
+  const found = await withLog((log) => surveyAnchors(log, report.head, roots));
+  const anchors = {
+    coverage: found.coverage.map(coverageJson),
+    unverified: found.unverified.map(({ leaf, service, reason }) => ({
+      leafIndex: String(leaf),
+      service,
+      reason,
+    })),
+    contradicted: found.contradicted.map(({ leaf }) => String(leaf)),
+  };
+  const judged: Report = found.contradicted.length === 0 ? report : { ...report, verdict: 'damaged' };
+  return { report: judged, rows: anchorRows(found, report.head.size), document: { anchors } };
+}
+
+function anchorRows({ coverage, unverified, contradicted }: AnchorReport, size: number): Rows {
+  const late = coverage.filter(({ isLate }) => isLate);
+  const shown = new Set([...late.slice(0, MAX_LINES), ...coverage.slice(-MAX_LINES)]);
+  const covered = coverage.at(-1)?.anchor.tree.size ?? 0;
+  const lines = [
+    `${covered} of ${size} leaves are covered; late: ${late.length}, not verified: ${unverified.length}${shown.size < coverage.length ? '; the JSON output lists all' : ''}`,
+    ...[...shown].map((each) => `leaves ${each.first}–${each.anchor.tree.size - 1} ${coverageText(each)}`),
+    ...unverified
+      .slice(-MAX_LINES)
+      .map(({ leaf, reason }) => `leaf ${leaf} does not count: ${safeText(reason)}`),
+    ...contradicted
+      .slice(0, MAX_LINES)
+      .map(
+        ({ leaf, tree }) => `leaf ${leaf} time-stamps OTHER first ${tree.size} leaves: the log was rewritten`,
+      ),
+  ];
+  return lines.map((line) => ['anchors', line]);
+}

@@ -1,0 +1,126 @@
+/**
+ * Has the newest published checkpoint time-stamped by the outside services of the policy, and proposes what they answer. Nothing else
+ * waits for it. The turn passes to another node every hour, so a site that cannot reach a service delays its anchor by an hour only.
+ */
+
+import {
+  anchorRequest,
+  isOverdue,
+  MAX_ANCHOR_RESPONSE,
+  nextAttemptAt,
+  type AnchorService,
+} from '../authority/anchors.js';
+import { safeText } from '../base/safe-text.js';
+import { durNs, MINUTE, NS_PER_S, type ClockReading } from '../time/types.js';
+import { encodeTimeStampRequest } from '../verify/token/request.js';
+import type { NodeContext } from './components.js';
+import type { TsaProblem, TsaTransport } from './token-audits/transport.js';
+
+const TURN = 60n * MINUTE;
+/** Connecting and asking together must end while the checkpoint still counts as recent, which is at least a minute. */
+const TIMEOUT = durNs(15n * NS_PER_S);
+/** Tokens may cost money, so a node waits this long after an attempt even if it did not reach the log. */
+const MIN_PAUSE = 10n * MINUTE;
+
+const TOO_LONG: TsaProblem = {
+  failure: 'TSA_BAD_RESPONSE',
+  detail: `more than ${MAX_ANCHOR_RESPONSE} bytes`,
+};
+
+export class Anchoring {
+  readonly #node: NodeContext;
+  readonly #transport: TsaTransport;
+  /** By URL, the monotonic time before which this node does not ask again. */
+  readonly #pausedUntil = new Map<string, bigint>();
+  /** By URL, the attempt for which the alarm was last raised. */
+  readonly #alarmed = new Map<string, bigint>();
+  #scanAt = 0n;
+  #isStopped = false;
+
+  constructor(node: NodeContext, transport: TsaTransport) {
+    this.#node = node;
+    this.#transport = transport;
+  }
+
+  advance(): void {
+    const { env, options, components } = this.#node;
+    const now = env.mono();
+    if (this.#isStopped || now < this.#scanAt) return;
+    this.#scanAt = now + NS_PER_S;
+    const { authority, caughtUp } = components();
+    const urls = authority.policy().anchors;
+    if (urls === undefined || !caughtUp.isReached) return;
+    const known = authority.anchorServices().filter(({ url }) => urls.includes(url));
+    const overdue = known.filter(isOverdue);
+    options.observer?.anchorsOverdue?.(overdue.length);
+    for (const service of overdue) this.#alarm(service);
+    const reading = env.clockReading();
+    const note = this.#checkpointIfInTurn(reading);
+    if (note === null) return;
+    for (const url of urls) {
+      const service = known.find((each) => each.url === url);
+      const isDue = service === undefined || nextAttemptAt(service) <= reading.best;
+      if (isDue && (this.#pausedUntil.get(url) ?? now) <= now) this.#request(url, note);
+    }
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  #checkpointIfInTurn({ mono, best, state }: ClockReading): Uint8Array | null {
+    const { options, clusterTime, condition, components } = this.#node;
+    const { authority, raft, publication } = components();
+    const hasTime = state === 'synchronised' || state === 'holdover';
+    if (!hasTime || raft.status().leader === null || condition.has('NOT_PUBLISHED')) return null;
+    const serving = clusterTime.serving(mono);
+    const nodes = authority
+      .membership()
+      .current.members.filter(
+        ({ id, kind }) => kind === 'full' && (id === options.node || serving.includes(id)),
+      )
+      .map(({ id }) => id)
+      .sort();
+    const isInTurn = nodes[Number(best / TURN) % nodes.length] === options.node;
+    return isInTurn ? (publication.newest()?.note ?? null) : null;
+  }
+
+  #request(service: string, checkpoint: Uint8Array): void {
+    this.#pausedUntil.set(service, this.#node.env.mono() + MIN_PAUSE);
+    this.#transport.connect(service, TIMEOUT, (connection) => {
+      if ('failure' in connection) this.#propose(service, checkpoint, connection);
+      else if (this.#isStopped) connection.close();
+      else
+        connection.exchange(encodeTimeStampRequest(anchorRequest(checkpoint)), (answer) => {
+          connection.close();
+          const isTooLong = answer instanceof Uint8Array && answer.length > MAX_ANCHOR_RESPONSE;
+          this.#propose(service, checkpoint, isTooLong ? TOO_LONG : answer);
+        });
+    });
+  }
+
+  #propose(service: string, checkpoint: Uint8Array, answer: Uint8Array | TsaProblem): void {
+    if (this.#isStopped) return;
+    const { nodeCommands } = this.#node.components();
+    if (answer instanceof Uint8Array) {
+      nodeCommands.anchor({ service, checkpoint, response: answer });
+      return;
+    }
+    nodeCommands.anchor({ service, checkpoint, failure: answer.failure });
+    this.#node.env.notifier.notify({
+      severity: 'warning',
+      code: answer.failure,
+      message: `${service} gave no time-stamp for the checkpoint: ${safeText((answer.cause ?? answer.detail).slice(0, 500))}`,
+    });
+  }
+
+  #alarm({ url, attempted }: AnchorService): void {
+    if (this.#alarmed.get(url) === attempted) return;
+    this.#alarmed.set(url, attempted);
+    this.#node.env.notifier.notify({
+      severity: 'warning',
+      code: 'ANCHOR_OVERDUE',
+      message: `${url} has given no valid time-stamp for two days; the records of type anchorFailed say why. Have it repaired, or name another service under anchors in the policy`,
+    });
+  }
+}
