@@ -2,6 +2,7 @@
 
 import type { DetachedBody, LeafIndex } from '../audit/types.js';
 import type { DistrustedRoot } from './members/distrusted-roots.js';
+import type { PersonTlsKey } from './members/tls-keys.js';
 import type { LastBackup } from './members/backups.js';
 import type { OrderCommand } from './commands/commands.js';
 import type { OrderCheck, UnsignedOrder } from './orders/dry-run.js';
@@ -241,6 +242,8 @@ export interface Authority {
   anchorServices(): readonly AnchorService[];
   /** In the order of their leaves. */
   distrustedRoots(): readonly DistrustedRoot[];
+  /** The separate TLS keys of people, also those that are not in force. */
+  tlsKeys(): readonly PersonTlsKey[];
   /** The hexadecimal SHA-256 of each retired key whose destruction this node has not yet reported. */
   keysToDestroy(node: string): readonly string[];
   membership(): MembershipView;

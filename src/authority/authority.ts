@@ -35,6 +35,7 @@ import { runMinutelyTasks } from './commands/denials.js';
 import { dispatch, isMember } from './commands/dispatch.js';
 import { applyConfiguration } from './members/member-changes.js';
 import type { DistrustedRoot } from './members/distrusted-roots.js';
+import type { PersonTlsKey } from './members/tls-keys.js';
 import { isKeyRetired } from './members/retired-keys.js';
 import {
   currentOrFormerMember,
@@ -393,6 +394,10 @@ class StateMachine implements Authority {
 
   distrustedRoots(): readonly DistrustedRoot[] {
     return this.#state.distrustedRoots;
+  }
+
+  tlsKeys(): readonly PersonTlsKey[] {
+    return this.#state.tlsKeys;
   }
 
   keysToDestroy(node: string): readonly string[] {

@@ -53,6 +53,7 @@ export function initialState(genesis: Genesis): { readonly state: State; readonl
     reports: initialReports(),
     spentKeys: new Map(),
     distrustedRoots: [],
+    tlsKeys: [],
     doubts: initialDoubts,
     backups: new Map(),
     interruptions: [],

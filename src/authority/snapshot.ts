@@ -29,6 +29,7 @@ import { initialReports } from './subscribers/reports.js';
 import { refusalReasons, refuse, type CommandOutcome, type RefusalReason } from './refusals.js';
 import { backupsBody, readBackups } from './members/backups.js';
 import { distrustedRootsBody, readDistrustedRoots } from './members/distrusted-roots.js';
+import { readTlsKeys, tlsKeysBody } from './members/tls-keys.js';
 import { readRetiredKeys, retiredKeysBody } from './members/retired-keys.js';
 import { MAX_INTERRUPTIONS } from './subscribers/interruptions.js';
 import {
@@ -99,6 +100,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     waiting: state.people.waiting.size === 0 ? undefined : mapValues(state.people.waiting, waitingBody),
     spentKeys: retiredKeysBody(state.spentKeys),
     distrustedRoots: distrustedRootsBody(state.distrustedRoots),
+    tlsKeys: tlsKeysBody(state.tlsKeys),
     doubts: doubtStateBody(state.doubts),
     backups: backupsBody(state.backups),
     recoveries: recoveriesBody(state.recoveries),
@@ -204,6 +206,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
     outbox: reader.optionalMap('outbox', readOutbox) ?? emptyOutbox(),
     reports: reader.optionalMap('reports', readReports) ?? initialReports(),
     distrustedRoots: readDistrustedRoots(reader, version),
+    tlsKeys: readTlsKeys(reader, version),
     spentKeys: reader.has('spentKeys')
       ? readRetiredKeys(reader.value('spentKeys'))
       : new Map<string, never>(),

@@ -19,6 +19,7 @@ import type { CommandOutcome } from './refusals.js';
 import type { RegisterState } from './entries/register-state.js';
 import type { ReportsState } from './subscribers/reports.js';
 import type { DistrustedRoot } from './members/distrusted-roots.js';
+import type { PersonTlsKey } from './members/tls-keys.js';
 import type { RetiredKeys } from './members/retired-keys.js';
 import { SIGNATURE_VALID_ENTRIES } from './commands/node-signature.js';
 import type { Interruption } from './subscribers/interruption-state.js';
@@ -149,6 +150,8 @@ export interface State {
   spentKeys: RetiredKeys;
   /** In the order of their leaves. */
   distrustedRoots: readonly DistrustedRoot[];
+  /** Of people who sign with a card, in the order in which they were set. */
+  tlsKeys: readonly PersonTlsKey[];
   doubts: DoubtState;
   readonly backups: Backups;
   /** The planned, active and final interruptions of the service, in the order in which they last changed. */

@@ -31,7 +31,7 @@ export function subjectOf(record: CborMap): RecordSubject {
     return typeof value === 'string' ? value : '';
   };
   const type = text('type');
-  const about = type === 'person' ? text('name') : personBehind(text('identity'));
+  const about = type === 'person' || type === 'personTlsKey' ? text('name') : personBehind(text('identity'));
   return { type, node: text('node'), device: text('device'), people: named(text('signer'), about) };
 }
 

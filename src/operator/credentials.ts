@@ -1,6 +1,6 @@
 /**
- * Loads the user's certificate, private key and trusted roots from files. The key that opens the connection also signs the orders, so that
- * the cluster sees and records one identity.
+ * Loads the user's certificate, private key and trusted roots from files. The key that opens the connection also signs the orders, unless the
+ * person signs with a card.
  */
 
 import { createPrivateKey } from 'node:crypto';
@@ -10,6 +10,7 @@ import { certificatesOf, encryptCommand, explainWrongFile } from '../pki/foreign
 import { readKeyFile, readPassphrase } from '../pki/key-store.js';
 import { encodePem } from '../pki/pem.js';
 import { softwareSigner } from '../pki/signer.js';
+import { openSigner } from '../pki/signers/index.js';
 import type { TlsMaterial } from '../pki/tls.js';
 import { equalBytes } from '../base/bytes.js';
 import { parseIdentity, type Identity } from '../verify/identity.js';
@@ -31,6 +32,8 @@ export interface CredentialFiles {
   readonly key: string;
   /** File with the key's passphrase; null for a key in the clear, which only a laboratory accepts. */
   readonly passphraseFile: string | null;
+  /** The key that signs orders, if it is not `key`: a PKCS#11 URI, or a file. */
+  readonly signingKey?: string | undefined;
 }
 
 export interface Credentials {
@@ -63,9 +66,23 @@ export function readCredentials(files: CredentialFiles): Credentials {
   const identity = identityOf(files.cert, certificate);
   return {
     identity,
-    person: { name: identity.name, signer },
+    person:
+      files.signingKey === undefined
+        ? { name: identity.name, signer }
+        : cardHolder(identity.name, files.signingKey, passphrase),
     tls: { chain, key: pem, trustAnchors: certificatesIn(files.ca) },
     isKeyEncrypted: passphrase !== null,
+  };
+}
+
+/** The key is opened when it is first needed, so that a command that only reads asks for neither card nor PIN. */
+function cardHolder(name: string, location: string, passphrase: Uint8Array | null): Person {
+  let opened: Person['signer'] | undefined;
+  return {
+    name,
+    get signer() {
+      return (opened ??= openSigner(location, passphrase));
+    },
   };
 }
 

@@ -19,6 +19,8 @@ const VALID_FOR = 600n * NS_PER_S;
 const MAX_VALIDITY = 86_400n * NS_PER_S - VALID_FOR;
 /** Committing may take an election or two. */
 const SUBMIT_DEADLINE_MS = 20_000;
+/** A node closes a connection whose ping is not answered for this long (src/rpc/server.ts). */
+const KEEPALIVE_TIMEOUT_MS = 5_000;
 
 const OUTCOME_UNKNOWN_MESSAGE =
   'A node may have accepted the order, but none confirms that it is committed: it may still take effect';
@@ -115,6 +117,12 @@ export async function submitSigned(
   { order, nonce, statement }: PreparedOrder,
   details: Details | null,
 ): Promise<CommittedOrder> {
+  const began = performance.now();
+  const signature = person.signer.signNow(orderToBeSigned(statement));
+  // While somebody types a PIN, this process answers no ping, and the node may close the connection. If the order found that out, its
+  // outcome would be unknown.
+  if (performance.now() - began > KEEPALIVE_TIMEOUT_MS)
+    await connection.call('GetStatus', {}).catch(() => undefined);
   const { value, node } = await connection
     .call(
       'SubmitCommand',
@@ -122,7 +130,7 @@ export async function submitSigned(
         statement,
         signer: person.name,
         algorithm: person.signer.algorithm,
-        signature: person.signer.signNow(orderToBeSigned(statement)),
+        signature,
         body: details?.bytes ?? new Uint8Array(0),
         bodySalt: details?.salt ?? new Uint8Array(0),
       },
@@ -130,6 +138,12 @@ export async function submitSigned(
     )
     .catch((error: unknown) => {
       const failed = RpcError.from(error);
+      if (failed.detail.startsWith('SIGNATURE_INVALID'))
+        throw new RpcError(
+          failed.reason,
+          `${failed.detail} If you sign with a card, name its key with --signing-key.`,
+          { cause: failed },
+        );
       throw mayHaveActed(failed)
         ? new RpcError('OUTCOME_UNKNOWN', OUTCOME_UNKNOWN_MESSAGE, { cause: failed })
         : failed;

@@ -66,7 +66,11 @@ export async function resolveKey(connected: ClusterAccess, given: string): Promi
   const { connection } = connected;
   const clients = (await connection.call('ListClients', { device: '' })).value.clients;
   const people = (await connection.call('ListPeople', {})).value.people;
-  const known = [...clients.flatMap(({ keys }) => keys), ...people].map(({ spki }) => new Uint8Array(spki));
+  const known = [
+    ...clients.flatMap(({ keys }) => keys),
+    ...people,
+    ...people.flatMap(({ tlsKeys }) => tlsKeys),
+  ].map(({ spki }) => new Uint8Array(spki));
   const found = new Map(known.map((spki) => [fingerprintOf(spki), spki]));
   const [match, another] = [...found].filter(([digest]) => digest.startsWith(digits));
   if (match === undefined || another !== undefined)

@@ -171,6 +171,7 @@ export interface AdminBackend {
   clients(device: string | null): readonly ClientView[];
   policy(): ClusterPolicy;
   people(): People;
+  tlsKeys: Authority['tlsKeys'];
   waitingOrders(): ReturnType<Authority['waitingOrders']>;
   subscribers(): readonly SubscriberView[];
   /** Newest first. @param subscriber null for the notices to all subscribers */

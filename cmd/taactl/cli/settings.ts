@@ -36,6 +36,7 @@ export interface GlobalFlags {
   readonly cert?: string | undefined;
   readonly key?: string | undefined;
   readonly passphraseFile?: string | undefined;
+  readonly signingKey?: string | undefined;
   readonly genesis?: string | undefined;
   readonly context?: string | undefined;
   readonly config?: string | undefined;
@@ -84,6 +85,7 @@ export function globalOptions(cli: Argv): Argv<GlobalFlags> {
     .option('cert', optionalString('PEM file with your certificate; it names cluster and role'))
     .option('key', optionalString('PEM file with your private key, mode 0600'))
     .option('passphrase-file', optionalString('file with the passphrase of the private key'))
+    .option('signing-key', optionalString('PKCS#11 URI of the key on your card, if that signs your orders'))
     .option(
       'genesis',
       optionalString("the cluster's signed genesis file, from which an auditor's trust starts"),
@@ -97,7 +99,7 @@ export function globalOptions(cli: Argv): Argv<GlobalFlags> {
       describe: 'table (100 columns) and wide for reading; json and yaml have stable keys',
     })
     .group(
-      ['endpoints', 'ca', 'cert', 'key', 'passphrase-file', 'genesis', 'context', 'config'],
+      ['endpoints', 'ca', 'cert', 'key', 'passphrase-file', 'signing-key', 'genesis', 'context', 'config'],
       'Connection:',
     );
 }
@@ -135,7 +137,7 @@ export const printFields = (
     renderFields(Object.entries(document).map(([key, value]) => [key, String(value ?? '-')])),
   );
 
-const contextKeys = ['endpoints', 'ca', 'cert', 'key', 'passphraseFile', 'genesis'] as const;
+const contextKeys = ['endpoints', 'ca', 'cert', 'key', 'passphraseFile', 'signingKey', 'genesis'] as const;
 type ContextKey = (typeof contextKeys)[number];
 type ContextValues = Partial<Record<ContextKey, string>>;
 
@@ -158,9 +160,10 @@ export function resolveFlags(flags: GlobalFlags, { environment }: ProcessContext
   const values: Partial<Record<ContextKey, string | undefined>> = Object.fromEntries(
     contextKeys.map((key) => [key, flags[key] ?? beforeContext(key) ?? context[key]]),
   );
-  // The context's passphrase belongs to the context's key. Another key has its own, or none in a laboratory.
+  // The context's passphrase and card belong to the context's key. Another key has its own, or none.
   if (values.key !== context.key)
-    values.passphraseFile = flags.passphraseFile ?? beforeContext('passphraseFile');
+    for (const key of ['passphraseFile', 'signingKey'] as const)
+      values[key] = flags[key] ?? beforeContext(key);
   return { ...flags, ...values };
 }
 
@@ -202,7 +205,10 @@ function contextValues(found: Readonly<Record<string, unknown>>, path: string): 
         `${path}: ${key} in a context; the keys are name, ${contextKeys.join(', ')}, all texts`,
       );
     }
-    values[known] = known === 'endpoints' || isAbsolute(value) ? value : join(dirname(path), value);
+    values[known] =
+      known === 'endpoints' || /^pkcs11:/i.test(value) || isAbsolute(value)
+        ? value
+        : join(dirname(path), value);
   }
   return values;
 }
@@ -280,6 +286,7 @@ export async function withConnection<T>(
     cert: requireSetting(flags, 'cert', 'it says who you are'),
     key: requireSetting(flags, 'key', 'it proves who you are'),
     passphraseFile: flags.passphraseFile ?? null,
+    signingKey: flags.signingKey,
   };
   const { notEncrypted, readCredentials } = await import('../../../src/operator/credentials.js');
   const { Connection: Connecting } = await import('../../../src/operator/connection.js');

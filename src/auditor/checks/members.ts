@@ -97,6 +97,8 @@ export class MembersInLog {
         return fieldsOf(type, record).inForce === true ? this.#change(index, record) : null;
       case 'person':
         return this.#person(record);
+      case 'personTlsKey':
+        return this.#personTlsKey(record);
       case 'recovery':
         return this.#recovery(index, record);
       case 'membershipAttested':
@@ -104,6 +106,14 @@ export class MembersInLog {
       default:
         return null;
     }
+  }
+
+  /** Its signature is checked in ./orders.ts. */
+  #personTlsKey(record: CborMap): string | null {
+    const { name, signer = '' } = fieldsOf('personTlsKey', record);
+    return signer === name || personNamed(this.currentPeople, signer)?.role === 'admin'
+      ? null
+      : 'a TLS key was set by neither its owner nor an administrator';
   }
 
   #person(record: CborMap): string | null {

@@ -11,17 +11,22 @@
  */
 
 import { personNamed, type People, type Person } from '../../verify/members/people.js';
-import type { PersonOrder } from '../../verify/members/person-orders.js';
 import type { Approval, Approvals } from '../model.js';
 
 /** One signature is enough. Administrators vote on orders that began to wait while more signatures were required. */
 export const SINGLE_SIGNATURE: Approval = { signatures: 1, roles: ['admin'] };
 
+/** `name` is that of the person. */
+export interface OrderAboutPerson {
+  readonly command: string;
+  readonly name: string;
+}
+
 /** The approval that an order requires. */
 export interface ApprovalRequirement {
   readonly approval: Approval;
   /** The order itself if it is about a person; otherwise null. */
-  readonly about: PersonOrder | null;
+  readonly about: OrderAboutPerson | null;
 }
 
 const hasRole = ({ role }: Person, { roles }: Approval): boolean => roles.some((allowed) => allowed === role);
@@ -80,7 +85,7 @@ export function suspensionNeedsFullApproval(name: string, people: People, approv
  * @param hasWaited whether the order had to wait for its signatures
  */
 export function isUnconfirmed(
-  order: PersonOrder,
+  order: OrderAboutPerson,
   people: People,
   by: string,
   { permits = SINGLE_SIGNATURE }: Approvals,

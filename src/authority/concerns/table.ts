@@ -111,6 +111,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   // The operation of the cluster. Where it affects subscribers, people open an incident that names them.
   sitePreference: NOBODY,
   person: NOBODY,
+  personTlsKey: NOBODY,
   keyDestroyed: NOBODY,
   doubtRoot: NOBODY,
   membershipAttested: NOBODY,

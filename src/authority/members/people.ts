@@ -19,6 +19,7 @@ import { isUnconfirmed } from '../approval/approvals.js';
 import type { GivenFor } from '../orders/kind.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { isKeyRetired } from './retired-keys.js';
+import { tlsKeyOwner } from './tls-keys.js';
 import type { State, WaitingOrder } from '../state.js';
 import type { ApplyContext } from '../apply-context.js';
 
@@ -54,6 +55,9 @@ export function applyPersonOrder(
   const { people, policy } = context.state;
   const changed = changePeople(people.known, order, by);
   if (!changed.ok) return refuse(changed.fault, changed.detail);
+  // A key that was set for TLS is not on a card, and must not come to sign.
+  if ('spki' in order && tlsKeyOwner(context.state.tlsKeys, order.spki) !== undefined)
+    return refuse('KEY_USED');
   if (order.command === 'restorePerson' && hasLostKey(context.state, order.name))
     return refuse('KEY_COMPROMISED', `give ${order.name} a new key first: taactl person rotate`);
   const appoints = isAppointment(order, changed.people);

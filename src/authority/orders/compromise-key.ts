@@ -19,6 +19,7 @@ import { notify } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
 import { openIncident } from '../entries/register.js';
 import { isKeyRetired, keyDigest, MAX_RETIRED_KEYS, retireKey } from '../members/retired-keys.js';
+import { tlsKeyOwner } from '../members/tls-keys.js';
 import type { State } from '../state.js';
 import { instant } from './fields.js';
 import { orderKind } from './kind.js';
@@ -107,7 +108,10 @@ export const compromiseKey = orderKind(
       const holder = current.members.find((member) => hasKey(member, spki));
       const subscribers = ownersOf(state, spki, uses?.units ?? []);
       const isInUse =
-        (holder ?? personWithKey(state.people.known, spki) ?? ownersOf(state, spki, [])[0]) !== undefined;
+        (holder ??
+          personWithKey(state.people.known, spki) ??
+          tlsKeyOwner(state.tlsKeys, spki) ??
+          ownersOf(state, spki, [])[0]) !== undefined;
       // Otherwise a thief could report invented keys until the stolen one cannot be reported any more.
       const isKnown = known !== undefined || isInUse;
       if (state.spentKeys.size >= MAX_RETIRED_KEYS && !isKnown)

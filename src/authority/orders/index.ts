@@ -11,8 +11,8 @@ import { equalBytes } from '../../base/bytes.js';
 import type { Role } from '../../verify/identity.js';
 import { decodeOrder, encodeOrder, type OrderHead, type SignedOrder } from '../../verify/orders.js';
 import type { People, Person } from '../../verify/members/people.js';
-import { personOrders, type PersonOrder } from '../../verify/members/person-orders.js';
-import { SINGLE_SIGNATURE, type ApprovalRequirement } from '../approval/approvals.js';
+import { personOrders } from '../../verify/members/person-orders.js';
+import { SINGLE_SIGNATURE, type ApprovalRequirement, type OrderAboutPerson } from '../approval/approvals.js';
 import type { Approvals } from '../model.js';
 import type { RecordType } from '../records.js';
 import type { CommandOutcome } from '../refusals.js';
@@ -63,6 +63,7 @@ import { sendNotice } from './send-notice.js';
 import { setClusterPolicy } from './set-cluster-policy.js';
 import { setDevicePolicy } from './set-device-policy.js';
 import { setNoticeText } from './set-notice-text.js';
+import { setPersonTlsKey } from './set-person-tls-key.js';
 import { setSubscriber } from './set-subscriber.js';
 import { setTokenUrl } from './set-token-url.js';
 import { stopClient } from './stop-client.js';
@@ -126,6 +127,7 @@ const kinds = {
   setTokenUrl,
   distrustRoot,
   recordCeremony,
+  setPersonTlsKey,
 };
 
 type Values = { [N in keyof typeof kinds]: (typeof kinds)[N] extends OrderKind<N, infer V> ? V : never };
@@ -149,8 +151,8 @@ const knownSince = (name: OrderName): number => byName[name].since ?? OLDEST_VER
 export const versionFor = <N extends OrderName>(order: Order<N>): number =>
   Math.max(knownSince(order.command), byName[order.command].requiredVersion?.(order) ?? 0);
 
-const isAboutPerson = (order: { readonly command: string }): order is PersonOrder =>
-  order.command in personOrders;
+const isAboutPerson = (order: { readonly command: string }): order is OrderAboutPerson =>
+  order.command in personOrders || order.command === 'setPersonTlsKey';
 
 /**
  * How many people must sign the order, and who may.

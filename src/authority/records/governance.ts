@@ -66,6 +66,14 @@ export const governanceRecords = {
     reason: optional(reason),
     unconfirmed: optional(bool('True for a suspension that others still have to confirm.'), 6),
   }),
+  personTlsKey: ordered(7, 'A person who signs with a card got a key for TLS; the signed order.', {
+    name: text('The name of the person.'),
+    signingKey: bytes(
+      'The SHA-256 hash of the signing key. The TLS key counts only while that is the registered one.',
+    ),
+    spki: bytes('The public key for TLS, as a DER SubjectPublicKeyInfo.'),
+    reason,
+  }),
   orderProposed: evidence(6, 'An order was signed that needs more signatures, and waits for them.', {
     command: text('The name of the order.'),
     waiting,

@@ -228,6 +228,7 @@ export class NodeBackendAdapter {
       checkOrder: (order) => core.authority.checkOrder(order),
       policy: () => core.authority.policy(),
       people: () => core.authority.people(),
+      tlsKeys: () => core.authority.tlsKeys(),
       waitingOrders: () => core.authority.waitingOrders(),
       ...createNoticeBackend(core),
       testMail: (to) => this.#options.notices.testMail(to),

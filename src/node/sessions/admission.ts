@@ -4,6 +4,7 @@
  */
 
 import type { Authority } from '../../authority/api.js';
+import { tlsKeyInForce } from '../../authority/members/tls-keys.js';
 import { clockReason } from '../../authority/audits/verdict.js';
 import { nextPossibleLeap } from '../../clock/core/leap/leap-policy.js';
 import { taiNs, type ClockReading } from '../../time/types.js';
@@ -67,7 +68,11 @@ function personRefusal(
   if (person.suspended && (acts || person.unconfirmed !== true)) {
     return { reason: 'CREDENTIAL_SUSPENDED', detail: `${person.name} is suspended (taactl person list)` };
   }
-  return person.role === role && equalBytes(person.spki, spki)
+  const isTlsKey = equalBytes(tlsKeyInForce(authority.tlsKeys(), person)?.spki ?? person.spki, spki);
+  const isSigningKey = equalBytes(person.spki, spki);
+  if (isTlsKey && !isSigningKey && authority.isKeyRetired(spki))
+    return { reason: 'CREDENTIAL_SUSPENDED', detail: 'this TLS key was reported as compromised' };
+  return person.role === role && (isSigningKey || isTlsKey)
     ? null
     : {
         reason: 'CREDENTIAL_NOT_REGISTERED',

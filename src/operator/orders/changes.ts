@@ -4,6 +4,7 @@ import type { PolicyChange } from '../../authority/policy.js';
 import type { Approval } from '../../authority/model.js';
 import type { Order } from '../../authority/orders/index.js';
 import { hexOf } from '../../base/bytes.js';
+import { fingerprintOf } from '../answers.js';
 import type { Connection } from '../connection.js';
 import type { GetPolicyResponse__Output } from '../../wire/gen/taa/v1/GetPolicyResponse.js';
 import { deviceChanges } from './device-changes.js';
@@ -25,6 +26,8 @@ export async function changesOf(connection: Connection, order: Order): Promise<r
       return [{ what: `person ${order.name}`, from: null, to: order.role }];
     case 'registerSubscriberPerson':
       return [{ what: `person ${order.name}`, from: null, to: `reads the data of ${order.subscriber}` }];
+    case 'setPersonTlsKey':
+      return [{ what: `TLS key of ${order.name}`, from: null, to: fingerprintOf(order.spki) }];
     case 'suspendPerson':
       return [{ what: `person ${order.name}`, from: 'may give orders', to: 'suspended' }];
     case 'restorePerson':

@@ -100,6 +100,7 @@ export function adminHandlers(
         suspended,
         formerKeys: formerKeys.length,
         unconfirmed: unconfirmed === true,
+        tlsKeys: admin.tlsKeys().filter((key) => key.name === name),
       })),
     }),
 

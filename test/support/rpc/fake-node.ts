@@ -323,6 +323,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
         }),
         genesis: () => Buffer.from('genesis'),
         distrustedRoots: () => [],
+        tlsKeys: () => [],
       },
       lab,
       admission: (caller, acts) => node.refuse(caller, acts),

@@ -175,7 +175,7 @@ function order(
 export const clientCommands = group(
   'client',
   'the audited devices (TSA clocks)',
-  'enrol, register, deregister, list, show, history, set-policy, set-url, add-key, suspend-key, restore-key, add-unit, remove-unit, ntp-keys, stop, release',
+  'register, enrol, deregister, list, show, history, set-policy, set-url, add-key, suspend-key, restore-key, add-unit, remove-unit, ntp-keys, stop, release',
   [
     enrolCommand,
     register,

@@ -10,6 +10,7 @@ import {
   type PersonRole,
 } from '../../../../src/verify/members/person-orders.js';
 import type { Person__Output } from '../../../../src/wire/gen/taa/v1/Person.js';
+import { rotateToCard, setTlsKeyCommand } from './card.js';
 import { yesNo } from '../../cli/answers.js';
 import { unconfirmedFields } from '../../order/approvers.js';
 import { submitOrder } from '../../order/submit.js';
@@ -23,17 +24,24 @@ import { requiredString, optionalString } from '../../../shared/options.js';
 export const personCommands = group(
   'person',
   'the people of the TAA and of its subscribers, their roles and keys',
-  'list, register, suspend, restore, rotate',
+  'list, register, suspend, restore, rotate, set-tls-key',
   [
     list,
     register,
     personStateCommand('suspend', 'suspendPerson', 'revoke all rights of a person, effective at once'),
     personStateCommand('restore', 'restorePerson', 'give a suspended person the rights back'),
     rotate,
+    setTlsKeyCommand,
   ],
 );
 
 // ---- list ----------------------------------------------------------------------------------------------------------
+
+/** The fingerprint of the separate TLS key that is in force; null if the registered key does both. */
+function tlsKeyOf({ spki, tlsKeys }: Person__Output): string | null {
+  const inForce = tlsKeys.find(({ signingKey }) => signingKey.toString('hex') === fingerprintOf(spki));
+  return inForce === undefined ? null : fingerprintOf(inForce.spki);
+}
 
 function list(cli: Argv<GlobalFlags>, session: Session): void {
   cli.command(
@@ -53,6 +61,7 @@ function list(cli: Argv<GlobalFlags>, session: Session): void {
             unconfirmed: person.unconfirmed,
             keySha256: fingerprintOf(person.spki),
             formerKeys: person.formerKeys,
+            tlsKeySha256: tlsKeyOf(person),
           })),
         };
         print(session, flags, document, () =>
@@ -68,6 +77,7 @@ function list(cli: Argv<GlobalFlags>, session: Session): void {
                 value: ({ suspended, unconfirmed }) => (unconfirmed ? 'unconfirmed' : yesNo(suspended)),
               },
               { title: 'key (SHA-256)', value: ({ spki }) => fingerprintOf(spki).slice(0, 16) },
+              { title: 'TLS key', value: (person) => tlsKeyOf(person)?.slice(0, 16) ?? 'the same' },
               { title: 'former keys', value: ({ formerKeys }) => String(formerKeys), right: true },
             ],
             value.people,
@@ -143,8 +153,15 @@ function rotate(cli: Argv<GlobalFlags>, session: Session): void {
           'certificate',
           requiredString("PEM certificate over the person's new key, for the same name and role"),
         )
+        .option(
+          'new-signing-key',
+          optionalString(
+            "PKCS#11 URI of the key on a card, or a file with its public key; the certificate's key then only connects",
+          ),
+        )
         .option('reason', reason),
     async (flags) => {
+      if (flags.newSigningKey !== undefined) return rotateToCard(flags, session, flags.newSigningKey);
       const { name, spki } = await readPersonCertificate(flags.certificate);
       await order(
         flags,

@@ -45,6 +45,7 @@ const order = command(
       cert: requireSetting(resolved, 'cert', 'an admin orders a recovery'),
       key: requireSetting(resolved, 'key', 'an admin signs the order'),
       passphraseFile: resolved.passphraseFile ?? null,
+      signingKey: resolved.signingKey,
     });
     writeNewFile(flags.out, orderRecovery(outline, flags.reason, person), PRIVATE_MODE);
     printRecovery(session, flags, flags.out);

@@ -1,5 +1,6 @@
 /** `taactl service page`: writes the public status as signed files for any web server. */
 
+import { createPrivateKey } from 'node:crypto';
 import { join } from 'node:path';
 import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
@@ -48,9 +49,10 @@ export const pageCommand = command(
         stale: made + fresh,
         ...publicStatusOf(collected),
       };
-      const signed = signStatus(status, credentials.tls.chain, (message) =>
-        credentials.person.signer.signNow(message),
-      );
+      // Visitors verify it by the certificate, so the TLS key signs even if the person has a card.
+      const { softwareSigner } = await import('../../../../src/pki/signer.js');
+      const signer = softwareSigner(createPrivateKey(credentials.tls.key));
+      const signed = signStatus(status, credentials.tls.chain, (message) => signer.signNow(message));
       const verdict = verifyStatus(bytesOf(signed), trusted);
       if (!verdict.ok)
         throw usageError(

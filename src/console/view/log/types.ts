@@ -35,6 +35,7 @@ export const inJapanese: Readonly<Record<string, readonly [name: string, says: s
     'ルートの信頼の取り消し',
     'ルート認証局の 1 つが、新しい接続と証明書に使えなくなりました。',
   ],
+  personTlsKey: ['接続用の鍵の登録', 'カードで署名する人に、TLS 接続用の鍵が登録されました。'],
   keyDestroyed: ['鍵の破棄', 'ノードが、交換済みまたは危殆化した鍵を破棄しました。'],
   versionRaised: ['版の引き上げ', '状態機械の版が引き上げられました。'],
   sitePreference: ['優先拠点', 'リーダーを置く拠点の指定が変更されました。'],

@@ -5,6 +5,7 @@ import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
 import { generateKey, softwareSigner } from '../../../../src/pki/signer.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
+import { sha256 } from '../../../../src/base/crypto.js';
 import { leafHash } from '../../../../src/verify/log/merkle.js';
 import {
   assembleStatement,
@@ -229,4 +230,13 @@ test('an audit could be left without any outcome, and nobody was told', (t) => {
   t.deepEqual(findings(), [
     `audit 2 of ${device} (leaf ${measured}) has no outcome, and its deadline has passed`,
   ]);
+});
+
+test('the auditor accepts the TLS key of a person who moves to a card', (t) => {
+  const { fixture, cluster, order, findings } = auditedLog(7);
+  const card = softwareSigner(generateKey('ecdsa-p256')).spki;
+  const { spki } = fixture.base.admin;
+  order({ command: 'setPersonTlsKey', name: 'root-admin', signingKey: sha256(card), spki, reason: '' });
+  t.is(cluster.authority.tlsKeys().length, 1);
+  t.deepEqual(findings(), []);
 });

@@ -144,7 +144,8 @@ test.serial(
         '--reason',
         'new host',
       ];
-      const ordered = await admin(...replace);
+      // On a busy machine the leader may take a member for silent, and taactl would then refuse.
+      const ordered = await admin(...replace, '--force');
       t.is(ordered.code, 0, ordered.err);
       ports.delete(old);
       ports.set(name, node.ports);

@@ -1,5 +1,6 @@
 // Original file: proto/taa/v1/admin.proto
 
+import type { PersonTlsKey as _taa_v1_PersonTlsKey, PersonTlsKey__Output as _taa_v1_PersonTlsKey__Output } from '../../taa/v1/PersonTlsKey.js';
 
 export interface Person {
   /**
@@ -30,6 +31,10 @@ export interface Person {
    * In the role subscriber: its opaque id. Otherwise empty.
    */
   'subscriber'?: (string);
+  /**
+   * Separate keys for TLS, of a person who signs with a card; at most two.
+   */
+  'tlsKeys'?: (_taa_v1_PersonTlsKey)[];
 }
 
 export interface Person__Output {
@@ -61,4 +66,8 @@ export interface Person__Output {
    * In the role subscriber: its opaque id. Otherwise empty.
    */
   'subscriber': (string);
+  /**
+   * Separate keys for TLS, of a person who signs with a card; at most two.
+   */
+  'tlsKeys': (_taa_v1_PersonTlsKey__Output)[];
 }

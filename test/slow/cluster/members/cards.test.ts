@@ -1,0 +1,118 @@
+/** Two administrators move to cards, which SoftHSM2 stands for, and replace a node under the eyes of both released SDKs. */
+
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import type { CertificateHolder } from '../../../../src/lab/cluster-files.js';
+import { LabCluster } from '../../../../src/lab/lab-cluster.js';
+import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
+import { generateSigner } from '../../../../src/pki/signers/index.js';
+import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
+import { commandLine } from '../../../support/cluster/command-line.js';
+import { newNode } from '../../../support/cluster/new-node.js';
+import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
+import { until } from '../../../support/cluster/until.js';
+import { SoftHsm, hasSoftHsm } from '../../../support/hsm/softhsm.js';
+import type { Ran } from '../../../support/taactl/run.js';
+
+const withCards = hasSoftHsm ? test : test.skip;
+
+function succeeded(ran: Ran): Ran {
+  if (ran.code !== 0) throw new Error(ran.err + ran.out);
+  return ran;
+}
+
+withCards('a node replacement that two cards sign is followed by the SDKs of both releases', async (t) => {
+  t.timeout(15 * 60_000);
+  const base = mkdtempSync(join(tmpdir(), 'taa-cards-'));
+  t.teardown(() => rmSync(base, { recursive: true, force: true }));
+  const hsm = new SoftHsm(join(base, 'hsm'));
+  const cluster = await LabCluster.start({ directory: join(base, 'cluster'), policy: LAB_POLICY });
+  t.teardown(() => cluster.close());
+
+  const personOf = (holder: CertificateHolder) => {
+    const card = hsm.initToken(holder.name);
+    const uri = card.uri('orders');
+    generateSigner(uri, 'ecdsa-p256', null);
+    const withFile = commandLine(cluster, { holder });
+    const withCard = (...args: string[]) => withFile(...args, '--signing-key', uri);
+    const rotate = () =>
+      withFile('person', 'rotate', holder.files.certificate, '--new-signing-key', uri, '--reason', 'a card');
+    return { card, withFile, withCard, rotate };
+  };
+  const second = cluster.files.enrol('admin', 'second');
+  const [ada, bob] = [personOf(cluster.files.administrator), personOf(second)];
+  const approve = async (approver: typeof ada, proposal: Ran): Promise<void> => {
+    t.is(proposal.code, 7, proposal.err);
+    const number = /approval show (\d+)/.exec(proposal.out + proposal.err)?.[1] ?? '';
+    const hash =
+      /--sha256 (\w{64})/.exec((await approver.withCard('approval', 'show', number)).out)?.[1] ?? '';
+    succeeded(await approver.withCard('approval', 'approve', number, '--sha256', hash, '--force'));
+  };
+
+  succeeded(await ada.rotate());
+  const register = ['person', 'register', second.files.certificate];
+  t.regex((await ada.withFile(...register)).err, /SIGNATURE_INVALID.*--signing-key/);
+  ada.card.unplug();
+  t.regex(succeeded(await ada.withCard('person', 'list', '-o', 'json')).out, /"tlsKeySha256": "\w{64}"/);
+  t.regex((await ada.withCard(...register)).err, /token/);
+  ada.card.plugIn();
+  succeeded(await ada.withCard(...register));
+  writeFileSync(join(base, 'two.yaml'), 'approvals: { permits: 2 }\n');
+  succeeded(await ada.withCard('policy', 'change', join(base, 'two.yaml'), '--based-on', '1'));
+  // Once for the TLS key, and once for the card.
+  await approve(ada, await bob.rotate());
+  await approve(ada, await bob.rotate());
+
+  const tsas = [];
+  for (const release of Object.values(RELEASES)) {
+    const holder = cluster.files.enrol('client', `tsa-${release}`);
+    succeeded(
+      await ada.withCard(
+        'client',
+        'register',
+        '--client-cert',
+        holder.files.certificate,
+        '--subscriber',
+        's',
+      ),
+    );
+    const client = (await releasedProgram(release)).sdk.connect({
+      cluster: cluster.files.plan.clusterId,
+      trust: cluster.files.genesis,
+      endpoints: cluster.clientEndpoints(),
+      tls: holder.pem,
+      store: join(base, release),
+    });
+    t.teardown(() => client.close());
+    const errors: string[] = [];
+    client.on('error', ({ code }) => errors.push(code));
+    await client.permitted();
+    tsas.push({ client, errors });
+  }
+
+  const node = await newNode(cluster, 'osaka-2', 'osaka');
+  const process = node.process();
+  t.teardown(() => process.kill());
+  const replace = [
+    'node',
+    'replace',
+    'osaka',
+    node.memberFile,
+    '--address',
+    node.address,
+    '--reason',
+    'a new host',
+  ];
+  // On a busy machine the leader may take a member for silent, and taactl would then refuse.
+  await approve(bob, await ada.withCard(...replace, '--force'));
+  for (const { client, errors } of tsas) {
+    const step = () => decodeReceipt(client.lastCertificate()?.receipt ?? new Uint8Array(0)).members?.[0];
+    await until('a verified certificate under the new members', () => step()?.note != null);
+    t.is(step()?.people?.length, 3, 'the receipt carries the appointment and both rotations');
+    t.false(errors.includes('VERIFICATION_FAILED'));
+  }
+  const ports = new Map([...cluster.ports].filter(([name]) => name !== 'osaka'));
+  succeeded(await commandLine(cluster, { ports })('audit', 'verify'));
+});
