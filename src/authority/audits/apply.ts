@@ -42,7 +42,7 @@ import { interruptionAt } from '../subscribers/interruption-state.js';
 import type { RecordFields } from '../records.js';
 import type { TokenFacts } from '../../verify/token/audit.js';
 import { withoutEvidence } from '../token-audits/encoding.js';
-import { isUnitInForce, refusalOfTokens, withSignerOf } from '../token-audits/evidence.js';
+import { isContradicted, isUnitInForce, refusalOfTokens, withSignerOf } from '../token-audits/evidence.js';
 import { judgeTokens } from '../token-audits/verdict.js';
 
 type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
@@ -312,7 +312,8 @@ export function contentToCertify(
   if (device === undefined || member === undefined) return null;
   if (isKeyRetired(state, member.issuingKey)) return null;
   const unitKey = audit.facts.tokenAudit?.unitKey;
-  if (unitKey !== undefined && !isUnitInForce(state, device, unitKey)) return null;
+  if (unitKey !== undefined && (!isUnitInForce(state, device, unitKey) || isContradicted(device, audit)))
+    return null;
   if (!wasSignerValid(audit, codec.validity(member.issuingCertificate))) return null;
   return contentOf(audit, { clusterId, site: member.site, device }, codec);
 }

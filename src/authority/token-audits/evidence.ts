@@ -68,6 +68,13 @@ export function publishedSize(
   return size !== undefined && verifyCheckpoint(note, policyAtSize(size), verifier).ok ? size : null;
 }
 
+/**
+ * Whether a failed audit or a wrong signer was recorded after this pass. Another node may have measured it before the pass, and a
+ * certificate for the pass would then vouch for that time.
+ */
+export const isContradicted = ({ standing, tokenAudit }: Device, { sequence }: Audit): boolean =>
+  Math.max(standing?.lastFailure ?? 0, tokenAudit?.lastWrongSigner ?? 0) > sequence;
+
 const hasWrongSigner = ({ facts }: Audit): boolean => facts.tokenAudit?.failure === 'TSA_WRONG_SIGNER';
 
 /** The device after this audit was recorded. */

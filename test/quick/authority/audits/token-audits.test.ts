@@ -212,6 +212,24 @@ test('of two audits by token at once only the first counts, unless the second fa
   t.is(lastAudit(tsa).sequence, 2);
 });
 
+test('a pass by token gets no certificate once a failed audit or a wrong signer is recorded after it', (t) => {
+  for (const restrict of [
+    (tsa: TokenAuditedDevice) => tsa.audit({ node: 'n2', offset: 2n * S }),
+    (tsa: TokenAuditedDevice) => tsa.fail('TSA_WRONG_SIGNER', 'n2'),
+  ]) {
+    const tsa = new TokenAuditedDevice();
+    const { cluster, device } = tsa;
+    cluster.measure('n1', tsa.facts());
+    cluster.confirm(lastAudit(tsa));
+    const toBeSigned = () => cluster.authority.toBeSigned(cluster.audit(device, 1));
+    t.not(toBeSigned(), null);
+    restrict(tsa);
+    t.is(toBeSigned(), null);
+    tsa.audit();
+    t.is(lastAudit(tsa).stage, 'issued');
+  }
+});
+
 test('a pass by token is recorded only after cluster time has passed it', (t) => {
   const tsa = new TokenAuditedDevice();
   tsa.cluster.now += 5n * S;
