@@ -39,6 +39,11 @@ const facts = map('The values for the text of the notice. Its kind decides which
   doubt: optional(uint('The id of the doubt.'), 7),
   cause: optional(text('The cause of the doubt.'), 7),
   released: optional(uint('How many of the subscriber’s devices were released.'), 7),
+  interlock: optional(
+    oneOf(['none'], 'Present if the device is audited by token, so that nothing stops it.'),
+    7,
+  ),
+  outcome: optional(text('Why the audit by token got no usable token.'), 7),
 });
 
 export const subscriberRecords = {
