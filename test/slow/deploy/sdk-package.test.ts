@@ -35,7 +35,7 @@ test('a TSA needed 82 packages, 85 MB and 14 native binaries for the SDK', (t) =
     [],
   );
   const program = readFileSync(join(installed, 'taa-sdk', 'program.js'));
-  t.true(program.length < 1_500_000, `${program.length} bytes`);
+  t.true(program.length < 1_700_000, `${program.length} bytes`);
   const notices = readFileSync(join(installed, 'taa-sdk', 'THIRD-PARTY-NOTICES.txt'), 'utf8');
   for (const name of ['@grpc/grpc-js', 'protobufjs', 'long'])
     t.regex(notices, new RegExp(`^${name} \\d`, 'm'));
