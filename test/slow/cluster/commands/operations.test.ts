@@ -3,14 +3,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { runTaactl } from '../../../cmd/taactl/program.js';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
-import { directoryFor } from '../../support/directory-for.js';
-import { reflect, versions } from '../../support/rpc/reflection-client.js';
-import { connection } from '../../support/cluster/command-line.js';
-import { until } from '../../support/cluster/until.js';
+import { runTaactl } from '../../../../cmd/taactl/program.js';
+import { LabCluster } from '../../../../src/lab/lab-cluster.js';
+import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
+import { RpcError } from '../../../../src/wire/rpc-error.js';
+import { directoryFor } from '../../../support/directory-for.js';
+import { reflect, versions } from '../../../support/rpc/reflection-client.js';
+import { connection } from '../../../support/cluster/command-line.js';
+import { until } from '../../../support/cluster/until.js';
 
 test('one address suffices, also when its node is lost; the journal tells leaders and quorums', async (t) => {
   const directory = join(directoryFor(t, 'operations-'), 'cluster');

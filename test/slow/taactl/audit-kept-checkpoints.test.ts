@@ -5,10 +5,10 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import test from 'ava';
-import { encode } from '../../../../src/base/cbor.js';
-import { policyOfMembership } from '../../../../src/verify/members/membership.js';
-import { copiedDirectory } from '../../../support/taactl/copied-directory.js';
-import { isOneSentence, taactl } from '../../../support/taactl/run.js';
+import { encode } from '../../../src/base/cbor.js';
+import { policyOfMembership } from '../../../src/verify/members/membership.js';
+import { copiedDirectory } from '../../support/taactl/copied-directory.js';
+import { isOneSentence, taactl } from '../../support/taactl/run.js';
 
 test('checkpoints kept from earlier were passed over when a copied directory was verified', async (t) => {
   const { file, verify, signed, size, published, kept } = await copiedDirectory();

@@ -5,18 +5,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { parse } from 'yaml';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { builtinLeapTable, withLeap, type LeapTable } from '../../../src/time/leap-table.js';
+import { LabCluster } from '../../../../src/lab/lab-cluster.js';
+import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
+import { builtinLeapTable, withLeap, type LeapTable } from '../../../../src/time/leap-table.js';
 import {
   circularT,
   circularTRows,
   commonViewPair,
   leapSecondsList,
-} from '../../support/time/transfer-files.js';
-import { isOneSentence, taactl, type Ran } from '../../support/taactl/run.js';
-import { until } from '../../support/cluster/until.js';
-import { commandLine, connection } from '../../support/cluster/command-line.js';
+} from '../../../support/time/transfer-files.js';
+import { isOneSentence, taactl, type Ran } from '../../../support/taactl/run.js';
+import { until } from '../../../support/cluster/until.js';
+import { commandLine, connection } from '../../../support/cluster/command-line.js';
 
 let directory: string;
 let cluster: LabCluster;
