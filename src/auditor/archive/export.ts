@@ -15,7 +15,7 @@ import {
   tilePath,
 } from '../../audit/tiles.js';
 import { FullTile, TreeEdge } from '../../audit/tree.js';
-import { bytesOf, concat, equalBytes } from '../../base/bytes.js';
+import { concat, equalBytes } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { CliError, exitCodes, usageError } from '../../operator/errors.js';
 import type { LogReader } from '../../operator/log-reader.js';
@@ -78,12 +78,7 @@ export async function exportArchive(
     await writer.putListed(exportPath(head.size, 'checkpoint'), head.note);
     await writer.putListed(exportPath(head.size, 'members'), head.members);
     const survey = await copyTree(writer, source, head, progress);
-    const positions = survey.registrations.map((leaf) => `${leaf}\n`).join('');
-    await writer.putListed(exportPath(head.size, 'registrations'), bytesOf(positions));
-    for (const { leaf, checkpoint, token } of survey.anchors) {
-      await writer.putListed(`anchors/${leaf}.checkpoint`, checkpoint);
-      await writer.putListed(`anchors/${leaf}.tst`, token);
-    }
+    for (const [file, bytes] of survey.extracts(head.size)) await writer.putListed(file, bytes);
     const { files, missingBodies } = await copyBodies(writer, source, survey);
     const removedBodies = await writer.finish(head.size, head.note, files);
     return { head, previousSize, written: writer.written, bodies: files.size, removedBodies, missingBodies };

@@ -122,6 +122,7 @@ async function inspectLog(
   // An erasure may be among the records that could not be read.
   const bodies = await inspectBodies(archive, faults.length === 0 ? survey.bodies : new Map(), findings);
   if (faults.length > 0 || 'problem' in own) return null;
+  inspectExtracts(archive, survey.extracts(head.size), findings);
 
   const exports = records.map((each): InspectedExport => {
     const { size, note, members } = each.head;
@@ -137,6 +138,20 @@ async function inspectLog(
     return { ...each, required, erasable };
   });
   return { genesis, head, exports };
+}
+
+/** Nobody signs these files, and whoever changes one can change SHA256SUMS too. A changed list of registrations would hide a device. */
+function inspectExtracts(
+  archive: Archive,
+  expected: ReadonlyMap<string, Uint8Array>,
+  findings: Findings,
+): void {
+  for (const [file, bytes] of expected) {
+    const stored = archive.read(file);
+    if (typeof stored === 'string') findings.addFault({ file, problem: stored });
+    else if (!equalBytes(stored, bytes))
+      findings.addFault({ file, problem: 'does not say what the records of the log say' });
+  }
 }
 
 async function exportedHeads(

@@ -128,7 +128,7 @@ function ledgerOf(archive: Archive, { size, root }: ArchiveHead): Ledger {
   );
 }
 
-/** The list of positions is not signed, but each record is proven: a changed list can hide a device, and cannot rename one. */
+/** The list of positions is not signed, but each record is proven: a changed list can only hide records, which ./inspect.ts finds. */
 async function devicesIn(archive: Archive, log: ArchiveLog, size: number): Promise<readonly NamedDevice[]> {
   const file = exportPath(size, 'registrations');
   const list = archive.unaltered(file);

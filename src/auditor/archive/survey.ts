@@ -1,9 +1,10 @@
 /** Collects from the leaves of a log what an archive holds beside the tree: the detached bodies, and the positions of the registrations. */
 
-import { hexOf } from '../../base/bytes.js';
+import { bytesOf, hexOf } from '../../base/bytes.js';
 import { CborKeyPicker } from '../../base/cbor-pick.js';
 import { orNull } from '../../base/cbor-reader.js';
 import { fieldsOf } from '../../authority/records/index.js';
+import { exportPath } from '../../store/archive/layout.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { bodyFields } from '../record-view.js';
 import { readAnchorRecord, type AnchorRecord } from '../anchors.js';
@@ -14,10 +15,19 @@ export class LogSurvey {
   /** By hexadecimal hash, the first leaf that names each body. Bodies that an order has erased are left out. */
   readonly bodies = new Map<string, number>();
   /** The leaves of the types `registration`, `deregistration` and `units`. */
-  readonly registrations: number[] = [];
+  readonly #registrations: number[] = [];
   readonly anchors: AnchorRecord[] = [];
   /** Only subscribers' details may be erased, because all other bodies are evidence. */
   readonly #erasable = new Set<string>();
+
+  /** The files of an archive that repeat parts of the log, by their paths. @param size the number of leaves taken */
+  extracts(size: number): ReadonlyMap<string, Uint8Array> {
+    const positions = this.#registrations.map((leaf) => `${leaf}\n`).join('');
+    const files = new Map<string, Uint8Array>([[exportPath(size, 'registrations'), bytesOf(positions)]]);
+    for (const { leaf, checkpoint, token } of this.anchors)
+      files.set(`anchors/${leaf}.checkpoint`, checkpoint).set(`anchors/${leaf}.tst`, token);
+    return files;
+  }
 
   /** Takes the leaves in the order of the log. */
   add(index: number, leaf: Uint8Array): void {
@@ -32,7 +42,7 @@ export class LogSurvey {
       if (type === 'subscriber') this.#erasable.add(name);
     }
     if (type === 'registration' || type === 'deregistration' || type === 'units')
-      this.registrations.push(index);
+      this.#registrations.push(index);
     const anchor = type === 'anchor' ? readAnchorRecord(index, leaf) : null;
     if (anchor !== null) this.anchors.push(anchor);
     if (type !== 'subscriberErased') return;

@@ -10,6 +10,7 @@ import { hexOf } from '../../../../src/base/bytes.js';
 import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { utc } from '../../../../src/operator/time-text.js';
+import { checksumOf, encodeChecksumList } from '../../../../src/store/archive/layout.js';
 import { Archive } from '../../../../src/store/archive/reader.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
@@ -76,6 +77,15 @@ test('an altered file of any kind is named, and an export repairs it', async (t)
   for (const { plant } of altered) plant();
   await exportArchive(path, await log.source());
   t.deepEqual(contentsOf(path), whole);
+});
+
+test('a list of registrations that hides a device is named, even if SHA256SUMS agrees with it', async (t) => {
+  const path = await new ArchivedLog().audit(1).growTo(300).exported(t);
+  const [file, empty] = ['exports/300/registrations', new Uint8Array(0)];
+  const checksums = new Map(new Archive(path).checksums).set(file, checksumOf(empty));
+  writeFileSync(join(path, file), empty);
+  writeFileSync(join(path, 'SHA256SUMS'), encodeChecksumList(checksums));
+  t.like(await verified(path), { code: 4, findings: [{ code: 'fileDamaged', where: file }] });
 });
 
 test('an archive of another cluster, or with a forged record under a valid checkpoint, is damaged', async (t) => {
