@@ -74,9 +74,11 @@ export function encryptKeyCopies(
 
 /** Makes the spare sign, and shows that it is not the node's own token. @returns the public key @throws TokenError */
 function proveSpare(config: NodeConfig, own: KeySource, uri: TokenUri): Uint8Array {
-  if ('pem' in own) return proveKey(openTokenKey({ uri, spki: own.spki })).spki;
-  const { spki, custody } = openTokenKey(own, { rejectedPinsFile: rejectedPinsFile(config) });
-  if (isDeepStrictEqual(proveKey(openTokenKey({ uri, spki })).custody.token, custody.token))
+  // A timer repeats the backup, so a wrong PIN would lock the spare.
+  const options = { rejectedPinsFile: rejectedPinsFile(config) };
+  if ('pem' in own) return proveKey(openTokenKey({ uri, spki: own.spki }, options)).spki;
+  const { spki, custody } = openTokenKey(own, options);
+  if (isDeepStrictEqual(proveKey(openTokenKey({ uri, spki }, options)).custody.token, custody.token))
     throw new TokenError(
       'PKCS11_URI_INVALID',
       `--spare-log-key names the token "${custody.token.label}" that the node itself uses; a spare is another token`,
