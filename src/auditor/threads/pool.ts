@@ -99,6 +99,8 @@ export class CheckPool {
     const worker = new Worker(new URL('worker.js', import.meta.url), options);
     const thread: Thread = { worker, waiting: [], keysRevision: null };
     worker.on('message', (answers: readonly unknown[]) => thread.waiting.shift()?.(answers));
+    // Answers are matched to jobs by their order, so one that cannot be read must still take its place.
+    worker.on('messageerror', () => thread.waiting.shift()?.([]));
     // An error is followed by the exit. If a record caused it, the main thread meets the same error and reports it.
     worker.on('error', () => undefined);
     worker.on('exit', () => {

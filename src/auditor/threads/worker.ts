@@ -24,3 +24,5 @@ function answer(job: Job): readonly unknown[] {
 }
 
 parentPort?.on('message', (job: Job) => parentPort?.postMessage(answer(job)));
+// Otherwise the next answer would be taken for that of the unreadable job.
+parentPort?.on('messageerror', () => parentPort?.postMessage([]));
