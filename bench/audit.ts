@@ -75,7 +75,9 @@ export async function audit(args: readonly string[]): Promise<void> {
   const orderly = whenInterrupted(removeDirectory);
   const sides: Side[] = [];
   try {
-    sides.push(await start('this', own('../src'), directory, options));
+    // First, because importing its keys blocks this process, which is also the time reference of every cluster that runs.
+    if (options.hsm) sides.push(await start('softhsm', own('../src'), directory, options));
+    sides.unshift(await start('this', own('../src'), directory, options));
     if (options.beside !== '')
       sides.push(await start('beside', join(resolve(options.beside), 'dist', 'src'), directory, options));
     if (options.undelivered > 0) {
@@ -83,7 +85,6 @@ export async function audit(args: readonly string[]): Promise<void> {
       sides.push(side);
       await leaveUndelivered(side.cluster, options.undelivered);
     }
-    if (options.hsm) sides.push(await start('softhsm', own('../src'), directory, options));
     const rates = new Map<string, number>();
     const receipts = new Map(sides.map((side) => [side, [] as string[]]));
     const quiet = new QuietMoments(options.timeoutMs);
@@ -124,6 +125,7 @@ async function start(
   directory: string,
   { clients, everyMs, profile }: Options,
 ): Promise<Side> {
+  console.error(`starting the cluster "${name}"`);
   const { LabCluster } = (await import(
     pathToFileURL(join(source, 'lab', 'lab-cluster.js')).href
   )) as typeof LabModule;
@@ -181,6 +183,7 @@ function policyFor(everyMs: number): CborMap {
 }
 
 async function measure(side: Side, count: number, options: Options, quiet: QuietMoments, directory: string) {
+  console.error(`auditing ${count} TSAs against the cluster "${side.name}"`);
   const tsas = new Tsas(side, side.holders.slice(0, count), options);
   try {
     await tsas.permitted();
