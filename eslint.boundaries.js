@@ -54,6 +54,7 @@ const modules = {
   operator: [...foundation, 'files', 'wire', 'authority', 'register', 'pki', 'public'],
   auditor: [
     ...foundation,
+    'files',
     'report',
     'operator',
     'wire',

@@ -4,7 +4,7 @@
  */
 
 import { encode, type CborMap } from '../base/cbor.js';
-import { CborReader, decodeMap } from '../base/cbor-reader.js';
+import { type CborReader, decodeMap } from '../base/cbor-reader.js';
 import { durNs, NS_PER_S, taiNs, type DurNs, type TaiNs, SECONDS_PER_DAY } from '../time/types.js';
 import { strictFieldsOf } from '../authority/records/index.js';
 

@@ -1,7 +1,7 @@
 /** What the nodes answer about themselves and their devices. */
 
 import { createHash } from 'node:crypto';
-import { RpcError } from '../wire/rpc-error.js';
+import type { RpcError } from '../wire/rpc-error.js';
 import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
 import type { Connection, ClusterAccess } from './connection.js';
 import type { Client__Output } from '../wire/gen/taa/v1/Client.js';

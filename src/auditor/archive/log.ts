@@ -89,7 +89,7 @@ export async function archiveLog(archive: Archive, head: ArchiveHead): Promise<A
   return {
     ...ledgerLog(ledgerOf(archive, head), explain),
     body,
-    checkpoint: (minSize = 0) =>
+    checkpoint: (minSize) =>
       minSize <= size
         ? Promise.resolve({ note, size, members })
         : Promise.reject(new RpcError('NOT_YET_PUBLISHED', 'the archive ends before this record')),

@@ -36,6 +36,7 @@ const facts = map('The values for the text of the notice. Its kind decides which
   number: optional(report.number),
   correction: optional(uint('The number of the correction, if the report is one.')),
   key: optional(oneOf(['unitKey'], 'Present if the compromised key is that of a time-stamping unit.'), 7),
+  root: optional(text('The hash of the distrusted root’s key, in hexadecimal.'), 7),
   doubt: optional(uint('The id of the doubt.'), 7),
   cause: optional(text('The cause of the doubt.'), 7),
   released: optional(uint('How many of the subscriber’s devices were released.'), 7),
