@@ -48,7 +48,7 @@ async function crowdedConsole(scope: ExecutionContext) {
   const others = Array.from({ length: DEVICES - 1 }, (_, n) => `d-${n.toString(16).padStart(16, '0')}`);
   const year = yearUntil(taiNs(world.cluster.now), [device, ...others]);
   const servers = await nodeOf(scope, world);
-  const { admin, history } = servers.node.doors;
+  const { admin, history } = servers.node.backend;
   const views = admin.clients(device).flatMap((view) =>
     [device, ...others].map((id, n) => ({
       ...view,

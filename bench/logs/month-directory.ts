@@ -34,7 +34,7 @@ export class MonthDirectory {
         this.#grown = listener;
         return () => undefined;
       },
-      notifier: { notify: ({ message }) => console.error(message) },
+      logger: { notify: ({ message }) => console.error(message) },
     });
   }
 

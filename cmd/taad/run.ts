@@ -88,7 +88,7 @@ async function run(file: string, version: string): Promise<void> {
     config,
     version,
     lastEnd,
-    notifier: { notify: (notice) => log({ ...notice }) },
+    logger: { notify: (notice) => log({ ...notice }) },
     fatal: exitOnFatalError,
     removed: (detail) => {
       log({ severity: 'alarm', code: 'NODE_REMOVED', message: detail });

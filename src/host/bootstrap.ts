@@ -21,10 +21,10 @@ export interface BootstrapOptions {
   /** Records how this process ends, where possible. */
   readonly lastEnd: LastExitFile;
   /** Writes one line of JSON for each log event. */
-  readonly notifier: Logger;
+  readonly logger: Logger;
 }
 
-export async function bootstrapNode({ config, notifier, lastEnd }: BootstrapOptions) {
+export async function bootstrapNode({ config, logger, lastEnd }: BootstrapOptions) {
   const { genesisBytes, genesis: verified } = readGenesis(config);
   requireConfigFitsGenesis(config, verified);
   const { genesis } = verified;
@@ -33,10 +33,10 @@ export async function bootstrapNode({ config, notifier, lastEnd }: BootstrapOpti
   const { keys, tls } = openCredentials(config, genesis);
   const listed = readLeapList(config.clock.leapSeconds);
   const leapList = genesis.lab ? extendForLaboratory(listed) : listed;
-  const store = await openStore(config, verified, genesisBytes, notifier);
+  const store = await openStore(config, verified, genesisBytes, logger);
   const howItEnded = lastEnd.begin();
   if (howItEnded !== null)
-    notifier.notify({ severity: 'info', code: 'LAST_END', message: `the last process ended ${howItEnded}` });
+    logger.notify({ severity: 'info', code: 'LAST_END', message: `the last process ended ${howItEnded}` });
   await probeListeners(config.listen);
   const clock = await startNodeClock(config, store, leapList);
   const clockEvents = bufferClockEvents(clock);

@@ -34,7 +34,7 @@ import type { Closers } from './process/closers.js';
 export interface RunningNode {
   readonly options: HostOptions;
   readonly core: NodeCore;
-  readonly world: HostEnvironment;
+  readonly hostEnvironment: HostEnvironment;
   readonly alarms: AlarmAges;
   readonly closers: Closers;
 }
@@ -46,61 +46,61 @@ export const participantOf = (core: NodeCore): NodeCore['raft'] | null =>
   core.impairments().some((reason) => ['SHUTTING_DOWN', 'LOG_SUSPECT'].includes(reason)) ? null : core.raft;
 
 export function openComponents(
-  { options, core, world, closers }: RunningNode,
+  { options, core, hostEnvironment, closers }: RunningNode,
   renewListeners: (tls: TlsMaterial) => void,
 ) {
-  const { config, notifier } = options;
+  const { config, logger } = options;
   // The clock events that were buffered while the node started.
-  const earlier = world.clockEvents();
-  const records = closers.add(new ClockRecorder(core, world.clock, config.clock, notifier, earlier));
-  const counts = new ClockEventCounts(world.clock, earlier);
+  const earlier = hostEnvironment.clockEvents();
+  const records = closers.add(new ClockRecorder(core, hostEnvironment.clock, config.clock, logger, earlier));
+  const counts = new ClockEventCounts(hostEnvironment.clock, earlier);
   const leap = closers.add(
-    new LeapListFile(config.clock.leapSeconds, world.leapList, core, world.clock, notifier),
+    new LeapListFile(config.clock.leapSeconds, hostEnvironment.leapList, core, hostEnvironment.clock, logger),
   );
-  world.usedLeapList = () => leap.list;
-  const delivery = closers.add(startNoticeDelivery(core, config.notices, notifier));
-  const roots = closers.add(new TrustedRoots(core, notifier));
+  hostEnvironment.usedLeapList = () => leap.list;
+  const delivery = closers.add(startNoticeDelivery(core, config.notices, logger));
+  const roots = closers.add(new TrustedRoots(core, logger));
   const useTls = (material: TlsMaterial): void => {
     const tls = roots.restrict(material);
     renewListeners(tls);
-    world.network.renew(tls);
+    hostEnvironment.network.renew(tls);
   };
   const renewal = new CredentialsRenewal({
     config,
     // A new certificate must not rest on a distrusted root.
     get genesis() {
-      return { ...world.genesis, trustAnchors: roots.roots };
+      return { ...hostEnvironment.genesis, trustAnchors: roots.roots };
     },
-    tls: world.tls,
-    contents: world.contents,
+    tls: hostEnvironment.tls,
+    contents: hostEnvironment.contents,
     registeredKey: () => ownMember(core)?.tlsKey ?? null,
     use: useTls,
-    notifier,
+    logger,
   });
   const expiries = (): readonly CertificateExpiry[] => expiriesOf(core, renewal.tls);
   const disk = closers.add(
     new DiskMonitor(
       () => diskSpace(config.dataDirectory),
-      () => world.store.unreadable,
-      notifier,
+      () => hostEnvironment.store.unreadable,
+      logger,
     ),
   );
   const serving = closers.add(
     new ReplicationMonitor({
       raft: () => participantOf(core),
       isCatchingUp: () => core.impairments().includes('CATCHING_UP'),
-      peers: () => world.network.statistics(),
+      peers: () => hostEnvironment.network.statistics(),
       port: config.listen.peers.port,
-      notifier,
+      logger,
     }),
   );
   const history = closers.add(
     new NodeHistory({
       directory: historyDirectoryOf(config.dataDirectory),
       ledger: () => core.ledger,
-      store: world.store.ledger,
+      store: hostEnvironment.store.ledger,
       onGrowth: (listener) => core.onGrowth(listener),
-      notifier,
+      logger,
     }),
   );
   const ntp =
@@ -111,22 +111,22 @@ export function openComponents(
         keysFile: config.keys.ntpFile,
         usageFile: join(config.dataDirectory, 'ntp-usage'),
         node: core,
-        clock: world.clock,
-        logger: notifier,
+        clock: hostEnvironment.clock,
+        logger,
       }),
     );
   const served = closers.add(
-    new NodeBackendAdapter(core, world.clock, {
-      genesisFile: world.genesisBytes,
-      storageEngine: world.store.identity.engine,
+    new NodeBackendAdapter(core, hostEnvironment.clock, {
+      genesisFile: hostEnvironment.genesisBytes,
+      storageEngine: hostEnvironment.store.identity.engine,
       sourceName: core.authority.policy().sourceName,
       reportIssuer: config.notices.issuer,
       leapList: () => leap.list,
       certificateEnds: expiries,
       roots,
       disk,
-      peers: world.peerWatch,
-      administrationOf: (peer) => world.network.administrationOf(peer),
+      peers: hostEnvironment.peerWatch,
+      administrationOf: (peer) => hostEnvironment.network.administrationOf(peer),
       clocks: records,
       notices: delivery,
       serving,
@@ -144,9 +144,9 @@ export function openComponents(
     ),
   );
   closers.add(new BackupRecorder(config.dataDirectory, core));
-  const staff = new StaffReminders(config.notices, notifier);
+  const staff = new StaffReminders(config.notices, logger);
   const compliance = closers.add(
-    new ComplianceMonitor(createComplianceReader(core, history), notifier, async (made) => {
+    new ComplianceMonitor(createComplianceReader(core, history), logger, async (made) => {
       if (core.raft.status().role === 'leader') await staff.remind(made);
     }),
   );
@@ -167,17 +167,17 @@ export function openComponents(
 }
 
 export function renderMetrics(
-  { core, world, alarms }: RunningNode,
+  { core, hostEnvironment, alarms }: RunningNode,
   { records, counts, leap, ends, disk, served, compliance, ntp }: Components,
 ): Promise<string> {
-  const reading = world.clock.reading();
+  const reading = hostEnvironment.clock.reading();
   const { host } = records;
   const { taaAlarm: alarm, taaStop: stop } = core.authority.policy();
   // A clock without any time yet reads 0; cluster time then gives a lower bound.
   const now = reading.best > core.clusterTimeNow ? reading.best : core.clusterTimeNow;
-  return world.metrics.render({
+  return hostEnvironment.metrics.render({
     ...coreSnapshot(core),
-    engine: world.store.identity.engine,
+    engine: hostEnvironment.store.identity.engine,
     impairments: served.impairments(),
     certificates: ends(),
     alarmAges: alarms.ages,
@@ -194,7 +194,7 @@ export function renderMetrics(
       hostOffsetNs: host.offset()?.offsetNs ?? null,
       hostFindings: host.findings.map(({ code }) => code),
     },
-    lanes: world.network.statistics(),
+    lanes: hostEnvironment.network.statistics(),
     compliance: compliance.last,
     ntp: ntp?.counts,
   });

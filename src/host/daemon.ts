@@ -11,8 +11,8 @@ import type { HostOptions } from './environment.js';
 export type { Daemon };
 
 export async function startDaemon(given: HostOptions): Promise<Daemon> {
-  const alarms = new AlarmAges(given.notifier);
-  const options = { ...given, notifier: alarms };
+  const alarms = new AlarmAges(given.logger);
+  const options = { ...given, logger: alarms };
   const bootstrap = await bootstrapNode(options);
   // Most of the program is loaded only now, while the clock waits for its first answers.
   const { runNode } = await import('./serve.js');

@@ -49,9 +49,9 @@ export interface HostOptions extends BootstrapOptions {
   readonly removed: (detail: string) => void;
 }
 
-export async function openHostEnvironment({ config, notifier }: HostOptions, bootstrap: Bootstrap) {
+export async function openHostEnvironment({ config, logger }: HostOptions, bootstrap: Bootstrap) {
   const { genesis, tls, keys, store, clock, leapList } = bootstrap;
-  const peerWatch = new PeerMonitor(() => network.statistics().map(({ peer }) => peer), notifier);
+  const peerWatch = new PeerMonitor(() => network.statistics().map(({ peer }) => peer), logger);
   const knownCertificates = new KnownCertificatesFile(config.dataDirectory);
   const network = createPeerNetwork({
     node: config.node,
@@ -81,14 +81,14 @@ export async function openHostEnvironment({ config, notifier }: HostOptions, boo
     metrics: new Metrics(),
     signingKeys,
     logKey: signingKeys.open('log', keys.source('log')),
-    issuingKeys: new IssuingKeys(config, readIssuingFiles(keys), signingKeys, notifier),
+    issuingKeys: new IssuingKeys(config, readIssuingFiles(keys), signingKeys, logger),
   };
 }
 
 export type HostEnvironment = Awaited<ReturnType<typeof openHostEnvironment>>;
 
 export function createCore(host: HostEnvironment, options: HostOptions, roleChanged: () => void): NodeCore {
-  const { config, notifier } = options;
+  const { config, logger } = options;
   const { store, spool, clock, logKey, issuingKeys } = host;
   const environment: Environment = {
     mono: hostMono,
@@ -118,7 +118,7 @@ export function createCore(host: HostEnvironment, options: HostOptions, roleChan
     requestPeerRounds: mergeRoundRequests((rounds) => clock.requestPeerRounds(rounds)),
     releaseClock: (what, number) => clock.release(what, number),
     releasesOnRecord: (releases) => clock.releasesOnRecord(releases),
-    notifier,
+    logger,
   };
   return new NodeCore({
     environment,

@@ -16,14 +16,14 @@ export async function openStore(
   config: NodeConfig,
   genesis: VerifiedGenesis,
   genesisBytes: Uint8Array,
-  notifier: Logger,
+  logger: Logger,
 ): Promise<DataDirectory> {
   requireRecovered(config.dataDirectory);
   const { engine, notice } = await chooseEngine({
     configured: config.storeEngine ?? undefined,
     recorded: await recordedEngine(config.dataDirectory),
   });
-  if (notice !== null) notifier.notify({ severity: 'info', code: 'STORE_ENGINE', message: notice });
+  if (notice !== null) logger.notify({ severity: 'info', code: 'STORE_ENGINE', message: notice });
   return openDataDirectory({
     path: config.dataDirectory,
     clusterId: genesis.genesis.clusterId,

@@ -43,17 +43,17 @@ export async function runNode(
   await new Promise<void>((resolve) => core.start(resolve));
   leaderMonitor = new LeaderMonitor({
     status: () => participantOf(core)?.status() ?? null,
-    notifier: alarms,
+    logger: alarms,
   });
   leaderMonitor.check();
-  return serve({ options, core, world: hostEnv, alarms, closers: new Closers() });
+  return serve({ options, core, hostEnvironment: hostEnv, alarms, closers: new Closers() });
 }
 
 /** Things close in reverse order: the jobs, the core, the listeners, the components, and last the files and sockets beneath them. */
 async function serve(node: RunningNode): Promise<Daemon> {
-  const { options, core, world, closers } = node;
+  const { options, core, hostEnvironment, closers } = node;
   const stopCore = (): Promise<void> => new Promise((resolve) => core.stop(resolve));
-  closers.add({ close: () => closeHostEnvironment(options, world) });
+  closers.add({ close: () => closeHostEnvironment(options, hostEnvironment) });
   const components = openComponents(node, (tls) => servers.renew(tls));
   const servers: RunningServers = await startListeners(node, components).catch(async (error: unknown) => {
     await stopCore();
@@ -66,29 +66,32 @@ async function serve(node: RunningNode): Promise<Daemon> {
     servers.closeUntrusted(roots.roots);
   });
   // Close the peer streams first: they never end by themselves, and would hold up the servers.
-  closers.add(world.network).start();
+  closers.add(hostEnvironment.network).start();
   // The core hands leadership over and ends its sessions while the listeners still run.
   closers.add({ close: stopCore });
   return { core, reload: startJobs(node, components), stop: () => closers.close() };
 }
 
 async function startListeners(node: RunningNode, components: Components): Promise<RunningServers> {
-  const { options, world, closers } = node;
-  const { config, notifier } = options;
+  const { options, hostEnvironment, closers } = node;
+  const { config, logger } = options;
   const { served } = components;
   await components.ntp?.start();
   const servers = await startServers({
-    clusterId: world.genesis.clusterId,
+    clusterId: hostEnvironment.genesis.clusterId,
     listen: config.listen,
-    tls: components.roots.restrict(world.tls),
+    tls: components.roots.restrict(hostEnvironment.tls),
     backend: served.backend,
-    peers: world.network,
-    calls: world.metrics,
-    metrics: { contentType: world.metrics.contentType, render: () => renderMetrics(node, components) },
+    peers: hostEnvironment.network,
+    calls: hostEnvironment.metrics,
+    metrics: {
+      contentType: hostEnvironment.metrics.contentType,
+      render: () => renderMetrics(node, components),
+    },
     unready: () => served.impairments(),
     unreadyDetails: () => served.impairmentDetails(),
     onAcceptError: (listener, error) =>
-      notifier.notify({
+      logger.notify({
         severity: 'warning',
         code: 'ACCEPT_FAILED',
         message: `listen.${listener} cannot accept connections (${error.message}): this host is short of files or memory; end what uses them up`,
@@ -100,24 +103,27 @@ async function startListeners(node: RunningNode, components: Components): Promis
 
 /** @returns what they do at a reload */
 function startJobs(
-  { options, core, world, closers }: RunningNode,
+  { options, core, hostEnvironment, closers }: RunningNode,
   { renewal, ends, history, records, compliance }: Components,
 ): Daemon['reload'] {
-  const { config, notifier } = options;
+  const { config, logger } = options;
   closers.add(renewal).start();
-  world.issuingKeys.start({
+  hostEnvironment.issuingKeys.start({
     inForce: () => ownMember(core)?.issuingKey ?? null,
     toDestroy: () => core.authority.keysToDestroy(config.node),
     destroyed: (key, done) => core.nodeCommands.keyDestroyed(key, done),
   });
-  closers.add(world.issuingKeys);
-  closers.add(new CertificateExpiryReporter(ends, notifier));
+  closers.add(hostEnvironment.issuingKeys);
+  closers.add(new CertificateExpiryReporter(ends, logger));
   const practice = closers.add(
     new PracticeMonitor({
       authority: () => core.authority,
-      identity: { cluster: world.genesis.clusterId, genesis: hexOf(sha256(world.genesisBytes)) },
-      documents: world.documents,
-      notifier,
+      identity: {
+        cluster: hostEnvironment.genesis.clusterId,
+        genesis: hexOf(sha256(hostEnvironment.genesisBytes)),
+      },
+      documents: hostEnvironment.documents,
+      logger,
       changed: (): void => daily.runAgain(),
     }),
   );
@@ -127,8 +133,8 @@ function startJobs(
       core,
       config,
       history,
-      notifier,
-      clock: world.clock,
+      logger,
+      clock: hostEnvironment.clock,
       host: records.host,
       tls: () => renewal.tls,
     }),

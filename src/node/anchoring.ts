@@ -107,7 +107,7 @@ export class Anchoring {
       return;
     }
     nodeCommands.anchor({ service, checkpoint, failure: answer.failure });
-    this.#node.env.notifier.notify({
+    this.#node.env.logger.notify({
       severity: 'warning',
       code: answer.failure,
       message: `${service} gave no time-stamp for the checkpoint: ${safeText((answer.cause ?? answer.detail).slice(0, 500))}`,
@@ -117,7 +117,7 @@ export class Anchoring {
   #alarm({ url, attempted }: AnchorService): void {
     if (this.#alarmed.get(url) === attempted) return;
     this.#alarmed.set(url, attempted);
-    this.#node.env.notifier.notify({
+    this.#node.env.logger.notify({
       severity: 'warning',
       code: 'ANCHOR_OVERDUE',
       message: `${url} has given no valid time-stamp for two days; the records of type anchorFailed say why. Have it repaired, or name another service under anchors in the policy`,

@@ -187,7 +187,7 @@ export class Components {
   #raftOptions(appliedIndex: number, origin: LedgerOrigin | null): RaftOptions {
     const { env, options, clockGossip, clusterTime, condition } = this.#node;
     const { genesis, node, incarnation, timing, seed, hooks } = options;
-    const participants = new ParticipantMonitor(node, env.notifier);
+    const participants = new ParticipantMonitor(node, env.logger);
     return {
       id: nodeId(node),
       clusterId: genesis.clusterId,
@@ -325,7 +325,7 @@ export class Components {
         this.#tokenAudits?.applied(event);
         if (event.kind === 'membershipChanged') this.members.changed();
         if (event.kind === 'membershipAnomaly')
-          env.notifier.notify({ severity: 'alarm', code: 'MEMBERSHIP_ANOMALY', message: event.detail });
+          env.logger.notify({ severity: 'alarm', code: 'MEMBERSHIP_ANOMALY', message: event.detail });
         this.#callbacks.event(event, entry);
       },
       grown: this.#callbacks.grown,
@@ -370,7 +370,7 @@ export class Components {
   #createMembers(): MembershipReconciler {
     const { env, options } = this.#node;
     const { node, genesis, hooks } = options;
-    const { verifier, mono, transport: network, notifier } = env;
+    const { verifier, mono, transport: network, logger } = env;
     return new MembershipReconciler(
       {
         node,
@@ -378,7 +378,7 @@ export class Components {
         verifier,
         mono,
         network,
-        notifier,
+        logger,
         newest: () => this.publication.newest(),
         removed: (detail) => hooks.removed?.(detail),
         emptied: (detail) => hooks.fatal(new MemberEmptiedError(detail)),

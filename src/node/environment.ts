@@ -139,5 +139,5 @@ export interface Environment {
    * address. Absent: none is known.
    */
   readonly clientAddressOf?: (node: string) => string | null;
-  readonly notifier: Logger;
+  readonly logger: Logger;
 }

@@ -243,7 +243,7 @@ export class Lifecycle {
     this.#suspect = null;
     condition.unable = null;
     condition.clear(SUSPECT.reason);
-    env.notifier.notify({
+    env.logger.notify({
       severity: 'info',
       code: 'LOG_REPAIRED',
       message: 'the damaged part of the log was fetched again; this node takes part again',

@@ -100,11 +100,11 @@ export class NodeCore {
       env,
       options: this.options,
       run: env.random(16),
-      condition: new NodeCondition(env.notifier),
+      condition: new NodeCondition(env.logger),
       signer,
       clusterTime,
       clockGossip: new ClockGossip(env, clusterTime),
-      leapMonitor: new LeapTableMonitor(env.notifier),
+      leapMonitor: new LeapTableMonitor(env.logger),
       lastKnown,
       spool: new Spool({
         node: this.options.node,
@@ -116,7 +116,7 @@ export class NodeCore {
         submit: (...command) => components().signedProposals.submit(...command),
         failed: (error) => {
           const message = `${error.message}; records of restrictions are lost if this process ends before they are committed`;
-          env.notifier.notify({ severity: 'alarm', code: 'SPOOL_FAILED', message });
+          env.logger.notify({ severity: 'alarm', code: 'SPOOL_FAILED', message });
         },
       }),
       measured: new OwnMeasurements(env.mono),

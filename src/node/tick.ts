@@ -35,7 +35,7 @@ export class PeriodicTasks {
   constructor(node: NodeContext) {
     const { env, components } = node;
     this.#node = node;
-    this.#clockMonitor = new ClockStateMonitor(env.notifier);
+    this.#clockMonitor = new ClockStateMonitor(env.logger);
     this.#denials = new Denials(env.mono, (denial, count) =>
       components().nodeCommands.accessDenied(denial, count),
     );
@@ -45,7 +45,7 @@ export class PeriodicTasks {
       // For reading, which is no incident, and which some programs do all day.
       HOUR,
     );
-    this.#formerRemoval = new FormerLedgerRemoval(env.storage.ledger, env.notifier);
+    this.#formerRemoval = new FormerLedgerRemoval(env.storage.ledger, env.logger);
   }
 
   /** Records that a caller was refused. */
@@ -107,7 +107,7 @@ export class PeriodicTasks {
     const { env, options } = this.#node;
     if (this.#hasBeenReady || impairmentsOf(this.#node).length > 0) return;
     this.#hasBeenReady = true;
-    env.notifier.notify({ severity: 'info', code: 'READY', message: `${options.node} takes part` });
+    env.logger.notify({ severity: 'info', code: 'READY', message: `${options.node} takes part` });
   }
 
   #handOver(leads: boolean, reading: ClockReading): void {

@@ -89,8 +89,8 @@ export async function archiveLog(archive: Archive, head: ArchiveHead): Promise<A
   return {
     ...ledgerLog(ledgerOf(archive, head), explain),
     body,
-    checkpoint: (minSize) =>
-      minSize <= size
+    checkpoint: (minSize?: number) =>
+      (minSize ?? 0) <= size
         ? Promise.resolve({ note, size, members })
         : Promise.reject(new RpcError('NOT_YET_PUBLISHED', 'the archive ends before this record')),
   };

@@ -30,7 +30,7 @@ export interface NodeHistoryDeps {
   readonly ledger: () => Ledger;
   readonly store: Pick<DataDirectory['ledger'], 'storedBundle'>;
   readonly onGrowth: (listener: () => void) => () => void;
-  readonly notifier: Logger;
+  readonly logger: Logger;
 }
 
 /** The newest bundles are still in memory. */
@@ -158,7 +158,7 @@ export class NodeHistory {
     if (this.#isClosed || problem === this.#lastProblem) return;
     this.#lastProblem = problem;
     const message = `the history of past audits cannot be written: ${problem}; questions about them go to the other nodes. It is tried again every minute`;
-    this.#deps.notifier.notify({ severity: 'warning', code: 'HISTORY_FAILED', message });
+    this.#deps.logger.notify({ severity: 'warning', code: 'HISTORY_FAILED', message });
   }
 
   #scheduleRetry(ms: number, work: () => void): void {

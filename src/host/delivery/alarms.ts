@@ -35,13 +35,13 @@ const describeFailure = ({
     : `notice ${notice} waits for contact ${contact + 1} (${way}) of subscriber ${subscriber}: ${cause}`;
 
 export class DeliveryAlarms {
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   /** By cause. */
   #current = new Map<string, PendingDelivery>();
   #isRaised = false;
 
-  constructor(notifier: Logger) {
-    this.#notifier = notifier;
+  constructor(logger: Logger) {
+    this.#logger = logger;
   }
 
   get warnings(): readonly string[] {
@@ -64,7 +64,7 @@ export class DeliveryAlarms {
       const known = before.get(key);
       if (known !== undefined && (known.isAlarming || !waiting.isAlarming)) continue;
       const severity = waiting.isAlarming ? 'alarm' : 'warning';
-      this.#notifier.notify({ severity, code: 'NOTICES_WAIT', message: describeFailure(waiting) });
+      this.#logger.notify({ severity, code: 'NOTICES_WAIT', message: describeFailure(waiting) });
       this.#isRaised ||= waiting.isAlarming;
     }
     if (![...this.#current.values()].some(({ isAlarming }) => isAlarming))
@@ -79,7 +79,7 @@ export class DeliveryAlarms {
 
   /** A permanent refusal raises an alarm too: the subscriber has not been notified, and there is no further attempt. */
   refused({ subscriber, contact, notice }: Recipient, reply: string): void {
-    this.#notifier.notify({
+    this.#logger.notify({
       severity: 'alarm',
       code: 'NOTICE_REFUSED',
       message:
@@ -89,7 +89,7 @@ export class DeliveryAlarms {
   }
 
   #clearAlarm(message: string): void {
-    if (this.#isRaised) this.#notifier.notify({ severity: 'info', code: 'NOTICES_WAIT', message });
+    if (this.#isRaised) this.#logger.notify({ severity: 'info', code: 'NOTICES_WAIT', message });
     this.#isRaised = false;
   }
 }

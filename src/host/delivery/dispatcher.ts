@@ -120,12 +120,12 @@ export class Dispatcher {
   constructor(
     host: DispatcherHost,
     transports: Readonly<Record<Channel, Transport | null>>,
-    notifier: Logger,
+    logger: Logger,
     now: () => number = () => performance.now(),
   ) {
     this.#host = host;
     this.#transports = transports;
-    this.#alarms = new DeliveryAlarms(notifier);
+    this.#alarms = new DeliveryAlarms(logger);
     this.#now = now;
     this.#timer = setInterval(() => this.poll(), POLL_MS);
   }

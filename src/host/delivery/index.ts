@@ -21,7 +21,7 @@ export interface Delivery {
   close(): void;
 }
 
-export function startNoticeDelivery(core: NodeCore, config: NoticeConfig, notifier: Logger): Delivery {
+export function startNoticeDelivery(core: NodeCore, config: NoticeConfig, logger: Logger): Delivery {
   const { smtp, issuer } = config;
   const { genesis, node, environment } = core.options;
   const { clusterId: cluster } = genesis;
@@ -41,10 +41,9 @@ export function startNoticeDelivery(core: NodeCore, config: NoticeConfig, notifi
   });
   const reports = new ReportAttachments(core, issuer ?? cluster);
   const email = smtp === null ? null : new SmtpTransport(smtp, cluster);
-  const dispatcher = new Dispatcher(createDispatcherHost(core, reports), { email, webhook }, notifier);
+  const dispatcher = new Dispatcher(createDispatcherHost(core, reports), { email, webhook }, logger);
   const weaknesses = noticeConfigWarnings(config);
-  for (const message of weaknesses)
-    notifier.notify({ severity: 'warning', code: 'MAIL_WITHOUT_TLS', message });
+  for (const message of weaknesses) logger.notify({ severity: 'warning', code: 'MAIL_WITHOUT_TLS', message });
   return {
     get warnings() {
       return [...weaknesses, ...dispatcher.warnings];

@@ -94,8 +94,8 @@ export class ReportAttachments {
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
       const message = `${name} is sent without its pages, which cannot be made here (${why}); taactl report get writes them`;
-      const { notifier } = this.#core.options.environment;
-      if (!this.#isClosed) notifier.notify({ severity: 'warning', code: 'REPORT_FAILED', message });
+      const { logger } = this.#core.options.environment;
+      if (!this.#isClosed) logger.notify({ severity: 'warning', code: 'REPORT_FAILED', message });
       return [];
     }
   }

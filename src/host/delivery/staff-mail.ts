@@ -18,14 +18,14 @@ const keyOf = ({ entry, finding }: DueEntry): string => `${entry} ${finding.colo
 
 export class StaffReminders {
   readonly #config: Pick<NoticeConfig, 'smtp' | 'staff'>;
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   /** The last message that the mail server accepted, by address. */
   readonly #sent = new Map<string, { readonly time: number; readonly keys: readonly string[] }>();
   #problem = '';
 
-  constructor(config: Pick<NoticeConfig, 'smtp' | 'staff'>, notifier: Logger) {
+  constructor(config: Pick<NoticeConfig, 'smtp' | 'staff'>, logger: Logger) {
     this.#config = config;
-    this.#notifier = notifier;
+    this.#logger = logger;
   }
 
   /** Never rejects. A reminder that could not be sent is retried with the next compliance table. */
@@ -46,7 +46,7 @@ export class StaffReminders {
       } catch (error) {
         const message = `${address} cannot be told of entries that are due (${operatorMessage(error)}); see notices.smtp and notices.staff. It is tried again every ten minutes`;
         if (message !== this.#problem)
-          this.#notifier.notify({ severity: 'warning', code: 'ENTRY_DUE', message });
+          this.#logger.notify({ severity: 'warning', code: 'ENTRY_DUE', message });
         this.#problem = message;
       }
     }

@@ -66,13 +66,13 @@ export const expiryWarnings = (expiries: readonly CertificateExpiry[]): readonly
 /** Warns at the start and at 60, 30 and 7 days left; repeats daily, and hourly in the last week. */
 export class CertificateExpiryReporter {
   readonly #expiries: () => readonly CertificateExpiry[];
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   readonly #timer: NodeJS.Timeout;
   readonly #reported = new Map<string, { readonly belowDays: number; readonly at: number }>();
 
-  constructor(expiries: () => readonly CertificateExpiry[], notifier: Logger) {
+  constructor(expiries: () => readonly CertificateExpiry[], logger: Logger) {
     this.#expiries = expiries;
-    this.#notifier = notifier;
+    this.#logger = logger;
     this.#timer = setInterval(() => this.check(performance.now()), HOUR_MS);
     this.check(performance.now());
   }
@@ -91,7 +91,7 @@ export class CertificateExpiryReporter {
       const isDue = reported === undefined || nowMs - reported.at > stage.againMs - HOUR_MS / 2;
       if (!isDue && reported.belowDays === stage.belowDays) continue;
       this.#reported.set(expiry.certificate, { belowDays: stage.belowDays, at: nowMs });
-      this.#notifier.notify({ severity: stage.severity, code: 'CERTIFICATE_ENDS', message });
+      this.#logger.notify({ severity: stage.severity, code: 'CERTIFICATE_ENDS', message });
     }
   }
 

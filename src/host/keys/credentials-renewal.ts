@@ -41,7 +41,7 @@ export interface RenewalOptions {
   readonly registeredKey: () => Uint8Array | null;
   /** Installs the new credentials in the listeners and for outgoing connections. */
   readonly use: (tls: TlsMaterial) => void;
-  readonly notifier: Logger;
+  readonly logger: Logger;
   /** Default: runs `openCredentials` in a worker thread. */
   readonly open?: (request: CredentialsRequest) => Promise<CredentialsAnswer>;
 }
@@ -138,7 +138,7 @@ export class CredentialsRenewal {
     if (!isRequested && problem === this.#lastProblem) return;
     this.#lastProblem = problem;
     const { notAfter } = leafOf(this.#tls);
-    this.#options.notifier.notify({
+    this.#options.logger.notify({
       severity: 'warning',
       code: 'CERTIFICATE_NOT_RENEWED',
       message: `${problem}. The node goes on with the certificate that it has, valid until ${posixLabel(notAfter)}`,
@@ -146,12 +146,12 @@ export class CredentialsRenewal {
   }
 
   #activate(tls: TlsMaterial, isRequested: boolean): void {
-    const { config, notifier, use } = this.#options;
+    const { config, logger, use } = this.#options;
     this.#lastProblem = '';
     const until = posixLabel(leafOf(tls).notAfter);
     if (isSame(tls, this.#tls)) {
       if (isRequested)
-        notifier.notify({
+        logger.notify({
           severity: 'info',
           code: 'NOTHING_RELOADED',
           message: `SIGHUP: the TLS certificate of ${config.node} has not changed (valid until ${until}); restart the node to take up other changed files`,
@@ -160,7 +160,7 @@ export class CredentialsRenewal {
     }
     this.#tls = tls;
     use(tls);
-    notifier.notify({
+    logger.notify({
       severity: 'info',
       code: 'CERTIFICATE_RENEWED',
       message: `${config.node} took up the TLS certificate in ${config.keys.tlsCertificate}, valid until ${until}`,

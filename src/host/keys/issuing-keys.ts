@@ -31,7 +31,7 @@ export interface OrderedKeys {
 export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   readonly #config: Pick<NodeConfig, 'keys'>;
   readonly #signingKeys: SigningKeys;
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   readonly #open: () => Promise<IssuingAnswer>;
   #present: SigningKey;
   #next: SigningKey | null;
@@ -49,12 +49,12 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     config: NodeConfig,
     files: IssuingFiles,
     signingKeys: SigningKeys,
-    notifier: Logger,
+    logger: Logger,
     open = (): Promise<IssuingAnswer> => openKeysInWorker({ issuingOf: config }),
   ) {
     this.#config = config;
     this.#signingKeys = signingKeys;
-    this.#notifier = notifier;
+    this.#logger = logger;
     this.#open = open;
     this.#present = signingKeys.open('issuing', files.present);
     this.#next = files.next === null ? null : signingKeys.open('issuing.next', files.next);
@@ -180,7 +180,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     this.#former = null;
     this.#present = next;
     this.#next = null;
-    this.#notifier.notify({
+    this.#logger.notify({
       severity: 'info',
       code: 'ISSUING_KEY_REPLACED',
       message: 'the new issuing key is in force, and the old one was destroyed; destroy its copies, too',
@@ -192,7 +192,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     const now = performance.now();
     if (message === this.#lastWarning.message && now - this.#lastWarning.at < DAY_MS) return;
     this.#lastWarning = { message, at: now };
-    this.#notifier.notify({ severity: 'warning', code: 'ISSUING_KEY_NOT_REPLACED', message });
+    this.#logger.notify({ severity: 'warning', code: 'ISSUING_KEY_NOT_REPLACED', message });
   }
 }
 

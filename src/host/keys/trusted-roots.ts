@@ -8,13 +8,13 @@ import { isIssuedUnder, trustedRoots } from '../../verify/roots.js';
 
 export class TrustedRoots {
   readonly #core: NodeCore;
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   #warnings: readonly string[] = [];
   #stop: () => void = () => undefined;
 
-  constructor(core: NodeCore, notifier: Logger) {
+  constructor(core: NodeCore, logger: Logger) {
     this.#core = core;
-    this.#notifier = notifier;
+    this.#logger = logger;
   }
 
   /** DER certificates. */
@@ -37,7 +37,7 @@ export class TrustedRoots {
       isIssuedUnder(tls.chain, roots, Date.now() / 1000, nodeVerifier);
     const message = `the TLS certificate of ${node} is issued under a distrusted root, so nodes and TSAs refuse it; put one of another root in its place (taactl ca issue --role node --public-key)`;
     if (!isUsable && this.#warnings.length === 0)
-      this.#notifier.notify({ severity: 'alarm', code: 'ROOT_DISTRUSTED', message });
+      this.#logger.notify({ severity: 'alarm', code: 'ROOT_DISTRUSTED', message });
     this.#warnings = isUsable ? [] : [message];
     return { ...tls, trustAnchors: roots };
   }

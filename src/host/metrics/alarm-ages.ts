@@ -4,13 +4,13 @@ import type { Logger } from '../../node/environment.js';
 
 /** Wraps a logger, and forwards every log event to it. */
 export class AlarmAges implements Logger {
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   readonly #now: () => number;
   /** When each alarm was raised, by code, in monotonic ms: the alarm may be about the host's wall clock. */
   readonly #raised = new Map<string, number>();
 
-  constructor(notifier: Logger, now = (): number => performance.now()) {
-    this.#notifier = notifier;
+  constructor(logger: Logger, now = (): number => performance.now()) {
+    this.#logger = logger;
     this.#now = now;
   }
 
@@ -19,7 +19,7 @@ export class AlarmAges implements Logger {
     if (severity === 'alarm') this.#raised.set(code, this.#now());
     // An info event with the same code clears the alarm.
     if (severity === 'info') this.#raised.delete(code);
-    this.#notifier.notify(event);
+    this.#logger.notify(event);
   }
 
   /** The age in seconds of each active alarm, by code. */

@@ -62,7 +62,7 @@ export function recordFinder(ledger: NodeCore['ledger'], history: NodeHistory): 
 
 export class ComplianceMonitor {
   readonly #readInputs: ReadComplianceInputs;
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   readonly #onTable: (compliance: Compliance) => Promise<void>;
   #timer: NodeJS.Timeout;
   #isClosed = false;
@@ -73,12 +73,12 @@ export class ComplianceMonitor {
   /** @param onTable called with each new table */
   constructor(
     readInputs: ReadComplianceInputs,
-    notifier: Logger,
+    logger: Logger,
     onTable = (_: Compliance): Promise<void> => Promise.resolve(),
   ) {
     this.#onTable = onTable;
     this.#readInputs = readInputs;
-    this.#notifier = notifier;
+    this.#logger = logger;
     this.#timer = setTimeout(() => void this.refresh(), FIRST_DELAY_MS);
   }
 
@@ -131,7 +131,7 @@ export class ComplianceMonitor {
   #warnOnce(code: 'COMPLIANCE' | 'ENTRY_DUE', message: string): void {
     if (this.#isClosed || this.#logged.messages.has(message)) return;
     this.#logged.messages.add(message);
-    this.#notifier.notify({ severity: 'warning', code, message });
+    this.#logger.notify({ severity: 'warning', code, message });
   }
 }
 

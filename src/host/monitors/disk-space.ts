@@ -42,17 +42,17 @@ const readWarning = (what: string): string =>
 export class DiskMonitor {
   readonly #read: () => Promise<DiskSpace>;
   readonly #unreadable: () => readonly string[];
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   readonly #timer: NodeJS.Timeout;
   #space: DiskSpace | null = null;
   /** Checks to skip before the next warning. */
   #checksToSkip = 0;
   readonly #reported = new Set<string>();
 
-  constructor(read: () => Promise<DiskSpace>, unreadable: () => readonly string[], notifier: Logger) {
+  constructor(read: () => Promise<DiskSpace>, unreadable: () => readonly string[], logger: Logger) {
     this.#read = read;
     this.#unreadable = unreadable;
-    this.#notifier = notifier;
+    this.#logger = logger;
     this.#timer = setInterval(() => void this.check(), CHECK_MS);
     void this.check();
   }
@@ -78,14 +78,14 @@ export class DiskMonitor {
     if (this.#checksToSkip > 0 || this.#spaceWarnings.length === 0) return;
     this.#checksToSkip = CHECKS_A_DAY;
     for (const message of this.#spaceWarnings)
-      this.#notifier.notify({ severity: 'warning', code: 'DISK_SPACE', message });
+      this.#logger.notify({ severity: 'warning', code: 'DISK_SPACE', message });
   }
 
   #reportUnreadable(): void {
     for (const what of this.#unreadable()) {
       if (this.#reported.has(what)) continue;
       this.#reported.add(what);
-      this.#notifier.notify({ severity: 'warning', code: 'STORAGE_READ_FAILED', message: readWarning(what) });
+      this.#logger.notify({ severity: 'warning', code: 'STORAGE_READ_FAILED', message: readWarning(what) });
     }
   }
 

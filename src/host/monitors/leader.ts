@@ -9,7 +9,7 @@ const ELECTION_MS = 5_000;
 export interface LeaderMonitorOptions {
   /** Null while the node takes no part in consensus. */
   readonly status: () => Pick<RaftStatus, 'id' | 'leader' | 'term'> | null;
-  readonly notifier: Logger;
+  readonly logger: Logger;
   /** Unit: ms. */
   readonly now?: () => number;
 }
@@ -44,7 +44,7 @@ export class LeaderMonitor {
     if (this.#leaderless.isTold || this.#now() - this.#leaderless.since < ELECTION_MS) return;
     this.#leaderless.isTold = true;
     const remedy = 'nothing is certified here; bring back the other nodes, or the links to them';
-    this.#options.notifier.notify(
+    this.#options.logger.notify(
       // Only a warning at the start, because the first node of a cluster always waits for the second.
       this.#lastLeader === null
         ? { severity: 'warning', code: 'NO_QUORUM', message: `no quorum since the start: ${remedy}` }
@@ -57,10 +57,10 @@ export class LeaderMonitor {
   }
 
   #onLeader(leader: string, term: number, isSelf: boolean): void {
-    const { notifier } = this.#options;
+    const { logger } = this.#options;
     if (this.#leaderless?.isTold === true) {
       const seconds = Math.round((this.#now() - this.#leaderless.since) / 1000);
-      notifier.notify({
+      logger.notify({
         severity: 'info',
         code: 'NO_QUORUM',
         message: `there is a quorum again, after ${seconds} s`,
@@ -72,6 +72,6 @@ export class LeaderMonitor {
     this.#lastLeader = { leader, term };
     const after = before === null || before.leader === leader ? '' : `, after ${before.leader}`;
     const message = `${leader}${isSelf ? ' (this node)' : ''} leads in term ${term}${after}`;
-    notifier.notify({ severity: 'info', code: 'LEADER_CHANGED', message });
+    logger.notify({ severity: 'info', code: 'LEADER_CHANGED', message });
   }
 }

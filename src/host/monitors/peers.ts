@@ -19,7 +19,7 @@ interface Lost {
 
 export class PeerMonitor {
   readonly #members: () => readonly string[];
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   readonly #now: () => number;
   readonly #timer: NodeJS.Timeout;
   readonly #lost = new Map<string, Lost>();
@@ -27,9 +27,9 @@ export class PeerMonitor {
   readonly #reportedExpiries = new Map<string, PosixSeconds>();
 
   /** @param members the peers that this node dials; removed ones are forgotten */
-  constructor(members: () => readonly string[], notifier: Logger, now = (): number => performance.now()) {
+  constructor(members: () => readonly string[], logger: Logger, now = (): number => performance.now()) {
     this.#members = members;
-    this.#notifier = notifier;
+    this.#logger = logger;
     this.#now = now;
     this.#timer = setInterval(() => this.check(), CHECK_MS);
   }
@@ -54,7 +54,7 @@ export class PeerMonitor {
     }
     this.#lost.delete(peer);
     if (before?.told === true)
-      this.#notifier.notify({
+      this.#logger.notify({
         severity: 'info',
         code: 'PEER_UNREACHABLE',
         message: `${peer} is heard again`,
@@ -65,7 +65,7 @@ export class PeerMonitor {
   #reportExpiry(peer: string, ended: PosixSeconds): void {
     if (this.#reportedExpiries.get(peer) === ended) return;
     this.#reportedExpiries.set(peer, ended);
-    this.#notifier.notify({
+    this.#logger.notify({
       severity: 'alarm',
       code: 'CERTIFICATE_ENDS',
       message: `the TLS certificate of ${peer} ended at ${posixLabel(ended)}: it remains a member by its key, but TSAs and people can no longer connect to it; put a new certificate in its place`,
@@ -79,7 +79,7 @@ export class PeerMonitor {
       else if (!lost.told && this.#now() - lost.since >= UNREACHABLE_AFTER_MS) {
         this.#lost.set(peer, { ...lost, told: true });
         const message = warning(peer, lost.why);
-        this.#notifier.notify({ severity: 'warning', code: 'PEER_UNREACHABLE', message });
+        this.#logger.notify({ severity: 'warning', code: 'PEER_UNREACHABLE', message });
       }
     }
   }

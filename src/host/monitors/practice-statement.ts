@@ -41,7 +41,7 @@ export interface PracticeMonitorDeps {
   readonly authority: () => Pick<Authority, 'register' | 'policy' | 'membership'>;
   readonly identity: Pick<PracticeTerms, 'cluster' | 'genesis'>;
   readonly documents: Pick<DocumentStore, 'get'>;
-  readonly notifier: Logger;
+  readonly logger: Logger;
   /** Called when `examined` changes, except at the first check. */
   readonly changed: () => void;
 }
@@ -179,7 +179,7 @@ export class PracticeMonitor {
     if (said === this.#logged.get(code)) return;
     if (said === undefined) this.#logged.delete(code);
     else this.#logged.set(code, said);
-    this.#node.notifier.notify(
+    this.#node.logger.notify(
       problem === false
         ? { severity: 'info', code, message: 'the TAA policy is in order again' }
         : { severity, code, message: problem },

@@ -28,7 +28,7 @@ export interface ReplicationMonitorOptions {
   readonly peers: () => readonly Pick<PeerLaneStatistics, 'peer' | 'lane' | 'sending'>[];
   /** The port of the peers listener. */
   readonly port: number;
-  readonly notifier: Logger;
+  readonly logger: Logger;
   /** Unit: ms. */
   readonly now?: () => number;
 }
@@ -89,11 +89,11 @@ export class ReplicationMonitor {
   }
 
   #logChange(impairment: Impairment | null): void {
-    const { notifier } = this.#options;
+    const { logger } = this.#options;
     if (impairment !== null && impairment.reason !== this.#loggedReason)
-      notifier.notify({ severity: 'alarm', code: impairment.reason, message: impairment.detail });
+      logger.notify({ severity: 'alarm', code: impairment.reason, message: impairment.detail });
     if (impairment === null && this.#loggedReason !== null)
-      notifier.notify({
+      logger.notify({
         severity: 'info',
         code: this.#loggedReason,
         message: 'what is committed arrives here again',

@@ -117,7 +117,7 @@ export class MonthlyReports {
       const message =
         `${report.node} reported other bytes for ${subscriber} on ${formatMonth(month)} than this node derives from its log: ` +
         'compare them with taactl report verify, and find out which node is wrong';
-      options.environment.notifier.notify({ severity: 'alarm', code: 'REPORT_DIFFERS', message });
+      options.environment.logger.notify({ severity: 'alarm', code: 'REPORT_DIFFERS', message });
     } else if (typeof found !== 'string') {
       // Store a copy, because the site that made the report may be lost before anybody has fetched the file.
       await this.#store(found);
@@ -147,7 +147,7 @@ export class MonthlyReports {
     this.#retryAt.set(nameOf(task), performance.now() + RETRY_MS);
     const reason = error instanceof Error ? error.message : String(error);
     const message = `the report of ${task.subscriber} on ${formatMonth(task.month)} cannot be made here: ${reason}`;
-    this.#core.options.environment.notifier.notify({ severity: 'warning', code: 'REPORT_FAILED', message });
+    this.#core.options.environment.logger.notify({ severity: 'warning', code: 'REPORT_FAILED', message });
   }
 }
 

@@ -52,7 +52,7 @@ export interface NodeReportDeps {
   readonly history: NodeHistory;
   readonly practice: Pick<PracticeMonitor, 'examined' | 'url'>;
   readonly tls: () => TlsMaterial;
-  readonly notifier: Logger;
+  readonly logger: Logger;
 }
 
 const CLOCK_WAIT_S = 1_800;
@@ -66,7 +66,7 @@ export function startDailyReport(node: NodeReportDeps): DailyJob {
       // The history is not ready yet, or the node stops.
       if (error instanceof RpcError || closed.aborted) return false;
       const message = `the daily report of this node cannot be made: ${operatorMessage(error)}. It is tried again every minute`;
-      if (message !== logged) node.notifier.notify({ severity: 'warning', code: 'NODE_REPORT', message });
+      if (message !== logged) node.logger.notify({ severity: 'warning', code: 'NODE_REPORT', message });
       logged = message;
       return false;
     }

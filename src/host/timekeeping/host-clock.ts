@@ -73,7 +73,7 @@ export class HostClockMonitor {
   readonly #core: NodeCore;
   readonly #clock: ClockService;
   readonly #config: ClockConfig;
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   #checking: NodeJS.Timeout | null = null;
   #comparing: NodeJS.Timeout;
   /** The findings of the last check of chronyd; null before the first. */
@@ -84,11 +84,11 @@ export class HostClockMonitor {
   #findings: readonly HostClockFinding[] | null = null;
   #closed = false;
 
-  constructor(core: NodeCore, clock: ClockService, config: ClockConfig, notifier: Logger) {
+  constructor(core: NodeCore, clock: ClockService, config: ClockConfig, logger: Logger) {
     this.#core = core;
     this.#clock = clock;
     this.#config = config;
-    this.#notifier = notifier;
+    this.#logger = logger;
     void this.check();
     this.#comparing = setTimeout(() => this.#compare(), COMPARE_RETRY_MS);
   }
@@ -160,7 +160,7 @@ export class HostClockMonitor {
     for (const { code, detail } of findings) {
       if (before?.some((earlier) => earlier.code === code)) continue;
       const severity = code === 'hostClockWrong' ? 'alarm' : 'warning';
-      this.#notifier.notify({ severity, code: 'HOST_CLOCK', message: detail });
+      this.#logger.notify({ severity, code: 'HOST_CLOCK', message: detail });
       this.#core.nodeCommands.clockAnomaly(code, 'host clock', detail);
     }
     if (findings.length > 0) return;
@@ -168,7 +168,7 @@ export class HostClockMonitor {
     const detail = isChecked
       ? 'the host is disciplined by chronyd, within the slew bound that is assumed'
       : 'the clock of this host agrees with the TAA clock again';
-    this.#notifier.notify({ severity: 'info', code: 'HOST_CLOCK', message: detail });
+    this.#logger.notify({ severity: 'info', code: 'HOST_CLOCK', message: detail });
     if (isChecked) this.#core.nodeCommands.clockAnomaly('hostClockInOrder', 'host clock', detail);
   }
 }

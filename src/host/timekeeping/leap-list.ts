@@ -47,7 +47,7 @@ export class LeapListFile {
   readonly #file: string | null;
   readonly #core: NodeCore;
   readonly #clock: ClockService;
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   readonly #timer: NodeJS.Timeout;
   #list: LeapTable;
   /** The file's stamp when it was last read here. Initially empty, because the file may have changed since the clock was started. */
@@ -55,12 +55,12 @@ export class LeapListFile {
   #approved: ApprovedLeap | null = null;
 
   /** @param list as read when the clock was started */
-  constructor(file: string | null, list: LeapTable, core: NodeCore, clock: ClockService, notifier: Logger) {
+  constructor(file: string | null, list: LeapTable, core: NodeCore, clock: ClockService, logger: Logger) {
     this.#file = file;
     this.#list = list;
     this.#core = core;
     this.#clock = clock;
-    this.#notifier = notifier;
+    this.#logger = logger;
     this.#poll();
     this.#timer = setInterval(() => this.#poll(), POLL_MS);
     this.#timer.unref();
@@ -93,7 +93,7 @@ export class LeapListFile {
       return true;
     } catch (error) {
       const message = `${(error as Error).message}; the list that was read before stays in use`;
-      this.#notifier.notify({ severity: 'alarm', code: 'LEAP_TABLE_UNREADABLE', message });
+      this.#logger.notify({ severity: 'alarm', code: 'LEAP_TABLE_UNREADABLE', message });
       return false;
     }
   }

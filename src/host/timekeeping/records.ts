@@ -49,7 +49,7 @@ export function bufferClockEvents(clock: ClockService): () => readonly ClockEven
 export class ClockRecorder {
   readonly #core: NodeCore;
   readonly #clock: ClockService;
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   readonly #unsubscribe: () => void;
   readonly #recorded = new Map<string, MonoNs>();
 
@@ -64,14 +64,14 @@ export class ClockRecorder {
     core: NodeCore,
     clock: ClockService,
     config: ClockConfig,
-    notifier: Logger,
+    logger: Logger,
     earlier: readonly ClockEvent[],
   ) {
     this.#core = core;
     this.#clock = clock;
-    this.#notifier = notifier;
-    this.host = new HostClockMonitor(core, clock, config, notifier);
-    this.#concerns = new ClockWarnings(clock, notifier);
+    this.#logger = logger;
+    this.host = new HostClockMonitor(core, clock, config, logger);
+    this.#concerns = new ClockWarnings(clock, logger);
     for (const source of config.sources) if ('nts' in source) this.#recordException(source.name);
     const unsubscribe = [
       clock.on((event) => this.#onEvent(event)),
@@ -137,7 +137,7 @@ export class ClockRecorder {
     this.#concerns.onAnomaly(event);
     const told = loggedAnomalies[code];
     const message = `${source === null ? '' : `${source}: `}${detail}`;
-    if (told !== undefined) this.#notifier.notify({ ...told, message });
+    if (told !== undefined) this.#logger.notify({ ...told, message });
     this.#core.nodeCommands.clockAnomaly(code, source ?? '', detail);
   }
 

@@ -47,15 +47,15 @@ export function budgetWarning(
 
 export class ClockWarnings {
   readonly #clock: Pick<ClockService, 'status' | 'reading'>;
-  readonly #notifier: Logger;
+  readonly #logger: Logger;
   readonly #timer: NodeJS.Timeout;
   /** By source, why its responses are not used. */
   readonly #refused = new Map<string, string>();
   #budget: BudgetWarning | null = null;
 
-  constructor(clock: Pick<ClockService, 'status' | 'reading'>, notifier: Logger) {
+  constructor(clock: Pick<ClockService, 'status' | 'reading'>, logger: Logger) {
     this.#clock = clock;
-    this.#notifier = notifier;
+    this.#logger = logger;
     this.#timer = setInterval(() => void this.check(), CHECK_MS);
   }
 
@@ -78,7 +78,7 @@ export class ClockWarnings {
     const before = this.#budget;
     this.#budget = budgetWarning(status, state === 'synchronised' || state === 'holdover');
     if (this.#budget?.isWaiting !== true || before?.isWaiting === true) return;
-    this.#notifier.notify({ severity: 'warning', code: 'CLOCK_SOURCE', message: this.#budget.message });
+    this.#logger.notify({ severity: 'warning', code: 'CLOCK_SOURCE', message: this.#budget.message });
   }
 
   close(): void {

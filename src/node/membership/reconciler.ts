@@ -46,7 +46,7 @@ export interface MembersOptions {
   readonly verifier: SignatureVerifier;
   readonly mono: () => MonoNs;
   readonly network: PeerNetwork;
-  readonly notifier: Logger;
+  readonly logger: Logger;
   readonly newest: () => { readonly size: number; readonly note: Uint8Array } | null;
   /** Called when this node has been removed from the cluster for good. */
   readonly removed: (detail: string) => void;
@@ -239,7 +239,7 @@ export class MembershipReconciler {
     if (!isLasting || problem === this.#problem) return;
     this.#problem = problem;
     const remedy = reason === 'noQuorum' ? '; they will once enough of those who stay run again' : '';
-    this.#options.notifier.notify({
+    this.#options.logger.notify({
       severity: 'warning',
       code: 'MEMBERSHIP_NOT_POSSIBLE',
       message: `the ordered members do not come into force: ${problem}${remedy}`,
@@ -332,7 +332,7 @@ export class MembershipReconciler {
       const now = mono();
       if (this.#notMemberReportedAt !== null && now - this.#notMemberReportedAt < REPORT_INTERVAL) return;
       this.#notMemberReportedAt = now;
-      this.#options.notifier.notify({
+      this.#options.logger.notify({
         severity: 'warning',
         code: 'NOT_A_MEMBER',
         message: `${peer} says that ${node} is not a member; an administrator orders it in with taactl node add, then it joins by itself`,

@@ -21,7 +21,7 @@ export interface AdmissionLimits {
   /** How many clients are admitted at the same time. */
   readonly places: number;
   /** How long a client waits for a place before it is turned away. */
-  readonly patience: DurNs;
+  readonly maxWait: DurNs;
   /** The longest pause that is asked of a client. */
   readonly longestPause: DurNs;
 }
@@ -29,13 +29,13 @@ export interface AdmissionLimits {
 /** Released SDKs leave a node that has not answered Hello within three seconds, handshakes included. */
 export const ADMISSION_LIMITS: AdmissionLimits = {
   places: 16,
-  patience: durNs(2n * NS_PER_S),
+  maxWait: durNs(2n * NS_PER_S),
   longestPause: durNs(60n * NS_PER_S),
 };
 
 /** A client that stated in its Hello how long it is willing to wait. */
 export interface PatientClient {
-  readonly patience: DurNs;
+  readonly maxWait: DurNs;
   /** Called at once if the client is queued, with its estimated waiting time. */
   readonly inLine: (expected: DurNs) => void;
 }
@@ -100,13 +100,13 @@ export class AdmissionQueue {
   ): () => void {
     if (this.#entering < this.#limits.places) return this.#begin(begin);
     const expected = durNs(this.#interval * BigInt(this.#waiting.size + 1));
-    const { patience } = patient ?? this.#limits;
-    if (expected > patience) {
+    const { maxWait } = patient ?? this.#limits;
+    if (expected > maxWait) {
       this.#turnAway(turnedAway, expected);
       return () => undefined;
     }
     patient?.inLine(expected);
-    const longest = patient === null ? patience : durNs(TIMES_EXPECTED * expected + this.#limits.patience);
+    const longest = patient === null ? maxWait : durNs(TIMES_EXPECTED * expected + this.#limits.maxWait);
     let isGone = false;
     let leave = (): void => {
       one.cancel();

@@ -258,7 +258,7 @@ export class AuditSession {
       (pause) => this.#fail(busy(pause)),
       patience === undefined
         ? null
-        : { patience, inLine: (expected) => this.#write({ kind: 'inLine', expected }) },
+        : { maxWait: patience, inLine: (expected) => this.#write({ kind: 'inLine', expected }) },
     );
     // The session may have ended before it had a place to release.
     if (this.#closed) this.#finishAdmission();

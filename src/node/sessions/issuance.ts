@@ -87,7 +87,7 @@ export class Issuance {
    */
   #refuseForged(audit: Audit, reading: ClockReading): void {
     const message = `audit ${audit.sequence} of ${audit.device} stands in the log as measured by this node, which never did: somebody else wrote it`;
-    this.#env.notifier.notify({ severity: 'alarm', code: 'FORGED_MEASUREMENT', message });
+    this.#env.logger.notify({ severity: 'alarm', code: 'FORGED_MEASUREMENT', message });
     this.#take({ kind: 'void', audit, reason: 'NOT_CONFIRMED' }, reading);
   }
 
@@ -184,7 +184,7 @@ export class Issuance {
       if (error !== null || signature === undefined) {
         // The key could not be used: alarm, and try again at the next tick until the deadline voids the audit.
         const message = `the issuing key could not be used: ${error?.message ?? 'no signature'}; check the key store`;
-        this.#env.notifier.notify({ severity: 'alarm', code: 'SIGNING_FAILED', message });
+        this.#env.logger.notify({ severity: 'alarm', code: 'SIGNING_FAILED', message });
         failed();
         return;
       }

@@ -44,7 +44,7 @@ export class Sessions {
     this.#certified = certified;
     this.#noticeRenderer = noticeRenderer;
     this.#admissionQueue = new AdmissionQueue(node.env.timers, node.env.mono);
-    this.#reported = new ReportedStops(node.env.notifier);
+    this.#reported = new ReportedStops(node.env.logger);
     // A client knows the address of the node that it has reached.
     this.#members = new MembersAnnouncement((id) =>
       id === node.options.node ? null : (node.env.clientAddressOf?.(id) ?? null),

@@ -53,14 +53,14 @@ export interface TokenKeyStatus {
 }
 
 export class SupervisedSigner implements NodeSigner {
-  readonly #env: Pick<Environment, 'signer' | 'mono' | 'verifier' | 'notifier'>;
+  readonly #env: Pick<Environment, 'signer' | 'mono' | 'verifier' | 'logger'>;
   readonly #member: () => Pick<Member, 'kind' | 'issuingKey' | 'logKey'> | undefined;
   readonly #queues = new Map<string, TokenQueue>();
   readonly #states: Readonly<Record<SigningKey, KeyState>>;
 
   /** @param member this node in the applied state; undefined while it is none */
   constructor(
-    env: Pick<Environment, 'signer' | 'mono' | 'verifier' | 'notifier'>,
+    env: Pick<Environment, 'signer' | 'mono' | 'verifier' | 'logger'>,
     member: () => Pick<Member, 'kind' | 'issuingKey' | 'logKey'> | undefined,
   ) {
     this.#env = env;
@@ -227,14 +227,14 @@ export class SupervisedSigner implements NodeSigner {
     if (state.problem === before) return;
     if (before === null) state.since = now;
     if (state.problem !== null)
-      this.#env.notifier.notify({
+      this.#env.logger.notify({
         severity: 'alarm',
         code: 'SIGNER_UNAVAILABLE',
         message: this.#detail(key),
       });
     // An event of severity info calls off the alarm with its code.
     else if (before !== NOT_TRIED && this.refusal() === null)
-      this.#env.notifier.notify({
+      this.#env.logger.notify({
         severity: 'info',
         code: REASON,
         message: 'called off: the token signs again',

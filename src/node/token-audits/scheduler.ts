@@ -229,7 +229,7 @@ export class TokenAuditScheduler {
     else this.#logged.set(id, problem.failure);
     if (problem === null || problem.failure === known) return;
     const cause = safeText((problem.cause ?? problem.detail).slice(0, 500));
-    this.#node.env.notifier.notify({
+    this.#node.env.logger.notify({
       severity: 'warning',
       code: problem.failure,
       message: `the audit by token of ${identity} (${id}) got no usable token: ${cause}`,

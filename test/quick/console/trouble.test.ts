@@ -89,8 +89,8 @@ const overviewOf = async (
 /** taactl as an auditor of that node. */
 function commandLine(t: ExecutionContext, { servers, node }: TestServers) {
   // Only a laboratory takes a key without a passphrase.
-  const status = node.doors.admin.status();
-  node.doors.admin.status = () => ({ ...status, laboratory: true });
+  const status = node.backend.admin.status();
+  node.backend.admin.status = () => ({ ...status, laboratory: true });
   const directory = directoryFor(t, 'console-trouble-');
   const file = (name: string, contents: string | Uint8Array): string => {
     writeFileSync(join(directory, name), contents, { mode: 0o600 });
@@ -128,7 +128,7 @@ test.serial(
   async (t) => {
     const { world } = audited();
     const node = await nodeOf(t, world);
-    const { admin } = node.node.doors;
+    const { admin } = node.node.backend;
     const clients = admin.clients(null).map((view) => ({ ...view, held: true }));
     admin.clients = () => clients;
     t.regex(
@@ -165,9 +165,9 @@ test.serial(
     const { world } = audited();
     const node = await nodeOf(t, world);
     world.order({ command: 'stopClient', device: world.device, reason: 'inspection' });
-    const [stop] = await (await nodeOf(t, world)).node.doors.holdings.concerns('s-1');
+    const [stop] = await (await nodeOf(t, world)).node.backend.holdings.concerns('s-1');
     world.order({ command: 'releaseClient', device: world.device, reason: 'inspected' });
-    node.node.doors.holdings.concerns = () =>
+    node.node.backend.holdings.concerns = () =>
       Promise.resolve(
         [...concernKinds, 'novelty'].map((kind) => ({ ...stop, kind }) as NonNullable<typeof stop>),
       );
@@ -178,7 +178,7 @@ test.serial(
 
     const later = await overviewOf(t, world, 'subscriber');
     t.like(later.otherMatters, [{ status: 'ended', reason: 'inspection', title: { en: 'Ordered to stop' } }]);
-    node.node.doors.holdings.concerns = () => Promise.reject(new RpcError('CATCHING_UP'));
+    node.node.backend.holdings.concerns = () => Promise.reject(new RpcError('CATCHING_UP'));
     t.notRegex((await overviewOf(t, world, 'subscriber', node)).said(), /All is well/);
   },
 );
@@ -288,7 +288,7 @@ test.serial(
     world.report('s-1', original);
     world.order({ command: 'stopClient', device: world.device, reason: 'inspection' });
     const node = await nodeOf(t, world);
-    node.node.doors.admin.notice = (notice) =>
+    node.node.backend.admin.notice = (notice) =>
       Promise.resolve({
         notice,
         topic: 'deviceStopped',
@@ -322,18 +322,18 @@ test.serial(
   async (t) => {
     const { world } = audited();
     const behind = await nodeOf(t, world);
-    const [status, clients] = [behind.node.doors.admin.status(), behind.node.doors.admin.clients(null)];
+    const [status, clients] = [behind.node.backend.admin.status(), behind.node.backend.admin.clients(null)];
     // Its lease ends between the last record that the first node has and the present.
     world.wait(178n * S);
     const frozenAt = String(world.cluster.now);
     world.wait(2n * S);
     world.audit();
-    behind.node.doors.admin.status = () => ({
+    behind.node.backend.admin.status = () => ({
       ...status,
       role: 'RAFT_ROLE_FOLLOWER',
       clusterTimeTaiNs: frozenAt,
     });
-    behind.node.doors.admin.clients = () => clients;
+    behind.node.backend.admin.clients = () => clients;
     const current = await nodeOf(t, world, 'n2');
     const endpoints = [behind, current].map(({ servers }, i) => ({
       node: `n${i + 1}`,

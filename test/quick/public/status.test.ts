@@ -127,7 +127,7 @@ test('taactl writes what a node says, also that none answers, and nothing that v
   t.like(await write(ours), { code: 0, err: '' });
   t.deepEqual(readdirSync(out).sort(), ['index.html', 'status.json', 'verify.html']);
   t.like(written(), { service: 'operating', sites: [{ site: 'tokyo', state: 'measuring' }] });
-  node.doors.admin.status = () => {
+  node.backend.admin.status = () => {
     throw new RpcError('SHUTTING_DOWN');
   };
   t.like(await write(ours), { code: 0, err: '' });

@@ -22,9 +22,9 @@ async function subscriberWithReport(t: ExecutionContext) {
   world.wait(32n * DAY);
   world.report('s-1', derived.file);
   const { node, servers } = await nodeOf(t, world);
-  const status = node.doors.admin.status();
-  node.doors.admin.status = () => ({ ...status, laboratory: true, reportIssuer: 'Midori Time Audit' });
-  node.doors.admin.subscribers = () => [];
+  const status = node.backend.admin.status();
+  node.backend.admin.status = () => ({ ...status, laboratory: true, reportIssuer: 'Midori Time Audit' });
+  node.backend.admin.subscribers = () => [];
   const directory = directoryFor(t, 'taa-own-report-');
   const file = (name: string, contents?: string | Uint8Array): string => {
     if (contents !== undefined) writeFileSync(join(directory, name), contents, { mode: 0o600 });

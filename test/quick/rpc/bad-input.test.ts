@@ -197,7 +197,7 @@ for (const listener of ['clients', 'metrics'] as const) {
           },
           clusterId,
           tls,
-          backend: fakeNode().doors,
+          backend: fakeNode().backend,
           peers,
           ...unobserved,
           unready: () => [],

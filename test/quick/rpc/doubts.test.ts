@@ -40,8 +40,8 @@ async function served(t: ExecutionContext, version = 7) {
     },
     () => Number(cluster.now / MS),
   );
-  servers.node.doors.doubts.known = () => doubts.known();
-  servers.node.doors.doubts.file = (...given) => doubts.file(...given);
+  servers.node.backend.doubts.known = () => doubts.known();
+  servers.node.backend.doubts.file = (...given) => doubts.file(...given);
   const fetch = async () => {
     const fetched = await fetchDoubtsFile(servers.connection, world.device);
     return fetched.ok ? verifyDoubts(fetched.file, world.trust, nodeVerifier) : fetched;

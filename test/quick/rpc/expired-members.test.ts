@@ -75,7 +75,7 @@ async function startNode(t: ExecutionContext, { name, ports, tls, met = [] }: No
     },
     clusterId,
     tls,
-    backend: fakeNode().doors,
+    backend: fakeNode().backend,
     peers: network,
     ...unobserved,
     unready: () => [],

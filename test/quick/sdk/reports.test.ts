@@ -59,10 +59,10 @@ async function deviceAt(t: ExecutionContext, world: TwoSubscribers) {
     const servers = await startServers({
       listen: { peers: any, clients: any, administration: any, metrics: null },
       peers: createPeerNetwork({ node: name, clusterId, ...identity, peers: [], tls }),
-      ...{ clusterId, tls, backend: node.doors, unready: () => [], ...unobserved },
+      ...{ clusterId, tls, backend: node.backend, unready: () => [], ...unobserved },
     });
     t.teardown(() => servers.close(50));
-    return { doors: node.doors, endpoint: { node: name, address: `127.0.0.1:${servers.ports.clients}` } };
+    return { backend: node.backend, endpoint: { node: name, address: `127.0.0.1:${servers.ports.clients}` } };
   };
   const nodes = [await start('n1'), await start('n2')] as const;
   const store = directoryFor(t, 'taa-reports-');
@@ -108,7 +108,7 @@ test.serial('a report that a node altered is not stored; one that is on its way 
   const world = december();
   world.report('s-1', bytesOf('three failures'));
   const { client, nodes, store } = await deviceAt(t, world);
-  const [n1, n2] = [nodes[0].doors.register, nodes[1].doors.register];
+  const [n1, n2] = [nodes[0].backend.register, nodes[1].backend.register];
   const honest = n1.read.bind(n1);
   n1.read = n2.read = async (...asked) => ({ ...(await honest(...asked)), bytes: bytesOf('never failures') });
   await t.throwsAsync(client.report(MONTH), { code: 'VERIFICATION_FAILED' });

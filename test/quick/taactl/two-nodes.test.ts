@@ -6,8 +6,8 @@ import { twoNodes } from '../../support/taactl/two-nodes.js';
 
 test('a log could not be verified while the first node was still fetching old records, which the others have', async (t) => {
   const { first, ask, file } = await twoNodes(t);
-  const status = { ...first.doors.admin.status(), impairments: ['CATCHING_UP'] };
-  first.doors.admin.status = () => status;
+  const status = { ...first.backend.admin.status(), impairments: ['CATCHING_UP'] };
+  first.backend.admin.status = () => status;
   const { genesis, admin } = genesisFixture();
   const trusted = file('genesis', signGenesis(genesis, admin));
   const verified = await ask('audit', 'verify', '--genesis', trusted, '-o', 'json');
@@ -17,7 +17,7 @@ test('a log could not be verified while the first node was still fetching old re
 test('the first node was believed even if it was cut off, and knew nothing of what the others had on record', async (t) => {
   const { first, second, ask } = await twoNodes(t);
   second.append(Uint8Array.of(4));
-  const { admin } = first.doors;
+  const { admin } = first.backend;
   const policy = { ...admin.policy(), version: 2 };
   admin.policy = () => policy;
   admin.clients = () => [];
@@ -28,8 +28,8 @@ test('the first node was believed even if it was cut off, and knew nothing of wh
     suspended: true,
     formerKeys: [],
   } as const;
-  second.doors.admin.people = () => [someone];
-  first.doors.log.entries = () => Promise.reject(new Error('it was asked'));
+  second.backend.admin.people = () => [someone];
+  first.backend.log.entries = () => Promise.reject(new Error('it was asked'));
   for (const [command, says] of [
     [['policy', 'show'], /^version +3$/m],
     [['person', 'list'], /^yamada +admin +yes/m],

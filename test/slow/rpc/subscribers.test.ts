@@ -271,7 +271,7 @@ test.serial('one call of a subscriber searches only so much', async (t) => {
     await t.throwsAsync(connection.call('ListAudits', { device, ...period, toTaiNs }), {
       message: /at most 92 days/,
     });
-  const { history, log } = node.doors;
+  const { history, log } = node.backend;
   const records = history.records.bind(history);
   const searched: number[] = [];
   log.size = () => 3 * MAX_SEARCH_LEAVES;

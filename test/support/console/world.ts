@@ -38,13 +38,13 @@ export async function nodeOf(t: ExecutionContext, world: TwoSubscribers, name = 
   const { node } = started;
   const { authority } = world.cluster;
   world.stand(node);
-  const { admin } = node.doors;
+  const { admin } = node.backend;
   const [refuse, clients] = [node.refuse, admin.clients.bind(admin)];
   // The state machine knows the subscriber's person; the others have only their certificates.
   node.refuse = (caller, acts) => (caller.role === 'subscriber' ? refuse(caller, acts) : null);
   node.reading = world.cluster.now;
   // As a node below state machine version 7 answers.
-  node.doors.doubts.file = () => Promise.resolve(new Uint8Array(0));
+  node.backend.doubts.file = () => Promise.resolve(new Uint8Array(0));
   admin.genesis = () => world.genesisFile;
   admin.clients = (id) =>
     clients(id).map((view) => ({
@@ -57,10 +57,10 @@ export async function nodeOf(t: ExecutionContext, world: TwoSubscribers, name = 
     authority,
     options: { environment: {} },
   } as unknown as NodeCore);
-  node.doors.register.entries = (wish) => register.entries(wish);
-  node.doors.doubts.known = () => (authority.stateMachineVersion() < 7 ? null : authority.doubts());
+  node.backend.register.entries = (wish) => register.entries(wish);
+  node.backend.doubts.known = () => (authority.stateMachineVersion() < 7 ? null : authority.doubts());
   // As a node below version 7 answers.
-  node.doors.doubts.file = () => Promise.resolve(new Uint8Array(0));
+  node.backend.doubts.file = () => Promise.resolve(new Uint8Array(0));
   return started;
 }
 

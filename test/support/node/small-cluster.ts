@@ -171,7 +171,7 @@ export class SmallCluster {
         releasesOnRecord: (releases) =>
           node.releases.push(...releases.map((release) => ({ ...release, how: 'onRecord' as const }))),
         clockReading: () => clock.reading(),
-        notifier: { notify: ({ code, message }) => this.notices.push(`${node.id} ${code} ${message}`) },
+        logger: { notify: ({ code, message }) => this.notices.push(`${node.id} ${code} ${message}`) },
       },
       genesis: this.genesis,
       node: node.id,

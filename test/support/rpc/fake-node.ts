@@ -63,7 +63,7 @@ export interface FakeSession {
 }
 
 export interface FakeNode {
-  readonly doors: NodeBackend;
+  readonly backend: NodeBackend;
   readonly sessions: FakeSession[];
   readonly denials: { readonly caller: Caller | null; readonly identity: string; readonly reason: string }[];
   /** Whoever was admitted to a call that tells of others. */
@@ -100,7 +100,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
       leaves.push(leaf);
       for (const follower of [...followers]) follower(leaves.length);
     },
-    doors: {
+    backend: {
       clockReading: () => reading(node),
       certified: () => true,
       sessions: {
@@ -416,7 +416,7 @@ export async function startFake(t: ExecutionContext, options: TestServersOptions
     listen: { peers: any, clients: any, administration: any, metrics: any },
     clusterId,
     tls,
-    backend: node.doors,
+    backend: node.backend,
     peers,
     calls: metrics,
     metrics: { contentType: metrics.contentType, render: () => metrics.render(snapshot) },

@@ -1,5 +1,5 @@
 /**
- * Real listeners before a real state machine with two subscribers: `s-1` with its device and its person, and a rival. The doors hand out
+ * Real listeners before a real state machine with two subscribers: `s-1` with its device and its person, and a rival. The backend hand out
  * whatever they are asked for, as those of a node do: only the services stand between the two.
  */
 
@@ -82,20 +82,20 @@ export class TwoSubscribers extends AuditedDevice {
     return { ...started, connection };
   }
 
-  /** Puts this state behind the doors of a fake node. */
+  /** Puts this state behind the backend of a fake node. */
   stand(node: FakeNode): void {
-    const { doors } = node;
+    const { backend } = node;
     const { authority, leaves } = this.cluster;
-    const status = doors.admin.status();
+    const status = backend.admin.status();
     node.refuse = (caller, acts) => admissionRefusal(authority, caller, acts);
-    Object.assign(doors.log, this.#logDoor());
-    Object.assign(doors.history, fakeHistory(leaves));
-    const holdings = new SubscriberIndex(doors.log, doors.history);
-    doors.holdings.reports = (subscriber) => holdings.reports(subscriber);
-    doors.holdings.concerns = (subscriber) => holdings.concerns(subscriber);
-    doors.holdings.bodies = (subscriber, devices) => holdings.bodies(subscriber, devices);
-    Object.assign(doors.register, this.#registerDoor());
-    const { admin } = doors;
+    Object.assign(backend.log, this.#logDoor());
+    Object.assign(backend.history, fakeHistory(leaves));
+    const holdings = new SubscriberIndex(backend.log, backend.history);
+    backend.holdings.reports = (subscriber) => holdings.reports(subscriber);
+    backend.holdings.concerns = (subscriber) => holdings.concerns(subscriber);
+    backend.holdings.bodies = (subscriber, devices) => holdings.bodies(subscriber, devices);
+    Object.assign(backend.register, this.#registerDoor());
+    const { admin } = backend;
     admin.status = () => ({
       ...status,
       logSize: String(leaves.length),

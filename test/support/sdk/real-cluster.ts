@@ -384,15 +384,15 @@ export const pemOf = ({ chain, key }: TlsMaterial): ConnectOptions['tls'] => ({
 function startNode(cluster: RealCluster, name: string): Promise<RunningServers> {
   const any = { host: '127.0.0.1', port: 0 };
   const tls = cluster.material('node', name);
-  const { doors } = fakeNode();
+  const { backend } = fakeNode();
   return startServers({
     listen: { peers: any, clients: any, administration: any, metrics: null },
     clusterId,
     tls,
     backend: {
-      ...doors,
+      ...backend,
       log: {
-        ...doors.log,
+        ...backend.log,
         receipt: (_device, sequence) => {
           const receipt = cluster.receipts.get(sequence);
           return receipt === undefined

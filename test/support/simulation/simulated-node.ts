@@ -433,7 +433,7 @@ export class SimulatedNode {
       requestPeerRounds: (rounds) => clock.requestPeerRounds(rounds),
       releaseClock: () => undefined,
       releasesOnRecord: () => undefined,
-      notifier: {
+      logger: {
         notify: ({ code, message }) =>
           demand(code !== 'MEMBER_CONTRADICTS', 'NoContradiction', () => message),
       },

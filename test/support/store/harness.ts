@@ -1,4 +1,4 @@
-/** What the tests of this room share: temporary directories, the loadable engines, doors as promises, entries. */
+/** What the tests of this room share: temporary directories, the loadable engines, backend as promises, entries. */
 
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -44,7 +44,7 @@ async function world(t: ExecutionContext, change: (config: NodeConfig) => NodeCo
     contents: await credentialsFingerprint(config),
     registeredKey: () => registered,
     use: (tls) => used.push(tls),
-    notifier: { notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message}`) },
+    logger: { notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message}`) },
     // As the thread does.
     open: (question) => {
       try {

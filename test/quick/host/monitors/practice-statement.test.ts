@@ -36,7 +36,7 @@ async function watching(t: ExecutionContext, patience: number) {
           done(null, bytes === undefined ? null : { salt: new Uint8Array(0), bytes });
         },
       },
-      notifier: { notify: ({ severity, code }) => void told.push(`${severity} ${code}`) },
+      logger: { notify: ({ severity, code }) => void told.push(`${severity} ${code}`) },
       changed: () => undefined,
     },
     { checkInterval: 5, fetchInterval: 5, retryInterval: 5, alarmAfter: patience },

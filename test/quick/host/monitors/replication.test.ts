@@ -25,7 +25,7 @@ test('a node that heard its leader and was not heard was ready for minutes, hund
       { peer: 'osaka', lane: 'control', sending: true },
     ],
     port: 7401,
-    notifier: { notify: ({ severity, message }) => told.push(`${severity} ${message}`) },
+    logger: { notify: ({ severity, message }) => told.push(`${severity} ${message}`) },
     now: () => now,
   });
   t.teardown(() => watch.close());
@@ -69,7 +69,7 @@ test('consensus does not notice that one direction is lost: the question for the
     isCatchingUp: () => false,
     peers: () => [],
     port: 7401,
-    notifier: { notify: () => undefined },
+    logger: { notify: () => undefined },
     now: () => cluster.scheduler.now / 1e6,
   });
   t.teardown(() => watch.close());

@@ -41,7 +41,7 @@ function toldOf(
   let [now = [0, null, 0] as const] = seen;
   const watch = new LeaderMonitor({
     status: () => ({ id: nodeId('n1'), leader: now[1] === null ? null : nodeId(now[1]), term: term(now[2]) }),
-    notifier: {
+    logger: {
       notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message.split(':')[0]}`),
     },
     now: () => now[0] * 1000,

@@ -37,10 +37,10 @@ test('a changed file and a changed approval reach clock and core; an unreadable 
     useLeapTable: (hash: string) => used.push(hash),
   } as unknown as NodeCore;
   const clock = { setLeap: (leap: LeapKnowledge) => known.push(leap) } as unknown as ClockService;
-  const notifier = { notify: ({ code }: { readonly code: string }) => alarms.push(code) };
+  const logger = { notify: ({ code }: { readonly code: string }) => alarms.push(code) };
   const atStart = readLeapList(file);
   writeFileSync(file, leapSecondsList(withInsertion));
-  const list = new LeapListFile(file, atStart, core, clock, notifier);
+  const list = new LeapListFile(file, atStart, core, clock, logger);
   t.teardown(() => {
     list.close();
     rmSync(directory, { recursive: true });

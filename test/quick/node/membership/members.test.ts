@@ -73,7 +73,7 @@ function stage(node: string, cluster = new Cluster()) {
         },
         incarnationOf: (peer) => (seen.shown.has(peer) ? directoryOf(peer) : null),
       },
-      notifier: { notify: ({ code }) => seen.notices.push(code) },
+      logger: { notify: ({ code }) => seen.notices.push(code) },
       newest: () => seen.newest,
       removed: (detail) => seen.removed.push(detail),
       emptied: (detail) => seen.emptied.push(detail),

@@ -7,11 +7,11 @@ import { Scheduler } from '../../../support/simulation/scheduler.js';
 
 const LIMITS: AdmissionLimits = {
   places: 2,
-  patience: durNs(200n * NS_PER_MS),
+  maxWait: durNs(200n * NS_PER_MS),
   longestPause: durNs(5n * NS_PER_S),
 };
 
-const LIMITS_MS = { patience: Number(LIMITS.patience / NS_PER_MS) };
+const LIMITS_MS = { maxWait: Number(LIMITS.maxWait / NS_PER_MS) };
 
 interface Client {
   begunAt: number | null;
@@ -85,19 +85,19 @@ test('a client that can wait is told that it is in line, and was not sent from n
   const told: number[] = [];
   let begunAt = 0;
   const inLine = (expected: bigint): void => void told.push(Number(expected / NS_PER_MS));
-  const patience = durNs(NS_PER_S);
+  const maxWait = durNs(NS_PER_S);
   const turnedAway = (): void => t.fail('it is in line');
-  arrivals.enter(() => (begunAt += 1), turnedAway, { patience, inLine });
+  arrivals.enter(() => (begunAt += 1), turnedAway, { maxWait, inLine });
   t.is(told.length, 1);
   pass(told[0] ?? 0);
-  pass(LIMITS_MS.patience);
+  pass(LIMITS_MS.maxWait);
   first.leave();
   t.is(begunAt, 1);
   const pauses: bigint[] = [];
   arrivals.enter(
     () => t.fail('there is no place'),
     (pause) => pauses.push(pause),
-    { patience: durNs(1n), inLine },
+    { maxWait: durNs(1n), inLine },
   );
   t.is(pauses.length, 1, 'unless it would take longer than the client waits');
 });

@@ -27,7 +27,7 @@ function withToken() {
       },
       mono: () => monoNs(now),
       verifier: simulatedVerifier,
-      notifier: { notify: ({ severity, message }) => logged.push(`${severity} ${message}`) },
+      logger: { notify: ({ severity, message }) => logged.push(`${severity} ${message}`) },
     },
     () => member,
   );

@@ -148,8 +148,8 @@ test('a receipt is judged with the doubts file beside it, and cert show lists br
 /** A node with the log of this world, and taactl as an auditor who asks it. */
 async function served(t: ExecutionContext, world: TwoSubscribers, doubts: Uint8Array) {
   const started = await nodeOf(t, world);
-  started.node.doors.doubts.file = () => Promise.resolve(doubts);
-  const { admin } = started.node.doors;
+  started.node.backend.doubts.file = () => Promise.resolve(doubts);
+  const { admin } = started.node.backend;
   const status = { ...admin.status(), laboratory: true };
   admin.status = () => status;
   const file = folderOf(t);
@@ -247,10 +247,10 @@ test('cert get keeps a doubts file that knows more, survives a failed call for o
 
   const clean = audited(new TwoSubscribers(7));
   clean.stand(started.node);
-  started.node.doors.admin.genesis = () => clean.genesisFile;
-  const status = { ...started.node.doors.admin.status(), laboratory: true };
-  started.node.doors.admin.status = () => status;
-  started.node.doors.doubts.file = () => Promise.reject(new RpcError('INTERNAL'));
+  started.node.backend.admin.genesis = () => clean.genesisFile;
+  const status = { ...started.node.backend.admin.status(), laboratory: true };
+  started.node.backend.admin.status = () => status;
+  started.node.backend.doubts.file = () => Promise.reject(new RpcError('INTERNAL'));
   const without = await cert('get', 'tsa1', '--at', AT, '--out', file('alone'));
   t.is(without.code, 0, without.err);
   t.regex(without.out, /^Provisional: [^]*not written\. The node gave no doubts file/);

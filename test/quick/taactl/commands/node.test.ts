@@ -36,7 +36,7 @@ test('whoever adds a node was advised to give --force, which only node replace a
   const { base, n4 } = new MembersFixture();
   const genesis = signGenesis(base.genesis, base.admin);
   // By its status, this node leads and hears of no other.
-  first.doors.admin.genesis = () => genesis;
+  first.backend.admin.genesis = () => genesis;
   const member = stringify({
     ...{ identity: n4.tlsIdentity, site: n4.site, kind: n4.kind },
     logKey: Buffer.from(n4.logKey).toString('base64'),
@@ -52,11 +52,12 @@ test('while nobody led, a member was removed without a word of those that are do
   const { first, second, ask } = await twoNodes(t);
   const { base } = new MembersFixture();
   let leader = '';
-  for (const { doors } of [first, second]) {
-    doors.admin.genesis = () => signGenesis(base.genesis, base.admin);
-    const status = doors.admin.status.bind(doors.admin);
-    const role = () => (leader === 'n1' && doors === first.doors ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER');
-    doors.admin.status = () => ({ ...status(), role: role(), leader });
+  for (const { backend } of [first, second]) {
+    backend.admin.genesis = () => signGenesis(base.genesis, base.admin);
+    const status = backend.admin.status.bind(backend.admin);
+    const role = () =>
+      leader === 'n1' && backend === first.backend ? 'RAFT_ROLE_LEADER' : 'RAFT_ROLE_FOLLOWER';
+    backend.admin.status = () => ({ ...status(), role: role(), leader });
   }
   const remove = () => ask('node', 'remove', 'n2', '--reason', 'lost');
   const refused = await remove();
@@ -73,8 +74,8 @@ test('while nobody led, a member was removed without a word of those that are do
 test('after a recovery the next member was refused until nodes are back that must never run again', async (t) => {
   const { first, ask, file } = await twoNodes(t);
   const { base, n4 } = new MembersFixture();
-  first.doors.admin.genesis = () => signGenesis(base.genesis, base.admin);
-  const { admin } = first.doors;
+  first.backend.admin.genesis = () => signGenesis(base.genesis, base.admin);
+  const { admin } = first.backend;
   const status = admin.status.bind(admin);
   const nagoya = {
     ...status().nodes[0],
@@ -82,7 +83,7 @@ test('after a recovery the next member was refused until nodes are back that mus
     inForce: true,
     kind: 'full',
   } as ReturnType<typeof status>['nodes'][number];
-  first.doors.admin.status = () => ({
+  first.backend.admin.status = () => ({
     ...status(),
     nodes: [nagoya],
     membershipVersion: '1',

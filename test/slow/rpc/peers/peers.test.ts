@@ -89,7 +89,7 @@ async function startMember(t: ExecutionContext, options: MemberOptions): Promise
       },
       clusterId,
       tls,
-      backend: node.doors,
+      backend: node.backend,
       peers: network,
       ...unobserved,
       unready: () => [],
