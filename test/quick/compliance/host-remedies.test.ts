@@ -21,6 +21,7 @@ const hasTools = ['openssl', 'shred'].every(
     t.teardown(() => rmSync(home, { recursive: true }));
     const directory = join(home, 'keys');
     const spki = openKeyDirectory({ directory, passphrase: null }).generate('log', 'ed25519');
+    openKeyDirectory({ directory, passphrase: null }).generate('tls', 'ecdsa-p256');
     const follow = async (
       reported: (report: NodeReport) => Partial<NodeReport>,
       old: string,
