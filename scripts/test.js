@@ -95,10 +95,10 @@ function runGroup({ name, processes, concurrentTests, background }, files) {
 const kinds = [
   // It needs every processor, so it runs after the others.
   { name: 'crowd', pattern: /\/crowd\.test\.ts$/, processes: 1, last: true },
-  { name: 'clusters', pattern: /^test\/\w+\/cluster\//, processes: 3, concurrentTests: true },
+  { name: 'clusters', pattern: /^test\/\w+\/cluster\//, processes: 2, concurrentTests: true },
   // They run in virtual time and never wait, so they take the processor time that the others leave.
   { name: 'simulations', pattern: /^test\/slow\/(simulation|raft)\//, processes: 2, background: true },
-  { name: 'slow units', pattern: /^test\/slow\//, processes: 2 },
+  { name: 'slow units', pattern: /^test\/slow\//, processes: 1 },
   { name: 'units', pattern: /./, processes: 3 },
 ];
 

@@ -213,7 +213,7 @@ export class LabCluster {
    * Queries one node as the administrator. The connection is cached, because callers poll ten times a second. After a failure it is
    * dropped, so that the next query reconnects without the channel's backoff.
    */
-  async queryNode<T>(node: string, query: (connection: Connection) => Promise<T>): Promise<T> {
+  async ask<T>(node: string, query: (connection: Connection) => Promise<T>): Promise<T> {
     const connection = this.#nodeConnections.get(node) ?? this.connectTo(this.files.administrator, [node]);
     this.#nodeConnections.set(node, connection);
     try {
@@ -227,7 +227,7 @@ export class LabCluster {
 
   /** Status as one node sees it. */
   statusOf(node: string, withinMs?: number): Promise<GetStatusResponse__Output> {
-    return this.queryNode(node, async (connection) => {
+    return this.ask(node, async (connection) => {
       const { value } = await connection.call('GetStatus', {}, withinMs);
       return value;
     });

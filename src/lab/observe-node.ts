@@ -12,7 +12,7 @@ const CALL_TIMEOUT_MS = 3_000;
 export async function observeNode(cluster: LabCluster, name: string): Promise<NodeObservation> {
   if (!cluster.isRunning(name)) return { name, isRunning: false, answer: null };
   try {
-    const [status, clock] = await cluster.queryNode(name, (connection) =>
+    const [status, clock] = await cluster.ask(name, (connection) =>
       Promise.all([
         connection.call('GetStatus', {}, CALL_TIMEOUT_MS),
         connection.call('GetClock', {}, CALL_TIMEOUT_MS),

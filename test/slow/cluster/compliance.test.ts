@@ -323,7 +323,7 @@ test.serial(
     });
     const live = await tableNow();
     // Of the node that is copied: another one may have the checkpoint before it.
-    await cluster.queryNode('osaka', (osaka) => osaka.call('GetCheckpoint', { minSize: live.size }));
+    await cluster.ask('osaka', (osaka) => osaka.call('GetCheckpoint', { minSize: live.size }));
     await person.stopAll();
     const copy = ['--data-dir', cluster.dataDirectory('osaka')];
     const copied = (await taactl(['compliance', 'status', ...copy, '-o', 'json'])).json() as unknown as Table;

@@ -16,7 +16,7 @@ export const statusOf = (cluster: LabCluster, node: string): Promise<GetStatusRe
   cluster.statusOf(node, ANSWER_WITHIN_MS);
 
 export const clockOf = (cluster: LabCluster, node: string): Promise<GetClockResponse__Output> =>
-  cluster.queryNode(node, async (connection) => {
+  cluster.ask(node, async (connection) => {
     const { value } = await connection.call('GetClock', {}, ANSWER_WITHIN_MS);
     return value;
   });
@@ -24,7 +24,7 @@ export const clockOf = (cluster: LabCluster, node: string): Promise<GetClockResp
 /** Every leaf that a node has. */
 export async function wholeLog(cluster: LabCluster, node: string): Promise<readonly Uint8Array[]> {
   const size = Number((await statusOf(cluster, node)).logSize);
-  return cluster.queryNode(node, async (connection) => {
+  return cluster.ask(node, async (connection) => {
     const leaves: Uint8Array[] = [];
     while (leaves.length < size) {
       const answer = await connection.call(
@@ -55,7 +55,7 @@ export async function handLeadershipTo(cluster: LabCluster, node: string): Promi
   await until(`${node} leads`, async () => {
     const { role, leader } = await statusOf(cluster, node);
     if (role === 'RAFT_ROLE_LEADER') return true;
-    await cluster.queryNode(leader, (connection) =>
+    await cluster.ask(leader, (connection) =>
       connection.call('TransferLeadership', { node }, ANSWER_WITHIN_MS),
     );
     return false;

@@ -167,8 +167,8 @@ test('after the order nothing new rests on the stolen root, and earlier evidence
   await misled.saw(/ROOT_DISTRUSTED: the certificate of the server that calls itself fukuoka/);
   await misled.client.close();
   const hasOrder = async (): Promise<boolean> =>
-    (await cluster.queryNode('fukuoka', (connection) => connection.call('GetGenesis', {}))).value
-      .distrustedRoots.length > 0;
+    (await cluster.ask('fukuoka', (connection) => connection.call('GetGenesis', {}))).value.distrustedRoots
+      .length > 0;
   t.false(await hasOrder(), 'its peers do not talk to it');
 
   await renewTls('fukuoka');
