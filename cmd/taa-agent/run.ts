@@ -18,10 +18,20 @@ function fatal(error: unknown): void {
 export async function run(config: AgentConfig): Promise<void> {
   for (const { level, code, message } of checkHostFiles(config))
     if (level === 'problem') log({ severity: 'warning', code, message });
-  const agent = await startAgent(config, { log, fatal });
-  process.on('uncaughtException', (error) => void agent.fail(error));
-  process.on('SIGHUP', () => agent.reload());
+  const starting = startAgent(config, { log, fatal });
+  // Some outputs open while others still start, so a signal must already close them. A failed start is reported by the caller.
+  const whenStarted = (action: (agent: Awaited<typeof starting>) => unknown) => (): void =>
+    void starting.then(action, () => undefined);
+  process.on(
+    'SIGHUP',
+    whenStarted((agent) => agent.reload()),
+  );
   for (const signal of ['SIGTERM', 'SIGINT'])
-    process.on(signal, () => void agent.stop().then(() => process.exit(0)));
+    process.on(
+      signal,
+      whenStarted((agent) => agent.stop().then(() => process.exit(0))),
+    );
+  const agent = await starting;
+  process.on('uncaughtException', (error) => void agent.fail(error));
   log({ severity: 'info', code: 'STARTED', message: 'the agent runs' });
 }
