@@ -2,7 +2,7 @@
 // line "N passed, N failed, N skipped".
 import { spawn } from 'node:child_process';
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { constants, setPriority, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
 import { createInterface } from 'node:readline';
 import { clearInterval, setInterval } from 'node:timers';
@@ -30,7 +30,7 @@ const PROGRESS_INTERVAL_MS = 20_000;
 const figures = /- (.*› )?(slow-cluster-)?(scene|laboratory)[^›]* › /;
 
 /** Runs ava on the files, prints each failed or skipped test as one block, and adds to the totals. */
-function runGroup({ name, processes, concurrentTests, background }, files) {
+function runGroup({ name, processes, concurrentTests }, files) {
   if (files.length === 0) return Promise.resolve();
   const begun = performance.now();
   // The timeout bounds the time without any result.
@@ -42,7 +42,6 @@ function runGroup({ name, processes, concurrentTests, background }, files) {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   runners.add(child);
-  if (background) setPriority(child.pid, constants.priority.PRIORITY_LOW);
   let counted = 0;
   let failed = 0;
   /** The result that is being read, with the lines that belong to it. */
@@ -93,11 +92,12 @@ function runGroup({ name, processes, concurrentTests, background }, files) {
  * more processes than processors. Within a process one test runs at a time, so that none delays the timers of another.
  */
 const kinds = [
-  // It needs every processor, so it runs after the others.
+  // These need every processor, so they run after the others.
   { name: 'crowd', pattern: /\/crowd\.test\.ts$/, processes: 1, last: true },
+  { name: 'worlds', pattern: /^test\/slow\/simulation\/worlds\.test\.ts$/, processes: 1, last: true },
   { name: 'clusters', pattern: /^test\/\w+\/cluster\//, processes: 2, concurrentTests: true },
-  // They run in virtual time and never wait, so they take the processor time that the others leave.
-  { name: 'simulations', pattern: /^test\/slow\/(simulation|raft)\//, processes: 2, background: true },
+  // They run in virtual time and never wait, so one of them fills the time in which the others do.
+  { name: 'simulations', pattern: /^test\/slow\/(simulation|raft)\//, processes: 1 },
   { name: 'slow units', pattern: /^test\/slow\//, processes: 1 },
   { name: 'units', pattern: /./, processes: 3 },
 ];
