@@ -92,8 +92,9 @@ function runGroup({ name, processes, concurrentTests }, files) {
  * more processes than processors. Within a process one test runs at a time, so that none delays the timers of another.
  */
 const kinds = [
-  // These need every processor, so they run after the others.
+  // These need every processor, so they run after the others. Beside them, the load alone would cause the elections that two of them count.
   { name: 'crowd', pattern: /\/crowd\.test\.ts$/, processes: 1, last: true },
+  { name: 'flood', pattern: /^test\/slow\/ntp\//, processes: 1, last: true },
   { name: 'worlds', pattern: /^test\/slow\/simulation\/worlds\.test\.ts$/, processes: 1, last: true },
   { name: 'clusters', pattern: /^test\/\w+\/cluster\//, processes: 2, concurrentTests: true },
   // They run in virtual time and never wait, so one of them fills the time in which the others do.
