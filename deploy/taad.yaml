@@ -37,7 +37,7 @@ listen:
   # keys into its key directory. If that is read-only, name another file under "keys", such as "ntpFile: /var/lib/taad/keys/ntp-keys".
 
 # The address that TSAs learn for this node, if it is not "listen.clients", for example behind NAT.
-#advertise: { clients: taa-tokyo.example.jp:7402 }
+#advertise: { clients: 192.0.2.1:7402 }
 
 # Where "listen.peers" of each member is reached. The node's own entry is ignored, so that all sites can have the same list. A
 # member that was added later needs no entry: its address is in the order that added it. An entry here takes precedence.
