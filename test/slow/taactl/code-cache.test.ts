@@ -29,9 +29,9 @@ function stage(t: ExecutionContext) {
   const [program, cache] = [join(place, 'program.cjs'), join(place, 'caches', 'code')];
   const loader = new URL('../../../cmd/taactl/code-cache.js', import.meta.url).href;
   const script = `import { loadWithCache } from '${loader}';
-    const { exports, keep } = loadWithCache(...process.argv.slice(1));
+    const { exports, saveCache } = loadWithCache(...process.argv.slice(1));
     process.stdout.write(exports.answer());
-    keep();`;
+    saveCache();`;
   const file = () => statSync(cache, { throwIfNoEntry: false })?.ino;
   return {
     cache,
