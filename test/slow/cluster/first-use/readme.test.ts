@@ -73,10 +73,10 @@ async function waitForNextAudit(): Promise<void> {
   await until('an audit after the token', async () => (await newest()) >= before + 2);
 }
 
-/** The answer's first words, and the label of each further line. Ids and times differ between runs. */
+/** The answer's first words, and the label of each further line. Ids and times differ between runs, and so does whether an earlier audit gave the permission. */
 const shapeOf = (output: string): readonly string[] => [
   output.slice(0, output.indexOf('.')),
-  ...new Set(output.match(/(?<=\n)\S+/g)),
+  ...new Set(output.match(/(?<=\n)(?!permission )\S+/g)),
 ];
 
 scene('the three commands of the README lead to the answer that it shows', async (t) => {

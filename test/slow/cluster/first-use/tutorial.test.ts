@@ -13,7 +13,8 @@ const root = findPackageRoot();
 const TUTORIAL = 'guides/tutorial.md';
 
 /** The first word of each line. Ids, times and counts differ between runs, and these labels do not. */
-const labelsOf = (output: string): readonly string[] => output.match(/^\S+/gm) ?? [];
+// The line "permission" appears only if an earlier audit was still in force, which depends on timing.
+const labelsOf = (output: string): readonly string[] => output.match(/^(?!permission )\S+/gm) ?? [];
 
 test('the tutorial leads to a verified answer, with the output that it shows', async (t) => {
   t.timeout(300_000);
