@@ -108,14 +108,12 @@ async function openCopiedLog(directory: Stored): Promise<CopiedLog> {
     genesis: verifyGenesis(directory.genesis, nodeVerifier).genesis,
     genesisFile: directory.genesis,
     published: newest === null ? 0 : checkpointIn(newest).size,
-    devices: authority
-      .devices()
-      .map(({ id, identity, tokenAudit, standing }) => ({
-        device: id,
-        identity,
-        byToken: tokenAudit !== undefined,
-        units: standing?.units ?? null,
-      })),
+    devices: authority.devices().map(({ id, identity, tokenAudit, standing }) => ({
+      device: id,
+      identity,
+      byToken: tokenAudit !== undefined,
+      units: standing?.units ?? null,
+    })),
     ...ledgerLog(ledger),
     checkpoint: async (minSize) => {
       const note = await promisifyCall<Uint8Array | null>((done) => store.readCheckpoint(minSize ?? 0, done));

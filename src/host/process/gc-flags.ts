@@ -7,8 +7,7 @@
  * buffer.
  *
  * The V8 of Node 24 has a separate limit for such buffers that ignores heap growth, and causes constant full collections under load. Its
- * next release counts them with the heap again, and on Node 24 a flag does so, but only with concurrent marking and buffer sweeping. See
- * docs/reference/benchmarks.md for the gain.
+ * next release counts them with the heap again, and on Node 24 a flag does so, but only with concurrent marking and buffer sweeping.
  */
 
 const isNode24 = (version: string): boolean => Number.parseInt(version, 10) === 24;

@@ -50,7 +50,10 @@ unitTest(`the drop-in for tokens is accepted, and shows the node its devices${re
   cpSync(join(unit, '..', 'taad-token.conf'), join(`${path}.d`, 'token.conf'));
   const { status, output } = analyse('verify', '--recursive-errors=yes', '--man=no', path);
   t.is(status, 0, output);
-  t.regex(analyse('security', '--offline=true', path).output, /PrivateDevices= +Service potentially has access/);
+  t.regex(
+    analyse('security', '--offline=true', path).output,
+    /PrivateDevices= +Service potentially has access/,
+  );
 });
 
 unitTest(`a misspelt key is refused${reason}`, (t) => {

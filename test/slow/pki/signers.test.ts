@@ -174,20 +174,44 @@ withToken('a signer process that hangs is killed, and the next request gets a ne
   while ((await describe(token.pinFile)) instanceof TokenError) t.log('the machine is busy');
 });
 
-withToken('a refused taactl ca leaves no key on the token, and key import never destroys a TLS key', async (t) => {
-  const { at, token } = emptyToken(t);
-  generateSigner(token.uri('root'), 'ecdsa-p384', null);
-  const init = ['ca', 'init', '--out', at('ca'), '--name', 'Root', '--years', '1', '--root-key', token.uri('root')];
-  t.regex((await taactl(init)).err, /PKCS11_KEY_EXISTS/);
-  t.is((await taactl([...init, '--existing-keys'])).code, 0);
-  const issue = (days: string) =>
-    taactl([
-      ...['ca', 'issue', '--lab', '--authority', at('ca'), '--authority-key', token.uri('root'), '--days', days],
-      ...['--cluster', 'taa.test', '--role', 'node', '--name', 'n1', '--site', 's1', '--out', at('n1')],
-      ...['--log-key', token.uri('log')],
-    ]);
-  t.regex((await issue('1000')).err, /reaches beyond that of the root/);
-  t.is((await issue('100')).code, 0, 'the name of the log key is free again');
-  t.is((await taactl(['key', 'import', at('n1/keys/tls.key'), '--to', token.uri('tls')])).code, 2);
-  t.notThrows(() => readKeyFile(at('n1/keys/tls.key'), null));
-});
+withToken(
+  'a refused taactl ca leaves no key on the token, and key import never destroys a TLS key',
+  async (t) => {
+    const { at, token } = emptyToken(t);
+    generateSigner(token.uri('root'), 'ecdsa-p384', null);
+    const init = [
+      'ca',
+      'init',
+      '--out',
+      at('ca'),
+      '--name',
+      'Root',
+      '--years',
+      '1',
+      '--root-key',
+      token.uri('root'),
+    ];
+    t.regex((await taactl(init)).err, /PKCS11_KEY_EXISTS/);
+    t.is((await taactl([...init, '--existing-keys'])).code, 0);
+    const issue = (days: string) =>
+      taactl([
+        ...[
+          'ca',
+          'issue',
+          '--lab',
+          '--authority',
+          at('ca'),
+          '--authority-key',
+          token.uri('root'),
+          '--days',
+          days,
+        ],
+        ...['--cluster', 'taa.test', '--role', 'node', '--name', 'n1', '--site', 's1', '--out', at('n1')],
+        ...['--log-key', token.uri('log')],
+      ]);
+    t.regex((await issue('1000')).err, /reaches beyond that of the root/);
+    t.is((await issue('100')).code, 0, 'the name of the log key is free again');
+    t.is((await taactl(['key', 'import', at('n1/keys/tls.key'), '--to', token.uri('tls')])).code, 2);
+    t.notThrows(() => readKeyFile(at('n1/keys/tls.key'), null));
+  },
+);

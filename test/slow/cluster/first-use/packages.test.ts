@@ -25,7 +25,9 @@ test.after.always(() => rmSync(folder, { recursive: true, force: true }));
 const environment = Object.fromEntries(
   Object.entries(npmEnvironment).filter(
     ([name]) =>
-      !/^npm_(config_(ignore_scripts|loglevel|\w*prefix|package|call)$|package|lifecycle|command)/i.test(name),
+      !/^npm_(config_(ignore_scripts|loglevel|\w*prefix|package|call)$|package|lifecycle|command)/i.test(
+        name,
+      ),
   ),
 );
 
