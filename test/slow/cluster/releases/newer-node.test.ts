@@ -41,7 +41,7 @@ async function trimmedCluster(name: string): Promise<LabCluster> {
   clusters.push(cluster);
   await append(cluster, await leaderOf(cluster), 300, 600);
   // Logs are trimmed once a second, as far as the ledgers have reached; heartbeats carry their positions.
-  for (let i = 0; i < 4; i++) {
+  for (let i = 0; i < 8; i++) {
     await sleep(1000);
     await append(cluster, await leaderOf(cluster), 20, 600);
   }
