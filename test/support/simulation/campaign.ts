@@ -121,24 +121,6 @@ function sumUp(into: Record<string, number>, counts: Readonly<Record<string, num
   for (const [kind, count] of Object.entries(counts)) into[kind] = (into[kind] ?? 0) + count;
 }
 
-export interface Span {
-  readonly from: number;
-  /** Distance from one seed to the next. */
-  readonly step: number;
-  readonly count: number;
-  /** By `performance.now`. */
-  readonly deadline: number;
-}
-
-/** Runs seeds `from`, `from + step`, … until `count` of them ran or the deadline has passed, and tells of each in turn. */
-export function runSeeds(
-  { from, step, count, deadline }: Span,
-  run: (seed: number) => Summary,
-  told: (one: Summary) => void,
-): void {
-  for (let ran = 0; ran < count && performance.now() < deadline; ran += 1) told(run(from + ran * step));
-}
-
 /** @param seconds that the campaign took */
 export function report(summary: Summary, seconds: number): string {
   const { seeds, violations, commits, certificates, checks, simulatedSeconds, faults } = summary;

@@ -5,6 +5,7 @@
  *   --seed N --trace                             one world, with everything of note that happens in it
  *   --world FILE|JSON --trace                    one described world, such as the shrinker prints
  *   --consensus                                  with --seeds or --seed: worlds of consensus alone
+ *   --token-audits                               with --seeds: leave out the seeds whose world has no TSA that is audited by token
  *
  * Exit status 1 if an invariant was violated.
  */
@@ -14,7 +15,7 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { CommandLine } from '../command-line.js';
 import type { Summary } from './campaign.js';
-import { emptySummary, merge, report, runConsensus, runNodes, runSeeds } from './campaign.js';
+import { emptySummary, merge, report, runConsensus, runNodes } from './campaign.js';
 import type { WorldDescription } from './description.js';
 import { describe, describeSeed } from './description.js';
 import { shrink } from './shrink.js';
@@ -27,7 +28,7 @@ const PROGRESS_EVERY = 5000;
 const line = new CommandLine(
   'usage: npm run simulate -- [--seeds N] [--from SEED] [--minutes M] [--jobs J], or --seed N [--trace], or --world FILE [--trace]; ' +
     'M is a positive number, the others are whole ones, and the JSON may stand in the place of FILE. --consensus, with --seeds or ' +
-    '--seed: worlds of consensus alone, which have no trace',
+    '--seed: worlds of consensus alone, which have no trace. --token-audits, with --seeds: only worlds that also audit a TSA by token',
 );
 const { values } = line.read({
   options: {
@@ -39,6 +40,7 @@ const { values } = line.read({
     world: { type: 'string' },
     trace: { type: 'boolean', default: false },
     consensus: { type: 'boolean', default: false },
+    'token-audits': { type: 'boolean', default: false },
     part: { type: 'string' },
   },
 });
@@ -47,8 +49,18 @@ const seeds = line.wholeNumber('seeds', values.seeds);
 const from = line.wholeNumber('from', values.from);
 const jobs = Math.max(1, Math.min(line.wholeNumber('jobs', values.jobs), Math.max(1, seeds)));
 const minutes = line.number('minutes', values.minutes, (value) => value > 0);
+if (values.consensus && values['token-audits'])
+  line.refuse('worlds of consensus alone have no audits by token');
 const started = performance.now();
 const deadline = started + minutes * 60_000;
+
+/** The seeds of one part of a campaign, in the order in which it runs them. */
+function* seedsOf(part: number): Generator<number> {
+  for (let seed = from, taken = 0; taken < seeds; seed += 1) {
+    if (values['token-audits'] && describeSeed(seed).tokenTsa === undefined) continue;
+    if (taken++ % jobs === part) yield seed;
+  }
+}
 
 function readDescription(text: string): WorldDescription {
   try {
@@ -119,7 +131,7 @@ async function runPart(part: number, total: Summary): Promise<string> {
   const [exit] = await Promise.all([once(child, 'exit'), once(child, 'disconnect')]);
   const [code, signal] = exit as [number | null, NodeJS.Signals | null];
   if (code === 0) return '';
-  const seed = from + part + ran * jobs;
+  const seed = String([...seedsOf(part)][ran]);
   const kind = values.consensus ? '--consensus ' : '';
   return `seed ${seed} ended its process: ${String(signal ?? code)}\n  replay: npm run simulate -- ${kind}--seed ${seed}\n`;
 }
@@ -143,13 +155,13 @@ else if (values.seed !== undefined) {
   if (values.consensus) showConsensus(seed);
   else show(describeSeed(seed));
 } else if (values.part !== undefined) {
-  const part = line.wholeNumber('part', values.part);
-  const share = (of: number): number => Math.ceil(Math.max(0, of - part) / jobs);
-  const span = { from: from + part, step: jobs, count: share(seeds), deadline };
+  const run = values.consensus ? runConsensus : runNodes;
   const master = process.ppid;
-  runSeeds(span, values.consensus ? runConsensus : runNodes, (one) => {
+  for (const seed of seedsOf(line.wholeNumber('part', values.part))) {
+    if (performance.now() >= deadline) break;
+    const one = run(seed);
     // Between worlds nothing else tells that whoever started this was killed.
     if (process.ppid !== master) process.exit(1);
     process.send?.(one);
-  });
+  }
 } else await campaign();
