@@ -41,7 +41,8 @@ export interface AnchorAttempt {
   /** The signed note. Its SHA-256 is the imprint. */
   readonly checkpoint: Uint8Array;
   readonly response?: Uint8Array | undefined;
-  readonly failure?: TsaFailure | undefined;
+  /** `AUDITED_HERE`: the node found the signer among the units of a device, which apply cannot read. */
+  readonly failure?: TsaFailure | 'AUDITED_HERE' | undefined;
 }
 
 /** Times are cluster times. */
@@ -129,7 +130,7 @@ export function readAnchorAttempt(reader: CborReader): AnchorAttempt {
     service: reader.text('service', { max: MAX_URL_LENGTH }),
     checkpoint: reader.bytes('checkpoint', { max: MAX_ANCHORED_NOTE }),
     response: reader.optionalBytes('response', { max: MAX_ANCHOR_RESPONSE }),
-    failure: reader.optionalOneOf('failure', tsaFailures),
+    failure: reader.optionalOneOf('failure', [...tsaFailures, 'AUDITED_HERE']),
   };
 }
 

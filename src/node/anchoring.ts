@@ -10,9 +10,13 @@ import {
   nextAttemptAt,
   type AnchorService,
 } from '../authority/anchors.js';
+import type { SignatureVerifier } from '../base/crypto.js';
 import { safeText } from '../base/safe-text.js';
 import { durNs, MINUTE, NS_PER_S, type ClockReading } from '../time/types.js';
+import { decodeUnits } from '../verify/moment/units.js';
+import { readUnitCertificate } from '../verify/time-stamp-token.js';
 import { encodeTimeStampRequest } from '../verify/token/request.js';
+import { isStampSignedBy, readStamp, readTimeStampResponse, type Stamp } from '../verify/token/response.js';
 import type { NodeContext } from './components.js';
 import type { TsaProblem, TsaTransport } from './token-audits/transport.js';
 
@@ -26,6 +30,12 @@ const TOO_LONG: TsaProblem = {
   failure: 'TSA_BAD_RESPONSE',
   detail: `more than ${MAX_ANCHOR_RESPONSE} bytes`,
 };
+
+/** @param units the detached body with the certificates of a device's units */
+const isSignedByUnit = (stamp: Stamp, units: Uint8Array, verifier: SignatureVerifier): boolean =>
+  (decodeUnits(units) ?? [])
+    .flatMap((der) => readUnitCertificate(der) ?? [])
+    .some(({ spki }) => isStampSignedBy(stamp, spki, verifier));
 
 export class Anchoring {
   readonly #node: NodeContext;
@@ -103,7 +113,10 @@ export class Anchoring {
     if (this.#isStopped) return;
     const { nodeCommands } = this.#node.components();
     if (answer instanceof Uint8Array) {
-      nodeCommands.anchor({ service, checkpoint, response: answer });
+      this.#isAuditedHere(answer, (isAudited) => {
+        const outcome = isAudited ? ({ failure: 'AUDITED_HERE' } as const) : { response: answer };
+        if (!this.#isStopped) nodeCommands.anchor({ service, checkpoint, ...outcome });
+      });
       return;
     }
     nodeCommands.anchor({ service, checkpoint, failure: answer.failure });
@@ -112,6 +125,26 @@ export class Anchoring {
       code: answer.failure,
       message: `${service} gave no time-stamp for the checkpoint: ${safeText((answer.cause ?? answer.detail).slice(0, 500))}`,
     });
+  }
+
+  /** The units of a device that runs the SDK or the agent are in a detached body, which only the node can read. */
+  #isAuditedHere(response: Uint8Array, done: (isAudited: boolean) => void): void {
+    const { env, components } = this.#node;
+    const read = readTimeStampResponse(response);
+    const stamp = read?.status === 'granted' ? readStamp(read.token) : null;
+    const lists = components()
+      .authority.devices()
+      .flatMap(({ standing }) => standing?.units ?? []);
+    let [left, isAudited] = [lists.length, false];
+    if (stamp === null || left === 0) {
+      done(false);
+      return;
+    }
+    for (const hash of lists)
+      env.storage.ledger.readBody(hash, (_error, body) => {
+        isAudited ||= body != null && isSignedByUnit(stamp, body.bytes, env.verifier);
+        if (--left === 0) done(isAudited);
+      });
   }
 
   #alarm({ url, attempted }: AnchorService): void {

@@ -45,9 +45,16 @@ export class StandingsInLog {
 
   #measured(device: string, standing: RecordedDeviceHistory, record: CborMap): string | null {
     const said = readDeviceHistory(record);
-    const { judgement, sequence } = fieldsOf('measurement', record);
-    if (judgement?.verdict === 'fail' && sequence !== undefined)
-      this.standings.set(device, { ...standing, lastFailure: sequence });
+    const { judgement, sequence, restriction } = fieldsOf('measurement', record);
+    const lastFailure = judgement?.verdict === 'fail' ? sequence : undefined;
+    if (lastFailure !== undefined || restriction !== undefined)
+      this.standings.set(device, {
+        ...standing,
+        lastFailure: lastFailure ?? standing.lastFailure,
+        restrictions: restriction ?? standing.restrictions,
+      });
+    if (restriction !== undefined && (restriction !== standing.restrictions + 1 || !record.has('tokenAudit')))
+      return `the measurement is not restriction ${restriction} of ${device}, as it says`;
     return said !== null && isSame(said, standing)
       ? null
       : `the measurement says otherwise than the log how ${device} stood: failures, restrictions or units`;

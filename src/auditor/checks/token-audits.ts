@@ -31,6 +31,8 @@ export class TokenAuditsInLog {
   private readonly clusterId: string;
   /** For each device that is audited by token, its last audit with a wrong signer; undefined if there was none. */
   private readonly devices = new Map<string, number | undefined>();
+  /** The number of each such device's last audit. */
+  private readonly lastAudits = new Map<string, number>();
   private readonly compromised = new Set<string>();
   /** By the hash of a list of units: the digests of the keys that signed under it, each with its first leaf. Bodies are read last. */
   private readonly signers = new Map<string, Map<string, LeafIndex>>();
@@ -99,6 +101,8 @@ export class TokenAuditsInLog {
     const { device, tokenAudit } = facts;
     if (!this.devices.has(device)) return `${device} is not registered for audits by token`;
     const expected = this.devices.get(device);
+    const previous = this.lastAudits.get(device) ?? 0;
+    this.lastAudits.set(device, sequence ?? 0);
     if (tokenAudit.failure === 'TSA_WRONG_SIGNER') this.devices.set(device, sequence);
     if (lastWrongSigner !== expected) return `the measurement misstates the last wrong signer of ${device}`;
     const size = publishedSize(tokenAudit.checkpoint, (at) => members.policyAt(at), nodeVerifier);
@@ -106,7 +110,11 @@ export class TokenAuditsInLog {
       return 'the tokens are not bound to a published and recent checkpoint';
     const fault = tokenFault(this.clusterId, node, { ...facts, tokenAudit }, nodeVerifier);
     if (fault !== null) return `${device} did not sign what ${node} says it measured: ${fault}`;
-    return this.#signer(leaf, tokenAudit.unitKey, units) ?? judgementFault(facts, record);
+    return (
+      this.#signer(leaf, tokenAudit.unitKey, units) ??
+      judgementFault(facts, record) ??
+      orderFault(facts, record, previous)
+    );
   }
 
   #signer(leaf: LeafIndex, key: Uint8Array | undefined, units: Uint8Array | undefined): string | null {
@@ -123,6 +131,21 @@ export class TokenAuditsInLog {
     if (!signers.has(digest)) signers.set(digest, leaf);
     return null;
   }
+}
+
+/** Only a failed audit or a wrong signer may be recorded after other audits have overtaken it, and it is then a restriction. */
+function orderFault(
+  { request, tokenAudit }: MeasurementFacts,
+  record: CborMap,
+  previous: number,
+): string | null {
+  const { judgement, restriction } = fieldsOf('measurement', record);
+  if (request === previous)
+    return restriction === undefined ? null : 'the audit counts as a restriction, but was not overtaken';
+  const restricts = judgement?.verdict === 'fail' || tokenAudit?.failure === 'TSA_WRONG_SIGNER';
+  return restricts && restriction !== undefined
+    ? null
+    : 'the audit was overtaken by another, but is not a failure that counts as a restriction';
 }
 
 /** An inconclusive audit claims nothing, and may have reasons that its record does not show. */

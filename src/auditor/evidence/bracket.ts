@@ -16,7 +16,8 @@ import { taiOf, type UtcMoment } from '../../verify/answer/leap-seconds.js';
 import { encodeBracket, MAX_BRACKET_RECORDS } from '../../verify/moment/bracket.js';
 import { readSignedData } from '../../verify/certificate/cms.js';
 import { decodeMembershipSteps } from '../../verify/members/membership-chain.js';
-import { STOPS_SETTLE_AFTER, readRestriction } from '../../verify/moment/restriction.js';
+import { settlesAt } from '../../verify/moment/issuing.js';
+import { readRestriction } from '../../verify/moment/restriction.js';
 import { decodeStatement, type TimeAuditStatement } from '../../verify/certificate/statement.js';
 import type { SaltedUnits } from '../../verify/moment/units.js';
 import { RpcError } from '../../wire/rpc-error.js';
@@ -60,8 +61,12 @@ export async function bracketFromLog(
 ): Promise<Uint8Array> {
   const size = await reader.size();
   const found = await locate(reader, device, when, size, lastSequence);
-  const { audits, before, inForce, moment } = found;
-  const late = inForce === null ? [] : await laterRecords(reader, inForce, moment, size);
+  const { audits, before, after, inForce, moment } = found;
+  // An audit by token counts from its measurement, whenever its certificate came.
+  const isByToken = before?.measured.tokenAudit != null;
+  const first = isByToken ? before : inForce;
+  const settled = settlesAt(moment, isByToken && after !== null ? statementOf(after).measuredAt : null);
+  const late = first === null ? [] : await laterRecords(reader, first, settled, size);
   const records = limitRecords(found.failures(), [...found.restrictions(), ...late], moment);
   const indexes = records.map(({ index }) => index);
   if (audits.length + records.length === 0)
@@ -145,13 +150,13 @@ class BracketSearch {
     return this.#last(({ issued }) => (issued.time ?? 0n) <= this.moment.earliest);
   }
 
-  get #after(): CertifiedAudit | null {
+  get after(): CertifiedAudit | null {
     return this.#certified.find((audit) => earliestOf(audit) >= this.moment.latest) ?? null;
   }
 
   /** The audits that form the bracket, in sequence order and without duplicates. */
   get audits(): readonly CertifiedAudit[] {
-    const found = [this.inForce, this.before, this.#after].filter((audit) => audit !== null);
+    const found = [this.inForce, this.before, this.after].filter((audit) => audit !== null);
     return [...new Set(found)].sort((a, b) => a.measured.sequence - b.measured.sequence);
   }
 
@@ -159,7 +164,7 @@ class BracketSearch {
   async readForwards(reader: LogSource, start: number, size: number, lastSequence: number): Promise<void> {
     const end = this.moment.latest + CERTIFIED_WITHIN;
     for await (const { index, leaf } of reader.leaves(start, size)) {
-      if (this.#read(index, leaf) && this.#after !== null) return;
+      if (this.#read(index, leaf) && this.after !== null) return;
       if (this.#newest >= lastSequence && (commonOf(recordOf(leaf)).time ?? 0n) > end) return;
     }
   }
@@ -175,7 +180,7 @@ class BracketSearch {
 
   /** The first failed audit after each of `before` and `inForce`. Later failures restrict nothing further. */
   failures(): readonly EffectiveRecord[] {
-    const to = this.#after?.measured.index ?? Infinity;
+    const to = this.after?.measured.index ?? Infinity;
     const first = [this.before, this.inForce].flatMap((audit) => {
       const from = audit?.measured.index ?? -1;
       const failed = this.#failures.filter(({ index }) => from < index && index < to);
@@ -185,7 +190,7 @@ class BracketSearch {
   }
 
   restrictions(): readonly EffectiveRecord[] {
-    const [from, to] = [this.inForce?.measured.index ?? 0, this.#after?.measured.index ?? Infinity];
+    const [from, to] = [this.inForce?.measured.index ?? 0, this.after?.measured.index ?? Infinity];
     return this.#restrictions.filter(({ index }) => from < index && index < to);
   }
 
@@ -219,15 +224,15 @@ const statementOf = ({ issued }: CertifiedAudit): TimeAuditStatement =>
 
 const earliestOf = (audit: CertifiedAudit): bigint => statementOf(audit).measuredAt.earliest;
 
-/** The first measurement after which no delayed stop for the moment can be recorded, and the restrictions that it counts. */
+/** The first measurement from the time at which the answer is settled, and the restrictions that it counts. */
 async function laterRecords(
   reader: LogSource,
   { measured }: CertifiedAudit,
-  { latest }: TaiInterval,
+  settled: bigint,
   size: number,
 ): Promise<readonly EffectiveRecord[]> {
   const { device, standing, index } = measured;
-  const end = await firstAt(reader, latest + STOPS_SETTLE_AFTER, size);
+  const end = await firstAt(reader, settled, size);
   if (standing === null)
     return mapSequentially(await restrictionsUntil(reader, device, index, end), readEffectiveRecord(reader));
   const from = { index, restrictions: standing.restrictions };

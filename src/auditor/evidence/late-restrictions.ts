@@ -1,11 +1,11 @@
 /**
  * Finds restrictions that were recorded after the audits around a moment but may have been in effect at that moment: a node that cannot
- * record a stop still carries it out at once. Each measurement counts the restrictions before it, so a binary search reads little of a long
- * log.
+ * record a stop still carries it out at once, and a failed audit by token may be overtaken. Each measurement counts the restrictions before it,
+ * so a binary search reads little of a long log.
  */
 
 import { readMeasurementRecord } from '../../verify/log/audit-records.js';
-import { readRestriction } from '../../verify/moment/restriction.js';
+import { readRestrictionNumber } from '../../verify/moment/restriction.js';
 import type { LogSource } from './receipt.js';
 
 /** A range of at most this many leaves is read in full instead of being searched. */
@@ -45,7 +45,7 @@ export async function restrictionsAfter(
   for (let to = end, length = 16; to > from.index; to -= length, length *= 2) {
     const start = Math.max(from.index, to - length);
     const { restrictions, last } = await readPage(reader, device, start, to);
-    found.push(...restrictions.filter((index) => last === null || index > last.index));
+    found.push(...restrictions.filter((index) => last === null || index >= last.index));
     if (last !== null) return [...(await restrictionsBetween(reader, device, from, last)), ...found];
   }
   return found;
@@ -55,7 +55,7 @@ async function readPage(reader: LogSource, device: string, start: number, end: n
   const restrictions: number[] = [];
   let last: RestrictionCount | null = null;
   for await (const { index, leaf } of reader.leaves(start, end)) {
-    if (readRestriction(leaf, index)?.device === device) restrictions.push(index);
+    if (readRestrictionNumber(leaf)?.device === device) restrictions.push(index);
     const measured = readMeasurementRecord(leaf);
     if (measured?.device === device && measured.standing !== null)
       last = { index, restrictions: measured.standing.restrictions };
@@ -82,7 +82,7 @@ async function readToNextMeasurement(
 ): Promise<{ readonly restrictions: readonly number[]; readonly next: RestrictionCount | null }> {
   const restrictions: number[] = [];
   for await (const { index, leaf } of reader.leaves(start, end)) {
-    if (readRestriction(leaf, index)?.device === device) restrictions.push(index);
+    if (readRestrictionNumber(leaf)?.device === device) restrictions.push(index);
     const measured = end - start <= PAGE ? null : readMeasurementRecord(leaf);
     if (measured?.device === device && measured.standing !== null)
       return { restrictions, next: { index, restrictions: measured.standing.restrictions } };

@@ -31,7 +31,7 @@ import {
   type SessionState,
   type State,
 } from '../state.js';
-import { withAudit, standingFields } from './device-standing.js';
+import { restrictionFields, standingFields, withAudit, withRestriction } from './device-standing.js';
 import { contentOf, wasSignerValid, type StatementCodec } from './statements.js';
 import { factsBody } from './measurement-facts.js';
 import type { NodeCommand } from '../commands/node-commands.js';
@@ -42,7 +42,14 @@ import { interruptionAt } from '../subscribers/interruption-state.js';
 import type { RecordFields } from '../records.js';
 import type { TokenFacts } from '../../verify/token/audit.js';
 import { withoutEvidence } from '../token-audits/encoding.js';
-import { isContradicted, isUnitInForce, refusalOfTokens, withSignerOf } from '../token-audits/evidence.js';
+import {
+  isContradicted,
+  isLateFailure,
+  isRestricting,
+  isUnitInForce,
+  refusalOfTokens,
+  withSignerOf,
+} from '../token-audits/evidence.js';
 import { judgeTokens } from '../token-audits/verdict.js';
 
 type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
@@ -88,11 +95,14 @@ function applyTokenMeasure(
     seed !== undefined && facts.seed !== undefined && equalBytes(seed, facts.seed);
   const known = [...pending, ...entry.recent].find((audit) => audit.node === node && isSame(audit.facts));
   if (known !== undefined) return accept(known.leaf);
-  if (pending.length >= MAX_PENDING) return refuse('TOO_MANY_PENDING');
-  const refusal = refusalOfTokens(context, entry.device, facts, judgeFor(state, entry, facts));
+  const judgement = judgeFor(state, entry, facts);
+  if (pending.length >= MAX_PENDING && !isRestricting(facts, judgement)) return refuse('TOO_MANY_PENDING');
+  const refusal = refusalOfTokens(context, entry.device, facts, judgement);
   if (refusal !== null) return refusal;
   if (isAhead(context, facts)) return refuse('DATED_AHEAD');
-  return acceptAudit(context, entry, recordMeasurement(context, entry, facts));
+  const audit = recordMeasurement(context, entry, facts);
+  if (isLateFailure(entry.device, facts, judgement)) entry.device = withRestriction(state, entry.device);
+  return acceptAudit(context, entry, audit);
 }
 
 function acceptAudit(context: ApplyContext, entry: DeviceState, audit: Audit): CommandOutcome {
@@ -167,6 +177,7 @@ function recordMeasurement(context: ApplyContext, entry: DeviceState, facts: Mea
     judgement: judgementBody(judgement),
     ...standingFields(state, device),
     lastWrongSigner: device.tokenAudit?.lastWrongSigner,
+    ...(isLateFailure(device, facts, judgement) && restrictionFields(state, device)),
   });
   return {
     device: device.id,

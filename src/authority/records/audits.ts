@@ -38,7 +38,9 @@ export const auditRecords = {
     device,
     sequence,
     session,
-    request: uint('The number of the request within the session.'),
+    request: uint(
+      'The number of the request within the session. In an audit by token, the `sequence` of the last audit that the node knew when it began.',
+    ),
     samples: array(
       array(
         int64(
@@ -92,6 +94,12 @@ export const auditRecords = {
     ),
     lastWrongSigner: optional(
       uint('The `sequence` of the device’s last audit that ended with `TSA_WRONG_SIGNER`.'),
+      7,
+    ),
+    restriction: optional(
+      uint(
+        'Its number among the device’s restrictions, if it is a failed audit by token or a wrong signer that other audits have overtaken.',
+      ),
       7,
     ),
   }),

@@ -22,6 +22,13 @@ export const isUnitInForce = (state: State, { tokenAudit }: Device, key: Uint8Ar
 export const isRestricting = ({ tokenAudit }: MeasurementFacts, { verdict }: Judgement): boolean =>
   verdict === 'fail' || tokenAudit?.failure === 'TSA_WRONG_SIGNER';
 
+/**
+ * Whether this is a failed audit or a wrong signer that other audits have overtaken. It may lie between two passes that are certified
+ * already, so it counts as a restriction: an answer is settled only by evidence that holds every restriction that was recorded late.
+ */
+export const isLateFailure = (device: Device, facts: MeasurementFacts, judgement: Judgement): boolean =>
+  facts.tokenAudit !== undefined && isRestricting(facts, judgement) && facts.request !== device.lastSequence;
+
 /** Why the measurement is refused, or null. @param judgement what it would be judged */
 export function refusalOfTokens(
   { state, genesis, deps, node, time, nextLeaf }: ApplyContext,
@@ -33,10 +40,10 @@ export function refusalOfTokens(
   if (device.tokenAudit === undefined) return refuse('WRONG_AUDIT_METHOD');
   const { timescale, clientStatement, clientSignature } = facts;
   if (timescale !== 'utc' || clientStatement.length + clientSignature.length > 0) return refuse('MALFORMED');
-  if (!equalBytes(facts.session, device.tokenAudit.session))
-    return refuse('AUDIT_OVERTAKEN', 'the URL of the device was changed during the audit');
   // Of two nodes that audit at once, the first counts. What restricts is recorded in any case, as long as its checkpoint is recent.
   const restricts = isRestricting(facts, judgement);
+  if (!restricts && !equalBytes(facts.session, device.tokenAudit.session))
+    return refuse('AUDIT_OVERTAKEN', 'the URL of the device was changed during the audit');
   if (!restricts && facts.request !== device.lastSequence) return refuse('AUDIT_OVERTAKEN');
   if (!restricts && requests > maxTokensFor(state.policy, device))
     return refuse('POLICY_CHANGED', 'the audit took more tokens than the policy allows');

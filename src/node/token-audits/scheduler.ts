@@ -217,9 +217,17 @@ export class TokenAuditScheduler {
     const { env, components } = this.#node;
     if (this.#isStopped) return;
     components().nodeCommands.measure(facts, ({ status }) => {
-      const isAnswered = status === 'accepted' || status === 'refused';
-      if (isAnswered || retryUntil === null || env.mono() >= retryUntil || this.#isStopped) done();
-      else env.timers.after(RETRY_PAUSE, () => this.#propose(facts, retryUntil, done));
+      if (status === 'accepted' || retryUntil === null) done();
+      else if (status !== 'refused' && env.mono() < retryUntil && !this.#isStopped)
+        env.timers.after(RETRY_PAUSE, () => this.#propose(facts, retryUntil, done));
+      else {
+        env.logger.notify({
+          severity: 'warning',
+          code: 'FAILURE_NOT_RECORDED',
+          message: `an audit by token of ${facts.device} found ${facts.tokenAudit?.failure === undefined ? 'a wrong clock' : 'a wrong signer'}, and this node could not record it. Answers about this time do not show it: tell the subscriber, and enter an incident in the register`,
+        });
+        done();
+      }
     });
   }
 

@@ -11,10 +11,10 @@ import { orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import type { LogReader } from '../../operator/log-reader.js';
 import type { TaiNs } from '../../time/types.js';
-import { readDeviceHistory, recordOf } from '../../verify/log/audit-records.js';
+import { readDeviceHistory, readMeasurementRecord, recordOf } from '../../verify/log/audit-records.js';
 import { trustOfGenesis, verifyCertificateBundle } from '../../verify/certificate/bundle.js';
 import { decodeReceipt, type ReceiptBundle } from '../../verify/log/receipt.js';
-import { readRestriction } from '../../verify/moment/restriction.js';
+import { readRestrictionNumber } from '../../verify/moment/restriction.js';
 import { readFileOf } from '../../operator/trust.js';
 import type { KeptReceipts } from './findings.js';
 import { CliError, exitCodes, usageError } from '../../operator/errors.js';
@@ -113,14 +113,19 @@ async function isInLog(
 /** The number of the last restriction of the device before this leaf. */
 async function restrictionsBefore(log: LogReader, device: string, end: number): Promise<number> {
   let count = 0;
-  for (const type of ['stopOrder', 'stopRelease', 'credential']) {
+  for (const type of ['stopOrder', 'stopRelease', 'credential', 'measurement']) {
     // Keys that were added or restored are records of the type `credential`, too, and have no number.
     const records = await pastRecords(
       log,
-      { filter: { type, device }, start: 0, end, limit: 256, newest: true },
+      { filter: { type, device }, start: 0, end, limit: type === 'measurement' ? 1 : 256, newest: true },
       () => undefined,
     );
-    for (const { leaf, index } of records) count = Math.max(count, readRestriction(leaf, index)?.number ?? 0);
+    // A failure by token that was recorded late is a restriction. The last measurement counts the earlier ones, or is one itself.
+    for (const { leaf } of records)
+      count = Math.max(
+        count,
+        readRestrictionNumber(leaf)?.number ?? readMeasurementRecord(leaf)?.standing?.restrictions ?? 0,
+      );
   }
   return count;
 }

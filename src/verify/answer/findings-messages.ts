@@ -5,7 +5,7 @@ import { taiNs } from '../../time/types.js';
 import { isWithdrawn, type Doubt } from '../doubts/doubt.js';
 import { countsRestrictions } from '../moment/facts.js';
 import type { JudgedMoment } from '../moment/index.js';
-import { STOPS_SETTLE_AFTER } from '../moment/restriction.js';
+import { settlesAt } from '../moment/issuing.js';
 import type { Judged, Missing } from './answer.js';
 import { joinSentences, bilingual, wholeSecond, type Line, type Bilingual } from './text.js';
 
@@ -125,16 +125,21 @@ const missingNextAudit = ({ device }: Judged): Bilingual =>
     `その時点までに監査の不合格や停止がなかったことは、次の監査で確認できます。その受領証を追加するか、この時点のブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
   );
 
-function missingSettlement({ moment, inForce, leapTable, device }: JudgedMoment): Bilingual {
-  if (inForce === null || !countsRestrictions(inForce))
+function missingSettlement(judged: JudgedMoment): Bilingual {
+  const { moment, inForce, after, withoutInterlock, leapTable, device } = judged;
+  if (!withoutInterlock && (inForce === null || !countsRestrictions(inForce)))
     return bilingual(
       'The settlement cannot be had: audits from before state machine version 6 do not show whether a stop was recorded late. Ask the TAA for its audit log.',
       '状態機械の版 6 より前の監査では、後から記録された停止の有無がわからないため、確定できません。TAA に監査ログを請求してください。',
     );
-  const until = wholeSecond(taiNs(moment.latest + STOPS_SETTLE_AFTER), leapTable);
+  const tokenAuditAfter = withoutInterlock ? (after?.statement.measuredAt ?? null) : null;
+  const until = wholeSecond(taiNs(settlesAt(moment, tokenAuditAfter)), leapTable);
+  const late = withoutInterlock
+    ? bilingual('stop or failed audit', '停止や不合格')
+    : bilingual('stop', '停止');
   return bilingual(
-    `The settlement is an audit after ${until.en}, which shows that no stop was recorded late. Fetch the bracket after that: taactl cert get ${device} --at TIME --out NAME.`,
-    `後から記録された停止がないことは、${until.ja}より後の監査で確定します。その後にブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
+    `The settlement is an audit after ${until.en}, which shows that no ${late.en} was recorded late. Fetch the bracket after that: taactl cert get ${device} --at TIME --out NAME.`,
+    `後から記録された${late.ja}がないことは、${until.ja}より後の監査で確定します。その後にブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
   );
 }
 

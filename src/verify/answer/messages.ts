@@ -160,11 +160,12 @@ function appendMissing(reason: Bilingual, { missing }: Judged): Bilingual {
 }
 
 /** A part is green only if nothing that is known or missing could overturn it. */
-function lineOf({ answer, reason, remark, ...line }: Part, { doubts, missing, issuing }: JudgedMoment): Line {
+function lineOf({ answer, reason, remark, ...line }: Part, judged: JudgedMoment): Line {
+  const { doubts, missing, issuing, withoutInterlock } = judged;
   const isOpen =
     line.field === 'issuing'
       ? issuing.permitted && !issuing.settled
-      : line.field === 'clock' && missing.includes('nextAudit');
+      : line.field === 'clock' && missing.includes(withoutInterlock ? 'settlement' : 'nextAudit');
   const [tone, word] =
     answer === 'yes' && doubts.standing.length > 0
       ? (['doubt', bilingual('Only if the doubt is unfounded', '疑義が解消された場合に限り')] as const)

@@ -159,6 +159,15 @@ function describeClockGap(gap: ClockGap, judged: JudgedMoment): PartMessage {
         `between audits ${first} and ${next} the TSA answered with a key that is not registered for it`,
         `監査 ${first} と ${next} の間に、TSA が登録されていない鍵で署名して応答しました`,
       );
+    case 'UNIT_NOT_AUDITED':
+      return because(
+        `audits ${first} and ${next} did not both measure the time-stamping unit that signed the token, which may have a clock of its own`,
+        `監査 ${first} と ${next} の少なくとも一方は、トークンに署名したものとは別のタイムスタンプユニットを測定しており、時計が同じとは限りません`,
+        bilingual(
+          'To have a unit measured by every audit, register it as a device of its own, with a URL that reaches only that unit.',
+          'ユニットごとに、そのユニットだけに届く URL で機器を登録すると、毎回の監査がそのユニットを測定します。',
+        ),
+      );
     case 'AUDITS_TOO_FAR_APART': {
       const interval = before === null ? '?' : length(intervalOf(before));
       return because(
@@ -184,7 +193,7 @@ const noAuditBefore = because(
   fetchBracket,
 );
 
-function describeFailure({ failure, leapTable }: JudgedMoment): PartMessage {
+function describeFailure({ failure, after, leapTable }: JudgedMoment): PartMessage {
   const number = failure?.sequence ?? '?';
   if (failure?.time == null)
     return because(
@@ -193,6 +202,15 @@ function describeFailure({ failure, leapTable }: JudgedMoment): PartMessage {
       fetchBracket,
     );
   const at = instant(taiNs(failure.time), leapTable);
+  if (after !== null && failure.sequence > after.statement.sequence)
+    return because(
+      `audit ${number} failed, and its node began it before it knew of audit ${numberOf(after)}`,
+      `監査 ${number} が不合格になっており、その監査は、ノードが監査 ${numberOf(after)} を知る前に始めたものです`,
+      bilingual(
+        `The failure was recorded late, at ${at.en}.`,
+        `この不合格は遅れて、${at.ja}に記録されました。`,
+      ),
+    );
   return because(`audit ${number} failed at ${at.en}`, `監査 ${number} が ${at.ja}に不合格になりました`);
 }
 

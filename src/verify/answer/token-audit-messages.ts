@@ -3,7 +3,7 @@
 import { hexOf } from '../../base/bytes.js';
 import type { Language } from '../../base/language.js';
 import type { TokenAudit } from '../certificate/token-audit.js';
-import { isFromTwoSites, isSignerAudited } from '../moment/facts.js';
+import { isFromTwoSites } from '../moment/facts.js';
 import type { JudgedMoment } from '../moment/index.js';
 import type { TsaFailure } from '../token/audit.js';
 import { bidiIsolate, bilingual, length, type Bilingual, type Line } from './text.js';
@@ -61,9 +61,10 @@ export function vouchedByTokens(judged: JudgedMoment): Bilingual {
   );
 }
 
-export function tokenAuditLines(judged: JudgedMoment): readonly Line[] {
-  return [noInterlockLine, ...sitesLines(judged), ...(isSignerAudited(judged) === false ? [otherUnit] : [])];
-}
+export const tokenAuditLines = (judged: JudgedMoment): readonly Line[] => [
+  noInterlockLine,
+  ...sitesLines(judged),
+];
 
 function sitesLines(judged: JudgedMoment): readonly Line[] {
   const { before, after } = judged;
@@ -89,13 +90,3 @@ function sitesLines(judged: JudgedMoment): readonly Line[] {
         },
   ];
 }
-
-const otherUnit: Line = {
-  field: 'unit',
-  label: bilingual('Unit', 'ユニット'),
-  tone: 'doubt',
-  text: bilingual(
-    'The audits measured another time-stamping unit than the one that signed this token. Both are registered for this device, which declares that they read one clock.',
-    '監査が測定したのは、このトークンに署名したものとは別のタイムスタンプユニットです。どちらも、同じ時計を使うものとしてこの機器に登録されています。',
-  ),
-};

@@ -50,6 +50,9 @@ export interface RecordedTokenAudit {
   readonly lastWrongSigner: number;
   /** The interval of audits that was in force, in ns; 0 if the record does not say it. */
   readonly interval: bigint;
+  /** The number of the last audit that the node knew when it began this one. */
+  readonly begunAfter: number;
+  readonly isWrongSigner: boolean;
 }
 
 /** A record of type `measurement`. */
@@ -108,10 +111,13 @@ function readTokenAudit(record: CborMap): RecordedTokenAudit | null {
   const [audit = null, policy = null] = [record.get('tokenAudit'), record.get('policy')];
   if (!isMap(audit)) return null;
   const [unitKey, lastWrongSigner] = [audit.get('unitKey'), record.get('lastWrongSigner')];
+  const request = record.get('request');
   return {
     unitKey: unitKey instanceof Uint8Array ? unitKey : null,
     lastWrongSigner: typeof lastWrongSigner === 'number' ? lastWrongSigner : 0,
     interval: (isMap(policy) ? integerOf(policy.get('interval')) : null) ?? 0n,
+    begunAfter: typeof request === 'number' ? request : 0,
+    isWrongSigner: audit.get('failure') === 'TSA_WRONG_SIGNER',
   };
 }
 

@@ -1,6 +1,7 @@
 /** Selects the audits that answer for a moment, and finds a failed audit between them. */
 
 import type { TaiInterval } from '../../time/types.js';
+import type { MeasurementRecord } from '../log/audit-records.js';
 import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
 
 export interface AuditsAround {
@@ -23,6 +24,16 @@ export function auditsAround({ passes }: Evidence, { earliest, latest }: TaiInte
 }
 
 /**
+ * Whether an audit may have been measured between the audits with these numbers. An audit by token is numbered when it is recorded, and
+ * its node may have been cut off while other nodes audited.
+ */
+export const mayLieBetween = (
+  { sequence, tokenAudit }: MeasurementRecord,
+  from: number,
+  to: number,
+): boolean => sequence > from && (sequence < to || (tokenAudit !== null && tokenAudit.begunAfter < to));
+
+/**
  * The first failed audit between two passes, or null. Each measurement names the last failure before it, so a failure whose record was
  * omitted is still found, only without its time.
  */
@@ -31,10 +42,9 @@ export function failureBetween(
   from: PassedAudit | null,
   to: PassedAudit | null,
 ): FailedAudit | null {
-  const isBetween = (sequence: number): boolean =>
-    sequence > (from?.sequence ?? 0) && sequence < (to?.sequence ?? Infinity);
-  const recorded = failures.filter(({ sequence }) => isBetween(sequence));
-  const named = histories.map(({ lastFailure }) => lastFailure).filter(isBetween);
+  const [low, high] = [from?.sequence ?? 0, to?.sequence ?? Infinity];
+  const recorded = failures.filter((failure) => mayLieBetween(failure, low, high));
+  const named = histories.map(({ lastFailure }) => lastFailure).filter((one) => low < one && one < high);
   const first = Math.min(...recorded.map(({ sequence }) => sequence), ...named);
   if (first === Infinity) return null;
   return { sequence: first, time: recorded.find(({ sequence }) => sequence === first)?.time ?? null };

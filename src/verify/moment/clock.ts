@@ -2,7 +2,7 @@
 
 import type { TaiInterval } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
-import { failureBetween, type AuditsAround } from './audits.js';
+import { failureBetween, mayLieBetween, type AuditsAround } from './audits.js';
 import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
 
 /** Two audits by token vouch for the time between them only if they are at most this many intervals apart. */
@@ -37,13 +37,17 @@ export type ClockAnswer =
         /** Between two audits by token, the TSA answered with a key that is not registered. */
         | 'WRONG_SIGNER_BETWEEN'
         /** Two audits by token are more than three intervals apart. */
-        | 'AUDITS_TOO_FAR_APART';
+        | 'AUDITS_TOO_FAR_APART'
+        /** An audit by token measured another time-stamping unit than the one that signed the token. */
+        | 'UNIT_NOT_AUDITED';
     };
 
+/** @param unitKey of the registered unit that signed the token; null without one */
 export function judgeClock(
   { before, after }: AuditsAround,
   evidence: Evidence,
   { latest }: TaiInterval,
+  unitKey: Uint8Array | null,
 ): { readonly answer: ClockAnswer; readonly failure: FailedAudit | null } {
   const no = (because: Extract<ClockAnswer, { vouched: false }>['because']): ClockAnswer => ({
     vouched: false,
@@ -63,7 +67,12 @@ export function judgeClock(
     const answer: ClockAnswer = isLeased && isLater ? { vouched: true, by: 'lease' } : no('AUDIT_FAILED');
     return { answer, failure };
   }
-  const gap = after === null ? 'NO_AUDIT_AFTER' : isValid ? gapBetween(before, after) : 'CERTIFICATE_ENDED';
+  const gap =
+    after === null
+      ? 'NO_AUDIT_AFTER'
+      : isValid
+        ? (gapBetween(before, after, evidence) ?? tokenGapBetween(before, after, unitKey))
+        : 'CERTIFICATE_ENDED';
   if (after !== null && gap === null)
     return {
       answer: {
@@ -76,21 +85,31 @@ export function judgeClock(
   return { answer: isLeased ? { vouched: true, by: 'lease' } : no(gap ?? 'NO_AUDIT_AFTER'), failure };
 }
 
-function gapBetween(before: PassedAudit, after: PassedAudit) {
+function gapBetween(before: PassedAudit, after: PassedAudit, { wrongSigners }: Evidence) {
   const [a, b] = [before.standing, after.standing];
   if (before.recoveries !== after.recoveries) return 'RECOVERY_BETWEEN';
   if (a === null || b === null) return 'AUDITS_TOO_OLD';
+  if (
+    before.tokenAudit?.lastWrongSigner !== after.tokenAudit?.lastWrongSigner ||
+    wrongSigners.some((audit) => mayLieBetween(audit, before.sequence, after.sequence))
+  )
+    return 'WRONG_SIGNER_BETWEEN';
   if (a.restrictions !== b.restrictions) return 'RESTRICTED_BETWEEN';
   const none = new Uint8Array(0);
-  return equalBytes(a.units ?? none, b.units ?? none) ? tokenGapBetween(before, after) : 'UNITS_CHANGED';
+  return equalBytes(a.units ?? none, b.units ?? none) ? null : 'UNITS_CHANGED';
 }
 
-/** An interlock stops a TSA that is not audited. Without one, only audits that follow each other closely say anything. */
-function tokenGapBetween({ tokenAudit, measured }: PassedAudit, after: PassedAudit) {
-  if (tokenAudit === null) return null;
-  if (tokenAudit.lastWrongSigner !== after.tokenAudit?.lastWrongSigner) return 'WRONG_SIGNER_BETWEEN';
-  const apart = after.measured.earliest - measured.latest;
-  return apart > MAX_INTERVALS_APART * tokenAudit.interval ? 'AUDITS_TOO_FAR_APART' : null;
+/**
+ * An interlock stops a TSA that is not audited. Without one, only audits that follow each other closely say anything, and only about the
+ * unit that they measured: another unit behind the same URL may have a clock of its own.
+ */
+function tokenGapBetween(before: PassedAudit, after: PassedAudit, unitKey: Uint8Array | null) {
+  if (before.tokenAudit === null) return null;
+  const apart = after.measured.earliest - before.measured.latest;
+  if (apart > MAX_INTERVALS_APART * before.tokenAudit.interval) return 'AUDITS_TOO_FAR_APART';
+  const isOfOtherUnit = ({ tokenAudit }: PassedAudit): boolean =>
+    unitKey !== null && !equalBytes(tokenAudit?.unitKey ?? new Uint8Array(0), unitKey);
+  return [before, after].some(isOfOtherUnit) ? 'UNIT_NOT_AUDITED' : null;
 }
 
 const isSameSession = (a: PassedAudit, b: PassedAudit): boolean =>

@@ -8,6 +8,7 @@ import {
   readCertificateRecord,
   readMeasurementRecord,
   recordOf,
+  type MeasurementRecord,
   type RecordedDeviceHistory,
   type RecordedTokenAudit,
 } from '../log/audit-records.js';
@@ -25,7 +26,7 @@ import type { SignatureVerifier } from '../../base/crypto.js';
 import { isSignedByOneOf } from '../device-statements.js';
 import type { RecoveredBoundary } from '../members/membership-chain.js';
 import { decodeReceipt, verifyLeaves, type ProvenLeaf } from '../log/receipt.js';
-import { readRestriction, type Restriction } from './restriction.js';
+import { readRestriction, readRestrictionNumber, type Restriction } from './restriction.js';
 import { taiFromDate } from '../../time/leap-table.js';
 import type { TaiInterval, TaiNs } from '../../time/types.js';
 import type { CheckpointLines } from '../log/checkpoint.js';
@@ -72,8 +73,11 @@ export interface Evidence {
   readonly recoveries: readonly RecoveredBoundary[];
   /** Sorted by audit number. */
   readonly passes: readonly PassedAudit[];
-  readonly failures: readonly FailedAudit[];
+  readonly failures: readonly MeasurementRecord[];
+  readonly wrongSigners: readonly MeasurementRecord[];
   readonly restrictions: readonly Restriction[];
+  /** The numbers of all restrictions whose records are given, including failures that were recorded late. */
+  readonly restrictionNumbers: readonly number[];
   readonly histories: readonly DatedDeviceHistory[];
   readonly units: readonly SaltedUnits[];
 }
@@ -163,7 +167,9 @@ function assembleEvidence(
     recoveries: proofs[0]?.recoveries ?? [],
     passes,
     failures: measured.filter(({ judgement }) => judgement.verdict === 'fail'),
+    wrongSigners: measured.filter(({ tokenAudit }) => tokenAudit?.isWrongSigner === true),
     restrictions,
+    restrictionNumbers: records.flatMap(({ leaf }) => readRestrictionNumber(leaf)?.number ?? []),
     histories: measured.flatMap(({ standing, time }) =>
       standing === null || time === null ? [] : [{ ...standing, time }],
     ),

@@ -1,7 +1,5 @@
 /** Facts that every description of an answer about a moment states beside the answer itself. */
 
-import { equalBytes } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
 import { readMeasurementRecord } from '../log/audit-records.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';
 import type { MomentParts } from './index.js';
@@ -22,13 +20,6 @@ export const countsRestrictions = ({ receipt }: VerifiedBundle): boolean =>
 /** Whether the audits before and after the moment were measured at different sites. Null unless both are given. */
 export const isFromTwoSites = ({ before, after }: MomentParts): boolean | null =>
   before && after && before.statement.auditor.site !== after.statement.auditor.site;
-
-/** Whether an audit by token around the moment measured the very unit that signed the token. Null without a registered signer. */
-export function isSignerAudited({ before, after, signer }: MomentParts): boolean | null {
-  if (signer?.registered !== true) return null;
-  const measured = [before, after].flatMap((audit) => audit?.statement.tokenAudit?.unit ?? []);
-  return measured.some((unit) => equalBytes(unit, sha256(signer.unit.spki)));
-}
 
 /** The interval of audits that the record of an audit by token states, in ns. */
 export const intervalOf = ({ receipt }: VerifiedBundle): bigint =>

@@ -136,13 +136,14 @@ export function judgeMoment(
   if ('read' in when && when.isLeapSecond && isLeapSecondRefuted(when, statements)) return noSuchSecond;
   const moment = 'read' in when ? taiOf(when, statements) : when;
   const around = auditsAround(evidence, moment);
-  const clock = judgeClock(around, evidence, moment);
+  const signer = token === null ? null : judgeSigner(token, around.before, evidence.units);
+  const clock = judgeClock(around, evidence, moment, signer?.registered === true ? signer.unit.spki : null);
   const issuing = judgeIssuing(around, evidence, moment);
   const parts: MomentParts = {
     moment,
     clock: clock.answer,
     issuing: issuing.answer,
-    signer: token === null ? null : judgeSigner(token, around.before, evidence.units),
+    signer,
     before: around.before?.bundle ?? null,
     after: around.after?.bundle ?? null,
     inForce: around.inForce?.bundle ?? null,
@@ -197,8 +198,7 @@ const doubtsFilesIn = (file: Uint8Array): readonly Uint8Array[] =>
 function missingEvidenceOf({ after, failure, issuing }: MomentParts): readonly Missing[] {
   // A failed audit also counts as the next audit, because a device may never pass again.
   const hasNext = after !== null || failure?.time != null;
-  // No node can carry out a stop at a TSA without interlock, so none takes effect there before it is recorded.
-  const isSettled = issuing.permitted ? issuing.settled : issuing.because === 'NO_INTERLOCK';
+  const isSettled = issuing.settled === true;
   return [...(hasNext ? [] : (['nextAudit'] as const)), ...(isSettled ? [] : (['settlement'] as const))];
 }
 

@@ -3,7 +3,8 @@
  * earlier with a failed audit, a stop or a refused key. It is provisional as long as a stop that was in effect then could still be
  * recorded.
  *
- * A TSA that is audited by token never has a permission. For it, the answer says only whether something forbade it to issue.
+ * A TSA that is audited by token never has a permission. For it, the answer says only whether something forbade it to issue, and
+ * that is provisional in the same way.
  */
 
 import type { TaiInterval } from '../../time/types.js';
@@ -28,13 +29,20 @@ export type IssuingAnswer =
         | 'NO_INTERLOCK';
       /** The stop or the suspended key that was in effect, where its record was given. */
       readonly restriction: Restriction | null;
+      /** Only with `NO_INTERLOCK`: it is too late for a stop, a failed audit or a wrong signer of that time to be recorded. */
+      readonly settled?: boolean;
     };
+
+/** A measurement from this time on settles the answer. A failure may be overtaken by the audit after the moment, so the wait begins there. */
+export const settlesAt = (moment: TaiInterval, tokenAuditAfter: TaiInterval | null): bigint =>
+  (tokenAuditAfter ?? moment).latest + STOPS_SETTLE_AFTER;
 
 export function judgeIssuing(
   { before, after, inForce }: AuditsAround,
   evidence: Evidence,
-  { latest }: TaiInterval,
+  moment: TaiInterval,
 ): { readonly answer: IssuingAnswer; readonly failure: FailedAudit | null } {
+  const { latest } = moment;
   // Without a lease it does not matter when the certificate came.
   const isByToken = (before ?? inForce)?.tokenAudit != null;
   const audit = isByToken ? before : inForce;
@@ -48,15 +56,15 @@ export function judgeIssuing(
   if (inEffect !== undefined) return no('RESTRICTED', inEffect);
   // A failed audit ends the lease at once.
   if (failure !== null && (failure.time === null || failure.time <= latest)) return no('AUDIT_FAILED');
-  if (isByToken) return no('NO_INTERLOCK');
+  const from = settlesAt(moment, isByToken ? (after?.measured ?? null) : null);
+  const settled = evidence.histories.some(
+    ({ time, restrictions }) => time >= from && hasRestrictionsUpTo(restrictions, evidence, audit),
+  );
+  if (isByToken) return { answer: { ...no('NO_INTERLOCK').answer, settled }, failure };
   if (latest > leaseEnd(evidence, audit, after)) return no('LEASE_ENDED');
   const count = after?.standing?.restrictions;
   if (count !== undefined && audit.standing !== null && !hasRestrictionsUpTo(count, evidence, audit))
     return no('RESTRICTED_BETWEEN');
-  const settled = evidence.histories.some(
-    ({ time, restrictions }) =>
-      time >= latest + STOPS_SETTLE_AFTER && hasRestrictionsUpTo(restrictions, evidence, audit),
-  );
   return { answer: { permitted: true, settled }, failure };
 }
 
@@ -91,10 +99,9 @@ function leaseEnd({ passes }: Evidence, inForce: PassedAudit, after: PassedAudit
  * Whether the evidence has the record of every restriction after the audit, up to number `count`. One recorded late may have taken effect
  * early.
  */
-function hasRestrictionsUpTo(count: number, { restrictions }: Evidence, { standing }: PassedAudit): boolean {
+function hasRestrictionsUpTo(count: number, evidence: Evidence, { standing }: PassedAudit): boolean {
   if (standing === null) return false;
-  const isCounted = (number: number | null): boolean =>
-    number !== null && number > standing.restrictions && number <= count;
-  const given = new Set(restrictions.map(({ number }) => number).filter(isCounted));
+  const isCounted = (number: number): boolean => number > standing.restrictions && number <= count;
+  const given = new Set(evidence.restrictionNumbers.filter(isCounted));
   return given.size >= count - standing.restrictions;
 }

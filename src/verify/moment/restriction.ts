@@ -1,4 +1,7 @@
-/** Reads the records that restrict a device's permission to issue, or give it back: stops, releases and refused keys. */
+/**
+ * Reads the records that restrict a device's permission to issue, or give it back: stops, releases and refused keys. A failed audit by token
+ * or a wrong signer that was recorded late is numbered among them, so that evidence cannot leave it out.
+ */
 
 import { NS_PER_S } from '../../time/types.js';
 import { integerOf, recordOf } from '../log/audit-records.js';
@@ -33,7 +36,16 @@ const kinds: Readonly<Record<string, Restriction['kind']>> = {
   'credential compromised': 'keyCompromised',
 };
 
-/** Null for any other record. Never throws. */
+/** The number of a restriction, and its device. Null for any other record. Never throws. */
+export function readRestrictionNumber(leaf: Uint8Array): Pick<Restriction, 'device' | 'number'> | null {
+  const map = recordOf(leaf);
+  const [device, number] = [map?.get('device'), map?.get('restriction')];
+  if (map === null || typeof device !== 'string') return null;
+  if (typeof number === 'number') return { device, number };
+  return kindOf(map) === undefined ? null : { device, number: null };
+}
+
+/** Null for any other record, including a failure that was recorded late. Never throws. */
 export function readRestriction(leaf: Uint8Array, index: number): Restriction | null {
   const map = recordOf(leaf);
   const kind = map === null ? undefined : kindOf(map);

@@ -33,6 +33,7 @@ const complete = [
   ...['NOT_A_MEMBER', 'SIGNING_FAILED', 'SPOOL_FAILED', 'STOP_FAILED', 'CERTIFICATE_ENDS'],
   ...['REPORT_DIFFERS', 'REPORT_FAILED', 'ISSUING_KEY_NOT_REPLACED', 'HISTORY_FAILED'],
   ...['PRACTICE_OUTDATED', 'PRACTICE_PAGE', 'NODE_REPORT', 'NTP_FAILED', 'ANCHOR_OVERDUE'],
+  'FAILURE_NOT_RECORDED',
 ];
 
 for (const guide of ['guides/troubleshooting.md', 'ja/troubleshooting.md']) {

@@ -1,6 +1,7 @@
 /** Each invariant of audits by token can fail. */
 import test from 'ava';
 import type { Audit } from '../../../src/authority/model.js';
+import { encode } from '../../../src/base/cbor.js';
 import { durNs } from '../../../src/time/types.js';
 import { Prng } from '../../support/simulation/prng.js';
 import { TokenInvariants } from '../../support/simulation/token-audits/invariants.js';
@@ -13,6 +14,12 @@ const auditor = new LoneAuditor(new Prng(1), {
   latencyMs: 1,
   units: 1,
 });
+const wrongSigner = ((): Pick<Audit, 'facts' | 'judgement'> => {
+  auditor.tsa.fault = 'otherKey';
+  const audit = auditor.audit();
+  auditor.tsa.fault = null;
+  return { facts: audit.facts, judgement: audit.judgement };
+})();
 const { facts, judgement } = auditor.audit();
 const tokenAudit = facts.tokenAudit ?? { checkpoint: new Uint8Array(0), requests: 0, tokens: [] };
 const sound = {
@@ -24,11 +31,21 @@ const sound = {
   policy: { lease: 0n },
 } as Audit;
 
-function check(audits: readonly Audit[]): void {
+/** Measured before the sound audit, and recorded after it. */
+const overtaken: Audit = { ...sound, ...wrongSigner, sequence: 2 };
+
+const recordOf = ({ device, sequence, node, facts, judgement }: Audit, restriction?: number): Uint8Array =>
+  encode({
+    ...{ v: 1, type: 'measurement', device, sequence, node, policyVersion: 1, restrictions: 0, restriction },
+    ...{ request: facts.request, judgement: { ...judgement }, tokenAudit: {} },
+  });
+
+function check(audits: readonly Audit[], restriction?: number): void {
   const invariants = new TokenInvariants(auditor.scheduler, auditor.tsa);
   for (const audit of audits) {
-    invariants.event({ kind: 'measured', audit });
-    invariants.event({ kind: 'issued', audit, leaf: 0 });
+    const leafAt = (): Uint8Array => recordOf(audit, restriction);
+    invariants.event({ kind: 'measured', audit }, leafAt);
+    if (audit.judgement.verdict === 'pass') invariants.event({ kind: 'issued', audit, leaf: 0 }, leafAt);
   }
 }
 
@@ -40,16 +57,17 @@ const broken: Readonly<Record<string, readonly Audit[]>> = {
   FailureIsNamed: [
     {
       ...sound,
-      facts: { ...facts, tokenAudit: { ...tokenAudit, failure: 'TSA_WRONG_SIGNER' } },
-      judgement: { ...judgement, reason: 'TSA_WRONG_SIGNER' },
+      facts: { ...facts, tokenAudit: { ...tokenAudit, failure: 'TSA_REPLAYED' } },
+      judgement: { ...judgement, reason: 'TSA_REPLAYED' },
     },
   ],
   SitesAlternate: [sound, { ...sound, sequence: 2, facts: { ...facts, request: 1 } }],
+  FailureReachesItsTime: [sound, overtaken],
 };
 
 for (const [name, audits] of Object.entries(broken))
   test(`the invariant ${name} can fail`, (t) => {
-    check([sound]);
+    check([sound, overtaken], 1);
     t.like(
       t.throws(() => check(audits)),
       { invariant: name },

@@ -139,9 +139,9 @@ async function followGuide(
   const shown = shell(`${status}${stamp}`);
   await auditAfter(name, Date.now() + 2_000, 'passed');
   const answer = shell(get);
-  t.regex(answer, /^Yes, without interlock: the clock was vouched for by audits from two sites/);
+  t.regex(answer, /^Provisional, without interlock: the clock was vouched for by audits from two sites/);
   t.regex(answer, /^signer +Yes: the token was signed by CN=Example Unit 1/m);
-  t.regex(shell(verify), /^Yes, without interlock: /);
+  t.regex(shell(verify), /^Provisional, without interlock: /);
   const page = readFileSync(join(findPackageRoot(), 'docs', GUIDE), 'utf8');
   const documented = [...page.matchAll(/```text\n([^`]*)```/g)].flatMap(([, text = '']) => labelsOf(text));
   const seen = labelsOf(shown + answer);

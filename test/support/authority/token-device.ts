@@ -135,9 +135,12 @@ export class TokenAuditedDevice {
 
   /** Records an audit that got no usable token. */
   fail(failure: TsaFailure, node = 'n1'): Step {
+    return this.cluster.measure(node, this.failureFacts(failure, node));
+  }
+
+  failureFacts(failure: TsaFailure, node = 'n1'): TokenMeasurementFacts {
     const { facts, bound } = this.#withoutTokens(node);
-    const tokenAudit = { checkpoint: bound.checkpoint, requests: 1, tokens: [], failure };
-    return this.cluster.measure(node, { ...facts, tokenAudit });
+    return { ...facts, tokenAudit: { checkpoint: bound.checkpoint, requests: 1, tokens: [], failure } };
   }
 
   #withoutTokens(node: string): { readonly facts: MeasurementFacts; readonly bound: TokenBinding } {

@@ -9,7 +9,7 @@ import type { DiskFile } from './environment/disk.js';
 import { diskFiles } from './environment/disk.js';
 import { drawHsm, type HsmDescription } from './environment/hsm.js';
 import { Prng } from './prng.js';
-import { drawTokenTsa, type TokenTsaDescription } from './token-audits/description.js';
+import { CUT_OFF_MS, drawTokenTsa, type TokenTsaDescription } from './token-audits/description.js';
 
 /** 'leader' is whoever leads when the fault strikes; a number is a node; -1 is a node that follows. */
 export type Target = 'leader' | 'follower' | number;
@@ -270,8 +270,11 @@ export function describeSeed(seed: number): WorldDescription {
   const world = new Prng(seed ^ 0x70ce).chance(1 / 8) ? describeWithHsms(seed) : describe(seed);
   const prng = new Prng(seed ^ 0x3161);
   // Such a world costs a fifth more.
-  if (world.born === SUPPORTED_VERSION && prng.chance(0.7))
-    return { ...world, tokenTsa: drawTokenTsa(prng, world.faultMs) };
+  if (world.born === SUPPORTED_VERSION && prng.chance(0.7)) {
+    const tokenTsa = drawTokenTsa(prng, world.faultMs);
+    const longer = tokenTsa.cutsOffAt === undefined ? 0 : CUT_OFF_MS + 1_500;
+    return { ...world, tokenTsa, faultMs: world.faultMs + longer };
+  }
   const [first, ...later] = world.orders;
   if (first?.kind !== 'raise' || world.born >= SUPPORTED_VERSION - 1) return world;
   return { ...world, orders: [first, { kind: 'raise', at: first.at * 1.6 }, ...later] };

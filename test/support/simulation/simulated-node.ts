@@ -306,6 +306,13 @@ export class SimulatedNode {
     this.#context.crashed(this);
   }
 
+  /** A leaf that was just appended is still in memory, so the ledger answers at once. */
+  #recentLeaf(index: number): Uint8Array {
+    const found: Uint8Array[] = [];
+    this.core?.ledger.leaf(index, (_, leaf) => found.push(leaf ?? new Uint8Array(0)));
+    return found[0] ?? new Uint8Array(0);
+  }
+
   #hooks(life: Life): NodeCoreHooks {
     const { invariants, mutation, trace } = this.#context;
     // A process that died within a step runs on to the end of the step, without an effect.
@@ -327,7 +334,7 @@ export class SimulatedNode {
       event: (event) =>
         living(() => {
           invariants.event(this.id, event);
-          this.#context.byToken?.invariants.event(event);
+          this.#context.byToken?.invariants.event(event, (index) => this.#recentLeaf(index));
           if (event.kind === 'measured') this.#at('measured');
         }),
       role: (role, term) =>

@@ -39,6 +39,7 @@ import { Quorums } from './checks/quorums.js';
 import { MS, S } from './units.js';
 import { demand } from './violation.js';
 import { SimulatedWriter } from './writer.js';
+import { CUT_OFF_MS } from './token-audits/description.js';
 import { TokenInvariants } from './token-audits/invariants.js';
 import { SimulatedTokenTsa } from './token-audits/tsa.js';
 
@@ -457,6 +458,13 @@ export class World {
       });
       this.#scheduler.after(Math.min(at + ms, faultMs) * MS, () => (tsa.fault = null));
     }
+    if (tokenTsa?.cutsOffAt === undefined) return;
+    const cutOff = (node: string): void => {
+      const on = this.#nodes.findIndex(({ id }) => id === node);
+      this.#faults.plan([{ kind: 'isolation', at: 0, on, ms: CUT_OFF_MS }]);
+    };
+    this.#scheduler.after(tokenTsa.cutsOffAt * MS, () => (tsa.misleadOnce = cutOff));
+    this.#scheduler.after(faultMs * MS, () => (tsa.misleadOnce = null));
   }
 
   /** Liveness: a healed cluster certifies a right clock by token too. */

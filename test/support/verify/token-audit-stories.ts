@@ -7,8 +7,8 @@ import { taiNs } from '../../../src/time/types.js';
 import type { Answer, Asked } from '../../../src/verify/index.js';
 import { readMomentQuery } from '../../../src/verify/moment/index.js';
 import { MS, S } from '../authority/cluster.js';
-import { TokenAuditedDevice } from '../authority/token-device.js';
-import { AuditedDevice, instant } from './audited-device.js';
+import { TokenAuditedDevice, type TokenMeasurementFacts } from '../authority/token-device.js';
+import { AuditedDevice, DAY, instant } from './audited-device.js';
 
 export class TokenStory {
   /** It serves the log and the doubts files of the cluster that both devices share. */
@@ -39,6 +39,13 @@ export class TokenStory {
     return this;
   }
 
+  /** An audit two days later. */
+  settle(): this {
+    this.wait(2n * DAY);
+    this.tsa.audit();
+    return this;
+  }
+
   /** The bracket and the doubts file, as `taactl cert get` writes them. */
   async evidence(asked: Asked = instant(this.moment)): Promise<readonly [Uint8Array, Uint8Array]> {
     const { source, tsa } = this;
@@ -52,7 +59,7 @@ export class TokenStory {
 
 type Between = readonly [happens: (story: TokenStory) => void, answer: Answer, because?: string];
 
-/** With the answer about `moment` once the TSA has passed again, and why its clock is not vouched for. */
+/** With the answer about `moment` once the TSA has passed again and it is settled, and why its clock is not vouched for. */
 export const betweenPasses: Readonly<Record<string, Between>> = {
   'nothing happened': [() => undefined, 'yesWithoutInterlock'],
   'the TSA was down for one audit': [({ tsa }) => tsa.fail('TSA_UNREACHABLE'), 'yesWithoutInterlock'],
@@ -76,6 +83,41 @@ export const betweenPasses: Readonly<Record<string, Between>> = {
     ({ tsa }) => tsa.units([tsa.unit.certificate]),
     'notShown',
     'UNITS_CHANGED',
+  ],
+};
+
+/** Node n3 measures this between the two passes, and can record it only after `passes` more are certified. */
+export function overtaken(
+  measure: (tsa: TokenAuditedDevice) => TokenMeasurementFacts,
+  passes = 1,
+): TokenStory {
+  const story = new TokenStory();
+  const facts = measure(story.tsa);
+  for (let pass = 0; pass < passes; pass++) {
+    story.wait(15n * S);
+    story.tsa.audit({ node: pass % 2 === 0 ? 'n2' : 'n1' });
+  }
+  const step = story.tsa.cluster.measure('n3', facts);
+  if (!step.accepted) throw new Error(step.reason);
+  return story;
+}
+
+/** What is recorded only after the second pass, with the answer about `moment` and why its clock is not vouched for. */
+export const lateFailures: Readonly<Record<string, readonly [() => TokenStory, Answer, string]>> = {
+  'a failed audit was recorded late': [
+    () => overtaken((tsa) => tsa.facts({ node: 'n3', offset: 700n * MS })),
+    'no',
+    'AUDIT_FAILED',
+  ],
+  'a failed audit was recorded three passes late': [
+    () => overtaken((tsa) => tsa.facts({ node: 'n3', offset: 700n * MS }), 3),
+    'no',
+    'AUDIT_FAILED',
+  ],
+  'a wrong signer was recorded late': [
+    () => overtaken((tsa) => tsa.failureFacts('TSA_WRONG_SIGNER', 'n3')),
+    'notShown',
+    'WRONG_SIGNER_BETWEEN',
   ],
 };
 

@@ -212,6 +212,27 @@ test('of two audits by token at once only the first counts, unless the second fa
   t.is(lastAudit(tsa).sequence, 2);
 });
 
+test('a failure that was overtaken counts as a restriction, and the auditor finds one that does not say so', (t) => {
+  const tsa = new TokenAuditedDevice();
+  const wrong = tsa.facts({ node: 'n2', offset: 2n * S });
+  tsa.audit();
+  const { leaf, records } = tsa.cluster.measure('n2', wrong);
+  tsa.cluster.restart();
+  const inTime = tsa.audit({ offset: 2n * S }).records[0];
+  t.deepEqual(
+    [records[0]?.get('restriction'), inTime?.get('restrictions'), inTime?.has('restriction')],
+    [1, 1, false],
+  );
+  t.deepEqual(findings(tsa), []);
+  const altered = (restriction?: number) =>
+    findings(tsa, [
+      ...tsa.cluster.leaves.slice(0, leaf ?? 0),
+      encode({ ...Object.fromEntries(records[0] ?? []), restriction }),
+    ]).join();
+  t.regex(altered(), /was overtaken by another/);
+  t.regex(altered(2), /is not restriction 2/);
+});
+
 test('a pass by token gets no certificate once a failed audit or a wrong signer is recorded after it', (t) => {
   for (const restrict of [
     (tsa: TokenAuditedDevice) => tsa.audit({ node: 'n2', offset: 2n * S }),
@@ -283,9 +304,10 @@ test('a URL is replaced by an order, stays out of the leaves, and never holds a 
     'http://tsa.example/#a',
   ])
     t.is(setUrl(url).reason, 'URL_NOT_ALLOWED', url);
-  const underWay = tsa.facts();
+  const [underWay, wrong] = [tsa.facts(), tsa.facts({ offset: 2n * S })];
   t.true(setUrl('http://tsa.example:8080/signserver/tsa?workerName=TimeStampSigner').accepted);
   t.is(cluster.measure('n1', underWay).reason, 'AUDIT_OVERTAKEN');
+  t.true(cluster.measure('n1', wrong).accepted, 'a failure at the old URL still counts');
   tsa.audit();
   t.false(cluster.leaves.some((leaf) => Buffer.from(leaf).includes('tsa.example')));
   t.deepEqual(findings(tsa), []);

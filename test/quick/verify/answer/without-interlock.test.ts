@@ -17,10 +17,16 @@ import {
   type Asked,
   type JudgedMoment,
 } from '../../../../src/verify/index.js';
+import { decodeBracket, encodeBracket } from '../../../../src/verify/moment/bracket.js';
 import { encodeTimeStampRequest } from '../../../../src/verify/token/request.js';
-import { S } from '../../../support/authority/cluster.js';
-import { instant } from '../../../support/verify/audited-device.js';
-import { betweenPasses, stealUnit, TokenStory } from '../../../support/verify/token-audit-stories.js';
+import { MS, S } from '../../../support/authority/cluster.js';
+import { DAY, instant } from '../../../support/verify/audited-device.js';
+import {
+  betweenPasses,
+  lateFailures,
+  stealUnit,
+  TokenStory,
+} from '../../../support/verify/token-audit-stories.js';
 
 function judge(
   story: TokenStory,
@@ -45,7 +51,7 @@ function tokenAt(time: bigint, unit: TimeStampingUnit): Asked {
 
 for (const [title, [happens, answer, because]] of Object.entries(betweenPasses))
   test(`between two passes by token ${title}: ${answer}`, async (t) => {
-    const judged = await answerAbout(new TokenStory(happens).passAgain());
+    const judged = await answerAbout(new TokenStory(happens).passAgain().settle());
     t.like(judged, {
       answer,
       covered: because === undefined,
@@ -56,8 +62,44 @@ for (const [title, [happens, answer, because]] of Object.entries(betweenPasses))
     t.notRegex(JSON.stringify(describeMoment(judged)), /permitted|\blease|undefined/);
   });
 
+for (const [title, [tell, answer, because]] of Object.entries(lateFailures))
+  test(`two passes by token do not vouch for the time between them if ${title}`, async (t) => {
+    const story = tell();
+    t.like(await answerAbout(story), { answer, clock: { because } }, 'as soon as it is recorded');
+    const [bracket, doubts] = await story.settle().evidence();
+    t.like(judge(story, [bracket, doubts]), { answer, clock: { because } });
+    const whole = decodeBracket(bracket);
+    const trimmed = encodeBracket({ ...whole, records: whole.records.slice(1) });
+    t.like(judge(story, [trimmed, doubts]), { answer: 'provisional', missing: ['settlement'] }, 'left out');
+  });
+
+test('a failure that was recorded late is named as such, and leaves other times alone', async (t) => {
+  const story = new TokenStory().passAgain();
+  const { tsa } = story;
+  const [time, facts] = [tsa.cluster.now, tsa.facts({ node: 'n3', offset: 700n * MS })];
+  story.passAgain('n1');
+  tsa.cluster.measure('n3', facts);
+  story.settle();
+  t.is((await answerAbout(story)).answer, 'yesWithoutInterlock');
+  t.regex(
+    lineOf(await answerAbout(story, instant(time)), 'clock') ?? '',
+    /^No: audit 4 failed, and its node began it before it knew of audit 3\. The failure was recorded late/,
+  );
+});
+
+test('a stop of a TSA without interlock that was recorded late gets a no', async (t) => {
+  const story = new TokenStory();
+  const { tsa } = story;
+  const [now, { device }] = [taiNs(tsa.cluster.now), tsa];
+  const order = tsa.keyed.signed({ command: 'stopClient', device, reason: 'unpaid' });
+  story.passAgain();
+  t.is((await answerAbout(story, instant(now + S))).answer, 'provisional');
+  t.true(tsa.cluster.propose('n3', order, { earliest: now, latest: now }).accepted);
+  t.is((await answerAbout(story, instant(now + S))).answer, 'no');
+});
+
 test('the answer without interlock says whether two sites audited', async (t) => {
-  const [two, one] = [new TokenStory().passAgain(), new TokenStory().passAgain('n1')];
+  const [two, one] = [new TokenStory().passAgain().settle(), new TokenStory().passAgain('n1').settle()];
   const { title, tone } = describeMoment(await answerAbout(two));
   t.is(tone, 'good');
   t.regex(title.en, /^Yes, without interlock: .* from two sites/);
@@ -92,12 +134,17 @@ test('a TSA without interlock that was ordered to stop gets a no', async (t) => 
   t.regex(describeMoment(judged).title.en, /^No: a stop order stood since/);
 });
 
-test('without interlock, the answer waits for a doubts file but not for settlement', async (t) => {
+test('without interlock, the answer waits for a doubts file, and for an audit two days after the second pass', async (t) => {
   const story = new TokenStory().passAgain();
   const [bracket] = await story.evidence();
   const judged = judge(story, [bracket]);
-  t.deepEqual([judged.answer, judged.missing], ['provisional', ['doubts']]);
+  t.like(judged, { answer: 'provisional', covered: true, missing: ['settlement', 'doubts'] });
   t.regex(describeMoment(judged).title.en, /^Provisional, without interlock: /);
+  t.regex(lineOf(judged, 'missing') ?? '', /no stop or failed audit was recorded late/);
+  story.wait(2n * DAY - 20n * S);
+  story.tsa.audit();
+  t.deepEqual((await answerAbout(story)).missing, ['settlement']);
+  t.is((await answerAbout(story.passAgain())).answer, 'yesWithoutInterlock');
 });
 
 test('a stolen unit key puts the audits in doubt that it signed, and the moments before them', async (t) => {
@@ -107,7 +154,7 @@ test('a stolen unit key puts the audits in doubt that it signed, and the moments
   t.is(judge(story, [bracket]).answer, 'inDoubt');
 });
 
-test('the answer about a token says if the audits measured another unit, or another URL', async (t) => {
+test('a token gets a yes only if both audits measured its unit, and the answer names a change of the URL', async (t) => {
   const story = new TokenStory();
   const { tsa } = story;
   const [spare, foreign] = ['Spare', 'Foreign'].map((name) =>
@@ -117,14 +164,15 @@ test('the answer about a token says if the audits measured another unit, or anot
   const time = story.passAgain().tsa.cluster.now;
   const url = new TextEncoder().encode('https://other.example/');
   tsa.orderWith(url, (details) => ({ command: 'setTokenUrl', device: tsa.device, details }));
-  story.passAgain('n1');
-  const [own, other] = [
-    await answerAbout(story, tokenAt(time, tsa.unit)),
-    await answerAbout(story, tokenAt(time, spare)),
-  ];
-  t.deepEqual([own.answer, lineOf(own, 'unit')], ['yesWithoutInterlock', undefined]);
+  const later = story.passAgain('n1').tsa.cluster.now;
+  story.wait(40n * S);
+  tsa.audit({ unit: spare });
+  story.settle();
+  const own = await answerAbout(story, tokenAt(time, tsa.unit));
+  t.is(own.answer, 'yesWithoutInterlock');
   t.regex(lineOf(own, 'clock') ?? '', /The URL of the TSA was changed/);
-  t.regex(lineOf(other, 'unit') ?? '', /measured another time-stamping unit/);
+  for (const asked of [tokenAt(time, spare), tokenAt(later, spare), tokenAt(later, tsa.unit)])
+    t.like(await answerAbout(story, asked), { answer: 'notShown', clock: { because: 'UNIT_NOT_AUDITED' } });
   t.is((await answerAbout(story, tokenAt(time, foreign))).answer, 'no');
 });
 

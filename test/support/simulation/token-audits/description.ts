@@ -7,7 +7,12 @@ export interface TokenTsaDescription extends TokenTsaProfile {
   readonly faults: readonly { readonly kind: TsaFault; readonly at: number; readonly ms: number }[];
   /** The healed world goes on until this TSA is certified. That takes seconds, so few worlds wait for it. */
   readonly isAwaited: boolean;
+  /** The first token from this millisecond on has a wrong signer, and the node that gets it is cut off for `CUT_OFF_MS`. */
+  readonly cutsOffAt?: number;
 }
+
+/** Long enough for another site to take the audit over and to pass it. */
+export const CUT_OFF_MS = 5_000;
 
 /** Most clocks are nearly right, and most tokens have whole seconds. The drift stays within what the verdict assumes. */
 export function drawProfile(prng: Prng): TokenTsaProfile {
@@ -28,5 +33,7 @@ export function drawTokenTsa(prng: Prng, faultMs: number): TokenTsaDescription {
     at: prng.between(500, faultMs - 500),
     ms: prng.between(500, 2_500),
   }));
-  return { ...profile, faults, isAwaited: Math.abs(profile.offsetMs) < 100 && prng.chance(0.15) };
+  const isRight = Math.abs(profile.offsetMs) < 100;
+  const isAwaited = isRight && prng.chance(0.15);
+  return { ...profile, faults, isAwaited, ...(isRight && prng.chance(0.1) && { cutsOffAt: faultMs }) };
 }

@@ -1,7 +1,11 @@
 /** What must hold for every audit by token in a world, checked against what the simulated TSA truly did. */
 import type { AuthorityEvent } from '../../../../src/authority/api.js';
 import type { Audit, Judgement, MeasurementFacts } from '../../../../src/authority/model.js';
+import { isRestricting } from '../../../../src/authority/token-audits/evidence.js';
 import { tokenPolicyOf } from '../../../../src/authority/token-audits/policy.js';
+import { readMeasurementRecord } from '../../../../src/verify/log/audit-records.js';
+import { mayLieBetween } from '../../../../src/verify/moment/audits.js';
+import { readRestrictionNumber } from '../../../../src/verify/moment/restriction.js';
 import type { TsaFailure } from '../../../../src/verify/token/audit.js';
 import { readStamp } from '../../../../src/verify/token/response.js';
 import type { Scheduler } from '../scheduler.js';
@@ -61,6 +65,12 @@ export class TokenInvariants {
   readonly #tsa: SimulatedTokenTsa;
   #last: { readonly sequence: number; readonly node: string; readonly at: number } | null = null;
   readonly #certified = new Set<number>();
+  /** The recorded passes, with the true time of their last token. */
+  readonly #passes: { readonly sequence: number; readonly at: number }[] = [];
+  /** The true time of the newest token that showed a wrong clock or a wrong signer on record. */
+  #lastFailureAt = -1;
+  /** The highest number that a failure which was recorded late has among the restrictions. */
+  #lastRestriction = 0;
 
   constructor(scheduler: Scheduler, tsa: SimulatedTokenTsa) {
     this.#scheduler = scheduler;
@@ -71,11 +81,15 @@ export class TokenInvariants {
     return this.#certified.size;
   }
 
-  /** Each audit is checked when the first node applies it. */
-  event(event: AuthorityEvent): void {
+  /** Each audit is checked when the first node applies it. @param leafAt reads a leaf that the node has just appended */
+  event(event: AuthorityEvent, leafAt: (index: number) => Uint8Array): void {
     if (!('audit' in event) || event.audit.device !== this.#tsa.device) return;
     const { audit } = event;
-    if (event.kind === 'measured' && audit.sequence > (this.#last?.sequence ?? 0)) this.#measured(audit);
+    if (event.kind === 'measured' && audit.sequence > (this.#last?.sequence ?? 0)) {
+      this.#measured(audit);
+      if (audit.judgement.verdict === 'pass' || isRestricting(audit.facts, audit.judgement))
+        this.#ordered(audit, leafAt(audit.leaf));
+    }
     if (event.kind !== 'issued' || this.#certified.has(audit.sequence)) return;
     this.#certified.add(audit.sequence);
     this.#count('tokenCertificate');
@@ -110,6 +124,36 @@ export class TokenInvariants {
     );
     if (judgement.verdict !== 'pass')
       this.#count(judgement.verdict === 'fail' ? 'tokenFail' : (failure ?? 'tokenInconclusive'));
+  }
+
+  /**
+   * FailureReachesItsTime: a failure or a wrong signer breaks the two passes between which it truly happened, in whatever order they were
+   * recorded. If it was recorded after both, every later measurement counts it, so that settled evidence cannot leave it out.
+   */
+  #ordered({ sequence, facts, judgement }: Audit, leaf: Uint8Array): void {
+    const { tokens = [], rejected } = facts.tokenAudit ?? {};
+    const times = (rejected === undefined ? tokens : [rejected]).map(
+      (token) => this.#tsa.madeAt.get(readStamp(token)?.nonce ?? 0n) ?? NaN,
+    );
+    const record = readMeasurementRecord(leaf);
+    const holds = (condition: boolean, what: string): void =>
+      demand(condition, 'FailureReachesItsTime', () => `audit ${sequence} ${what}`);
+    holds((record?.standing?.restrictions ?? -1) >= this.#lastRestriction, 'does not count a late failure');
+    if (judgement.verdict === 'pass') {
+      holds(Math.min(...times) >= this.#lastFailureAt, 'passed before a failure that precedes it in the log');
+      this.#passes.push({ sequence, at: Math.max(...times) });
+      return;
+    }
+    this.#lastFailureAt = Math.max(this.#lastFailureAt, ...times);
+    const overtaking = this.#passes.find(({ at }) => at > Math.min(...times));
+    if (overtaking === undefined) return;
+    const number = readRestrictionNumber(leaf)?.number ?? 0;
+    holds(
+      record !== null && mayLieBetween(record, 0, overtaking.sequence) && number > this.#lastRestriction,
+      `failed before audit ${overtaking.sequence} passed, and its record does not show that`,
+    );
+    this.#lastRestriction = number;
+    this.#count('tokenLateFailure');
   }
 
   #count(name: string): void {

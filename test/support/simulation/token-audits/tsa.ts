@@ -70,9 +70,13 @@ export class SimulatedTokenTsa {
   readonly keys: readonly Uint8Array[];
   /** By nonce: the tokens that a registered unit made. */
   readonly issued = new Map<bigint, IssuedToken>();
+  /** By nonce: when each token was made, whoever signed it. */
+  readonly madeAt = new Map<bigint, number>();
   /** The faults that any node has met. */
   readonly shown = new Set<TsaFault>();
   fault: TsaFault | null = null;
+  /** While this is set, the next token has a wrong signer. It is then called once, with the node that asked. */
+  misleadOnce: ((node: string) => void) | null = null;
   /** The signature algorithm that its tokens name. */
   algorithm = ALGORITHM;
   /** Added to its clock. */
@@ -129,7 +133,7 @@ export class SimulatedTokenTsa {
       timeout: number,
       done: (result: Uint8Array | TsaProblem) => void,
     ) => {
-      const fault = this.#meetFault();
+      const fault = this.#mislead(node) ?? this.#meetFault();
       this.requests += 1;
       const extra = (): number => (fault === 'slow' ? this.#prng.between(0, 450) * MS : 0);
       const [there, back] = [this.#latency() + extra(), this.#latency() + extra()];
@@ -171,6 +175,15 @@ export class SimulatedTokenTsa {
     return this.fault;
   }
 
+  #mislead(node: string): TsaFault | null {
+    const tell = this.misleadOnce;
+    if (tell === null) return null;
+    this.misleadOnce = null;
+    this.shown.add('otherKey');
+    tell(node);
+    return 'otherKey';
+  }
+
   #latency(): number {
     return Math.floor((0.05 + 0.95 * this.#prng.float()) * this.#profile.latencyMs * MS);
   }
@@ -199,6 +212,7 @@ export class SimulatedTokenTsa {
       sign: (message) => simulatedSign(key, message),
     });
     const response = sequence(sequence(integer(0)), signed);
+    this.madeAt.set(nonce, this.#scheduler.now);
     if (fault === 'garbling') return response.subarray(0, this.#prng.between(0, response.length - 1));
     if (fault === 'otherKey') return response;
     this.issued.set(nonce, token);
