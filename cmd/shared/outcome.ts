@@ -6,7 +6,7 @@
 import { operatorMessage } from '../../src/host/process/failure.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import type { ErrorReason } from '../../src/wire/reasons.js';
-import { exitCodes, type ExitCode, CliError } from '../../src/operator/errors.js';
+import { exitCodes, type ExitCode, CliError, isDenied } from '../../src/operator/errors.js';
 
 const unreachable: readonly ErrorReason[] = [
   'UNREACHABLE',
@@ -15,10 +15,6 @@ const unreachable: readonly ErrorReason[] = [
   'NO_QUORUM',
   'SHUTTING_DOWN',
 ];
-const PERMISSION_DENIED = 7;
-const UNAUTHENTICATED = 16;
-/** Refusals by the state machine that concern the signer. */
-const deniedByState = /^(SIGNER_UNKNOWN|SIGNER_SUSPENDED|SIGNATURE_INVALID|ROLE_NOT_ALLOWED)\b/;
 /** Error codes that are about a file named by the operator. */
 const fileErrorCodes = [
   'ENOENT',
@@ -58,11 +54,7 @@ export function exitCodeOf(error: unknown): ExitCode {
   if (error instanceof CliError) return error.exitCode;
   if (error instanceof RpcError) {
     if (unreachable.includes(error.reason)) return exitCodes.notReachable;
-    const denied = error.status === PERMISSION_DENIED || error.status === UNAUTHENTICATED;
-    if (denied || (error.reason === 'COMMAND_REFUSED' && deniedByState.test(error.detail))) {
-      return exitCodes.denied;
-    }
-    return exitCodes.failed;
+    return isDenied(error) ? exitCodes.denied : exitCodes.failed;
   }
   const code = (error as { readonly code?: unknown } | null)?.code;
   if (code === 'PROOF_INVALID') return exitCodes.verificationFailed;

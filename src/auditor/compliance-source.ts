@@ -1,16 +1,17 @@
-/** What the table of the criteria is made from, asked of a running cluster. */
+/** The data for the compliance table, from a running cluster or a copied data directory. Both give the same result. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ExportSource } from './export/write.js';
 import { hexOf } from '../base/bytes.js';
-import type { ClusterFacts } from '../compliance/core/cluster-facts.js';
-import type { FindRecords } from '../compliance/gather.js';
+import { type ClusterFacts, factsOf } from '../compliance/core/cluster-facts.js';
+import { type FindRecords, gather } from '../compliance/gather.js';
 import type { Connection } from '../operator/connection.js';
 import { fetchSalted } from '../operator/documents.js';
 import { LogReader } from '../operator/log-reader.js';
 import { drillDaysIn } from '../register/drills.js';
 import { RpcError } from '../wire/rpc-error.js';
-import { fetchEntries } from '../operator/register/entries.js';
+import { fetchEntries, type EntryWithTexts } from '../operator/register/entries.js';
+import { historiesIn, withFilingDays } from '../compliance/core/entry-history.js';
 
 export interface ComplianceSource {
   readonly facts: ClusterFacts;
@@ -108,5 +109,51 @@ async function fetchEvidence(connection: Connection, log: LogReader): Promise<Ex
         ? null
         : { ...(await retryWhenRateLimited(() => fetchSalted(connection, hash))), leaf };
     },
+  };
+}
+
+/** Adds the days on which the entries' documents were filed, which limit how long they are valid. */
+export const withFiling = async (
+  connection: Connection,
+  entries: readonly EntryWithTexts[],
+): Promise<readonly EntryWithTexts[]> =>
+  withFilingDays(entries, await gather(await recordFinder(new LogReader(connection)), historiesIn));
+
+/** Ignores records beyond the copy's last published checkpoint, because nothing in the copy proves them. */
+export async function withCopiedComplianceSource<T>(
+  path: string,
+  work: (source: ComplianceSource) => Promise<T>,
+): Promise<T> {
+  const { withDirectoryState } = await import('./offline/log.js');
+  const { CopiedHistory } = await import('./offline/copied-history.js');
+  const { keptSizes } = await import('./offline/copied-documents.js');
+  return withDirectoryState(path, async (log) => {
+    const history = new CopiedHistory(path, log, Math.max(1, Math.min(await log.size(), log.published)));
+    const named = log.authority.register().documents;
+    try {
+      return await work({
+        facts: factsOf(log.authority, log.genesis.lab, keptSizes(path)),
+        find: (query) => history.newest(query),
+        evidence: async () => ({
+          ...log,
+          genesis: log.genesisFile,
+          document: await documentsIn(path, named),
+        }),
+      });
+    } finally {
+      history.close();
+    }
+  });
+}
+
+async function documentsIn(
+  path: string,
+  named: ReadonlyMap<string, { readonly leaf: number }>,
+): Promise<ExportSource['document']> {
+  const { keptDocuments } = await import('./offline/copied-documents.js');
+  const kept = keptDocuments(path);
+  return (hash) => {
+    const leaf = named.get(hexOf(hash))?.leaf;
+    return Promise.resolve(leaf === undefined ? null : { ...kept(hash), leaf });
   };
 }

@@ -211,7 +211,7 @@ export interface Authority {
   notices(subscriber: string | null, most: number): readonly Notice[];
   /** The number under which SDKs and mail servers know the notice at this leaf. It differs from the leaf after a recovery. */
   noticeNumber(leaf: LeafIndex): number;
-  /** Splits a grid into slices of one call each, oldest first. */
+  /** Oldest first. */
   recoveries(): readonly RecoveryView[];
   /** The leaf of the newest recovery if it was made before version 7, so that nodes must enforce its hold; otherwise null. */
   unenforcedRecovery(): LeafIndex | null;

@@ -66,7 +66,7 @@ export interface SessionState {
 
 export interface DeviceState {
   device: Device;
-  /** Splits a grid into slices of one call each, oldest first. */
+  /** Oldest first. */
   sessions: readonly SessionState[];
   /** Finished audits, in order of their sequence. */
   recent: readonly Audit[];

@@ -1,11 +1,10 @@
 /**
- * Runs a drill and records it. The register entry is opened first, so that a drill that fails or is killed is on record too. The drill's
+ * Records a drill in the register. The entry is opened first, so that a drill that fails or is killed is on record too. The drill's
  * transcript (its "protocol") becomes the entry's document. Only a drill that passed reaches the stage `held` and is closed.
  */
 
 import type { Order } from '../authority/orders/index.js';
 import { bytesOf } from '../base/bytes.js';
-import type { Document } from '../operator/documents.js';
 import type { CommittedOrder } from '../operator/submit-order.js';
 import { PASSED, protocolName } from '../register/drills.js';
 import type { EntryKind } from '../register/kinds.js';
@@ -22,6 +21,7 @@ import type { ClusterAccess } from '../operator/connection.js';
 import { CliError, exitCodes, usageError } from '../operator/errors.js';
 import { sendDocuments, textsDocument } from '../operator/register/entry-documents.js';
 import { requireVersion } from '../operator/answers.js';
+import type { DocumentMaker } from '../operator/documents.js';
 
 /** The connection and helpers that a running drill uses. */
 export interface DrillContext extends ClusterAccess {
@@ -29,7 +29,7 @@ export interface DrillContext extends ClusterAccess {
   readonly note: (line: string) => void;
   /** Tells the person what to do now. */
   readonly ask: (line: string) => void;
-  /** Signs and submits an order. If it waits for approvals, the protocol and the exit code say so. */
+  /** Signs and submits an order. If it waits for approvals, the protocol says so. */
   readonly order: (order: Order) => Promise<CommittedOrder>;
   /** After this call, Ctrl-C only aborts the waiting, so that the drill can undo what it has done. */
   readonly interruption: () => AbortSignal;
@@ -59,8 +59,6 @@ export function stopwatch(): () => string {
 
 /** Only this command sets a drill's `since`, by which the compliance table tells a drill that was run from one that was only declared. */
 const runMark = () => ({ since: taiFromDate(Date.now()) });
-
-type DocumentMaker = (bytes: Uint8Array) => Document;
 
 /** Opens the drill's entry; null if the order waits for approvals. */
 export async function openDrillEntry(
@@ -111,7 +109,7 @@ export async function attachProtocol(
 }
 
 /** @returns whether the entry is closed; false while an order waits for approvals */
-export async function finish(
+export async function closeDrillEntry(
   context: DrillContext,
   { number: entry, kind }: EntryWithTexts,
   protocol: readonly string[],

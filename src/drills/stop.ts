@@ -62,31 +62,31 @@ export async function stopDrill(connected: ClusterAccess, name: string, withinMs
       `${name} is stopped already; name a device that issues`,
     );
   const hold = async (context: DrillContext): Promise<void> => {
-    for (const way of stopMethods(device)) await stopAndRelease({ ...context, device, way, withinMs });
+    for (const method of stopMethods(device)) await stopAndRelease({ ...context, device, method, withinMs });
   };
   return { kind: 'drill-stop', title: `Stop of the device ${device}`, sites: [], hold };
 }
 
 interface StopContext extends DrillContext {
   readonly device: string;
-  readonly way: StopMethod;
+  readonly method: StopMethod;
   readonly withinMs: number;
 }
 
 /** Warns that an order whose response was lost may still have taken effect, and rethrows. */
 const warnMayBeStopped =
-  ({ note, way }: StopContext) =>
+  ({ note, method }: StopContext) =>
   (error: unknown): never => {
-    note(`THE DEVICE MAY BE STOPPED: ${way.byHand}`);
+    note(`THE DEVICE MAY BE STOPPED: ${method.byHand}`);
     throw error;
   };
 
 async function stopAndRelease(stopping: StopContext): Promise<void> {
-  const { connection, note, order, until, device, way, withinMs } = stopping;
-  if (stopping.interruption().aborted) throw drillFailed(`interrupted before the ${way.name}`);
+  const { connection, note, order, until, device, method, withinMs } = stopping;
+  if (stopping.interruption().aborted) throw drillFailed(`interrupted before the ${method.name}`);
   const took = stopwatch();
-  const { leaf: stop } = await order(way.stop).catch(warnMayBeStopped(stopping));
-  note(`the ${way.name} is on record (leaf ${stop})`);
+  const { leaf: stop } = await order(method.stop).catch(warnMayBeStopped(stopping));
+  note(`the ${method.name} is on record (leaf ${stop})`);
   const reader = new LogReader(connection);
   const first = async (type: string, start: number) => {
     const query = { filter: { type, device }, start, end: await reader.size(), limit: 1, newest: false };
@@ -111,8 +111,8 @@ async function stopAndRelease(stopping: StopContext): Promise<void> {
 
 /** @returns false if the release waits for approvals */
 async function release(stopping: StopContext, stop: number): Promise<boolean> {
-  const { note, order, way } = stopping;
-  const { waiting } = await order(way.release(stop)).catch(warnMayBeStopped(stopping));
+  const { note, order, method } = stopping;
+  const { waiting } = await order(method.release(stop)).catch(warnMayBeStopped(stopping));
   if (waiting === null) await closeIncident(stopping, stop);
   else note('THE DEVICE STAYS STOPPED until that is approved');
   return waiting === null;

@@ -75,3 +75,18 @@ export async function fetchGenesisMembers(connection: Connection): Promise<reado
   const { value } = await connection.call('GetGenesis', {});
   return verifyGenesis(new Uint8Array(value.genesis), nodeVerifier).genesis.members;
 }
+
+/** Explains why the leader's answer is missing, and what to do; null if `view` is the leader's, or there is no leader. */
+export function explainMissingLeader(
+  view: GetStatusResponse__Output,
+  answers: readonly StatusAnswer[],
+): string | null {
+  const { leader } = view;
+  if (isLeader(view) || leader === '') return null;
+  const answer = answers.find(({ node }) => node === leader);
+  // The answers are from different moments.
+  if (answer !== undefined && 'value' in answer) return 'leadership is changing; ask again in a few seconds';
+  return answer !== undefined
+    ? `${leader} leads and does not answer; taactl status says why`
+    : `${leader} leads and is not among the endpoints; add ${leader}=HOST:PORT, its administration listener, to --endpoints or the context`;
+}

@@ -17,6 +17,9 @@ export interface Document {
   readonly hash: Uint8Array;
 }
 
+/** Turns bytes into a document, salted with the key of the person who files it. */
+export type DocumentMaker = (bytes: Uint8Array) => Document;
+
 /**
  * Derives the salt from the file and a secret, so that one person's file is uploaded and stored only once, and nobody else can guess the
  * salt.

@@ -1,5 +1,7 @@
 /** Failures that a person can act on, each with the exit code of the command that meets it. */
 
+import type { RpcError } from '../wire/rpc-error.js';
+
 export const exitCodes = {
   ok: 0,
   /** The command was understood and failed; the message says why. */
@@ -42,3 +44,14 @@ export function wholeNumber(name: string, value: number, min: number, max = Numb
   const range = max === Number.MAX_SAFE_INTEGER ? `from ${min} on` : `from ${min} to ${max}`;
   throw usageError(`${name} is a whole number ${range}`);
 }
+
+const PERMISSION_DENIED = 7;
+const UNAUTHENTICATED = 16;
+/** Refusals by the state machine that concern the signer. */
+const deniedByState = /^(SIGNER_UNKNOWN|SIGNER_SUSPENDED|SIGNATURE_INVALID|ROLE_NOT_ALLOWED)\b/;
+
+/** Whether a node refused a call because of who made it. */
+export const isDenied = ({ status, reason, detail }: RpcError): boolean =>
+  status === PERMISSION_DENIED ||
+  status === UNAUTHENTICATED ||
+  (reason === 'COMMAND_REFUSED' && deniedByState.test(detail));

@@ -5,6 +5,8 @@ import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../time/types.js';
 import type { GetStatusResponse__Output as View } from '../wire/gen/taa/v1/GetStatusResponse.js';
 import type { Interruption__Output as Interruption } from '../wire/gen/taa/v1/Interruption.js';
+import type { Connection } from './connection.js';
+import { usageError } from './errors.js';
 
 export interface CollectedStatus {
   /** The members in force. */
@@ -62,4 +64,27 @@ function serviceOf(sites: readonly SiteState[], begun: readonly Interruption[]):
   if (whole.length > 0) return whole.some(({ final }) => final) ? 'ended' : 'interrupted';
   if (!sites.includes('measuring')) return 'impaired';
   return sites.every((state) => state === 'measuring' || state === 'supporting') ? 'operating' : 'reduced';
+}
+
+/**
+ * If no node answers, that is a valid status too, and the one that visitors most want to see.
+ * @throws RpcError if the caller is rejected, which says nothing about the service
+ * @throws CliError usage if a member is not among the endpoints, and so would be shown as silent
+ */
+export async function collectStatus(connection: Connection): Promise<CollectedStatus> {
+  const answers = await connection.callAll('GetStatus', {});
+  const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+  const [newest] = views.toSorted((a, b) => Number(b.logSize) - Number(a.logSize));
+  if (newest === undefined) {
+    for (const answer of answers) if ('error' in answer && !answer.error.retryable) throw answer.error;
+    return { members: [], views, interruptions: [] };
+  }
+  const members = newest.nodes.filter(({ inForce }) => inForce);
+  const missing = members.find(({ node }) => answers.every((answer) => answer.node !== node));
+  if (missing !== undefined)
+    throw usageError(
+      `add ${missing.node}=HOST:PORT, its administration listener, to --endpoints or the context: the page is about every member`,
+    );
+  await connection.askNewest();
+  return { members, views, ...(await connection.call('ListInterruptions', {})).value };
 }

@@ -1,21 +1,28 @@
-/** What began an incident, and which doubts, devices and period belong to it. */
+/** Investigates an incident from the log: what began it, which certificates it puts in doubt, and its timeline. */
 
 import { equalBytes } from '../base/bytes.js';
 import type { CborMap } from '../base/cbor.js';
 import { sha256 } from '../base/crypto.js';
-import type { Connection } from '../operator/connection.js';
+import type { Connection, ClusterAccess } from '../operator/connection.js';
 import { EVERYBODY } from '../register/entry.js';
 import { incidentCauseNames, type IncidentCause } from '../register/incidents.js';
 import { NS_PER_S } from '../time/types.js';
-import type { Doubt } from '../verify/doubts/doubt.js';
+import { type Doubt, concernsDevice } from '../verify/doubts/doubt.js';
 import { fetchRecord } from '../operator/orders/proposal.js';
-import type { EntryWithTexts } from '../operator/register/entries.js';
+import { type EntryWithTexts, fetchEntry } from '../operator/register/entries.js';
 import { commonOf, fieldsOf } from '../authority/records/index.js';
+import type { RecordType } from '../authority/records.js';
+import { LogReader } from '../operator/log-reader.js';
+import { firstAt } from '../auditor/evidence/receipt.js';
+import { pastRecords } from '../auditor/evidence/history-queries.js';
+import { usageError } from '../operator/errors.js';
+import { fetchDoubtsInLog } from './doubts.js';
+import { certificatesInDoubt } from '../auditor/evidence/certificates-in-doubt.js';
 
 /** How far before an incident to look: the timeline includes what led up to it, and a clock fault is detected only after some time. */
-export const LOOKBACK_NS = 600n * NS_PER_S;
+const LOOKBACK_NS = 600n * NS_PER_S;
 
-interface Cause {
+export interface CauseRecord {
   readonly name: IncidentCause;
   readonly leaf: number;
   readonly record: CborMap;
@@ -23,7 +30,7 @@ interface Cause {
 }
 
 /** Null for an incident that a person opened. */
-export async function causeOf(connection: Connection, { opened }: EntryWithTexts): Promise<Cause | null> {
+async function causeOf(connection: Connection, { opened }: EntryWithTexts): Promise<CauseRecord | null> {
   const opening = await fetchRecord(connection, opened);
   const { cause, because: leaf } = fieldsOf('incident', opening);
   const name = incidentCauseNames.find((known) => known === cause);
@@ -32,20 +39,19 @@ export async function causeOf(connection: Connection, { opened }: EntryWithTexts
   return { name, leaf, record, time: commonOf(record).time ?? 0n };
 }
 
-export const earlier = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+const earlier = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+
+const beginningOf = ({ since }: EntryWithTexts, cause: CauseRecord | null): bigint =>
+  earlier(since ?? 0n, cause?.time ?? since ?? 0n);
 
 /** An entry causes no doubt itself. These are the doubts of the record that opened it, or else those that overlap its period. */
-export function doubtsOf(
-  all: readonly Doubt[],
-  entry: EntryWithTexts,
-  cause: Cause | null,
-): readonly Doubt[] {
+function doubtsOf(all: readonly Doubt[], entry: EntryWithTexts, cause: CauseRecord | null): readonly Doubt[] {
   const spki = cause === null ? undefined : fieldsOf('keyCompromised', cause.record).spki;
   if (spki !== undefined) return all.filter(({ key }) => key !== null && equalBytes(key, sha256(spki)));
   // A root alone cannot forge evidence.
   if (cause?.record.get('type') === 'rootDistrusted') return [];
   if (cause?.name === 'recovery') return all.filter(({ id }) => id === cause.leaf);
-  const began = earlier(entry.since ?? 0n, cause?.time ?? entry.since ?? 0n);
+  const began = beginningOf(entry, cause);
   const during = all.filter(
     ({ since, until }) =>
       until >= began - (cause === null ? 0n : LOOKBACK_NS) &&
@@ -57,10 +63,10 @@ export function doubtsOf(
 }
 
 /** The devices of the subscribers that a person named in the entry; null for all. */
-export async function devicesOf(
+async function devicesOf(
   connection: Connection,
   { subscribers }: EntryWithTexts,
-  cause: Cause | null,
+  cause: CauseRecord | null,
 ): Promise<readonly string[] | null> {
   if (cause !== null || subscribers.length === 0 || subscribers.includes(EVERYBODY)) return null;
   const { clients } = (await connection.call('ListClients', { device: '' })).value;
@@ -68,7 +74,7 @@ export async function devicesOf(
 }
 
 /** The period that covers all these doubts, or that of the entry if there is none. */
-export function periodOf(
+function periodOf(
   doubts: readonly Doubt[],
   entry: EntryWithTexts,
 ): { readonly since: bigint | null; readonly until: bigint | null } {
@@ -78,4 +84,82 @@ export function periodOf(
     since: since === 0n ? null : since,
     until: doubts.map(({ until }) => until).reduce((a, b) => (a > b ? a : b)),
   };
+}
+
+/** The most records shown of each type. The output says where it was cut, and `taactl audit tail` has the rest. */
+export const MAX_PER_TYPE = 100;
+
+/** All record types but the routine ones of audits, sessions and comparisons. */
+const timelineTypes: readonly RecordType[] = [
+  'incident',
+  'entryOpened',
+  'entryChanged',
+  'entryClosed',
+  'notice',
+  'accessDenied',
+  'refused',
+  'clockTransition',
+  'clockAnomaly',
+  'clockRelease',
+  'voided',
+  'diverged',
+  'forkEvidence',
+  'nodeStarted',
+  'nodeStopping',
+  'membershipOrder',
+  'membershipChanged',
+  'recovery',
+  'versionRaised',
+  'stopOrder',
+  'stopAcknowledgement',
+  'stopRelease',
+  'serviceSuspended',
+  'serviceResumed',
+  'interruption',
+  'keyCompromised',
+  'rootDistrusted',
+  'keyDestroyed',
+  'issuerRenewed',
+  'credential',
+  'units',
+  'person',
+  'clusterPolicy',
+  'devicePolicy',
+];
+
+/** @returns the records in the order of the log, and the types of which there were more than `MAX_PER_TYPE` */
+async function timelineOf(connection: Connection, entry: EntryWithTexts, from: bigint, onScan: () => void) {
+  const log = new LogReader(connection);
+  const size = await log.size();
+  const [start, end] = [await firstAt(log, from, size), entry.closed === null ? size : entry.changed + 1];
+  const records: { readonly index: number; readonly leaf: Uint8Array }[] = [];
+  const cut: RecordType[] = [];
+  for (const type of timelineTypes) {
+    const query = { filter: { type }, start, end, limit: MAX_PER_TYPE + 1, newest: false };
+    const found = await pastRecords(log, query, () => type === timelineTypes[0] && onScan());
+    if (found.length > MAX_PER_TYPE) cut.push(type);
+    records.push(...found.slice(0, MAX_PER_TYPE));
+  }
+  return { records: records.sort((a, b) => a.index - b.index), cut };
+}
+
+/**
+ * `doubtful` lists the certificates in doubt; it is null while no node has indexed its log.
+ * @param onScan called if the whole log must be read
+ * @throws CliError if the entry does not exist, or is no incident
+ */
+export async function investigateIncident(connected: ClusterAccess, number: number, onScan: () => void) {
+  const { connection } = connected;
+  const entry = await fetchEntry(connected, number);
+  if (entry.kind !== 'incident')
+    throw usageError(`entry ${entry.number} is no incident; taactl register list --kind incident shows them`);
+  const cause = await causeOf(connection, entry);
+  const devices = await devicesOf(connection, entry, cause);
+  const { found } = await fetchDoubtsInLog(connection, onScan);
+  const doubts = doubtsOf(found.doubts(), entry, cause).filter(
+    (doubt) => devices?.some((device) => concernsDevice(doubt, device)) ?? true,
+  );
+  const doubtful = await certificatesInDoubt(connection, doubts, devices);
+  const timeline = await timelineOf(connection, entry, beginningOf(entry, cause) - LOOKBACK_NS, onScan);
+  return { entry, cause, doubts, doubtful, period: periodOf(doubts, entry), timeline };
 }

@@ -9,7 +9,6 @@ import {
 } from '../../../src/authority/orders/index.js';
 import type { Details } from '../../../src/operator/submit-order.js';
 import { taiNs } from '../../../src/time/types.js';
-import { requireAccepted } from './dry-run-check.js';
 import { changesOf } from '../../../src/operator/orders/changes.js';
 import { fileFields, statementFields, type Fields } from '../../../src/operator/orders/text.js';
 import { print, type GlobalFlags, type Session } from '../cli/settings.js';
@@ -17,7 +16,7 @@ import { renderFields } from '../../shared/output/table.js';
 import type { ClusterAccess } from '../../../src/operator/connection.js';
 import { CliError, exitCodes } from '../../../src/operator/errors.js';
 import { fetchApprovals, fetchPeople } from '../../../src/operator/orders/approvers.js';
-import { checkOrder } from '../../../src/operator/orders/acceptance.js';
+import { requireAccepted, checkOrder } from '../../../src/operator/orders/acceptance.js';
 
 export interface PlannedOrder {
   readonly order: Order;

@@ -2,11 +2,10 @@
 
 import type { Order } from '../../../src/authority/orders/index.js';
 import type { Details } from '../../../src/operator/submit-order.js';
-import type { ClusterAccess } from '../../../src/operator/connection.js';
+import type { ClusterAccess, Connection } from '../../../src/operator/connection.js';
 import { lookUpDevice, isDeviceId } from '../../../src/operator/device-lookup.js';
-import type * as Checks from './dry-run-check.js';
 import type { printPlanned } from './dry-run.js';
-import { print, withConnection, type GlobalFlags, type Session } from '../cli/settings.js';
+import { print, withConnection, type GlobalFlags, type Session, warnerOf } from '../cli/settings.js';
 import { renderFields } from '../../shared/output/table.js';
 import { noteWaiting } from './waiting.js';
 import { requireVersion } from '../../../src/operator/answers.js';
@@ -71,8 +70,15 @@ export const printDryRun: typeof printPlanned = async (...given) =>
   (await import('./dry-run.js')).printPlanned(...given);
 
 /** Loaded on demand, like the signing itself, so that commands that only read start fast. */
-export const checkBeforeProposing: typeof Checks.checkBeforeProposing = async (...given) =>
-  (await import('./dry-run-check.js')).checkBeforeProposing(...given);
+export async function checkBeforeProposing(
+  connection: Connection,
+  session: Session,
+  order: Order,
+  details: Details | null = null,
+): Promise<void> {
+  const acceptance = await import('../../../src/operator/orders/acceptance.js');
+  await acceptance.checkBeforeProposing(connection, warnerOf(session), order, details);
+}
 
 /** The same order with the device's id in place of a name or prefix. */
 async function withDeviceId(connected: ClusterAccess, order: Order): Promise<Order> {

@@ -4,7 +4,11 @@ import type { CommittedOrder } from '../../../src/operator/submit-order.js';
 import type { Json } from '../../shared/output/output.js';
 import type { Session } from '../cli/settings.js';
 import { exitCodes } from '../../../src/operator/errors.js';
-import { missingSignatures, waitsUntilText } from '../../../src/operator/orders/waiting.js';
+import {
+  missingSignatures,
+  waitsUntilText,
+  missingSignaturesText,
+} from '../../../src/operator/orders/waiting.js';
 
 export interface WaitingOutput {
   readonly json: Readonly<Record<string, Json>>;
@@ -16,12 +20,10 @@ export function noteWaiting({ waiting }: CommittedOrder, session: Session): Wait
   if (waiting === null) return null;
   session.exitCode = exitCodes.waiting;
   const { leafIndex, approvers, untilTaiNs } = waiting;
-  const missing = missingSignatures(waiting);
-  const signatures = missing === 1 ? 'signature' : 'signatures';
   return {
-    json: { waiting: leafIndex, missingSignatures: missing, approvers, until: untilTaiNs },
+    json: { waiting: leafIndex, missingSignatures: missingSignatures(waiting), approvers, until: untilTaiNs },
     fields: [
-      ['waits for', `${missing} more ${signatures}: taactl approval show ${leafIndex}`],
+      ['waits for', missingSignaturesText(waiting)],
       ['who can approve', approvers.join(', ') || 'nobody now'],
       ['waits until', waitsUntilText(BigInt(untilTaiNs))],
     ],

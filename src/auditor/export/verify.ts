@@ -23,6 +23,8 @@ export interface ExportFault {
 }
 
 export interface VerifiedExport {
+  /** `notFullyChecked`: records and documents verify, but no fingerprint was given that vouches for the pages. */
+  readonly result: 'failed' | 'notFullyChecked' | 'verified';
   readonly faults: readonly ExportFault[];
   readonly files: number;
   /** Null without a manifest. */
@@ -34,8 +36,17 @@ type Read = (path: string) => Uint8Array;
 /** Files that file managers create in folders that they display. */
 const FILE_MANAGER_FILES = /(^|\/)(\.DS_Store|Thumbs\.db|desktop\.ini|\._[^/]*)$/;
 
-/** @throws errors of the file system */
-export function verifyExport(root: string, genesis: Genesis): VerifiedExport {
+/** @param expected the fingerprint that the TAA has stated, in lower-case hexadecimal @throws errors of the file system */
+export function verifyExport(root: string, genesis: Genesis, expected: string | undefined): VerifiedExport {
+  const found = checkFolder(root, genesis);
+  if (found.faults.length > 0) return { ...found, result: 'failed' };
+  if (expected === undefined) return { ...found, result: 'notFullyChecked' };
+  if (expected === found.fingerprint) return { ...found, result: 'verified' };
+  const problem = 'it has another fingerprint: it was written anew, or this is another export';
+  return { ...found, faults: [{ file: MANIFEST, problem }], result: 'failed' };
+}
+
+function checkFolder(root: string, genesis: Genesis): Omit<VerifiedExport, 'result'> {
   // Only files found here are ever opened, whatever paths a list in the folder names.
   const found = new Map(filesIn(root, '').map((path) => [path.normalize('NFC'), join(root, path)]));
   const read: Read = (path) => {

@@ -39,7 +39,7 @@ export interface RecoveryView {
   readonly isEnforcedByApply: boolean;
 }
 
-/** Splits a grid into slices of one call each, oldest first. */
+/** Oldest first. */
 export function listRecoveries({ members, recoveries }: State): readonly RecoveryView[] {
   const firstEnforced = recoveries[0]?.leaf ?? Infinity;
   const earlier = members.changes.filter(

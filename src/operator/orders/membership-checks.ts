@@ -4,8 +4,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '../connection.js';
 import type { MembershipOrder } from '../../verify/members/membership-orders.js';
 import { awaitedAttestation } from './attestation.js';
-import { CliError, exitCodes } from '../errors.js';
-import { bestView, isLeader, fetchAllStatuses, type StatusAnswer } from '../answers.js';
+import { CliError, exitCodes, usageError } from '../errors.js';
+import { bestView, isLeader, fetchAllStatuses, type StatusAnswer, explainMissingLeader } from '../answers.js';
 
 /** An election takes less than this, unless a majority is down. */
 const ELECTION_TIMEOUT_MS = 5_000;
@@ -84,4 +84,30 @@ function activeMembers(answers: readonly StatusAnswer[]): readonly string[] | nu
   return view.nodes.flatMap(({ node, recentlyActive }) =>
     recentlyActive || node === view.node ? [node] : [],
   );
+}
+
+/**
+ * Refuses at once what the leader would refuse only after a timeout, with LEADERSHIP_NOT_TAKEN.
+ * @throws CliError
+ */
+export function requireTransferPossible(answers: readonly StatusAnswer[], successor: string | null): void {
+  const view = bestView(answers);
+  if (view === undefined) return;
+  const unseen = explainMissingLeader(view, answers);
+  if (unseen !== null) throw new CliError(exitCodes.notReachable, 'NOT_LEADER', unseen);
+  if (view.leader === '') {
+    const detail = 'nobody leads, so that there is nothing to hand over; taactl status says who is down';
+    throw new CliError(exitCodes.notReachable, 'NO_QUORUM', detail);
+  }
+  if (successor === null || !isLeader(view)) return;
+  const voters = view.nodes
+    .filter(
+      ({ node, standing, recentlyActive }) => standing === 'voter' && recentlyActive && node !== view.node,
+    )
+    .map(({ node }) => node);
+  if (successor === view.node) throw usageError(`${successor} leads already; name another voter, or none`);
+  if (!voters.includes(successor)) {
+    const others = voters.length === 0 ? 'nobody could' : `those that could are ${voters.join(', ')}`;
+    throw usageError(`${successor} is no voter that runs, and cannot lead; ${others}`);
+  }
 }

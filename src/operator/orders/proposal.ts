@@ -7,7 +7,7 @@ import type { CborMap } from '../../base/cbor.js';
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
 import type { Order } from '../../authority/orders/index.js';
-import type { Connection } from '../connection.js';
+import type { Connection, ClusterAccess } from '../connection.js';
 import { isSignedBy, readSignedOrder, type SignedOrder } from '../../verify/orders.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { CliError, exitCodes } from '../errors.js';
@@ -120,4 +120,15 @@ export async function fetchRecord(connection: Connection, leaf: number): Promise
   const record = bytes === undefined ? null : decode(bytes);
   if (record !== null && isMap(record)) return record;
   throw new CliError(exitCodes.failed, 'BEYOND_LOG', `there is no record at leaf ${leaf}`);
+}
+
+/** The last moment at which subscribers still get the notice that the policy promises; null if the order needs no notice. */
+export async function noticeDeadlineOf(
+  { connection }: ClusterAccess,
+  { order }: Proposal,
+): Promise<bigint | null> {
+  if ((order.command !== 'suspendService' && order.command !== 'terminateService') || order.from === null)
+    return null;
+  const { suspensionNoticeNs, terminationNoticeNs } = (await connection.call('GetPolicy', {})).value;
+  return order.from - BigInt(order.command === 'suspendService' ? suspensionNoticeNs : terminationNoticeNs);
 }

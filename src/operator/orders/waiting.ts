@@ -7,6 +7,11 @@ import { utc } from '../time-text.js';
 export const missingSignatures = ({ signatures, approvedBy }: WaitingOrder__Output): number =>
   Math.max(0, signatures - 1 - approvedBy.length);
 
+export function missingSignaturesText(waiting: WaitingOrder__Output): string {
+  const missing = missingSignatures(waiting);
+  return `${missing} more ${missing === 1 ? 'signature' : 'signatures'}: taactl approval show ${waiting.leafIndex}`;
+}
+
 /** In TAI ns. A deadline before this was set while the cluster did not know the time. */
 const END_OF_1970 = 365n * 86_400_000_000_000n;
 

@@ -1,13 +1,15 @@
 /** Fetches entries of the register from a node, and converts them to the types of src/register, with their texts. */
 
 import { drillDaysIn, type DrillDays } from '../../register/drills.js';
-import { type Entry, outcomes, readers } from '../../register/entry.js';
+import { type Entry, outcomes, readers, LAST_DAY } from '../../register/entry.js';
 import { entryKindNames } from '../../register/kinds.js';
 import { decodeTexts } from '../../register/texts.js';
 import type { RegisterEntry__Output } from '../../wire/gen/taa/v1/RegisterEntry.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { ClusterAccess } from '../connection.js';
 import { CliError, exitCodes, usageError } from '../errors.js';
+import { dayText, readDay } from '../../files/written-day.js';
+import { WrittenValueError } from '../../files/written-value.js';
 
 export interface EntryWithTexts extends Entry {
   readonly title: string;
@@ -136,3 +138,20 @@ export function entryNumber(name: string, number: number): number {
   if (Number.isSafeInteger(number) && number >= 1) return number;
   throw usageError(`${name} is the number of an entry: taactl register list shows them`);
 }
+
+/** @param name the flag or column, for the message @throws CliError usage */
+export function parseDay(name: string, text: string): number {
+  try {
+    const day = readDay(text);
+    if (day >= 1 && day <= LAST_DAY) return day;
+    const remedy = day < 1 ? 'put it into the note' : 'name a nearer day, or none';
+    throw new WrittenValueError(text, `is not between ${dayText(1)} and ${dayText(LAST_DAY)}`, remedy);
+  } catch (cause) {
+    if (!(cause instanceof WrittenValueError)) throw cause;
+    throw usageError(`${name}: ${cause.message}`, { cause });
+  }
+}
+
+/** The fields with which an order names an entry. `after` makes the cluster refuse the order if the entry has changed since. */
+export const nextStepOf = ({ number: entry, kind, changed }: Entry) =>
+  ({ entry, kind, after: changed }) as const;

@@ -1,12 +1,16 @@
 /** The documents that an order about an entry names, and how they reach the nodes. */
 
-import type { Document } from '../documents.js';
+import type { Document, DocumentMaker } from '../documents.js';
 import { MAX_FILES } from '../../register/entry.js';
 import { encodeTexts, MAX_NOTE, MAX_TITLE, type EntryTexts } from '../../register/texts.js';
 import type { ClusterAccess } from '../connection.js';
-import { usageError } from '../errors.js';
-
-// ---- documents -----------------------------------------------------------------------------------------------------
+import { usageError, CliError, exitCodes } from '../errors.js';
+import { basename } from 'node:path';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { fileKinds, readNamedFile } from '../../files/named-file.js';
+import { kindsByDocument, MIN_DOCUMENT_BYTES, MAX_KINDS_PER_FILE } from '../../register/implausible-files.js';
+import type { EntryKind } from '../../register/kinds.js';
+import type { StoredDocument__Output } from '../../wire/gen/taa/v1/StoredDocument.js';
 
 /** A document on disk. Its contents are not kept in memory, because a list may name gigabytes. */
 export interface DocumentFile {
@@ -28,7 +32,7 @@ const composeMarks = (text: string): string => text.replace(/\P{M}\p{M}+/gu, (le
  * Checks the lengths here: the state machine cannot see texts, and nodes treat overlong ones as missing, title included.
  * @throws CliError usage
  */
-export function textsDocument(texts: EntryTexts, make: (bytes: Uint8Array) => Document): Document {
+export function textsDocument(texts: EntryTexts, make: DocumentMaker): Document {
   const [title, people, note] = [
     composeMarks(texts.title),
     composeMarks(texts.people),
@@ -54,4 +58,69 @@ export async function sendDocuments(
   const { sendDocument } = await import('../documents.js');
   for (const document of documents)
     await sendDocument(connected.connection, 'readAgain' in document ? document.readAgain() : document);
+}
+
+/** @throws NamedFileError, and CliError for an empty file */
+export function readDocument(path: string, make: DocumentMaker): DocumentFile {
+  const read = () => make(readNamedFile(path, fileKinds.document));
+  const { hash, bytes } = read();
+  const size = bytes.length;
+  if (size === 0) throw usageError(`${path} is empty; name another file`);
+  const readAgain = (): Document => {
+    const document = read();
+    // Somebody may be saving the file, and a mix of old and new contents would be on record for good.
+    if (equalBytes(document.hash, hash)) return document;
+    throw new CliError(
+      exitCodes.failed,
+      'FILE_CHANGED',
+      `${path} changed while it was read; close the program that writes it, and repeat this`,
+    );
+  };
+  return { name: basename(path), hash, size, readAgain };
+}
+
+/** Warns of files that will not count as the documents of their entries. */
+export function warnOfFiles(
+  warn: (text: string) => void,
+  entries: readonly { readonly kind: EntryKind; readonly files: readonly DocumentFile[] }[],
+): void {
+  const kinds = kindsByDocument(
+    entries.map(({ kind, files }) => ({ kind, documents: files.map(({ hash }) => hash) })),
+  );
+  const distinct = new Map(entries.flatMap(({ files }) => files).map((file) => [hexOf(file.hash), file]));
+  for (const [hash, { name, size }] of distinct) {
+    const count = kinds.get(hash)?.size ?? 1;
+    const faults = [
+      ...(size < MIN_DOCUMENT_BYTES ? [`has only ${size} ${size === 1 ? 'byte' : 'bytes'}`] : []),
+      ...(count > MAX_KINDS_PER_FILE ? [`stands for ${count} kinds of documents`] : []),
+    ];
+    if (faults.length > 0)
+      warn(
+        `warning: ${name} ${faults.join(' and ')}; an entry with no other file does not turn its criteria green`,
+      );
+  }
+}
+
+export async function listDocuments({
+  connection,
+}: ClusterAccess): Promise<readonly StoredDocument__Output[]> {
+  await connection.askNewest();
+  return (await connection.call('ListDocuments', {})).value.documents;
+}
+
+/**
+ * A whole hash is accepted even if it is not listed, so that an approver can read a document that only a waiting order names.
+ * @throws CliError unless exactly one document matches
+ */
+export async function lookUpDocument(
+  connected: ClusterAccess,
+  text: string,
+): Promise<Pick<StoredDocument__Output, 'hash' | 'name'>> {
+  const wanted = text.trim().toLowerCase();
+  if (!/^[0-9a-f]{4,64}$/.test(wanted)) throw usageError('HASH is at least 4 hexadecimal digits of it');
+  const found = (await listDocuments(connected)).filter((each) => hexOf(each.hash).startsWith(wanted));
+  if (found.length > 1) throw usageError(`${text} may be any of ${found.length} documents; give more digits`);
+  if (found[0] !== undefined) return found[0];
+  if (wanted.length === 64) return { hash: Buffer.from(wanted, 'hex'), name: '' };
+  throw new CliError(exitCodes.failed, 'NOT_FOUND', `no record names a document ${text}, or it was erased`);
 }

@@ -3,7 +3,7 @@
 import { dayText } from '../../files/written-day.js';
 import { DAY_S } from '../../time/types.js';
 import type { ClusterAccess } from '../connection.js';
-import type { Document } from '../documents.js';
+import type { DocumentMaker } from '../documents.js';
 import { usageError } from '../errors.js';
 import { signAndSubmit, type CommittedOrder } from '../submit-order.js';
 import { fetchEntry, withTexts, type EntryWithTexts } from './entries.js';
@@ -43,7 +43,7 @@ export async function orderNextRenewal(
   number: number,
   name: string,
   due: number,
-  make: (bytes: Uint8Array) => Document,
+  make: DocumentMaker,
 ): Promise<CommittedOrder> {
   const entry = await fetchRenewalEntry(connected, number);
   const { kind, changed: after, stage, title, people, files } = entry;

@@ -18,7 +18,7 @@ export interface EntryStep {
 /** Far more steps than any entry has. The limit stops a node that answers nonsense from causing an endless loop. */
 const MAX_STEPS = 1_000;
 
-/** Splits a grid into slices of one call each, oldest first. */
+/** Oldest first. */
 export async function stepsOf(
   connection: Connection,
   { opened, changed }: EntryWithTexts,

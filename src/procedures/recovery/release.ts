@@ -6,14 +6,15 @@ import { HOLD_REASON } from '../../authority/recovery/hold.js';
 import { readDeviceList } from '../../files/device-list.js';
 import { fileKinds } from '../../files/named-file.js';
 import { TableError } from '../../files/written-table.js';
-import type { Document } from '../../operator/documents.js';
+import type { DocumentMaker } from '../../operator/documents.js';
 import { signAndSubmit } from '../../operator/submit-order.js';
 import { EVERYBODY } from '../../register/entry.js';
 import { readFileOf } from '../../operator/trust.js';
 import { type DeviceFindings, type RecoveryFindings, lostPeriod, reasonToStopAgain } from './findings.js';
 import type { ClusterAccess } from '../../operator/connection.js';
-import { usageError } from '../../operator/errors.js';
+import { usageError, CliError, exitCodes } from '../../operator/errors.js';
 import { sendDocuments, textsDocument } from '../../operator/register/entry-documents.js';
+import { RpcError } from '../../wire/rpc-error.js';
 
 export interface ReleasePlan {
   readonly released: readonly DeviceFindings[];
@@ -94,7 +95,7 @@ const stopsAndReleases = (released: readonly DeviceFindings[], reason: string): 
 export async function openMissingIncident(
   connected: ClusterAccess,
   findings: RecoveryFindings,
-  make: (bytes: Uint8Array) => Document,
+  make: DocumentMaker,
 ): Promise<void> {
   if (findings.incident !== null || findings.version < 6) return;
   const texts = textsDocument(
@@ -113,4 +114,52 @@ export async function openMissingIncident(
     command: 'openEntry',
     entries: [{ kind: 'incident', fields }],
   });
+}
+
+export interface ReleaseResult {
+  /** Names of the devices whose hold has ended. */
+  readonly released: readonly string[];
+  /** Leaves of the proposals that wait for approval. */
+  readonly waiting: readonly string[];
+  readonly skipped: ReleasePlan['skipped'];
+}
+
+/** Signs and submits the orders of the plan, one after the other. @throws CliError if too many of them wait for approval */
+export async function executeRelease(
+  { connection, credentials }: ClusterAccess,
+  { released, skipped, orders }: ReleasePlan,
+): Promise<ReleaseResult> {
+  const [done, waiting] = [new Set<string>(), [] as string[]];
+  for (const order of orders) {
+    const committed = await signAndSubmit(connection, credentials.person, order).catch((cause: unknown) => {
+      if (!(cause instanceof RpcError) || !cause.detail.startsWith('TOO_MANY_WAITING')) throw cause;
+      const message =
+        'as many releases wait for approval as one person may propose; have them approved (taactl approval list), then repeat this command for the rest';
+      throw new CliError(exitCodes.waiting, 'TOO_MANY_WAITING', message, { cause });
+    });
+    if (committed.waiting !== null) waiting.push(String(committed.leaf));
+    else if (order.command === 'releaseClient') done.add(order.device);
+    else if (order.command === 'releaseHeld') for (const device of order.devices) done.add(device);
+  }
+  return {
+    released: released.filter(({ device }) => done.has(device)).map(({ name }) => name),
+    waiting,
+    skipped,
+  };
+}
+
+/** Whether the release has left out a device that is held. */
+export const leavesDeviceHeld = ({ skipped }: ReleasePlan, { devices }: RecoveryFindings): boolean =>
+  skipped.some(({ name }) => devices.some((device) => device.name === name && device.isHeld));
+
+/** @param typed the code that `taactl recovery review` printed @throws CliError usage if people or keys have changed since */
+export function requireConfirmed({ confirmation }: RecoveryFindings, typed: string): void {
+  const code = typed
+    .normalize('NFKC')
+    .toLowerCase()
+    .replace(/[^0-9a-z]/g, '');
+  if (code !== confirmation.replace('-', ''))
+    throw usageError(
+      '--confirm is not the code of the people and keys as they are now; run taactl recovery review again, and give both commands the same --receipts',
+    );
 }

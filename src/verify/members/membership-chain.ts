@@ -91,7 +91,7 @@ export type FollowedMembership =
       readonly membership: Membership;
       /** The policy for checkpoints that are signed under it. */
       readonly policy: CheckpointPolicy;
-      /** Splits a grid into slices of one call each, oldest first. */
+      /** Oldest first. */
       readonly recoveries: readonly RecoveredBoundary[];
     }
   | {

@@ -3,10 +3,10 @@
 import { appendFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { readDocument } from '../../../cmd/taactl/commands/register/entry-options.js';
 import { documentOf } from '../../../src/operator/documents.js';
 import { MAX_DOCUMENT } from '../../../src/store/documents.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { readDocument } from '../../../src/operator/register/entry-documents.js';
 
 const make = (bytes: Uint8Array) => documentOf(new Uint8Array(32), bytes);
 

@@ -6,13 +6,14 @@ import {
   resolveSites,
   resolveSubscribers,
 } from '../../../src/operator/register/entry-names.js';
-import { parseDay, plainFields } from '../../../cmd/taactl/commands/register/entry-options.js';
+import { plainFields } from '../../../cmd/taactl/commands/register/entry-options.js';
 import { parseEntryList } from '../../../src/operator/register/list-file.js';
 import { documentOf } from '../../../src/operator/documents.js';
 import { entryOf } from '../../../src/register/entry-list.js';
 import { decodeTexts, MAX_NOTE } from '../../../src/register/texts.js';
 import { text } from '../../support/verify/random.js';
 import { textsDocument } from '../../../src/operator/register/entry-documents.js';
+import { parseDay } from '../../../src/operator/register/entries.js';
 
 test('of two columns with one meaning, the last one won', (t) => {
   t.throws(() => parseEntryList('a.csv', text('種類,件名,発行日,開始日\ntraining,研修,2026-04-01,\n')), {

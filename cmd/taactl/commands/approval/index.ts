@@ -8,7 +8,7 @@ import type { WaitingOrder__Output } from '../../../../src/wire/gen/taa/v1/Waiti
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import type { Fields } from '../../../../src/operator/orders/text.js';
 import { submitOrder } from '../../order/submit.js';
-import type { Proposal } from '../../../../src/operator/orders/proposal.js';
+import { type Proposal, noticeDeadlineOf } from '../../../../src/operator/orders/proposal.js';
 import { print, withConnection, warnerOf } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import {
@@ -100,14 +100,6 @@ const show = command(
       );
     }),
 );
-
-/** The last moment at which subscribers still get the notice that the policy promises; null if the order needs no notice. */
-async function noticeDeadlineOf({ connection }: ClusterAccess, { order }: Proposal): Promise<bigint | null> {
-  if ((order.command !== 'suspendService' && order.command !== 'terminateService') || order.from === null)
-    return null;
-  const { suspensionNoticeNs, terminationNoticeNs } = (await connection.call('GetPolicy', {})).value;
-  return order.from - BigInt(order.command === 'suspendService' ? suspensionNoticeNs : terminationNoticeNs);
-}
 
 const deadlineField = (waitsUntil: bigint, noticeDeadline: bigint | null): Fields[number] =>
   noticeDeadline !== null && noticeDeadline < waitsUntil

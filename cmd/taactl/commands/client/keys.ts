@@ -3,15 +3,12 @@
  * device without a key is not audited. A suspended key can be restored; a compromised one cannot.
  */
 
-import type { Order } from '../../../../src/authority/orders/index.js';
-import { lookUpDevice } from '../../../../src/operator/device-lookup.js';
 import { submitOrder } from '../../order/submit.js';
 import { deviceId } from '../../cli/settings.js';
 import { command, reason, type Command, withDryRun } from '../../cli/options.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { fetchClients, fingerprintOf } from '../../../../src/operator/answers.js';
 import { requiredString } from '../../../shared/options.js';
+import { addKeyOrder, lookUpDeviceKey } from '../../../../src/operator/devices/keys.js';
 
 const add = command(
   'add-key <certificate>',
@@ -23,22 +20,6 @@ const add = command(
     ),
   (flags, session) => submitOrder(flags, session, (connected) => addKeyOrder(connected, flags.certificate)),
 );
-
-async function addKeyOrder(connected: ClusterAccess, file: string): Promise<Order> {
-  const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
-  const { formatIdentity } = await import('../../../../src/verify/identity.js');
-  const { certificate, identity } = readCertificateFile(file);
-  const { requireTrustedIssuer } = await import('../../../../src/operator/orders/root-checks.js');
-  await requireTrustedIssuer(connected.connection, file);
-  const uri = formatIdentity(identity);
-  const client = (await fetchClients(connected, '')).find((each) => each.identity === uri);
-  if (client === undefined) {
-    throw usageError(
-      `${file}: no device is registered as ${uri}; its first key comes with taactl client register`,
-    );
-  }
-  return { command: 'addCredential', device: client.device, spki: certificate.spki };
-}
 
 function keyStateCommand(
   verb: string,
@@ -75,20 +56,10 @@ function keyStateCommand(
             throw usageError(
               'a compromised key is never restored; register a new one (taactl client add-key)',
             );
-          const spki = await keyOf(connected, device, flags.sha256);
+          const spki = await lookUpDeviceKey(connected, device, flags.sha256);
           return { command: compromised ? 'revokeCredential' : command, device, spki, reason: flags.reason };
         }),
     );
-}
-
-async function keyOf(connected: ClusterAccess, device: string, digits: string): Promise<Uint8Array> {
-  const { keys } = await lookUpDevice(connected, device);
-  const [found, another] = keys.filter(({ spki }) => fingerprintOf(spki).startsWith(digits));
-  if (found !== undefined && another === undefined) return found.spki;
-  const many = found === undefined ? 'no key' : 'more than one key';
-  throw usageError(
-    `${device} has ${many} whose SHA-256 begins with ${digits}; taactl client show lists them`,
-  );
 }
 
 export const keyCommands: readonly Command[] = [

@@ -13,7 +13,7 @@ import { requiredString } from '../../../shared/options.js';
 import { command, withDryRun } from '../../cli/options.js';
 import { deviceId, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { submitOrder } from '../../order/submit.js';
-import { readUnitCertificates } from './units.js';
+import { readUnitCertificates } from '../../../../src/operator/units.js';
 
 /** The URL in the form that the cluster keeps. It is not repeated in errors, because it may contain a password. @throws CliError */
 function tsaUrl(written: string): string {

@@ -6,20 +6,16 @@
 
 import type { Order } from '../../../../src/authority/orders/index.js';
 import type { Details } from '../../../../src/operator/submit-order.js';
-import { fileKinds } from '../../../../src/files/named-file.js';
 import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { readUnitCertificate, type UnitCertificate } from '../../../../src/verify/time-stamp-token.js';
 import { unjudgedKey } from '../../../../src/verify/token/algorithms.js';
-import { encodeUnits, MAX_UNITS, type Units } from '../../../../src/verify/moment/units.js';
-import { lookUpDevice } from '../../../../src/operator/device-lookup.js';
+import type { Units } from '../../../../src/verify/moment/units.js';
 import { submitOrder } from '../../order/submit.js';
 import { deviceId, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { readFileOf } from '../../../../src/operator/trust.js';
 import { type Command, withDryRun } from '../../cli/options.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { fetchUnits } from '../../../../src/operator/units.js';
+import { readUnitCertificates, prepareUnitsChange } from '../../../../src/operator/units.js';
 import { requiredString } from '../../../shared/options.js';
 
 export const unitCommands: readonly Command[] = [
@@ -82,42 +78,17 @@ function warnOfKey({ stderr }: Session, file: string, spki: Uint8Array): void {
   );
 }
 
-/** All certificates in a file, as OpenSSL and Windows write them. */
-export function readUnitCertificates(file: string): readonly UnitCertificate[] {
-  const bytes = readFileOf('CERTIFICATES', file, fileKinds.pem);
-  const text = Buffer.from(bytes).toString('latin1');
-  const blocks = [...text.matchAll(/-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----([^-]+)-----END/g)];
-  const found =
-    blocks.length === 0 ? [bytes] : blocks.map(([, base64 = '']) => Buffer.from(base64, 'base64'));
-  return found.map((der) => {
-    const unit = readUnitCertificate(new Uint8Array(der));
-    if (unit !== null) return unit;
-    throw usageError(
-      `${file} is no certificate in PEM or DER; give that of the time-stamping unit (openssl x509 -in ${file} -noout -subject)`,
-    );
-  });
-}
-
 async function submitChange(
   flags: GlobalFlags,
   session: Session,
   device: string,
   change: (known: Units) => Units,
 ): Promise<void> {
-  const { detailsOf } = await import('../../../../src/operator/submit-order.js');
   let details: Details | null = null;
-  const act = async (connected: ClusterAccess): Promise<Order> => {
-    const client = await lookUpDevice(connected, device);
-    const units = change(await fetchUnits(connected, client.units));
-    if (units.length > MAX_UNITS)
-      throw usageError(`${device} would have ${units.length} time-stamping units, and ${MAX_UNITS} are kept`);
-    details = units.length === 0 ? null : detailsOf(encodeUnits(units));
-    return {
-      command: 'registerUnits',
-      device: client.device,
-      replaces: client.units.length === 0 ? null : new Uint8Array(client.units),
-      details: details === null ? null : details.hash,
-    };
+  const prepare = async (connected: ClusterAccess): Promise<Order> => {
+    const prepared = await prepareUnitsChange(connected, device, change);
+    details = prepared.details;
+    return prepared.order;
   };
-  await submitOrder(flags, session, act, () => details);
+  await submitOrder(flags, session, prepare, () => details);
 }

@@ -6,7 +6,7 @@ import type { FileRules } from '../../../../src/time/transfer-text.js';
 import { daysFromCivil } from '../../../../src/time/utc-label.js';
 import { jsonOf } from '../../cli/answers.js';
 import { fetchClocks } from './answers.js';
-import { readByRulesInForce } from './import-files.js';
+import { readByRulesInForce } from '../../../../src/operator/orders/imported-files.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { answerJson, answerCell } from '../status/index.js';
 import { submitOrder } from '../../order/submit.js';

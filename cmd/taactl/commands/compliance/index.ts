@@ -16,6 +16,7 @@ import {
   resolveFlags,
   type GlobalFlags,
   type Session,
+  withConnection,
 } from '../../cli/settings.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
@@ -39,9 +40,10 @@ async function withTable<T>(
   scheme: Scheme,
   work: (table: Table, source: ComplianceSource) => T | Promise<T>,
 ): Promise<T> {
-  const { withSource } = await import('./source.js');
+  const { clusterComplianceSource, withCopiedComplianceSource } =
+    await import('../../../../src/auditor/compliance-source.js');
   const { gatherTable } = await import('../../../../src/compliance/gather.js');
-  return withSource(flags, session, async (source) => {
+  const fromSource = async (source: ComplianceSource): Promise<T> => {
     const table = await gatherTable(scheme, source.facts, source.find);
     if (table.time === 0)
       session.stderr.write(
@@ -52,7 +54,11 @@ async function withTable<T>(
         `taactl: the log ends at ${posixLabel(table.time)}, and so does this table; taactl status says why\n`,
       );
     return work(table, source);
-  });
+  };
+  if (flags.dataDir !== undefined) return withCopiedComplianceSource(flags.dataDir, fromSource);
+  return withConnection(flags, session, async ({ connection }) =>
+    fromSource(await clusterComplianceSource(connection)),
+  );
 }
 
 /**
@@ -155,17 +161,11 @@ const verify = command(
     if (statSync(flags.folder, { throwIfNoEntry: false })?.isDirectory() !== true)
       throw usageError(`${flags.folder} is no directory; name the folder of an export`);
     const { verifyExport } = await import('../../../../src/auditor/export/verify.js');
-    const { files, fingerprint, faults: found } = verifyExport(flags.folder, readGenesisFile(file).genesis);
-    const isOther = found.length === 0 && expected !== undefined && expected !== fingerprint;
-    const faults = isOther
-      ? [
-          {
-            file: 'MANIFEST',
-            problem: 'it has another fingerprint: it was written anew, or this is another export',
-          },
-        ]
-      : found;
-    const result = faults.length > 0 ? 'failed' : expected === undefined ? 'notFullyChecked' : 'verified';
+    const { result, files, fingerprint, faults } = verifyExport(
+      flags.folder,
+      readGenesisFile(file).genesis,
+      expected,
+    );
     const last = {
       failed: 'This folder does not verify.',
       notFullyChecked: `Records and documents verify. Pages and table are genuine if the TAA confirms the fingerprint ${fingerprint} (--fingerprint).`,

@@ -1,15 +1,17 @@
 /** `taactl document …`: the files that the register refers to. They are stored beside the log, which has only their salted hashes. */
 
 import { hexOf } from '../../../../src/base/bytes.js';
-import { documentMaker, readDocument } from '../register/entry-options.js';
+import { documentMaker } from '../register/entry-options.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
-import type { StoredDocument__Output } from '../../../../src/wire/gen/taa/v1/StoredDocument.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { sendDocuments } from '../../../../src/operator/register/entry-documents.js';
+import {
+  readDocument,
+  sendDocuments,
+  listDocuments,
+  lookUpDocument,
+} from '../../../../src/operator/register/entry-documents.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 
 const hash = requiredString('hash of the document, or its beginning (taactl document list)');
@@ -40,35 +42,13 @@ const add = command(
   },
 );
 
-async function documentsOf({ connection }: ClusterAccess): Promise<readonly StoredDocument__Output[]> {
-  await connection.askNewest();
-  return (await connection.call('ListDocuments', {})).value.documents;
-}
-
-/**
- * A whole hash is accepted even if it is not listed, so that an approver can read a document that only a waiting order names.
- * @throws CliError unless exactly one document matches
- */
-async function lookUpDocument(
-  connected: ClusterAccess,
-  text: string,
-): Promise<Pick<StoredDocument__Output, 'hash' | 'name'>> {
-  const wanted = text.trim().toLowerCase();
-  if (!/^[0-9a-f]{4,64}$/.test(wanted)) throw usageError('HASH is at least 4 hexadecimal digits of it');
-  const found = (await documentsOf(connected)).filter((each) => hexOf(each.hash).startsWith(wanted));
-  if (found.length > 1) throw usageError(`${text} may be any of ${found.length} documents; give more digits`);
-  if (found[0] !== undefined) return found[0];
-  if (wanted.length === 64) return { hash: Buffer.from(wanted, 'hex'), name: '' };
-  throw new CliError(exitCodes.failed, 'NOT_FOUND', `no record names a document ${text}, or it was erased`);
-}
-
 const list = command(
   'list',
   'all documents that records name',
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const documents = (await documentsOf(connected)).map((each) => ({
+      const documents = (await listDocuments(connected)).map((each) => ({
         hash: hexOf(each.hash),
         name: each.name,
         entry: each.entry === '0' ? null : Number(each.entry),

@@ -4,24 +4,26 @@ import type { Order } from '../../../../src/authority/orders/index.js';
 import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
 import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
-import { isSameDoubt } from '../../../../src/verify/doubts/causes.js';
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
-import { certificatesTable, doubtJson, parsePeriodBound, readDoubts } from './text.js';
+import { certificatesTable, doubtJson, parsePeriodBound } from './text.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
-import { print, withConnection, type Session } from '../../cli/settings.js';
+import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import {
-  doubtSentence,
-  periodText,
-  DOUBTS_NOT_KEPT,
-  UNKNOWN_DOUBTS,
-} from '../../../../src/operator/orders/doubt-changes.js';
+import { usageError } from '../../../../src/operator/errors.js';
+import { doubtSentence, periodText } from '../../../../src/operator/orders/doubt-changes.js';
 import { optionalString } from '../../../shared/options.js';
 import { nameOf } from '../../../../src/operator/device-lookup.js';
-import { requireVersion } from '../../../../src/operator/answers.js';
+import {
+  fetchDoubtListing,
+  doubtStateOf,
+  unknownDoubt,
+  prepareCorrection,
+  prepareWithdrawal,
+  prepareEntering,
+} from '../../../../src/procedures/doubts.js';
+import { warnOfLogScan } from '../audit/index.js';
 
 const doubtNumber = {
   type: 'string',
@@ -34,35 +36,6 @@ function numberOf(text: string): number {
   if (/^[0-9]{1,15}$/.test(digits)) return Number(digits);
   throw usageError(`${text} is not the number of a doubt; taactl doubt list shows the numbers`);
 }
-
-interface Listing {
-  readonly doubts: readonly Doubt[];
-  /** Doubts that the log shows but that no doubts file holds yet. */
-  readonly missing: readonly Doubt[];
-  /** Why verifiers do not get all doubts; null if they do. */
-  readonly note: string | null;
-}
-
-/** Staff read the log, which also shows the doubts of earlier versions. Subscribers can query only the doubts in the state. */
-async function fetchListing({ connection }: ClusterAccess, session: Session): Promise<Listing> {
-  if (connection.isOfSubscriber) {
-    const { listDoubts } = await import('../../../../src/operator/doubts.js');
-    const listed = await listDoubts(connection);
-    const note = 'There may be earlier doubts that the TAA has not entered yet. Ask its operator.';
-    return { doubts: listed?.doubts ?? [], missing: [], note: listed?.complete === true ? null : note };
-  }
-  const { found } = await readDoubts(connection, session);
-  const [known, missing] = [found.recorded, found.missing()];
-  const isComplete = known?.unknownUntil === null && missing.length === 0;
-  return {
-    doubts: found.doubts(),
-    missing,
-    note: isComplete ? null : known === null ? DOUBTS_NOT_KEPT : UNKNOWN_DOUBTS,
-  };
-}
-
-const stateOf = (doubt: Doubt, { missing }: Listing): string =>
-  missing.some((other) => isSameDoubt(other, doubt)) ? 'not entered' : (doubt.amendment?.kind ?? 'in force');
 
 /** Returns a function that names the node or devices whose certificates a doubt concerns. */
 async function fetchSubjectNamer({ connection }: ClusterAccess): Promise<(doubt: Doubt) => string> {
@@ -80,13 +53,13 @@ const list = command(
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const listed = await fetchListing(connected, session);
+      const listed = await fetchDoubtListing(connected, () => warnOfLogScan(session));
       const { doubts, note } = listed;
       const subjectOf = await fetchSubjectNamer(connected);
       const leap = await approvedLeapTable(connected.connection);
       const document = {
         complete: note === null,
-        doubts: doubts.map((doubt) => ({ ...doubtJson(doubt, leap), state: stateOf(doubt, listed) })),
+        doubts: doubts.map((doubt) => ({ ...doubtJson(doubt, leap), state: doubtStateOf(doubt, listed) })),
       };
       const seconds = (time: TaiNs): string => formatUtc(time, leap).replace(/\.[0-9]+Z$/, 'Z');
       const table = (): string =>
@@ -97,7 +70,7 @@ const list = command(
             { title: 'concerns', value: subjectOf },
             { title: 'since', value: ({ since }) => (since === null ? 'any time' : seconds(since)) },
             { title: 'until', value: ({ until }) => seconds(until) },
-            { title: 'state', value: (doubt) => stateOf(doubt, listed) },
+            { title: 'state', value: (doubt) => doubtStateOf(doubt, listed) },
           ],
           doubts,
         );
@@ -117,7 +90,7 @@ const show = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const id = numberOf(flags.number);
-      const listed = await fetchListing(connected, session);
+      const listed = await fetchDoubtListing(connected, () => warnOfLogScan(session));
       const doubts = listed.doubts.filter((doubt) => doubt.id === id);
       const [doubt] = doubts;
       if (doubt === undefined) throw unknownDoubt(id);
@@ -131,7 +104,7 @@ const show = command(
       const { amendment } = doubt;
       const document = {
         ...doubtJson(doubt, leap),
-        state: stateOf(doubt, listed),
+        state: doubtStateOf(doubt, listed),
         certificatesInDoubt: certificates?.map((each) => ({ ...each })) ?? null,
       };
       print(session, flags, document, () =>
@@ -154,25 +127,6 @@ const show = command(
       );
     }),
 );
-
-const unknownDoubt = (id: number): CliError =>
-  new CliError(exitCodes.failed, 'NOT_FOUND', `there is no doubt ${id}; taactl doubt list shows the numbers`);
-
-/** Looks up the doubt that an order will change, so that an order with a wrong number never waits for approval. */
-async function doubtInState({ connection }: ClusterAccess, id: number): Promise<Doubt> {
-  const { listDoubts } = await import('../../../../src/operator/doubts.js');
-  await connection.askNewest();
-  await requireVersion(connection, { command: 'withdrawDoubt', doubt: id, reason: '' });
-  const listed = await listDoubts(connection);
-  const doubt = listed?.doubts.find((one) => one.id === id);
-  if (doubt !== undefined) return doubt;
-  if (listed?.complete === true) throw unknownDoubt(id);
-  throw new CliError(
-    exitCodes.failed,
-    'NOT_FOUND',
-    `the cluster does not keep doubt ${id}; if taactl doubt list shows it as not entered, run taactl doubt enter first`,
-  );
-}
 
 const correct = command(
   'correct <number>',
@@ -199,14 +153,9 @@ const correct = command(
             ? null
             : parsePeriodBound('--since', flags.since, leap);
       const until = flags.until === undefined ? undefined : parsePeriodBound('--until', flags.until, leap);
-      const doubt = await doubtInState(connected, id);
-      const next = { since: since === undefined ? doubt.since : since, until: until ?? doubt.until };
-      period = periodText(next, leap);
-      if (next.since !== null && next.since > next.until)
-        throw usageError(`the period would end before it begins: ${period}`);
-      if (next.since === doubt.since && next.until === doubt.until && doubt.amendment?.kind !== 'withdrawn')
-        throw usageError(`doubt ${id} has this period already; give another --since or --until`);
-      return { command: 'correctDoubt', doubt: id, ...next, reason: flags.reason };
+      const order = await prepareCorrection(connected, id, { since, until }, flags.reason, leap);
+      period = periodText(order, leap);
+      return order;
     };
     return submitOrder(flags, session, correction, null, () => Promise.resolve([['period', period]]));
   },
@@ -218,10 +167,7 @@ const withdraw = command(
   (sub) => withDryRun(sub).positional('number', doubtNumber).option('reason', reason),
   (flags, session) => {
     const id = numberOf(flags.number);
-    return submitOrder(flags, session, async (connected) => {
-      await doubtInState(connected, id);
-      return { command: 'withdrawDoubt', doubt: id, reason: flags.reason };
-    });
+    return submitOrder(flags, session, (connected) => prepareWithdrawal(connected, id, flags.reason));
   },
 );
 
@@ -230,12 +176,10 @@ const enter = command(
   'order that the cluster lists the doubts that only its log shows, such as those from before state machine version 7',
   (sub) => withDryRun(sub),
   async (flags, session) => {
-    const { orderToEnter } = await import('../../../../src/operator/enter-doubts.js');
-    const { next, leap } = await withConnection(flags, session, async ({ connection }) => {
-      await requireVersion(connection, { command: 'enterDoubts', doubts: [], logSize: null });
-      const { found, size } = await readDoubts(connection, session);
-      return { next: orderToEnter(found, size), leap: await approvedLeapTable(connection) };
-    });
+    const { next, leap } = await withConnection(flags, session, async ({ connection }) => ({
+      next: await prepareEntering(connection, () => warnOfLogScan(session)),
+      leap: await approvedLeapTable(connection),
+    }));
     if (next === null) {
       print(session, flags, { command: null }, () => 'The cluster lists all doubts already.\n');
       return;

@@ -1,33 +1,14 @@
-/** Reads and prints doubts for `taactl doubt`, `key compromise` and `register incident`. */
+/** Parses and prints doubts for `taactl doubt`, `key compromise` and `register incident`. */
 
 import type { CertificatesOfDevice } from '../../../../src/auditor/evidence/certificates-in-doubt.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { readInstant } from '../../../../src/files/written-instant.js';
-import type { Connection } from '../../../../src/operator/connection.js';
 import type { LeapTable } from '../../../../src/time/leap-table.js';
 import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import type { Doubt, DoubtPeriod } from '../../../../src/verify/doubts/doubt.js';
-import type { DoubtsInLog } from '../../../../src/verify/doubts/doubts-in-log.js';
 import { parseArgument } from '../../cli/durations.js';
-import type { Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
-import { fetchGenesisMembers } from '../../../../src/operator/answers.js';
-
-/** The doubts in the log of the most up-to-date node, and the size of that log. */
-export async function readDoubts(
-  connection: Connection,
-  session: Session,
-): Promise<{ readonly found: DoubtsInLog; readonly size: number }> {
-  const { doubtsFromLog } = await import('../../../../src/auditor/evidence/doubts-from-log.js');
-  const { LogReader } = await import('../../../../src/operator/log-reader.js');
-  const { warnOfLogScan } = await import('../audit/index.js');
-  await connection.askNewest();
-  const log = new LogReader(connection);
-  const size = await log.size();
-  const first = await fetchGenesisMembers(connection);
-  return { found: await doubtsFromLog(log, size, first, () => warnOfLogScan(session)), size };
-}
 
 /**
  * Parses either end of a period, with the leap-second table that verifiers will use.

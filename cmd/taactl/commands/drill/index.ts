@@ -2,8 +2,14 @@
 
 import { parseDuration } from '../../cli/durations.js';
 import { command, group } from '../../cli/options.js';
-import { deviceId } from '../../cli/settings.js';
+import { deviceId, type GlobalFlags, type Session, withConnection, print } from '../../cli/settings.js';
 import { requiredString } from '../../../shared/options.js';
+import type { ClusterAccess } from '../../../../src/operator/connection.js';
+import type { Drill } from '../../../../src/drills/entry.js';
+import { printable } from '../../../../src/report/rendering/font.js';
+import { messageOf } from '../../../shared/outcome.js';
+import { exitCodes } from '../../../../src/operator/errors.js';
+import { renderFields } from '../../../shared/output/table.js';
 
 const entry = {
   type: 'number',
@@ -17,6 +23,36 @@ const millisecondsOf = (text: string): number => Number(parseDuration('--within'
 
 const several = (describe: string) => ({ type: 'string', array: true, describe }) as const;
 
+/** @param plan prepares the drill, and refuses one that cannot pass or would do harm before anything is recorded */
+async function holdInTerminal(
+  flags: GlobalFlags & { readonly entry?: number | undefined },
+  session: Session,
+  plan: (connected: ClusterAccess) => Promise<Drill>,
+): Promise<void> {
+  const { documentMaker } = await import('../register/entry-options.js');
+  const { runDrill } = await import('../../../../src/drills/run.js');
+  const make = await documentMaker(flags, session);
+  await withConnection(flags, session, async (connected) => {
+    const drill = await plan(connected);
+    const passed = await runDrill(connected, drill, flags.entry, make, {
+      print: (line) => void session.stderr.write(`${printable(line)}\n`),
+      interrupted: () => session.interrupted(),
+      describeError: messageOf,
+    });
+    if (passed?.closed !== true) session.exitCode = exitCodes.waiting;
+    if (passed === null) return;
+    print(session, flags, { kind: drill.kind, ...passed }, () =>
+      renderFields([
+        ['drill', `${drill.title}: passed`],
+        [
+          'entry',
+          `${passed.entry}, ${passed.closed ? 'closed' : 'open'}; taactl register show ${passed.entry}`,
+        ],
+      ]),
+    );
+  });
+}
+
 const restore = command(
   'restore',
   'restore a backup into a temporary directory (TMPDIR), verify it, and compare it with the cluster',
@@ -27,10 +63,11 @@ const restore = command(
       .option('keys-passphrase-file', several('passphrase of these keys: one for all, or one for each'))
       .option('entry', entry),
   async (flags, session) => {
-    const { runDrill } = await import('./entry.js');
     const { restoreDrill } = await import('../../../../src/drills/restore.js');
     const { from, keys = [], keysPassphraseFile: passphraseFiles = [] } = flags;
-    await runDrill(flags, session, (connected) => restoreDrill(connected, { from, keys, passphraseFiles }));
+    await holdInTerminal(flags, session, (connected) =>
+      restoreDrill(connected, { from, keys, passphraseFiles }),
+    );
   },
 );
 
@@ -40,9 +77,8 @@ const stop = command(
   (sub) => sub.positional('device', deviceId).option('within', within('5m')).option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { runDrill } = await import('./entry.js');
     const { stopDrill } = await import('../../../../src/drills/stop.js');
-    await runDrill(flags, session, (connected) => stopDrill(connected, flags.device, withinMs));
+    await holdInTerminal(flags, session, (connected) => stopDrill(connected, flags.device, withinMs));
   },
 );
 
@@ -56,9 +92,8 @@ const siteLoss = command(
       .option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { runDrill } = await import('./entry.js');
     const { siteLossDrill } = await import('../../../../src/drills/site-loss.js');
-    await runDrill(flags, session, (connected) => siteLossDrill(connected, flags.site, withinMs));
+    await holdInTerminal(flags, session, (connected) => siteLossDrill(connected, flags.site, withinMs));
   },
 );
 
@@ -69,9 +104,8 @@ const leapSecond = command(
     sub.option('within', { ...within('10m'), describe: 'how long it may take' }).option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { runDrill } = await import('./entry.js');
     const { leapSecondDrill } = await import('../../../../src/drills/leap-second.js');
-    await runDrill(flags, session, (connected) => leapSecondDrill(connected, withinMs));
+    await holdInTerminal(flags, session, (connected) => leapSecondDrill(connected, withinMs));
   },
 );
 

@@ -14,13 +14,14 @@ import {
   type Session,
   warnerOf,
 } from '../../cli/settings.js';
-import { explainMissingLeader } from '../status/index.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { noteWaiting } from '../../order/waiting.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
-import { checkMembershipOrder } from '../../../../src/operator/orders/membership-checks.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { bestView, isLeader, fetchAllStatuses, type StatusAnswer } from '../../../../src/operator/answers.js';
+import {
+  checkMembershipOrder,
+  requireTransferPossible,
+} from '../../../../src/operator/orders/membership-checks.js';
+import { fetchAllStatuses } from '../../../../src/operator/answers.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 /** Covers an election, and the time that the old leader waits for it. */
@@ -252,30 +253,4 @@ function preferSite(cli: Argv<GlobalFlags>, session: Session): void {
       await submitOrder(flags, session, { command: 'preferSite', site }, null, [['leader', leader]]);
     },
   );
-}
-
-/**
- * Refuses at once what the leader would refuse only after a timeout, with LEADERSHIP_NOT_TAKEN.
- * @throws CliError
- */
-function requireTransferPossible(answers: readonly StatusAnswer[], successor: string | null): void {
-  const view = bestView(answers);
-  if (view === undefined) return;
-  const unseen = explainMissingLeader(view, answers);
-  if (unseen !== null) throw new CliError(exitCodes.notReachable, 'NOT_LEADER', unseen);
-  if (view.leader === '') {
-    const detail = 'nobody leads, so that there is nothing to hand over; taactl status says who is down';
-    throw new CliError(exitCodes.notReachable, 'NO_QUORUM', detail);
-  }
-  if (successor === null || !isLeader(view)) return;
-  const voters = view.nodes
-    .filter(
-      ({ node, standing, recentlyActive }) => standing === 'voter' && recentlyActive && node !== view.node,
-    )
-    .map(({ node }) => node);
-  if (successor === view.node) throw usageError(`${successor} leads already; name another voter, or none`);
-  if (!voters.includes(successor)) {
-    const others = voters.length === 0 ? 'nobody could' : `those that could are ${voters.join(', ')}`;
-    throw usageError(`${successor} is no voter that runs, and cannot lead; ${others}`);
-  }
 }

@@ -5,10 +5,16 @@ import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/
 import type { NodeStatus__Output } from '../../../../src/wire/gen/taa/v1/NodeStatus.js';
 import { jsonOf, yesNo } from '../../cli/answers.js';
 import { print, withConnection } from '../../cli/settings.js';
-import { preferenceOf, explainMissingLeader } from '../status/index.js';
+import { preferenceOf } from '../status/index.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
-import { bestView, isLeader, fetchAllStatuses, type StatusAnswer } from '../../../../src/operator/answers.js';
+import {
+  explainMissingLeader,
+  bestView,
+  isLeader,
+  fetchAllStatuses,
+  type StatusAnswer,
+} from '../../../../src/operator/answers.js';
 
 export const listCommand = command(
   'list',

@@ -1,43 +1,7 @@
 /** The delivery status in `taactl subscriber show`: which notices are queued and why, and which never arrived. */
 
-import type { Contact } from '../../../../src/authority/subscribers/details.js';
 import { shellQuote } from '../../../../src/compliance/core/finding.js';
-import type { ListNoticesResponse__Output } from '../../../../src/wire/gen/taa/v1/ListNoticesResponse.js';
-
-type Result = Readonly<Record<'notice' | 'outcome' | 'reply', string>>;
-
-export type ContactState = Readonly<Record<keyof Contact, string>> & {
-  /** Newest first. */
-  readonly waiting: readonly string[];
-  /** The newest result on record; null if there is none since the contacts were set. */
-  readonly last: Result | null;
-};
-
-/** `isWaiting`: the notice is still queued for a contact. `canResend`: it is within the 30 days that `--again` reaches. */
-export type Undelivered = Result & Readonly<Record<'isWaiting' | 'canResend', boolean>>;
-
-export const contactStates = (
-  contacts: readonly Contact[],
-  waitingAt: (contact: number) => readonly string[],
-  { deliveries }: ListNoticesResponse__Output,
-): readonly ContactState[] =>
-  contacts.map(({ way, address }, i) => {
-    const found = deliveries?.latest.find(({ contact }) => contact === i);
-    const last =
-      found === undefined ? null : { notice: found.notice, outcome: found.outcome, reply: found.reply };
-    return { way, address, waiting: waitingAt(i), last };
-  });
-
-/** Null if the node's program is too old to report deliveries. */
-export const undeliveredNotices = (
-  { notices, deliveries }: ListNoticesResponse__Output,
-  contacts: readonly ContactState[],
-): readonly Undelivered[] | null =>
-  deliveries?.undelivered.map(({ notice, outcome, reply }) => ({
-    ...{ notice, outcome, reply },
-    isWaiting: contacts.some(({ waiting }) => waiting.includes(notice)),
-    canResend: outcome !== 'lapsed' && notices.some((owed) => owed.notice === notice),
-  })) ?? null;
+import type { ContactState, Undelivered } from '../../../../src/operator/subscribers/deliveries.js';
 
 export const waitingText = (notices: readonly string[]): string =>
   notices.length === 0 ? 'nothing waits' : `${notices.length} wait, the oldest is notice ${notices.at(-1)}`;

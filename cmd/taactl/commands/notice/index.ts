@@ -7,8 +7,7 @@ import { fileKinds, readNamedText } from '../../../../src/files/named-file.js';
 import { parseTemplate, TemplateError } from '../../../../src/notices/template.js';
 import { variablesOf } from '../../../../src/notices/variables.js';
 import { builtinText } from '../../../../src/notices/index.js';
-import { emailOf } from './addresses.js';
-import { mailTestRows, mailTestText } from './mail-test.js';
+import { mailTestText } from './mail-test.js';
 import { parseInstant } from '../../cli/durations.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
@@ -16,6 +15,8 @@ import { print, withConnection } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { wholeNumber, exitCodes, usageError } from '../../../../src/operator/errors.js';
 import { optionalString } from '../../../shared/options.js';
+import { emailOf } from '../../../../src/operator/subscribers/details.js';
+import { mailTestRows } from '../../../../src/operator/subscribers/deliveries.js';
 
 const subscriber = optionalString('only this subscriber; default: all of them');
 

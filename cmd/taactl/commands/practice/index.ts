@@ -1,6 +1,5 @@
 /** `taactl practice …`: writes and publishes the TAA policy (運用規程), the practice statement. `taactl policy` is what nodes enforce. */
 
-import { existsSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { dayText } from '../../../../src/files/written-day.js';
 import type { PracticeVersion } from '../../../../src/practice/version.js';
@@ -88,7 +87,7 @@ const check = command(
     const written = await readSourcesForSession(session, flags.directory);
     const { fetchPublishedPractice, fetchPracticeTerms } =
       await import('../../../../src/procedures/practice-versions.js');
-    const { versionOf } = await import('./publish.js');
+    const { versionOf } = await import('../../../../src/procedures/practice-publication.js');
     await withConnection(flags, session, async (connected) => {
       const last = (await fetchPublishedPractice(connected))?.newest ?? null;
       const version = versionOf({}, written, last, await fetchPracticeTerms(connected));
@@ -116,7 +115,7 @@ const publish = command(
       .option('responsible', optionalString('who looks at it again once a year. Default: as before')),
   async (flags, session) => {
     const written = await readSourcesForSession(session, flags.directory);
-    const { preparePublication } = await import('./publish.js');
+    const { preparePublication } = await import('../../../../src/procedures/practice-publication.js');
     const make = await documentMaker(flags, session);
     await submitOrder(
       flags,
@@ -189,35 +188,6 @@ const diff = command(
     }),
 );
 
-/**
- * An existing file is kept or replaced if it is the page of some version, so that a directory that is being served can be updated. No other
- * file is overwritten.
- */
-async function writePages(
-  to: string,
-  pages: readonly { name: string; contents: Uint8Array }[],
-): Promise<readonly string[]> {
-  const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
-  const placed = pages.map(({ name, contents }) => ({ file: join(to, name), contents }));
-  const isOurs = (file: string): boolean => {
-    const there = existsSync(file) && statSync(file).isFile() ? readFileSync(file) : null;
-    return pages.some(({ contents }) => there?.equals(contents));
-  };
-  const [earlier, fresh] = [
-    placed.filter(({ file }) => isOurs(file)),
-    placed.filter(({ file }) => !isOurs(file)),
-  ];
-  refuseExisting(fresh.map(({ file }) => file));
-  writeTogether(fresh, to);
-  for (const { file, contents } of earlier.filter((page) => !readFileSync(page.file).equals(page.contents))) {
-    // The web server must never see half a page.
-    rmSync(`${file}.new`, { force: true });
-    writeTogether([{ file: `${file}.new`, contents }]);
-    renameSync(`${file}.new`, file);
-  }
-  return placed.map(({ file }) => file).sort();
-}
-
 const exportCommand = command(
   'export',
   'write the pages for a web server: index.html is the newest version, and the earlier ones lie beside it',
@@ -225,16 +195,9 @@ const exportCommand = command(
     sub.option('out', requiredString('directory for the pages: a new one, or that of an earlier export')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { fetchVersions } = await import('../../../../src/procedures/practice-versions.js');
-      const { fetchDocument } = await import('../../../../src/operator/documents.js');
-      const { pageName } = await import('../../../../src/practice/page.js');
-      const versions = await fetchVersions(connected);
-      const pages = [];
-      for (const { number, page } of versions)
-        pages.push({ name: pageName(number), contents: await fetchDocument(connected.connection, page) });
-      const index = pages.slice(0, 1).map(({ contents }) => ({ name: 'index.html', contents }));
-      const next = `Serve them unchanged at ${printable(versions[0].url)}`;
-      printFiles(session, flags, await writePages(flags.out, [...pages, ...index]), next);
+      const { exportPages } = await import('../../../../src/procedures/practice-publication.js');
+      const { files, url } = await exportPages(connected, flags.out);
+      printFiles(session, flags, files, `Serve them unchanged at ${printable(url)}`);
     }),
 );
 

@@ -42,14 +42,14 @@ async function release(
   findings: RecoveryFindings,
   plan: ReleasePlan,
 ): Promise<void> {
-  const { executeRelease, releasedText } = await import('./release.js');
-  const { openMissingIncident } = await import('../../../../src/procedures/recovery/release.js');
+  const { releasedText } = await import('./text.js');
+  const { executeRelease, leavesDeviceHeld, openMissingIncident } =
+    await import('../../../../src/procedures/recovery/release.js');
   const { documentMaker } = await import('../register/entry-options.js');
   await openMissingIncident(connected, findings, await documentMaker(flags, session));
-  const result = await executeRelease(connected, session, plan);
-  const isHeld = (name: string): boolean => findings.devices.some((one) => one.name === name && one.isHeld);
-  if (result.waiting.length === 0 && result.skipped.some(({ name }) => isHeld(name)))
-    session.exitCode = exitCodes.notFullyChecked;
+  const result = await executeRelease(connected, plan);
+  if (result.waiting.length > 0) session.exitCode = exitCodes.waiting;
+  else if (leavesDeviceHeld(plan, findings)) session.exitCode = exitCodes.notFullyChecked;
   print(session, flags, { ...result, skipped: result.skipped.map((one) => ({ ...one })) }, () =>
     releasedText(result),
   );
@@ -108,26 +108,19 @@ export const releaseCommand = command(
       .option('receipts', receipts)
       .option('reason', reason),
   (flags, session) => {
-    const { devices = [], list, all } = flags;
+    const { devices = [], list, all, confirm } = flags;
     if (all === (devices.length > 0 || list !== undefined))
       throw usageError('name the devices, give --list FILE, or give --all');
-    if (flags.confirm === undefined)
+    if (confirm === undefined)
       throw usageError(
         'people and keys must be confirmed first: run taactl recovery review, and give its code as --confirm',
       );
-    const given = flags.confirm
-      .normalize('NFKC')
-      .toLowerCase()
-      .replace(/[^0-9a-z]/g, '');
     return withConnection(flags, session, async (connected) => {
       const { collectFindings } = await import('../../../../src/procedures/recovery/findings.js');
-      const { readListedDevices, planRelease } =
+      const { readListedDevices, planRelease, requireConfirmed } =
         await import('../../../../src/procedures/recovery/release.js');
       const findings = await collectFindings(connected.connection, keptReceipts(flags, session));
-      if (given !== findings.confirmation.replace('-', ''))
-        throw usageError(
-          '--confirm is not the code of the people and keys as they are now; run taactl recovery review again, and give both commands the same --receipts',
-        );
+      requireConfirmed(findings, confirm);
       const named = [
         ...devices.map((name) => selectDevice(findings.devices, name)),
         ...(list === undefined ? [] : readListedDevices(list, findings)),

@@ -11,6 +11,7 @@ import {
 } from '../../../../src/procedures/recovery/findings.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { fingerprintOf } from '../../../../src/operator/answers.js';
+import type { ReleaseResult } from '../../../../src/procedures/recovery/release.js';
 
 /** A prefix of the fingerprint, which `taactl key compromise` accepts. */
 const short = (fingerprint: string): string => fingerprint.slice(0, 16);
@@ -151,3 +152,10 @@ export function stepsText(findings: RecoveryFindings, receipts: readonly string[
 
 export const reviewText = (findings: RecoveryFindings, receipts: readonly string[] = []): string =>
   [summaryText, peopleText, devicesText, stepsText].map((part) => part(findings, receipts)).join('\n');
+
+export const releasedText = ({ released, waiting, skipped }: ReleaseResult): string =>
+  renderFields([
+    ['hold ended', released.join(', ') || 'for no device'],
+    ...waiting.map((leaf) => ['waits for approval', `taactl approval show ${leaf}`] as const),
+    ...skipped.map(({ name, why }) => ['not released', `${name}: ${why}`] as const),
+  ]);

@@ -3,19 +3,13 @@
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { dayText } from '../../../../src/files/written-day.js';
-import { isDrill, type DrillDays } from '../../../../src/register/drills.js';
-import { UNREGISTERED_PERSON, outcomes, type Entry } from '../../../../src/register/entry.js';
+import type { DrillDays } from '../../../../src/register/drills.js';
+import { UNREGISTERED_PERSON, outcomes } from '../../../../src/register/entry.js';
 import { entryKindNames, entryKinds, stagesOf, type EntryKind } from '../../../../src/register/kinds.js';
-import { kindNamed, USE_PRACTICE_PUBLISH } from '../../../../src/register/entry-list.js';
+import { kindNamed, columnNames } from '../../../../src/register/entry-list.js';
 import { unmetDemandsOf, lastDay, entryStatusOf } from '../../../../src/register/entry-status.js';
 import { taiNs } from '../../../../src/time/types.js';
-import {
-  resolveResponsible,
-  resolveSites,
-  resolveSubscribers,
-  fetchKnownNames,
-} from '../../../../src/operator/register/entry-names.js';
-import { documentMaker, entryOptions, plainFields, readDocument, type EntryFlags } from './entry-options.js';
+import { documentMaker, entryOptions, plainFields } from './entry-options.js';
 import { incidentCommand } from './incident.js';
 import { submitOrder } from '../../order/submit.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
@@ -23,21 +17,24 @@ import {
   fetchDrillDays,
   fetchNewestEntries,
   fetchEntry,
-  keptDocuments,
+  nextStepOf,
   today,
-  withTexts,
   type EntryWithTexts,
 } from '../../../../src/operator/register/entries.js';
-import { warnOfFiles } from './files.js';
-import { importCommand } from './import.js';
 import { fetchOpenedNumbers } from '../../../../src/operator/register/steps.js';
-import { print, withConnection, type Session } from '../../cli/settings.js';
+import { print, withConnection, warnerOf } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
-import { sendDocuments, textsDocument } from '../../../../src/operator/register/entry-documents.js';
+import { warnOfFiles, readDocument } from '../../../../src/operator/register/entry-documents.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
+import {
+  checkNewEntry,
+  prepareOpening,
+  prepareChange,
+} from '../../../../src/operator/register/entry-orders.js';
+import { readEntryList, prepareImport } from '../../../../src/operator/register/list-import.js';
 
 const number = {
   type: 'number',
@@ -145,7 +142,7 @@ const list = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const kind = flags.kind === undefined ? null : kindOf(flags.kind);
-      const { withFiling } = await import('../compliance/source.js');
+      const { withFiling } = await import('../../../../src/auditor/compliance-source.js');
       const entries = (await withFiling(connected.connection, await fetchNewestEntries(connected))).filter(
         (entry) =>
           (flags.all || entry.closed === null) &&
@@ -188,7 +185,7 @@ const show = command(
   (sub) => sub.positional('number', number),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { withFiling } = await import('../compliance/source.js');
+      const { withFiling } = await import('../../../../src/auditor/compliance-source.js');
       const listed = await fetchEntry(connected, flags.number);
       const [entry = listed] = await withFiling(connected.connection, [listed]);
       const { stepsOf } = await import('../../../../src/operator/register/steps.js');
@@ -226,41 +223,6 @@ const show = command(
 
 // ---- steps ---------------------------------------------------------------------------------------------------------
 
-/** The sites, subscribers and person responsible that flags name. @throws CliError usage */
-async function resolveNames(
-  connected: ClusterAccess,
-  kind: EntryKind,
-  flags: EntryFlags & { readonly newSite: boolean },
-) {
-  const knownNames = await fetchKnownNames(connected, { subscribers: flags.subscriber !== undefined });
-  const sites = resolveSites(flags.site ?? [], knownNames, flags.newSite);
-  if ('fault' in sites) throw usageError(`--site: ${sites.fault}`);
-  const subscribers = resolveSubscribers(flags.subscriber ?? [], knownNames, kind);
-  if ('fault' in subscribers) throw usageError(`--subscriber: ${subscribers.fault}`);
-  const who = flags.responsible === undefined ? null : resolveResponsible(flags.responsible, knownNames);
-  const named = {
-    ...(flags.site === undefined ? {} : { sites }),
-    ...(flags.subscriber === undefined ? {} : { subscribers }),
-    ...(who === null ? {} : { responsible: who.responsible }),
-  };
-  return { named, people: who?.people };
-}
-
-/**
- * Checks the dates against the rules that the compliance table will apply.
- * @throws CliError usage
- */
-function checkDays(session: Session, entry: Pick<Entry, 'kind' | 'from' | 'until'>, flags: EntryFlags): void {
-  const { kind, from, until } = entry;
-  const { days } = entryKinds[kind];
-  if (isDrill(kind) && flags.since !== undefined)
-    throw usageError('--since: only taactl drill says when a drill was run; give its day as --from');
-  if (days !== null && flags.until !== undefined && until !== null && until > (from ?? today()) + days)
-    session.stderr.write(
-      `taactl: warning: a ${kind} is valid for at most ${days} days, whatever --until says\n`,
-    );
-}
-
 const open = command(
   'open <kind>',
   'open an entry: a document, an incident, an audit, a drill …',
@@ -272,35 +234,13 @@ const open = command(
       .option('new-site', newSite),
   async (flags, session) => {
     const kind = kindOf(flags.kind);
-    if (kind === 'taa-policy') throw usageError(USE_PRACTICE_PUBLISH);
-    const fields = plainFields(flags);
-    if (entryKinds[kind].each === 'site' && flags.site === undefined)
-      throw usageError(`a ${kind} belongs to a site; give --site`);
-    checkDays(session, { kind, from: null, until: null, ...fields }, flags);
+    const input = { ...flags, fields: plainFields(flags) };
+    checkNewEntry(kind, input, warnerOf(session));
     const make = await documentMaker(flags, session);
     const files = (flags.file ?? []).map((path) => readDocument(path, make));
-    warnOfFiles(session, [{ kind, files }]);
-    await submitOrder(
-      flags,
-      session,
-      async (connected) => {
-        const { named, people = '' } = await resolveNames(connected, kind, flags);
-        const names = files.map(({ name }) => name);
-        const texts = textsDocument(
-          { title: flags.title, people, note: flags.note ?? '', files: names },
-          make,
-        );
-        await sendDocuments(connected, [...files, texts]);
-        const documents = files.map(({ hash }) => hash);
-        return {
-          command: 'openEntry',
-          entries: [{ kind, fields: { ...fields, ...named, documents, texts: texts.hash } }],
-        };
-      },
-      null,
-      [],
-      fetchOpenedNumbers,
-    );
+    warnOfFiles(warnerOf(session), [{ kind, files }]);
+    const prepare = (connected: ClusterAccess) => prepareOpening(connected, kind, input, files, make);
+    await submitOrder(flags, session, prepare, null, [], fetchOpenedNumbers);
   },
 );
 
@@ -321,38 +261,12 @@ const change = command(
       throw usageError('say what is to change, e.g. --stage, --until or --file');
     const make = await documentMaker(flags, session);
     const files = (flags.file ?? []).map((path) => readDocument(path, make));
-    await submitOrder(flags, session, async (connected) => {
-      const entry = await withTexts(connected, await fetchEntry(connected, flags.number));
-      checkDays(session, { ...entry, ...plainFields(flags) }, flags);
-      warnOfFiles(session, [{ kind: entry.kind, files }]);
-      const { named, people } = await resolveNames(connected, entry.kind, flags);
-      const all = files.length === 0 ? null : [...keptDocuments(entry), ...files];
-      const says = {
-        title: flags.title ?? entry.title,
-        people: people ?? entry.people,
-        note: flags.note ?? entry.note,
-        files: all?.map(({ name }) => name) ?? entry.files,
-      };
-      const isSaid = files.length > 0 || [flags.title, flags.note, people].some((given) => given != null);
-      const texts = isSaid ? textsDocument(says, make) : null;
-      await sendDocuments(connected, texts === null ? files : [...files, texts]);
-      return {
-        command: 'changeEntry',
-        ...stepOf(entry),
-        stage: flags.stage ?? entry.stage,
-        change: {
-          ...plainFields(flags),
-          ...named,
-          ...(all === null ? {} : { documents: all.map(({ hash }) => hash) }),
-          ...(texts === null ? {} : { texts: texts.hash }),
-        },
-      };
-    });
+    const input = { ...flags, fields: plainFields(flags) };
+    await submitOrder(flags, session, (connected) =>
+      prepareChange(connected, input, files, make, warnerOf(session)),
+    );
   },
 );
-
-const stepOf = ({ number: entry, kind, changed }: EntryWithTexts) =>
-  ({ entry, kind, after: changed }) as const;
 
 const close = command(
   'close <number>',
@@ -365,8 +279,34 @@ const close = command(
   (flags, session) =>
     submitOrder(flags, session, async (connected): Promise<Order> => {
       const entry = await fetchEntry(connected, flags.number);
-      return { command: 'closeEntry', ...stepOf(entry), outcome: flags.outcome, reason: flags.reason };
+      return { command: 'closeEntry', ...nextStepOf(entry), outcome: flags.outcome, reason: flags.reason };
     }),
+);
+
+const importCommand = command(
+  'import <list>',
+  'open up to 100 entries from a list (CSV or YAML), all together or none',
+  (sub) =>
+    withDryRun(sub)
+      .positional(
+        'list',
+        requiredString(`file with the columns ${columnNames.join(', ')}; files are named from its folder`),
+      )
+      .option('new-site', flag('accept sites at which no node stands yet'))
+      .option('check', flag('only read the list, its dates and files')),
+  async (flags, session) => {
+    const make = await documentMaker(flags, session);
+    const rows = readEntryList(flags.list, make);
+    const entries = rows.map(({ listed, files }) => ({ kind: listed.kind, files }));
+    warnOfFiles(warnerOf(session), entries);
+    if (flags.check) {
+      session.stdout.write(`${rows.length} entries can be imported\n`);
+      return;
+    }
+    const prepare = (connected: ClusterAccess) =>
+      prepareImport(connected, flags.list, rows, flags.newSite, make);
+    await submitOrder(flags, session, prepare, null, [], fetchOpenedNumbers);
+  },
 );
 
 export const registerCommands = group(

@@ -5,11 +5,10 @@ import { join } from 'node:path';
 import { bytesOf, hexOf } from '../../../../src/base/bytes.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { fileKinds } from '../../../../src/files/named-file.js';
-import type { Connection } from '../../../../src/operator/connection.js';
 import { NS_PER_S } from '../../../../src/time/types.js';
 import { parseDuration } from '../../cli/durations.js';
 import { command } from '../../cli/options.js';
-import { publicStatusOf, type CollectedStatus } from '../../../../src/operator/public-status.js';
+import { publicStatusOf, collectStatus } from '../../../../src/operator/public-status.js';
 import { printFields, requireSetting, resolveFlags, withConnection } from '../../cli/settings.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { usageError } from '../../../../src/operator/errors.js';
@@ -71,29 +70,6 @@ export const pageCommand = command(
     });
   },
 );
-
-/**
- * If no node answers, that is a valid status too, and the one that visitors most want to see.
- * @throws RpcError if the caller is rejected, which says nothing about the service
- * @throws CliError usage if a member is not among the endpoints, and so would be shown as silent
- */
-async function collectStatus(connection: Connection): Promise<CollectedStatus> {
-  const answers = await connection.callAll('GetStatus', {});
-  const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
-  const [newest] = views.toSorted((a, b) => Number(b.logSize) - Number(a.logSize));
-  if (newest === undefined) {
-    for (const answer of answers) if ('error' in answer && !answer.error.retryable) throw answer.error;
-    return { members: [], views, interruptions: [] };
-  }
-  const members = newest.nodes.filter(({ inForce }) => inForce);
-  const missing = members.find(({ node }) => answers.every((answer) => answer.node !== node));
-  if (missing !== undefined)
-    throw usageError(
-      `add ${missing.node}=HOST:PORT, its administration listener, to --endpoints or the context: the page is about every member`,
-    );
-  await connection.askNewest();
-  return { members, views, ...(await connection.call('ListInterruptions', {})).value };
-}
 
 /** Replaces each file atomically, and makes it readable for a web server's account. */
 async function replaceFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {

@@ -14,23 +14,7 @@ import {
   fetchAllStatuses,
   type StatusAnswer,
   bestView,
-  isLeader,
 } from '../../../../src/operator/answers.js';
-
-/** Explains why the leader's answer is missing, and what to do; null if `view` is the leader's, or there is no leader. */
-export function explainMissingLeader(
-  view: GetStatusResponse__Output,
-  answers: readonly StatusAnswer[],
-): string | null {
-  const { leader } = view;
-  if (isLeader(view) || leader === '') return null;
-  const answer = answers.find(({ node }) => node === leader);
-  // The answers are from different moments.
-  if (answer !== undefined && 'value' in answer) return 'leadership is changing; ask again in a few seconds';
-  return answer !== undefined
-    ? `${leader} leads and does not answer; taactl status says why`
-    : `${leader} leads and is not among the endpoints; add ${leader}=HOST:PORT, its administration listener, to --endpoints or the context`;
-}
 
 /** The preferred site of the leader, if one was ordered. */
 export function preferenceOf({

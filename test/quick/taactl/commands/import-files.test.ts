@@ -3,16 +3,16 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { compareFiles, warningsOf } from '../../../../cmd/taactl/commands/clock/import.js';
 import {
   readImports,
   readByRulesInForce,
   requireBodyFits,
-} from '../../../../cmd/taactl/commands/clock/import-files.js';
+} from '../../../../src/operator/orders/imported-files.js';
 import { parseCggtts } from '../../../../src/time/cggtts.js';
 import { cggtts, type Track } from '../../../support/time/transfer-files.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
+import { compareFiles, warningsOf } from '../../../../src/operator/orders/common-view-checks.js';
 
 const clusterAt = (stateMachineVersion: number): ClusterAccess =>
   ({

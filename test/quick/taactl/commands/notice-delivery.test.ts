@@ -1,17 +1,16 @@
 /** What `taactl notice test` and `taactl subscriber show` say where a cluster is mixed, or a notice can no longer be sent. */
 
 import test from 'ava';
-import {
-  contactStates,
-  contactText,
-  undeliveredFields,
-  undeliveredNotices,
-} from '../../../../cmd/taactl/commands/notice/deliveries.js';
-import { mailTestRows } from '../../../../cmd/taactl/commands/notice/mail-test.js';
+import { contactText, undeliveredFields } from '../../../../cmd/taactl/commands/notice/deliveries.js';
 import type { Contact } from '../../../../src/authority/subscribers/details.js';
 import type { ListNoticesResponse__Output } from '../../../../src/wire/gen/taa/v1/ListNoticesResponse.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
 import { taactl } from '../../../support/taactl/run.js';
+import {
+  mailTestRows,
+  contactStates,
+  undeliveredNotices,
+} from '../../../../src/operator/subscribers/deliveries.js';
 
 test('the mail test has a row for every member, and calls none tested that was not', (t) => {
   const unconfigured = { server: '', recipient: '', reply: '', problem: 'no mail server', warnings: [] };

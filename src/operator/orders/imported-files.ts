@@ -3,12 +3,12 @@
  * what every node will record.
  */
 
-import { fileRulesOf, maxBodyOf, MAX_BODY } from '../../../../src/authority/file-rules.js';
-import { fileKinds, readNamedFile } from '../../../../src/files/named-file.js';
-import { LeapTableError } from '../../../../src/time/leap-table.js';
-import { TimeTransferError, type FileRules } from '../../../../src/time/transfer-text.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { fileRulesOf, maxBodyOf, MAX_BODY } from '../../authority/file-rules.js';
+import { fileKinds, readNamedFile } from '../../files/named-file.js';
+import { LeapTableError } from '../../time/leap-table.js';
+import { TimeTransferError, type FileRules } from '../../time/transfer-text.js';
+import type { ClusterAccess } from '../connection.js';
+import { CliError, exitCodes, usageError } from '../errors.js';
 
 /** The first state machine version that accepts the files as they occur in practice. */
 const TOLERANT_PARSING_VERSION = 6;
@@ -22,7 +22,7 @@ function tooOld(version: number, why: string): CliError {
   );
 }
 
-export async function versionInForce({ connection }: ClusterAccess): Promise<number> {
+async function versionInForce({ connection }: ClusterAccess): Promise<number> {
   return (await connection.call('GetStatus', {})).value.stateMachineVersion;
 }
 

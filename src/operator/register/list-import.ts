@@ -1,42 +1,34 @@
-/** `taactl register import LIST`: opens all entries of a list in one order, or none, with an error that names the line. */
+/** Imports a list of entries: opens all of them in one order, or none, with an error that names the line. */
 
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { fileKinds, readNamedFile } from '../../../../src/files/named-file.js';
-import { MAX_OPENED, openEntry } from '../../../../src/authority/orders/open-entry.js';
-import type { NewEntry } from '../../../../src/authority/entries/register.js';
-import { hexOf } from '../../../../src/base/bytes.js';
-import { encode } from '../../../../src/base/cbor.js';
-import type { Document } from '../../../../src/operator/documents.js';
-import type { Entry, EntryFields } from '../../../../src/register/entry.js';
-import { columnNames, entryOf, meansNone, type ListedEntry } from '../../../../src/register/entry-list.js';
-import { MAX_STATEMENT } from '../../../../src/verify/orders.js';
+import { openEntry, MAX_OPENED } from '../../authority/orders/open-entry.js';
+import type { NewEntry } from '../../authority/entries/register.js';
+import { hexOf } from '../../base/bytes.js';
+import { encode } from '../../base/cbor.js';
+import type { Document, DocumentMaker } from '../documents.js';
+import type { Entry, EntryFields } from '../../register/entry.js';
+import { entryOf, meansNone, type ListedEntry } from '../../register/entry-list.js';
+import { MAX_STATEMENT } from '../../verify/orders.js';
 import {
   resolveResponsible,
   resolveSites,
   resolveSubscribers,
-  fetchKnownNames,
   type KnownNames,
-} from '../../../../src/operator/register/entry-names.js';
-import { documentMaker, parseDay, readDocument } from './entry-options.js';
-import { submitOrder } from '../../order/submit.js';
-import { fetchEntries } from '../../../../src/operator/register/entries.js';
-import { warnOfFiles } from './files.js';
-import { faultAt, parseEntryList, type EntryListRow } from '../../../../src/operator/register/list-file.js';
-import { fetchOpenedNumbers } from '../../../../src/operator/register/steps.js';
-import { command, withDryRun } from '../../cli/options.js';
-import { usageError } from '../../../../src/operator/errors.js';
-import {
-  sendDocuments,
-  textsDocument,
-  type DocumentFile,
-} from '../../../../src/operator/register/entry-documents.js';
-import { flag, requiredString } from '../../../shared/options.js';
+  fetchKnownNames,
+} from './entry-names.js';
+import { parseDay, fetchEntries } from './entries.js';
+import { faultAt, type EntryListRow, parseEntryList } from './list-file.js';
+import { usageError } from '../errors.js';
+import { readDocument, textsDocument, type DocumentFile, sendDocuments } from './entry-documents.js';
+import { readNamedFile, fileKinds } from '../../files/named-file.js';
+import type { ClusterAccess } from '../connection.js';
+import type { Order } from '../../authority/orders/index.js';
 
 /** The most bytes that an order needs beside its fields, for example for the cluster id. */
 const ENVELOPE_BYTES = 384;
 
-interface ParsedRow {
+export interface ParsedRow {
   readonly line: number;
   readonly listed: ListedEntry;
   readonly days: Partial<Record<'from' | 'until' | 'due', number>>;
@@ -54,11 +46,7 @@ function pathFrom(folder: string, written: string): string {
 }
 
 /** @throws CliError usage with the line */
-function parseRow(
-  file: string,
-  { line, cells }: EntryListRow,
-  make: (bytes: Uint8Array) => Document,
-): ParsedRow {
+function parseRow(file: string, { line, cells }: EntryListRow, make: DocumentMaker): ParsedRow {
   const listed = entryOf(cells);
   if ('fault' in listed) throw faultAt(file, line, listed.fault);
   return atLine(file, line, () => {
@@ -83,7 +71,7 @@ function resolveEntry(
   { line, listed, days, files }: ParsedRow,
   knownNames: KnownNames,
   isNewSite: boolean,
-  make: (bytes: Uint8Array) => Document,
+  make: DocumentMaker,
 ): {
   readonly line: number;
   readonly entry: NewEntry;
@@ -167,52 +155,29 @@ function requireShort(file: string, entries: readonly NewEntry[]): void {
     );
 }
 
-export const importCommand = command(
-  'import <list>',
-  'open up to 100 entries from a list (CSV or YAML), all together or none',
-  (sub) =>
-    withDryRun(sub)
-      .positional(
-        'list',
-        requiredString(`file with the columns ${columnNames.join(', ')}; files are named from its folder`),
-      )
-      .option('new-site', flag('accept sites at which no node stands yet'))
-      .option('check', flag('only read the list, its dates and files')),
-  async (flags, session) => {
-    const make = await documentMaker(flags, session);
-    const rows = parseEntryList(flags.list, readNamedFile(flags.list, fileKinds.table));
-    if (rows.length === 0 || rows.length > MAX_OPENED)
-      throw usageError(`${flags.list} has ${rows.length} entries; 1 to ${MAX_OPENED} are opened at once`);
-    const ready = rows.map((row) => parseRow(flags.list, row, make));
-    warnOfFiles(
-      session,
-      ready.map(({ listed, files }) => ({ kind: listed.kind, files })),
-    );
-    if (flags.check) {
-      session.stdout.write(`${ready.length} entries can be imported\n`);
-      return;
-    }
-    await submitOrder(
-      flags,
-      session,
-      async (connected) => {
-        const subscribers = ready.some(({ listed }) => listed.fields.subscribers !== undefined);
-        const knownNames = await fetchKnownNames(connected, { subscribers });
-        const all = ready.map((entry) => resolveEntry(flags.list, entry, knownNames, flags.newSite, make));
-        requireNew(flags.list, all, await fetchEntries(connected.connection, { withoutTexts: true }));
-        requireShort(
-          flags.list,
-          all.map(({ entry }) => entry),
-        );
-        await sendDocuments(
-          connected,
-          all.flatMap(({ documents }) => documents),
-        );
-        return { command: 'openEntry', entries: all.map(({ entry }) => entry) };
-      },
-      null,
-      [],
-      fetchOpenedNumbers,
-    );
-  },
-);
+/** Reads the list, and the files that it names. @throws CliError usage */
+export function readEntryList(file: string, make: DocumentMaker): readonly ParsedRow[] {
+  const rows = parseEntryList(file, readNamedFile(file, fileKinds.table));
+  if (rows.length === 0 || rows.length > MAX_OPENED)
+    throw usageError(`${file} has ${rows.length} entries; 1 to ${MAX_OPENED} are opened at once`);
+  return rows.map((row) => parseRow(file, row, make));
+}
+
+/** Sends the documents of the rows to the nodes. @returns the order that opens their entries @throws CliError usage */
+export async function prepareImport(
+  connected: ClusterAccess,
+  file: string,
+  rows: readonly ParsedRow[],
+  isNewSite: boolean,
+  make: DocumentMaker,
+): Promise<Order> {
+  const subscribers = rows.some(({ listed }) => listed.fields.subscribers !== undefined);
+  const knownNames = await fetchKnownNames(connected, { subscribers });
+  const resolved = rows.map((row) => resolveEntry(file, row, knownNames, isNewSite, make));
+  const entries = resolved.map(({ entry }) => entry);
+  const documents = resolved.flatMap((row) => row.documents);
+  requireNew(file, resolved, await fetchEntries(connected.connection, { withoutTexts: true }));
+  requireShort(file, entries);
+  await sendDocuments(connected, documents);
+  return { command: 'openEntry', entries };
+}
