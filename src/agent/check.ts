@@ -8,7 +8,7 @@ import { readClockAdjustments } from '../clock/chronyd/configuration.js';
 import { queryChronyd } from '../clock/chronyd/query.js';
 import { shortAddress } from '../clock/core/packets/chronyd-packets.js';
 import { fileKinds, readNamedText } from '../files/named-file.js';
-import { listDirectory } from '../sdk/certificate-store.js';
+import { listDirectory } from '../sdk/store/certificate-store.js';
 import { checkOptions } from '../sdk/options.js';
 import { addressText, type HostPort } from '../wire/host-port.js';
 import { hostOf, isLoopback, portOf } from './address.js';

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { safeJson, safeLines, safeText } from '../base/safe-text.js';
 import { TEMPORARY_SUFFIX } from '../files/atomic-file.js';
 import { makeDirectorySync, syncDirectorySync, writeNewFile } from '../files/new-file.js';
-import { listDirectory } from '../sdk/certificate-store.js';
+import { listDirectory } from '../sdk/store/certificate-store.js';
 import type { Notice, TsaClient } from '../sdk/index.js';
 import { errorText, type Log } from './log.js';
 

@@ -186,7 +186,7 @@ function createListener(
     // data, and on a slow line it needs as much time as the pings of the peer itself (./peers/subscription.ts).
     'grpc.keepalive_time_ms': 10_000,
     'grpc.keepalive_timeout_ms': name === 'peers' ? 30_000 : 5_000,
-    // Clients that need their connection call every 30 s (SURVEY_MS in src/sdk/client.ts).
+    // A connection without any call is closed. A client opens it again for its next survey.
     'grpc.max_connection_idle_ms': 90_000,
   });
   const add = (service: ServiceName, handlers: UntypedServiceImplementation): void => {

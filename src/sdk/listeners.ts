@@ -4,7 +4,7 @@ import { EventEmitter } from 'node:events';
 import type { Connection, VerdictEvent, VerifiedCertificate } from './core/events.js';
 import type { InterlockStatus, Stop } from './core/interlock.js';
 import type { SdkError } from './errors.js';
-import type { Notice } from './notice-inbox.js';
+import type { Notice } from './store/notice-inbox.js';
 
 /** The interlock and the connection at one moment. */
 export interface ClientState {

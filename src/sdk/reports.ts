@@ -9,7 +9,7 @@ import type { BundleTrust } from '../verify/certificate/bundle.js';
 import { verifyReport } from '../verify/report-receipt.js';
 import { collectReport } from '../wire/report-parts.js';
 import { RpcError } from '../wire/rpc-error.js';
-import { writeDurably } from './durable-file.js';
+import { writeDurably } from './store/durable-file.js';
 import { SdkError } from './errors.js';
 
 /** Retries are needed because all devices of a subscriber get the notice at once, and the file takes seconds to reach every node. */

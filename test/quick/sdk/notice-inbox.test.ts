@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import test from 'ava';
-import { NoticeInbox, type Notice } from '../../../src/sdk/notice-inbox.js';
+import { NoticeInbox, type Notice } from '../../../src/sdk/store/notice-inbox.js';
 import { isNoticeSigned } from '../../../src/verify/device-statements.js';
 import type { NoticeMessage, SessionRequest } from '../../../src/wire/messages.js';
 import { equalBytes } from '../../../src/base/bytes.js';
@@ -32,7 +32,7 @@ test('a notice that comes again, also after a restart, is only acknowledged agai
       store,
       cluster,
       sign: (statement) => sign(keyOf('tsa1'), statement),
-      tell: ({ number }: Notice) => told.push(number),
+      deliver: ({ number }: Notice) => told.push(number),
     });
   const box = open();
   await Promise.all([5, 9, 5].map((notice) => box.received(message(notice), (answer) => sent.push(answer))));

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { StoreLockHolder } from '../../../src/sdk/store-lock-holder.js';
-import { StoreLock } from '../../../src/sdk/store-lock.js';
+import { StoreLockHolder } from '../../../src/sdk/store/store-lock-holder.js';
+import { StoreLock } from '../../../src/sdk/store/store-lock.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const QUICK = { beatMs: 40, silentMs: 400 };
@@ -48,7 +48,7 @@ test('two programs opened one store without a word', async (t) => {
 
 test('after a crash the next program has the store at once', async (t) => {
   const place = directoryFor(t);
-  const module = new URL('../../../src/sdk/store-lock.js', import.meta.url).href;
+  const module = new URL('../../../src/sdk/store/store-lock.js', import.meta.url).href;
   const program = `const { StoreLock } = await import(${JSON.stringify(module)});
     await new StoreLock(${JSON.stringify(place)}).take(); process.kill(process.pid, 'SIGKILL');`;
   const child = spawn(process.execPath, ['--input-type=module', '-e', program], { stdio: 'inherit' });

@@ -3,10 +3,10 @@
 import { readFileSync, readdirSync, rmSync, statSync, symlinkSync, writeFileSync, chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { CertificateStore } from '../../../src/sdk/certificate-store.js';
+import { CertificateStore } from '../../../src/sdk/store/certificate-store.js';
 import type { VerifiedCertificate } from '../../../src/sdk/core/events.js';
 import { SdkError } from '../../../src/sdk/errors.js';
-import { StopStore } from '../../../src/sdk/stop-store.js';
+import { StopStore } from '../../../src/sdk/store/stop-store.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { durNs, taiNs } from '../../../src/time/types.js';
 import { parseUtc } from '../../../src/time/utc-label.js';

@@ -8,7 +8,7 @@ import { readMemberFile } from '../../../src/operator/genesis-making.js';
 import { readOutline } from '../../../src/operator/recovery-file.js';
 import { openKeyDirectory } from '../../../src/pki/key-store.js';
 import { decodeMessage } from '../../../src/raft/codec.js';
-import { StopStore } from '../../../src/sdk/stop-store.js';
+import { StopStore } from '../../../src/sdk/store/stop-store.js';
 import { builtinLeapTable, taiFromPosixNs } from '../../../src/time/leap-table.js';
 import { NS_PER_S, taiNs } from '../../../src/time/types.js';
 import { parseUtc } from '../../../src/time/utc-label.js';

@@ -6,7 +6,7 @@ import {
   failureOf,
   MAX_DAY_BYTES,
   type StoredFailure,
-} from '../../../src/sdk/failure-store.js';
+} from '../../../src/sdk/store/failure-store.js';
 import { durNs } from '../../../src/time/types.js';
 import type { OutcomeMessage } from '../../../src/wire/messages.js';
 import { directoryFor } from '../../support/directory-for.js';

@@ -8,7 +8,7 @@ import { encodeClockGossip } from '../../../src/node/cluster-time/cluster-time.j
 import { encodeMessage } from '../../../src/raft/codec.js';
 import type { Stop } from '../../../src/sdk/core/interlock.js';
 import { readingsStatement, stopStatement } from '../../../src/sdk/core/statements.js';
-import { StopStore } from '../../../src/sdk/stop-store.js';
+import { StopStore } from '../../../src/sdk/store/stop-store.js';
 import { builtinLeapTable, taiMinusUtcAt } from '../../../src/time/leap-table.js';
 import { formatJst, formatUtc } from '../../../src/time/utc-label.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../../../src/time/types.js';

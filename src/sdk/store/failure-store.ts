@@ -6,10 +6,10 @@
 import { readFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { makeDirectory, syncDirectory } from '../files/atomic-file.js';
+import { makeDirectory, syncDirectory } from '../../files/atomic-file.js';
 import { listDirectory } from './certificate-store.js';
-import type { VerdictEvent } from './core/events.js';
-import { SdkError } from './errors.js';
+import type { VerdictEvent } from '../core/events.js';
+import { SdkError } from '../errors.js';
 
 /** Size limit of a day's file: about 3,000 lines, enough for a failure every minute. The last line is marked `dayIsFull`. */
 export const MAX_DAY_BYTES = 512 * 1024;

@@ -6,9 +6,9 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decodeMap, parse } from '../base/cbor-reader.js';
-import { encode } from '../base/cbor.js';
-import type { NoticeMessage, SessionRequest } from '../wire/messages.js';
+import { decodeMap, parse } from '../../base/cbor-reader.js';
+import { encode } from '../../base/cbor.js';
+import type { NoticeMessage, SessionRequest } from '../../wire/messages.js';
 import { writeDurably } from './durable-file.js';
 
 /** A message from the time authority to its subscriber. */
@@ -29,7 +29,7 @@ export interface NoticeInboxOptions {
   readonly cluster: string;
   /** Signs with the key of the TLS certificate. */
   readonly sign: (statement: Uint8Array) => Uint8Array;
-  readonly tell: (notice: Notice) => void;
+  readonly deliver: (notice: Notice) => void;
 }
 
 export class NoticeInbox {
@@ -55,7 +55,7 @@ export class NoticeInbox {
   ): Promise<void> {
     if (number > this.#last) {
       this.#last = number;
-      this.#options.tell({ number, topic, subject, text, values });
+      this.#options.deliver({ number, topic, subject, text, values });
     }
     const last = this.#last;
     const next = this.#writing.then(() => writeDurably(this.file, this.#encode(last)));

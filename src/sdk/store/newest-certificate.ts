@@ -1,11 +1,11 @@
 /** Tracks a TSA's newest certificate: from this run or, before the first one arrives, from its store. */
 
-import type { BundleTrust } from '../verify/certificate/bundle.js';
-import { nodeVerifier } from '../base/crypto.js';
+import type { BundleTrust } from '../../verify/certificate/bundle.js';
+import { nodeVerifier } from '../../base/crypto.js';
 import type { CertificateStore } from './certificate-store.js';
-import type { VerifiedCertificate } from './core/events.js';
-import { readReceipt } from './core/receipts.js';
-import { SdkError } from './errors.js';
+import type { VerifiedCertificate } from '../core/events.js';
+import { readReceipt } from '../core/receipts.js';
+import { SdkError } from '../errors.js';
 
 /** After this many receipts of one device that do not verify, the genesis or the disk is at fault: the search ends. */
 const MAX_UNREADABLE = 3;

@@ -8,17 +8,17 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { builtinLeapTable } from '../time/leap-table.js';
-import { utcParts } from '../time/utc-label.js';
-import { bytesOf, hexOf } from '../base/bytes.js';
-import { orNull } from '../base/cbor-reader.js';
-import { sha256 } from '../base/crypto.js';
-import { opensslFiles } from '../verify/openssl-files.js';
-import { decodeReceipt } from '../verify/log/receipt.js';
-import type { VerifiedCertificate } from './core/events.js';
-import { TEMPORARY_SUFFIX } from '../files/atomic-file.js';
+import { builtinLeapTable } from '../../time/leap-table.js';
+import { utcParts } from '../../time/utc-label.js';
+import { bytesOf, hexOf } from '../../base/bytes.js';
+import { orNull } from '../../base/cbor-reader.js';
+import { sha256 } from '../../base/crypto.js';
+import { opensslFiles } from '../../verify/openssl-files.js';
+import { decodeReceipt } from '../../verify/log/receipt.js';
+import type { VerifiedCertificate } from '../core/events.js';
+import { TEMPORARY_SUFFIX } from '../../files/atomic-file.js';
 import { isMissing, writeDurably } from './durable-file.js';
-import { SdkError } from './errors.js';
+import { SdkError } from '../errors.js';
 
 const SUFFIX = '.receipt';
 /** Digits of a sequence number in a file name, so that names sort like numbers. */

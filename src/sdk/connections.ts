@@ -1,0 +1,154 @@
+/** A client's traffic with the nodes: its session streams, the periodic surveys, and single calls for receipts and reports. */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import type { ClientEvent, Connection } from './core/events.js';
+import type { NoticeMessage, SessionRequest, MembersMessage } from '../wire/messages.js';
+import type { Directory } from './core/directory.js';
+import { NodePool, FIRST_SURVEY_MS } from './node-pool.js';
+import type { SessionStream, NodeChannel } from './node-channel.js';
+import type { CheckedOptions } from './options.js';
+import { SdkError } from './errors.js';
+
+/**
+ * Interval of surveys, which ask the other nodes for their round trip and whether they can certify. The first comes at a random time in the
+ * second interval, and later pauses double. So surveys do not delay the first audits when hundreds of TSAs start together.
+ */
+const SURVEY_MS = 60_000;
+const LONGEST_SURVEY_MS = 8 * SURVEY_MS;
+
+export interface ConnectionListener {
+  /** Gets what the client's state machine must know. */
+  readonly handle: (event: ClientEvent) => void;
+  readonly notice: (message: NoticeMessage, acknowledge: (answer: SessionRequest) => void) => void;
+  /** The directory may have changed. Called only during a session, which only the holder of the store's lock has. */
+  readonly directoryChanged: () => void;
+  readonly rootDistrusted: () => void;
+}
+
+export class Connections {
+  /** The session as the state machine last reported it. */
+  session: Connection = { kind: 'disconnected' };
+  readonly #directory: Directory;
+  readonly #nodes: NodePool;
+  readonly #listener: ConnectionListener;
+  /** By the number that the state machine gave to the link. */
+  readonly #streams = new Map<number, SessionStream>();
+  #nextSurvey: NodeJS.Timeout | undefined;
+  #stopped = false;
+
+  constructor(options: CheckedOptions, directory: Directory, listener: ConnectionListener) {
+    this.#directory = directory;
+    this.#listener = listener;
+    this.#nodes = new NodePool(options, directory, (event) => {
+      if (!this.#stopped) listener.handle(event);
+    });
+  }
+
+  /** Resolves when the nearest node is known, or when the first session may wait no longer. Surveys follow until `stop`. */
+  async start(): Promise<void> {
+    const timeout = new AbortController();
+    await Promise.race([
+      this.#nodes.findNearest(),
+      delay(FIRST_SURVEY_MS, undefined, { signal: timeout.signal }).catch(() => undefined),
+    ]);
+    timeout.abort();
+    if (!this.#stopped) this.#scheduleSurvey((1 + Math.random()) * SURVEY_MS, SURVEY_MS);
+  }
+
+  /** Ends the streams and the surveys, and refuses new calls. Calls in progress continue until `close`. */
+  stop(): void {
+    this.#stopped = true;
+    clearTimeout(this.#nextSurvey);
+    for (const stream of this.#streams.values()) stream.hangUp();
+  }
+
+  close(): void {
+    this.#nodes.close();
+  }
+
+  dial(link: number, node: string): void {
+    const stream = this.#nodes.openSession(node, {
+      received: (message) => {
+        if (message.kind === 'notice') this.#listener.notice(message, (answer) => stream.send(answer));
+        else if (message.kind === 'members') this.#onMembers(message, node);
+        else if (message.kind === 'rootDistrusted') this.#onRootDistrusted(message.proof, node);
+        else this.#listener.handle({ kind: 'received', link, message });
+      },
+      lost: (failure) => {
+        this.#streams.delete(link);
+        this.#listener.handle({ kind: 'linkLost', link, failure });
+      },
+    });
+    this.#streams.set(link, stream);
+  }
+
+  send(link: number, message: SessionRequest): void {
+    this.#streams.get(link)?.send(message);
+  }
+
+  hangUp(link: number): void {
+    this.#streams.get(link)?.hangUp();
+    this.#streams.delete(link);
+  }
+
+  /** Surveys all nodes except that of the session, which answers time queries anyway. */
+  async survey(): Promise<void> {
+    await this.#nodes.survey(this.#sessionNode);
+    this.#onDirectoryChanged();
+  }
+
+  async checkHistory(link: number, node: string, order: number): Promise<void> {
+    // If a recovery lost this order, the log reaches the order's leaf index again only after that recovery.
+    const wasRecovered = await this.#nodes.channelTo(node).wasRecovered(order + 1);
+    this.#listener.handle({ kind: 'historyChecked', link, order, wasRecovered });
+  }
+
+  /** Null if that audit has no certificate. @throws SdkError if there is no session, or its node does not answer */
+  async fetchReceipt(device: string, sequence: number): Promise<Uint8Array | null> {
+    const node = this.#sessionNode;
+    if (node === null || this.#stopped)
+      throw new SdkError('UNREACHABLE', 'there is no session', { retryable: true });
+    return this.#nodes.channelTo(node).receipt(device, sequence);
+  }
+
+  /** One call for each node that may have a report. The session's node is first, because it may have the report before the others. */
+  reportSources(): readonly NodeChannel['reportPart'][] {
+    const first = this.#sessionNode;
+    const names = new Set([...(first === null ? [] : [first]), ...this.#directory.nodes]);
+    return [...names].map(
+      (node) => (request) =>
+        this.#stopped
+          ? Promise.reject(new SdkError('CANCELLED', 'the client was closed'))
+          : this.#nodes.channelTo(node).reportPart(request),
+    );
+  }
+
+  get #sessionNode(): string | null {
+    return this.session.kind === 'connected' ? this.session.node : null;
+  }
+
+  #scheduleSurvey(afterMs: number, pauseMs: number): void {
+    this.#nextSurvey = setTimeout(() => {
+      void this.survey();
+      this.#scheduleSurvey(pauseMs, Math.min(2 * pauseMs, LONGEST_SURVEY_MS));
+    }, afterMs);
+  }
+
+  #onMembers({ history, addresses }: MembersMessage, from: string): void {
+    this.#directory.learn(history, addresses);
+    this.#listener.handle({ kind: 'nodesChanged', nodes: this.#directory.nodes });
+    this.#nodes.closeFormer(from);
+    this.#onDirectoryChanged();
+  }
+
+  #onRootDistrusted(proof: Uint8Array, from: string): void {
+    if (!this.#directory.distrust(proof)) return;
+    this.#nodes.closeAllBut([from]);
+    this.#onDirectoryChanged();
+    this.#listener.rootDistrusted();
+  }
+
+  #onDirectoryChanged(): void {
+    if (!this.#stopped && this.#sessionNode !== null) this.#listener.directoryChanged();
+  }
+}

@@ -1,0 +1,153 @@
+/** The directory in which a client keeps its files. Writes run in the background, and each reports its result as an event or an error. */
+
+import { probeDirectory } from './durable-file.js';
+import { SdkError } from '../errors.js';
+import type { ClientEvent, VerifiedCertificate, VerdictEvent } from '../core/events.js';
+import { type Notice, NoticeInbox } from './notice-inbox.js';
+import { CertificateStore } from './certificate-store.js';
+import { StopStore } from './stop-store.js';
+import { FailureStore, failureOf } from './failure-store.js';
+import { DirectoryStore } from './directory-store.js';
+import { StoreLockHolder } from './store-lock-holder.js';
+import type { CheckedOptions } from '../options.js';
+import type { Directory } from '../core/directory.js';
+import { StoreLock } from './store-lock.js';
+import type { Stop } from '../core/interlock.js';
+import type { ServedTime } from '../core/disciplined-clock.js';
+import { formatUtcOf } from '../../time/utc-label.js';
+import type { NoticeMessage, SessionRequest } from '../../wire/messages.js';
+
+export interface StoreListener {
+  /** Gets what the client's state machine must know: the result of a write, or that another program uses the store. */
+  readonly handle: (event: ClientEvent) => void;
+  readonly error: (error: SdkError) => void;
+  readonly notice: (notice: Notice) => void;
+}
+
+export class ClientStore {
+  readonly certificates: CertificateStore;
+  readonly #stops: StopStore;
+  readonly #failures: FailureStore;
+  readonly #directory: DirectoryStore;
+  readonly #inbox: NoticeInbox;
+  readonly #lockHolder: StoreLockHolder;
+  readonly #listener: StoreListener;
+  /** Writes in progress; `close` waits for them. */
+  readonly #writing = new Set<Promise<void>>();
+
+  /** @throws SdkError STORE_UNUSABLE if the directory cannot be written */
+  constructor(options: CheckedOptions, directory: Directory, listener: StoreListener) {
+    const { store, cluster, credential } = options;
+    requireWritable(store);
+    this.certificates = new CertificateStore(store, options);
+    this.#stops = new StopStore(store, cluster);
+    this.#failures = new FailureStore(store);
+    this.#directory = new DirectoryStore(store, directory);
+    this.#inbox = new NoticeInbox({ store, cluster, sign: credential.sign, deliver: listener.notice });
+    this.#lockHolder = new StoreLockHolder(new StoreLock(store), (other) =>
+      listener.handle({ kind: 'storeUser', other }),
+    );
+    this.#listener = listener;
+  }
+
+  /** Resolves when this program holds the lock of the store. */
+  lock(): Promise<void> {
+    return this.#lockHolder.start();
+  }
+
+  /** Waits for all writes, and releases the lock. Never rejects. */
+  async close(): Promise<void> {
+    // A finished write may start the next one.
+    while (this.#writing.size > 0) await Promise.all(this.#writing);
+    await this.#lockHolder.close();
+  }
+
+  readStop(): ReturnType<StopStore['read']> {
+    return this.#stops.read();
+  }
+
+  storeStop(stop: Stop): void {
+    const { order } = stop;
+    this.#write(
+      this.#stops.store(stop),
+      (cause) => this.#listener.handle({ kind: 'stopNotStored', order, cause }),
+      () => this.#listener.handle({ kind: 'stopStored', order }),
+    );
+  }
+
+  clearStop(): void {
+    this.#write(this.#stops.clear(), (cause) =>
+      this.#reportUnusable(`${this.#stops.file} could not be removed`, { cause }),
+    );
+  }
+
+  storeCertificate(certificate: VerifiedCertificate): void {
+    this.#write(
+      this.certificates.store(certificate),
+      (cause) => this.#listener.handle({ kind: 'certificateNotStored', certificate, cause }),
+      () => this.#listener.handle({ kind: 'certificateStored', certificate }),
+    );
+  }
+
+  /** Stores a certificate only as evidence: the state machine is not told, so the interlock does not open. Rejects if the write fails. */
+  storeMissedCertificate(certificate: VerifiedCertificate): Promise<unknown> {
+    const storing = this.certificates.store(certificate);
+    this.#write(storing, () => undefined);
+    return storing;
+  }
+
+  /** Notes the audit if it ended without a certificate. */
+  storeFailure(verdict: VerdictEvent, time: ServedTime): void {
+    const failure = failureOf(
+      verdict,
+      time.state === 'unsynchronised' ? new Date().toISOString() : formatUtcOf(time),
+    );
+    if (failure === null) return;
+    this.#write(this.#failures.store(failure), (cause) => {
+      const detail = `a failed audit could not be noted in ${this.#failures.directory}: ${String(cause)}`;
+      this.#reportUnusable(detail, { cause, retryable: true });
+    });
+  }
+
+  /** @param acknowledge sends to the node that the notice came from */
+  receiveNotice(message: NoticeMessage, acknowledge: (answer: SessionRequest) => void): void {
+    this.#write(this.#inbox.received(message, acknowledge), (cause) => {
+      const detail = `${this.#inbox.file} could not be written; the notice comes again`;
+      this.#reportUnusable(detail, { cause, retryable: true });
+    });
+  }
+
+  /** A damaged file costs only what was learnt: the first session replaces it. @returns the error to report, if any */
+  loadDirectory(): SdkError | null {
+    const fault = this.#directory.load();
+    if (fault === null) return null;
+    const detail = `${this.#directory.file} ${fault}; the client begins with its configured endpoints`;
+    return new SdkError('STORE_UNUSABLE', detail, { retryable: true });
+  }
+
+  saveDirectory(): void {
+    this.#write(this.#directory.save(), (cause) => {
+      const detail = `${this.#directory.file} could not be written, so a restart would forget the members`;
+      this.#reportUnusable(detail, { cause, retryable: true });
+    });
+  }
+
+  #write(task: Promise<unknown>, failed: (cause: unknown) => void, done?: () => void): void {
+    const writing = task.then(() => done?.(), failed).finally(() => this.#writing.delete(writing));
+    this.#writing.add(writing);
+  }
+
+  #reportUnusable(detail: string, options: { readonly cause: unknown; readonly retryable?: boolean }): void {
+    this.#listener.error(new SdkError('STORE_UNUSABLE', detail, options));
+  }
+}
+
+function requireWritable(directory: string): void {
+  try {
+    probeDirectory(directory);
+  } catch (cause) {
+    // The system's message names the errno and the path.
+    const why = cause instanceof Error ? cause.message : String(cause);
+    throw new SdkError('STORE_UNUSABLE', `${directory} cannot be written: ${why}`, { cause });
+  }
+}
