@@ -44,7 +44,7 @@ export function spoolItem(item: Uint8Array): Uint8Array {
   return framed;
 }
 
-/** The tail of the queue that runs operations one at a time, in request order. */
+/** Operations run one at a time, in the order in which they were requested. */
 export class SpoolFile implements SpoolStore {
   readonly #path: string;
   #file: FileHandle | null = null;

@@ -295,7 +295,7 @@ async function openComponents(
     };
     const openLedger = async (): Promise<OpenLedger> => {
       const [treeLocation, indexLocation] = ledgerDatabases(layout.ledger);
-      // The index is opened first, so that beside a running node the tree is newer and holds everything that the image refers to.
+      // The index is opened first, so that beside a running node the tree is newer and holds everything that the snapshot refers to.
       const index = await openOwned(indexLocation);
       const tree = await openOwned(treeLocation);
       return openLedgerStore({ tree, index }, guard, () => raiseVersion(layout));

@@ -14,7 +14,10 @@ import { notify } from '../subscribers/outbox.js';
 import { instant, serviceScope } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** Another program that uses the store, or null. With a shared store, neither the stop file nor the certificates are reliable. */
+/**
+ * Interrupts the service. Subscribers are notified of a planned interruption at once, and it begins after the notice period of the policy.
+ * An emergency needs no notice period, begins at once, and opens an incident.
+ */
 export const suspendService = orderKind(
   orderFormat('suspendService', {
     scope: serviceScope,

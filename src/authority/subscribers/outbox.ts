@@ -22,7 +22,7 @@ export const MAX_ADDRESSED = 65_536;
 const MAX_NAMED = 256;
 
 export interface Notice {
-  /** The leaf of the order's record. */
+  /** The leaf of the notice's record. */
   readonly leaf: LeafIndex;
   /** Null: every subscriber. */
   readonly subscribers: readonly string[] | null;

@@ -42,7 +42,7 @@ export function addReflection(server: Server, services: readonly ServiceName[]):
 
 let files: PackageDefinition | null = null;
 
-/** The request handlers, keyed by URL path. */
+/** The versions of the reflection service, keyed by the path of their method. */
 function versions(services: readonly ServiceName[]): ReadonlyMap<string, Version> {
   const { ReflectionService } = createRequire(import.meta.url)('@grpc/reflection') as typeof Library;
   const added = new Map<string, Version>();

@@ -23,7 +23,7 @@ export function withLedger<T>(
   work: (ledger: OpenLedger) => Promise<T>,
 ): Promise<T> {
   const [treeAt, indexAt] = ledgerDatabases(location);
-  // The index is opened first, so that beside a running node the tree is newer and holds everything that the image refers to.
+  // The index is opened first, so that beside a running node the tree is newer and holds everything that the snapshot refers to.
   const done = withStore(
     engineAt(engine, indexAt),
     (index) =>
