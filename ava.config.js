@@ -1,10 +1,14 @@
-// Tests run from compiled code. scripts/test.js lets the files of a folder share processes, and names the longest first.
-const position = (path) => process.argv.indexOf(path);
+// Tests run from compiled code. scripts/test-job.js starts one ava for each job, and names the module that imports the job's files.
+import { relative } from 'node:path';
+
+const entry = process.env.TAA_TEST_ENTRY;
 
 export default {
-  files: ['dist/test/**/*.test.js'],
   timeout: '120s',
   workerThreads: false,
-  concurrency: 2,
-  sortTestFiles: (a, b) => position(a) - position(b) || a.localeCompare(b),
+  // Tests run much code briefly, so inlining it costs more than it saves. Other test processes already use the other processors.
+  nodeArguments: ['--no-turbo-inlining', '--single-threaded-gc', '--min-semi-space-size=16'],
+  ...(entry === undefined
+    ? { files: ['dist/test/**/*.test.js'], concurrency: 2 }
+    : { files: [relative('.', entry)], require: ['./scripts/test-setup.js'], cache: false }),
 };

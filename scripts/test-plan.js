@@ -1,93 +1,92 @@
 // Which test files run, in which processes and in what order. A file is named by its source, such as test/quick/raft/core/log.test.ts.
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, posix, sep } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, posix, sep } from 'node:path';
 
 const root = join(import.meta.dirname, '..');
-const entries = join(root, 'dist', 'test', 'shared');
 const textOf = (file) => readFileSync(join(root, file), 'utf8');
-const compiled = (file) => join(root, 'dist', file.replace(/\.ts$/, '.js'));
 
 /** Seconds that the long files took in the last profile. They only decide what starts first, so they may be out of date. */
 const DURATIONS = 'test/durations.json';
 const durations = JSON.parse(textOf(DURATIONS));
 const LONG_SECONDS = 5;
-const secondsOf = (file) => durations[file] ?? (file.startsWith('test/slow/') ? LONG_SECONDS : 1);
+const secondsOf = (file) => durations[file] ?? (file.startsWith('test/slow/') ? 30 : 1);
 
 /** @param measured a map from files to their seconds */
 export function saveDurations(measured) {
-  const long = [...new Map([...Object.entries(durations), ...measured])]
-    .filter(([file, seconds]) => seconds >= LONG_SECONDS && existsSync(join(root, file)))
-    .map(([file, seconds]) => [file, Math.round(seconds)])
+  const kept = [...new Map([...Object.entries(durations), ...measured])]
+    .filter(([file, seconds]) => seconds >= LONG_SECONDS || file.startsWith('test/slow/'))
+    .filter(([file]) => existsSync(join(root, file)))
+    .map(([file, seconds]) => [file, Math.ceil(seconds)])
     .sort();
-  writeFileSync(join(root, DURATIONS), `${JSON.stringify(Object.fromEntries(long), null, 2)}\n`);
+  writeFileSync(join(root, DURATIONS), `${JSON.stringify(Object.fromEntries(kept), null, 2)}\n`);
 }
 
-/** The files are found by their sources, because dist/ keeps the leftovers of earlier builds. */
-export const filesOf = (tier) =>
-  readdirSync(join(root, 'test', tier), { recursive: true })
-    .filter((name) => name.endsWith('.test.ts'))
-    .map((name) => `test/${tier}/${name.replaceAll(sep, '/')}`)
-    .sort();
+/** The file itself, or the test files in a folder. They are found by their sources, because dist/ keeps leftovers of earlier builds. */
+export const filesOf = (path) =>
+  path.endsWith('.ts')
+    ? [posix.normalize(path)]
+    : readdirSync(join(root, path), { recursive: true })
+        .filter((name) => name.endsWith('.test.ts'))
+        .map((name) => posix.join(path, name.replaceAll(sep, '/')))
+        .sort();
 
-/** Whether `npm test` may leave a part of the file out: it, or test code that it imports, can skip a test or shorten one. */
-export function mayRunPartly(file, seen = new Set()) {
+/** Whether the pattern occurs in the file, or in test code that it imports. */
+function mentions(file, pattern, seen = new Set()) {
   if (!file.startsWith('test/') || seen.has(file) || !existsSync(join(root, file))) return false;
   seen.add(file);
   const text = textOf(file);
   return (
-    /\btest(\.serial)?\.skip\b|TAA_TEST_FULL/.test(text) ||
+    pattern.test(text) ||
     [...text.matchAll(/from '(\.[^']+)\.js'/g)].some(([, path]) =>
-      mayRunPartly(posix.join(posix.dirname(file), `${path}.ts`), seen),
+      mentions(posix.join(posix.dirname(file), `${path}.ts`), pattern, seen),
     )
   );
 }
 
-/** Process handlers and these hooks would affect all tests in the process. */
-const needsOwnProcess = (file) => /\bprocess\.on\(|\btest\.(serial\.)?(before|afterEach)/.test(textOf(file));
-/** More work in one process would save little, and leave that process running alone at the end. */
-const SECONDS_PER_PROCESS = 40;
-const total = (files) => files.reduce((sum, file) => sum + secondsOf(file), 0);
+export const hasMoreSeeds = (file) => mentions(file, /TAA_TEST_FULL/);
+export const canSkip = (file) => mentions(file, /\btest(\.serial)?\.skip\b/);
 
-/** Starting a process takes more processor time than most test files need, so the quick files of a module share processes. */
-function shareProcesses(files) {
-  const processes = [];
-  const open = new Map();
+/**
+ * Loading and compiling the code takes more processor time than most tests need, so folders that test the same code share a process.
+ * The files of any other quick folder share one among themselves, and any other slow file has its own.
+ */
+const sharedProcesses = {
+  'quick state machine': /^test\/quick\/(authority|history|notices|practice|register)\//,
+  'quick auditing': /^test\/quick\/(auditor|compliance|report|verify)\//,
+  'quick nodes': /^test\/quick\/(node|simulation)\//,
+  'quick algorithms': /^test\/quick\/(audit|base|fuzz|histories|raft|time)\//,
+  'quick host': /^test\/quick\/(deploy|files|host|lab|pki)\//,
+  'quick commands': /^test\/quick\/(console|operator|public|taactl)\//,
+  'quick network': /^test\/quick\/(agent|ntp|rpc|sdk|wire)\//,
+  'slow simulation': /^test\/slow\/simulation\//,
+  'slow raft': /^test\/slow\/raft\//,
+};
+
+function processOf(file) {
+  // Process handlers and these hooks would affect all tests in the process.
+  if (/\bprocess\.on\(|\btest\.(serial\.)?(before|afterEach)/.test(textOf(file))) return file;
+  const shared = Object.keys(sharedProcesses).find((name) => sharedProcesses[name].test(file));
+  return shared ?? /^test\/quick\/(?!cluster\/)[^/]+/.exec(file)?.[0] ?? file;
+}
+
+/**
+ * Divides the files into jobs, the longest first. A job is one process:
+ * - `isConcurrent`: its tests run at the same time unless they say `test.serial`. Otherwise none may delay the timers of another.
+ * - `runsAlone`: it needs every processor. Beside other jobs, the load alone would cause the elections that it counts.
+ */
+export function jobsFor(files) {
+  const groups = new Map();
   for (const file of files) {
-    const shares = /^test\/quick\/(?!cluster\/)/.test(file) && !needsOwnProcess(file);
-    const key = shares ? file.split('/')[2] : file;
-    if (!open.has(key) || total([...open.get(key), file]) > SECONDS_PER_PROCESS) {
-      processes.push([]);
-      open.set(key, processes.at(-1));
-    }
-    open.get(key).push(file);
+    const name = processOf(file);
+    groups.set(name, [...(groups.get(name) ?? []), file]);
   }
-  return processes;
-}
-
-let written = 0;
-
-/** Writes a module that imports the files, and so declares their tests in one process. */
-function writeEntry(files, profile) {
-  if (written === 0) rmSync(entries, { recursive: true, force: true });
-  mkdirSync(entries, { recursive: true });
-  const profiler = pathToFileURL(join(import.meta.dirname, 'test-profile.js'));
-  const imports = files.flatMap((file) => [
-    ...(profile ? [`${profiler}?file=${file}`] : []),
-    pathToFileURL(compiled(file)).href,
-  ]);
-  const name = files.length === 1 ? files[0].replace(/\.test\.ts$/, '') : dirname(files[0]);
-  const entry = join(entries, `${name.split('/').slice(1).join('-')}-${++written}.test.js`);
-  writeFileSync(entry, imports.map((url) => `import ${JSON.stringify(url)};\n`).join(''));
-  return entry;
-}
-
-/** Divides the files into queues that take about equally long. A queue has one module for each process, the longest first. */
-export function queuesFor(files, count, profile) {
-  const queues = Array.from({ length: count }, () => []);
-  for (const group of shareProcesses(files).sort((a, b) => total(b) - total(a)))
-    queues.sort((a, b) => total(a.flat()) - total(b.flat()))[0].push(group);
-  return queues.map((queue) =>
-    queue.map((group) => (group.length === 1 && !profile ? compiled(group[0]) : writeEntry(group, profile))),
-  );
+  return [...groups]
+    .map(([name, own]) => ({
+      name: own.length === 1 ? own[0] : name,
+      files: own,
+      seconds: own.reduce((sum, file) => sum + secondsOf(file), 0),
+      isConcurrent: /^test\/(\w+\/cluster|slow\/agent)\//.test(name),
+      runsAlone: /^test\/slow\/(ntp\/|.*\/(crowd|flood)\.test\.ts$)/.test(name),
+    }))
+    .sort((a, b) => b.seconds - a.seconds);
 }
