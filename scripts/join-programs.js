@@ -11,7 +11,7 @@ const packages = ['yargs', 'yaml', '@grpc/grpc-js', 'prom-client'];
 const loader = createRequire(import.meta.url).resolve('@grpc/proto-loader');
 
 /** Plugin that keeps `import.meta` pointing at a module's original location, except in the URLs of bundled workers. */
-const ownPlaces = (folder, workers) => ({
+const ownPlaces = (folder, workers, workerFolder = folder) => ({
   name: 'own places',
   setup(bundle) {
     bundle.onLoad({ filter: /\.m?js$/ }, ({ path }) => {
@@ -20,10 +20,12 @@ const ownPlaces = (folder, workers) => ({
       const url = `new URL(${JSON.stringify(relative(folder, path))}, import.meta.url)`;
       const filename = `require('node:url').fileURLToPath(${url})`;
       const places = { url: `${url}.href`, filename, dirname: `require('node:path').dirname(${filename})` };
-      const place = (all, worker, name) => {
+      const place = (_all, worker, name) => {
         if (worker === undefined) return `(${places[name]})`;
         const isJoined = workers.includes(relative(root, join(dirname(path), worker)));
-        return isJoined ? all : `new URL('${worker}', ${places.url})`;
+        return isJoined
+          ? `new URL('${relative(folder, join(workerFolder, basename(worker)))}', import.meta.url)`
+          : `new URL('${worker}', ${places.url})`;
       };
       const mention = /new URL\('([\w./-]+)', import\.meta\.url\)|import\.meta\.(url|filename|dirname)/g;
       return { contents: text.replaceAll(mention, place) };
@@ -124,6 +126,13 @@ const common = {
   logLevel: 'warning',
 };
 
+/** The process and the threads of `audit verify`. Loading their modules would be a third of a run that continues from a state file. */
+const verifiers = [
+  join('dist', 'src', 'auditor', 'offline', 'audit-process.js'),
+  join('dist', 'src', 'auditor', 'threads', 'worker.js'),
+];
+const verifierFolder = join(root, 'dist', 'cmd', 'verifier-joined');
+
 /** Builds a single script, because cmd/taactl/code-cache.ts caches only one. A command still runs only the modules that it imports. */
 async function joinTaactl(outfile) {
   const { outputFiles } = await build({
@@ -137,7 +146,7 @@ async function joinTaactl(outfile) {
     supported: { 'dynamic-import': false },
     define: { 'import.meta.url': 'joinedUrl' },
     banner: { js: `'use strict';const joinedUrl = require('node:url').pathToFileURL(__filename).href;` },
-    plugins: [parsedDefinitions, layoutOnDemand, ownPlaces(dirname(outfile), [])],
+    plugins: [parsedDefinitions, layoutOnDemand, ownPlaces(dirname(outfile), verifiers, verifierFolder)],
   });
   // esbuild escapes non-ASCII characters except in regular expressions. A single one would double the script's size in memory.
   const escaped = (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
@@ -150,8 +159,8 @@ const workers = [
   join('dist', 'src', 'host', 'backends', 'history-worker.js'),
 ];
 
-/** taad is not minified, because people read its stack traces in the system log. */
-const joinTaad = (outdir, options) =>
+/** These are not minified, because people read their stack traces in the system log. */
+const joinModules = (outdir, joinedWorkers, options) =>
   build({
     ...common,
     ...options,
@@ -161,13 +170,14 @@ const joinTaad = (outdir, options) =>
     banner: {
       js: `import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);`,
     },
-    plugins: [parsedDefinitions, ownPlaces(outdir, workers)],
+    plugins: [parsedDefinitions, ownPlaces(outdir, joinedWorkers)],
   });
 
 const taad = join(root, 'dist', 'cmd', 'taad-joined');
 rmSync(taad, { recursive: true, force: true });
 await Promise.all([
   joinTaactl(join(root, 'dist', 'cmd', 'taactl-joined.cjs')),
-  joinTaad(taad, { entryPoints: ['dist/cmd/taad/run.js'], splitting: true }),
-  joinTaad(taad, { entryPoints: workers }),
+  joinModules(taad, workers, { entryPoints: ['dist/cmd/taad/run.js'], splitting: true }),
+  joinModules(taad, workers, { entryPoints: workers }),
+  joinModules(verifierFolder, verifiers, { entryPoints: verifiers }),
 ]);

@@ -181,11 +181,12 @@ class NodeAudit {
 
   #take(leaf: Uint8Array, known: Precheck | null, total: number): void {
     const index = this.#edge.size;
-    this.#edge.append(leafHash(leaf), () => undefined);
+    const hash = leafHash(leaf);
+    this.#edge.append(hash, () => undefined);
     if (this.#edge.size === Math.max(1, Math.floor(total / 2))) {
       this.#sample = { size: this.#edge.size, root: this.#edge.root() };
     }
-    const refusal = this.#checks.inspect(index, leaf, known);
+    const refusal = this.#checks.inspect(index, leaf, known, hash);
     if (refusal !== null) this.#addFinding(damage('leafRefused', `leaf ${index}`, refusal));
     this.#compare();
     this.#earlier.captureRoot(this.#edge);

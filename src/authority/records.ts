@@ -82,12 +82,14 @@ export function encodeRecord(head: RecordHead, fields: object): Uint8Array {
  * twice.
  */
 export function leafRandom(entryDigest: Uint8Array, index: number, position: number): Uint8Array {
-  const place = new Uint8Array(12);
-  const view = new DataView(place.buffer);
-  view.setBigUint64(0, BigInt(index));
-  view.setUint32(8, position);
+  placeView.setBigUint64(0, BigInt(index));
+  placeView.setUint32(8, position);
   return sha256(concat([entryDigest, place])).slice(0, 16);
 }
+
+/** Shared by all calls, because a view of a new array costs as much as the hash. */
+const place = new Uint8Array(12);
+const placeView = new DataView(place.buffer);
 
 /**
  * Encodes many laboratory items at once. The result is the same as that of `encodeRecord`, but everything except `rnd`

@@ -2,7 +2,8 @@
 
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 const lenientUtf8 = new TextDecoder('utf-8');
-const VALUES = new Map(Array.from(ALPHABET, (character, value) => [character, value]));
+/** The value of each ASCII character; -1 if it is not in the alphabet. */
+const VALUES = Int8Array.from({ length: 128 }, (_, code) => ALPHABET.indexOf(String.fromCharCode(code)));
 
 /** Standard base64 with padding (RFC 4648 §4). */
 export function toBase64(bytes: Uint8Array): string {
@@ -36,8 +37,8 @@ export function fromBase64(text: string): Uint8Array | null {
   let bits = 0;
   let at = 0;
   for (let i = 0; i < text.length - padding; i++) {
-    const value = VALUES.get(text.charAt(i));
-    if (value === undefined) return null;
+    const value = VALUES[text.charCodeAt(i)] ?? -1;
+    if (value < 0) return null;
     word = ((word << 6) | value) & 0xffff;
     bits += 6;
     if (bits >= 8) {

@@ -2,8 +2,20 @@
 
 const utf8 = new TextEncoder();
 
+/** V8 keeps an array of up to this many octets in its own heap, which makes it ten times cheaper than a longer one. */
+const SMALL_ARRAY = 64;
+
 /** The UTF-8 octets of `text`. */
-export const bytesOf = (text: string): Uint8Array => utf8.encode(text);
+export function bytesOf(text: string): Uint8Array {
+  if (text.length > SMALL_ARRAY) return utf8.encode(text);
+  const bytes = new Uint8Array(text.length);
+  for (let at = 0; at < text.length; at++) {
+    const unit = text.charCodeAt(at);
+    if (unit > 0x7f) return utf8.encode(text);
+    bytes[at] = unit;
+  }
+  return bytes;
+}
 
 /** @param before number of octets to leave free at the start, for the caller to fill in */
 export function concat(parts: readonly Uint8Array[], before = 0): Uint8Array {

@@ -28,11 +28,14 @@ export const text = appending<string>(
   (out, value) => out.utf8(value),
   (reader) => reader.utf8(),
 );
-export const objectId: DerCodec<string> = { write: der.oid, read: (reader) => reader.oid() };
-export const octets: DerCodec<Uint8Array> = {
-  write: der.octetString,
-  read: (reader) => reader.octets().slice(),
-};
+export const objectId = appending<string>(
+  (out, value) => out.oid(value),
+  (reader) => reader.oid(),
+);
+export const octets = appending<Uint8Array>(
+  (out, value) => out.element(Tag.octetString, value),
+  (reader) => reader.octets().slice(),
+);
 export const flag: DerCodec<boolean> = { write: der.boolean, read: (reader) => reader.boolean() };
 /** An integer between 0 and 2^53 − 1. */
 export const count = appending<number>(

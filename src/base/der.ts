@@ -6,7 +6,7 @@
  * throw another error or read outside its bytes.
  */
 
-import { bytesOf, concat, latin1Of, lengthOf, shortAsciiText } from './bytes.js';
+import { bytesOf, concat, equalBytes, lengthOf, shortAsciiText } from './bytes.js';
 
 export class DerError extends Error {
   readonly code = 'DER_MALFORMED';
@@ -118,10 +118,10 @@ export class DerReader {
   }
 
   boolean(): boolean {
-    const content = this.#content(Tag.boolean);
-    if (content.length !== 1 || (content[0] !== 0 && content[0] !== 0xff))
-      throw new DerError('a boolean is 00 or FF');
-    return content[0] === 0xff;
+    const from = this.skip(Tag.boolean);
+    const octet = this.#bytes[from];
+    if (this.#at - from !== 1 || (octet !== 0 && octet !== 0xff)) throw new DerError('a boolean is 00 or FF');
+    return octet === 0xff;
   }
 
   integer(tag: number = Tag.integer): bigint {
@@ -130,15 +130,14 @@ export class DerReader {
 
   /** An integer between 0 and 2^53 − 1. */
   count(): number {
-    const value = this.integer();
-    if (value < 0n || value > BigInt(Number.MAX_SAFE_INTEGER))
-      throw new DerError('a count is out of its range');
-    return Number(value);
+    const value = numberIn(this.#bytes, this.skip(Tag.integer), this.#at);
+    if (value < 0 || value > Number.MAX_SAFE_INTEGER) throw new DerError('a count is out of its range');
+    return value;
   }
 
   /** An ENUMERATED, as the value at that index of the list. */
   oneOf<T>(values: readonly T[]): T {
-    const value = values[Number(this.integer(Tag.enumerated))];
+    const value = values[numberIn(this.#bytes, this.skip(Tag.enumerated), this.#at)];
     if (value === undefined) throw new DerError('an enumerated value is not defined');
     return value;
   }
@@ -155,7 +154,7 @@ export class DerReader {
   }
 
   oid(): string {
-    return decodeOid(this.#content(Tag.oid));
+    return oidIn(this.#bytes, this.skip(Tag.oid), this.#at);
   }
 
   utf8(): string {
@@ -215,12 +214,24 @@ export function decodeUtf8(content: Uint8Array): string {
 /** Two's complement, minimal; at most 64 octets (serial numbers and key parameters are shorter). */
 export const decodeInteger = (content: Uint8Array): bigint => integerIn(content, 0, content.length);
 
-function integerIn(bytes: Uint8Array, from: number, to: number): bigint {
-  const length = to - from;
-  if (length === 0 || length > 64) throw new DerError('an integer is empty or too long');
-  const first = bytes[from] as number;
-  if (length > 1 && isSignOnly(first, bytes[from + 1] as number))
+function requireMinimalInteger(bytes: Uint8Array, from: number, to: number): void {
+  if (to === from || to - from > 64) throw new DerError('an integer is empty or too long');
+  if (to - from > 1 && isSignOnly(bytes[from], bytes[from + 1] as number))
     throw new DerError('an integer is not minimal');
+}
+
+/** Exact up to 2^53. A larger integer is rounded, but never to a safe one. */
+function numberIn(bytes: Uint8Array, from: number, to: number): number {
+  requireMinimalInteger(bytes, from, to);
+  let value = (bytes[from] as number) < 0x80 ? 0 : -1;
+  for (let at = from; at < to; at++) value = value * 256 + (bytes[at] as number);
+  return value;
+}
+
+function integerIn(bytes: Uint8Array, from: number, to: number): bigint {
+  requireMinimalInteger(bytes, from, to);
+  const length = to - from;
+  const first = bytes[from] as number;
   // The leading octets, sign-extended to 64 bits, and then whole words.
   let at = from + (((length - 1) % 8) + 1);
   for (let i = 0; i < 8; i++)
@@ -234,22 +245,27 @@ function integerIn(bytes: Uint8Array, from: number, to: number): bigint {
 }
 
 /** Dotted text of an object identifier; arcs up to 2^128 (the 2.25 arc holds UUIDs). */
-export function decodeOid(content: Uint8Array): string {
-  if (content.length === 0 || content.length > 128)
-    throw new DerError('an object identifier is empty or too long');
-  return remembered(dottedOids, latin1Of(content), () => dottedOid(content));
+export const decodeOid = (content: Uint8Array): string => oidIn(content, 0, content.length);
+
+function oidIn(bytes: Uint8Array, from: number, to: number): string {
+  if (to === from || to - from > 128) throw new DerError('an object identifier is empty or too long');
+  let hash = 0;
+  for (let at = from; at < to; at++) hash = (hash * 31 + (bytes[at] as number)) & 0xff_ffff;
+  const known = dottedOids.get(hash);
+  if (known?.content.length === to - from && known.content.every((octet, i) => octet === bytes[from + i]))
+    return known.dotted;
+  const content = bytes.subarray(from, to);
+  return remember(dottedOids, hash, { content: [...content], dotted: dottedOid(content) }).dotted;
 }
 
 /** Caches for the few identifiers that the formats use all the time. Bounded, because others come from untrusted input. */
-const dottedOids = new Map<string, string>();
+const dottedOids = new Map<number, { readonly content: readonly number[]; readonly dotted: string }>();
 const encodedOids = new Map<string, Uint8Array>();
 const MAX_CACHED_OIDS = 256;
 
-function remembered<T>(cache: Map<string, T>, key: string, make: () => T): T {
-  let value = cache.get(key);
-  if (value !== undefined) return value;
+function remember<Key, Value>(cache: Map<Key, Value>, key: Key, value: Value): Value {
   if (cache.size === MAX_CACHED_OIDS) cache.clear();
-  cache.set(key, (value = make()));
+  cache.set(key, value);
   return value;
 }
 
@@ -318,12 +334,12 @@ class DerWriter {
   #buffer = new Uint8Array(4096);
   #at = 0;
 
-  /** Returns what `write` appends, and removes it again. Calls may nest. */
-  capture(write: (out: DerWriter) => void): Uint8Array {
+  /** Hands `use` a view of what `write` appends, and removes that again. Calls may nest. */
+  capture<T>(write: (out: DerWriter) => void, use: (bytes: Uint8Array) => T): T {
     const from = this.#at;
     try {
       write(this);
-      return this.#buffer.slice(from, this.#at);
+      return use(this.#buffer.subarray(from, this.#at));
     } finally {
       this.#at = from;
     }
@@ -374,6 +390,11 @@ class DerWriter {
     this.end(from);
   }
 
+  /** @throws DerError when `dotted` is not an object identifier */
+  oid(dotted: string): void {
+    this.raw(cachedOid(dotted));
+  }
+
   utf8(text: string): void {
     const from = this.begin(Tag.utf8String);
     this.#reserve(text.length);
@@ -397,7 +418,12 @@ export type { DerWriter };
 const writer = new DerWriter();
 
 /** The elements that `write` appends. */
-export const writeDer = (write: (out: DerWriter) => void): Uint8Array => writer.capture(write);
+export const writeDer = (write: (out: DerWriter) => void): Uint8Array =>
+  writer.capture(write, (bytes) => bytes.slice());
+
+/** Whether `write` appends exactly these bytes. */
+export const isWrittenAs = (expected: Uint8Array, write: (out: DerWriter) => void): boolean =>
+  writer.capture(write, (bytes) => equalBytes(bytes, expected));
 
 /** Whether the first octet of a two's complement integer only repeats the sign of the next one. */
 const isSignOnly = (first: number | undefined, next: number): boolean =>
@@ -418,8 +444,10 @@ function longInteger(value: bigint): Uint8Array {
 export const enumerated = (value: number): Uint8Array => integer(value, Tag.enumerated);
 
 /** @throws DerError when `dotted` is not an object identifier */
-export const oid = (dotted: string): Uint8Array =>
-  remembered(encodedOids, dotted, () => encodeOid(dotted)).slice();
+export const oid = (dotted: string): Uint8Array => cachedOid(dotted).slice();
+
+const cachedOid = (dotted: string): Uint8Array =>
+  encodedOids.get(dotted) ?? remember(encodedOids, dotted, encodeOid(dotted));
 
 function encodeOid(dotted: string): Uint8Array {
   if (!isOid(dotted)) throw new DerError(`not an object identifier: ${dotted}`);

@@ -115,15 +115,22 @@ export function isMeasurementSigned(
   keys: readonly Uint8Array[],
   verifier: SignatureVerifier,
 ): boolean {
-  const { device, session, request, timescale, samples, clientStatement, clientSignature } = measured;
+  return (
+    statesReadings(cluster, measured, prober) &&
+    isSignedByOneOf(keys, measured.clientStatement, measured.clientSignature, verifier)
+  );
+}
+
+/** `isMeasurementSigned` without the check of the signature. Never throws. */
+export function statesReadings(cluster: string, measured: SignedMeasurement, prober: Prober): boolean {
+  const { device, session, request, timescale, samples, clientStatement } = measured;
   const readings = readingsOf(clientStatement, { cluster, device, session, request, timescale });
   return (
     readings?.length === samples.length &&
     answerProbesOf(prober, readings) &&
     readings.every(
       ({ received, transmitted }, i) => received === samples[i]?.t2 && transmitted === samples[i].t3,
-    ) &&
-    isSignedByOneOf(keys, clientStatement, clientSignature, verifier)
+    )
   );
 }
 

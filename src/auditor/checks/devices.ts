@@ -4,7 +4,6 @@
  */
 
 import { readFacts } from '../../authority/audits/measurement-facts.js';
-import type { MeasurementFacts } from '../../authority/model.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, parse } from '../../base/cbor-reader.js';
@@ -13,24 +12,14 @@ import { isMeasurementSigned, isNoticeSigned, isStopSigned } from '../../verify/
 import type { Genesis } from '../../verify/genesis.js';
 
 interface Key {
+  /** Differs for every record that states a key. */
+  readonly id: number;
   readonly spki: Uint8Array;
   readonly suspended: boolean;
 }
 
 /** The keys of each device. */
 export type DeviceKeys = ReadonlyMap<string, readonly Key[]>;
-
-/** Whether one of the keys signed the readings of this measurement record. @throws CborError */
-export function areReadingsSigned(
-  clusterId: string,
-  record: CborReader,
-  facts: MeasurementFacts,
-  keys: readonly Uint8Array[],
-): boolean {
-  const { run, seed } = facts;
-  if (seed === undefined) return false;
-  return isMeasurementSigned(clusterId, facts, { node: record.text('node'), run, seed }, keys, nodeVerifier);
-}
 
 export class DevicesInLog {
   private readonly clusterId: string;
@@ -47,17 +36,19 @@ export class DevicesInLog {
   }
 
   /**
-   * @param signedWith a key that is known to have signed the readings of this measurement (./precheck.ts)
+   * @param signedWith the id of a key that is known to have signed the readings of this measurement (./precheck.ts)
    * @returns what is wrong with this record, or null; records of other types are ignored
    */
-  inspect(type: string, record: CborMap, signedWith?: Uint8Array): string | null {
+  inspect(type: string, record: CborMap, signedWith?: number): string | null {
     if (type === 'registration' || type === 'credential') this.changes += 1;
     const reader = new CborReader(record, type);
     const read = parse(() => {
       switch (type) {
         case 'registration':
           if (record.has('method')) return null;
-          this.keys.set(reader.text('device'), [{ spki: reader.bytes('spki'), suspended: false }]);
+          this.keys.set(reader.text('device'), [
+            { id: this.changes, spki: reader.bytes('spki'), suspended: false },
+          ]);
           return null;
         case 'deregistration':
           this.keys.delete(reader.text('device'));
@@ -84,17 +75,20 @@ export class DevicesInLog {
     const spki = reader.bytes('spki');
     const suspended = ['suspended', 'compromised'].includes(reader.text('change'));
     const others = (this.keys.get(device) ?? []).filter((key) => !equalBytes(key.spki, spki));
-    this.keys.set(device, [...others, { spki, suspended }]);
+    this.keys.set(device, [...others, { id: this.changes, spki, suspended }]);
   }
 
-  #measurement(reader: CborReader, signedWith: Uint8Array | undefined): string | null {
+  #measurement(reader: CborReader, signedWith: number | undefined): string | null {
     if (
-      signedWith !== undefined &&
-      this.#keysOf(reader.text('device')).some((key) => equalBytes(key, signedWith))
+      this.keys.get(reader.text('device'))?.some(({ id, suspended }) => id === signedWith && !suspended) ===
+      true
     )
       return null;
     const facts = readFacts(reader);
-    return areReadingsSigned(this.clusterId, reader, facts, this.#keysOf(facts.device))
+    const { run, seed } = facts;
+    const prober = seed && { node: reader.text('node'), run, seed };
+    return prober &&
+      isMeasurementSigned(this.clusterId, facts, prober, this.#keysOf(facts.device), nodeVerifier)
       ? null
       : `${facts.device} did not sign the readings that ${reader.text('node')} says it measured`;
   }

@@ -57,8 +57,8 @@ export interface LedgerExpectations {
   readonly witness: WitnessState | null;
   /** Heads that are known from elsewhere, such as receipts; in any order. */
   readonly heads?: readonly TreeHead[];
-  /** Called for every readable leaf in order. Returns why the leaf is refused, or null. */
-  readonly inspect?: (index: LeafIndex, leaf: Uint8Array) => string | null;
+  /** Called for every readable leaf in order, with its leaf hash. Returns why the leaf is refused, or null. */
+  readonly inspect?: (index: LeafIndex, leaf: Uint8Array, hash: Uint8Array) => string | null;
   /** True if the node was still fetching old records; missing data is then not reported. */
   readonly isBeingFilled?: boolean;
   /** True if the note is already known to satisfy the policy, which saves verifying it here. */
@@ -177,19 +177,23 @@ class LedgerVerification {
     );
     const stored = await this.#tile(0, index);
     if (leaves === null && (index + 1) * TILE_WIDTH > (this.#image?.size ?? 0)) return false;
-    const accepted = this.#chooseLeaves(index, leaves, stored, await this.#expectedRoot(index));
+    const accepted = await this.#chooseLeaves(index, leaves, stored);
     this.#hasAllLeaves &&= accepted !== null;
     if (accepted === null) return false;
-    await this.#appendAll(accepted);
+    await this.#appendAll(accepted, stored);
     return true;
   }
 
-  /** Appends the leaves of a bundle, except those that the tree has already. */
-  async #appendAll({ hashes, leaves }: AcceptedLeaves): Promise<void> {
+  /**
+   * Appends the leaves of a bundle, except those that the tree has already.
+   * @param stored the tile over the bundle, if it has been read
+   */
+  async #appendAll({ hashes, leaves }: AcceptedLeaves, stored: Uint8Array | null = null): Promise<void> {
     for (let position = this.#edge.size % TILE_WIDTH; position < hashes.length; position++) {
       this.#reached = null;
       this.#append(hashes[position] as Uint8Array, leaves[position] ?? null);
-      for (const completed of this.#completed.splice(0)) await this.#compareTile(completed);
+      for (const completed of this.#completed.splice(0))
+        await this.#compareTile(completed, completed.level === 0 ? stored : null);
       const note = this.#soundCheckpoint();
       if (note !== null) await this.#expect.onPublished?.(this.#edge, note);
     }
@@ -200,12 +204,11 @@ class LedgerVerification {
   }
 
   /** Chooses the hashes to continue with: those of the leaves, or those in the tile if leaves are missing or wrong. */
-  #chooseLeaves(
+  async #chooseLeaves(
     index: number,
     leaves: readonly Uint8Array[] | null,
     stored: Uint8Array | null,
-    root: Uint8Array | null,
-  ): AcceptedLeaves | null {
+  ): Promise<AcceptedLeaves | null> {
     const path = entriesPath(index);
     const computed = leaves?.length === TILE_WIDTH ? leaves.map(leafHash) : null;
     const tile = stored?.length === TILE_WIDTH * HASH_BYTES ? split(stored) : null;
@@ -216,8 +219,8 @@ class LedgerVerification {
     const isSame = computed.map((hash, i) => equalBytes(hash, tile[i] as Uint8Array));
     const wrong = isSame.indexOf(false);
     // Either the bundle or the tile was altered, and the parent tile shows which. A wrong tile is reported later, by `#compareTile`.
-    if (wrong === -1 || root === null || !equalBytes(FullTile.build(stored).root, root))
-      return { hashes: computed, leaves };
+    const root = wrong === -1 ? null : await this.#expectedRoot(index);
+    if (root === null || !equalBytes(FullTile.build(stored).root, root)) return { hashes: computed, leaves };
     this.#addFinding('bundleDamaged', path, `leaf ${index * TILE_WIDTH + wrong} is not the one in the tree`);
     return { hashes: tile, leaves: leaves.map((leaf, i) => (isSame[i] === true ? leaf : null)) };
   }
@@ -241,15 +244,15 @@ class LedgerVerification {
       this.#completed.push({ level, index: tileIndex, tile }),
     );
     this.#hasAllLeaves &&= leaf !== null;
-    const refusal = leaf === null ? null : (this.#expect.inspect?.(index, leaf) ?? null);
+    const refusal = leaf === null ? null : (this.#expect.inspect?.(index, leaf, hash) ?? null);
     if (refusal !== null) this.#addFinding('leafRefused', `leaf ${index}`, refusal);
     if (index + 1 === this.#image?.size) this.#compareImage(this.#image);
     this.#compareTargets();
   }
 
-  async #compareTile({ level, index, tile }: CompletedTile): Promise<void> {
+  async #compareTile({ level, index, tile }: CompletedTile, read: Uint8Array | null): Promise<void> {
     const path = tilePath(level, index);
-    const stored = await this.#tile(level, index);
+    const stored = read ?? (await this.#tile(level, index));
     if (stored === null) this.#reportMissing('tileMissing', path);
     else if (!equalBytes(stored, tile.hashes()))
       this.#addFinding('tileDamaged', path, 'it is not the tile over these leaves');

@@ -23,15 +23,14 @@ import {
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { isMap, orNull } from '../../base/cbor-reader.js';
 import { decode, type CborMap, type CborValue } from '../../base/cbor.js';
-import { matchesMeasurement } from '../../verify/certificate/bundle.js';
+import { claimsOf, matchesMeasurement, type MeasurementClaims } from '../../verify/certificate/claims.js';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { DATING_TOLERANCE } from '../../verify/certificate/dating.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { leafHash } from '../../verify/log/merkle.js';
 import type { RecoveredBoundary } from '../../verify/members/membership-chain.js';
-import { verifyStatement } from '../../verify/certificate/signed-statement.js';
-import type { TimeAuditStatement } from '../../verify/certificate/statement.js';
+import { verifyStatement, type StatementRefusal } from '../../verify/certificate/signed-statement.js';
 import { DevicesInLog } from './devices.js';
 import { DoubtChecks, type LeafFault } from './doubts.js';
 import { IssuersInLog } from './issuers.js';
@@ -40,7 +39,7 @@ import { StandingsInLog } from './standings.js';
 import { OrdersInLog } from './orders.js';
 import { RecoveriesInLog } from './recoveries.js';
 import { RegisterInLog } from './register.js';
-import type { Precheck } from './precheck.js';
+import type { ExpectedSigners, Precheck, VerifiedCertificate } from './precheck.js';
 import { bodyFields } from '../record-view.js';
 import { commonOf, fieldsOf } from '../../authority/records/index.js';
 import { TokenAuditsInLog } from './token-audits.js';
@@ -148,17 +147,25 @@ export class RecordChecks {
     return this.bodiesOverLimit;
   }
 
-  /** The keys with which the next measurements are probably signed. */
-  get deviceKeys(): DevicesInLog['currentKeys'] {
-    return this.devices.currentKeys;
+  /** What `precheck` needs of the records so far, and a number that grows whenever that changes. */
+  get expectedSigners(): ExpectedSigners & { readonly revision: number } {
+    const { keys, revision } = this.devices.currentKeys;
+    const { policies } = this.members;
+    return { keys, policies, revision: revision + policies.length };
   }
 
   /**
    * Call it in the order of the log, without the missing leaves.
    * @param known what `precheck` returned for this very leaf; it only saves time
+   * @param hash its leaf hash, if the caller has computed it
    * @returns what is wrong with this leaf, or null
    */
-  inspect(index: LeafIndex, leaf: Uint8Array, known: Precheck | null = null): string | null {
+  inspect(
+    index: LeafIndex,
+    leaf: Uint8Array,
+    known: Precheck | null = null,
+    hash?: Uint8Array,
+  ): string | null {
     this.records += 1;
     this.hasAllLeaves = this.records === index + 1;
     if (index === 0 && !equalBytes(leaf, this.first))
@@ -173,7 +180,11 @@ export class RecordChecks {
     const overdue = this.hasAllLeaves ? this.#overdue(map) : null;
     const signed = this.hasAllLeaves ? this.#checkAuthorisation(index, type, map, known) : null;
     const doubted = this.hasAllLeaves ? this.doubts.inspect(index, leaf, map) : null;
-    return this.#checkAudit(index, leaf, type, map, known) ?? signed ?? doubted ?? overdue;
+    const audited =
+      type === 'measurement'
+        ? this.#measurement(index, hash ?? leafHash(leaf), map)
+        : this.#checkOther(index, type, map, known);
+    return audited ?? signed ?? doubted ?? overdue;
   }
 
   /** Reports an audit that has no outcome although its deadline has passed. */
@@ -200,7 +211,7 @@ export class RecordChecks {
   #checkAuthorisation(index: LeafIndex, type: string, map: CborMap, known: Precheck | null): string | null {
     const standing = this.standings.inspect(type, map);
     const recovery = this.recoveries.inspect(index, type, map);
-    const tokens = this.tokenAudits.inspect(index, type, map, this.members);
+    const tokens = this.tokenAudits.inspect(index, type, map, this.members, known?.tokens);
     this.issuers.inspect(type, map);
     return (
       this.orders.inspect(index, type, map, this.members.people) ??
@@ -226,16 +237,8 @@ export class RecordChecks {
     return this.hasAllLeaves ? this.doubts.faults() : [];
   }
 
-  #checkAudit(
-    index: LeafIndex,
-    leaf: Uint8Array,
-    type: string,
-    map: CborMap,
-    known: Precheck | null,
-  ): string | null {
+  #checkOther(index: LeafIndex, type: string, map: CborMap, known: Precheck | null): string | null {
     switch (type) {
-      case 'measurement':
-        return this.#measurement(index, leaf, map);
       case 'certificate':
         return this.#certificate(index, map, known?.certificate);
       case 'voided':
@@ -284,7 +287,7 @@ export class RecordChecks {
     else this.bodiesOverLimit += 1;
   }
 
-  #measurement(index: LeafIndex, leaf: Uint8Array, map: CborMap): string | null {
+  #measurement(index: LeafIndex, hash: Uint8Array, map: CborMap): string | null {
     const record = measurementIn(ifKnownVersion(map));
     const deadline = deadlineIn(map);
     if (record === null || deadline === null) return 'the measurement record cannot be read';
@@ -296,7 +299,6 @@ export class RecordChecks {
     }
     // A failed or inconclusive audit ends with this record.
     if (record.judgement.verdict === 'pass') {
-      const hash = leafHash(leaf);
       this.open.set(keyOf(record.device, record.sequence), { leaf: index, record, hash, deadline });
       this.#noteDeadline(deadline);
     }
@@ -313,17 +315,16 @@ export class RecordChecks {
     if (!isMissing && measured?.leaf !== record.measurement) {
       return `the certificate of audit ${record.sequence} of ${record.device} has no measurement before it, or the audit had ended already`;
     }
-    const { trustAnchors, clusterId } = this.genesis;
-    const verified = known ?? verifyStatement(record.der, { trustAnchors, clusterId }, nodeVerifier);
+    const verified = known ?? verifyCertificate(record.der, this.genesis);
     if ('code' in verified) return `the certificate does not verify: ${verified.code}: ${verified.message}`;
-    const fault = measured === undefined ? null : contradiction(verified.statement, measured);
+    const { claims, signer } = verified;
+    const fault = measured === undefined ? null : contradiction(claims, measured);
     if (fault !== null) return fault;
-    const { node } = verified.statement.auditor;
     const signed = this.hasAllLeaves
-      ? this.issuers.faultOf(node, verified.signer, this.members.membership, this.genesis.trustAnchors)
+      ? this.issuers.faultOf(claims.node, signer, this.members.membership, this.genesis.trustAnchors)
       : null;
     if (signed !== null) return signed;
-    this.#checkDating(index, verified.statement, measured?.record.time ?? null);
+    this.#checkDating(index, claims, measured?.record.time ?? null);
     this.certificates += 1;
     return null;
   }
@@ -331,9 +332,9 @@ export class RecordChecks {
   /**
    * Backdating is flagged but is not damage: after a false reference has moved cluster time ahead, honest measurements look backdated too.
    */
-  #checkDating(leaf: LeafIndex, { measuredAt, auditor }: TimeAuditStatement, recorded: bigint | null): void {
-    if (recorded !== null && measuredAt.earliest < recorded - DATING_TOLERANCE)
-      this.#alarm({ leaf, type: 'certificate dated long before its record', node: auditor.node });
+  #checkDating(leaf: LeafIndex, { earliest, node }: MeasurementClaims, recorded: bigint | null): void {
+    if (recorded !== null && earliest < recorded - DATING_TOLERANCE)
+      this.#alarm({ leaf, type: 'certificate dated long before its record', node });
   }
 
   #alarm(record: AlarmingRecord): void {
@@ -357,12 +358,19 @@ function deadlineIn(measurement: CborMap): bigint | null {
   return time === undefined || voidAfter === undefined ? null : time + voidAfter;
 }
 
+function verifyCertificate(
+  der: Uint8Array,
+  { clusterId, trustAnchors }: Genesis,
+): VerifiedCertificate | StatementRefusal {
+  const verified = verifyStatement(der, { trustAnchors, clusterId }, nodeVerifier);
+  return verified.ok ? { claims: claimsOf(verified.statement), signer: verified.signer } : verified;
+}
+
 /** How a certificate differs from the measurement that it is about, or null. */
-function contradiction(statement: TimeAuditStatement, { leaf, hash, record }: OpenAudit): string | null {
-  const { serial, measurementLeafHash } = statement;
-  if (serial !== leaf || !equalBytes(measurementLeafHash, hash))
+function contradiction(claims: MeasurementClaims, { leaf, hash, record }: OpenAudit): string | null {
+  if (claims.leaf !== leaf || !equalBytes(claims.leafHash, hash))
     return 'the certificate was made from another measurement record';
-  return matchesMeasurement(statement, record) ? null : 'the certificate contradicts its measurement record';
+  return matchesMeasurement(claims, record) ? null : 'the certificate contradicts its measurement record';
 }
 
 const ifKnownVersion = (map: CborMap): CborMap | null => (map.get('v') === RECORD_VERSION ? map : null);

@@ -27,6 +27,14 @@ import { tokenFault } from '../../verify/token/audit.js';
 import type { LeafFault } from './doubts.js';
 import type { MembersInLog } from './members.js';
 
+/** The result of ./precheck.ts for an audit whose tokens are signed and answer its requests. */
+export interface VerifiedTokens {
+  /** The size of the checkpoint that the requests bind. */
+  readonly size: number;
+  /** The position, in `MembersInLog.policies`, of the policy under which that checkpoint is published. */
+  readonly policy: number;
+}
+
 export class TokenAuditsInLog {
   private readonly clusterId: string;
   /** For each device that is audited by token, its last audit with a wrong signer; undefined if there was none. */
@@ -48,7 +56,13 @@ export class TokenAuditsInLog {
   }
 
   /** Only for a log without missing leaves. @returns what is wrong with this record, or null */
-  inspect(leaf: LeafIndex, type: string, record: CborMap, members: MembersInLog): string | null {
+  inspect(
+    leaf: LeafIndex,
+    type: string,
+    record: CborMap,
+    members: MembersInLog,
+    known?: VerifiedTokens,
+  ): string | null {
     // The genesis is dated by whoever wrote it, not by the cluster.
     if (leaf > 0) this.#followTime(leaf, commonOf(record).time ?? 0n);
     switch (type) {
@@ -69,7 +83,7 @@ export class TokenAuditsInLog {
         this.compromised.add(keyDigest(fieldsOf(type, record).spki ?? new Uint8Array(0)));
         return null;
       case 'measurement':
-        return record.has('tokenAudit') ? this.#measurement(leaf, record, members) : null;
+        return record.has('tokenAudit') ? this.#measurement(leaf, record, members, known) : null;
       default:
         return null;
     }
@@ -94,7 +108,12 @@ export class TokenAuditsInLog {
     this.time = time;
   }
 
-  #measurement(leaf: LeafIndex, record: CborMap, members: MembersInLog): string | null {
+  #measurement(
+    leaf: LeafIndex,
+    record: CborMap,
+    members: MembersInLog,
+    known?: VerifiedTokens,
+  ): string | null {
     const facts = orNull(() => readFacts(new CborReader(record, 'measurement')));
     const { node = '', sequence, lastWrongSigner, units } = fieldsOf('measurement', record);
     if (facts?.tokenAudit === undefined) return 'the audit by token cannot be read';
@@ -105,10 +124,13 @@ export class TokenAuditsInLog {
     this.lastAudits.set(device, sequence ?? 0);
     if (tokenAudit.failure === 'TSA_WRONG_SIGNER') this.devices.set(device, sequence);
     if (lastWrongSigner !== expected) return `the measurement misstates the last wrong signer of ${device}`;
-    const size = publishedSize(tokenAudit.checkpoint, (at) => members.policyAt(at), nodeVerifier);
+    const isKnown = known !== undefined && members.policyAt(known.size) === members.policies[known.policy];
+    const size = isKnown
+      ? known.size
+      : publishedSize(tokenAudit.checkpoint, (at) => members.policyAt(at), nodeVerifier);
     if (size === null || size > leaf || size < this.minuteSizes[0])
       return 'the tokens are not bound to a published and recent checkpoint';
-    const fault = tokenFault(this.clusterId, node, { ...facts, tokenAudit }, nodeVerifier);
+    const fault = isKnown ? null : tokenFault(this.clusterId, node, { ...facts, tokenAudit }, nodeVerifier);
     if (fault !== null) return `${device} did not sign what ${node} says it measured: ${fault}`;
     return (
       this.#signer(leaf, tokenAudit.unitKey, units) ??

@@ -4,7 +4,6 @@
  */
 
 import { fork, type ChildProcess } from 'node:child_process';
-import { join } from 'node:path';
 import { engineAbortSignals } from '../../store/index.js';
 import { damage, gap } from '../audit-report.js';
 import type { DirectoryAuditOptions } from './checks.js';
@@ -118,7 +117,7 @@ export class DirectoryAuditor {
 }
 
 function start(): Auditor {
-  const program = join(import.meta.dirname, 'audit-process.js');
+  const program = new URL('audit-process.js', import.meta.url);
   const child = fork(program, { serialization: 'advanced', stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
   let stderr = '';
   let wasOutOfMemory = false;

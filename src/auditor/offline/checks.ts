@@ -257,7 +257,7 @@ export class DirectoryAudit {
       verifier: nodeVerifier,
       isPublished: (note, policy) => ahead.isPublished(note, policy),
       witness,
-      inspect: (index, leaf) => this.#inspect(checks, index, leaf, ahead.precheckOf(index, leaf)),
+      inspect: (index, leaf, hash) => this.#inspect(checks, index, leaf, hash, ahead.precheckOf(index, leaf)),
       isBeingFilled: this.#isBeingFilled,
       verified,
       onPublished: (edge, note) => this.#saveState(checks, edge, note),
@@ -280,15 +280,16 @@ export class DirectoryAudit {
     checks: RecordChecks,
     index: number,
     leaf: Uint8Array,
+    hash: Uint8Array,
     known: Precheck | null = null,
   ): string | null {
     // After a missing leaf no tree can be compared any more.
     if (index < this.#earlier.size && index === this.#edge.size) {
-      this.#edge.append(leafHash(leaf), () => undefined);
+      this.#edge.append(hash, () => undefined);
       this.#earlier.captureRoot(this.#edge);
     }
     this.#progress(index + 1, Math.max(this.#outline.image?.size ?? 0, this.#outline.published));
-    const refusal = checks.inspect(index, leaf, known);
+    const refusal = checks.inspect(index, leaf, known, hash);
     // A record that cannot be read is a finding already.
     const finding = refusal === null ? this.#history.take(index, leaf) : null;
     if (finding !== null) this.#addFinding(finding);
@@ -353,7 +354,7 @@ export class DirectoryAudit {
         leaf: (index, leaf) => {
           if (index === report.published - 1) this.#publishedAt = timeIn(leaf);
           if (index >= report.head.size) {
-            const refusal = this.#inspect(checks, index, leaf);
+            const refusal = this.#inspect(checks, index, leaf, leafHash(leaf));
             if (refusal !== null) this.#addFinding(damage('leafRefused', `leaf ${index}`, refusal));
           }
         },

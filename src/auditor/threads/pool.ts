@@ -28,12 +28,12 @@ interface Thread {
   readonly worker: Worker;
   /** Resolvers of the unanswered jobs, oldest first. */
   readonly waiting: ((answers: readonly unknown[]) => void)[];
-  keysRevision: number | null;
+  signersRevision: number | null;
 }
 
 export class CheckPool {
   readonly #trust: PrecheckTrust;
-  readonly #checks: Pick<RecordChecks, 'deviceKeys'>;
+  readonly #checks: Pick<RecordChecks, 'expectedSigners'>;
   readonly #size: number;
   readonly #threads = new Set<Thread>();
   #started = 0;
@@ -43,7 +43,7 @@ export class CheckPool {
   /** @param threads the number of workers; 0 leaves everything to the main thread */
   constructor(
     { clusterId, trustAnchors }: PrecheckTrust,
-    checks: Pick<RecordChecks, 'deviceKeys'>,
+    checks: Pick<RecordChecks, 'expectedSigners'>,
     threads = defaultThreads(),
   ) {
     this.#trust = { clusterId, trustAnchors };
@@ -61,10 +61,10 @@ export class CheckPool {
     if (leaves.length === 0 || leaves.some(({ length }) => length > MAX_LEAF_BYTES))
       return Promise.resolve([]);
     return this.#run((thread) => {
-      const { keys, revision } = this.#checks.deviceKeys;
-      const isKnown = thread.keysRevision === revision;
-      thread.keysRevision = revision;
-      return { bundle: encodeBundle(leaves), keys: isKnown ? null : copyOf(keys) };
+      const { keys, policies, revision } = this.#checks.expectedSigners;
+      const isKnown = thread.signersRevision === revision;
+      thread.signersRevision = revision;
+      return { bundle: encodeBundle(leaves), signers: isKnown ? null : { keys: copyOf(keys), policies } };
     });
   }
 
@@ -84,7 +84,8 @@ export class CheckPool {
     if (thread === undefined) return Promise.resolve([]);
     return new Promise((resolve) => {
       thread.waiting.push((answers) => resolve(answers as readonly T[]));
-      thread.worker.postMessage(jobFor(thread));
+      const job = jobFor(thread);
+      thread.worker.postMessage(job, 'bundle' in job ? [job.bundle.buffer as ArrayBuffer] : []);
     });
   }
 
@@ -97,7 +98,7 @@ export class CheckPool {
   #start(): Thread {
     const options = { workerData: this.#trust, resourceLimits: WORKER_LIMITS };
     const worker = new Worker(new URL('worker.js', import.meta.url), options);
-    const thread: Thread = { worker, waiting: [], keysRevision: null };
+    const thread: Thread = { worker, waiting: [], signersRevision: null };
     worker.on('message', (answers: readonly unknown[]) => thread.waiting.shift()?.(answers));
     // Answers are matched to jobs by their order, so one that cannot be read must still take its place.
     worker.on('messageerror', () => thread.waiting.shift()?.([]));

@@ -5,22 +5,21 @@ import { decodeBundle } from '../../audit/tiles.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
 import { verifyCheckpoint } from '../../verify/log/checkpoint.js';
-import type { DeviceKeys } from '../checks/devices.js';
-import { precheck, type PrecheckTrust } from '../checks/precheck.js';
+import { precheck, type ExpectedSigners, type PrecheckTrust } from '../checks/precheck.js';
 
 export type Job =
-  /** Answered with a `Precheck` or null for each leaf. `keys` is null if they are those of the previous job. */
-  | { readonly bundle: Uint8Array; readonly keys: DeviceKeys | null }
+  /** Answered with a `Precheck` or null for each leaf. `signers` is null if they are those of the previous job. */
+  | { readonly bundle: Uint8Array; readonly signers: ExpectedSigners | null }
   /** Answered with whether each note is a published checkpoint. */
   | { readonly notes: readonly Uint8Array[]; readonly policy: CheckpointPolicy };
 
 const trust = workerData as PrecheckTrust;
-let keys: DeviceKeys = new Map();
+let signers: ExpectedSigners = { keys: new Map(), policies: [] };
 
 function answer(job: Job): readonly unknown[] {
   if ('notes' in job) return job.notes.map((note) => verifyCheckpoint(note, job.policy, nodeVerifier).ok);
-  keys = job.keys ?? keys;
-  return (decodeBundle(job.bundle) ?? []).map((leaf) => precheck(leaf, trust, keys));
+  signers = job.signers ?? signers;
+  return precheck(decodeBundle(job.bundle) ?? [], trust, signers);
 }
 
 parentPort?.on('message', (job: Job) => parentPort?.postMessage(answer(job)));

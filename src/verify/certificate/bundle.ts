@@ -9,17 +9,12 @@
 
 import { builtinLeapTable, taiFromPosixNs } from '../../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
-import {
-  readCertificateRecord,
-  readMeasurementRecord,
-  type AuditSubject,
-  type MeasurementRecord,
-  type RecordedJudgement,
-} from '../log/audit-records.js';
+import { readCertificateRecord, readMeasurementRecord } from '../log/audit-records.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { CheckpointPolicy } from '../log/checkpoint-policy.js';
 import type { Checkpoint, CheckpointLines } from '../log/checkpoint.js';
-import { sha256, type SignatureVerifier } from '../../base/crypto.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import { claimsOf, sameConfirmation, sameMethod, sameNumbers, sameSubject } from './claims.js';
 import { isBackdated, isDatedAhead } from './dating.js';
 import type { Genesis } from '../genesis.js';
 import {
@@ -139,6 +134,7 @@ function bindingFaults({ statement, signer }: VerifiedStatement, bundle: Receipt
   const { measurement, issuance } = bundle;
   const measured = readMeasurementRecord(measurement.leaf);
   const issued = readCertificateRecord(issuance.leaf);
+  const claims = claimsOf(statement);
   const checks: readonly (readonly [holds: boolean, ...fault: Fault])[] = [
     [
       statement.serial === measurement.index,
@@ -151,22 +147,22 @@ function bindingFaults({ statement, signer }: VerifiedStatement, bundle: Receipt
       'the certificate was made from another measurement record',
     ],
     [
-      measured !== null && sameSubject(measured, statement),
+      measured !== null && sameSubject(measured, claims),
       'OTHER_MEASUREMENT',
       'the measurement record is of another device, audit or node',
     ],
     [
-      measured !== null && sameNumbers(measured.judgement, statement),
+      measured !== null && sameNumbers(measured, claims),
       'OTHER_MEASUREMENT',
       'the certificate states other numbers than the measurement record',
     ],
     [
-      measured !== null && sameConfirmation(measured, statement),
+      measured !== null && sameConfirmation(measured, claims),
       'OTHER_MEASUREMENT',
       'the certificate says otherwise than the measurement record what other nodes and monitors said of the clock',
     ],
     [
-      measured !== null && sameMethod(measured, statement),
+      measured !== null && sameMethod(measured, claims),
       'OTHER_MEASUREMENT',
       'the certificate and the measurement record disagree on whether the audit was by token, or on the unit',
     ],
@@ -176,7 +172,7 @@ function bindingFaults({ statement, signer }: VerifiedStatement, bundle: Receipt
       'the issuance record is not that of this certificate',
     ],
     [
-      issued !== null && sameSubject(issued, statement) && issued.measurement === measurement.index,
+      issued !== null && sameSubject(issued, claims) && issued.measurement === measurement.index,
       'OTHER_ISSUANCE',
       'the issuance record is of another device, audit, node or measurement',
     ],
@@ -221,38 +217,6 @@ function datingFaults(
   }
   return [];
 }
-
-const sameSubject = (record: AuditSubject, { audited, auditor, sequence }: TimeAuditStatement): boolean =>
-  record.device === audited.device && record.node === auditor.node && record.sequence === sequence;
-
-const sameNumbers = (judged: RecordedJudgement, { verdict, result, legs }: TimeAuditStatement): boolean =>
-  judged.verdict === verdict &&
-  judged.low === result.low &&
-  judged.high === result.high &&
-  judged.tsaLow === legs.tsaMinusTaa.low &&
-  judged.tsaHigh === legs.tsaMinusTaa.high &&
-  judged.delay === legs.tsaMinusTaa.delay;
-
-const sameConfirmation = (
-  { peers, anomaly }: MeasurementRecord,
-  { confirmation }: TimeAuditStatement,
-): boolean => confirmation === null || (confirmation.peers === peers && confirmation.anomaly === anomaly);
-
-function sameMethod(
-  { tokenAudit: recorded }: MeasurementRecord,
-  { tokenAudit }: TimeAuditStatement,
-): boolean {
-  if (recorded === null || tokenAudit === undefined) return recorded === null && tokenAudit === undefined;
-  return recorded.unitKey !== null && equalBytes(sha256(recorded.unitKey), tokenAudit.unit);
-}
-
-/** Whether a statement agrees with its measurement record. */
-export const matchesMeasurement = (statement: TimeAuditStatement, measured: MeasurementRecord): boolean =>
-  sameSubject(measured, statement) &&
-  sameNumbers(measured.judgement, statement) &&
-  sameConfirmation(measured, statement) &&
-  sameMethod(measured, statement) &&
-  measured.policyVersion === statement.policy.version;
 
 const receiptCodes: Readonly<Record<ReceiptReason, BundleRefusalCode>> = {
   missing: 'RECEIPT_MISSING',

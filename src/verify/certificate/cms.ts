@@ -19,12 +19,14 @@ import {
   context,
   encode,
   integer,
+  isWrittenAs,
   octetString,
   oid,
   retag,
   sequence,
   setOf,
   writeDer,
+  type DerWriter,
 } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
 import { keyAlgorithm, parseCertificateCached, type Certificate } from '../../base/x509.js';
@@ -41,6 +43,11 @@ export interface SignedContent {
 
 export interface SignedData extends SignedContent {
   readonly signature: Uint8Array;
+}
+
+export interface ReadSignedData extends SignedData {
+  /** What the signature is over: see `signedAttributes`. */
+  readonly attributes: Uint8Array;
 }
 
 export class CmsError extends CodedError<'CMS_MALFORMED' | 'SIGNATURE_WRONG'> {
@@ -96,38 +103,48 @@ export function signedAttributes(contentType: string, content: Uint8Array, signe
 }
 
 /** ContentInfo with the signature in place. Deterministic: the same parts give the same bytes. */
-export function assembleSignedData(parts: SignedData): Uint8Array {
-  const { contentType, content, signer, authorities, signature } = parts;
-  const attributes = signedAttributes(contentType, content, signer);
-  // They are signed as a SET OF, but stored under [0] (RFC 5652 §5.4).
-  attributes[0] = TAG_0;
-  return writeDer((out) => {
-    const within = (tag: number, write: () => void): void => {
-      const from = out.begin(tag);
-      write();
-      out.end(from);
-    };
-    const signedData = (): void => {
-      out.integer(3);
-      out.element(Tag.set, sha256Identifier);
-      within(Tag.sequence, () => {
-        out.raw(oid(contentType));
-        within(TAG_0, () => out.element(Tag.octetString, content));
-      });
-      if (authorities.length === 0) out.element(TAG_0, signer.der);
-      else out.raw(retag(TAG_0, setOf(signer.der, ...authorities.map(({ der }) => der))));
-      within(Tag.set, () => within(Tag.sequence, signerInfo));
-    };
-    const signerInfo = (): void => {
-      out.raw(partsOf(contentType, signer).signerInfo);
-      out.raw(attributes);
-      out.raw(ecdsaIdentifier);
-      out.element(Tag.octetString, signature);
-    };
+export const assembleSignedData = (parts: SignedData): Uint8Array =>
+  writeDer((out) => writeSignedData(out, withAttributes(parts)));
+
+/** The parts with their signed attributes if `der` is exactly their encoding; otherwise null. */
+export function matchSignedData(der: Uint8Array, parts: SignedData): ReadSignedData | null {
+  const data = withAttributes(parts);
+  return isWrittenAs(der, (out) => writeSignedData(out, data)) ? data : null;
+}
+
+const withAttributes = (parts: SignedData): ReadSignedData => ({
+  ...parts,
+  attributes: signedAttributes(parts.contentType, parts.content, parts.signer),
+});
+
+function writeSignedData(out: DerWriter, data: ReadSignedData): void {
+  const { contentType, content, signer, authorities, attributes, signature } = data;
+  const within = (tag: number, write: () => void): void => {
+    const from = out.begin(tag);
+    write();
+    out.end(from);
+  };
+  const signedData = (): void => {
+    out.integer(3);
+    out.element(Tag.set, sha256Identifier);
     within(Tag.sequence, () => {
-      out.raw(oid(oids.signedData));
-      within(TAG_0, () => within(Tag.sequence, signedData));
+      out.oid(contentType);
+      within(TAG_0, () => out.element(Tag.octetString, content));
     });
+    if (authorities.length === 0) out.element(TAG_0, signer.der);
+    else out.raw(retag(TAG_0, setOf(signer.der, ...authorities.map(({ der }) => der))));
+    within(Tag.set, () => within(Tag.sequence, signerInfo));
+  };
+  const signerInfo = (): void => {
+    out.raw(partsOf(contentType, signer).signerInfo);
+    // They are signed as a SET OF, but stored under [0] (RFC 5652 §5.4).
+    out.element(TAG_0, attributes.subarray(new DerReader(attributes).skip(Tag.set)));
+    out.raw(ecdsaIdentifier);
+    out.element(Tag.octetString, signature);
+  };
+  within(Tag.sequence, () => {
+    out.oid(oids.signedData);
+    within(TAG_0, () => within(Tag.sequence, signedData));
   });
 }
 
@@ -142,25 +159,34 @@ export function trailingSignature(der: Uint8Array): Uint8Array | null {
 }
 
 /** Extracts the parts. Does not verify the signature. @throws CmsError, CertificateError */
-export function readSignedData(der: Uint8Array): SignedData {
+export function readSignedData(der: Uint8Array): ReadSignedData {
   let parts: SignedData;
   try {
     parts = parseParts(der);
-    if (keyAlgorithm(parts.signer.spki) !== algorithm)
-      throw new DerError('the signer’s key is not ECDSA P-256');
+    if (!hasStatementKey(parts.signer)) throw new DerError('the signer’s key is not ECDSA P-256');
   } catch (cause) {
     if (!(cause instanceof DerError)) throw cause;
     throw malformed(cause.message, cause);
   }
-  if (!equalBytes(assembleSignedData(parts), der))
-    throw malformed('it is not in the one form that is defined');
-  return parts;
+  const data = matchSignedData(der, parts);
+  if (data === null) throw malformed('it is not in the one form that is defined');
+  return data;
 }
 
+const statementSigners = new WeakSet<Certificate>();
+
+/** Whether the certificate's key is of the one algorithm that signs statements. @throws CertificateError, DerError */
+export function hasStatementKey(signer: Certificate): boolean {
+  if (!statementSigners.has(signer) && keyAlgorithm(signer.spki) === algorithm) statementSigners.add(signer);
+  return statementSigners.has(signer);
+}
+
+export const isSignatureValid = (data: ReadSignedData, verifier: SignatureVerifier): boolean =>
+  verifier.verify(algorithm, data.signer.spki, data.attributes, data.signature);
+
 /** Verifies the signature over the content. @throws CmsError when it is wrong */
-export function requireSignature(data: SignedData, verifier: SignatureVerifier): void {
-  const signed = signedAttributes(data.contentType, data.content, data.signer);
-  if (verifier.verify(algorithm, data.signer.spki, signed, data.signature)) return;
+export function requireSignature(data: ReadSignedData, verifier: SignatureVerifier): void {
+  if (isSignatureValid(data, verifier)) return;
   throw new CmsError(
     'SIGNATURE_WRONG',
     'the signature is not that of the certificate’s key over this content',

@@ -9,10 +9,13 @@ import { posixSeconds } from '../../base/calendar.js';
 import {
   CmsError,
   assembleSignedData,
+  hasStatementKey,
+  matchSignedData,
   trailingSignature,
   readSignedData,
   requireSignature,
   signedAttributes,
+  type ReadSignedData,
   type SignedData,
 } from './cms.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
@@ -30,7 +33,6 @@ import {
 import {
   CertificateError,
   checkChain,
-  keyAlgorithm,
   parseCertificateCached,
   type Certificate,
   type CertificateRefusal,
@@ -115,15 +117,38 @@ export function verifyStatement(
   verifier: SignatureVerifier,
 ): StatementVerification {
   try {
-    return verify(cms, trust, verifier);
+    const data = readSignedData(cms);
+    requireSignature(data, verifier);
+    return verifyContent(data, trust, verifier);
   } catch (error) {
     return refusalOf(error);
   }
 }
 
-function verify(cms: Uint8Array, trust: StatementTrust, verifier: SignatureVerifier): StatementVerification {
-  const data = readSignedData(cms);
-  requireSignature(data, verifier);
+/**
+ * All checks of `verifyStatement` except one: the caller still has to check `isSignatureValid(data)`. Never throws.
+ * @returns null if any of them fails
+ */
+export function verifyExceptSignature(
+  cms: Uint8Array,
+  trust: StatementTrust,
+  verifier: SignatureVerifier,
+): { readonly data: ReadSignedData; readonly statement: TimeAuditStatement } | null {
+  try {
+    const data = readSignedData(cms);
+    const verified = verifyContent(data, trust, verifier);
+    return verified.ok ? { data, statement: verified.statement } : null;
+  } catch (error) {
+    refusalOf(error);
+    return null;
+  }
+}
+
+function verifyContent(
+  data: SignedData,
+  trust: StatementTrust,
+  verifier: SignatureVerifier,
+): StatementVerification {
   const statement = decodeContent(data, trust.understood);
   if (isMislabelled(statement.measuredAt)) {
     const { taiMinusUtc } = statement.measuredAt;
@@ -186,13 +211,12 @@ function expectedData(
   cms: Uint8Array,
   statementDer: Uint8Array,
   signerCertificate: Uint8Array,
-): SignedData | null {
+): ReadSignedData | null {
   const signature = trailingSignature(cms);
   const signer = parseCertificateCached(signerCertificate);
-  if (signature === null || keyAlgorithm(signer.spki) !== 'ecdsa-p256-sha256') return null;
+  if (signature === null || !hasStatementKey(signer)) return null;
   const contentType = taaOids.timeAuditStatement;
-  const data = { contentType, content: statementDer, signer, authorities: [], signature };
-  return equalBytes(assembleSignedData(data), cms) ? data : null;
+  return matchSignedData(cms, { contentType, content: statementDer, signer, authorities: [], signature });
 }
 
 /** Whether the certificate is valid as evidence at an instant: from ≤ instant < to. */

@@ -2,11 +2,12 @@
 
 import test from 'ava';
 import { isCheck, restoreChecks, saveChecks } from '../../../../src/auditor/checks/check-state.js';
-import { precheck } from '../../../../src/auditor/checks/precheck.js';
+import { precheck, type Precheck } from '../../../../src/auditor/checks/precheck.js';
 import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
 import { S } from '../../../support/authority/cluster.js';
+import { TokenAuditedDevice } from '../../../support/authority/token-device.js';
 import { AuditedDevice, DAY } from '../../../support/verify/audited-device.js';
 import { genesisFixture } from '../../../support/verify/genesis-fixture.js';
 
@@ -87,15 +88,15 @@ test('a precheck changes no finding: not with altered records, nor with a key th
   tsa.audit();
   const audit = cluster.leaves.slice(-3);
   tsa.order({ command: 'suspendCredential', device, spki: key.spki, reason: 'lost' });
-  const keys = new Map([[device, [{ spki: key.spki, suspended: false }]]]);
+  const keys = new Map([[device, [{ id: 1, spki: key.spki, suspended: false }]]]);
+  const precheckAll = (leaves: readonly Uint8Array[]) => precheck(leaves, genesis, { keys, policies: [] });
   const faultsOf = (leaves: readonly Uint8Array[], isPrechecked: boolean) => {
     const checks = new RecordChecks(genesis);
-    return leaves.map((leaf, i) =>
-      checks.inspect(i, leaf, isPrechecked ? precheck(leaf, genesis, keys) : null),
-    );
+    const known = isPrechecked ? precheckAll(leaves) : [];
+    return leaves.map((leaf, i) => checks.inspect(i, leaf, known[i]));
   };
   t.deepEqual(
-    audit.map((leaf) => Object.keys(precheck(leaf, genesis, keys) ?? {})),
+    precheckAll(audit).map((known) => Object.keys(known ?? {})),
     [['signedWith'], [], ['certificate']],
   );
   const next = encode(new Map([...(decode(audit[0] as Uint8Array) as CborMap), ['sequence', 3]]));
@@ -105,4 +106,36 @@ test('a precheck changes no finding: not with altered records, nor with a key th
       const altered = cluster.leaves.map((one) => (one === leaf ? leaf.with(at, (leaf[at] ?? 0) ^ 1) : one));
       t.deepEqual(faultsOf(altered, true), faultsOf(altered, false));
     }
+});
+
+test('a precheck of tokens changes no finding, and counts only under the policy of their checkpoint', (t) => {
+  const tsa = new TokenAuditedDevice();
+  const at = tsa.audit().leaf ?? 0;
+  const { genesis } = tsa.keyed;
+  const before = new RecordChecks(genesis);
+  for (const [index, leaf] of tsa.cluster.leaves.slice(0, at).entries()) before.inspect(index, leaf);
+  const saved = saveChecks(before);
+  const faultOf = (leaf: Uint8Array, known: Precheck | null): string | null => {
+    const checks = new RecordChecks(genesis);
+    restoreChecks(checks, saved);
+    return checks.inspect(at, leaf, known);
+  };
+  const precheckOf = (leaf: Uint8Array) => precheck([leaf], genesis, before.expectedSigners)[0] ?? null;
+  const measurement = tsa.cluster.leaves[at] as Uint8Array;
+  const known = precheckOf(measurement);
+  t.like(known, { tokens: { policy: 0 } });
+  t.is(faultOf(measurement, known), null);
+  const altered = Array.from({ length: Math.floor(measurement.length / 97) }, (_, n) =>
+    measurement.with(97 * n, (measurement[97 * n] ?? 0) ^ 1),
+  );
+  const faults = altered.map((leaf) => faultOf(leaf, null));
+  t.deepEqual(
+    altered.map((leaf) => faultOf(leaf, precheckOf(leaf))),
+    faults,
+  );
+  const forged = altered[
+    faults.findIndex((fault) => fault?.includes('is not signed by the stated unit'))
+  ] as Uint8Array;
+  t.is(faultOf(forged, known), null, 'the work of a precheck is not repeated');
+  t.regex(faultOf(forged, { tokens: { size: known?.tokens?.size ?? 0, policy: 1 } }) ?? '', /is not signed/);
 });

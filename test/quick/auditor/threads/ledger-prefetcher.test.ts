@@ -10,7 +10,7 @@ const policy = testPolicy();
 const poolOf = (threads: number): CheckPool =>
   new CheckPool(
     { clusterId: 'taa.example', trustAnchors: [] },
-    { deviceKeys: { keys: new Map(), revision: 0 } },
+    { expectedSigners: { keys: new Map(), policies: [], revision: 0 } },
     threads,
   );
 const noteOf = (size: number, signers: readonly string[]): Uint8Array =>
