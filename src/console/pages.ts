@@ -12,11 +12,22 @@ import { tsasPage } from './routes/tsas.js';
 
 /**
  * @param genesisFile the root of trust for proofs; if undefined, a node's genesis is used
+ * @param tsaRoots DER roots of outside services; with them, the evidence of a moment names its outside time-stamps
  * @throws CliError
  */
-export function consolePages(genesisFile: string | undefined): readonly ConsolePage[] {
+export function consolePages(
+  genesisFile: string | undefined,
+  tsaRoots: readonly Uint8Array[] | null = null,
+): readonly ConsolePage[] {
   // Report a wrong file now, instead of later as a failed proof.
   if (genesisFile !== undefined) readGenesisFile(genesisFile);
   const genesis = genesisFile === undefined ? null : readFileOf('--genesis', genesisFile, fileKinds.genesis);
-  return [overviewPage, clocksPage, tsasPage(genesis), registerPage, reportsPage(genesis), logPage(genesis)];
+  return [
+    overviewPage,
+    clocksPage,
+    tsasPage(genesis, tsaRoots),
+    registerPage,
+    reportsPage(genesis),
+    logPage(genesis),
+  ];
 }

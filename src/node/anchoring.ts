@@ -26,6 +26,12 @@ const TIMEOUT = durNs(15n * NS_PER_S);
 /** Tokens may cost money, so a node waits this long after an attempt even if it did not reach the log. */
 const MIN_PAUSE = 10n * MINUTE;
 
+/**
+ * After an outage, a node first hears whose turn it is, and the records of the outage are published. A checkpoint without them would be
+ * refused as not recent, and the token would be wasted.
+ */
+const WAIT_AFTER_OUTAGE = 2n * NS_PER_S;
+
 const TOO_LONG: TsaProblem = {
   failure: 'TSA_BAD_RESPONSE',
   detail: `more than ${MAX_ANCHOR_RESPONSE} bytes`,
@@ -45,6 +51,7 @@ export class Anchoring {
   /** By URL, the attempt for which the alarm was last raised. */
   readonly #alarmed = new Map<string, bigint>();
   #scanAt = 0n;
+  #ableSince: bigint | null = null;
   #isStopped = false;
 
   constructor(node: NodeContext, transport: TsaTransport) {
@@ -82,7 +89,9 @@ export class Anchoring {
     const { options, clusterTime, condition, components } = this.#node;
     const { authority, raft, publication } = components();
     const hasTime = state === 'synchronised' || state === 'holdover';
-    if (!hasTime || raft.status().leader === null || condition.has('NOT_PUBLISHED')) return null;
+    const isAble = hasTime && raft.status().leader !== null && !condition.has('NOT_PUBLISHED');
+    this.#ableSince = isAble ? (this.#ableSince ?? mono) : null;
+    if (this.#ableSince === null || mono - this.#ableSince < WAIT_AFTER_OUTAGE) return null;
     const serving = clusterTime.serving(mono);
     const nodes = authority
       .membership()

@@ -4,7 +4,7 @@
  */
 
 import { withoutArmour } from '../base/base64.js';
-import { equalBytes, hexOf } from '../base/bytes.js';
+import { bytesOf, equalBytes, hexOf } from '../base/bytes.js';
 import { orNull } from '../base/cbor-reader.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { readInstant } from '../files/written-instant.js';
@@ -22,6 +22,9 @@ import { isBracket, isSignedData, looksLikeToken } from '../verify/file-kinds.js
 import { decodeSignedGenesis, GenesisError, verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
 import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '../verify/moment/index.js';
 import { decodeReceipt } from '../verify/log/receipt.js';
+import type { OutsideEvidence } from '../verify/answer/anchor-messages.js';
+import { readAnchorsFile } from '../verify/moment/anchors.js';
+import { readUnitCertificate } from '../verify/time-stamp-token.js';
 import { isStatusFile, verifyStatus, type VerifiedStatus } from './status.js';
 
 /** The same limit as `taactl` sets for a genesis and for evidence. */
@@ -32,6 +35,8 @@ export type FileKind =
   | 'receipt'
   | 'bracket'
   | 'doubts'
+  | 'anchors'
+  | 'roots'
   | 'certificate'
   | 'token'
   | 'status'
@@ -78,6 +83,7 @@ export type VerifyOutcome =
       readonly trusted: TrustedGenesis;
       readonly judged: JudgedMoment;
       readonly audit: VerifiedBundle | null;
+      readonly outside: OutsideEvidence;
     };
 
 export function recognise(file: Uint8Array): GivenFile {
@@ -87,8 +93,17 @@ export function recognise(file: Uint8Array): GivenFile {
   if (isBracket(bytes)) return { kind: 'bracket', bytes };
   if (orNull(() => decodeReceipt(bytes)) !== null) return { kind: 'receipt', bytes };
   if (isDoubtsFile(bytes)) return { kind: 'doubts', bytes };
+  if (readAnchorsFile(bytes) !== null) return { kind: 'anchors', bytes };
+  if (certificatesIn(file).length > 0) return { kind: 'roots', bytes: file };
   if (looksLikeToken(file)) return { kind: 'token', bytes: file };
   return { kind: isSignedData(bytes) ? 'certificate' : 'unknown', bytes };
+}
+
+/** The X.509 certificates of a PEM file, or the one of a DER file. */
+function certificatesIn(file: Uint8Array): readonly Uint8Array[] {
+  const blocks = new TextDecoder().decode(file).match(/-----BEGIN CERTIFICATE-----[^-]+-----END/g);
+  const all = blocks?.map((block) => withoutArmour(bytesOf(block))) ?? [file];
+  return all.filter((der) => readUnitCertificate(der) !== null);
 }
 
 function isGenesis(bytes: Uint8Array): boolean {
@@ -115,7 +130,7 @@ export function examine(request: VerifyRequest): VerifyOutcome {
   // An unrecognised file may be the one that the visitor meant, and a yes for the other files would seem to apply to it.
   if (count('unknown', 'tooLarge', 'unreadable') > 0) return lacking('knownFiles');
   if (audits + count('status') === 0) return lacking('evidence');
-  const isCrowded = count('status') > 0 && audits + count('token', 'doubts') > 0;
+  const isCrowded = count('status') > 0 && audits + count('token', 'doubts', 'anchors', 'roots') > 0;
   if (isCrowded || (['genesis', 'certificate', 'token', 'status'] as const).some((kind) => count(kind) > 1))
     return lacking('oneOfEach');
   const [genesisFile] = filesOf(request, 'genesis');
@@ -175,10 +190,15 @@ function examineAudits(request: VerifyRequest, trusted: TrustedGenesis): VerifyO
       : null;
   if (audit?.ok === false) return refused(audit);
   if (asked === null) {
-    if (!isOne || audit === null) return lacking('moment');
+    if (!isOne || audit === null || filesOf(request, 'anchors', 'roots').length > 0) return lacking('moment');
     const judged = judgeCertificate(audit, doubts, trust, nodeVerifier);
     return judged.ok ? { is: 'certificate', trusted, judged } : refused(judged);
   }
   const judged = judgeMoment([...evidence, ...doubts], asked, trust, nodeVerifier);
-  return judged.ok ? { is: 'moment', trusted, judged, audit } : refused(judged);
+  const [anchors, roots] = [filesOf(request, 'anchors'), filesOf(request, 'roots')];
+  const outside = {
+    anchors: anchors.length === 0 ? null : anchors.flatMap((file) => readAnchorsFile(file) ?? []),
+    roots: roots.length === 0 ? null : roots.flatMap(certificatesIn),
+  };
+  return judged.ok ? { is: 'moment', trusted, judged, audit, outside } : refused(judged);
 }

@@ -8,6 +8,8 @@ export const kindWords: Readonly<Record<FileKind, Bilingual>> = {
   receipt: bilingual('Receipt', '受領証'),
   bracket: bilingual('Bracket', 'ブラケット'),
   doubts: bilingual('Doubts file', '疑義ファイル'),
+  anchors: bilingual('Anchors file', 'アンカーファイル'),
+  roots: bilingual('Roots of outside services', '外部サービスのルート証明書'),
   certificate: bilingual('Certificate', '時刻差証明書'),
   token: bilingual('Time-stamp token', 'タイムスタンプトークン'),
   status: bilingual('Status of a TAA', 'TAA の稼働状況'),
@@ -43,8 +45,8 @@ export const inputProblemMessages: Readonly<
   moment: [
     bilingual('Which moment?', '時点を指定してください'),
     bilingual(
-      'A bracket, or several receipts, answer for a moment. Add the time-stamp token, or type the moment.',
-      'ブラケットや複数の受領証は、ある時点について回答します。タイムスタンプトークンを追加するか、時点を入力してください。',
+      'A bracket, several receipts and outside time-stamps answer for a moment. Add the time-stamp token, or type the moment.',
+      'ブラケット、複数の受領証、外部タイムスタンプは、ある時点について回答します。タイムスタンプトークンを追加するか、時点を入力してください。',
     ),
   ],
   oneQuestion: [

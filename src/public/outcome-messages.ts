@@ -4,7 +4,6 @@ import { hexOf } from '../base/bytes.js';
 import { taiNs, type TaiNs } from '../time/types.js';
 import type { VerifiedBundle } from '../verify/certificate/bundle.js';
 import type { RecoveredBoundary } from '../verify/members/membership-chain.js';
-import type { JudgedMoment } from '../verify/moment/index.js';
 import type { TimeAuditStatement } from '../verify/certificate/statement.js';
 import {
   instant,
@@ -19,6 +18,7 @@ import {
   type Bilingual,
   type Section,
 } from '../verify/answer/text.js';
+import { describeOutsideEvidence } from '../verify/answer/anchor-messages.js';
 import { methodLine } from '../verify/answer/token-audit-messages.js';
 import type { JudgedCertificate } from '../verify/answer/certificate.js';
 import { leapTableOf } from '../verify/answer/leap-seconds.js';
@@ -46,7 +46,7 @@ export function answerOf(finding: VerifyOutcome, now: TaiNs): Presentation {
     case 'certificate':
       return withGenesisCaveat(certificateAnswer(finding.judged), finding.trusted);
     case 'moment':
-      return withGenesisCaveat(momentAnswer(finding.judged, finding.audit), finding.trusted);
+      return withGenesisCaveat(momentAnswer(finding), finding.trusted);
   }
 }
 
@@ -124,13 +124,18 @@ function certificateAnswer(judged: JudgedCertificate): Presentation {
   return { ...shown, lead: joinSentences(shown.lead, hint) };
 }
 
-function momentAnswer(judged: JudgedMoment, given: VerifiedBundle | null): Presentation {
+function momentAnswer({
+  judged,
+  audit: given,
+  outside,
+}: Extract<VerifyOutcome, { is: 'moment' }>): Presentation {
+  const words = describeMoment(judged);
   const { inForce, before, after } = judged;
   const audits = new Map(
     [given, inForce, before, after].filter((one) => one !== null).map((one) => [one.statement.sequence, one]),
   );
   return toPresentation(
-    describeMoment(judged),
+    { ...words, lines: [...words.lines, ...describeOutsideEvidence(judged, outside).lines] },
     [...audits].sort(([a], [b]) => a - b).map(([, audit]) => audit),
   );
 }

@@ -80,6 +80,16 @@ export { describeCertificate, describeMoment, describeRefusal, type AnswerWords 
 export { doubtsAbout, type Doubt, type DoubtCause, type DoubtQuery } from './doubts/doubt.js';
 export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from './doubts/file.js';
 
+// Outside time-stamps: since when the audits of an answer have existed, under roots that the caller trusts.
+export {
+  judgeAnchors,
+  readAnchorsFile,
+  type AuditAnchor,
+  type JudgedAnchors,
+  type ProvingAnchor,
+} from './moment/anchors.js';
+export { describeAnchors } from './answer/anchor-messages.js';
+
 // The log: checkpoints of a cluster, and proofs in its tree.
 export {
   CheckpointPolicyError,

@@ -56,6 +56,8 @@ export interface RecordCounts {
   readonly recoveries: readonly RecoveredBoundary[];
   /** The first hundred records that need an explanation. */
   readonly alarming: readonly AlarmingRecord[];
+  /** The positions of the `anchor` records, so that verifying them needs no second pass over the log. */
+  readonly anchors: readonly LeafIndex[];
 }
 
 export interface AlarmingRecord {
@@ -102,6 +104,7 @@ export class RecordChecks {
   private readonly register = new RegisterInLog();
   private readonly issuers = new IssuersInLog();
   private readonly alarming: AlarmingRecord[] = [];
+  private readonly anchors: LeafIndex[] = [];
   /** False once a leaf is missing. That leaf may have held a key, order or measurement on which later records depend. */
   private hasAllLeaves = true;
   /** The log entry of the last record, and its cluster time. */
@@ -134,6 +137,7 @@ export class RecordChecks {
       period: this.period,
       recoveries: this.members.recoveries,
       alarming: this.alarming,
+      anchors: this.anchors,
     };
   }
 
@@ -174,6 +178,7 @@ export class RecordChecks {
     const { type } = commonOf(map);
     if (map === null || type === undefined) return 'it is not a record';
     this.byType.set(type, (this.byType.get(type) ?? 0) + 1);
+    if (type === 'anchor') this.anchors.push(index);
     this.#note(index, type, map);
     for (const field of bodyFields) this.#noteBody(index, map.get(field));
     this.#followErasures(type, map);

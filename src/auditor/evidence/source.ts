@@ -15,6 +15,7 @@ import { readDoubtRootRecord } from '../../verify/doubts/lists.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
 import { judgeMoment, type Asked, type MomentQuery } from '../../verify/moment/index.js';
+import { anchorsFileFromLog } from './anchors.js';
 import { bracketFromLog } from './bracket.js';
 import type { DirectoryLog } from '../offline/log.js';
 import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
@@ -40,6 +41,8 @@ export interface EvidenceSource {
   readonly receipt: (sequence: number) => Promise<Uint8Array>;
   readonly bracket: (when: MomentQuery['when']) => Promise<Uint8Array>;
   readonly doubts: () => Promise<FetchedDoubts>;
+  /** The anchors file; null if no outside time-stamp under these roots covers an audit of the bracket. */
+  readonly anchors: (bracket: Uint8Array, roots: readonly Uint8Array[]) => Promise<Uint8Array | null>;
   /** Null for a subscriber, who cannot read the records that cause doubts. */
   readonly wholeLog: (Parameters<typeof doubtsFromLog>[0] & LogSource) | null;
   readonly genesisFile: () => Promise<Uint8Array>;
@@ -63,6 +66,7 @@ export function clusterSource(
     receipt: (sequence) => receiptOf(reader, device, sequence),
     bracket: (when) => bracketFromLog(reader, device, when, Number(lastSequence)),
     doubts: () => fetchDoubtsFile(connection, device).catch(failedCall),
+    anchors: (bracket, roots) => anchorsFileFromLog(reader, bracket, roots),
     wholeLog: connection.isOfSubscriber ? null : reader,
     genesisFile: async () => new Uint8Array((await connection.call('GetGenesis', {})).value.genesis),
   };
@@ -76,6 +80,7 @@ export const directorySource = (
   receipt: (sequence) => receiptFromLog(log, client.device, sequence),
   bracket: (when) => bracketFromLog(log, client.device, when),
   doubts: () => doubtsFileFromLog(log, client.device),
+  anchors: (bracket, roots) => anchorsFileFromLog(log, bracket, roots),
   wholeLog: log,
   genesisFile: () => Promise.resolve(log.genesisFile),
 });

@@ -35,6 +35,7 @@ const emptyCounts: RecordCounts = {
   period: null,
   recoveries: [],
   alarming: [],
+  anchors: [],
 };
 
 /** The report of a directory that could not be opened. */

@@ -6,17 +6,30 @@ import { readInstant } from '../../files/written-instant.js';
 import type { Connection } from '../../operator/connection.js';
 import { builtinLeapTable } from '../../time/leap-table.js';
 import { labelOf, parseTypedMoment, utcMomentOf } from '../../verify/answer/leap-seconds.js';
+import { describeAnchors } from '../../verify/answer/anchor-messages.js';
 import { describeMoment } from '../../verify/answer/messages.js';
 import { trustOfGenesis, type VerifiedBundle } from '../../verify/certificate/bundle.js';
 import { verifyGenesis } from '../../verify/genesis.js';
+import { judgeAnchors, readAnchorsFile } from '../../verify/moment/anchors.js';
 import { judgeMoment } from '../../verify/moment/index.js';
 import { jsonHandler, Refusal, fileHandler, type RequestFields, type Handler } from '../route.js';
 import * as api from '../view/tsas/evidence-api.js';
 import { clientOf } from './devices.js';
 
-/** @param genesis the genesis that the user trusts; null to use a node's */
-export const evidenceRoutes = (genesis: Uint8Array | null): readonly Handler[] => [
-  jsonHandler(api.evidence, (query, { connection }) => evidenceOf(query, connection, genesis)),
+type Roots = readonly Uint8Array[] | null;
+
+/**
+ * @param genesis the genesis that the user trusts; null to use a node's
+ * @param roots those of the outside services that the user trusts; null to say nothing of anchors
+ */
+export const evidenceRoutes = (genesis: Uint8Array | null, roots: Roots): readonly Handler[] => [
+  jsonHandler(api.evidence, (query, { connection }) => evidenceOf(query, connection, genesis, roots)),
+  fileHandler(api.anchorsFile, async (query, { connection }) => {
+    const { source, when, fileName } = await readMomentQuery(query, connection);
+    const bytes = roots && (await source.anchors(await source.bracket(when), roots));
+    if (bytes === null) throw new Refusal('NOT_FOUND', 'no outside time-stamp covers these audits yet');
+    return { name: `${fileName}.anchors`, bytes };
+  }),
   fileHandler(api.evidenceFile, async (query, { connection }) => {
     const { source, question, when, fileName } = await readMomentQuery(query, connection);
     return { name: `${fileName}.bracket`, bytes: (await evidenceOfMoment(source, question, when)).bracket };
@@ -34,7 +47,7 @@ async function readMomentQuery(query: RequestFields<api.Moment>, connection: Con
   const when = utcMomentOf(question.atUtc, question.isLeapSecond);
   const source = clusterSource(connection, await clientOf(connection, query.text('device')));
   const label = labelOf(when);
-  // Both files have one name, so that `taactl cert verify` finds the doubts beside the bracket.
+  // All files have one name, so that `taactl cert verify` finds the others beside the bracket.
   return {
     source,
     question,
@@ -51,9 +64,14 @@ async function evidenceOf(
   query: RequestFields<api.Moment>,
   connection: Connection,
   own: Uint8Array | null,
+  roots: Roots,
 ): Promise<api.Evidence> {
   const { source, question, when, label } = await readMomentQuery(query, connection);
-  const { name, files, fetched, inLog, genesisFile } = await evidenceOfMoment(source, question, when);
+  const { name, bracket, files, fetched, inLog, genesisFile } = await evidenceOfMoment(
+    source,
+    question,
+    when,
+  );
   const { genesis } = verifyGenesis(own ?? genesisFile, nodeVerifier);
   const judged = judgeMoment(files, question, trustOfGenesis(genesis), nodeVerifier, inLog);
   if (!judged.ok)
@@ -61,6 +79,10 @@ async function evidenceOf(
       ? new Refusal('MALFORMED_MESSAGE', judged.message)
       : new Refusal('PROOF_INVALID', `the evidence does not verify: ${judged.message}`);
   const { tone, title, scope, lines } = describeMoment(judged, name);
+  const anchors = roots && (await source.anchors(bracket, roots));
+  const outside = roots
+    ? describeAnchors(judgeAnchors(judged, (anchors && readAnchorsFile(anchors)) ?? [], roots))
+    : [];
   return {
     name,
     moment: label,
@@ -70,8 +92,13 @@ async function evidenceOf(
     tone: tones[tone],
     title,
     scope,
-    lines: lines.map(({ label, text, tone = 'plain' }) => ({ label, text, tone: tones[tone] })),
+    lines: [...lines, ...outside].map(({ label, text, tone = 'plain' }) => ({
+      label,
+      text,
+      tone: tones[tone],
+    })),
     hasDoubtsFile: fetched.ok,
+    hasAnchorsFile: anchors !== null,
     before: judged.before && auditIn(judged.before),
     after: judged.after && auditIn(judged.after),
   };

@@ -28,7 +28,10 @@ const deviceOrderHandler = (route: typeof api.stop, command: 'stopClient' | 'rel
     };
   });
 
-export const tsasPage = (genesis: Uint8Array | null): ConsolePage => ({
+export const tsasPage = (
+  genesis: Uint8Array | null,
+  tsaRoots: readonly Uint8Array[] | null = null,
+): ConsolePage => ({
   id: 'tsas',
   title: { en: 'TSAs', ja: 'TSA' },
   module: 'view/tsas/page.js',
@@ -39,7 +42,7 @@ export const tsasPage = (genesis: Uint8Array | null): ConsolePage => ({
     }),
     jsonHandler(api.device, (query, { connection }) => detailsOf(connection, query.text('device'))),
     jsonHandler(api.deviceHistory, (query, { connection }) => readDeviceHistory(query, connection)),
-    ...evidenceRoutes(genesis),
+    ...evidenceRoutes(genesis, tsaRoots),
     deviceOrderHandler(api.stop, 'stopClient'),
     deviceOrderHandler(api.release, 'releaseClient'),
   ],

@@ -70,8 +70,10 @@ export async function ownEvidence(
   scope: CallerScope,
 ) {
   const { device, type, node, person, newest } = request;
-  scope.requireDevice(textOf('device', device, 64));
-  if (type + node + person !== '')
+  // An anchor says nothing about any subscriber, and dates the evidence of all.
+  const isForAnchors = type === 'anchor' && device + node + person === '';
+  if (!isForAnchors) scope.requireDevice(textOf('device', device, 64));
+  if (!isForAnchors && type + node + person !== '')
     throw new MalformedMessage('device', 'it is the only filter for subscribers');
   const size = backend.log.size();
   const [start, end] = [countOf('start', request.start), Math.min(countOf('end', request.end) || size, size)];
@@ -82,7 +84,9 @@ export async function ownEvidence(
   const found = await handleFindEntries(backend, { ...request, start: String(from), end: String(to) });
   const rest = to - from === end - start ? 0 : newest ? from : to;
   return {
-    entries: found.entries.filter(({ leaf }) => deviceIn(leaf) === device),
+    entries: found.entries.filter(({ leaf }) =>
+      isForAnchors ? recordOf(leaf, 'anchor') !== null : deviceIn(leaf) === device,
+    ),
     next: found.next === 0 ? rest : found.next,
     size: found.size,
   };

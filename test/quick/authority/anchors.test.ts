@@ -1,7 +1,8 @@
 /** Outside time-stamps on checkpoints: what apply records and refuses, and what an auditor concludes from them. */
 
 import test from 'ava';
-import { surveyAnchors, type AnchorLog } from '../../../src/auditor/anchors.js';
+import { readAnchorRecord, surveyAnchors } from '../../../src/auditor/anchors.js';
+import type { ProofSource } from '../../../src/auditor/evidence/leaf-proof.js';
 import { anchorRequest, isOverdue, nextAttemptAt } from '../../../src/authority/anchors.js';
 import { bytesOf, concat } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
@@ -34,16 +35,13 @@ function pathOf(index: number, leaves: Leaves): Leaves {
 }
 
 function survey(leaves: Leaves, roots = [outside.root]) {
-  const log: AnchorLog = {
+  const log: ProofSource = {
     checkpoint: () => Promise.reject(new Error('not needed')),
     inclusionProof: (index, size) =>
       Promise.resolve({ leaf: leaves[index] as Uint8Array, path: pathOf(index, leaves.slice(0, size)) }),
-    leaves: async function* (start, end) {
-      for (let index = start; index < end; index++)
-        yield await Promise.resolve({ index, leaf: leaves[index] as Uint8Array });
-    },
   };
-  return surveyAnchors(log, { size: leaves.length, root: rootOf(leaves) }, roots);
+  const anchors = leaves.flatMap((leaf, index) => readAnchorRecord(index, leaf)?.leaf ?? []);
+  return surveyAnchors(log, { size: leaves.length, root: rootOf(leaves) }, anchors, roots);
 }
 
 function anchoredCluster() {

@@ -6,6 +6,11 @@ import { overview } from '../../../src/console/view/overview/api.js';
 import * as tsas from '../../../src/console/view/tsas/api.js';
 import * as evidenceApi from '../../../src/console/view/tsas/evidence-api.js';
 import { DAY, HOUR, SECOND, YEAR } from '../../../src/console/view/window.js';
+import { anchorRequest } from '../../../src/authority/anchors.js';
+import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
+import { createUnit } from '../../../src/lab/rfc3161/unit.js';
+import { readAnchorsFile } from '../../../src/verify/index.js';
+import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
 import { durNs } from '../../../src/time/types.js';
 import { MS, S } from '../../support/authority/cluster.js';
 import { comparison } from '../../support/authority/confirmation-story.js';
@@ -99,6 +104,26 @@ test.serial('evidence is held to the genesis that the person gave, whichever the
   const another = new Uint8Array(readFileSync(fixture('formats/bracket-genesis.cbor')));
   t.is(await refusalOf(under(another)), 'failed PROOF_INVALID');
 });
+
+test.serial(
+  'with roots, a subscriber sees the outside time-stamp on its evidence, and gets its file',
+  async (t) => {
+    const [anchored, service] = [new TwoSubscribers(7), 'https://outside.example/'];
+    const unit = createUnit('Outside', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 });
+    anchored.order({ command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, anchors: [service] } });
+    const moment = { device: anchored.device, at: label(anchored.audit() + S) };
+    anchored.wait(60n * S);
+    const { note: checkpoint } = await anchored.log().checkpoint(0);
+    const request = encodeTimeStampRequest(anchorRequest(checkpoint));
+    const response = answerTimeStampRequest(request, unit, anchored.cluster.now - 37n * S);
+    anchored.cluster.propose('n1', { kind: 'anchor', service, checkpoint, response });
+    const { ask } = await consoleOf(t, anchored, await nodeOf(t, anchored), 'subscriber', null, [unit.root]);
+    const { lines, hasAnchorsFile } = await ask(evidenceApi.evidence, moment);
+    t.regex(lines.at(-1)?.text.en ?? '', /^The log held audit 1 at .*Outside/);
+    const { base64 } = await ask(evidenceApi.anchorsFile, moment);
+    t.deepEqual([hasAnchorsFile, readAnchorsFile(Buffer.from(base64, 'base64'))?.length], [true, 1]);
+  },
+);
 
 test.serial('one excursion of a clock is seen at every zoom from a year to a second', async (t) => {
   const { ask } = await consoleOf(t, world, await nodeOf(t, world), 'auditor');

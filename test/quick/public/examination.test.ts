@@ -57,7 +57,7 @@ test('files are recognised by what they hold, also as PEM', (t) => {
   ];
   t.deepEqual(
     files.map((file) => recognise(file).kind),
-    ['genesis', 'bracket', 'receipt', 'certificate', 'certificate', 'token', 'token', 'unknown', 'unknown'],
+    ['genesis', 'bracket', 'receipt', 'certificate', 'certificate', 'token', 'token', 'roots', 'unknown'],
   );
 });
 

@@ -4,12 +4,14 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { freePorts } from '../../../src/lab/ports.js';
 import { LogReader } from '../../../src/operator/log-reader.js';
+import { signAndSubmit } from '../../../src/operator/submit-order.js';
 import { durNs } from '../../../src/time/types.js';
 import { readMeasurementRecord, readCertificateRecord } from '../../../src/verify/log/audit-records.js';
 import { readSignedData } from '../../../src/verify/certificate/cms.js';
@@ -34,8 +36,9 @@ const MS = 1_000_000n;
 
 const hasTools = hasOpenssl && spawnSync('curl', ['--version']).status === 0;
 const hasJava = hasTools && hasBouncyCastle();
-const needsTools = hasTools ? test.serial : test.serial.skip;
-const needsJava = hasJava ? test.serial : test.serial.skip;
+// The tests mostly wait for audits, and a waiting cluster takes processor time too. So they wait together.
+const needsTools = hasTools ? test : test.skip;
+const needsJava = hasJava ? test : test.skip;
 
 let directory: string;
 let cluster: LabCluster;
@@ -86,9 +89,15 @@ const historyOf = async (name: string): Promise<readonly PastAudit[]> =>
 /** The first audit with this result or reason that is measured after `time`, in POSIX ms. */
 async function auditAfter(name: string, time: number, outcome: string): Promise<PastAudit> {
   const found: PastAudit[] = [];
+  let seen = '';
   await until(`${outcome} of ${name}`, async () => {
-    // Asking ten times a second would take more processor time than the audits.
-    await new Promise((resolve) => setTimeout(resolve, 900));
+    // Each call of taactl opens connections, so it runs only when there is something new.
+    await delay(400);
+    const { clients } = (await cluster.operator.call('ListClients', {})).value;
+    const client = clients.find(({ identity }) => identity.endsWith(`/${name}`));
+    const state = `${client?.lastSequence} ${client?.certifiedSequence}`;
+    if (state === seen) return false;
+    seen = state;
     const matches = ({ utc, result, reason }: PastAudit): boolean =>
       Date.parse(utc) > time && [result, reason].includes(outcome);
     return found.push(...(await historyOf(name)).filter(matches)) > 0;
@@ -206,7 +215,7 @@ needsJava(
 const DEVICES = 25;
 const AUDITS = 200;
 
-needsJava(
+(hasJava ? test.serial : test.serial.skip)(
   'the planted offset lies inside the certified interval in each of 200 audits by token',
   async (t) => {
     t.timeout(600_000);
@@ -218,7 +227,7 @@ needsJava(
       Array.from({ length: DEVICES }, async (_, i) => {
         const url = `${bouncyCastle.url}${i}${i % 4 === 3 ? '?milliseconds' : ''}`;
         await plantOffset(url, offsetOf(i));
-        await register(`planted-${i}`, url, '4s');
+        await register(`planted-${i}`, url, '3s');
       }),
     );
     const planted = new Map<string, bigint>();
@@ -229,7 +238,7 @@ needsJava(
     const certified: TimeAuditStatement[] = [];
     const failed: number[] = [];
     await until(`${AUDITS} certificates`, async () => {
-      await new Promise((resolve) => setTimeout(resolve, 900));
+      await delay(900);
       for await (const { index, leaf } of log.leaves(read, await log.size())) {
         read = index + 1;
         const [measured, issued] = [readMeasurementRecord(leaf), readCertificateRecord(leaf)];
@@ -254,6 +263,10 @@ needsJava(
     );
     t.true(certified.some(({ tokenAudit }) => tokenAudit?.resolution === 1_000n * MS));
     t.true(certified.some(({ tokenAudit }) => tokenAudit?.resolution === MS));
+    // Their audits would go on beside the other tests.
+    const { administrator } = cluster.files;
+    for (const device of planted.keys())
+      await signAndSubmit(cluster.operator, administrator, { command: 'stopClient', device, reason: 'done' });
     await admin('audit', 'verify');
   },
 );

@@ -1,6 +1,11 @@
-/** An operator has a real cluster audit a TSA that asks for a password, changes its URL and its budget, and verifies the log. */
+/**
+ * An operator has a real cluster audit a TSA that asks for a password, changes its URL and its budget, and has the log anchored outside.
+ * An auditor verifies the log and the evidence of a moment.
+ */
 
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
+import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -10,11 +15,13 @@ import test from 'ava';
 import { readWall } from '../../../src/clock/monotonic.js';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { timeStampListener } from '../../../src/lab/rfc3161/server.js';
+import { startTimeStampServer, timeStampListener } from '../../../src/lab/rfc3161/server.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
+import { LogReader } from '../../../src/operator/log-reader.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { wholeLog } from '../../support/cluster/one-node.js';
 import { until } from '../../support/cluster/until.js';
+import { hasOpenssl } from '../../support/openssl.js';
 
 const PASSWORD = 'only-in-the-files-of-the-nodes';
 const AUTHORIZATION = `Basic ${Buffer.from(`taa:${PASSWORD}`).toString('base64')}`;
@@ -29,6 +36,8 @@ const server = createServer((request, response) => {
 let directory: string;
 let cluster: LabCluster;
 let url: string;
+/** A moment between two passes. */
+let moment: string;
 
 test.before(async () => {
   directory = mkdtempSync(join(tmpdir(), 'taa-token-commands-'));
@@ -52,6 +61,11 @@ const taactl = (...args: string[]) => commandLine(cluster)(...args);
 
 const register = (at: string, ...more: string[]) =>
   taactl('client', 'register', '--url', at, '--name', 'appliance', '--subscriber', 's-1', ...more);
+
+function file(name: string, contents: string): string {
+  writeFileSync(join(directory, name), contents);
+  return join(directory, name);
+}
 
 async function device() {
   const [client] = (await cluster.operator.call('ListClients', {})).value.clients;
@@ -84,36 +98,74 @@ test.serial('the password is sent only once the registered URL is the configured
     const [low, high] = [Number(lastLowNs), Number(lastHighNs)];
     return certifiedSequence === lastSequence && low < 0 && high > 0 && high - low <= 100e6;
   });
+  moment = new Date().toISOString();
+  const passed = Number((await device()).lastSequence);
+  await until('a pass after the moment', async () => Number((await device()).certifiedSequence) > passed + 1);
   const output = cluster.names.map((name) => readFileSync(cluster.logFile(name)));
   t.true(output.some((text) => text.includes('TSA_ACCESS_DENIED')));
   for (const bytes of [...output, ...(await wholeLog(cluster, cluster.names[0] ?? ''))])
     t.false(Buffer.from(bytes).includes(PASSWORD));
 });
 
+test.serial('budget and delay limit are changed for the cluster and for one device', async (t) => {
+  t.timeout(300_000);
+  const policy = file('policy.yaml', 'tokenAudit: { maxTokens: 6, maxDelay: 600ms }\n');
+  t.is((await taactl('policy', 'change', policy, '--based-on', '1')).code, 0);
+  t.regex((await taactl('policy', 'show')).out, /audits by token +at most 6 tokens, maximum delay 600/);
+  t.like(await device(), {
+    tokenAudit: { maxTokens: 6 },
+    policy: { maxDelayNs: '600000000', leaseNs: '0' },
+  });
+  const changed = await taactl('client', 'set-policy', 'appliance', '--max-tokens', '4', '--interval', '1h');
+  t.is(changed.code, 0, changed.err);
+  t.like(await device(), { tokenAudit: { maxTokens: 4 } });
+});
+
 test.serial(
-  'budget and delay limit are changed for the cluster and for one device, and the log verifies',
+  'the log is anchored although one service fails, and every answer names the anchor',
   async (t) => {
     t.timeout(300_000);
-    const file = join(directory, 'policy.yaml');
-    writeFileSync(file, 'tokenAudit: { maxTokens: 6, maxDelay: 600ms }\n');
-    t.is((await taactl('policy', 'change', file, '--based-on', '1')).code, 0);
-    t.regex((await taactl('policy', 'show')).out, /audits by token +at most 6 tokens, maximum delay 600/);
-    t.like(await device(), {
-      tokenAudit: { maxTokens: 6 },
-      policy: { maxDelayNs: '600000000', leaseNs: '0' },
-    });
-    const changed = await taactl(
-      'client',
-      'set-policy',
-      'appliance',
-      '--max-tokens',
-      '4',
-      '--interval',
-      '1h',
-    );
+    const outside = await startTimeStampServer();
+    t.teardown(() => outside.close());
+    const change = (text: string) => taactl('policy', 'change', file('policy.yaml', text), '--based-on', '2');
+    t.regex((await change(`anchors: ${outside.url}`)).err, /anchors is a list of URLs/);
+    t.regex((await change('anchors: [ftp://127.0.0.1/]')).err, /write a URL such as/);
+    const changed = await change(`anchors: ["${url}/denied", "${outside.url}"]`);
     t.is(changed.code, 0, changed.err);
-    t.like(await device(), { tokenAudit: { maxTokens: 4 } });
-    const verified = await taactl('audit', 'verify');
+    t.true((await taactl('policy', 'show')).out.includes(outside.url));
+    const log = new LogReader(cluster.operator);
+    await until('a published anchor', async () => {
+      const query = { filter: { type: 'anchor' }, start: 0, end: await log.size(), limit: 1, newest: false };
+      const [anchor] = await log.find(query);
+      return anchor !== undefined && (await log.checkpoint(anchor.index + 1)).size > anchor.index;
+    });
+    const state = ['--state', join(directory, 'verified.state')];
+    t.regex((await taactl('audit', 'verify', ...state)).out, /anchors +1, not verified/);
+
+    const roots = ['--tsa-roots', file('roots.pem', new X509Certificate(outside.unit.root).toString())];
+    // This run does not read the anchor's record again in its pass over the log.
+    const verified = await taactl('audit', 'verify', ...roots, ...state);
     t.is(verified.code, 0, verified.out + verified.err);
+    t.regex(verified.out, /leaves 0–\d+ existed at .*, says "Laboratory TSA" \(leaf \d+\)\n/);
+    t.is((await taactl('archive', 'export', join(directory, 'archive'))).code, 0);
+    const [asked, out] = [['--at', moment, ...roots], join(directory, 'moment')];
+    for (const command of [
+      ['get', 'appliance', '--out', out],
+      ['verify', `${out}.bracket`],
+      ['get', 'appliance', '--out', `${out}-archived`, '--data-dir', join(directory, 'archive')],
+    ]) {
+      const answer = await taactl('cert', ...command, ...asked);
+      t.regex(answer.out + answer.err, /^anchor +The log held audits .* says "Laboratory TSA"\.$/m);
+    }
+    const criteria = (await taactl('compliance', 'status', '--output', 'json')).out;
+    t.regex(criteria, /time-stamped the checkpoint on/);
+    t.regex(criteria, /has time-stamped no checkpoint within two days/);
   },
 );
+
+(hasOpenssl ? test.serial : test.serial.skip)('openssl verifies the anchor in the archive', (t) => {
+  const cwd = join(directory, 'archive', 'anchors');
+  const [note = '', token = ''] = readdirSync(cwd).sort();
+  const check = ['ts', '-verify', '-token_in', '-in', token, '-data', note, '-CAfile', '../../roots.pem'];
+  t.regex(execFileSync('openssl', check, { cwd, encoding: 'utf8', stdio: 'pipe' }), /Verification: OK/);
+});

@@ -96,6 +96,7 @@ export async function consoleOf(
   { servers }: TestServers,
   role: Role,
   genesis: Uint8Array | null = null,
+  tsaRoots: readonly Uint8Array[] | null = null,
 ) {
   const isOfSubscriber = role === 'subscriber';
   const name = isOfSubscriber ? 's-1-a' : role;
@@ -112,7 +113,7 @@ export async function consoleOf(
   const terminal = createConsoleTerminal(keyboard, {
     write: (text) => written.emit('text', screen.push(text)),
   });
-  const pages = [overviewPage, clocksPage, tsasPage(genesis), registerPage, reportsPage(genesis)];
+  const pages = [overviewPage, clocksPage, tsasPage(genesis, tsaRoots), registerPage, reportsPage(genesis)];
   const running = await startConsole({ reach: { connection, credentials }, terminal, pages, port: 0 });
   t.teardown(async () => {
     await running.close();

@@ -1,6 +1,7 @@
-/** The option `--tsa-roots` of `taactl audit verify` and `taactl cert get`, and what they print about outside time-stamps. */
+/** The option `--tsa-roots`, and what `taactl audit verify` prints about outside time-stamps. */
 
-import type { AnchorLog, AnchorReport, Coverage } from '../../../../src/auditor/anchors.js';
+import type { AnchorReport, Coverage } from '../../../../src/auditor/anchors.js';
+import type { ProofSource } from '../../../../src/auditor/evidence/leaf-proof.js';
 import type { AuditReport } from '../../../../src/auditor/audit-report.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { safeText } from '../../../../src/base/safe-text.js';
@@ -15,10 +16,10 @@ const MAX_LINES = 10;
 
 type Rows = readonly (readonly [string, string])[];
 
-export const coverageText = ({ anchor, isLate }: Coverage): string =>
+const coverageText = ({ anchor, isLate }: Coverage): string =>
   `existed at ${posixLabel(anchor.time)}, says "${safeText(anchor.signer)}" (leaf ${anchor.leaf})${isLate ? '; LATE by more than two days: ask why, since a rewritten log can be stamped again' : ''}`;
 
-export const coverageJson = ({ anchor, first, isLate }: Coverage) => ({
+const coverageJson = ({ anchor, first, isLate }: Coverage) => ({
   firstLeaf: String(first),
   lastLeaf: String(anchor.tree.size - 1),
   time: posixLabel(anchor.time),
@@ -35,16 +36,16 @@ export const coverageJson = ({ anchor, first, isLate }: Coverage) => ({
 export async function withAnchors<Report extends AuditReport>(
   report: Report,
   roots: readonly Uint8Array[] | null,
-  withLog: (work: (log: AnchorLog) => Promise<AnchorReport>) => Promise<AnchorReport>,
+  withLog: (work: (log: ProofSource) => Promise<AnchorReport>) => Promise<AnchorReport>,
 ) {
   if (roots === null || report.verdict !== 'intact') {
-    const count = report.records.byType['anchor'] ?? 0;
+    const count = report.records.anchors.length;
     const why = roots === null ? 'give --tsa-roots FILE' : 'the log must be intact first';
     const rows: Rows = count === 0 ? [] : [['anchors', `${count}, not verified: ${why}`]];
     return { report, rows, document: {} };
   }
   const { surveyAnchors } = await import('../../../../src/auditor/anchors.js');
-  const found = await withLog((log) => surveyAnchors(log, report.head, roots));
+  const found = await withLog((log) => surveyAnchors(log, report.head, report.records.anchors, roots));
   const anchors = {
     coverage: found.coverage.map(coverageJson),
     unverified: found.unverified.map(({ leaf, service, reason }) => ({

@@ -1,4 +1,4 @@
-/** Lists the contents of a bracket or a doubts file, for `taactl cert show`. Nothing is verified here. */
+/** Lists the contents of a bracket, a doubts file or an anchors file, for `taactl cert show`. Nothing is verified here. */
 
 import { CborError } from '../../../../src/base/cbor.js';
 import { orNull } from '../../../../src/base/cbor-reader.js';
@@ -8,6 +8,9 @@ import { formatUtc } from '../../../../src/time/utc-label.js';
 import { doubtSentences } from '../../../../src/verify/answer/findings-messages.js';
 import { leapTableOf } from '../../../../src/verify/answer/leap-seconds.js';
 import { readMeasurementRecord, recordOf } from '../../../../src/verify/log/audit-records.js';
+import { posixLabel } from '../../../../src/base/calendar.js';
+import { readAnchorsFile, type ProvingAnchor } from '../../../../src/verify/moment/anchors.js';
+import { readTimeStampToken } from '../../../../src/verify/time-stamp-token.js';
 import { decodeBracket, type Bracket } from '../../../../src/verify/moment/bracket.js';
 import { readCheckpoint } from '../../../../src/verify/log/checkpoint.js';
 import { decodeDoubtsFile, type VerifiedDoubts } from '../../../../src/verify/doubts/file.js';
@@ -28,14 +31,34 @@ interface Contents {
   readonly fields: Fields;
 }
 
-/** Null if the file is neither a bracket nor a doubts file. @throws CliError usage when a part of it cannot be read */
+/** Null if the file is none of these. @throws CliError usage when a part of it cannot be read */
 export function contentsOf(file: string): Contents | null {
   const bytes = readEvidenceFile(file);
   const bracket = orNull(() => decodeBracket(bytes));
   return withFormatErrors(`${file} is damaged`, () => {
     if (bracket !== null) return describeBracket(bracket);
+    const anchors = readAnchorsFile(bytes);
+    if (anchors !== null) return describeAnchorsFile(anchors);
     return isDoubtsFile(bytes) ? describeDoubtsFile(decodeDoubts(bytes)) : null;
   });
+}
+
+function describeAnchorsFile(anchors: readonly ProvingAnchor[]): Contents {
+  const listed = anchors.map(({ checkpoint, token, proofs }) => {
+    const seconds = readTimeStampToken(token)?.seconds;
+    return {
+      time: seconds === undefined ? null : posixLabel(seconds),
+      size: String(readCheckpoint(checkpoint)?.checkpoint.size ?? 0),
+      leaves: proofs.map(({ index }) => String(index)),
+    };
+  });
+  return {
+    document: { kind: 'anchors', anchors: listed },
+    fields: listed.map(({ time, size, leaves }) => [
+      'anchor',
+      `of ${time ?? '-'} on the first ${size} records, with proofs for ${leaves.join(', ')}`,
+    ]),
+  };
 }
 
 type Listed = Pick<VerifiedDoubts, 'device' | 'doubts' | 'asOf' | 'complete'>;

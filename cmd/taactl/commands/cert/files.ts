@@ -16,6 +16,7 @@ import {
   type TimeAuditStatement,
 } from '../../../../src/verify/certificate/statement.js';
 import { isSignedData } from '../../../../src/verify/file-kinds.js';
+import { readAnchorsFile, type ProvingAnchor } from '../../../../src/verify/moment/anchors.js';
 import { isDoubtsFile } from '../../../../src/verify/moment/index.js';
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
 import { readFileOf } from '../../../../src/operator/trust.js';
@@ -64,6 +65,18 @@ function readDoubtsFile(name: string): Uint8Array {
   if (isDoubtsFile(bytes)) return bytes;
   throw usageError(
     `${name} is not a doubts file, or it is damaged or of a newer version; fetch one with taactl cert get DEVICE --doubts-only`,
+  );
+}
+
+/** The contents of --anchors, or else of NAME.anchors beside the evidence; null if there is no such file. */
+export function anchorsOf(evidence: string, option: string | undefined): readonly ProvingAnchor[] | null {
+  const { dir, name } = parse(evidence);
+  const file = option ?? join(dir, `${name}.anchors`);
+  if (option === undefined && !existsSync(file)) return null;
+  const anchors = readAnchorsFile(readEvidenceFile(file, '--anchors'));
+  if (anchors !== null) return anchors;
+  throw usageError(
+    `${file} is not an anchors file, or it is damaged or of a newer version; fetch one with taactl cert get --tsa-roots`,
   );
 }
 

@@ -11,10 +11,11 @@ import type { EvidenceSource, FetchedDoubts } from '../../../../src/auditor/evid
 import { describeRefusal } from '../../../../src/verify/answer/messages.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
 import { isDoubtsFile, readMomentQuery, type Asked } from '../../../../src/verify/moment/index.js';
+import { readAnchorsFile } from '../../../../src/verify/moment/anchors.js';
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
 import type { TimeStampToken } from '../../../../src/verify/time-stamp-token.js';
 import { readEvidenceFile } from './files.js';
-import { answerMoment, momentFromFlags, finalFlag, type AnswerDetails } from './verify.js';
+import { answerMoment, momentFromFlags, finalFlag } from './verify.js';
 import { lookUpDevice, selectDevice } from '../../../../src/operator/device-lookup.js';
 import { printAnswer, type Fields } from './moment-text.js';
 import { command } from '../../cli/options.js';
@@ -31,7 +32,7 @@ import { renderFields } from '../../../shared/output/table.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
 import { flag, optionalString } from '../../../shared/options.js';
-import { coverageJson, coverageText, tsaRootsOption } from '../audit/anchors.js';
+import { tsaRootsOption } from '../audit/anchors.js';
 import { readRoots } from '../archive/shared.js';
 
 interface GetFlags extends GlobalFlags {
@@ -62,7 +63,7 @@ export const getCommand = command(
       .option(
         'out',
         optionalString(
-          'writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket; default with --token: its file without the extension',
+          'writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket, with --tsa-roots also OUT.anchors; default with --token: its file without the extension',
         ),
       )
       .option('data-dir', optionalString('from an archive, a backup or a copied data directory')),
@@ -182,8 +183,8 @@ async function getReceipt(flags: GetFlags, session: Session, sequence: number): 
 }
 
 async function getBracket(flags: GetFlags, session: Session, asked: Asked): Promise<void> {
-  const file = `${flags.out}.bracket`;
-  requireNew([file]);
+  const [file, anchorsFile] = [`${flags.out}.bracket`, `${flags.out}.anchors`];
+  requireNew(flags.tsaRoots === undefined ? [file] : [file, anchorsFile]);
   const question = readMomentQuery(asked);
   if ('ok' in question) {
     if (!question.codes.includes('TOKEN_ALTERED')) throw usageError(`--token: ${question.message}`);
@@ -195,17 +196,20 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
   const given = resolveFlags(flags, session).genesis;
   const { evidenceOfMoment } = await import('../../../../src/auditor/evidence/source.js');
   const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
-  const { bracket, fetched, inLog, files, genesisFile, name, anchored } = await withSource(
+  const { bracket, fetched, inLog, files, genesisFile, name, anchors } = await withSource(
     flags,
     session,
     async (source) => {
       const evidence = await evidenceOfMoment(source, asked, question.when);
-      return { ...evidence, anchored: await anchorDetails(source, evidence.bracket, roots) };
+      return { ...evidence, anchors: roots && (await source.anchors(evidence.bracket, roots)) };
     },
     question.token,
   );
   const { writeTogether } = await import('../../../../src/operator/new-files.js');
-  writeTogether([{ file, contents: bracket }]);
+  writeTogether([
+    { file, contents: bracket },
+    ...(anchors ? [{ file: anchorsFile, contents: anchors }] : []),
+  ]);
   const { document, fields, kept } = await writeDoubts(flags, fetched, genesisFile);
   // Without --genesis, the answer depends on trusting the node. The file can be verified again elsewhere.
   const { genesis, hash } =
@@ -217,28 +221,9 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
     {
       name,
       inLog,
-      fields: [['bracket', file], ...fields, ...anchored.fields],
-      document: { bracket: file, ...document, ...anchored.document },
+      ...(roots && { outside: { roots, anchors: (anchors && readAnchorsFile(anchors)) ?? [] } }),
+      fields: [['bracket', file], ...fields, ...(anchors ? [['anchors file', anchorsFile] as const] : [])],
+      document: { bracket: file, ...document, ...(roots && { anchorsFile: anchors && anchorsFile }) },
     },
   );
-}
-
-/** Names the earliest outside time-stamp that covers the bracket. @param roots null if none were given */
-async function anchorDetails(
-  { wholeLog }: EvidenceSource,
-  bracket: Uint8Array,
-  roots: readonly Uint8Array[] | null,
-): Promise<AnswerDetails> {
-  if (roots === null) return { fields: [], document: {} };
-  if (wholeLog === null)
-    throw usageError(
-      "--tsa-roots needs the whole log, which a subscriber cannot read; leave it out, or ask the TAA's auditor",
-    );
-  const { anchorOfBracket } = await import('../../../../src/auditor/anchors.js');
-  const found = await anchorOfBracket(wholeLog, bracket, roots);
-  const text =
-    found === null
-      ? 'no time-stamp under these roots covers the evidence yet'
-      : `the evidence ${coverageText(found)}`;
-  return { fields: [['anchor', text]], document: { anchor: found && coverageJson(found) } };
 }

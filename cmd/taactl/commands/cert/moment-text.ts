@@ -11,6 +11,8 @@ import { methodLine } from '../../../../src/verify/answer/token-audit-messages.j
 import type { Line } from '../../../../src/verify/answer/text.js';
 import type { AnswerWords } from '../../../../src/verify/answer/messages.js';
 import type { Doubt, DoubtPeriod } from '../../../../src/verify/doubts/doubt.js';
+import { posixLabel } from '../../../../src/base/calendar.js';
+import type { JudgedAnchors } from '../../../../src/verify/moment/anchors.js';
 import { isFromTwoSites, widestLimit } from '../../../../src/verify/moment/facts.js';
 import type { JudgedMoment } from '../../../../src/verify/moment/index.js';
 import type { TimeAuditStatement } from '../../../../src/verify/certificate/statement.js';
@@ -130,6 +132,14 @@ export function doubtJson(doubt: Doubt, leapTable: LeapTable): Json {
     },
   };
 }
+
+export const anchorsJson = ({ audits, refused }: JudgedAnchors): Json => ({
+  audits: audits.map(({ sequence, anchor }) => ({
+    sequence,
+    anchor: anchor && { ...anchor, time: posixLabel(anchor.time) },
+  })),
+  refused,
+});
 
 /** For programs: the answers with their reasons, and the audits by number. */
 export const momentJson = (judged: JudgedMoment): Json => {

@@ -24,12 +24,20 @@ import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
 import { verifyDoubts } from '../../../../src/verify/doubts/file.js';
 import type { Genesis } from '../../../../src/verify/genesis.js';
 import { isDoubtsFile, judgeMoment, type Asked } from '../../../../src/verify/moment/index.js';
+import {
+  describeOutsideEvidence,
+  type OutsideEvidence,
+} from '../../../../src/verify/answer/anchor-messages.js';
+import { readAnchorsFile } from '../../../../src/verify/moment/anchors.js';
+import { readRoots } from '../archive/shared.js';
+import { tsaRootsOption } from '../audit/anchors.js';
 import { jsonOf } from '../../cli/answers.js';
 import { describeDoubtsFile } from './contents.js';
-import { doubtsFilesOf, readInputToVerify, isBracket, readEvidenceFile } from './files.js';
+import { anchorsOf, doubtsFilesOf, readInputToVerify, isBracket, readEvidenceFile } from './files.js';
 import { confirmationFields } from './confirmation-text.js';
 import { parseInstant } from '../../cli/durations.js';
 import {
+  anchorsJson,
   answerJson,
   auditFields,
   methodFields,
@@ -71,6 +79,8 @@ export const verifyCommand = command(
         'token',
         optionalString('the same for when this time-stamp token was made (RFC 3161), and who signed it'),
       )
+      .option('tsa-roots', tsaRootsOption)
+      .option('anchors', optionalString('the outside time-stamps; by default NAME.anchors beside FILE'))
       .option('final', finalFlag)
       .conflicts('at', 'token'),
   (flags, session) => {
@@ -79,6 +89,15 @@ export const verifyCommand = command(
     const { genesis, hash } = readGenesisFile(genesisFile);
     const run: Verification = { flags, session, genesis, hash: hexOf(hash), isTheirs: false };
     const named = flags.next === undefined ? [flags.file] : [flags.file, flags.next];
+    if (asked === null && (flags.tsaRoots ?? flags.anchors) !== undefined)
+      throw usageError(
+        '--tsa-roots and --anchors are for the answer about a moment; give --at TIME or --token FILE',
+      );
+    const misplaced = named.find((name) => readAnchorsFile(readEvidenceFile(name)) !== null);
+    if (misplaced !== undefined)
+      throw usageError(
+        `${misplaced} is an anchors file; give it with --anchors, beside a receipt or bracket`,
+      );
     const [file, next] = named.filter((name) => !isDoubtsFile(readEvidenceFile(name)));
     if (file === undefined) {
       if (asked !== null || named.length > 1 || flags.final)
@@ -94,18 +113,22 @@ export const verifyCommand = command(
     );
     const used = doubts.map(({ name }) => ['doubts file', name] as const);
     const lists = doubts.map(({ bytes }) => bytes);
+    const outside = {
+      roots: flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots),
+      anchors: asked && anchorsOf(file, flags.anchors),
+    };
     if (next === undefined && flags.token === undefined && !isBracket(readEvidenceFile(file))) {
       const { certificate, receipt } = readInputToVerify(file, flags.receipt);
       const audit = verifyCertificateBundle(certificate, receipt, trustOfGenesis(genesis), nodeVerifier);
       if (!audit.ok) printRefusal(run, audit);
       else if (asked === null) answerCertificate(run, audit, lists, used);
-      else answerMoment(run, [receipt ?? NOTHING, ...lists], asked, detailsOf(audit, used));
+      else answerMoment(run, [receipt ?? NOTHING, ...lists], asked, { ...detailsOf(audit, used), outside });
       return;
     }
     if (asked === null)
       throw usageError('give --at TIME or --token FILE: several audits answer for a moment');
     const evidence = [readEvidence(file, flags.receipt), ...(next === undefined ? [] : [readEvidence(next)])];
-    answerMoment(run, [...evidence, ...lists], asked, { fields: used, document: {} });
+    answerMoment(run, [...evidence, ...lists], asked, { fields: used, document: {}, outside });
   },
 );
 
@@ -127,6 +150,7 @@ export interface AnswerDetails {
   readonly name?: string;
   /** Doubts that the log shows and no file proves. */
   readonly inLog?: readonly Doubt[];
+  readonly outside?: OutsideEvidence;
 }
 
 /** The moment that the flags name, or null. */
@@ -162,9 +186,16 @@ export function answerMoment(
     printRefusal(run, judged, details);
     return;
   }
-  const document = { ...details.document, ...verifiedJson(run, judged), moment: momentJson(judged) };
+  const words = describeMoment(judged, details.name);
+  const { lines, found } = describeOutsideEvidence(judged, details.outside ?? { roots: null, anchors: null });
+  const document = {
+    ...details.document,
+    ...verifiedJson(run, judged),
+    moment: momentJson(judged),
+    ...(found && { anchors: anchorsJson(found) }),
+  };
   const fields = [...auditFields(judged), ...details.fields, ...trustFields(run)];
-  printAnswer(run.session, run.flags, describeMoment(judged, details.name), document, fields);
+  printAnswer(run.session, run.flags, { ...words, lines: [...words.lines, ...lines] }, document, fields);
   setExitCode(run, judged);
 }
 

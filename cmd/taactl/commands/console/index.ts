@@ -3,6 +3,8 @@
 import { command } from '../../cli/options.js';
 import { print, resolveFlags, withConnection, type Session } from '../../cli/settings.js';
 import { wholeNumber } from '../../../../src/operator/errors.js';
+import { readRoots } from '../archive/shared.js';
+import { tsaRootsOption } from '../audit/anchors.js';
 
 export const consoleCommand = command(
   'console',
@@ -10,6 +12,7 @@ export const consoleCommand = command(
   (sub) =>
     sub
       .option('port', { type: 'number', default: 0, describe: 'on 127.0.0.1; 0: any that is free' })
+      .option('tsa-roots', tsaRootsOption)
       .option('open', {
         type: 'boolean',
         default: true,
@@ -17,12 +20,13 @@ export const consoleCommand = command(
       }),
   (flags, session) => {
     const port = wholeNumber('--port', flags.port, 0, 65_535);
+    const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
     return withConnection(flags, session, async (reach) => {
       const { startConsole } = await import('../../../../src/console/server.js');
       const { consolePages } = await import('../../../../src/console/pages.js');
       const { openInBrowser } = await import('../../../../src/console/opener.js');
       const { createConsoleTerminal } = await import('../../../shared/console-terminal.js');
-      const pages = consolePages(resolveFlags(flags, session).genesis);
+      const pages = consolePages(resolveFlags(flags, session).genesis, roots);
       const terminal = createConsoleTerminal(process.stdin, session.stderr);
       try {
         const running = await startConsole({ reach, terminal, pages, port });

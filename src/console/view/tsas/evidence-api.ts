@@ -24,6 +24,7 @@ export interface Evidence {
     readonly tone: Tone;
   }[];
   readonly hasDoubtsFile: boolean;
+  readonly hasAnchorsFile: boolean;
   readonly before: EvidenceAudit | null;
   readonly after: EvidenceAudit | null;
 }
@@ -37,4 +38,5 @@ export interface EvidenceAudit {
 
 export const evidence = route<Moment, Evidence>('tsas/evidence');
 export const evidenceFile = fileRoute<Moment>('tsas/evidence-file');
+export const anchorsFile = fileRoute<Moment>('tsas/anchors-file');
 export const doubtsFile = fileRoute<Moment>('tsas/doubts-file');

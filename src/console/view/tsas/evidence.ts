@@ -18,6 +18,7 @@ import {
 } from '../components.js';
 import type { Visit } from '../visit.js';
 import {
+  anchorsFile,
   doubtsFile,
   evidence,
   evidenceFile,
@@ -31,6 +32,7 @@ const evidenceMessages = bilingual({
   en: {
     download: 'Download the evidence',
     downloadDoubts: 'Download the doubts file',
+    downloadAnchors: 'Download the anchors file',
     parts: 'The answer in detail',
     restsOn: 'The certificates on which this rests',
     before: 'Before',
@@ -44,6 +46,7 @@ const evidenceMessages = bilingual({
   ja: {
     download: '証拠をダウンロード',
     downloadDoubts: '疑義ファイルをダウンロード',
+    downloadAnchors: 'アンカーファイルをダウンロード',
     parts: '回答の詳細',
     restsOn: '根拠となる証明書',
     before: '直前',
@@ -88,6 +91,7 @@ export function evidenceView(shown: Evidence, device: string, save: Save, langua
       [untrustedText(shown.name), ' · ', time(shown.moment)],
       button(own.download, () => save(evidenceFile), 'primary'),
       shown.hasDoubtsFile && button(own.downloadDoubts, () => save(doubtsFile)),
+      shown.hasAnchorsFile && button(own.downloadAnchors, () => save(anchorsFile)),
     ),
     banner(shown.tone, shown.title[language], shown.scope && h('p', {}, shown.scope[language])),
     card(own.parts, facts(lines)),
@@ -97,7 +101,11 @@ export function evidenceView(shown: Evidence, device: string, save: Save, langua
         table(own.restsOn, ofAudit, audits, ({ side }) => side),
       ),
     note(shown.isOwnGenesis ? own.verifiedByOwn : own.verified),
-    h('pre', {}, `taactl cert verify FILE.bracket --at ${shown.moment} --genesis GENESIS`),
+    h(
+      'pre',
+      {},
+      `taactl cert verify FILE.bracket --at ${shown.moment} --genesis GENESIS${shown.hasAnchorsFile ? ' --tsa-roots ROOTS' : ''}`,
+    ),
     shown.laboratory && note(own.laboratory),
   ];
 }
