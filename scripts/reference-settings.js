@@ -159,7 +159,7 @@ const configKeys = {
   Keys: {
     'keys.directory': ['The directory with `tls.key`, `issuing.key` and `log.key`.', 'required'],
     'keys.passphraseFile': [
-      'The file with the passphrase of these keys.',
+      'The file with the passphrase of these keys, or `credential:NAME` for a [systemd credential](../guides/ceremony.md#without-an-hsm).',
       'required, except in a laboratory',
     ],
     'keys.ntpFile': [
@@ -172,7 +172,10 @@ const configKeys = {
     ],
     'keys.issuing': ['The [PKCS#11 URI](../guides/hsm.md#naming-a-key) of the issuing key.', '`issuing.key`'],
     'keys.log': ['The PKCS#11 URI of the log key.', '`log.key`'],
-    'keys.pinFile': ['The file with the PIN of the token.', 'the `pin-source` of each URI'],
+    'keys.pinFile': [
+      'The file with the PIN of the token, or `credential:NAME`.',
+      'the `pin-source` of each URI',
+    ],
   },
   Network: {
     'listen.peers': ['The TCP address for the other nodes.', 'required'],

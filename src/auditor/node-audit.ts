@@ -94,7 +94,11 @@ class NodeAudit {
     const { primary, others } = this.#options;
     const { note: newestNote, members } = await primary.reader.checkpoint();
     const newest = this.#verifyCheckpoint(`${primary.node}: newest checkpoint`, newestNote, members);
-    const heads = await Promise.all(others.map((other) => this.#otherHead(other)));
+    const followed = newest === null ? null : membersOf(this.#options.genesis, members, newestNote);
+    const former = followed?.ok === true ? followed.membership.former.map(({ id }) => id) : [];
+    const heads = (
+      await Promise.all(others.map((other) => this.#otherHead(other, former.includes(other.node))))
+    ).filter((head) => head !== undefined);
     if (newest !== null) {
       this.#addTarget(newest, `${primary.node}: checkpoint of size ${newest.size}`, 'rootMismatch');
       for (const head of heads) {
@@ -279,11 +283,16 @@ class NodeAudit {
     }
   }
 
-  async #otherHead(other: Omit<OtherHead, 'checkpoint'>): Promise<OtherHead | null> {
+  /** @returns undefined for a former member that does not answer: a node stops when it is removed, so its silence hides nothing */
+  async #otherHead(
+    other: Omit<OtherHead, 'checkpoint'>,
+    isFormer: boolean,
+  ): Promise<OtherHead | null | undefined> {
     try {
       const checkpoint = await this.#checkpointOf(other.node, other.reader);
       return checkpoint === null ? null : { ...other, checkpoint };
     } catch (error) {
+      if (isFormer) return undefined;
       this.#addFinding(gap('notReached', other.node, RpcError.from(error).message));
       return null;
     }

@@ -137,6 +137,7 @@ function startJobs(
       clock: hostEnvironment.clock,
       host: records.host,
       tls: () => renewal.tls,
+      keys: { issuing: hostEnvironment.issuingKeys, log: hostEnvironment.logKey },
     }),
   );
   return async () => {

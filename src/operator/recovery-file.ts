@@ -127,6 +127,10 @@ export async function signRecovery(
   key: Signer,
   genesis: Genesis | null,
 ): Promise<Uint8Array> {
+  if (key.algorithm !== 'ed25519')
+    throw new RecoveryInputError(
+      `this is a key for ${key.algorithm}; name the log key, which is one for ed25519`,
+    );
   // The last 32 octets of the DER of an Ed25519 key are the raw key.
   const owner = genesis?.members.find(({ logKey }) => equalBytes(logKey, key.spki.subarray(-32)));
   if (owner !== undefined && owner.id !== node)

@@ -62,7 +62,7 @@ function openEncrypted(der: Uint8Array, passphrase: Uint8Array | null, where: st
   if (passphrase === null) {
     throw new KeyProtectionError(
       'PASSPHRASE_WRONG',
-      `${where} is encrypted and no passphrase was given; name its passphrase file (--passphrase-file, for the authority --authority-passphrase-file, for a member's keys --keys-passphrase-file, or keys.passphraseFile in taad.yaml)`,
+      `${where} is encrypted and no passphrase was given; name its passphrase file (--passphrase-file, for the authority --authority-passphrase-file, for a member's keys --keys-passphrase-file, for taactl key --key-passphrase-file, or keys.passphraseFile in taad.yaml)`,
     );
   }
   requireStrong(der, where);

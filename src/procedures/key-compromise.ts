@@ -6,7 +6,9 @@ import type { CertificatesOfDevice } from '../auditor/evidence/certificates-in-d
 import type { Order } from '../authority/orders/index.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
 import type { CommittedOrder, Details } from '../operator/submit-order.js';
-import type { KeyUses } from '../verify/doubts/causes.js';
+import { taiFromDate } from '../time/leap-table.js';
+import type { TaiNs } from '../time/types.js';
+import { DOUBTS_VERSION, type KeyUses } from '../verify/doubts/causes.js';
 import type { Doubt } from '../verify/doubts/doubt.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { ClusterAccess } from '../operator/connection.js';
@@ -36,11 +38,41 @@ interface Step {
   readonly whom: string;
 }
 
+export interface ReportPlan {
+  readonly key: GivenKey;
+  readonly steps: readonly Step[];
+  /** Devices whose unit had the key, and whose subscribers are not notified by a cluster before version 7. */
+  readonly untold: readonly string[];
+}
+
+/**
+ * Finds the key and its holders, and plans the orders that end its use. Nothing is signed yet.
+ * @param given a file, or the beginning of the key's SHA-256
+ * @throws CliError, RpcError
+ */
+export async function planReport(
+  connected: ClusterAccess,
+  given: string,
+  since: TaiNs | null,
+  reason: string,
+): Promise<ReportPlan> {
+  const { version, now } = await requireSupportedVersion(connected);
+  // Cluster time stands still between two entries, and this computer's clock may be behind.
+  if (since !== null && since > now && since > taiFromDate(Date.now()))
+    throw usageError('--since is in the future');
+  const key = await resolveKey(connected, given);
+  const holders = await holdersOf(connected, key.spki);
+  const keepsDoubts = version >= DOUBTS_VERSION;
+  const uses = keepsDoubts ? await usesOf(connected, key.spki, holders) : undefined;
+  const steps = await planSteps(connected, holders, { spki: key.spki, since, uses, reason });
+  return { key, steps, untold: keepsDoubts ? [] : holders.units };
+}
+
 /**
  * Checks the version before any order is submitted, because an older cluster knows only some of the orders.
  * @returns the state machine version and the cluster time
  */
-export async function requireSupportedVersion({
+async function requireSupportedVersion({
   connection,
 }: ClusterAccess): Promise<{ readonly version: number; readonly now: bigint }> {
   const { versionFor } = await import('../authority/orders/index.js');
@@ -58,7 +90,7 @@ export async function requireSupportedVersion({
 
 // ---- which key -----------------------------------------------------------------------------------------------------
 
-export async function resolveKey(connected: ClusterAccess, given: string): Promise<GivenKey> {
+async function resolveKey(connected: ClusterAccess, given: string): Promise<GivenKey> {
   if (existsSync(given)) return readKeyFromFile(given);
   const digits = given.toLowerCase();
   if (!/^[0-9a-f]{8,64}$/.test(digits))
@@ -99,7 +131,7 @@ async function readKeyFromFile(file: string): Promise<GivenKey> {
   return { spki: holder.spki, certificate: holder.der };
 }
 
-export async function holdersOf(connected: ClusterAccess, spki: Uint8Array): Promise<KeyHolders> {
+async function holdersOf(connected: ClusterAccess, spki: Uint8Array): Promise<KeyHolders> {
   const { connection } = connected;
   const { clients } = (await connection.call('ListClients', { device: '' })).value;
   const { people } = (await connection.call('ListPeople', {})).value;
@@ -122,7 +154,7 @@ export async function holdersOf(connected: ClusterAccess, spki: Uint8Array): Pro
  * Finds the units and former issuing keys that had the key, which the cluster cannot tell by itself. It uses only the index, so that the
  * report never waits for a scan of the whole log.
  */
-export async function usesOf(
+async function usesOf(
   { connection }: ClusterAccess,
   spki: Uint8Array,
   holders: KeyHolders,
@@ -160,7 +192,7 @@ export interface StepResult {
  * Plans separate orders, each of which can be repeated if this command is interrupted. A person who reports their own key is suspended
  * last.
  */
-export async function planSteps(
+async function planSteps(
   connected: ClusterAccess,
   { devices, units, people }: KeyHolders,
   report: Omit<Order<'compromiseKey'>, 'command'>,

@@ -3,12 +3,13 @@
  * "Minutes of a key ceremony"). The file needs no cluster, so it can come from a machine without a network.
  */
 
-import { bytesOf, concat } from '../base/bytes.js';
+import { bytesOf, concat, equalBytes } from '../base/bytes.js';
 import type { PosixSeconds } from '../base/calendar.js';
 import { CborError, encode } from '../base/cbor.js';
-import { asText, decodeMap } from '../base/cbor-reader.js';
+import { asText, decodeMap, type CborReader } from '../base/cbor-reader.js';
 import type { SignatureAlgorithm, SignatureVerifier } from '../base/crypto.js';
 import type { Language } from '../base/language.js';
+import { personNamed, type People } from '../verify/members/people.js';
 import { NAME } from './entry.js';
 
 /** `imported`: the key was moved to a token, and its file destroyed. */
@@ -24,6 +25,10 @@ export interface CeremonyKey {
   readonly storage: (typeof keyStorages)[number];
   /** The file's path, or the key's URI with the token's model and serial number. */
   readonly location: string;
+  /** True if the token says that it did not generate the key. */
+  readonly imported?: boolean | undefined;
+  /** True if the key was imported before the ceremony, so that those present did not see its file destroyed. */
+  readonly earlier?: boolean | undefined;
 }
 
 export interface Minutes {
@@ -34,7 +39,7 @@ export interface Minutes {
   readonly language: Language;
   /** The names under which the people present are, or will be, registered. */
   readonly people: readonly string[];
-  /** SHA-256 of the script that was run; absent for a destruction. */
+  /** SHA-256 of the script that was run; absent if none was. */
   readonly script: Uint8Array | undefined;
   readonly keys: readonly CeremonyKey[];
 }
@@ -72,6 +77,15 @@ export const minutesToBeSigned = (body: Uint8Array): Uint8Array => concat([bytes
 export const encodeSignedMinutes = ({ body, signatures }: Omit<SignedMinutes, 'minutes'>): Uint8Array =>
   encode({ kind: KIND, v: 1, body, signatures: signatures.map((signature) => ({ ...signature })) });
 
+export const readCeremonyKey = (key: CborReader): CeremonyKey => ({
+  digest: key.bytes('digest', { length: 32 }),
+  algorithm: key.text('algorithm', NAME),
+  storage: key.oneOf('storage', keyStorages),
+  location: key.text('location', { max: 4 * MAX_LOCATION }),
+  imported: key.optionalBool('imported'),
+  earlier: key.optionalBool('earlier'),
+});
+
 function decodeMinutes(body: Uint8Array): Minutes {
   const minutes = decodeMap(body, 'minutes', (reader): Minutes => ({
     act: reader.oneOf('act', ceremonyActs),
@@ -80,16 +94,7 @@ function decodeMinutes(body: Uint8Array): Minutes {
     language: reader.oneOf('language', ['en', 'ja']),
     people: reader.array('people', (value, path) => asText(value, NAME, path), MAX_CEREMONY_PEOPLE),
     script: reader.has('script') ? reader.bytes('script', { length: 32 }) : undefined,
-    keys: reader.maps(
-      'keys',
-      (key) => ({
-        digest: key.bytes('digest', { length: 32 }),
-        algorithm: key.text('algorithm', NAME),
-        storage: key.oneOf('storage', keyStorages),
-        location: key.text('location', { max: 4 * MAX_LOCATION }),
-      }),
-      MAX_CEREMONY_KEYS,
-    ),
+    keys: reader.maps('keys', readCeremonyKey, MAX_CEREMONY_KEYS),
   }));
   const { people, keys } = minutes;
   if (people.length < 2 || new Set(people).size < people.length || keys.length === 0)
@@ -128,3 +133,16 @@ export function signingKeyOf(
     ? found.spki
     : null;
 }
+
+/** The first person of the minutes who is not active staff, or has not signed with the registered key; undefined if there is none. */
+export const missingSigner = (
+  signed: SignedMinutes,
+  people: People,
+  verifier: SignatureVerifier,
+): string | undefined =>
+  signed.minutes.people.find((name) => {
+    const person = personNamed(people, name);
+    const key = signingKeyOf(signed, name, verifier);
+    const isStaff = person !== undefined && person.role !== 'subscriber' && !person.suspended;
+    return !isStaff || key === null || !equalBytes(key, person.spki);
+  });

@@ -7,6 +7,8 @@
 import type { LeafIndex } from '../../audit/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
+import { orNull } from '../../base/cbor-reader.js';
+import { decodeSignedMinutes, missingSigner } from '../../register/ceremony.js';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
 import { verifyCheckpoint } from '../../verify/log/checkpoint.js';
 import { nodeVerifier } from '../../base/crypto.js';
@@ -99,6 +101,8 @@ export class MembersInLog {
         return this.#person(record);
       case 'personTlsKey':
         return this.#personTlsKey(record);
+      case 'keyCeremony':
+        return this.#ceremony(record);
       case 'recovery':
         return this.#recovery(index, record);
       case 'membershipAttested':
@@ -114,6 +118,15 @@ export class MembersInLog {
     return signer === name || personNamed(this.currentPeople, signer)?.role === 'admin'
       ? null
       : 'a TLS key was set by neither its owner nor an administrator';
+  }
+
+  /** The order needs one signature, but the criteria rely on those of everybody who was present. */
+  #ceremony(record: CborMap): string | null {
+    const { minutes = new Uint8Array(0) } = fieldsOf('keyCeremony', record);
+    const signed = orNull(() => decodeSignedMinutes(minutes));
+    if (signed === null) return 'the minutes of a key ceremony cannot be read';
+    const missing = missingSigner(signed, this.currentPeople, nodeVerifier);
+    return missing === undefined ? null : `${missing} has not signed the minutes of a key ceremony`;
   }
 
   #person(record: CborMap): string | null {

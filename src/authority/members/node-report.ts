@@ -50,6 +50,9 @@ export interface KeyInUse {
   readonly digest: Uint8Array;
   /** Absent for a root, whose private key no node has. */
   readonly place?: 'file' | 'token' | undefined;
+  /** The token's own statements: it did not generate the key, and it would hand the key out. Absent if it did not answer. */
+  readonly imported?: boolean | undefined;
+  readonly extractable?: boolean | undefined;
 }
 
 /** How well the configuration of a node protects its secrets, which only that node can see. */
@@ -236,6 +239,8 @@ const readKeyInUse = (key: CborReader): KeyInUse => ({
   name: key.oneOf('name', keyNames),
   digest: key.bytes('digest', { length: 32 }),
   place: key.has('place') ? key.oneOf('place', ['file', 'token']) : undefined,
+  imported: key.optionalBool('imported'),
+  extractable: key.optionalBool('extractable'),
 });
 
 const readHost = (host: CborReader): HostFacts => ({

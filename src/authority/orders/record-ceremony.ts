@@ -1,8 +1,7 @@
-import { equalBytes } from '../../base/bytes.js';
 import { orNull } from '../../base/cbor-reader.js';
-import { decodeSignedMinutes, MAX_MINUTES_BYTES, signingKeyOf } from '../../register/ceremony.js';
-import { personNamed } from '../../verify/members/people.js';
+import { decodeSignedMinutes, MAX_MINUTES_BYTES, missingSigner } from '../../register/ceremony.js';
 import { bytes, orderFormat } from '../../verify/order-fields.js';
+import { isKeyRetired } from '../members/retired-keys.js';
 import { accept, refuse } from '../refusals.js';
 import { orderKind } from './kind.js';
 
@@ -19,13 +18,11 @@ export const recordCeremony = orderKind(
     apply: ({ state, deps }, { minutes }, { record }) => {
       const signed = orNull(() => decodeSignedMinutes(minutes));
       if (signed === null) return refuse('MALFORMED', 'these are not the minutes of a key ceremony');
-      for (const name of signed.minutes.people) {
-        const person = personNamed(state.people.known, name);
-        const key = signingKeyOf(signed, name, deps.verifier);
-        const isStaff = person !== undefined && person.role !== 'subscriber' && !person.suspended;
-        if (!isStaff || key === null || !equalBytes(key, person.spki))
-          return refuse('MINUTES_NOT_SIGNED', `the signature of ${name} is missing or does not count`);
-      }
+      const missing =
+        missingSigner(signed, state.people.known, deps.verifier) ??
+        signed.signatures.find(({ spki }) => isKeyRetired(state, spki))?.name;
+      if (missing !== undefined)
+        return refuse('MINUTES_NOT_SIGNED', `the signature of ${missing} is missing or does not count`);
       return accept(record());
     },
   },

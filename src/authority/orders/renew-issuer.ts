@@ -6,6 +6,7 @@ import { trustedGenesis } from '../members/distrusted-roots.js';
 import { issuerWith, memberInForce } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
 import { isKeyRetired, keyDigest, refusalOfKey, retireKey } from '../members/retired-keys.js';
+import { tlsKeyOwner } from '../members/tls-keys.js';
 import type { State } from '../state.js';
 import { node } from './fields.js';
 import { orderKind } from './kind.js';
@@ -59,5 +60,9 @@ export const renewIssuer = orderKind(
 function ownerOf(state: State, spki: Uint8Array): string | undefined {
   for (const { device } of state.devices.values())
     if (device.credentials.some((key) => equalBytes(key.spki, spki))) return device.id;
-  return issuerWith(state, spki) ?? personWithKey(state.people.known, spki)?.name;
+  return (
+    issuerWith(state, spki) ??
+    personWithKey(state.people.known, spki)?.name ??
+    tlsKeyOwner(state.tlsKeys, spki)
+  );
 }

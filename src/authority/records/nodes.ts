@@ -119,6 +119,10 @@ export const nodeRecords = {
                 name: oneOf(['root', 'tls', 'issuing', 'log'], 'What the key is for.'),
                 digest: bytes('The SHA-256 hash of the public key.'),
                 place: optional(oneOf(['file', 'token'], 'Where the private key is; absent for a root.')),
+                imported: optional(
+                  bool('True if the token did not generate the key; absent unless a token answered.'),
+                ),
+                extractable: optional(bool('True if the token hands the key out, or once would have.')),
               }),
             ),
           ),

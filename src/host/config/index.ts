@@ -182,13 +182,23 @@ function readKeys(root: Section, lab: boolean): NodeConfig['keys'] {
   }
   return {
     directory: keys.path('directory'),
-    passphraseFile: keys.has('passphraseFile') ? keys.path('passphraseFile') : null,
+    passphraseFile: keys.has('passphraseFile') ? secretPath(keys, 'passphraseFile') : null,
     tlsCertificate: keys.path('tlsCertificate'),
     ntpFile: keys.has('ntpFile') ? keys.path('ntpFile') : join(keys.path('directory'), 'ntp-keys'),
     ...(keys.has('issuing') && { issuing: readTokenUri(keys, 'issuing') }),
     ...(keys.has('log') && { log: readTokenUri(keys, 'log') }),
-    ...(keys.has('pinFile') && { pinFile: keys.path('pinFile') }),
+    ...(keys.has('pinFile') && { pinFile: secretPath(keys, 'pinFile') }),
   };
+}
+
+/**
+ * A path, or `credential:NAME` for a systemd credential. The credential's directory depends on the unit, so that `systemd-run` can give it to
+ * a command too. Outside systemd it is that of the running service.
+ */
+function secretPath(keys: Section, key: string): string {
+  const [, name] = /^credential:([\w.-]+)$/.exec(keys.text(key)) ?? [];
+  if (name === undefined) return keys.path(key);
+  return join(process.env['CREDENTIALS_DIRECTORY'] ?? '/run/credentials/taad.service', name);
 }
 
 function readTokenUri(keys: Section, key: string): TokenUri {

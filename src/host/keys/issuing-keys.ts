@@ -12,7 +12,7 @@ import { keyDigest } from '../../authority/members/retired-keys.js';
 import type { IssuingFiles } from './credentials.js';
 import type { IssuingAnswer } from './credentials-worker.js';
 import { fingerprintOf, openKeysInWorker } from './credentials-renewal.js';
-import type { SigningKey, SigningKeys } from './signing-keys.js';
+import type { KeyPlace, SigningKey, SigningKeys } from './signing-keys.js';
 import type { NodeConfig } from '../config/index.js';
 import { operatorMessage } from '../process/failure.js';
 import { DAY_MS } from '../../time/types.js';
@@ -74,6 +74,11 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
   /** The token of the key in force; null if that is a file, or not here. */
   get token(): string | null {
     return this.#inForce()?.token ?? null;
+  }
+
+  /** Empty if this node does not have the key. */
+  place(issuingKey: Uint8Array): Promise<KeyPlace> {
+    return this.#find(issuingKey)?.place(issuingKey) ?? Promise.resolve({});
   }
 
   /** A key whose token has not answered yet may be the one. */

@@ -1,6 +1,7 @@
 /** The issuing and log keys of a running node: each is in a file, or on a PKCS#11 token that a signer process speaks to. */
 import { createPrivateKey } from 'node:crypto';
 import { join } from 'node:path';
+import type { KeyInUse } from '../../authority/members/node-report.js';
 import type { SignatureAlgorithm } from '../../base/crypto.js';
 import { keyAlgorithm } from '../../base/x509.js';
 import { KeyFileError, type KeyStore } from '../../pki/key-store.js';
@@ -44,12 +45,16 @@ export function readKeySource(config: NodeConfig['keys'], files: KeyStore, name:
   return { ...onToken, uri: { ...onToken.uri, pinSource: { file: config.pinFile } } };
 }
 
+export type KeyPlace = Pick<KeyInUse, 'place' | 'imported' | 'extractable'>;
+
 export interface SigningKey {
   /** Null for a URI without a public key, until the token has answered. */
   readonly spki: Uint8Array | null;
   /** Names the token; null for a key in a file. */
   readonly token: string | null;
   sign(message: Uint8Array, done: SignDone): void;
+  /** Where this process has the key, and what the token says about it if it has the expected key. Never rejects. */
+  place(expected: Uint8Array): Promise<KeyPlace>;
   /** Destroys the key on its token; does nothing for a key in a file. */
   destroyOnToken(): Promise<void>;
 }
@@ -70,6 +75,7 @@ export class SigningKeys {
     return {
       ...softwareSigner(createPrivateKey(source.pem)),
       token: null,
+      place: () => Promise.resolve({ place: 'file' }),
       destroyOnToken: () => Promise.resolve(),
     };
   }
@@ -104,6 +110,13 @@ export class SigningKeys {
           }
           if (given === null) this.#learned.set(name, fromBase64(result.spki));
           done(null, fromBase64(result.signature));
+        }),
+      place: (expected) =>
+        new Promise((resolve) => {
+          connection.request({ ...request({ kind: 'describe' }), spki: toBase64(expected) }, (result) => {
+            const custody = result instanceof TokenError ? undefined : result.custody;
+            resolve({ place: 'token', imported: custody?.imported, extractable: custody?.extractable });
+          });
         }),
       destroyOnToken: () => destroy(request({ kind: 'destroy' })),
     };

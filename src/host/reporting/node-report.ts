@@ -1,7 +1,6 @@
 /** Gathers the daily report of this node (src/authority/members/node-report.ts), and puts it on record. */
 
 import { once } from 'node:events';
-import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import {
   readNodeReport,
@@ -24,7 +23,6 @@ import { queryServerClock, canSteer, type ClockService, type ClockSourceOptions 
 import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
-import { readKeyReference } from '../../pki/signers/pkcs11/reference.js';
 import type { TlsMaterial } from '../../pki/tls.js';
 import { promisifyCall } from '../../store/index.js';
 import { posixNsFromTai } from '../../time/leap-table.js';
@@ -35,6 +33,7 @@ import { memberOf, type Member } from '../../verify/members/membership.js';
 import { addressText } from '../../wire/host-port.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { NodeConfig } from '../config/index.js';
+import type { SigningKey } from '../keys/signing-keys.js';
 import { DailyJob } from './daily-job.js';
 import { operatorMessage } from '../process/failure.js';
 import type { HostClockMonitor } from '../timekeeping/host-clock.js';
@@ -52,6 +51,7 @@ export interface NodeReportDeps {
   readonly history: NodeHistory;
   readonly practice: Pick<PracticeMonitor, 'examined' | 'url'>;
   readonly tls: () => TlsMaterial;
+  readonly keys: Readonly<Record<'issuing' | 'log', Pick<SigningKey, 'place'>>>;
   readonly logger: Logger;
 }
 
@@ -103,7 +103,7 @@ async function report(node: NodeReportDeps, closed: AbortSignal): Promise<boolea
     safeguards:
       core.authority.stateMachineVersion() < SAFEGUARDS_SINCE
         ? undefined
-        : safeguardsOf(node, member, last, now),
+        : await safeguardsOf(node, member, last, now),
   };
   closed.throwIfAborted();
   const result = await new Promise<CommandResult>((resolve) =>
@@ -138,12 +138,12 @@ export function trackedSince<T extends Tracked>(
   return { ...present, changed: isSame ? last.tracked.changed : { after: last.leaf, at: now } };
 }
 
-function safeguardsOf(
-  { config, practice, tls }: NodeReportDeps,
+async function safeguardsOf(
+  { config, practice, tls, keys }: NodeReportDeps,
   member: Member,
   last: PreviousReport | null,
   now: number,
-): Safeguards {
+): Promise<Safeguards> {
   const [certificate = new Uint8Array(0)] = tls().chain;
   const before = last && { leaf: last.leaf, tracked: last.report.safeguards?.tlsKey };
   return {
@@ -151,25 +151,27 @@ function safeguardsOf(
     tlsKey: trackedSince(before, { digest: sha256(parseCertificate(certificate).spki) }, now),
     mail: mailProtection(config.notices.smtp),
     policyUrl: practice.url,
-    keys: keysInUse(config, member, tls()),
+    keys: await keysInUse(keys, member, tls()),
     dataVolume: volumeEncryption(config.dataDirectory),
   };
 }
 
-function keysInUse(
-  { keys }: NodeConfig,
+/** Asks the keys that sign, not their files: after an import, the node goes on with the log key in its memory until it is restarted. */
+async function keysInUse(
+  keys: NodeReportDeps['keys'],
   member: Member,
   { chain, trustAnchors }: TlsMaterial,
-): readonly KeyInUse[] {
+): Promise<readonly KeyInUse[]> {
   const digestOf = (certificate: Uint8Array): Uint8Array => sha256(parseCertificate(certificate).spki);
-  const signing = (name: 'issuing' | 'log', spki: Uint8Array): KeyInUse => {
-    const isOnToken = (keys[name] ?? readKeyReference(join(keys.directory, `${name}.key`))) !== null;
-    return { name, digest: sha256(spki), place: isOnToken ? 'token' : 'file' };
-  };
+  const signing = async (name: 'issuing' | 'log', spki: Uint8Array): Promise<KeyInUse> => ({
+    name,
+    digest: sha256(spki),
+    ...(await keys[name].place(spki)),
+  });
   return [
     ...chain.slice(0, 1).map((der): KeyInUse => ({ name: 'tls', digest: digestOf(der), place: 'file' })),
-    ...(member.kind === 'witness' ? [] : [signing('issuing', member.issuingKey)]),
-    signing('log', ed25519Spki(member.logKey)),
+    ...(member.kind === 'witness' ? [] : [await signing('issuing', member.issuingKey)]),
+    await signing('log', ed25519Spki(member.logKey)),
     ...trustAnchors.map((der): KeyInUse => ({ name: 'root', digest: digestOf(der) })),
   ];
 }

@@ -75,7 +75,7 @@ export async function checkRootDistrust(
 }
 
 /** For each identity, the certificate that any node saw last. A node's and the caller's own are known with their chains. */
-async function fetchChains({
+export async function fetchChains({
   connection,
   credentials,
 }: ClusterAccess): Promise<Map<string, readonly Uint8Array[]>> {

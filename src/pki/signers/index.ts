@@ -6,11 +6,14 @@
  * Every function throws KeyFileError, KeyProtectionError or TokenError, each with a remedy.
  */
 
-import { rmSync } from 'node:fs';
-import { readKeyFile } from '../key-store.js';
+import { existsSync } from 'node:fs';
+import { equalBytes } from '../../base/bytes.js';
+import { sha256 } from '../../base/crypto.js';
+import { KeyFileError, readKeyFile, readSecretFile } from '../key-store.js';
 import type { KeyKind } from '../signer.js';
 import { destroyFileKey, generateFileKey, openFileKey, replaceFileKey } from './file/index.js';
-import { destroyTokenKey, generateTokenKey, importTokenKey, openTokenKey } from './pkcs11/index.js';
+import { TokenError } from './pkcs11/errors.js';
+import { destroyTokenKey, generateTokenKey, importTokenKey, openTokenKey, proveKey } from './pkcs11/index.js';
 import { encodeKeyReference, readKeyReference, type TokenKeyName } from './pkcs11/reference.js';
 import { isTokenUri, parseTokenUri } from './pkcs11/uri.js';
 import type { KeyCustody, StoredKey, TokenCustody } from './stored-key.js';
@@ -38,12 +41,32 @@ export const generateSigner = (location: string, kind: KeyKind, passphrase: Uint
 export const keyReference = (uri: string, spki: Uint8Array): string =>
   encodeKeyReference(parseTokenUri(uri), spki);
 
-/** Copies the key of a file to a token, and proves that it signs there. It can be repeated. */
-export const importSigner = (
+/** Null if the token has no key of that name. */
+function tokenKeyIfPresent(name: TokenKeyName): StoredKey<TokenCustody> | null {
+  try {
+    return openTokenKey(name);
+  } catch (error) {
+    if (error instanceof TokenError && error.code === 'PKCS11_KEY_MISSING') return null;
+    throw error;
+  }
+}
+
+/** Copies the key of a file to a token, and proves that it signs there. It can be repeated, also after the file has become a reference. */
+export function importSigner(
   file: string,
   passphrase: Uint8Array | null,
   uri: string,
-): StoredKey<TokenCustody> => importTokenKey(parseTokenUri(uri), readKeyFile(file, passphrase));
+): StoredKey<TokenCustody> {
+  const target = parseTokenUri(uri);
+  const spki = tokenKeyAt(file)?.spki ?? null;
+  if (spki === null) return importTokenKey(target, readKeyFile(file, passphrase));
+  const present = tokenKeyIfPresent({ uri: target, spki });
+  if (present !== null) return proveKey(present);
+  throw new KeyFileError(
+    'KEY_NAME',
+    `${file} refers to a key on a token, which cannot be copied from there; import another copy of the key file, or use the vendor's cloning`,
+  );
+}
 
 /** Like `importSigner`; then the file is destroyed, and a reference to the token takes its place. */
 export function moveToToken(
@@ -56,19 +79,24 @@ export function moveToToken(
   return key;
 }
 
-/** Destroys a key for good, and the file that held it or referred to it. @returns what it was */
-export function destroySigner(
-  location: string,
-  passphrase: Uint8Array | null,
-): Pick<StoredKey, 'algorithm' | 'spki' | 'custody'> {
-  const { algorithm, spki, custody } = openSigner(location, passphrase);
-  const name = tokenKeyAt(location);
-  if (name === null) destroyFileKey(location);
-  else {
-    destroyTokenKey({ uri: name.uri, spki });
-    if (!isTokenUri(location)) rmSync(location);
+/**
+ * Destroys a key for good, and the file that held it or referred to it. It can be repeated, and then completes what a crash has left.
+ * @param digest SHA-256 of the public key; any other key is refused
+ */
+export function destroySigner(location: string, passphrase: Uint8Array | null, digest: Uint8Array): void {
+  const isFile = !isTokenUri(location);
+  if (isFile && !existsSync(location)) return;
+  if (!isFile || readSecretFile(location).some((byte) => byte !== 0)) {
+    const name = tokenKeyAt(location);
+    const key = name === null ? openFileKey(location, passphrase) : tokenKeyIfPresent(name);
+    if (key !== null && !equalBytes(sha256(key.spki), digest))
+      throw new KeyFileError(
+        'KEY_NAME',
+        `the key ${custodyText(key.custody)} is not the one that was confirmed; begin again with another --out`,
+      );
+    if (key !== null && name !== null) destroyTokenKey({ uri: name.uri, spki: key.spki });
   }
-  return { algorithm, spki, custody };
+  if (isFile) destroyFileKey(location);
 }
 
 /** Where a key is kept, for people. */

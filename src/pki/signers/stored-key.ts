@@ -22,7 +22,7 @@ export interface TokenCustody {
   /** RFC 7512 URI without library and PIN source, so it can be shown and recorded. */
   readonly uri: string;
   readonly token: TokenIdentity;
-  /** The token would hand the key out, in the clear or wrapped. */
+  /** The token would hand the key out, in the clear or wrapped, or once would have. */
   readonly extractable: boolean;
   /** The key was not generated on this token, so it has existed elsewhere. */
   readonly imported: boolean;

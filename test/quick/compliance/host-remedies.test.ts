@@ -22,6 +22,7 @@ const hasTools = ['openssl', 'shred'].every(
     const directory = join(home, 'keys');
     const spki = openKeyDirectory({ directory, passphrase: null }).generate('log', 'ed25519');
     openKeyDirectory({ directory, passphrase: null }).generate('tls', 'ecdsa-p256');
+    writeFileSync(join(directory, 'issuing.key'), 'pkcs11:object=issuing?module-path=/lib/p11.so\n');
     const follow = async (
       reported: (report: NodeReport) => Partial<NodeReport>,
       old: string,

@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { existsSync, linkSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { nodeVerifier } from '../../../src/base/crypto.js';
+import { nodeVerifier, sha256 } from '../../../src/base/crypto.js';
 import { readKeyFile } from '../../../src/pki/key-store.js';
 import {
   destroySigner,
@@ -51,7 +51,12 @@ withToken('keys of every kind are generated on a token, sign there, and are dest
   }
   const uri = token.uri('ed25519');
   t.throws(() => generateSigner(uri, 'ed25519', null), { code: 'PKCS11_KEY_EXISTS' });
-  destroySigner(uri, null);
+  const digest = sha256(openSigner(uri, null).spki);
+  t.throws(() => destroySigner(token.uri('ecdsa-p256'), null, digest), {
+    message: /not the one that was confirmed/,
+  });
+  destroySigner(uri, null, digest);
+  t.notThrows(() => destroySigner(uri, null, digest), 'it can be repeated');
   t.throws(() => openSigner(uri, null), { code: 'PKCS11_KEY_MISSING' });
 });
 
@@ -70,6 +75,8 @@ withToken('a key moves from its file to a token, and the file is overwritten', (
     t.true(signs(moved));
     t.throws(() => readKeyFile(file, null), { message: /refers to a key on a PKCS#11 token/ });
   }
+  t.notThrows(() => moveToToken(at('ed25519.key'), null, token.uri('ed25519')), 'it can be repeated');
+  t.throws(() => importSigner(at('ed25519.key'), null, token.uri('spare')), { message: /cannot be copied/ });
   generateSigner(at('other.key'), 'ed25519', null);
   t.throws(() => moveToToken(at('other.key'), null, token.uri('ed25519')), { code: 'PKCS11_KEY_DIFFERS' });
   t.is(openSigner(at('other.key'), null).custody.kind, 'file', 'a refused import keeps the file');
@@ -90,6 +97,15 @@ withOpenSc('OpenSC sees our key as never extractable, and its keys sign for us',
   t.throws(() => openSigner(generate('EC:secp256k1', '05'), null), { code: 'PKCS11_KEY_TYPE' });
 });
 
+withOpenSc('an import that was killed between its two objects can be repeated', (t) => {
+  const { at, token, pkcs11Tool } = emptyToken(t);
+  const uri = token.uri('log;id=%01');
+  generateSigner(at('log.key'), 'ed25519', null);
+  importSigner(at('log.key'), null, uri);
+  pkcs11Tool('--delete-object', '--type', 'privkey', '--id', '01');
+  t.notThrows(() => importSigner(at('log.key'), null, uri));
+});
+
 withToken('each mistake about a token has its own message', (t) => {
   const { at, hsm, token } = emptyToken(t);
   const uri = token.uri('log');
@@ -98,8 +114,13 @@ withToken('each mistake about a token has its own message', (t) => {
     void t.throws(() => openSigner(location, null), { code, message });
   fails(uri.replace(SOFTHSM_LIBRARY, at('absent.so')), 'PKCS11_LIBRARY_UNUSABLE', /absent\.so.*module-path/);
   fails(token.uri('log', at('absent.pin')), 'PKCS11_PIN_MISSING', /absent\.pin does not exist/);
-  writeFileSync(at('windows.pin'), `\ufeff${token.pin}\r\n`, { mode: 0o600 });
-  t.notThrows(() => openSigner(token.uri('log', at('windows.pin')), null));
+  const withPin = (contents: string | Buffer): string => {
+    writeFileSync(at('typed.pin'), contents, { mode: 0o600 });
+    return token.uri('log', at('typed.pin'));
+  };
+  t.notThrows(() => openSigner(withPin(Buffer.from(`\ufeff${token.pin}\r\n\r\n`, 'utf16le')), null));
+  fails(withPin(`PIN:\n${token.pin}\n`), 'PKCS11_PIN_MISSING', /has several lines/);
+  fails(withPin(`${token.pin} \n`), 'PKCS11_PIN_WRONG', /begins or ends with a space/);
   t.throws(() => openTokenKey({ uri: parseTokenUri(uri), spki: null }, { algorithm: 'ecdsa-p256-sha256' }), {
     message: /is a key for ed25519, but one for ecdsa-p256-sha256 is needed/,
   });

@@ -3,15 +3,19 @@
 import { peopleOfGenesis } from '../../../../src/verify/members/people.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
-import { isClusterId, isIdentityName, roles } from '../../../../src/verify/identity.js';
+import { roles } from '../../../../src/verify/identity.js';
 import {
-  isNodeName,
   MAX_VOTERS,
   membershipOfGenesis,
   describeSiteLoss,
 } from '../../../../src/verify/members/membership.js';
 import { parseCertificate } from '../../../../src/base/x509.js';
-import { endsInNumber } from '../../../../src/wire/host-port.js';
+import {
+  checkedClusterId,
+  requireNames,
+  requireNodeName,
+  requireOwnName,
+} from '../../../../src/operator/keys/holder-names.js';
 import { warnWithoutSpare } from '../../order/approvers.js';
 import type { Json } from '../../../shared/output/output.js';
 import { requireNoGaps } from '../../../../src/operator/orders/policy-gaps.js';
@@ -210,49 +214,6 @@ const importKey = command(
   },
 );
 
-/** @throws CliError usage */
-function requireNodeName(name: string): void {
-  if (isNodeName(name)) return;
-  throw usageError(
-    `--name: ${JSON.stringify(name)} cannot be the name of a node; use lower-case letters, digits and '-', up to 63`,
-  );
-}
-
-/** Sites follow the rules for node names. A name that is not a DNS name could never be dialled. @throws CliError usage */
-function requireNames(site: string | undefined, dnsNames: readonly string[]): void {
-  if (site !== undefined && !isIdentityName(site)) {
-    throw usageError(
-      `--site: ${JSON.stringify(site)} cannot be a name; it may hold lower-case letters, digits, '.', '_' and '-', up to 64`,
-    );
-  }
-  const address = dnsNames.find(endsInNumber);
-  if (address !== undefined)
-    throw usageError(`--dns: ${JSON.stringify(address)} is no name; an address is given with --ip`);
-  const wrong = dnsNames.find((name) => !isClusterId(name));
-  if (wrong !== undefined)
-    throw usageError(`--dns: ${JSON.stringify(wrong)} is not a DNS name in lower case`);
-}
-
-/**
- * Rejects a DNS name that belongs to another node: clients without the SDK identify a node by `<name>.<cluster>`.
- * @throws CliError usage
- */
-function requireOwnName(
-  { name, cluster }: { readonly name: string; readonly cluster: string },
-  dnsNames: readonly string[],
-): void {
-  const other = dnsNames.find(
-    (dns) =>
-      dns !== `${name}.${cluster}` &&
-      dns.endsWith(`.${cluster}`) &&
-      isNodeName(dns.slice(0, -cluster.length - 1)),
-  );
-  if (other !== undefined)
-    throw usageError(
-      `--dns: clients would take ${name} for the node whose name is ${other}; use a name outside ${cluster}`,
-    );
-}
-
 const genesis = command(
   'genesis',
   'make the signed genesis from which a cluster is born; signed with --cert and --key of an admin',
@@ -299,7 +260,7 @@ const genesis = command(
       );
     }
     const { file, made } = makeGenesis({
-      clusterId: clusterId(flags.cluster),
+      clusterId: checkedClusterId(flags.cluster),
       lab: flags.lab,
       members: flags.members,
       administrators: [certificate, ...(flags.admin ?? [])],
@@ -348,11 +309,6 @@ const genesis = command(
 /** A number of cosigners or sites; null: derived from the members. @throws CliError usage */
 const countOf = (name: string, given: number | undefined): number | null =>
   given === undefined ? null : wholeNumber(name, given, 1, MAX_VOTERS);
-
-function clusterId(text: string): string {
-  if (isClusterId(text)) return text;
-  throw usageError(`--cluster: ${JSON.stringify(text)} is not a DNS-like name in lower case`);
-}
 
 const renewIssuing = command(
   'renew-issuing [public-key]',

@@ -4,10 +4,9 @@
  */
 
 import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
-import { taiFromDate, type LeapTable } from '../../../../src/time/leap-table.js';
+import type { LeapTable } from '../../../../src/time/leap-table.js';
 import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
-import { DOUBTS_VERSION } from '../../../../src/verify/doubts/causes.js';
 import { certificatesTable, doubtJson, parsePeriodBound } from '../doubt/text.js';
 import { distrustRootCommand } from './distrust-root.js';
 import { findLaggingNodes } from '../../order/late-nodes.js';
@@ -15,17 +14,12 @@ import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { printDryRun } from '../../order/submit.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { usageError } from '../../../../src/operator/errors.js';
 import { fingerprintOf } from '../../../../src/operator/answers.js';
 import { doubtSentence } from '../../../../src/operator/orders/doubt-changes.js';
 import {
   type GivenKey,
-  requireSupportedVersion,
-  resolveKey,
-  holdersOf,
-  usesOf,
   type StepResult,
-  planSteps,
+  planReport,
   submitSteps,
   prepareRevocationRequest,
   type KeyFindings,
@@ -56,22 +50,10 @@ const compromise = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       await connected.connection.askNewest();
-      const { version, now } = await requireSupportedVersion(connected);
       const leap = await approvedLeapTable(connected.connection);
       const since = flags.since === undefined ? null : parsePeriodBound('--since', flags.since, leap);
-      // Cluster time stands still between two entries, and this computer's clock may be behind.
-      if (since !== null && since > now && since > taiFromDate(Date.now()))
-        throw usageError('--since is in the future');
       const sinceText = since === null ? null : formatUtc(since, leap);
-      const key = await resolveKey(connected, flags.lostKey);
-      const holders = await holdersOf(connected, key.spki);
-      const uses = version < DOUBTS_VERSION ? undefined : await usesOf(connected, key.spki, holders);
-      const steps = await planSteps(connected, holders, {
-        spki: key.spki,
-        since,
-        uses,
-        reason: flags.reason,
-      });
+      const { key, steps, untold } = await planReport(connected, flags.lostKey, since, flags.reason);
       if (flags.dryRun === true)
         return printDryRun(
           flags,
@@ -85,7 +67,6 @@ const compromise = command(
       const last = Math.max(...done.map(({ committed }) => committed?.raftIndex ?? 0));
       const late = await findLaggingNodes(connected.connection, last);
       const found = await findingsOf(connected, key.spki);
-      const untold = version < DOUBTS_VERSION ? holders.units : [];
       printResult(session, flags, {
         key,
         since,

@@ -1,16 +1,11 @@
 /** `taactl key show` and `key import`: keys on PKCS#11 tokens. They run where the key is, and need no cluster. */
 
-import { basename } from 'node:path';
-import { usageError } from '../../../../src/operator/errors.js';
 import type { StoredKey } from '../../../../src/pki/signers/index.js';
 import { fingerprintOf } from '../../../../src/operator/answers.js';
 import { command } from '../../cli/options.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
-
-/** A TLS key whose file was destroyed could never be used again. */
-const MOVABLE = /^(ca|log|(.+-)?issuing(\.next)?)\.key$/;
 
 const keyPassphrase = optionalString('passphrase of the key file');
 
@@ -62,23 +57,15 @@ export const importCommand = command(
       .option('key-passphrase-file', keyPassphrase)
       .option('keep-file', flag('only copy the key, as to a spare token')),
   async (flags, session) => {
-    const { importSigner, moveToToken } = await import('../../../../src/pki/signers/index.js');
+    const { importKey } = await import('../../../../src/operator/keys/import-key.js');
     const { file, to, keepFile } = flags;
-    if (!keepFile && !MOVABLE.test(basename(file)))
-      throw usageError(
-        `${file} is not named like a root, issuing or log key, and a TLS key is needed as a file; give ca.key, issuing.key or log.key, or copy the key with --keep-file`,
-      );
-    const key = (keepFile ? importSigner : moveToToken)(
-      file,
-      await passphraseIn(flags.keyPassphraseFile),
-      to,
-    );
+    const key = importKey(file, await passphraseIn(flags.keyPassphraseFile), to, keepFile);
     await printKey(session, flags, key, {
-      file: keepFile ? `${file} still holds the key` : `${file} was overwritten, and now refers to the token`,
+      file: keepFile ? `${file} is unchanged` : `${file} was overwritten, and now refers to the token`,
       ...(keepFile ? {} : { next: NEXT }),
     });
   },
 );
 
 const NEXT =
-  'restart the node if it uses the key, destroy the other copies of the file, and record the import: taactl register open key-destruction';
+  'restart the node if it uses the key, destroy the other copies of the file, and put the import on record with taactl ceremony import, unless that runs this command';

@@ -12,10 +12,10 @@ import { DAY_S } from '../../../time/types.js';
 const ENCRYPT = 'openssl pkcs8 -topk8 -v2 aes-256-cbc -v2prf hmacWithSHA256 -iter 600000';
 const NEW_PASSPHRASE = "sudo -u taad sh -c 'umask 077; head -c 32 /dev/urandom | base64 > PASSPHRASE_FILE'";
 
-/** All three keys are replaced only after each has been encrypted, so that a failure leaves a node that can start. */
+/** The keys are replaced only after each has been encrypted, so that a failure leaves a node that can start. References are left out. */
 const encryptionCommands = (passin: string): readonly string[] => [
   NEW_PASSPHRASE,
-  `sudo -u taad sh -ec 'umask 077; cd /etc/taad/keys; for k in *.key; do ${ENCRYPT}${passin} -passout file:PASSPHRASE_FILE -in $k -out $k.new; done; for k in *.key; do mv $k.new $k; done'`,
+  `sudo -u taad sh -ec 'umask 077; cd /etc/taad/keys; for k in $(grep -L ^pkcs11: *.key); do ${ENCRYPT}${passin} -passout file:PASSPHRASE_FILE -in $k -out $k.new; done; for k in *.key.new; do mv $k \${k%.new}; done'`,
   'sudoedit /etc/taad/taad.yaml',
   RESTART,
 ];
@@ -150,6 +150,7 @@ export const endedKeysDestroyed = sinceVersion6((context) => {
   const { past, now } = context;
   const last = newestOf([
     past.newest({ type: 'keyCompromised' }),
+    past.newest({ type: 'rootDistrusted' }),
     ...replacements(context),
     membershipOrder(context, ['removeNode', 'replaceNode']),
     past.records({ type: 'person' }, ORDERS).find(({ fields }) => fields('person').act === 'rotated'),

@@ -61,6 +61,8 @@ function perform(operation: Operation, { uri, spki }: TokenKeyName, options: Tok
   if (result instanceof TokenError && result.code === 'PKCS11_PIN_MISSING' && uri.pinSource === null) {
     const typed = askForPin(`PIN of ${tokenName(uri)}: `);
     if (typed === null) throw result;
+    if (typed.length === 0)
+      throw new TokenError('PKCS11_PIN_MISSING', 'no PIN was typed, and none was tried; repeat the command');
     pin = toBase64(typed);
     result = runSignerProcess({ ...request, pin });
   }

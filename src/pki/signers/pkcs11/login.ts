@@ -6,8 +6,9 @@
 import { pbkdf2Sync } from 'node:crypto';
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readPassphrase } from '../../key-store.js';
-import { minIterations, typedPassphrase } from '../../passphrase.js';
+import { fileKinds, textOf } from '../../../files/named-file.js';
+import { readSecretFile } from '../../key-store.js';
+import { minIterations } from '../../passphrase.js';
 import { CKF, CryptokiError, type Slot } from './cryptoki.js';
 import { TokenError } from './errors.js';
 import { fromBase64, toBase64, type TokenRequest } from './protocol.js';
@@ -51,6 +52,16 @@ function pinFile(source: PinSource): string {
   );
 }
 
+/** The one line of a file, in any encoding of Unicode. A file that cannot hold a PIN is refused here, where it costs no attempt. */
+function readPin(file: string): Uint8Array {
+  const lines = textOf(readSecretFile(file, fileKinds.passphrase)).split(/[\r\n]/);
+  const [pin, another] = lines.filter((line) => line.trim() !== '');
+  if (pin !== undefined && another === undefined) return Buffer.from(pin);
+  throw new Error(
+    `${file} ${pin === undefined ? 'is empty' : 'has several lines'}; write the PIN alone in it`,
+  );
+}
+
 /** Null: the reader has a keypad. */
 function pinFor(slot: Slot, { pin, uri }: TokenRequest): Uint8Array | null {
   if (pin !== undefined) return fromBase64(pin);
@@ -63,7 +74,7 @@ function pinFor(slot: Slot, { pin, uri }: TokenRequest): Uint8Array | null {
   }
   const file = pinFile(uri.pinSource);
   try {
-    return typedPassphrase(readPassphrase(file));
+    return readPin(file);
   } catch (cause) {
     const { message } = cause as Error;
     throw new TokenError(
@@ -73,13 +84,27 @@ function pinFor(slot: Slot, { pin, uri }: TokenRequest): Uint8Array | null {
   }
 }
 
-function wrongPin({ label }: Slot, { uri, rejectedPinsFile }: TokenRequest): TokenError {
+/** A PIN may have any characters, so it is tried as it is written. These are the ones that get into it unnoticed. */
+function oddityOf(pin: Uint8Array | null): string {
+  const text = Buffer.from(pin ?? []).toString();
+  if (text !== text.trim()) return ', which begins or ends with a space';
+  return text === text.normalize('NFKC') ? '' : ', which has full-width or other special characters';
+}
+
+function wrongPin(
+  { label }: Slot,
+  { uri, rejectedPinsFile }: TokenRequest,
+  pin: Uint8Array | null,
+): TokenError {
   const where = uri.pinSource === null ? '' : ` in ${pinFile(uri.pinSource)}`;
   const remedy =
     rejectedPinsFile === undefined
       ? 'check it before you try again, because a few wrong PINs lock a token'
       : `it is not tried again, because a few wrong PINs lock a token. Correct it; or, if the token has this PIN by now, remove ${rejectedPinsFile}`;
-  return new TokenError('PKCS11_PIN_WRONG', `the token "${label}" rejected the PIN${where}; ${remedy}`);
+  return new TokenError(
+    'PKCS11_PIN_WRONG',
+    `the token "${label}" rejected the PIN${where}${oddityOf(pin)}; ${remedy}`,
+  );
 }
 
 const locked = ({ label }: Slot): TokenError =>
@@ -94,7 +119,7 @@ export function logIn(slot: Slot, request: TokenRequest, attempt: (pin: Uint8Arr
   const pin = pinFor(slot, request);
   const file = request.rejectedPinsFile;
   if (file !== undefined && pin !== null) {
-    if (wasRejected(slot, pin, file)) throw wrongPin(slot, request);
+    if (wasRejected(slot, pin, file)) throw wrongPin(slot, request, pin);
     if ((slot.flags & CKF.USER_PIN_FINAL_TRY) !== 0)
       throw new TokenError(
         'PKCS11_PIN_LOCKED',
@@ -109,6 +134,6 @@ export function logIn(slot: Slot, request: TokenRequest, attempt: (pin: Uint8Arr
     if (['CKR_PIN_LOCKED', 'CKR_PIN_EXPIRED'].includes(error.returned)) throw locked(slot);
     if (!WRONG_PIN.includes(error.returned)) throw error;
     if (file !== undefined && pin !== null) rememberRejected(slot, pin, file);
-    throw wrongPin(slot, request);
+    throw wrongPin(slot, request, pin);
   }
 }

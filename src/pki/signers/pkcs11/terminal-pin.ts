@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync, readSync, writeSync } from 'node:fs';
 
-/** Null if there is no terminal that can hide what is typed, or nothing was typed. */
+/** Null if there is no terminal that can hide what is typed. */
 export function askForPin(prompt: string): Uint8Array | null {
   let terminal: number;
   try {
@@ -19,7 +19,7 @@ export function askForPin(prompt: string): Uint8Array | null {
     const line = Buffer.alloc(1024);
     const typed = line.toString('utf8', 0, readSync(terminal, line)).replace(/\r?\n$/, '');
     writeSync(terminal, '\n');
-    return typed === '' ? null : Buffer.from(typed);
+    return Buffer.from(typed);
   } finally {
     stty('echo');
     closeSync(terminal);

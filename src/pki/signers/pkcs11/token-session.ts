@@ -124,7 +124,7 @@ export class TokenSession {
     if (handle === undefined)
       throw new TokenError(
         'PKCS11_KEY_MISSING',
-        `the token "${this.#slot.label}" has no private key ${name}; correct the URI (pkcs11-tool --list-objects shows the keys)`,
+        `the token "${this.#slot.label}" has no private key ${name}; correct the URI (pkcs11-tool --list-objects shows the keys${uri.id === null ? '' : '; its ID 01ab is written id=%01%ab'})`,
       );
     if (another !== undefined)
       throw new TokenError('PKCS11_AMBIGUOUS', `several keys match ${name}; add the id of the right one`);
@@ -139,6 +139,9 @@ export class TokenSession {
       );
     const spki = this.#publicKey(publicHandles[0], pairing, name);
     const { label, manufacturer, model, serial } = this.#slot;
+    const imported = flag(CKA.LOCAL) !== true;
+    // An imported key never has CKA_NEVER_EXTRACTABLE. A generated one lacks it if it was locked only later.
+    const wasExtractable = !imported && flag(CKA.NEVER_EXTRACTABLE) === false;
     return {
       handle,
       publicHandles,
@@ -150,8 +153,8 @@ export class TokenSession {
         kind: 'token',
         uri: name,
         token: { label, manufacturer, model, serial },
-        extractable: flag(CKA.EXTRACTABLE) !== false,
-        imported: flag(CKA.LOCAL) !== true,
+        extractable: flag(CKA.EXTRACTABLE) !== false || wasExtractable,
+        imported,
       },
     };
   }
@@ -225,8 +228,11 @@ export class TokenSession {
     ];
     const create = (objectClass: number, template: Template): Handle =>
       this.#library.create(this.#session, [[CKA.CLASS, objectClass], ...common, ...template]);
-    // The public key first: after a crash in between, the import can be repeated.
-    const publicHandle = create(CKO.PUBLIC_KEY, [...publicTemplate, [CKA.EC_POINT, octetString(point)]]);
+    // The public key first, so that no private key is ever without one. A crash in between leaves it behind, and it is replaced here.
+    const value: Template = [[CKA.EC_POINT, octetString(point)]];
+    for (const left of this.#find(CKO.PUBLIC_KEY, [...naming(uri), ...value]))
+      this.#library.destroy(this.#session, left);
+    const publicHandle = create(CKO.PUBLIC_KEY, [...publicTemplate, ...value]);
     try {
       create(CKO.PRIVATE_KEY, [...privateTemplate, [CKA.VALUE, bytes(d)]]);
     } catch (error) {

@@ -38,11 +38,34 @@ test('the ceremony of the guide is entered, and the criteria list the keys of a 
   t.is(held.code, 0, held.err);
   const entered = await taactl('ceremony', 'enter', join(directory, 'root.minutes'));
   t.is(entered.code, 0, entered.err);
+  const again = await taactl('ceremony', 'enter', join(directory, 'root.minutes'));
+  t.is(again.out, entered.out, 'a repetition makes no second record or entry');
+  const keys = ['log', 'issuing', 'tls'].map((name) =>
+    join(directory, 'lab/nodes/tokyo/keys', `${name}.key`),
+  );
+  const { err } = await taactl(
+    ...[
+      'ceremony',
+      'destroy',
+      '--people',
+      'yamada',
+      'suzuki',
+      '--place',
+      'here',
+      '--out',
+      join(directory, 'end'),
+    ],
+    ...['--keys', ...keys, join(directory, 'lab/ca.key')],
+  );
+  t.regex(
+    err,
+    /KEY_IN_USE.*log key of tokyo.*issuing key of tokyo.*TLS key of tokyo.*a root that the cluster trusts/,
+  );
   t.regex((await taactl('register', 'show', '1')).out, /held[^]*minutes\.txt/);
-  await until('a daily report', async () => {
-    cluster.process('tokyo').signal('SIGHUP');
-    return (await recordsOf(cluster, 'tokyo')).some((record) => record.get('type') === 'nodeReport');
-  });
+  cluster.process('tokyo').signal('SIGHUP');
+  await until('a daily report', async () =>
+    (await recordsOf(cluster, 'tokyo')).some((record) => record.get('type') === 'nodeReport'),
+  );
   t.regex((await taactl('compliance', 'status', '-o', 'json')).out, /key tokyo log \w+: in a file/);
   const audit = await taactl('audit', 'verify');
   t.is(audit.code, 0, audit.out + audit.err);

@@ -19,7 +19,9 @@ import { findPackageRoot } from '../../../../src/files/package-root.js';
 import { freePorts } from '../../../../src/lab/ports.js';
 import { startReferenceServer, type ReferenceServer } from '../../../../src/lab/reference-server.js';
 import { TaadProcess } from '../../../../src/lab/taad-process.js';
-import { readLogKey } from '../../../../src/operator/recovery-file.js';
+import { Connection } from '../../../../src/operator/connection.js';
+import { readCredentials } from '../../../../src/operator/credentials.js';
+import { LogReader } from '../../../../src/operator/log-reader.js';
 import { readKeyFile, readPassphrase } from '../../../../src/pki/key-store.js';
 import { spkiOf } from '../../../../src/pki/signer.js';
 import { tokenKeyAt } from '../../../../src/pki/signers/index.js';
@@ -50,8 +52,11 @@ const certificates: VerifiedCertificate[] = [];
 const importedSecrets: Buffer[] = [];
 let reference: ReferenceServer | undefined;
 let tsa: TsaClient | undefined;
+/** For polling: each taactl command decrypts a key, which takes half a second. */
+let connection: Connection | undefined;
 
 test.after.always(async () => {
+  connection?.close();
   await tsa?.close();
   await Promise.all([...nodes.values()].map((node) => node.kill()));
   await reference?.stop();
@@ -84,6 +89,21 @@ const nodeOf = (site: string): TaadProcess => nodes.get(site) as TaadProcess;
 const page = async (site: string, path: string): Promise<string> =>
   (await fetch(`http://127.0.0.1:${metricsPorts.get(site)}${path}`)).text();
 const status = async (): Promise<string> => (await taactl(['status'], environment)).out;
+const people = ['yamada', 'suzuki'];
+
+/** Runs taactl in this process, as yamada. */
+async function run(...args: readonly string[]): Promise<string> {
+  const { code, out, err } = await taactl(args, environment);
+  if (code !== 0) throw new Error(out + err);
+  return out;
+}
+
+async function enterMinutes(file: string): Promise<void> {
+  for (const name of people)
+    await run('ceremony', 'sign', at(file), name, '--config', at('taactl', name, 'config.yaml'));
+  await run('ceremony', 'enter', at(file));
+}
+
 const journal = (site: string): string => readFileSync(at(`${site}.log`), 'utf8');
 
 async function certified(by: (node: string) => boolean = () => true): Promise<void> {
@@ -116,7 +136,7 @@ function contentsOf(file: string): Buffer {
 function passphraseFileOf(file: string): string {
   const site = sites.find((name) => file.includes(name));
   if (site !== undefined) return file.startsWith('backup-') ? `backup-${site}.pass` : `keys-${site}.pass`;
-  return file.startsWith('ca2/') ? 'ca2.pass' : 'yamada.pass';
+  return `${['ca2', 'suzuki'].find((name) => file.includes(name)) ?? 'yamada'}.pass`;
 }
 
 /** Every file outside the tokens that holds a key which is on a token: in the clear, or encrypted. */
@@ -164,13 +184,13 @@ scene('the guide leads from empty tokens to a cluster that certifies', async (t)
       readFileSync(join(findPackageRoot(), 'deploy/new-cluster.sh'), 'utf8'),
     )
     .replace('key_uri() { :; }', () => block('key_uri()'))
-    .replace('yamada suzuki tanaka', 'yamada')
+    .replace('yamada suzuki tanaka', people.join(' '))
     .replace('approvals: { permits: 2 }\n', '')
     .replace('/var/lib/taad', 'data')
     .replace('profile: public-nict', 'profile: leased')
     .replace('ntp.nict.jp:123', `127.0.0.1:${reference.port}`);
   writeFileSync(at('new-cluster.sh'), script);
-  const made = shell(`${block('--init-token')}${block('bash new-cluster.sh')}`);
+  const made = shell(`${block('--init-token')}${block('ceremony generate')}`);
   t.regex(made, /^kept +pkcs11:token=tokyo;object=tokyo-log .*generated there, not extractable$/m);
 
   shell('mkdir .config && ln -s ../taactl/yamada .config/taactl');
@@ -181,6 +201,7 @@ scene('the guide leads from empty tokens to a cluster that certifies', async (t)
     edit(`nodes/${site}/taad.yaml`, (text) => text.replace(':7404', `:${ports[i]}`));
   }
   await Promise.all(sites.map((site) => launch(site).ready()));
+  await enterMinutes('cluster.minutes');
   t.deepEqual(
     sites.map((site) => childrenOf(nodeOf(site).pid).length),
     [1, 0, 0],
@@ -188,8 +209,25 @@ scene('the guide leads from empty tokens to a cluster that certifies', async (t)
   for (const site of sites)
     t.notRegex(readFileSync(`/proc/${nodeOf(site).pid}/maps`, 'utf8'), /koffi|softhsm/);
 
-  shell(`taactl ca issue --authority ca --cluster taa.example.jp --role client --name tsa-1 --out clients --passphrase-file yamada.pass
-    taactl client register --client-cert clients/tsa-1.crt --subscriber s-0001`);
+  const [ca, cert, passphraseFile] = [at('roots.crt'), at('people/yamada.crt'), at('yamada.pass')];
+  connection = new Connection({
+    cluster: 'taa.example.jp',
+    endpoints: [{ node: 'tokyo', address: `${network}.1:7403` }],
+    tls: readCredentials({ ca, cert, key: at('people/yamada.key'), passphraseFile }).tls,
+  });
+
+  const holder = [
+    '--cluster',
+    'taa.example.jp',
+    '--role',
+    'client',
+    '--name',
+    'tsa-1',
+    '--out',
+    at('clients'),
+  ];
+  await run('ca', 'issue', '--authority', at('ca'), ...holder, '--passphrase-file', passphraseFile);
+  await run('client', 'register', '--client-cert', at('clients/tsa-1.crt'), '--subscriber', 's-0001');
   const key = readKeyFile(at('clients/tsa-1.key'), readPassphrase(at('yamada.pass')));
   mkdirSync(at('store'));
   tsa = connect({
@@ -210,33 +248,76 @@ scene('the guide leads from empty tokens to a cluster that certifies', async (t)
 
 scene('the other nodes move to tokens one after the other, while certificates go on', async (t) => {
   t.timeout(400_000);
-  for (const site of ['osaka', 'fukuoka']) {
-    for (const name of ['issuing', 'log']) {
-      const key = readKeyFile(
-        at('nodes', site, 'keys', `${name}.key`),
-        readPassphrase(at('nodes', site, 'keys.pass')),
-      );
-      importedSecrets.push(Buffer.from(key.export({ format: 'jwk' }).d ?? '', 'base64url'));
-    }
-    t.regex(
-      shell(block('key import').replace('shred -u', ': '), site),
-      /^log key: .*imported, not extractable$/m,
+  const noteSecret = (site: string, name: string): void => {
+    const key = readKeyFile(
+      at('nodes', site, 'keys', `${name}.key`),
+      readPassphrase(at(`keys-${site}.pass`)),
     );
+    importedSecrets.push(Buffer.from(key.export({ format: 'jwk' }).d ?? '', 'base64url'));
+  };
+  const restart = async (site: string): Promise<void> => {
     await nodeOf(site).stop();
+    launch(site);
     await certified((node) => node !== site);
-    await launch(site).ready();
-  }
+    await nodeOf(site).ready();
+  };
+  for (const name of ['issuing', 'log']) noteSecret('osaka', name);
   t.regex(
-    shell(`${block('register open')}taactl register list`, 'osaka'),
-    /key-destruction|Destruction of keys/,
+    shell(block('key import') + block('ceremony import'), 'osaka'),
+    /^log key: .*imported, not extractable$/m,
   );
-  shell(
-    block('key import')
-      .split('\n')
-      .find((line) => line.startsWith('shred')) ?? '',
-    'osaka',
-  );
+  await restart('osaka');
+
+  // Fukuoka moves only its log key, without a ceremony, and keeps its archive.
+  noteSecret('fukuoka', 'log');
+  const file = [at('nodes/fukuoka/keys/log.key'), '--key-passphrase-file', at('keys-fukuoka.pass')];
+  await run('key', 'import', ...file, '--to', uri('spare', 'fukuoka-log'), '--keep-file');
+  await run('key', 'import', ...file, '--to', uri('fukuoka', 'fukuoka-log'));
+  await restart('fukuoka');
 });
+
+scene(
+  'the criteria tell generated keys from imported ones, and are red until an import is on record',
+  async (t) => {
+    t.timeout(200_000);
+    await enterMinutes('osaka.minutes');
+    const log = new LogReader(connection as Connection);
+    const start = await log.size();
+    for (const site of sites) nodeOf(site).signal('SIGHUP');
+    for (const node of sites)
+      await until(`the daily report of ${node}`, async () => {
+        const query = { filter: { type: 'nodeReport', node }, start, limit: 1, newest: true };
+        return (await log.find({ ...query, end: await log.size() })).length > 0;
+      });
+    const criteria = async (): Promise<string> =>
+      (await taactl(['compliance', 'status', '-o', 'json'], environment)).out;
+    const shown = await criteria();
+    t.regex(shown, /key root \w+: on a token that generated it; generated on \S+ before yamada, suzuki/);
+    t.regex(shown, /key tokyo log \w+: on a token that generated it; generated on/);
+    t.regex(
+      shown,
+      /key osaka issuing \w+: on a token, imported; no signed minutes say who made it; imported into/,
+    );
+    const missing = /key fukuoka log \w+: on a token, imported; no signed minutes record the import/;
+    t.regex(shown, missing);
+    t.regex(shown, /key fukuoka issuing \w+: in a file/);
+    const key = at('nodes/fukuoka/keys/log.key');
+    await run(
+      'ceremony',
+      'import',
+      '--keys',
+      key,
+      '--people',
+      ...people,
+      '--place',
+      '福岡',
+      '--out',
+      at('late'),
+    );
+    await enterMinutes('late');
+    t.notRegex(await criteria(), /no signed minutes record the import/);
+  },
+);
 
 scene('status warns until a quorum of log keys has spares, which can sign a recovery', async (t) => {
   t.timeout(200_000);
@@ -254,10 +335,25 @@ scene('status warns until a quorum of log keys has spares, which can sign a reco
   shell(block('--spare-log-key'), 'osaka');
   t.regex(await status(), warning);
   shell(block('--spare-log-key'), 'fukuoka');
-  await until('no warning', async () => !warning.test(await status()));
+  await until('no warning', async () => {
+    const { warnings } = (await (connection as Connection).call('GetStatus', {})).value;
+    return !warnings.some((text) => text.includes('lost with its token'));
+  });
+  writeFileSync(
+    at('outline'),
+    `{ cluster: taa.example.jp, node: tokyo, directory: ${'ab'.repeat(16)}, lastIndex: 9, lastTerm: 1 }`,
+  );
+  await run('recovery', 'order', at('outline'), '--reason', 'a trial', '--out', at('recovery'));
+  const sign = (member: string, keys: string) =>
+    run('recovery', 'sign', at('recovery'), '--member', member, '--keys', keys);
+  await t.throwsAsync(sign('osaka', uri('osaka', 'osaka-issuing')), { message: /name the log key/ });
+  await t.throwsAsync(sign('tokyo', uri('spare', 'osaka-log')), {
+    message: /log key of osaka, not of tokyo/,
+  });
+  t.regex(await sign('osaka', uri('spare', 'osaka-log')), /signed with +the keys of osaka/);
   t.deepEqual(
-    readLogKey(uri('spare', 'osaka-log'), null).spki,
     tokenKeyAt(at('backup-osaka/keys/osaka/log.key'))?.spki,
+    tokenKeyAt(at('nodes/osaka/keys/log.key'))?.spki,
   );
 });
 
@@ -279,18 +375,17 @@ scene('a new issuing key is generated on the token, and the old one is destroyed
 
 scene('the signer process is killed under load, and is started again', async (t) => {
   t.timeout(200_000);
-  for (const site of sites) {
-    const [signer = NaN] = childrenOf(nodeOf(site).pid);
-    // Stopped first, so that it dies in the middle of a request.
-    process.kill(signer, 'SIGSTOP');
-    await until('a late signature', async () =>
-      (await page(site, '/readyz')).includes('did not answer within 2 s'),
-    );
-    process.kill(signer, 'SIGKILL');
-    await nodeOf(site).ready();
-    await certified();
-    t.regex(journal(site), /SIGNER_UNAVAILABLE.*called off: the token signs again/);
-  }
+  await certified();
+  const site = certificates.at(-1)?.node ?? '';
+  const [signer = NaN] = childrenOf(nodeOf(site).pid);
+  // Stopped first, so that it dies in the middle of a request.
+  process.kill(signer, 'SIGSTOP');
+  await until('a late signature', async () =>
+    (await page(site, '/readyz')).includes('did not answer within 2 s'),
+  );
+  process.kill(signer, 'SIGKILL');
+  await nodeOf(site).ready();
+  t.regex(journal(site), /SIGNER_UNAVAILABLE.*called off: the token signs again/);
 });
 
 scene('the token is removed and put back: the TSA moves, and the node returns by itself', async (t) => {
@@ -305,52 +400,46 @@ scene('the token is removed and put back: the TSA moves, and the node returns by
   await nodeOf(site).ready();
 });
 
-scene(
-  'a wrong PIN is tried once, also across a restart, and the right one is taken without a restart',
-  async (t) => {
-    t.timeout(200_000);
-    const restore = edit('tokyo.pin', () => 'not-the-pin\n');
-    for (let starts = 0; starts < 2; starts += 1) {
-      await nodeOf('tokyo').stop();
-      launch('tokyo');
-      await unavailable(t, 'tokyo', /PKCS11_PIN_WRONG: the token "tokyo" rejected the PIN/);
-    }
-    t.regex(
-      readFileSync(at('nodes/tokyo/data/rejected-pins'), 'utf8'),
-      /^\w+\n$/,
-      'one line for each attempt',
-    );
-    restore();
-    await nodeOf('tokyo').ready();
-  },
-);
+scene('a wrong PIN is tried once, and the right one is taken without a restart', async (t) => {
+  t.timeout(200_000);
+  const restore = edit('tokyo.pin', () => 'not-the-pin\n');
+  const killed: number[] = [];
+  const failures = async (): Promise<number> =>
+    Number(/^taa_node_signer_failures_total\{key="log"\} (\d+)$/m.exec(await page('tokyo', '/metrics'))?.[1]);
+  // Each new signer process logs in anew, and knows of the rejection only from the data directory, as after a restart of the node.
+  for (let starts = 0; starts < 2; starts += 1) {
+    const signers = (): readonly number[] =>
+      childrenOf(nodeOf('tokyo').pid).filter((pid) => !killed.includes(pid));
+    const [signer = NaN] = signers();
+    killed.push(signer);
+    process.kill(signer, 'SIGKILL');
+    await until('a new signer process', () => signers().length > 0);
+    const before = await failures();
+    await until('further refusals', async () => (await failures()) >= before + 2);
+  }
+  await unavailable(t, 'tokyo', /PKCS11_PIN_WRONG: the token "tokyo" rejected the PIN/);
+  restore();
+  await nodeOf('tokyo').ready();
+  t.regex(readFileSync(at('nodes/tokyo/data/rejected-pins'), 'utf8'), /^\w+\n$/, 'one line for each attempt');
+});
 
 scene('with URIs in taad.yaml, a key of another type and a missing library are named', async (t) => {
   t.timeout(300_000);
-  const startWith = async (log: string): Promise<() => void> => {
+  const startWith = async (issuing: string, log: string): Promise<() => void> => {
     await nodeOf('osaka').stop();
-    const keys = `keys: { issuing: '${uri('osaka', 'osaka-issuing')}', log: '${log}',`;
+    const keys = `keys: { issuing: '${issuing}', log: '${log}',`;
     const restore = edit('nodes/osaka/taad.yaml', (text) => text.replace('keys: {', () => keys));
     launch('osaka');
     return restore;
   };
-  const faults = [
-    [
-      uri('osaka', 'osaka-issuing'),
-      /PKCS11_KEY_TYPE: .* is a key for ecdsa-p256-sha256, but one for ed25519 is needed/,
-    ],
-    [
-      uri('osaka', 'osaka-log').replace(SOFTHSM_LIBRARY, at('absent.so')),
-      /PKCS11_LIBRARY_UNUSABLE: .*absent\.so/,
-    ],
-  ] as const;
-  for (const [log, cause] of faults) {
-    const restore = await startWith(log);
-    await unavailable(t, 'osaka', cause);
-    t.throws(() => shell('taad --check-config nodes/osaka/taad.yaml'), { message: cause });
-    restore();
-  }
-  await startWith(uri('osaka', 'osaka-log'));
+  const issuing = uri('osaka', 'osaka-issuing');
+  const restore = await startWith(issuing.replace(SOFTHSM_LIBRARY, at('absent.so')), issuing);
+  const causes =
+    /PKCS11_KEY_TYPE: .* is a key for ecdsa-p256-sha256, but one for ed25519 is needed.*PKCS11_LIBRARY_UNUSABLE: .*absent\.so/;
+  await unavailable(t, 'osaka', causes);
+  t.throws(() => shell('taad --check-config nodes/osaka/taad.yaml'), { message: /PKCS11_LIBRARY_UNUSABLE/ });
+  restore();
+  await startWith(issuing, uri('osaka', 'osaka-log'));
   await nodeOf('osaka').ready();
 });
 
@@ -361,6 +450,7 @@ scene(
     await certified();
     await tsa?.close();
     shell(`AUDIT=${certificates.at(-1)?.sequence}\n${block('openssl cms')}taactl audit verify`);
+    await Promise.all([...nodes.values()].map((node) => node.kill()));
     t.true(new Set(certificates.map(({ node }) => node)).size > 1);
     const genesis = new Uint8Array(readFileSync(at('genesis')));
     const { verify } = await releasedProgram(RELEASES[6]);

@@ -27,6 +27,8 @@ withCards('a node replacement that two cards sign is followed by the SDKs of bot
   t.timeout(15 * 60_000);
   const base = mkdtempSync(join(tmpdir(), 'taa-cards-'));
   t.teardown(() => rmSync(base, { recursive: true, force: true }));
+  // The releases may have to be built first, and no node need run meanwhile.
+  for (const release of Object.values(RELEASES)) await releasedProgram(release);
   const hsm = new SoftHsm(join(base, 'hsm'));
   const cluster = await LabCluster.start({ directory: join(base, 'cluster'), policy: LAB_POLICY });
   t.teardown(() => cluster.close());
@@ -39,7 +41,7 @@ withCards('a node replacement that two cards sign is followed by the SDKs of bot
     const withCard = (...args: string[]) => withFile(...args, '--signing-key', uri);
     const rotate = () =>
       withFile('person', 'rotate', holder.files.certificate, '--new-signing-key', uri, '--reason', 'a card');
-    return { card, withFile, withCard, rotate };
+    return { name: holder.name, card, withFile, withCard, rotate };
   };
   const second = cluster.files.enrol('admin', 'second');
   const [ada, bob] = [personOf(cluster.files.administrator), personOf(second)];
@@ -64,6 +66,31 @@ withCards('a node replacement that two cards sign is followed by the SDKs of bot
   // Once for the TLS key, and once for the card.
   await approve(ada, await bob.rotate());
   await approve(ada, await bob.rotate());
+
+  // Minutes count only with the registered keys, which are now those on the cards.
+  const minutes = join(base, 'minutes');
+  generateSigner(join(base, 'old.key'), 'ed25519', null);
+  const destroy = [
+    'ceremony',
+    'destroy',
+    '--people',
+    ada.name,
+    bob.name,
+    '--place',
+    'here',
+    '--out',
+    minutes,
+  ];
+  const refusalOf = async (key: string) => (await ada.withCard(...destroy, '--keys', key)).err;
+  t.regex(await refusalOf(bob.card.uri('orders')), /KEY_IN_USE.* is the key of second/);
+  t.regex(await refusalOf(second.files.key), /KEY_IN_USE.* is the TLS key of second/);
+  const confirm = /--confirm (\w+)/.exec(await refusalOf(join(base, 'old.key')))?.[1] ?? '';
+  succeeded(await ada.withCard(...destroy, '--keys', join(base, 'old.key'), '--confirm', confirm));
+  succeeded(await ada.withCard('ceremony', 'sign', minutes, ada.name));
+  succeeded(await bob.withFile('ceremony', 'sign', minutes, bob.name));
+  t.regex((await ada.withCard('ceremony', 'enter', minutes)).err, /MINUTES_NOT_SIGNED.*second/);
+  succeeded(await bob.withCard('ceremony', 'sign', minutes, bob.name));
+  succeeded(await ada.withCard('ceremony', 'enter', minutes));
 
   const tsas = [];
   for (const release of Object.values(RELEASES)) {
@@ -113,6 +140,8 @@ withCards('a node replacement that two cards sign is followed by the SDKs of bot
     t.is(step()?.people?.length, 3, 'the receipt carries the appointment and both rotations');
     t.false(errors.includes('VERIFICATION_FAILED'));
   }
-  const ports = new Map([...cluster.ports].filter(([name]) => name !== 'osaka'));
-  succeeded(await commandLine(cluster, { ports })('audit', 'verify'));
+  await Promise.all(tsas.map(({ client }) => client.close()));
+  // The replaced node stops by itself, but stays among the endpoints, as it does in people's contexts.
+  await cluster.process('osaka').exited;
+  succeeded(await commandLine(cluster)('audit', 'verify'));
 });
