@@ -10,10 +10,9 @@ import { existsSync } from 'node:fs';
 import { equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { KeyFileError, readKeyFile, readSecretFile } from '../key-store.js';
-import type { KeyKind } from '../signer.js';
-import { destroyFileKey, generateFileKey, openFileKey, replaceFileKey } from './file/index.js';
+import { destroyFileKey, openFileKey, replaceFileKey } from './file/index.js';
 import { TokenError } from './pkcs11/errors.js';
-import { destroyTokenKey, generateTokenKey, importTokenKey, openTokenKey, proveKey } from './pkcs11/index.js';
+import { destroyTokenKey, importTokenKey, openTokenKey, proveKey } from './pkcs11/index.js';
 import { encodeKeyReference, readKeyReference, type TokenKeyName } from './pkcs11/reference.js';
 import { isTokenUri, parseTokenUri } from './pkcs11/uri.js';
 import type { KeyCustody, StoredKey, TokenCustody } from './stored-key.js';
@@ -30,12 +29,6 @@ export function openSigner(location: string, passphrase: Uint8Array | null): Sto
   const name = tokenKeyAt(location);
   return name === null ? openFileKey(location, passphrase) : openTokenKey(name);
 }
-
-/** Generates a key; on a token it is not extractable. An existing key is never replaced. */
-export const generateSigner = (location: string, kind: KeyKind, passphrase: Uint8Array | null): StoredKey =>
-  isTokenUri(location)
-    ? generateTokenKey(parseTokenUri(location), kind)
-    : generateFileKey(location, kind, passphrase);
 
 /** The contents of a key file that stands for a key on a token. It holds no secret. */
 export const keyReference = (uri: string, spki: Uint8Array): string =>

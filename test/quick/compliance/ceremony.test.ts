@@ -19,7 +19,6 @@ import { sha256 } from '../../../src/base/crypto.js';
 import { rowsOf } from '../../../src/compliance/core/table.js';
 import { passphraseProtection } from '../../../src/host/monitors/safeguards.js';
 import { deviceNumberOf, volumeEncryption } from '../../../src/host/monitors/volume.js';
-import { generateSigner } from '../../../src/pki/signers/index.js';
 import { saveProgress } from '../../../src/procedures/ceremony/progress.js';
 import {
   encodeMinutes,
@@ -31,6 +30,7 @@ import {
 import { keyOf, sign } from '../../support/authority/cluster.js';
 import { sound, Story } from '../../support/compliance/story.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { generateSigner } from '../../support/pki/generate-signer.js';
 import { taactl } from '../../support/taactl/run.js';
 import { genesisFixture } from '../../support/verify/genesis-fixture.js';
 
@@ -154,8 +154,8 @@ test('a root that was reported as stolen and is still trusted makes the rows on 
 function room(t: ExecutionContext) {
   const directory = directoryFor(t);
   const at = (name: string): string => join(directory, name);
-  generateSigner(at('ada.key'), 'ecdsa-p256', null);
-  const { spki } = generateSigner(at('made.key'), 'ecdsa-p256', null);
+  generateSigner(at('ada.key'), 'ecdsa-p256');
+  const { spki } = generateSigner(at('made.key'), 'ecdsa-p256');
   writeFileSync(at('script'), `cd '${directory}'; echo ran >> runs; cp made.key new.key\n`);
   const hold = (act: string, key: string, out: string, ...more: string[]) =>
     taactl([

@@ -62,8 +62,8 @@ test('koffi is not loaded by a node, by the commands that make keys, or by the S
   const script = `
     const hasKoffi = () => process.report.getReport().sharedObjects.some((file) => file.includes('koffi'));
     for (const url of ${JSON.stringify(['host/serve', 'operator/issuing', 'sdk/index'].map(urlOf))}) await import(url);
-    const { generateSigner } = await import('${urlOf('pki/signers/index')}');
-    generateSigner(${JSON.stringify(join(directoryFor(t), 'log.key'))}, 'ed25519', null).signNow(new Uint8Array(1));
+    const { generateSigner } = await import('${urlOf('../test/support/pki/generate-signer')}');
+    generateSigner(${JSON.stringify(join(directoryFor(t), 'log.key'))}, 'ed25519').signNow(new Uint8Array(1));
     const before = hasKoffi();
     await import('${urlOf('pki/signers/pkcs11/cryptoki')}');
     console.log(before, hasKoffi());`;

@@ -9,7 +9,6 @@ import { nodeVerifier, sha256 } from '../../../src/base/crypto.js';
 import { readKeyFile } from '../../../src/pki/key-store.js';
 import {
   destroySigner,
-  generateSigner,
   importSigner,
   moveToToken,
   openSigner,
@@ -21,6 +20,7 @@ import { openTokenKey } from '../../../src/pki/signers/pkcs11/index.js';
 import { parseTokenUri } from '../../../src/pki/signers/pkcs11/uri.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { hasSoftHsm, SoftHsm, SOFTHSM_LIBRARY } from '../../support/hsm/softhsm.js';
+import { generateSigner } from '../../support/pki/generate-signer.js';
 import { taactl } from '../../support/taactl/run.js';
 
 const withToken = hasSoftHsm ? test.serial : test.serial.skip;
@@ -45,12 +45,12 @@ const signs = (key: StoredKey): boolean =>
 withToken('keys of every kind are generated on a token, sign there, and are destroyed', (t) => {
   const { token } = emptyToken(t);
   for (const kind of ['ecdsa-p256', 'ecdsa-p384', 'ed25519'] as const) {
-    const key = generateSigner(token.uri(kind), kind, null);
+    const key = generateSigner(token.uri(kind), kind);
     t.true(signs(key), kind);
     t.like(key.custody, { kind: 'token', extractable: false, imported: false, token: { label: '東京 1' } });
   }
   const uri = token.uri('ed25519');
-  t.throws(() => generateSigner(uri, 'ed25519', null), { code: 'PKCS11_KEY_EXISTS' });
+  t.throws(() => generateSigner(uri, 'ed25519'), { code: 'PKCS11_KEY_EXISTS' });
   const digest = sha256(openSigner(uri, null).spki);
   t.throws(() => destroySigner(token.uri('ecdsa-p256'), null, digest), {
     message: /not the one that was confirmed/,
@@ -64,7 +64,7 @@ withToken('a key moves from its file to a token, and the file is overwritten', (
   const { at, token } = emptyToken(t);
   for (const kind of ['ecdsa-p384', 'ed25519'] as const) {
     const file = at(`${kind}.key`);
-    const { spki } = generateSigner(file, kind, null);
+    const { spki } = generateSigner(file, kind);
     linkSync(file, at(`${kind}.blocks`));
     // As after a crash between the import and the destruction of the file.
     importSigner(file, null, token.uri(kind));
@@ -77,14 +77,14 @@ withToken('a key moves from its file to a token, and the file is overwritten', (
   }
   t.notThrows(() => moveToToken(at('ed25519.key'), null, token.uri('ed25519')), 'it can be repeated');
   t.throws(() => importSigner(at('ed25519.key'), null, token.uri('spare')), { message: /cannot be copied/ });
-  generateSigner(at('other.key'), 'ed25519', null);
+  generateSigner(at('other.key'), 'ed25519');
   t.throws(() => moveToToken(at('other.key'), null, token.uri('ed25519')), { code: 'PKCS11_KEY_DIFFERS' });
   t.is(openSigner(at('other.key'), null).custody.kind, 'file', 'a refused import keeps the file');
 });
 
 withOpenSc('OpenSC sees our key as never extractable, and its keys sign for us', (t) => {
   const { token, pkcs11Tool } = emptyToken(t);
-  generateSigner(token.uri('ours'), 'ecdsa-p256', null);
+  generateSigner(token.uri('ours'), 'ecdsa-p256');
   t.regex(pkcs11Tool('--list-objects'), /Access: +sensitive, always sensitive, never extractable, local/);
   const generate = (type: string, id: string, ...more: string[]): string => {
     pkcs11Tool('--keypairgen', '--key-type', type, '--id', id, '--label', id, ...more);
@@ -100,7 +100,7 @@ withOpenSc('OpenSC sees our key as never extractable, and its keys sign for us',
 withOpenSc('an import that was killed between its two objects can be repeated', (t) => {
   const { at, token, pkcs11Tool } = emptyToken(t);
   const uri = token.uri('log;id=%01');
-  generateSigner(at('log.key'), 'ed25519', null);
+  generateSigner(at('log.key'), 'ed25519');
   importSigner(at('log.key'), null, uri);
   pkcs11Tool('--delete-object', '--type', 'privkey', '--id', '01');
   t.notThrows(() => importSigner(at('log.key'), null, uri));
@@ -109,7 +109,7 @@ withOpenSc('an import that was killed between its two objects can be repeated', 
 withToken('each mistake about a token has its own message', (t) => {
   const { at, hsm, token } = emptyToken(t);
   const uri = token.uri('log');
-  generateSigner(uri, 'ed25519', null);
+  generateSigner(uri, 'ed25519');
   const fails = (location: string, code: string, message: RegExp): void =>
     void t.throws(() => openSigner(location, null), { code, message });
   fails(uri.replace(SOFTHSM_LIBRARY, at('absent.so')), 'PKCS11_LIBRARY_UNUSABLE', /absent\.so.*module-path/);
@@ -132,7 +132,7 @@ withToken('each mistake about a token has its own message', (t) => {
 
 withOpenSc('a service offers a wrong PIN to the token once, however often it starts', (t) => {
   const { at, token } = emptyToken(t);
-  generateSigner(token.uri('log'), 'ed25519', null);
+  generateSigner(token.uri('log'), 'ed25519');
   writeFileSync(at('wrong.pin'), 'not-the-pin\n', { mode: 0o600 });
   const start = (pinFile: string): StoredKey =>
     openTokenKey(
@@ -152,7 +152,7 @@ withOpenSc('a service offers a wrong PIN to the token once, however often it sta
 
 withToken('a PIN comes from a systemd credential, or from the terminal without being shown', async (t) => {
   const { at, token } = emptyToken(t);
-  generateSigner(token.uri('log'), 'ed25519', null);
+  generateSigner(token.uri('log'), 'ed25519');
   const asCredential = `${token.uri('log', null)}&pin-source=credential:pin`;
   t.throws(() => openSigner(asCredential, null), { message: /LoadCredentialEncrypted=pin/ });
   writeFileSync(at('pin'), token.pin, { mode: 0o400 });
@@ -179,7 +179,7 @@ withToken('a PIN comes from a systemd credential, or from the terminal without b
 
 withToken('a signer process that hangs is killed, and the next request gets a new one', async (t) => {
   const { at, token } = emptyToken(t);
-  generateSigner(token.uri('log'), 'ed25519', null);
+  generateSigner(token.uri('log'), 'ed25519');
   const connection = new TokenConnection(3_000);
   t.teardown(() => connection.close());
   const describe = (pinFile: string) =>
@@ -199,7 +199,7 @@ withToken(
   'a refused taactl ca leaves no key on the token, and key import never destroys a TLS key',
   async (t) => {
     const { at, token } = emptyToken(t);
-    generateSigner(token.uri('root'), 'ecdsa-p384', null);
+    generateSigner(token.uri('root'), 'ecdsa-p384');
     const init = [
       'ca',
       'init',

@@ -1,31 +1,17 @@
 /** Keys in PKCS#8 files. */
 
 import { fchownSync, fstatSync, realpathSync, renameSync, rmSync } from 'node:fs';
-import { randomBytes, type KeyObject } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { dirname } from 'node:path';
 import { syncDirectorySync } from '../../../files/new-file.js';
-import { protectKey } from '../../key-protection.js';
 import { overwrite, readKeyFile, withOpenFile, writeSecretFile } from '../../key-store.js';
-import { generateKey, softwareSigner, type KeyKind } from '../../signer.js';
+import { softwareSigner } from '../../signer.js';
 import type { FileCustody, StoredKey } from '../stored-key.js';
 
-const storedKey = (path: string, key: KeyObject, passphrase: Uint8Array | null): StoredKey<FileCustody> => ({
-  ...softwareSigner(key),
+export const openFileKey = (path: string, passphrase: Uint8Array | null): StoredKey<FileCustody> => ({
+  ...softwareSigner(readKeyFile(path, passphrase)),
   custody: { kind: 'file', path, encrypted: passphrase !== null },
 });
-
-export const openFileKey = (path: string, passphrase: Uint8Array | null): StoredKey<FileCustody> =>
-  storedKey(path, readKeyFile(path, passphrase), passphrase);
-
-export function generateFileKey(
-  path: string,
-  kind: KeyKind,
-  passphrase: Uint8Array | null,
-): StoredKey<FileCustody> {
-  const key = generateKey(kind);
-  writeSecretFile(path, protectKey(key, passphrase));
-  return storedKey(path, key, passphrase);
-}
 
 export function destroyFileKey(path: string): void {
   const file = realpathSync(path);

@@ -7,13 +7,13 @@ import test from 'ava';
 import type { CertificateHolder } from '../../../../src/lab/cluster-files.js';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { generateSigner } from '../../../../src/pki/signers/index.js';
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
 import { newNode } from '../../../support/cluster/new-node.js';
 import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { SoftHsm, hasSoftHsm } from '../../../support/hsm/softhsm.js';
+import { generateSigner } from '../../../support/pki/generate-signer.js';
 import type { Ran } from '../../../support/taactl/run.js';
 
 const withCards = hasSoftHsm ? test : test.skip;
@@ -36,7 +36,7 @@ withCards('a node replacement that two cards sign is followed by the SDKs of bot
   const personOf = (holder: CertificateHolder) => {
     const card = hsm.initToken(holder.name);
     const uri = card.uri('orders');
-    generateSigner(uri, 'ecdsa-p256', null);
+    generateSigner(uri, 'ecdsa-p256');
     const withFile = commandLine(cluster, { holder });
     const withCard = (...args: string[]) => withFile(...args, '--signing-key', uri);
     const rotate = () =>
@@ -69,7 +69,7 @@ withCards('a node replacement that two cards sign is followed by the SDKs of bot
 
   // Minutes count only with the registered keys, which are now those on the cards.
   const minutes = join(base, 'minutes');
-  generateSigner(join(base, 'old.key'), 'ed25519', null);
+  generateSigner(join(base, 'old.key'), 'ed25519');
   const destroy = [
     'ceremony',
     'destroy',
