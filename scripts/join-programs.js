@@ -49,6 +49,22 @@ const layoutOnDemand = {
   },
 };
 
+/**
+ * Plugin that loads Node's own modules with `require`. An `import` reads every export, and some are getters that load more: those of
+ * node:http load a whole HTTP client, which takes a tenth of a node's start.
+ */
+const builtinsOnDemand = {
+  name: 'builtins on demand',
+  setup(bundle) {
+    bundle.onResolve({ filter: /^node:/ }, ({ path, kind }) =>
+      kind === 'import-statement' ? { path, namespace: 'builtin' } : undefined,
+    );
+    bundle.onLoad({ filter: /./, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = require('${path}');`,
+    }));
+  },
+};
+
 const { Root, Service, Type } = createRequire(loader)('protobufjs');
 
 /** @returns the message's full name, and a schema with only the types that it depends on */
@@ -170,14 +186,20 @@ const joinModules = (outdir, joinedWorkers, options) =>
     banner: {
       js: `import { createRequire as requireFrom } from 'node:module';\nconst require = requireFrom(import.meta.url);`,
     },
-    plugins: [parsedDefinitions, ownPlaces(outdir, joinedWorkers)],
+    plugins: [parsedDefinitions, builtinsOnDemand, ownPlaces(outdir, joinedWorkers)],
   });
 
+/** For tests that alter a copy of the node. */
+const isOnlyTaad = process.argv.includes('--only-taad');
 const taad = join(root, 'dist', 'cmd', 'taad-joined');
 rmSync(taad, { recursive: true, force: true });
 await Promise.all([
-  joinTaactl(join(root, 'dist', 'cmd', 'taactl-joined.cjs')),
   joinModules(taad, workers, { entryPoints: ['dist/cmd/taad/run.js'], splitting: true }),
   joinModules(taad, workers, { entryPoints: workers }),
-  joinModules(verifierFolder, verifiers, { entryPoints: verifiers }),
+  ...(isOnlyTaad
+    ? []
+    : [
+        joinTaactl(join(root, 'dist', 'cmd', 'taactl-joined.cjs')),
+        joinModules(verifierFolder, verifiers, { entryPoints: verifiers }),
+      ]),
 ]);
