@@ -17,7 +17,7 @@ import type { GetClockResponse__Output } from '../../../src/wire/gen/taa/v1/GetC
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { alteredBuild } from '../../support/cluster/altered-build.js';
 import { clockOf, recordsOf } from '../../support/cluster/one-node.js';
-import { until } from '../../support/cluster/until.js';
+import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
 
 /** A tenth of a percent: without a reference, the bound of a clock grows by 1 ms a second. */
 const RHO_PPB = 1_000_000;
@@ -115,7 +115,7 @@ test.serial(
   'a reference that stops: the bound grows by ρ, at the limit nobody is measured; it resumes after',
   async (t) => {
     client = startTsa();
-    await client.permitted(40_000);
+    await client.permitted(TIMEOUT_MS);
     await cluster.reference.stop();
     await until('holdover', async () => (await clockOf(cluster, 'tokyo')).state === 'CLOCK_STATE_HOLDOVER');
     const earlier = await clockOf(cluster, 'tokyo');
@@ -133,7 +133,7 @@ test.serial(
     t.true(widthNs(await clockOf(cluster, 'tokyo')) / 2 > ms(TAA_STOP_MS) - ms(5));
     await until('the end of the lease', () => interlockOf(client) !== 'open');
     await cluster.reference.start();
-    await client.permitted(40_000);
+    await client.permitted(TIMEOUT_MS);
     t.is(interlockOf(client), 'open');
   },
 );
@@ -176,7 +176,7 @@ test.serial(
   'a stop order reaches a live TSA, is acknowledged, survives its restart; a release and a new pass reopen',
   async (t) => {
     const { administrator } = cluster.files;
-    await client?.permitted(40_000);
+    await client?.permitted(TIMEOUT_MS);
     t.is(interlockOf(client), 'open');
     const order = await signAndSubmit(cluster.operator, administrator, {
       command: 'stopClient',
@@ -213,7 +213,7 @@ test.serial(
     });
     await until('the release', () => stops.includes(null));
     t.deepEqual(client.state().connection, connection, 'told in the live session');
-    await client.permitted(40_000);
+    await client.permitted(TIMEOUT_MS);
     t.is((await leafOf('stopRelease', () => true)).get('order'), order.leaf, 'the released order is named');
   },
 );

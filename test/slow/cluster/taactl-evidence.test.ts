@@ -14,11 +14,11 @@ import {
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import test from 'ava';
+import { runTaactl } from '../../../cmd/taactl/program.js';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { type TsaClient } from '../../../src/sdk/index.js';
 import { DirectoryAuditor } from '../../../src/auditor/offline/auditor.js';
-import { NS_PER_S } from '../../../src/time/types.js';
 import { nodeVerifier, sha256 } from '../../../src/base/crypto.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { decodeReceipt, encodeReceipt, type ReceiptBundle } from '../../../src/verify/log/receipt.js';
@@ -28,6 +28,7 @@ import { circularT, nictRow } from '../../support/time/transfer-files.js';
 import { runInShell, runnableBlocks } from '../../support/taactl/documents.js';
 import { taactl, type Ran } from '../../support/taactl/run.js';
 import { commandLine, connection } from '../../support/cluster/command-line.js';
+import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
 
 let directory: string;
 let cluster: LabCluster;
@@ -62,6 +63,8 @@ test.serial('records are read, proven, and their detached bodies fetched', async
     's-0001',
     '--details',
     file('details.txt'),
+    // A few audits are enough: every record of this log is verified some three hundred times below.
+    ...['--interval', '10s', '--lease', '10m'],
   ];
   device = (await asAdmin('client', 'register', ...who, '-o', 'json')).json()['device'] as string;
   for (const act of ['stop', 'release'])
@@ -94,7 +97,7 @@ test.serial('records are read, proven, and their detached bodies fetched', async
   t.true((await asAdmin('audit', 'prove', leaf, '-o', 'json')).json()['quorumVerified']);
 
   const stop = new AbortController();
-  const followed = taactl(
+  const { code, out } = await taactl(
     [
       'audit',
       'tail',
@@ -107,30 +110,29 @@ test.serial('records are read, proven, and their detached bodies fetched', async
     ],
     {},
     stop.signal,
+    (program, surroundings) => {
+      const write = (text: string): void => {
+        surroundings.stdout.write(text);
+        stop.abort();
+      };
+      return runTaactl(program, { ...surroundings, stdout: { write } });
+    },
   );
-  setTimeout(() => stop.abort(), 1_500);
-  const { code, out } = await followed;
   t.is(code, 0, 'an interruption is how following ends');
   t.is((JSON.parse(out.split('\n')[0] ?? '') as { record: { type: string } }).record.type, 'genesis');
 });
 
 test.serial('a certificate is fetched, shown and verified; without its receipt it is refused', async (t) => {
-  tsa = cluster.connectTsa(cluster.files.enrol('client', 'tsa-1'), {
-    store: file('tsa'),
-    // A few are enough: every record of this log is verified some three hundred times below.
-    auditEveryNs: 5n * NS_PER_S,
-  });
-  await tsa.permitted(60_000);
+  tsa = cluster.connectTsa(cluster.files.enrol('client', 'tsa-1'), { store: file('tsa') });
+  await tsa.permitted(TIMEOUT_MS);
   const { connectedTo } = (await asAdmin('client', 'show', device, '-o', 'json')).json();
   t.is((connectedTo as string[]).length, 1, 'only one node knows of the session, and the first was asked');
   const sequence = String(tsa.assertMayIssue().sequence);
-  let fetched = await asAdmin('cert', 'get', device, sequence, '--out', file('audit'), '-o', 'json');
-  // The newest audit may not be published yet.
-  for (let i = 0; fetched.code !== 0 && i < 20; i++) {
-    await new Promise((resolve) => setTimeout(resolve, 250));
-    fetched = await asAdmin('cert', 'get', device, sequence, '--out', file('audit'), '-o', 'json');
-  }
-  t.is(fetched.code, 0, fetched.err);
+  // The node that is asked may not know yet that the audit is published.
+  await until(
+    'the certificate',
+    async () => (await asAdmin('cert', 'get', device, sequence, '--out', file('audit'))).code === 0,
+  );
   t.is(
     (await asAdmin('cert', 'get', device, sequence, '--out', file('audit'))).code,
     2,
@@ -261,9 +263,9 @@ test.serial('the commands of docs/guides/auditor.md run as written', async (t) =
   }
   t.is(parseTlogProof(new Uint8Array(readFileSync(file('leaf-0.proof')))).index, 0);
   await tsa.close();
-  await cluster.process('osaka').stop();
+  // The nodes are not needed from here on.
+  await cluster.close();
   cpSync(cluster.dataDirectory('osaka'), file('copy'), { recursive: true });
-  await cluster.startNode('osaka');
   const ran = runInShell(offline, directory);
   t.is(ran.code, 0, ran.err + ran.out);
   const again = runInShell(resumed, directory);
@@ -345,8 +347,6 @@ const digest = (root: string): readonly string[] =>
   );
 
 test.serial('verification writes nothing into the directory', async (t) => {
-  // The nodes are not needed from here on.
-  await cluster.close();
   const copy = file('untouched');
   cpSync(cluster.dataDirectory('fukuoka'), copy, { recursive: true });
   const before = digest(copy);
@@ -373,7 +373,7 @@ test.serial('300 flipped bits over all files: reported, or every record is what 
     const altered = Buffer.from(bytes);
     altered[at] = (altered[at] ?? 0) ^ (1 << bit);
     writeFileSync(path, altered);
-    const report = await auditor.audit({ path: copy, genesis });
+    const report = await auditor.audit({ path: copy, genesis, threads: 0 });
     writeFileSync(path, bytes);
     const where = `${name} byte ${at} bit ${bit}`;
     if (report.verdict === 'intact') {

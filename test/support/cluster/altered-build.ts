@@ -2,6 +2,7 @@
  * Altered builds for tests: a copy of the compiled program in which given expressions are replaced. Nothing that ships has a
  * switch for this. It is an error if the text to replace is not found, so that a control cannot silently stop controlling.
  */
+import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -41,22 +42,34 @@ export function alteredBuild(
   for (const each of alterations)
     texts.set(each.file, altered(texts.get(each.file) ?? compiledText(each.file), each));
   const directory = mkdtempSync(join(tmpdir(), 'taa-build-'));
+  const filter = (path: string): boolean => !/\.(map|d\.ts)$/.test(path);
   for (const part of parts)
-    cpSync(join(root, 'dist', part), join(directory, 'dist', part), { recursive: true });
+    cpSync(join(root, 'dist', part), join(directory, 'dist', part), { recursive: true, filter });
   cpSync(join(root, 'package.json'), join(directory, 'package.json'));
   for (const name of ['proto', 'node_modules']) symlinkSync(join(root, name), join(directory, name));
-  // The joined node has no alterations: the modules run in its place.
-  if (parts.includes('cmd'))
-    writeFileSync(
-      join(directory, 'dist', 'cmd', 'taad-joined', 'run.js'),
-      "export * from '../taad/run.js';\n",
-    );
   for (const [file, text] of texts) writeFileSync(join(directory, 'dist', file), text);
+  // A node runs joined into a few files, which must have the alterations too.
+  if (parts.includes('cmd') && texts.size > 0) {
+    cpSync(join(root, 'scripts'), join(directory, 'scripts'), { recursive: true });
+    execFileSync(process.execPath, [join(directory, 'scripts', 'join-programs.js'), '--only-taad']);
+  }
   return {
     directory,
     taad: join(directory, 'dist', 'cmd', 'taad.js'),
     remove: () => rmSync(directory, { recursive: true, force: true }),
   };
+}
+
+/**
+ * The unaltered program, in a package that lists only the few files of the joined node. Each daily report reads all listed files and
+ * dependencies, which takes more than a second for the 9,000 of a checkout.
+ */
+export function buildWithFewFiles(): AlteredBuild {
+  const build = alteredBuild([]);
+  const file = join(build.directory, 'package.json');
+  const manifest = JSON.parse(readFileSync(file, 'utf8')) as object;
+  writeFileSync(file, JSON.stringify({ ...manifest, files: ['dist/cmd/taad-joined'], dependencies: {} }));
+  return build;
 }
 
 /**

@@ -6,7 +6,7 @@ import { parse, stringify } from 'yaml';
 import type { NodePorts } from '../../../src/lab/cluster-files.js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { freePorts } from '../../../src/lab/ports.js';
-import { TaadProcess } from '../../../src/lab/taad-process.js';
+import { TaadProcess, type TaadOptions } from '../../../src/lab/taad-process.js';
 import { readMemberFile } from '../../../src/operator/genesis-making.js';
 import { issueNode, openAuthorityDirectory } from '../../../src/operator/issuing.js';
 import type { Member, MemberRole } from '../../../src/verify/members/membership.js';
@@ -17,7 +17,7 @@ export interface NewNode {
   readonly memberFile: string;
   readonly address: string;
   readonly ports: NodePorts;
-  readonly process: () => TaadProcess;
+  readonly process: (override?: Pick<TaadOptions, 'program'>) => TaadProcess;
   readonly log: () => string;
 }
 
@@ -69,7 +69,8 @@ export async function newNode(
     memberFile: files.member,
     address: own(peers),
     ports: { peers, clients, administration, metrics },
-    process: () => new TaadProcess({ name, configuration, metricsPort: metrics, logFile }),
+    process: (override) =>
+      new TaadProcess({ name, configuration, metricsPort: metrics, logFile, ...override }),
     log: () => readFileSync(logFile, 'utf8'),
   };
 }

@@ -6,7 +6,6 @@ import { randomBytes } from 'node:crypto';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
@@ -28,6 +27,7 @@ import { BLOCKS_END, blockKey } from '../../../../src/store/raft-log/outline.js'
 import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/GetStatusResponse.js';
 import { append } from '../../../support/cluster/appender.js';
 import { leaderOf } from '../../../support/cluster/one-node.js';
+import { EAGER_TRIMMING, trimPast } from '../../../support/cluster/trimming.js';
 import { until } from '../../../support/cluster/until.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-left-behind-'));
@@ -120,20 +120,15 @@ test.serial(
   'a node beyond the trimmed logs catches up, cosigns again, and repairs a damaged log',
   async (t) => {
     t.timeout(600_000);
-    const store = { keepEntries: 16, trimMiB: 1, trimSeconds: 1, syncSeconds: 1 };
-    cluster = await LabCluster.start({ directory, policy: LAB_POLICY, store });
+    cluster = await LabCluster.start({ directory, policy: LAB_POLICY, store: EAGER_TRIMMING });
     const running = cluster;
     await appendTo(running, 40);
     const leader = await leaderOf(running);
     const away = running.names.find((name) => name !== leader) as string;
     await running.process(away).kill();
     const reached = (await logOf(running, away)).last;
-    await appendTo(running, 400);
-    // Logs are trimmed once a second, as far as the ledgers have reached; heartbeats carry their positions.
-    for (let i = 0; i < 4; i++) {
-      await sleep(1000);
-      await appendTo(running, 20);
-    }
+    await appendTo(running, 100);
+    await trimPast(running, reached + 50);
     await running.startNode(away);
     await whole(running, away);
     await running.process(away).stop();

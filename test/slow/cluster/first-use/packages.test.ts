@@ -16,8 +16,10 @@ import { npmEnvironment } from '../../../support/cluster/npm-environment.js';
 
 const root = findPackageRoot();
 const folder = mkdtempSync(join(tmpdir(), 'taa 導入 '));
-const clone = join(folder, 'clone');
-const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string };
+const { version, scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
+  readonly version: string;
+  readonly scripts: object;
+};
 
 test.after.always(() => rmSync(folder, { recursive: true, force: true }));
 
@@ -45,15 +47,14 @@ function newFolder(...path: readonly string[]): string {
   return made;
 }
 
-/** A repository with the sources as they are here: what a clone of the next commit is. */
-async function makeClone(): Promise<void> {
-  const left = new Set(['.git', 'node_modules', 'dist', 'coverage', 'lab-data']);
-  cpSync(root, clone, { recursive: true, filter: (path) => !left.has(relative(root, path)) });
+/** Makes a git repository of the folder. @returns its address for npm */
+async function commitAll(path: string): Promise<string> {
   const git = (...args: readonly string[]): Promise<string> =>
-    run(clone, 'git', '-c', 'user.name=test', '-c', 'user.email=test@taa.example', ...args);
+    run(path, 'git', '-c', 'user.name=test', '-c', 'user.email=test@taa.example', ...args);
   await git('init', '--quiet');
   await git('add', '--all');
   await git('commit', '--quiet', '--message', 'everything');
+  return `git+${pathToFileURL(path).href}`;
 }
 
 const usesLibraries = `
@@ -63,8 +64,11 @@ console.log(typeof connect, typeof verifyReceipt);
 `;
 
 test.serial('a package from git had no programs and no libraries', async (t) => {
-  await makeClone();
-  const repository = `git+${pathToFileURL(clone).href}`;
+  // Tests and benchmarks are not installed, and compiling them would be half of the build.
+  const left = /^(\.git|node_modules|dist|coverage|lab-data|bench|test\/(?!second-verifier).*)$/;
+  const clone = join(folder, 'clone');
+  cpSync(root, clone, { recursive: true, filter: (path) => !left.test(relative(root, path)) });
+  const repository = await commitAll(clone);
   const project = newFolder('project');
   writeFileSync(join(project, 'package.json'), '{ "name": "project", "private": true }');
   await install(project, repository);
@@ -72,8 +76,18 @@ test.serial('a package from git had no programs and no libraries', async (t) => 
     t.is(await run(project, join('node_modules', '.bin', program), '--version'), version);
   writeFileSync(join(project, 'program.mjs'), usesLibraries);
   t.is(await run(project, process.execPath, 'program.mjs'), 'function function');
-  // npm makes a link to a folder that it deletes.
-  const refused = await t.throwsAsync(install(project, '--global', '--prefix', folder, repository));
+});
+
+test.serial('an installation from git for the whole machine was a link to a deleted folder', async (t) => {
+  // Without dependencies, which npm would install before it runs the script that refuses.
+  const clone = newFolder('scripts only');
+  cpSync(join(root, 'scripts'), join(clone, 'scripts'), { recursive: true });
+  writeFileSync(
+    join(clone, 'package.json'),
+    JSON.stringify({ name: 'taa', version, type: 'module', scripts }),
+  );
+  const repository = await commitAll(clone);
+  const refused = await t.throwsAsync(install(folder, '--global', '--prefix', folder, repository));
   t.regex(refused.message, /npm cannot install from git for the whole machine/);
 });
 

@@ -15,6 +15,7 @@ import { recordedEngine } from '../../../../src/store/index.js';
 import { Appender, append } from '../../../support/cluster/appender.js';
 import { nodeBinary, runBy } from '../../../support/cluster/node-binary.js';
 import { leaderOf, statusOf, wholeLog } from '../../../support/cluster/one-node.js';
+import { EAGER_TRIMMING, trimPast } from '../../../support/cluster/trimming.js';
 import { until } from '../../../support/cluster/until.js';
 
 const [older, newer] = [nodeBinary(20), nodeBinary(24)];
@@ -24,6 +25,8 @@ const before = { wrapper: runBy(older), program };
 const after = { wrapper: runBy(newer), program };
 const directory = mkdtempSync(join(tmpdir(), 'taa-newer-node-'));
 const clusters: LabCluster[] = [];
+/** Their records fill three bundles of the ledger. */
+const ENTRIES = 100;
 
 test.after.always(async () => {
   for (const cluster of clusters) await cluster.close();
@@ -35,16 +38,12 @@ async function trimmedCluster(name: string): Promise<LabCluster> {
   const cluster = await LabCluster.start({
     directory: join(directory, name),
     policy: LAB_POLICY,
-    store: { keepEntries: 16, trimMiB: 1, trimSeconds: 1, syncSeconds: 1 },
+    store: EAGER_TRIMMING,
     process: before,
   });
   clusters.push(cluster);
-  await append(cluster, await leaderOf(cluster), 300, 600);
-  // Logs are trimmed once a second, as far as the ledgers have reached; heartbeats carry their positions.
-  for (let i = 0; i < 8; i++) {
-    await sleep(1000);
-    await append(cluster, await leaderOf(cluster), 20, 600);
-  }
+  await append(cluster, await leaderOf(cluster), ENTRIES, 600);
+  await trimPast(cluster, ENTRIES / 2);
   return cluster;
 }
 
@@ -66,6 +65,12 @@ class Load {
     this.#running = this.#run(cluster);
   }
 
+  /** Waits until ten more records are acknowledged. */
+  async continues(): Promise<void> {
+    const wanted = this.acknowledged.length + 10;
+    await until('more acknowledged records', () => this.acknowledged.length >= wanted);
+  }
+
   async end(): Promise<void> {
     this.#isOver = true;
     await this.#running;
@@ -85,7 +90,7 @@ class Load {
         appender.close();
         appender = null;
       }
-      await sleep(20);
+      await sleep(100);
     }
     appender?.close();
   }
@@ -106,13 +111,14 @@ test.serial('three nodes with RocksDB are switched to a newer Node one by one, u
   t.timeout(600_000);
   const cluster = await trimmedCluster('rolling');
   const load = new Load(cluster);
+  t.teardown(() => load.end());
   for (const [at, name] of cluster.names.entries()) {
     t.is((await statusOf(cluster, name)).storageEngine, 'rocksdb');
     await (at === 1 ? cluster.process(name).kill() : cluster.process(name).stop());
     const switched = cluster.launch(name, after);
     if (at === 1) {
-      // In the middle of the move, or right before or after it.
-      await sleep(2_500);
+      // In the middle of the move, or right after it.
+      await until('the move to begin', () => existsSync(oldLedger(cluster, name)) || isMoved(cluster, name));
       await switched.kill();
       cluster.launch(name, after);
     }
@@ -120,10 +126,10 @@ test.serial('three nodes with RocksDB are switched to a newer Node one by one, u
     await until(`${name} has moved`, () => isMoved(cluster, name));
     t.is((await statusOf(cluster, name)).storageEngine, 'leveldb');
     t.is(await recordedEngine(cluster.dataDirectory(name)), 'leveldb');
+    await load.continues();
   }
   await load.end();
   const log = await sameLogs(cluster);
-  t.true(load.acknowledged.length > 100, `${load.acknowledged.length} records`);
   t.deepEqual(
     load.acknowledged.filter((record) => !log.includes(record)),
     [],
