@@ -4,7 +4,6 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
@@ -12,6 +11,7 @@ import { fetchSalted, sendDocument } from '../../../src/operator/documents.js';
 import { filledIn } from '../../support/practice/samples.js';
 import { unhex } from '../../support/verify/random.js';
 import { commandLine } from '../../support/cluster/command-line.js';
+import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'register-'));
 const file = (name: string): string => join(directory, name);
@@ -67,12 +67,11 @@ test.serial(
     await cluster.startNode(site);
     const count = (node: string): number =>
       readdirSync(join(cluster.dataDirectory(node), 'documents')).length;
-    const until = async (isReached: () => boolean): Promise<void> => {
-      for (let i = 0; i < 300 && !isReached(); i++) await delay(200);
-    };
     // Two texts and the plan.
-    await until(() => count(site) === 3 && readdirSync(kept).every((name) => !name.endsWith('.part')));
-    t.is(count(site), 3);
+    await until(
+      'three documents',
+      () => count(site) === 3 && readdirSync(kept).every((name) => !name.endsWith('.part')),
+    );
 
     const { documents } = shown.json() as { documents: readonly { readonly hash: string }[] };
     const hash = documents[0]?.hash ?? '';
@@ -82,11 +81,7 @@ test.serial(
     const salted = await fetchSalted(cluster.operator, unhex(hash));
     const erased = await admin('document', 'erase', hash, '--reason', 'names a person');
     t.is(erased.code, 0, erased.err);
-    await until(() => cluster.names.every((node) => count(node) === 2));
-    t.deepEqual(
-      cluster.names.map(count),
-      cluster.names.map(() => 2),
-    );
+    await until('its erasure at every node', () => cluster.names.every((node) => count(node) === 2));
     writeFileSync(file('new.pdf'), 'the plan without names');
     const added = (await admin('document', 'add', file('new.pdf'), '-o', 'json')).json();
     const [unnamed] = added['documents'] as { hash: string }[];
@@ -143,21 +138,25 @@ test.serial('the TAA policy is published once it is complete, and again when a l
       .findLast((line) => line.includes(code)) ?? '';
   const isSettled = (): boolean =>
     lastOf('PRACTICE_PAGE') !== '' && !lastOf('PRACTICE_OUTDATED').includes('other values');
-  for (let i = 0; i < 300 && !isSettled(); i++) await delay(200);
-  t.true(isSettled(), lastOf('PRACTICE_'));
+  await until('the nodes to examine the new version', isSettled);
 });
 
 test.serial('an incident has its timeline from the log, and names the certificates in doubt', async (t) => {
   const admin = commandLine(cluster);
   const holder = cluster.files.enrol('client', 'tsa-1');
   const { certificate } = holder.files;
-  t.is((await admin('client', 'register', '--client-cert', certificate, '--subscriber', 's-1')).code, 0);
+  // One audit only, because the certificates in doubt are counted.
+  const once = ['--interval', '1h', '--lease', '3h'];
+  t.is(
+    (await admin('client', 'register', '--client-cert', certificate, '--subscriber', 's-1', ...once)).code,
+    0,
+  );
   const unit = ['-keyout', file('unit.key'), '-out', file('unit.pem'), '-subj', '/CN=Unit 7'];
   execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', ...unit], { stdio: 'ignore' });
   t.is((await admin('client', 'add-unit', 'tsa-1', file('unit.pem'))).code, 0);
   const tsa = cluster.connectTsa(holder, { store: file('store') });
   t.teardown(() => tsa.close());
-  const { device, sequence } = await tsa.permitted(60_000);
+  const { device, sequence } = await tsa.permitted(TIMEOUT_MS);
   await tsa.close();
   const incident = async (...order: readonly string[]) => {
     const given = await admin(...order);
