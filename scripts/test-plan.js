@@ -9,7 +9,8 @@ const textOf = (file) => readFileSync(join(root, file), 'utf8');
 const DURATIONS = 'test/durations.json';
 const durations = JSON.parse(textOf(DURATIONS));
 const LONG_SECONDS = 5;
-const secondsOf = (file) => durations[file] ?? (file.startsWith('test/slow/') ? 30 : 1);
+/** A new slow file counts as long: it costs nothing to start a short file early, but a long one that starts late ends alone. */
+const secondsOf = (file) => durations[file] ?? (file.startsWith('test/slow/') ? 200 : 1);
 
 /** @param measured a map from files to their seconds */
 export function saveDurations(measured) {

@@ -48,7 +48,7 @@ export const isKeyRetired = ({ spentKeys }: Pick<State, 'spentKeys'>, spki: Uint
 
 /** A key that was replaced can still be reported as compromised. */
 export function retireKey(state: State, digest: string, retired: RetiredKey): void {
-  state.spentKeys = new Map([...state.spentKeys, [digest, retired]]);
+  state.spentKeys = new Map(state.spentKeys).set(digest, retired);
 }
 
 /** Records that a node has destroyed its copy of a key. */

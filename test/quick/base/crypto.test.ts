@@ -1,4 +1,10 @@
-import crypto, { createHash, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
+import crypto, {
+  createHash,
+  generateKeyPairSync,
+  sign,
+  type KeyObject,
+  type KeyPairKeyObjectResult,
+} from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
 import { mock } from 'node:test';
 import test from 'ava';
@@ -71,12 +77,18 @@ test('keys that are altered in place after use are other keys', (t) => {
 });
 
 test('more keys than are remembered still verify', (t) => {
-  for (let i = 0; i < 4200; i++) {
-    const key = generateKeyPairSync('ed25519');
-    t.true(
-      nodeVerifier.verify('ed25519', spkiOf(key.publicKey), message, sign(null, message, key.privateKey)),
-    );
+  const verifies = ({ publicKey, privateKey }: KeyPairKeyObjectResult): boolean =>
+    nodeVerifier.verify('ed25519', spkiOf(publicKey), message, sign(null, message, privateKey));
+  const first = generateKeyPairSync('ed25519');
+  t.true(verifies(first));
+  // Any 32 bytes are read as a key, and remembered.
+  const header = spkiOf(first.publicKey).subarray(0, -32);
+  const random = new Random(2);
+  for (let i = 1; i <= 4200; i++) {
+    t.false(nodeVerifier.verify('ed25519', Buffer.concat([header, random.bytes(32)]), message, message));
+    if (i % 100 === 0) t.true(verifies(generateKeyPairSync('ed25519')));
   }
+  t.true(verifies(first));
 });
 
 test.serial(

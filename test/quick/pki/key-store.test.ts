@@ -138,8 +138,9 @@ test('a passphrase saved by an editor opens what was encrypted with it typed, an
     Buffer.from(text, i === 0 ? 'utf8' : 'utf16le'),
   );
   const typed = Buffer.from('café');
+  const protectedWithTyped = protectKey(key, typed);
   for (const passphrase of saved) {
-    t.deepEqual(spkiOf(openKey(protectKey(key, typed), passphrase, 'file')), spkiOf(key));
+    t.deepEqual(spkiOf(openKey(protectedWithTyped, passphrase, 'file')), spkiOf(key));
     t.deepEqual(spkiOf(openKey(protectKey(key, passphrase), typed, 'file')), spkiOf(key));
   }
 });

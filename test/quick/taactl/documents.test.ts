@@ -23,7 +23,9 @@ test('every taactl command in the documents exists, with its options', async (t)
   const commands = documents.flatMap((name) => commandsIn(read(name)).map((command) => ({ name, command })));
   t.true(commands.length > 100);
   const refused: string[] = [];
-  for (const { name, command } of commands) {
+  // Most commands appear at least twice, because the guides are in two languages.
+  const distinct = new Map(commands.map((one) => [`${one.command.isWhole} ${one.command.text}`, one]));
+  for (const { name, command } of distinct.values()) {
     const why = await refusalOf(command);
     if (why !== null) refused.push(`${name}: ${command.text}: ${why}`);
   }

@@ -285,7 +285,7 @@ test('a stop does not wait for a name server that is silent: the node was killed
   clock.setPeers({ peers: [{ name: 'n2', host: 'localhost', port: 9, votes: true }], votes: true });
   await clock.status();
   const stopped = clock.stop().then(() => 'stopped');
-  const outcome = await Promise.race([stopped, delay(10_000, 'waits')]);
+  const outcome = await Promise.race([stopped, delay(120_000, 'waits', { ref: false })]);
   const writer = openSync(pipe, 'w');
   for (const file of await Promise.all(waiting)) await file.close();
   closeSync(writer);

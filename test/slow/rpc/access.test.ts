@@ -1,5 +1,5 @@
-import { credentials as grpcCredentials, makeClientConstructor } from '@grpc/grpc-js';
-import test from 'ava';
+import { Client, credentials as grpcCredentials } from '@grpc/grpc-js';
+import test, { type ExecutionContext } from 'ava';
 import { channelOptions, clientCredentials } from '../../../src/pki/tls.js';
 import { access, listenerNames } from '../../../src/rpc/access.js';
 import type { ListenerName } from '../../../src/rpc/access.js';
@@ -49,64 +49,35 @@ test('a client cannot administer, take part in consensus, or read the records of
   );
 });
 
-/** Calls a method with an empty message and gives the reason of the error, or OK. */
-async function reasonOf(
-  servers: TestServers,
-  listener: ListenerName,
-  method: string,
-  role: Role,
-): Promise<string> {
-  const material = materials.get(role) ?? cluster.material(role, 'someone');
-  materials.set(role, material);
-  const bytes = (value: Buffer): Buffer => value;
-  const Client = makeClientConstructor(
-    {
-      call: {
-        path: method,
-        requestStream: false,
-        responseStream: false,
-        requestSerialize: bytes,
-        requestDeserialize: bytes,
-        responseSerialize: bytes,
-        responseDeserialize: bytes,
-      },
-    },
-    'Raw',
-  );
+/** Connects with a role. @returns a function that calls a method with an empty message, and gives the reason of the error or OK */
+function callerOf(t: ExecutionContext, { servers }: TestServers, listener: ListenerName, role: Role) {
   const client = new Client(
-    `127.0.0.1:${servers.servers.ports[listener]}`,
-    clientCredentials(material, serverIdentity),
+    `127.0.0.1:${servers.ports[listener]}`,
+    clientCredentials(cluster.material(role, 'someone'), serverIdentity),
     channelOptions(serverIdentity),
   );
-  try {
+  t.teardown(() => client.close());
+  const bytes = (value: Buffer): Buffer => value;
+  return async (method: string): Promise<string> => {
     const answer = await answerOf<Buffer>((done) =>
-      client.makeUnaryRequest(
-        method,
-        bytes,
-        bytes,
-        Buffer.alloc(0),
-        { deadline: Date.now() + (/Tail|Watch|Session/.test(method) ? 1_500 : 20_000) } as never,
-        done,
-      ),
+      client.makeUnaryRequest(method, bytes, bytes, Buffer.alloc(0), done),
     );
     return answer instanceof RpcError ? answer.reason : 'OK';
-  } finally {
-    client.close();
-  }
+  };
 }
-const materials = new Map<Role, ReturnType<typeof cluster.material>>();
 
 for (const listener of listenerNames) {
   test.serial(
     `on the ${listener} listener every role is refused what is not its own, and that is on record`,
     async (t) => {
       const servers = await startFake(t);
-      for (const [method, allowed] of Object.entries(access[listener])) {
-        for (const role of roles) {
+      for (const role of roles) {
+        const call = callerOf(t, servers, listener, role);
+        for (const [method, allowed] of Object.entries(access[listener])) {
           // This node is no laboratory, and serves reflection to nobody.
           if (allowed.includes(role) || method.startsWith('/grpc.reflection.')) continue;
           servers.node.denials.length = 0;
-          t.is(await reasonOf(servers, listener, method, role), 'ROLE_NOT_ALLOWED', `${role} ${method}`);
+          t.is(await call(method), 'ROLE_NOT_ALLOWED', `${role} ${method}`);
           t.is(servers.node.denials.length, 1);
           t.is(servers.node.denials[0]?.identity, `taa://${clusterId}/${role}/someone`);
           t.is(servers.node.denials[0]?.reason, 'ROLE_NOT_ALLOWED');
@@ -122,11 +93,11 @@ test.serial('who is allowed gets past the guard', async (t) => {
     for (const listener of listenerNames) {
       const isTold = role !== 'subscriber' && (listener !== 'peers' || role !== 'client');
       const expected = isTold ? 'OK' : 'ROLE_NOT_ALLOWED';
-      t.is(await reasonOf(servers, listener, '/grpc.health.v1.Health/Check', role), expected);
+      t.is(await callerOf(t, servers, listener, role)('/grpc.health.v1.Health/Check'), expected);
     }
   }
-  t.is(await reasonOf(servers, 'administration', '/taa.v1.AdminService/GetStatus', 'auditor'), 'OK');
-  t.is(await reasonOf(servers, 'clients', '/taa.v1.LogService/GetCheckpoint', 'client'), 'OK');
+  t.is(await callerOf(t, servers, 'administration', 'auditor')('/taa.v1.AdminService/GetStatus'), 'OK');
+  t.is(await callerOf(t, servers, 'clients', 'client')('/taa.v1.LogService/GetCheckpoint'), 'OK');
   t.deepEqual(
     servers.node.denials.map(({ identity }) => identity),
     ['client', ...listenerNames.map(() => 'subscriber')].map((role) => `taa://${clusterId}/${role}/someone`),
@@ -140,7 +111,7 @@ test.serial('a method that the listener does not serve is unknown', async (t) =>
     '/taa.v1.ConsensusService/Subscribe',
     '/taa.v1.LogService/Nope',
   ]) {
-    t.is(await reasonOf(servers, 'clients', method, 'admin'), 'METHOD_UNKNOWN');
+    t.is(await callerOf(t, servers, 'clients', 'admin')(method), 'METHOD_UNKNOWN');
   }
 });
 

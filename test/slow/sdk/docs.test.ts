@@ -75,8 +75,9 @@ test('the programs of the guides compile as they stand, and the clock tells TAI'
     [],
   );
   const { clock } = (await import(join(place, 'clock.mjs'))) as { clock: TsaClock };
-  const ahead = (clock.now() ?? 0n) - BigInt(Date.now()) * 1_000_000n;
-  t.true(ahead > 36_000_000_000n && ahead <= 37_000_000_000n, `${ahead} ns ahead of POSIX time`);
+  const [before, now, after] = [Date.now(), clock.now() ?? 0n, Date.now()];
+  const posixMs = Number(now / 1_000_000n) - 37_000;
+  t.true(before <= posixMs && posixMs <= after, `${posixMs} is not between ${before} and ${after}`);
 });
 
 /** Complete by its type: a new reason does not compile until the guides name it. */

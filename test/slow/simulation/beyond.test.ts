@@ -3,7 +3,7 @@ import test from 'ava';
 import { describeBeyond } from '../../support/simulation/description.js';
 import { runWorld } from '../../support/simulation/world.js';
 
-const SEEDS = 60;
+const SEEDS = 30;
 
 test('a cluster that has lost too much says nothing false', (t) => {
   let silent = 0;

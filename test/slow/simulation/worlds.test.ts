@@ -2,12 +2,15 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import test from 'ava';
 
-const SEEDS = 1000;
+/** `npm run simulate -- --seeds N` runs more. */
+const SEEDS = 200;
 
-test('1,000 worlds without a violation, nearly all of them eventful', (t) => {
+test('200 worlds without a violation, nearly all of them eventful', (t) => {
   t.timeout(20 * 60_000);
   const main = join(import.meta.dirname, '../../support/simulation/main.js');
-  const run = spawnSync(process.execPath, [main, '--seeds', String(SEEDS)], { encoding: 'utf8' });
+  const run = spawnSync(process.execPath, [main, '--seeds', String(SEEDS), '--jobs', '1'], {
+    encoding: 'utf8',
+  });
   t.log(run.stdout);
   const [, seeds, violations] = /^seeds (\d+), violations (\d+), /m.exec(run.stdout) ?? [];
   t.is(violations, '0', run.stdout + run.stderr);

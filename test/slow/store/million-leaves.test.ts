@@ -1,6 +1,6 @@
-/** A ledger of a million leaves in a real data directory: what a start and a proof cost. */
+/** A ledger of a million leaves in a real data directory: how much a start and a proof read. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { mock } from 'node:test';
 import test from 'ava';
 import { Ledger } from '../../../src/audit/ledger.js';
 import type { LedgerSnapshot, LedgerStore } from '../../../src/audit/storage.js';
@@ -9,7 +9,6 @@ import { Random } from '../../support/verify/random.js';
 import { asked, diskEngines, openNode, temporaryDirectory } from '../../support/store/harness.js';
 
 const SIZE = 1_000_000;
-const PROOF_MS = 5;
 const leafAt = (index: number): Uint8Array => {
   const leaf = new Uint8Array(100);
   new DataView(leaf.buffer).setUint32(0, index);
@@ -32,50 +31,32 @@ async function fill(store: LedgerStore): Promise<Uint8Array> {
   return ledger.head().root;
 }
 
-/** CPU time of this process, which does not go on while other programs have the processor. Unit: ms. */
-const cpuMs = (): number => {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1_000;
-};
-
-const spread = (times: readonly number[]): string => {
-  const sorted = [...times].sort((a, b) => a - b);
-  return [0.5, 0.99, 1].map((part) => sorted[Math.ceil(part * sorted.length) - 1]?.toFixed(2)).join(' / ');
-};
-
-test('a million leaves on disk: opened within 2 s, and every proof within 5 ms', async (t) => {
+test('a million leaves on disk: a start reads only the image, and a proof at most three tiles', async (t) => {
   const path = temporaryDirectory();
   const engine = diskEngines[0] ?? 'leveldb';
-  let node = await openNode(path, engine);
-  const root = await fill(node.ledger);
-  await node.close();
+  const filled = await openNode(path, engine);
+  const root = await fill(filled.ledger);
+  await filled.close();
 
-  const openedFrom = cpuMs();
-  node = await openNode(path, engine);
-  const store = node.ledger;
-  const image = await asked<LedgerSnapshot | null>((done) => store.loadImage(done));
-  const restored = Ledger.restore(image, store);
-  const openMs = cpuMs() - openedFrom;
+  const node = await openNode(path, engine);
+  t.teardown(() => node.close());
+  const tiles = mock.method(node.ledger, 'readTile').mock;
+  const bundles = mock.method(node.ledger, 'readBundle').mock;
+  const image = await asked<LedgerSnapshot | null>((done) => node.ledger.loadImage(done));
+  const restored = Ledger.restore(image, node.ledger);
   t.deepEqual(restored.head(), { size: SIZE, root });
+  t.is(tiles.callCount(), 0);
 
   const random = new Random(33);
-  const walls: number[] = [];
-  const cpus: number[] = [];
+  const tilesPerProof: number[] = [];
   for (let i = 0; i < 200; i++) {
     const index = random.below(SIZE);
-    let proof: readonly Uint8Array[] = [];
-    const rounds: number[] = [];
-    // With no tile in memory, again and again until it is quiet: garbage collection and busy neighbours fall into some of them.
-    while (rounds.length < 3 || (rounds.length < 20 && Math.min(...rounds) > PROOF_MS)) {
-      // Without a pause, all of them would fall into one busy tenth of a second.
-      if (rounds.length >= 3) await sleep(100);
-      const cold = Ledger.restore(image, store);
-      const [wallFrom, cpuFrom] = [performance.now(), cpuMs()];
-      proof = await asked((done) => cold.inclusionProof(index, SIZE, done));
-      rounds.push(cpuMs() - cpuFrom);
-      walls.push(performance.now() - wallFrom);
-    }
-    cpus.push(Math.min(...rounds));
+    const withEmptyCache = Ledger.restore(image, node.ledger);
+    tiles.resetCalls();
+    const proof = await asked<readonly Uint8Array[]>((done) =>
+      withEmptyCache.inclusionProof(index, SIZE, done),
+    );
+    tilesPerProof.push(tiles.callCount());
     if (!verifyInclusion(index, SIZE, leafHash(leafAt(index)), proof, root)) t.fail(`leaf ${index}`);
     const size = 1 + random.below(SIZE);
     const consistency = await asked<readonly Uint8Array[]>((done) =>
@@ -84,10 +65,7 @@ test('a million leaves on disk: opened within 2 s, and every proof within 5 ms',
     const head = await asked<{ root: Uint8Array }>((done) => restored.headAt(size, done));
     if (!verifyConsistency(size, SIZE, consistency, head.root, root)) t.fail(`size ${size}`);
   }
-  t.log(
-    `${engine}: opened in ${openMs.toFixed(0)} ms of CPU time; cold proof, median / p99 / slowest: ${spread(walls)} ms, quietest in CPU time ${spread(cpus)} ms`,
-  );
-  t.true(openMs <= 2000);
-  t.true(Math.max(...cpus) <= PROOF_MS);
-  await node.close();
+  // One of each of the two stored levels, and the upper one again to check the lower one.
+  t.is(Math.max(...tilesPerProof), 3);
+  t.is(bundles.callCount(), 0);
 });

@@ -202,3 +202,14 @@ export async function backupStage(
     audit: (path = to): Promise<DirectoryReport> => auditDirectory({ path, genesis: trusted }),
   };
 }
+
+/** Audits the stage's backup, or another directory. @returns the number of its records */
+export async function requireIntact(
+  t: ExecutionContext,
+  { audit }: Awaited<ReturnType<typeof backupStage>>,
+  path?: string,
+): Promise<number> {
+  const { verdict, findings, head } = await audit(path);
+  t.deepEqual([verdict, findings], ['intact', []]);
+  return head.size;
+}

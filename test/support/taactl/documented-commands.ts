@@ -54,13 +54,13 @@ export async function refusalOf({ args, isWhole }: DocumentedCommand): Promise<s
 }
 
 async function parse(args: readonly string[]): Promise<string | null> {
-  const commands = await loadCommands();
+  const line = normaliseCommandLine(args);
+  const commands = await loadCommands(line.words[0]);
   const stream = { write: () => undefined };
   const session = {
     ...{ stdout: stream, stderr: stream, environment: {}, exitCode: 0 },
     interrupted: () => new AbortController().signal,
   };
-  const line = normaliseCommandLine(args);
   // After everything was validated, and before the command itself.
   const cli = commandTree('0.0.0-test', session, commands, line.words).middleware(() => {
     throw new Understood();

@@ -14,99 +14,92 @@ import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { ORIGIN, signedNote, testPolicy } from '../../../support/verify/log-keys.js';
 import { Random } from '../../../support/verify/random.js';
 
-const LEAVES = 66_100;
-/** Sizes with a published checkpoint. */
-const PUBLISHED = [1, 200, 256, 257, 700, 65_536, 65_999, 66_100];
+const flipped = (bytes: Uint8Array, at: number): Uint8Array =>
+  bytes.map((byte, i) => (i === at ? byte ^ 16 : byte));
 
-const leaves = (() => {
+/** A stored ledger, and ways to damage it. @param published the sizes with a checkpoint */
+function ledgerOf(size: number, published: readonly number[]) {
   const random = new Random(3);
-  return Array.from({ length: LEAVES }, () => random.bytes(8 + random.below(8)));
-})();
-
-const heads = new Map<number, TreeHead>();
-const store = new MemoryLedgerStore();
-const image = ((): LedgerSnapshot => {
+  const leaves = Array.from({ length: size }, () => random.bytes(8 + random.below(8)));
+  const heads = new Map<number, TreeHead>();
+  const store = new MemoryLedgerStore();
   const ledger = Ledger.restore(null, store);
   for (const leaf of leaves) {
     ledger.append(leaf);
-    if (PUBLISHED.includes(ledger.size) || ledger.size === 300) heads.set(ledger.size, ledger.head());
+    if ([...published, 256, 300, size].includes(ledger.size)) heads.set(ledger.size, ledger.head());
   }
-  const checkpoints = PUBLISHED.map((size) => ({ size, note: noteOf(size) }));
-  const made = ledger.image(9, 1n, new Uint8Array());
-  store.write({ ...ledger.takeWrites(), bodies: [], checkpoints, image: made }, () => undefined);
-  return made;
-})();
-
-function headOf(size: number): TreeHead {
-  const head = heads.get(size);
-  if (head === undefined) throw new Error(`no head of ${size}`);
-  return head;
-}
-
-function noteOf(size: number, plain = ['tokyo', 'osaka']): Uint8Array {
-  return signedNote({ origin: ORIGIN, ...headOf(size) }, plain, ['osaka', 'tokyo']);
-}
-
-const trusting: LedgerExpectations = {
-  policyAt: () => testPolicy(),
-  verifier: nodeVerifier,
-  witness: headOf(66_100),
-  heads: [headOf(300)],
-};
-
-function verify(
-  changed: Partial<LedgerStore> = {},
-  expectations: Partial<LedgerExpectations> = {},
-): Promise<LedgerReport> {
+  const headOf = (at: number): TreeHead => {
+    const head = heads.get(at);
+    if (head === undefined) throw new Error(`no head of ${at}`);
+    return head;
+  };
+  const noteOf = (at: number, plain = ['tokyo', 'osaka']): Uint8Array =>
+    signedNote({ origin: ORIGIN, ...headOf(at) }, plain, ['osaka', 'tokyo']);
+  const image = ledger.image(9, 1n, new Uint8Array());
+  const checkpoints = published.map((at) => ({ size: at, note: noteOf(at) }));
+  store.write({ ...ledger.takeWrites(), bodies: [], checkpoints, image }, () => undefined);
   const calls = {
     loadImage: store.loadImage.bind(store),
     readBundle: store.readBundle.bind(store),
     readTile: store.readTile.bind(store),
     readCheckpoint: store.readCheckpoint.bind(store),
-    ...changed,
   };
-  return verifyLedger(calls, { ...trusting, ...expectations });
+  const trusting: LedgerExpectations = {
+    policyAt: () => testPolicy(),
+    verifier: nodeVerifier,
+    witness: headOf(size),
+    heads: [headOf(300)],
+  };
+  return {
+    ...{ size, published, leaves, image, headOf, noteOf },
+    verify: (
+      changed: Partial<LedgerStore> = {},
+      expectations: Partial<LedgerExpectations> = {},
+    ): Promise<LedgerReport> => verifyLedger({ ...calls, ...changed }, { ...trusting, ...expectations }),
+    imageAs: (change: Partial<LedgerSnapshot>): Partial<LedgerStore> => ({
+      loadImage: (done) => done(null, { ...image, ...change }),
+    }),
+    tileAs: (
+      level: number,
+      index: number,
+      change: (hashes: Uint8Array) => Uint8Array | null,
+    ): Partial<LedgerStore> => ({
+      readTile: (l, i, done) => {
+        store.readTile(l, i, (error, hashes) => {
+          done(error, l === level && i === index ? change(hashes ?? new Uint8Array()) : hashes);
+        });
+      },
+    }),
+    bundleAs: (
+      index: number,
+      change: (leaves: readonly Uint8Array[]) => readonly Uint8Array[] | null,
+    ): Partial<LedgerStore> => ({
+      readBundle: (i, done) => {
+        store.readBundle(i, (error, found) => done(error, i === index && found ? change(found) : found));
+      },
+    }),
+    checkpointAs: (at: number, note: Uint8Array): Partial<LedgerStore> => ({
+      readCheckpoint: (from, done) => {
+        if (published.find((candidate) => candidate >= from) === at) done(null, note);
+        else store.readCheckpoint(from, done);
+      },
+    }),
+  };
 }
 
-const imageAs = (change: Partial<LedgerSnapshot>): Partial<LedgerStore> => ({
-  loadImage: (done) => done(null, { ...image, ...change }),
-});
-const tileAs = (
-  level: number,
-  index: number,
-  change: (hashes: Uint8Array) => Uint8Array | null,
-): Partial<LedgerStore> => ({
-  readTile: (l, i, done) => {
-    store.readTile(l, i, (error, hashes) => {
-      done(error, l === level && i === index ? change(hashes ?? new Uint8Array()) : hashes);
-    });
-  },
-});
-const bundleAs = (
-  index: number,
-  change: (leaves: readonly Uint8Array[]) => readonly Uint8Array[] | null,
-): Partial<LedgerStore> => ({
-  readBundle: (i, done) => {
-    store.readBundle(i, (error, found) => done(error, i === index && found ? change(found) : found));
-  },
-});
-const checkpointAs = (at: number, note: Uint8Array | null): Partial<LedgerStore> => ({
-  readCheckpoint: (size, done) => {
-    const next = PUBLISHED.find((candidate) => candidate >= size) ?? 0;
-    if (next === at && note !== null) done(null, note);
-    else store.readCheckpoint(size, done);
-  },
-});
-const flipped = (bytes: Uint8Array, at: number): Uint8Array =>
-  bytes.map((byte, i) => (i === at ? byte ^ 16 : byte));
+/** Only a ledger of more than 65,536 leaves has a full tile of level 1. It is used where that matters, because each pass takes a second. */
+const large = ledgerOf(66_100, [1, 200, 256, 257, 700, 65_536, 65_999, 66_100]);
+const LEAVES = 5_000;
+const usual = ledgerOf(LEAVES, [1, 200, 256, 257, 700, LEAVES]);
+const { leaves, image, headOf, noteOf, verify, imageAs, tileAs, bundleAs, checkpointAs } = usual;
 
 test('an untouched ledger is intact: every leaf, tile, checkpoint, the image, the witness and foreign heads', async (t) => {
   let inspected = 0;
-  const report = await verify(
+  const report = await large.verify(
     {},
     {
       inspect: (index, leaf) => {
-        if (leaf !== leaves[index]) t.fail(`leaf ${index}`);
+        if (leaf !== large.leaves[index]) t.fail(`leaf ${index}`);
         inspected++;
         return null;
       },
@@ -114,16 +107,36 @@ test('an untouched ledger is intact: every leaf, tile, checkpoint, the image, th
   );
   t.deepEqual(report, {
     verdict: 'intact',
-    head: headOf(LEAVES),
-    checkpoints: PUBLISHED.length,
-    published: 66_100,
+    head: large.headOf(large.size),
+    checkpoints: large.published.length,
+    published: large.size,
     findings: [],
   });
-  t.is(inspected, LEAVES);
+  t.is(inspected, large.size);
+});
+
+const withFlippedLeaf = (found: readonly Uint8Array[]): readonly Uint8Array[] =>
+  found.map((leaf, i) => (i === 5 ? flipped(leaf, 0) : leaf));
+
+test('damage in and below a full tile of level 1 is found, named and placed', async (t) => {
+  for (const [changed, code, where] of [
+    [large.bundleAs(7, withFlippedLeaf), 'bundleDamaged', 'tile/entries/007'],
+    [large.bundleAs(257, withFlippedLeaf), 'bundleDamaged', 'tile/entries/257'],
+    [large.tileAs(0, 7, (hashes) => flipped(hashes, 77)), 'tileDamaged', 'tile/0/007'],
+    [large.tileAs(1, 0, (hashes) => flipped(hashes, 8000)), 'tileDamaged', 'tile/1/000'],
+    [large.tileAs(1, 0, () => null), 'tileMissing', 'tile/1/000'],
+  ] as const) {
+    const { verdict, findings, head } = await large.verify(changed);
+    t.deepEqual(
+      findings.map((finding) => [finding.code, finding.where]),
+      [[code, where]],
+    );
+    t.deepEqual([verdict, head], ['damaged', large.headOf(large.size)], where);
+  }
 });
 
 test('every kind of damage is found, named and placed', async (t) => {
-  const otherHead = { size: 66_100, root: headOf(700).root };
+  const otherHead = { size: LEAVES, root: headOf(700).root };
   const edge = image.edge.map((hashes) => [...hashes]);
   edge[1] = (edge[1] ?? []).map((hash, i) => (i === 0 ? flipped(hash, 3) : hash));
   const stories: readonly (readonly [
@@ -132,18 +145,7 @@ test('every kind of damage is found, named and placed', async (t) => {
     Partial<LedgerExpectations>,
     readonly (readonly [LedgerFindingCode, string])[],
   ])[] = [
-    [
-      'a leaf in a bundle',
-      bundleAs(7, (found) => found.map((leaf, i) => (i === 5 ? flipped(leaf, 0) : leaf))),
-      {},
-      [['bundleDamaged', 'tile/entries/007']],
-    ],
-    [
-      'a leaf near the right edge',
-      bundleAs(257, (found) => found.map((leaf, i) => (i === 5 ? flipped(leaf, 0) : leaf))),
-      {},
-      [['bundleDamaged', 'tile/entries/257']],
-    ],
+    ['a leaf in a bundle', bundleAs(7, withFlippedLeaf), {}, [['bundleDamaged', 'tile/entries/007']]],
     [
       'two leaves exchanged',
       bundleAs(7, ([a, b, ...rest]) => [b as Uint8Array, a as Uint8Array, ...rest]),
@@ -154,13 +156,6 @@ test('every kind of damage is found, named and placed', async (t) => {
     ['a missing bundle', bundleAs(7, () => null), {}, [['bundleMissing', 'tile/entries/007']]],
     ['a level-0 tile', tileAs(0, 7, (hashes) => flipped(hashes, 77)), {}, [['tileDamaged', 'tile/0/007']]],
     ['a missing level-0 tile', tileAs(0, 7, () => null), {}, [['tileMissing', 'tile/0/007']]],
-    [
-      'the level-1 tile',
-      tileAs(1, 0, (hashes) => flipped(hashes, 8000)),
-      {},
-      [['tileDamaged', 'tile/1/000']],
-    ],
-    ['a missing level-1 tile', tileAs(1, 0, () => null), {}, [['tileMissing', 'tile/1/000']]],
     [
       'a leaf of the tail',
       imageAs({ tail: image.tail.map((leaf, i) => (i === 1 ? flipped(leaf, 0) : leaf)) }),
@@ -183,7 +178,7 @@ test('every kind of damage is found, named and placed', async (t) => {
       {},
       [['checkpointMismatch', 'checkpoint of size 700']],
     ],
-    ['a witness of another tree', {}, { witness: otherHead }, [['witnessMismatch', 'witness of size 66100']]],
+    ['a witness of another tree', {}, { witness: otherHead }, [['witnessMismatch', 'witness of size 5000']]],
     [
       'a head of another tree',
       {},
@@ -243,7 +238,7 @@ test('a ledger that its node would replay further is incomplete, not damaged', a
     behindImage.findings.map(({ code }) => code),
     ['behindWitness', 'behindCheckpoint'],
   );
-  t.is(behindImage.head.size, 66_048, 'all full bundles are verified all the same');
+  t.is(behindImage.head.size, 4_864, 'all full bundles are verified all the same');
 
   const empty: Partial<LedgerStore> = {
     loadImage: (done) => done(null, null),
@@ -295,6 +290,9 @@ test('damage behind records that a node had still to fetch was not told, but the
 });
 
 test('300 random bit flips in anything stored are found, or change nothing that is signed', async (t) => {
+  // Two bundles and a tail, so that one verification is cheap.
+  const small = ledgerOf(544, []);
+  t.is((await small.verify({}, { witness: null, heads: [] })).verdict, 'intact');
   const random = new Random(99);
   let harmless = 0;
   for (let i = 0; i < 300; i++) {
@@ -303,19 +301,19 @@ test('300 random bit flips in anything stored are found, or change nothing that 
     const story = `flip ${i}: kind ${kind}`;
     let changed: Partial<LedgerStore>;
     if (kind === 0)
-      changed = bundleAs(random.below(2), (found) =>
+      changed = small.bundleAs(random.below(2), (found) =>
         found.map((leaf, n) => (n === 100 + at ? flipped(leaf, at) : leaf)),
       );
     else if (kind === 1)
-      changed = tileAs(0, random.below(2), (hashes) => flipped(hashes, random.below(8192)));
+      changed = small.tileAs(0, random.below(2), (hashes) => flipped(hashes, random.below(8192)));
     else if (kind === 2) {
-      const note = flipped(noteOf(256), 20 + random.below(300));
+      const note = flipped(small.noteOf(256), 20 + random.below(300));
       changed = { readCheckpoint: (size, done) => done(null, size <= 256 ? note : null) };
     } else {
-      const tail = small.tail.map((leaf, n) => (n === at ? flipped(leaf, 0) : leaf));
-      changed = { loadImage: (done) => done(null, { ...small, tail }) };
+      const tail = small.image.tail.map((leaf, n) => (n === at ? flipped(leaf, 0) : leaf));
+      changed = small.imageAs({ tail });
     }
-    const report = await verify({ ...smallStore(), ...changed }, { witness: null, heads: [] });
+    const report = await small.verify(changed, { witness: null, heads: [] });
     // The key id is not signed. A line with an altered id looks like one of an unknown key, and the other lines are enough.
     const isHarmless = kind === 2 && report.checkpoints === 1 && report.verdict === 'intact';
     t.true(report.verdict === 'damaged' || isHarmless, story);
@@ -323,25 +321,3 @@ test('300 random bit flips in anything stored are found, or change nothing that 
   }
   t.true(harmless < 15, `${harmless} harmless flips`);
 });
-
-/** The first two bundles and a tail, so that one verification is cheap. */
-const small = (() => {
-  const ledger = Ledger.restore(null, new MemoryLedgerStore());
-  for (const leaf of leaves.slice(0, 544)) ledger.append(leaf);
-  return ledger.image(1, 1n, new Uint8Array());
-})();
-
-function smallStore(): Partial<LedgerStore> {
-  return {
-    loadImage: (done) => done(null, small),
-    readBundle: (index, done) => {
-      if (index < 2) store.readBundle(index, done);
-      else done(null, null);
-    },
-    readTile: (level, index, done) => {
-      if (level === 0) store.readTile(level, index, done);
-      else done(null, null);
-    },
-    readCheckpoint: (_size, done) => done(null, null),
-  };
-}

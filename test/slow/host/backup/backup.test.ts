@@ -13,31 +13,27 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
-import { parse } from 'yaml';
-import { decodeKeptSnapshot, encodeKeptSnapshot } from '../../../src/audit/kept-snapshot.js';
-import { tilesWith } from '../../../src/audit/tiles.js';
-import { auditDirectory } from '../../../src/auditor/offline/audit.js';
-import type { BackupMade } from '../../../src/authority/commands/node-commands.js';
-import { hexOf } from '../../../src/base/bytes.js';
-import { encode } from '../../../src/base/cbor.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { findPackageRoot } from '../../../src/files/package-root.js';
-import { BackupRecorder } from '../../../src/host/backup/records.js';
-import { recoveryOutline } from '../../../src/host/backup/recover.js';
-import type { CommandResult } from '../../../src/node/proposing/proposals.js';
-import { readLogKey } from '../../../src/operator/recovery-file.js';
-import { openKeyDirectory, readPassphrase } from '../../../src/pki/key-store.js';
-import { decodeHead, encodeHead, type BackupHead } from '../../../src/store/backup/head.js';
-import { promisifyCall, requireRecovered } from '../../../src/store/index.js';
-import { logIndex } from '../../../src/raft/types.js';
-import { taiNs } from '../../../src/time/types.js';
-import { until } from '../../support/cluster/until.js';
-import { diskEngines, noRocksdb, temporaryDirectory } from '../../support/store/harness.js';
-import { backupStage } from '../../support/host/backup-stage.js';
-
-type Stage = Awaited<ReturnType<typeof backupStage>>;
+import { decodeKeptSnapshot, encodeKeptSnapshot } from '../../../../src/audit/kept-snapshot.js';
+import { tilesWith } from '../../../../src/audit/tiles.js';
+import { auditDirectory } from '../../../../src/auditor/offline/audit.js';
+import type { BackupMade } from '../../../../src/authority/commands/node-commands.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { encode } from '../../../../src/base/cbor.js';
+import { sha256 } from '../../../../src/base/crypto.js';
+import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { BackupRecorder } from '../../../../src/host/backup/records.js';
+import { recoveryOutline } from '../../../../src/host/backup/recover.js';
+import type { CommandResult } from '../../../../src/node/proposing/proposals.js';
+import { readLogKey } from '../../../../src/operator/recovery-file.js';
+import { openKeyDirectory, readPassphrase } from '../../../../src/pki/key-store.js';
+import { decodeHead, encodeHead, type BackupHead } from '../../../../src/store/backup/head.js';
+import { requireRecovered } from '../../../../src/store/index.js';
+import { taiNs } from '../../../../src/time/types.js';
+import { until } from '../../../support/cluster/until.js';
+import { temporaryDirectory } from '../../../support/store/harness.js';
+import { backupStage, requireIntact } from '../../../support/host/backup-stage.js';
 
 const filesIn = (path: string): readonly string[] =>
   readdirSync(path, { recursive: true, encoding: 'utf8' })
@@ -63,54 +59,6 @@ async function backedUp(t: ExecutionContext) {
   await stage.commit();
   await stage.backUp();
   return { ...stage, paper: document };
-}
-
-async function requireIntact(t: ExecutionContext, { audit }: Stage, path?: string): Promise<number> {
-  const { verdict, findings, head } = await audit(path);
-  t.deepEqual([verdict, findings], ['intact', []]);
-  return head.size;
-}
-
-for (const engine of ['leveldb', 'rocksdb'] as const) {
-  const loads = diskEngines.includes(engine);
-  for (const version of [5, 6]) {
-    const title = `${engine}, version ${version}: a backup and what is restored from it verify, also of a trimmed log`;
-    (loads ? test.serial : test.serial.skip)(loads ? title : `${title}${noRocksdb}`, async (t) => {
-      const stage = await backupStage(t, { engine, version });
-      stage.register('tsa');
-      stage.records(300);
-      await stage.commit();
-      const { said } = await stage.backUp();
-      t.regex(said, version === 5 ? /from version 6 of the state machine on/ : /puts this backup on record/);
-      t.is(await requireIntact(t, stage), stage.ledger.size);
-
-      stage.records(4_200);
-      await stage.commit();
-      const trimmable = logIndex(stage.cluster.index);
-      stage.digest();
-      stage.records(300);
-      await stage.commit();
-      await promisifyCall((done) => stage.node.log.compact(trimmable, done));
-      const published = stage.ledger.size;
-      stage.records(300);
-      await stage.commit(false);
-      await stage.backUp();
-      t.is(await requireIntact(t, stage), published, 'what nobody has signed may never have been committed');
-
-      const { file, data } = stage.configuration('again', { store: { engine } });
-      await stage.restore(file);
-      t.like(await stage.audit(data), {
-        verdict: 'intact',
-        head: { size: published },
-        checkpoints: 3,
-        witnessed: null,
-        directory: { engine },
-      });
-      const outline = parse(await recoveryOutline(file)) as { logSize: number; directory: string };
-      t.is(outline.logSize, published);
-      t.not(outline.directory, hexOf(stage.node.identity.incarnation));
-    });
-  }
 }
 
 test.serial(
@@ -482,7 +430,7 @@ test.serial(
     const before = stage.ledger.size;
     stage.records(40 * 256);
     await stage.commit();
-    const program = join(import.meta.dirname, '../../../cmd/taad.js');
+    const program = join(import.meta.dirname, '../../../../cmd/taad.js');
     for (const bundle of ['005', '020', '035']) {
       const run = spawn(process.execPath, [
         program,
@@ -493,7 +441,7 @@ test.serial(
         stage.to,
       ]);
       const ended = once(run, 'exit');
-      while (run.exitCode === null && !existsSync(join(stage.to, 'tile/entries', bundle))) await nextTurn();
+      while (run.exitCode === null && !existsSync(join(stage.to, 'tile/entries', bundle))) await sleep(2);
       run.kill('SIGKILL');
       await ended;
       t.true([before, stage.ledger.size].includes(await requireIntact(t, stage)));

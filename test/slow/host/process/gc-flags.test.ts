@@ -1,0 +1,14 @@
+/** The garbage collector's settings under Node 24, whose V8 counts buffers differently. Under another Node, npm fetches that one. */
+
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import test from 'ava';
+import { nodeGcFlags } from '../../../../src/host/process/gc-flags.js';
+import { nodeBinary } from '../../../support/cluster/node-binary.js';
+
+test('under Node 24 a load of messages was nothing but full collections', (t) => {
+  const load = fileURLToPath(new URL('../../../support/host/message-load.js', import.meta.url));
+  const printed = execFileSync(nodeBinary(24), [load, ...nodeGcFlags('24.0.0')], { encoding: 'utf8' });
+  const { full, young } = JSON.parse(printed) as { readonly full: number; readonly young: number };
+  t.true(4 * full < young, printed);
+});
