@@ -87,7 +87,7 @@ export function jobsFor(files) {
       files: own,
       seconds: own.reduce((sum, file) => sum + secondsOf(file), 0),
       isConcurrent: /^test\/(\w+\/cluster|slow\/agent)\//.test(name),
-      runsAlone: /^test\/slow\/(ntp\/|.*\/(crowd|flood)\.test\.ts$)/.test(name),
+      runsAlone: /\/(crowd|flood)\.test\.ts$/.test(name),
     }))
     .sort((a, b) => b.seconds - a.seconds);
 }
