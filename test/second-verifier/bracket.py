@@ -26,6 +26,7 @@ class Audit(NamedTuple):
     valid_to: int
     recoveries: int  # before its measurement
     record: dict
+    issuance: dict  # the `certificate` record and its position
 
     @property
     def by_token(self) -> bool:
@@ -61,21 +62,28 @@ def read_bracket(genesis: Genesis, data: bytes) -> Bracket:
     return Bracket(devices.pop(), audits, records, len(recoveries), fields.get("doubts"))
 
 
-def judge(bracket: Bracket, doubts: Doubts | None, moment: int) -> dict:
-    """Whether the clock was vouched for at `moment` (TAI ns), whether issuing was permitted, and the answer."""
-    audits, records = bracket.audits, bracket.records
+def audits_around(audits: list[Audit], moment: int) -> tuple[Audit | None, ...]:
+    """The audits P, A and B."""
     before = next((audit for audit in reversed(audits) if audit.earliest <= moment), None)
     in_force = next((audit for audit in reversed(audits) if audit.issued <= moment), None)
     after = next((audit for audit in audits if audit.latest >= moment
                   and (before is None or audit.sequence > before.sequence)), None)
+    return in_force, before, after
+
+
+def judge(bracket: Bracket, doubts: Doubts | None, moment: int) -> dict:
+    """Whether the clock was vouched for at `moment` (TAI ns), whether issuing was permitted, and the answer."""
+    audits, records = bracket.audits, bracket.records
+    in_force, before, after = audits_around(audits, moment)
     measured = [audit.record for audit in audits] + [
         record.fields for record in records if record.fields["type"] == "measurement"]
     clock = _clock(before, after, measured, moment)
     by_token = any(audit.by_token for audit in audits)
     holder = before if by_token else in_force
     issuing = NOT_SHOWN if holder is None else _issuing(audits, holder, before, after, measured, records, moment)
-    settled = issuing == YES and any(
-        record["time"] >= moment + SETTLED_AFTER and _is_told(in_force, record, records) for record in measured)
+    since = after.latest if by_token and after else moment
+    settled = issuing in (YES, NO_INTERLOCK) and any(
+        record["time"] >= since + SETTLED_AFTER and _is_told(holder, record, records) for record in measured)
     certificates = [(audit.record["node"], audit.earliest, audit.latest, audit.by_token)
                     for audit in (in_force, before, after) if audit]
     causes = {doubt["cause"] for doubt in (doubts.entries if doubts else []) if applies(doubt, certificates, moment)}
@@ -89,11 +97,11 @@ def judge(bracket: Bracket, doubts: Doubts | None, moment: int) -> dict:
         answer = "inDoubt"
     elif NOT_SHOWN in (clock, issuing) or (not current and _shows_cause(bracket, before, after)):
         answer = NOT_SHOWN
-    elif by_token:
-        answer = "yesWithoutInterlock" if current else "provisional"
+    elif has_next and settled and current:
+        answer = "yesWithoutInterlock" if by_token else YES
     else:
-        answer = YES if has_next and settled and current else "provisional"
-    return {"clock": clock == YES, "issuing": issuing == YES, "settled": settled, "answer": answer}
+        answer = "provisional"
+    return {"clock": clock == YES, "issuing": issuing == YES, "settled": issuing == YES and settled, "answer": answer}
 
 
 def _shows_cause(bracket: Bracket, before: Audit, after: Audit | None) -> bool:
@@ -121,7 +129,8 @@ def _clock(before: Audit | None, after: Audit | None, measured: list[dict], mome
         "restrictions" in before.record and all(
             before.record.get(name) == after.record.get(name) for name in ("restrictions", "units", "lastWrongSigner"))
     if bracketed and before.by_token:
-        bracketed = after.earliest - before.latest <= 3 * before.record["policy"]["interval"]
+        bracketed = after.earliest - before.latest <= 3 * before.record["policy"]["interval"] and not any(
+            record["tokenAudit"].get("failure") == "TSA_WRONG_SIGNER" for record in measured if _is_late(record, after))
     return YES if bracketed or leased else NOT_SHOWN
 
 
@@ -154,8 +163,13 @@ def _failure(first: Audit | None, last: Audit | None, measured: list[dict]) -> i
 
     times = {record["lastFailure"]: 0 for record in measured if is_between(record.get("lastFailure", 0))}
     times |= {record["sequence"]: record["time"] for record in measured
-              if record["judgement"]["verdict"] == "fail" and is_between(record["sequence"])}
+              if record["judgement"]["verdict"] == "fail" and (is_between(record["sequence"]) or _is_late(record, last))}
     return times[min(times)] if times else None
+
+
+def _is_late(record: dict, last: Audit | None) -> bool:
+    """Whether this audit by token began before `last` was recorded, although it has a higher number."""
+    return last is not None and "tokenAudit" in record and record["request"] < last.sequence < record["sequence"]
 
 
 def _is_told(first: Audit, record: dict, records: list[Record]) -> bool:
@@ -186,7 +200,8 @@ def _audit(genesis: Genesis, data: bytes, checkpoint: bytes, recoveries: list[in
     measured_at, record = statement["measuredAt"], cbor.decode(receipt.measurement["leaf"])
     return Audit(statement["sequence"], receipt.measurement["index"], measured_at["earliest"], measured_at["latest"],
                  cbor.decode(receipt.issuance["leaf"])["time"], measured_at["earliest"] + statement["lease"],
-                 statement["validity"]["to"]["tai"], sum(last < record["index"] for last in recoveries), record)
+                 statement["validity"]["to"]["tai"], sum(last < record["index"] for last in recoveries), record,
+                 receipt.issuance)
 
 
 def _since(record: dict) -> int:

@@ -1,13 +1,13 @@
 """A certificate with its receipt: everything that must agree before a time audit counts as proven."""
 
-import hashlib
+from hashlib import sha256
 
 import cbor
 from checkpoint import Lines
 from cms import open_signed_data
 from errors import Refused
 from genesis import Genesis
-from receipt import Receipt, leaf_hash, read_receipt, verify_receipt
+from receipt import leaf_hash, read_receipt, verify_receipt
 from statement import SECOND, read_statement
 from x509 import Certificate, verify_signer
 
@@ -21,11 +21,12 @@ def verify_certificate(genesis: Genesis, receipt_file: bytes, certificate: bytes
     receipt = read_receipt(receipt_file)
     if certificate is not None and certificate != receipt.certificate:
         raise Refused("RECEIPT_OF_ANOTHER_CERTIFICATE", "the receipt is for another certificate")
-    statement, signer = _read_certificate(genesis, receipt.certificate)
+    statement, signer = read_signed_statement(genesis, receipt.certificate)
     lines = verify_receipt(genesis, receipt, statement["auditor"]["node"])
     measurement = _read_record(receipt.measurement["leaf"], "OTHER_MEASUREMENT")
-    _require_measurement(statement, receipt, measurement)
-    _require_issuance(statement, receipt)
+    require_measurement(statement, receipt.measurement["index"], leaf_hash(receipt.measurement["leaf"]), measurement)
+    require_issuance(statement, receipt.certificate, receipt.issuance["index"],
+                     _read_record(receipt.issuance["leaf"], "OTHER_ISSUANCE"))
     version = statement["policy"]["version"]
     _require_fields(measurement, {"policyVersion": version}, "OTHER_POLICY")
     if receipt.policy_version != version:
@@ -36,8 +37,8 @@ def verify_certificate(genesis: Genesis, receipt_file: bytes, certificate: bytes
     return statement
 
 
-def _read_certificate(genesis: Genesis, certificate: bytes) -> tuple[dict, Certificate]:
-    """Rule 2: the statement and its signature."""
+def read_signed_statement(genesis: Genesis, certificate: bytes) -> tuple[dict, Certificate]:
+    """Rule 3: the statement and its signature."""
     try:
         content, signer, others = open_signed_data(certificate)
     except ValueError as error:
@@ -76,10 +77,9 @@ def _require_fields(record: dict, expected: dict, reason: str) -> None:
             raise Refused(reason, f"the record has another {name}")
 
 
-def _require_measurement(statement: dict, receipt: Receipt, record: dict) -> None:
-    """Rules 3 and 4: the measurement record is the one that the statement names and repeats."""
-    if statement["serial"] != receipt.measurement["index"] or \
-            statement["measurement"] != leaf_hash(receipt.measurement["leaf"]):
+def require_measurement(statement: dict, leaf: int, digest: bytes, record: dict) -> None:
+    """Rule 4: the measurement record is the one that the statement names and repeats."""
+    if (statement["serial"], statement["measurement"]) != (leaf, digest):
         raise Refused("OTHER_MEASUREMENT", "the statement is about another record")
     _require_fields(record, {
         "v": 1, "type": "measurement", "device": statement["audited"]["device"], "sequence": statement["sequence"],
@@ -92,19 +92,18 @@ def _require_measurement(statement: dict, receipt: Receipt, record: dict) -> Non
         "verdict": statement["verdict"], "low": result["low"], "high": result["high"],
         "tsaLow": leg["difference"]["low"], "tsaHigh": leg["difference"]["high"], "delay": leg["delay"],
     }, "OTHER_MEASUREMENT")
-    recorded = hashlib.sha256(record["tokenAudit"].get("unitKey", b"")).digest() if "tokenAudit" in record else None
-    if recorded != (statement["tokenAudit"] or {}).get("unit"):
-        raise Refused("OTHER_MEASUREMENT", "the record has another method or another unit")
+    stated, recorded = statement["tokenAudit"], record.get("tokenAudit")
+    if (stated and stated["unit"]) != (recorded and sha256(recorded.get("unitKey", b"")).digest()):
+        raise Refused("OTHER_MEASUREMENT", "the record is of another method of audit, or of another unit")
 
 
-def _require_issuance(statement: dict, receipt: Receipt) -> None:
+def require_issuance(statement: dict, certificate: bytes, leaf: int, record: dict) -> None:
     """Rule 5: the certificate was issued on record, after the measurement."""
-    if receipt.issuance["index"] <= receipt.measurement["index"]:
+    if leaf <= statement["serial"]:
         raise Refused("OTHER_ISSUANCE", "the certificate was issued before the measurement")
-    _require_fields(_read_record(receipt.issuance["leaf"], "OTHER_ISSUANCE"), {
+    _require_fields(record, {
         "v": 1, "type": "certificate", "device": statement["audited"]["device"], "sequence": statement["sequence"],
-        "node": statement["auditor"]["node"], "measurement": receipt.measurement["index"],
-        "der": receipt.certificate,
+        "node": statement["auditor"]["node"], "measurement": statement["serial"], "der": certificate,
     }, "OTHER_ISSUANCE")
 
 

@@ -45,7 +45,8 @@ def read_checkpoint(note: bytes, cluster: str) -> Checkpoint:
     return Checkpoint(text.encode(), int(size), root, membership or "", signatures)
 
 
-def require_published(checkpoint: Checkpoint, membership: Membership, measured_by: str | None = None) -> Lines:
+def require_published(checkpoint: Checkpoint, membership: Membership, measured_by: str | None = None,
+                      one_stamp: bool = False) -> Lines:
     """Checks the lines of the checkpoint by the rules of one membership."""
     lines = _read_lines(checkpoint, membership)
     if len(lines.plain) < membership.quorum:
@@ -54,7 +55,7 @@ def require_published(checkpoint: Checkpoint, membership: Membership, measured_b
         raise Refused("BELOW_SITES", "the nodes that signed the checkpoint stand at too few sites")
     # Whoever measured, another node must have stamped the checkpoint. A survivor of a recovery is
     # alone and can attest only itself.
-    needed = 1 if measured_by else min(2, len(membership.voters()))
+    needed = 1 if measured_by or one_stamp else min(2, len(membership.voters()))
     if len(lines.stamps.keys() - {measured_by}) < needed:
         raise Refused("NO_INDEPENDENT_TIME", "no other node has time-stamped the checkpoint")
     return lines

@@ -8,6 +8,7 @@ from hashlib import sha256
 
 import der
 import keys
+from der import inside
 from errors import Malformed, Refused
 from x509 import Certificate, read_certificate
 
@@ -34,9 +35,6 @@ def open_signed_data(data: bytes) -> tuple[bytes, Certificate, list[Certificate]
 
 
 def _take_apart(data: bytes) -> tuple[list[Certificate], bytes, bytes, bytes, bytes]:
-    def inside(element: der.Element) -> list[der.Element]:
-        return der.read_all(element.content)
-
     _, wrapped = inside(der.read(data, der.SEQUENCE))
     _, _, encapsulated, certificates, signers = inside(inside(wrapped)[0])
     kind, content = inside(encapsulated)

@@ -1,5 +1,6 @@
 """Verification of Ed25519 signatures (RFC 8032), with points in extended coordinates (x, y, z, x·y)."""
 
+from functools import lru_cache
 from hashlib import sha512
 
 P = 2**255 - 19
@@ -9,21 +10,23 @@ SQRT_OF_MINUS_1 = pow(2, (P - 1) // 4, P)
 NEUTRAL = (0, 1, 1, 0)
 
 
+@lru_cache(256)  # receipts and audits by token repeat checkpoints
 def verify(key: bytes, message: bytes, signature: bytes) -> bool:
     point = decompress(key)
     scalar = int.from_bytes(signature[32:], "little")
     if point is None or len(signature) != 64 or scalar >= ORDER:
         return False
     challenge = int.from_bytes(sha512(signature[:32] + key + message).digest(), "little") % ORDER
-    x, y, z, t = point
-    expected = _add(_multiply(scalar, BASE), _multiply(challenge, (-x, y, z, -t)))
+    x, y, z, t = _multiply(challenge, point)
+    expected = _add(_multiply(scalar, BASE), (-x, y, z, -t))
     return _compress(expected) == signature[:32]
 
 
+@lru_cache(256)
 def sound_key(key: bytes) -> bool:
     """Whether a trust policy may contain the key: canonical, on the curve and not of low order."""
     point = decompress(key)
-    return point is not None and _compress(_multiply(8, point)) != _compress(NEUTRAL)
+    return point is not None and _compress(_doublings(point)[3]) != _compress(NEUTRAL)
 
 
 def decompress(data: bytes):
@@ -57,11 +60,19 @@ def _add(p, q):
 
 def _multiply(scalar: int, point):
     result = NEUTRAL
-    while scalar:
-        if scalar & 1:
-            result = _add(result, point)
-        point, scalar = _add(point, point), scalar >> 1
+    for bit, multiple in enumerate(_doublings(point)):
+        if scalar >> bit & 1:
+            result = _add(result, multiple)
     return result
+
+
+@lru_cache(64)
+def _doublings(point) -> list:
+    """The point times 1, 2, 4 …, so that a multiple of it is a sum of these."""
+    points = [point]
+    while len(points) < ORDER.bit_length():
+        points.append(_add(points[-1], points[-1]))
+    return points
 
 
 BASE = decompress((4 * pow(5, -1, P) % P).to_bytes(32, "little"))

@@ -11,3 +11,13 @@ class Refused(Exception):
 
 class Malformed(ValueError):
     """Bytes are not of the format that they should have; whoever asked for them knows the reason code."""
+
+
+# What a broken rule, or reading values of the wrong shape, can raise.
+FAULTS = (Refused, ValueError, LookupError, TypeError, AttributeError, OverflowError)
+
+
+def require(holds: object, complaint: str) -> None:
+    """Checks a rule about the records of a whole log."""
+    if not holds:
+        raise Refused("RULE_BROKEN", complaint)

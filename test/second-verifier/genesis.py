@@ -1,6 +1,7 @@
 """The genesis: the one file that a verifier trusts, after it has been checked."""
 
 import re
+from hashlib import sha256
 from typing import NamedTuple
 
 import cbor
@@ -29,6 +30,7 @@ class Genesis(NamedTuple):
     anchors: list[Certificate]
     quorum: int
     distinct_sites: int
+    hash: bytes
 
 
 def read_genesis(data: bytes) -> Genesis:
@@ -41,7 +43,8 @@ def read_genesis(data: bytes) -> Genesis:
     genesis = Genesis(
         document["clusterId"], (document["createdAt"] - document["taiMinusUtc"] * SECOND) // SECOND,
         [cbor.record(member, MEMBER) for member in document["members"]], _read_people(document["administrators"]),
-        [read_certificate(anchor) for anchor in document["trustAnchors"]], trust["quorum"], trust["distinctSites"])
+        [read_certificate(anchor) for anchor in document["trustAnchors"]], trust["quorum"], trust["distinctSites"],
+        sha256(file["document"]).digest())
     _require_signatures(genesis, file)
     _require_trust_policy(genesis)
     for member in genesis.members:

@@ -21,11 +21,12 @@ class Membership(NamedTuple):
 
     def line(self) -> str:
         """The fourth line of the checkpoints under this membership."""
-        if self.version == 0:
-            return ""
+        return f"members {self.version} {base64.b64encode(self.hash()).decode()}\n" if self.version else ""
+
+    def hash(self) -> bytes:
         content = {"v": 1, "clusterId": self.cluster, "version": self.version, "members": self.members,
                    "quorum": self.quorum, "distinctSites": self.distinct_sites}
-        return f"members {self.version} {base64.b64encode(sha256(cbor.encode(content)).digest()).decode()}\n"
+        return sha256(cbor.encode(content)).digest()
 
 
 def first_membership(genesis: Genesis) -> Membership:

@@ -50,13 +50,13 @@ class MembershipChain:
         for step in steps:
             self._take(step)
 
-    def require_published(self, checkpoint: Checkpoint, measured_by: str | None = None):
+    def require_published(self, checkpoint: Checkpoint, measured_by: str | None = None, one_stamp: bool = False):
         """Checks a checkpoint against the last membership and, until its change is attested, the one before."""
         if checkpoint.membership != self.membership.line():
             raise Refused("OTHER_MEMBERS", "the checkpoint states another membership")
-        lines = require_published(checkpoint, self.membership, measured_by)
+        lines = require_published(checkpoint, self.membership, measured_by, one_stamp)
         if self.unattested:
-            require_published(checkpoint, self.unattested, measured_by)
+            require_published(checkpoint, self.unattested, measured_by, one_stamp)
         return lines
 
     def _take(self, step: dict) -> None:
@@ -88,7 +88,7 @@ class MembershipChain:
     def _attest(self, checkpoint: Checkpoint) -> None:
         if checkpoint.size <= self.size:
             raise Malformed("the sizes of the checkpoints do not increase")
-        self.require_published(checkpoint)
+        self.require_published(checkpoint, one_stamp=True)
         self.size, self.unattested = checkpoint.size, None
 
     def _read_order(self, order: dict, commands: dict) -> Order:

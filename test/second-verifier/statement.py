@@ -11,7 +11,7 @@ COUNT = range(2**53)
 SHORT = "text"
 OID = "oid"
 CONFIRMATION = der.write_oid("2.25.257672564300882357538667271092805014338.5.1")
-TOKEN_AUDIT = der.write_oid("2.25.257672564300882357538667271092805014338.5.2")
+BY_TOKEN = der.write_oid("2.25.257672564300882357538667271092805014338.5.2")
 
 # The ASN.1 module as data: a list is a SEQUENCE of named fields, a range an INTEGER, a tuple the
 # names of an ENUMERATED. A field whose name ends in "?" is optional.
@@ -46,24 +46,23 @@ STATEMENT = [
 ]
 CLOCK_CONFIRMATION = [("confirmedBy", ("reference", "peers")), ("peers", ("unknown", "agree", "disagree")),
                       ("anomaly", ("none", "suspected", "confirmed"))]
-# The known extensions, in the order in which they come before all others.
-EXTENSIONS = [(CONFIRMATION, "confirmation", CLOCK_CONFIRMATION),
-              (TOKEN_AUDIT, "tokenAudit", [("method", ("rfc3161",)), ("resolution", LENGTH), ("unit", bytes)])]
+TOKEN_AUDIT = [("method", ("rfc3161",)), ("resolution", LENGTH), ("unit", bytes)]
+KNOWN_EXTENSIONS = {CONFIRMATION: ("confirmation", CLOCK_CONFIRMATION), BY_TOKEN: ("tokenAudit", TOKEN_AUDIT)}
 
 TAGS = {SHORT: der.UTF8_STRING, OID: der.OID, "[0] text": 0x80, "extensions": der.context(0),
         bytes: der.OCTET_STRING, bool: der.BOOLEAN, range: der.INTEGER, tuple: der.ENUMERATED, list: der.SEQUENCE}
 
 
 def read_statement(data: bytes) -> dict:
-    """The statement as a dictionary; its `confirmation` and `tokenAudit` are the values of those extensions, or None."""
+    """The statement as a dictionary; `confirmation` and `tokenAudit` are the values of the extensions, or None."""
     element = der.read(data, der.SEQUENCE)
     version = der.read_all(element.content)[:1]
     if version and version[0].tag == der.INTEGER and version[0].content != b"\1":
         raise Refused("STATEMENT_VERSION", "a statement of another version")
     statement = _read(element, STATEMENT)
-    if len(statement["measurement"]) != 32:
-        raise Malformed("measurement is not a hash")
-    statement |= _read_known(statement.get("extensions", []))
+    statement |= _read_known_extensions(statement.get("extensions", []))
+    if len(statement["measurement"]) != 32 or statement["tokenAudit"] and len(statement["tokenAudit"]["unit"]) != 32:
+        raise Malformed("measurement or unit is not a hash")
     _require_consistency(statement)
     return statement
 
@@ -135,14 +134,14 @@ def _read_extensions(element: der.Element) -> list[tuple[bytes, bool, bytes]]:
     return extensions
 
 
-def _read_known(extensions: list) -> dict:
+def _read_known_extensions(extensions: list) -> dict:
     values, rest = {}, list(extensions)
-    for identifier, name, kind in EXTENSIONS:
+    for identifier, (name, kind) in KNOWN_EXTENSIONS.items():
         is_next = rest and rest[0][:2] == (identifier, False)
         values[name] = _read(der.read(rest.pop(0)[2], der.SEQUENCE), kind) if is_next else None
     for identifier, critical, _ in rest:
-        if identifier in (CONFIRMATION, TOKEN_AUDIT):
-            raise Malformed("a known extension is critical or out of its place")
+        if identifier in KNOWN_EXTENSIONS:
+            raise Malformed("a known extension is critical or out of order")
         if critical:
             raise Refused("UNKNOWN_CRITICAL_EXTENSION", "a critical extension that this program does not know")
     return values
@@ -151,7 +150,7 @@ def _read_known(extensions: list) -> dict:
 def _require_consistency(statement: dict) -> None:
     result, legs = statement["result"], (statement["tsaMinusTaa"]["difference"], statement["taaMinusUtc"])
     passed = statement["verdict"] == "pass"
-    confirmation, by_token = statement["confirmation"], statement["tokenAudit"]
+    confirmation = statement["confirmation"]
     rules = {
         "an interval does not contain its offset, or its uncertainty is wrong":
             all(map(_is_consistent, (result, *legs))),
@@ -162,8 +161,8 @@ def _require_consistency(statement: dict) -> None:
             min(statement["tsaMinusTaa"]["delay"], statement["lease"]) >= 0 and
             min(statement["tsaMinusTaa"]["samples"], *statement["limits"].values()) > 0,
         "a lease without a pass": passed or statement["lease"] == 0,
-        "an audit by token has a lease, no resolution or no hash of a unit":
-            not by_token or statement["lease"] == 0 and by_token["resolution"] > 0 and len(by_token["unit"]) == 32,
+        "an audit by token has a lease, or no resolution":
+            not statement["tokenAudit"] or statement["lease"] == 0 and statement["tokenAudit"]["resolution"] > 0,
         "a pass although the auditor's clock was contradicted":
             not (passed and confirmation) or
             confirmation["peers"] != "disagree" and confirmation["anomaly"] != "confirmed",

@@ -1,12 +1,10 @@
-"""Verifies an archive of a whole log under the genesis of its cluster, offline.
+"""Verifies an archive of a whole log under the genesis of its cluster, offline, by the rules of whole-log.md.
 
-    python3 verify_archive.py [--files-only] GENESIS ARCHIVE
-
-Prints one line of JSON. Exit status: 0 intact, 4 damaged, 6 incomplete. Needs Python 3.11 and nothing else.
-With --files-only, the signatures in the records are not checked, which take most of the time.
-The rules are those of formats.md, section "Archive". Evidence records are compared only with their checksums.
+Prints one line of JSON. Exit status: 0 intact, 4 damaged, 6 incomplete, 2 a wrong argument.
+Needs Python 3.11 and nothing else.
 """
 
+import argparse
 import json
 import sys
 from hashlib import sha256
@@ -14,97 +12,68 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True  # this program lies in the archive, which must stay as it is
 
-import cbor
-from archive import Archive
-from checkpoint import Checkpoint, read_checkpoint
-from errors import Malformed, Refused
+from errors import FAULTS
 from genesis import Genesis, read_genesis
-from membership_chain import MembershipChain
-from whole_log import WholeLog
+from tokens import read_roots
+from whole_log.archive import Archive
+from whole_log.log import Log
+from x509 import Certificate
 
-# What reading bytes of the wrong shape can raise.
-FAULTS = (Refused, ValueError, LookupError, TypeError)
+EXIT_STATUS = {"intact": 0, "damaged": 4, "incomplete": 6}
 
 
-def verify(genesis_file: bytes, archive: Archive, files_only: bool) -> dict:
-    genesis, document, summary = read_genesis(genesis_file), cbor.decode(genesis_file)["document"], {}
-    unfinished = (archive.directory / "UNFINISHED").exists()
-    if unfinished:
-        archive.incomplete["UNFINISHED"] = "the last export did not finish"
+def verify(archive: Archive, genesis: Genesis, files_only: bool, roots: list[Certificate] | None) -> dict:
+    """Reports its findings to the archive, and returns the totals of the log if that could be read."""
+    if archive.has("UNFINISHED"):
+        archive.report("exportUnfinished", "UNFINISHED", "the last export did not finish; run it again")
+        if not archive.has("checkpoint"):
+            return {}
     else:
         archive.check_checksums()
-    if not unfinished or (archive.directory / "checkpoint").exists():
-        _check_own_files(archive, document)
-        checkpoint = _published_checkpoint(archive, genesis)
-        if checkpoint is not None and "checkpoint" not in archive.damaged:
-            summary = _check_log(archive, genesis, sha256(document).digest(), checkpoint, files_only)
-    findings = [{"where": where, "detail": detail} for where, detail in (archive.incomplete | archive.damaged).items()]
-    verdict = "damaged" if archive.damaged else "incomplete" if archive.incomplete else "intact"
-    return {"verdict": verdict, "filesOnly": files_only, **summary, "findings": findings}
+    archive.expect("ARCHIVE", sha256(b"taa-archive 1\n").digest(), "it does not name the format taa-archive 1")
+    if archive.is_of_another_cluster(genesis) or "checkpoint" in archive.findings:
+        return {}
+    checkpoint = archive.published_checkpoint("checkpoint", genesis)
+    return Log(archive, genesis, checkpoint, roots).verify(files_only) if checkpoint else {}
 
 
-def _check_own_files(archive: Archive, document: bytes) -> None:
+def genesis_file(name: str) -> Genesis:
     try:
-        if archive.read("ARCHIVE") != b"taa-archive 1\n":
-            raise Malformed("it names another format")
-    except Malformed as error:
-        archive.report("ARCHIVE", error)
-    try:
-        if cbor.decode(archive.read("genesis"))["document"] != document:
-            raise Malformed("it is of another cluster than the trusted genesis")
+        return read_genesis(Path(name).read_bytes())
     except FAULTS as error:
-        archive.report("genesis", error)
+        raise argparse.ArgumentTypeError(f"{name} is not a signed genesis: {error}") from None
 
 
-def _published_checkpoint(archive: Archive, genesis: Genesis) -> Checkpoint | None:
-    file = "checkpoint"
-    try:
-        checkpoint, chain = read_checkpoint(archive.read(file), genesis.cluster), MembershipChain(genesis)
-        file = f"exports/{checkpoint.size}/members"
-        members = archive.read(file)
-        if checkpoint.membership:
-            changes = cbor.record(cbor.decode(members), {"v": int, "steps": list})
-            chain.follow(changes["steps"][:int(checkpoint.membership.split()[1])])
-        file = "checkpoint"
-        chain.require_published(checkpoint)
-        return checkpoint
-    except FAULTS as error:
-        archive.report(file, error)
-        return None
+def archive_directory(name: str) -> Archive:
+    archive = Archive(Path(name))
+    if not any(map(archive.has, ("ARCHIVE", "UNFINISHED", "tile"))):
+        raise argparse.ArgumentTypeError(f"{name} is not an archive")
+    return archive
 
 
-def _check_log(archive: Archive, genesis: Genesis, genesis_hash: bytes, checkpoint: Checkpoint, files_only: bool) -> dict:
-    bodies = archive.bodies()
-    log = WholeLog(genesis, genesis_hash, lambda digest: archive.read(bodies[digest]) if bodies.get(digest) else None)
-    for index, leaf in archive.leaves(checkpoint.size, checkpoint.root):
-        try:
-            record = cbor.decode(leaf)
-            if not isinstance(record, dict) or record.get("v") != 1:
-                raise Malformed("it is not a record")
-            log.note_bodies(index, record)
-            if archive.has_all_leaves and not files_only:
-                log.check(index, leaf, record)
-        except FAULTS as error:
-            archive.report(f"leaf {index}", error)
-    if archive.has_all_leaves:  # otherwise the erasure of a body may be among the lost records
-        for digest, index in log.bodies.items():
-            if digest not in bodies:
-                archive.incomplete[f"bodies/{digest.hex()}.*"] = f"it is missing, although record {index} names it"
-    return {"size": checkpoint.size, "root": checkpoint.root.hex(), "certificates": log.certificates, "orders": log.orders}
+def roots_file(name: str) -> list[Certificate]:
+    roots = read_roots(Path(name).read_bytes())
+    if not roots:
+        raise argparse.ArgumentTypeError(f"{name} holds no certificate in PEM or DER")
+    return roots
 
 
 def main(arguments: list[str]) -> int:
-    paths = [Path(argument) for argument in arguments if argument != "--files-only"]
-    if len(paths) != 2 or not paths[1].is_dir():
-        sys.exit(__doc__)
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("genesis", type=genesis_file, help="the genesis, from a source that you trust")
+    parser.add_argument("archive", type=archive_directory, help="the directory of the archive")
+    parser.add_argument("--files-only", action="store_true", help="skip the rules about records; much faster")
+    parser.add_argument("--tsa-roots", type=roots_file, metavar="FILE",
+                        help="root certificates of outside time-stamp services; verifies the anchors")
     try:
-        report = verify(paths[0].read_bytes(), Archive(paths[1]), len(paths) < len(arguments))
+        given = parser.parse_args(arguments)
+        totals = verify(given.archive, given.genesis, given.files_only, given.tsa_roots)
     except OSError as error:
-        sys.exit(f"{error.filename} cannot be read: {error.strerror}")
-    except FAULTS as error:
-        sys.exit(f"{paths[0]} is not a signed genesis: {error}")
-    print(json.dumps(report))
-    return {"intact": 0, "damaged": 4, "incomplete": 6}[report["verdict"]]
+        parser.error(f"{error.filename} cannot be read: {error.strerror}")
+    archive = given.archive
+    print(json.dumps({"verdict": archive.verdict, "filesOnly": given.files_only, **totals,
+                      "findings": list(archive.findings.values())}))
+    return EXIT_STATUS[archive.verdict]
 
 
 if __name__ == "__main__":

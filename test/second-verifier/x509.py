@@ -3,6 +3,7 @@
 import calendar
 import re
 import time
+from functools import lru_cache
 from typing import NamedTuple
 
 import der
@@ -16,6 +17,7 @@ SIGNATURE_ALGORITHMS = {  # AlgorithmIdentifier: name
 }
 KEY_USAGE, ALTERNATIVE_NAME, BASIC_CONSTRAINTS, EXTENDED_KEY_USAGE = (
     der.write_oid(f"2.5.29.{number}") for number in (15, 17, 19, 37))
+KNOWN_EXTENSIONS = {KEY_USAGE, ALTERNATIVE_NAME, BASIC_CONSTRAINTS, EXTENDED_KEY_USAGE}
 SIGNS_STATEMENTS = der.write_oid("2.25.257672564300882357538667271092805014338.4.1")
 DIGITAL_SIGNATURE, CERT_SIGN = 0x80, 0x04  # first octet of the key usage
 URI = 0x86  # [6] in a GeneralName
@@ -33,6 +35,7 @@ class Certificate(NamedTuple):
     not_after: int
     key: bytes
     extensions: dict[bytes, bytes]
+    critical: set[bytes]
 
     def is_authority(self) -> bool:
         return self._constraints()[:1] == [b"\xff"] and bool(self.key_usage() & CERT_SIGN)
@@ -42,14 +45,22 @@ class Certificate(NamedTuple):
         constraints = self._constraints()
         return int.from_bytes(constraints[1], "big") if len(constraints) > 1 else None
 
+    def may_issue(self, authorities_below: int) -> bool:
+        """For another party's authority, which need not state a key usage."""
+        limit = self.path_length()
+        return self._constraints()[:1] == [b"\xff"] and (limit is None or authorities_below <= limit) and \
+            (KEY_USAGE not in self.extensions or bool(self.key_usage() & CERT_SIGN))
+
     def key_usage(self) -> int:
         value = self.extensions.get(KEY_USAGE)
         return int.from_bytes(der.read(value, der.BIT_STRING).content[1:2], "big") if value else 0
 
-    def signs_statements(self) -> bool:
+    def purposes(self) -> list[bytes]:
         usage = self.extensions.get(EXTENDED_KEY_USAGE)
-        purposes = der.read_all(der.read(usage, der.SEQUENCE).content) if usage else []
-        return self.key_usage() & DIGITAL_SIGNATURE and SIGNS_STATEMENTS in [purpose.whole for purpose in purposes]
+        return [purpose.whole for purpose in der.inside(der.read(usage, der.SEQUENCE))] if usage else []
+
+    def signs_statements(self) -> bool:
+        return self.key_usage() & DIGITAL_SIGNATURE and SIGNS_STATEMENTS in self.purposes()
 
     def uris(self) -> list[str]:
         names = self.extensions.get(ALTERNATIVE_NAME)
@@ -61,18 +72,30 @@ class Certificate(NamedTuple):
         return [item.content for item in der.read_all(der.read(value, der.SEQUENCE).content)] if value else []
 
 
+@lru_cache(256)
 def read_certificate(data: bytes) -> Certificate:
-    signed, algorithm, signature = _exactly(3, der.read(data, der.SEQUENCE))
-    fields = der.read_all(der.expect(signed, der.SEQUENCE).content)
-    if len(fields) != 8 or fields[0].whole != b"\xa0\3\2\1\2":  # [0] version 3 … [3] extensions
+    """A certificate of the cluster's own profile."""
+    certificate = read_foreign_certificate(data)
+    fields = der.inside(der.read(certificate.signed, der.SEQUENCE))
+    if len(fields) != 8 or fields[0].whole != b"\xa0\3\2\1\2" or fields[7].tag != der.context(3):
         raise Malformed("not an X.509 certificate of version 3 with extensions")
-    _, serial, inner_algorithm, issuer, validity, subject, key, extensions = fields
-    if inner_algorithm.whole != algorithm.whole or signature.content[:1] != b"\0":
-        raise Malformed("a certificate with an inconsistent signature")
+    if fields[2].whole != certificate.algorithm or not certificate.critical <= KNOWN_EXTENSIONS:
+        raise Malformed("a certificate with two signature algorithms, or an unknown critical extension")
+    return certificate
+
+
+def read_foreign_certificate(data: bytes) -> Certificate:
+    """A certificate of any version, with any extensions."""
+    signed, algorithm, signature = _exactly(3, der.read(data, der.SEQUENCE))
+    fields = der.inside(der.expect(signed, der.SEQUENCE))
+    serial, _, issuer, validity, subject, key, *optional = fields[1:] if fields[0].tag == der.context(0) else fields
+    if der.expect(signature, der.BIT_STRING).content[:1] != b"\0":
+        raise Malformed("a certificate whose signature is not whole octets")
     not_before, not_after = map(_posix, _exactly(2, validity))
-    return Certificate(data, signed.whole, algorithm.whole, der.expect(signature, der.BIT_STRING).content[1:],
-                       serial.whole, issuer.whole, subject.whole, not_before, not_after, key.whole,
-                       _read_extensions(der.expect(extensions, der.context(3))))
+    extensions = [one for field in optional if field.tag == der.context(3)
+                  for one in der.inside(der.read(field.content, der.SEQUENCE))]
+    return Certificate(data, signed.whole, algorithm.whole, signature.content[1:], serial.whole, issuer.whole,
+                       subject.whole, not_before, not_after, key.whole, *_read_extensions(extensions))
 
 
 def verify_signer(signer: Certificate, others: list[Certificate], anchors: list[Certificate],
@@ -135,14 +158,14 @@ def _posix(element: der.Element) -> int:
         raise Malformed("an impossible time") from None
 
 
-def _read_extensions(element: der.Element) -> dict[bytes, bytes]:
-    known = (KEY_USAGE, ALTERNATIVE_NAME, BASIC_CONSTRAINTS, EXTENDED_KEY_USAGE)
-    extensions = {}
-    for extension in der.read_all(der.read(element.content, der.SEQUENCE).content):
-        identifier, *critical, value = der.read_all(der.expect(extension, der.SEQUENCE).content)
-        if critical and (critical[0].whole != b"\1\1\xff" or len(critical) > 1):
-            raise Malformed("a malformed extension")
-        if critical and identifier.whole not in known or identifier.whole in extensions:
-            raise Malformed("an unknown critical extension, or one twice")
-        extensions[identifier.whole] = der.expect(value, der.OCTET_STRING).content
-    return extensions
+def _read_extensions(extensions: list[der.Element]) -> tuple[dict[bytes, bytes], set[bytes]]:
+    """The values by identifier, and the identifiers of the critical ones."""
+    values, critical = {}, set()
+    for extension in extensions:
+        identifier, *flags, value = der.inside(der.expect(extension, der.SEQUENCE))
+        if [flag.whole for flag in flags] not in ([], [b"\1\1\xff"]) or identifier.whole in values:
+            raise Malformed("a malformed extension, or one twice")
+        values[identifier.whole] = der.expect(value, der.OCTET_STRING).content
+        if flags:
+            critical.add(identifier.whole)
+    return values, critical

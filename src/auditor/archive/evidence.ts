@@ -50,6 +50,12 @@ export interface JudgedRecord {
 
 export const dayLabel = (seconds: PosixSeconds): string => posixLabel(seconds).slice(0, 10);
 
+/** The earliest due date; null without a record. */
+export const nextRenewalOf = (
+  records: readonly { readonly verified: VerifiedRecord }[],
+): PosixSeconds | null =>
+  records.length === 0 ? null : Math.min(...records.map(({ verified }) => verified.due));
+
 export function judgeEvidenceRecord(data: ProtectedData, trust: EvidenceTrust): JudgedRecord {
   const { file, record } = data;
   const invalid = (detail: string): JudgedRecord => ({

@@ -24,7 +24,7 @@ import type { Archive } from '../../store/archive/reader.js';
 import { ArchiveWriter } from '../../store/archive/writer.js';
 import { isContentOf, saltedPath } from '../../store/backup/files.js';
 import { fileNameOf, type SaltedName } from '../../store/backup/head.js';
-import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
+import { verifyGenesis, type Genesis, type VerifiedGenesis } from '../../verify/genesis.js';
 import { readCheckpoint } from '../../verify/log/checkpoint.js';
 import { leafHash, verifyConsistency, verifyInclusion } from '../../verify/log/merkle.js';
 import { RpcError } from '../../wire/rpc-error.js';
@@ -42,6 +42,12 @@ export interface ExportSource extends Pick<
   readonly newest: Pick<ArchiveHead, 'note' | 'members'>;
 }
 
+export interface ExportOptions {
+  /** If given, the source must be of this cluster. */
+  readonly trusted?: VerifiedGenesis | null;
+  readonly progress?: ProgressCallback;
+}
+
 export interface ExportResult {
   readonly head: ArchiveHead;
   /** The size at which the archive ended before; 0 for a new one. */
@@ -57,9 +63,11 @@ export interface ExportResult {
 export async function exportArchive(
   path: string,
   source: ExportSource,
-  progress: ProgressCallback = () => undefined,
+  { trusted = null, progress = () => undefined }: ExportOptions = {},
 ): Promise<ExportResult> {
   const { genesis, hash } = verifyGenesis(source.genesisFile, nodeVerifier);
+  if (trusted !== null && !equalBytes(hash, trusted.hash))
+    throw usageError('--genesis is of another cluster than the log that is to be exported');
   const offered = verifyHead(genesis, source.newest.note, source.newest.members);
   if ('problem' in offered)
     throw new ProofError(`the source's ${offered.file} ${offered.problem}; use another node or copy`);

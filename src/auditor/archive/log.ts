@@ -169,7 +169,9 @@ async function bodyOrNull(log: ArchiveLog, hash: Uint8Array): Promise<Uint8Array
  * the record since which it keeps them, or else it keeps none.
  */
 async function doubtsIn(log: ArchiveLog, size: number): Promise<DoubtKeeper> {
-  const start = await firstAt(log, (await timeAt(log, size - 1)) - 2n * DAY, size);
+  const recent = await firstAt(log, (await timeAt(log, size - 1)) - 2n * DAY, size);
+  // The first records after the genesis have no time yet, so the search by time ends behind them.
+  const start = recent > 0 && (await timeAt(log, recent - 1)) === 0n ? 0 : recent;
   for (let end = size; end > start; end -= TILE_WIDTH) {
     const first = Math.max(start, end - TILE_WIDTH);
     for (const [at, bytes] of [...(await log.page(first, end - first)).entries()].reverse()) {

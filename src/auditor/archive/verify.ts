@@ -1,8 +1,9 @@
-/** Verifies an archive: its files, then its records with the checks of `taactl audit verify`, and its evidence records. */
+/** Verifies an archive: its files, then its records with the checks of `taactl audit verify`, its anchors, and its evidence records. */
 
 import { exportPath } from '../../store/archive/layout.js';
 import { Archive } from '../../store/archive/reader.js';
-import { verdictOf, type AuditFinding, type AuditReport } from '../audit-report.js';
+import { surveyAnchors, type AnchorReport } from '../anchors.js';
+import { damage, verdictOf, type AuditFinding, type AuditReport } from '../audit-report.js';
 import { auditNode, type NodeAuditOptions } from '../node-audit.js';
 import { judgeEvidenceRecord, type EvidenceTrust, type JudgedRecord } from './evidence.js';
 import { inspectArchive, type InspectionOptions } from './inspect.js';
@@ -19,9 +20,13 @@ export interface ArchiveReport extends Pick<AuditReport, 'verdict' | 'findings'>
   readonly head: AuditReport['head'] | null;
   /** Null if the records were not checked. */
   readonly audit: AuditReport | null;
+  /** Null unless roots were given, and the log has anchors and no damaged record. */
+  readonly anchors: AnchorReport | null;
   /** One for each export that has an evidence record, and for the current one. */
   readonly evidence: readonly (JudgedRecord & { readonly size: number })[];
 }
+
+const REWRITTEN = 'its checkpoint covers other leaves than this log has: the log was rewritten';
 
 /** The inspection reports the same bodies, by the names of their files. */
 const isAboutBodyFile = ({ code }: AuditFinding): boolean => code === 'bodyWithheld';
@@ -31,25 +36,39 @@ export async function verifyArchive(path: string, options: ArchiveOptions): Prom
   const archive = new Archive(path);
   const { findings: ofFiles, log } = await inspectArchive(archive, options);
   if (log === null)
-    return { verdict: verdictOf(ofFiles), findings: ofFiles, head: null, audit: null, evidence: [] };
+    return {
+      verdict: verdictOf(ofFiles),
+      findings: ofFiles,
+      head: null,
+      audit: null,
+      anchors: null,
+      evidence: [],
+    };
   const { genesis, head, exports } = log;
   const exported = exports
     .slice(0, -1)
     .map(({ head: { size, note } }) => ({ name: exportPath(size, 'checkpoint'), note }));
+  const reader = await archiveLog(archive, head);
   const audit = options.filesOnly
     ? null
     : await auditNode({
         ...options.audit,
         genesis: genesis.genesis,
-        primary: { node: 'archive', reader: await archiveLog(archive, head) },
+        primary: { node: 'archive', reader },
         others: [],
         earlier: [...options.audit.earlier, ...exported],
       });
+  const anchored = audit === null || audit.verdict === 'damaged' ? [] : audit.records.anchors;
+  const anchors =
+    anchored.length > 0 && options.roots !== null
+      ? await surveyAnchors(reader, head, anchored, options.roots)
+      : null;
   const evidence = exports.map((each) => ({ ...judgeEvidenceRecord(each, options), size: each.head.size }));
   const findings = [
     ...ofFiles,
     ...(audit?.findings.filter((finding) => !isAboutBodyFile(finding)) ?? []),
+    ...(anchors?.contradicted ?? []).map(({ leaf }) => damage('leafRefused', `leaf ${leaf}`, REWRITTEN)),
     ...evidence.flatMap((each) => each.findings),
   ];
-  return { verdict: verdictOf(findings), findings, head, audit, evidence };
+  return { verdict: verdictOf(findings), findings, head, audit, anchors, evidence };
 }

@@ -8,7 +8,7 @@ import { findPackageRoot } from '../../files/package-root.js';
 /** Both folders are among the `files` of package.json. */
 const REFERENCE = 'docs/reference';
 const VERIFIER = 'test/second-verifier';
-const DESCRIPTIONS = ['formats.md', 'records.md', 'access.md', 'glossary.md'];
+const DESCRIPTIONS = ['formats.md', 'whole-log.md', 'records.md', 'access.md', 'policy.md', 'glossary.md'];
 
 const README = `CONFIDENTIAL / 機密
 
@@ -23,9 +23,10 @@ a source that you trust:
     python3 verifier/verify_archive.py TRUSTED_GENESIS .
 
 If a file named UNFINISHED is here, the last export did not finish.
-docs/formats.md (section "Archive") describes every file, in enough detail to
-write another verifier. Whoever could change this directory could also change
-the verifier in it, so read it first, or compare it with another copy.
+docs/formats.md (section "Archive") describes every file, and docs/whole-log.md
+the rules of verification, in enough detail to write another verifier. Whoever
+could change this directory could also change the verifier in it, so read it
+first, or compare it with another copy.
 
 このディレクトリは、TAA の監査ログを、最初の記録からファイル checkpoint
 まで収めたものです。すべての加入者の監査結果を含み、bodies には氏名と連絡先が
@@ -35,9 +36,10 @@ the verifier in it, so read it first, or compare it with another copy.
 用意し、上のコマンドを実行します。
 
 UNFINISHED というファイルがある場合、最後のエクスポートは完了していません。
-各ファイルの形式は docs/formats.md の「Archive」にあり、これだけで別の検証
-プログラムを書くことができます。このディレクトリを改変できる人は同梱の検証
-プログラムも改変できます。実行する前に内容を読むか、別の写しと比べてください。
+各ファイルの形式は docs/formats.md の「Archive」に、検証の規則は
+docs/whole-log.md にあります。docs の文書だけで、別の検証プログラムを書くことが
+できます。このディレクトリを改変できる人は同梱の検証プログラムも改変できます。
+実行する前に内容を読むか、別のコピーと比べてください。
 `;
 
 /** The contents by path in the archive. */
@@ -45,7 +47,9 @@ export function enclosures(): ReadonlyMap<string, Uint8Array> {
   const root = findPackageRoot();
   const copies = (from: string, to: string, names: readonly string[]) =>
     names.map((name) => [`${to}/${name}`, readFileSync(join(root, from, name))] as const);
-  const scripts = readdirSync(join(root, VERIFIER)).filter((name) => name.endsWith('.py'));
+  const scripts = readdirSync(join(root, VERIFIER), { recursive: true, encoding: 'utf8' }).filter((name) =>
+    name.endsWith('.py'),
+  );
   return new Map([
     ['README.txt', bytesOf(README)],
     ...copies(REFERENCE, 'docs', DESCRIPTIONS),

@@ -6,7 +6,7 @@
  * 4. What only the old checkpoint needed is removed, as are erased bodies, and last UNFINISHED.
  */
 
-import { rm, rmdir, stat } from 'node:fs/promises';
+import { rename, rm, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { bytesOf, equalBytes } from '../../base/bytes.js';
 import {
@@ -113,13 +113,25 @@ export class ArchiveWriter {
     return removed;
   }
 
-  /** A crash between the two writes leaves a sound record with an old checksum, which the next renewal corrects. */
+  /**
+   * The new SHA256SUMS is staged first, so that a full disk cannot leave a record that contradicts it. A crash between the two renames can,
+   * and the next renewal corrects that.
+   */
   async putEvidenceRecord(size: number, record: Uint8Array): Promise<void> {
-    await this.putListed(exportPath(size, 'evidence.ers'), record);
-    await this.put(
-      CHECKSUMS,
-      encodeChecksumList(new Map([...(this.archive.checksums ?? []), ...this.#checksums])),
+    const [file, list] = [exportPath(size, 'evidence.ers'), join(this.archive.path, CHECKSUMS)];
+    const staged = `${list}.next`;
+    const checksums = new Map([...(this.archive.checksums ?? []), ...this.#checksums]).set(
+      file,
+      checksumOf(record),
     );
+    await writeFileAtomically(staged, encodeChecksumList(checksums));
+    try {
+      await this.putListed(file, record);
+      await rename(staged, list);
+    } finally {
+      await rm(staged, { force: true });
+    }
+    await syncDirectory(this.archive.path);
   }
 
   /** The old checksum is preferred to a new one, which would hide damage. */

@@ -1,25 +1,33 @@
 /** What a bracket proves about a moment, judged by both verifiers: the second one was written from docs/reference/formats.md. */
 
-import { execFile, spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
+import { anchorsFileFromLog } from '../../../src/auditor/evidence/anchors.js';
 import { bracketFromLog } from '../../../src/auditor/evidence/bracket.js';
 import { withDoubt } from '../../../src/auditor/evidence/source.js';
 import { taiNs } from '../../../src/time/types.js';
 import { decodeBracket } from '../../../src/verify/moment/bracket.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
-import { judgeMoment } from '../../../src/verify/moment/index.js';
+import { posixLabel } from '../../../src/base/calendar.js';
+import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
+import { judgeAnchors, judgeMoment, readAnchorsFile } from '../../../src/verify/index.js';
+import { anchor, outsideUnit } from '../../support/archive/eventful-log.js';
 import { S } from '../../support/authority/cluster.js';
 import { reportClockFault, thefts, unitKey } from '../../support/verify/answer-stories.js';
 import { unitCertificate } from '../../support/verify/token-maker.js';
 import { AuditedDevice, DAY, LEASE, instant } from '../../support/verify/audited-device.js';
-import { fixture } from '../../support/verify/fixtures.js';
-import { betweenPasses, stealUnit, TokenStory } from '../../support/verify/token-audit-stories.js';
+import { hasPython, SecondVerifier } from '../../support/verify/second-verifier.js';
+import {
+  betweenPasses,
+  lateFailures,
+  stealUnit,
+  TokenStory,
+} from '../../support/verify/token-audit-stories.js';
 import { directoryFor } from '../../support/directory-for.js';
 
-const hasPython = spawnSync('python3', ['--version']).status === 0;
+const python = new SecondVerifier();
+test.after.always(() => python.close());
 const needsPython = hasPython ? test.serial : test.serial.skip;
 
 const stories: Readonly<Record<string, (tsa: AuditedDevice) => void>> = {
@@ -102,9 +110,13 @@ const tokenStories: Readonly<Record<string, () => TokenStory>> = {
   ...Object.fromEntries(
     Object.entries(betweenPasses).map(([title, [happens]]) => [
       title,
-      () => new TokenStory(happens).passAgain(),
+      () => new TokenStory(happens).passAgain().settle(),
     ]),
   ),
+  ...Object.fromEntries(
+    Object.entries(lateFailures).map(([title, [tell]]) => [title, () => tell().settle()]),
+  ),
+  'two days have not passed yet': () => new TokenStory().passAgain(),
   'the unit was stolen': () => {
     const story = new TokenStory().passAgain();
     stealUnit(story);
@@ -121,24 +133,79 @@ for (const [title, tell] of Object.entries(tokenStories)) {
   });
 }
 
+const anchorStories = {
+  'the second audit has no anchor yet': [null, 0n, ['inTime', null]],
+  'the anchor of the second audit is late': [3n * DAY, 0n, ['inTime', 'late']],
+  'the clock of the service was behind': [100n * S, -DAY, ['early', 'early']],
+} as const;
+
+for (const [title, [after, error, timings]] of Object.entries(anchorStories)) {
+  needsPython(`both verifiers name the same outside time-stamps when ${title}`, async (t) => {
+    const story = new TokenStory();
+    const { source: tsa, moment } = story;
+    await anchor({ tsa });
+    story.passAgain();
+    if (after !== null) {
+      story.wait(after + 3_600n * S);
+      await anchor({ tsa }, (request) =>
+        answerTimeStampRequest(request, outsideUnit, tsa.cluster.now - 37n * S + error),
+      );
+    }
+    const files = await story.evidence();
+    const anchors = (await anchorsFileFromLog(tsa.log(), files[0], [outsideUnit.root])) ?? new Uint8Array(0);
+    const judged = judgeMoment(files, instant(moment), tsa.trust, nodeVerifier);
+    if (!judged.ok) throw new Error(judged.message);
+    const { audits } = judgeAnchors(judged, readAnchorsFile(anchors) ?? [], [outsideUnit.root]);
+    t.deepEqual(
+      audits.map(({ anchor: found }) => found?.timing ?? null),
+      [...timings],
+    );
+
+    const file = writerFor(t);
+    const given = [
+      file('genesis', tsa.genesisFile),
+      file('bracket', files[0]),
+      '--anchors',
+      file('anchors', anchors),
+    ];
+    const under = async (root: Uint8Array): Promise<unknown> =>
+      JSON.parse(
+        (await python.run('verify_moment', ...given, '--tsa-roots', file('root', root), String(moment))).out,
+      );
+    const expected = audits.map(({ sequence, anchor: found }) =>
+      found === null
+        ? { sequence, time: null }
+        : {
+            sequence,
+            time: posixLabel(found.time),
+            late: found.timing === 'late',
+            early: found.timing === 'early',
+          },
+    );
+    t.like(await under(outsideUnit.root), { anchors: expected });
+    t.like(await under(story.tsa.unit.root), { anchors: [{ time: null }, { time: null }] });
+  });
+}
+
+/** @returns a function that writes a file into a new directory, and returns its path */
+function writerFor(t: ExecutionContext): (name: string, bytes: Uint8Array) => string {
+  const directory = directoryFor(t, 'taa-second-moment-');
+  return (name, bytes) => {
+    writeFileSync(join(directory, name), bytes);
+    return join(directory, name);
+  };
+}
+
 async function compareVerifiers(
   t: ExecutionContext,
   tsa: Pick<AuditedDevice, 'genesisFile' | 'trust'>,
   [bracket, doubts]: readonly [Uint8Array, Uint8Array],
   moments: readonly bigint[],
 ): Promise<void> {
-  const directory = directoryFor(t, 'taa-second-moment-');
-  const file = (name: string, bytes: Uint8Array): string => {
-    writeFileSync(join(directory, name), bytes);
-    return join(directory, name);
-  };
+  const file = writerFor(t);
   const beside = decodeBracket(bracket).doubts === undefined ? ['--doubts', file('doubts', doubts)] : [];
   const files = [file('genesis', tsa.genesisFile), file('bracket', bracket), ...beside];
-  const { stdout, stderr } = await promisify(execFile)(
-    'python3',
-    [fixture('../second-verifier/verify_moment.py'), ...files, ...moments.map(String)],
-    { env: { ...process.env, PYTHONDONTWRITEBYTECODE: '1' } },
-  );
+  const { out } = await python.run('verify_moment', ...files, ...moments.map(String));
   const own = moments.map((moment) => {
     const judged = judgeMoment([bracket, doubts], instant(moment), tsa.trust, nodeVerifier);
     if (!judged.ok) throw new Error(judged.message);
@@ -146,9 +213,9 @@ async function compareVerifiers(
     const settled = issuing.permitted && issuing.settled;
     return { clock: clock.vouched, issuing: issuing.permitted, settled, answer };
   });
-  const second = stdout
+  const second = out
     .trimEnd()
     .split('\n')
     .map((line): unknown => JSON.parse(line));
-  t.deepEqual(second, own, stderr);
+  t.deepEqual(second, own);
 }

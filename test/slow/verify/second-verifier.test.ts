@@ -3,7 +3,7 @@
  * does, or the document does not suffice to read the evidence without this program.
  */
 
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -21,12 +21,12 @@ import {
 } from '../../support/verify/certificate-stories.js';
 import { fixture } from '../../support/verify/fixtures.js';
 import { signGenesis } from '../../support/verify/genesis-fixture.js';
+import { hasPython, SecondVerifier, withoutPython } from '../../support/verify/second-verifier.js';
 import { directoryFor } from '../../support/directory-for.js';
 
-const program = fixture('../second-verifier/verify_receipt.py');
-const hasPython = spawnSync('python3', ['--version']).status === 0;
+const python = new SecondVerifier();
+test.after.always(() => python.close());
 const needsPython = hasPython ? test.serial : test.serial.skip;
-const missing = hasPython ? '' : ' (python3 is not installed; Debian: apt install python3)';
 
 interface Report {
   readonly verdict: 'verified' | 'refused';
@@ -36,14 +36,10 @@ interface Report {
 
 /** What the second verifier says of these files. @throws if it says nothing, or if its exit status differs */
 async function reportOf(...files: readonly string[]): Promise<Report> {
-  const environment = { ...process.env, PYTHONDONTWRITEBYTECODE: '1' };
-  return new Promise((resolve, reject) => {
-    execFile('python3', [program, ...files], { env: environment }, (error, stdout, stderr) => {
-      const status = error === null ? 0 : error.code;
-      if (status !== 0 && status !== 4) reject(new Error(stderr, { cause: error }));
-      else resolve({ ...(JSON.parse(stdout) as Report), verdict: status === 0 ? 'verified' : 'refused' });
-    });
-  });
+  const { code, out } = await python.run('verify_receipt', ...files);
+  const report = JSON.parse(out) as Report;
+  if (code !== (report.verdict === 'verified' ? 0 : 4)) throw new Error(`exit status ${code} with ${out}`);
+  return report;
 }
 
 const accepted: readonly CertificateStory[] = [
@@ -52,7 +48,7 @@ const accepted: readonly CertificateStory[] = [
   ['with what confirmed the clock', witnessed('agree', 'suspected', confirmation), []],
 ];
 
-needsPython(`a verifier made from the document alone says what this one says${missing}`, async (t) => {
+needsPython(`a verifier made from the document alone says what this one says${withoutPython}`, async (t) => {
   t.timeout(120_000);
   const directory = directoryFor(t, 'taa-second-verifier-');
   const file = (name: string, bytes: Uint8Array): string => {
@@ -86,7 +82,7 @@ test('the program of the auditor’s guide verifies a certificate', async (t) =>
   t.is(stdout, '2026-11-18T11:07:30.000000001Z\n');
 });
 
-needsPython(`it follows the members from the genesis as well${missing}`, async (t) => {
+needsPython(`it follows the members from the genesis as well${withoutPython}`, async (t) => {
   const receipt = fixture('formats/receipt-members.cbor');
   t.like(await reportOf(fixture('formats/members-genesis.cbor'), receipt), {
     verdict: 'verified',

@@ -39,11 +39,12 @@ export class ArchivedLog {
 
   /** Fills the log with records that cost little, because they bypass the state machine. @param bytes of padding in each */
   growTo(size: number, bytes = 0): this {
-    const { leaves, now: time } = this.tsa.cluster;
-    while (leaves.length < size)
-      leaves.push(
-        encode({ v: 1, type: 'labItem', time, number: leaves.length, data: new Uint8Array(bytes) }),
-      );
+    const { leaves, now: time, index } = this.tsa.cluster;
+    const [rnd, data] = [Buffer.alloc(16), new Uint8Array(bytes)];
+    while (leaves.length < size) {
+      rnd.writeUInt32BE(leaves.length);
+      leaves.push(encode({ v: 1, type: 'labItem', ret: 'laboratory', time, index, node: 'n1', rnd, data }));
+    }
     return this;
   }
 
@@ -91,6 +92,10 @@ export interface Verified {
   readonly code: number;
   readonly verdict: string;
   readonly findings: readonly { readonly code?: string; readonly where: string; readonly detail: string }[];
+  readonly anchors?: {
+    readonly coverage: readonly Readonly<Record<string, unknown>>[];
+    readonly unverified: readonly unknown[];
+  };
 }
 
 export async function verified(path: string, ...more: readonly string[]): Promise<Verified> {

@@ -72,6 +72,9 @@ func main() {
 	for _, tile := range tilesOf(tree.N, 0) {
 		tile.L = -1
 		for data := files.read(tile); len(data) > 0; leaves++ {
+			if len(data) < 2 || len(data) < 2+int(binary.BigEndian.Uint16(data)) {
+				log.Fatalf("%s ends within a leaf", tile.Path())
+			}
 			end := 2 + int(binary.BigEndian.Uint16(data))
 			stored = append(stored, must(tlog.StoredHashes(leaves, data[2:end], rebuilt))...)
 			data = data[end:]

@@ -1,32 +1,15 @@
 /** `taactl archive export`: writes the log into an archive, or extends one. */
 
-import { clusterExportSource } from '../../../../src/auditor/archive/cluster-source.js';
 import { exportArchive, type ExportSource } from '../../../../src/auditor/archive/export.js';
-import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
-import { nodeVerifier } from '../../../../src/base/crypto.js';
+import { clusterExportSource, withDirectorySource } from '../../../../src/auditor/archive/sources.js';
+import { hexOf } from '../../../../src/base/bytes.js';
 import { sizeText } from '../../../../src/files/named-file.js';
-import { exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { verifyGenesis } from '../../../../src/verify/genesis.js';
+import { exitCodes } from '../../../../src/operator/errors.js';
 import { optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
-import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { print, withConnection } from '../../cli/settings.js';
 import { CONFIDENTIAL, progressOf, trustedGenesisOf } from './shared.js';
-
-async function withSource<T>(
-  flags: GlobalFlags & { readonly dataDir?: string | undefined },
-  session: Session,
-  work: (source: ExportSource) => Promise<T>,
-): Promise<T> {
-  if (flags.dataDir === undefined)
-    return withConnection(flags, session, async ({ connection }) =>
-      work(await clusterExportSource(connection)),
-    );
-  const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
-  return withDirectoryLog(flags.dataDir, async (log) =>
-    work({ ...log, newest: await log.checkpoint(log.published) }),
-  );
-}
 
 export const exportCommand = command(
   'export <directory>',
@@ -39,12 +22,11 @@ export const exportCommand = command(
         optionalString('export a backup or a copied data directory instead of the running cluster'),
       ),
   async (flags, session) => {
-    const trusted = trustedGenesisOf(flags, session);
-    const result = await withSource(flags, session, (source) => {
-      if (trusted !== null && !equalBytes(verifyGenesis(source.genesisFile, nodeVerifier).hash, trusted.hash))
-        throw usageError('--genesis is of another cluster than the log that is to be exported');
-      return exportArchive(flags.directory, source, progressOf(session, 'exported'));
-    });
+    const options = { trusted: trustedGenesisOf(flags, session), progress: progressOf(session, 'exported') };
+    const write = (source: ExportSource) => exportArchive(flags.directory, source, options);
+    const result = await (flags.dataDir === undefined
+      ? withConnection(flags, session, ({ connection }) => clusterExportSource(connection).then(write))
+      : withDirectorySource(flags.dataDir, write));
     const { head, previousSize, written, bodies, removedBodies, missingBodies } = result;
     const document = {
       archive: flags.directory,

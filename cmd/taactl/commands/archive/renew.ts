@@ -3,13 +3,13 @@
 import { basename, resolve } from 'node:path';
 import {
   dayLabel,
-  renewEvidenceRecord,
-  requireRenewable,
+  nextRenewalOf,
   type ProtectedData,
   type RenewalOptions,
   type RenewedRecord,
 } from '../../../../src/auditor/archive/evidence.js';
 import { renewArchive } from '../../../../src/auditor/archive/renew.js';
+import { readSingleFile, renewSingleFile } from '../../../../src/auditor/archive/single-file.js';
 import { isTsaUrl } from '../../../../src/authority/token-audits/policy.js';
 import { TsaClient } from '../../../../src/host/tsa/client.js';
 import { usageError } from '../../../../src/operator/errors.js';
@@ -24,11 +24,9 @@ import { noteWaiting } from '../../order/waiting.js';
 import { documentMaker } from '../register/entry-options.js';
 import {
   fileOptions,
-  nextRenewalOf,
   posixNow,
   progressOf,
   readRoots,
-  readSingleFile,
   recordJson,
   recordText,
   target,
@@ -104,15 +102,9 @@ export const renewCommand = command(
 );
 
 async function renewFile(data: ProtectedData, options: RenewalOptions): Promise<RenewedRecord> {
-  const { file, record, required } = data;
-  requireWritable('--record', file);
-  const renewal = requireRenewable(data, options);
-  const covered = typeof record === 'string' ? 0 : (record.chains.at(-1)?.stamps[0]?.lists[0]?.length ?? 0);
-  // A hash-tree renewal protects only the files that it is given.
-  if (renewal.kind === 'hashTree' && covered === 2 && required.size === 1)
-    throw usageError(`${file} covers a second file, which would lose its protection; name it with --token`);
-  const renewed = await renewEvidenceRecord(file, renewal, options);
-  await replaceFile(file, encodeEvidenceRecord(renewed.record), 0o644);
+  requireWritable('--record', data.file);
+  const renewed = await renewSingleFile(data, options);
+  await replaceFile(data.file, encodeEvidenceRecord(renewed.record), 0o644);
   return renewed;
 }
 
@@ -123,7 +115,7 @@ async function finish(
 ): Promise<void> {
   const { entry } = flags;
   const warn = warnerOf(session);
-  const due = nextRenewalOf(renewed.map(({ verified }) => verified)) ?? posixNow();
+  const due = nextRenewalOf(renewed) ?? posixNow();
   if (due <= posixNow())
     warn('the certificate of this service ends within 90 days; renew again with one that lasts longer');
   for (const { file } of renewed.filter(({ verified }) => verified.hasLapsed))

@@ -2,11 +2,12 @@
 
 import {
   dayLabel,
-  judgeEvidenceRecord,
+  nextRenewalOf,
   type EvidenceTrust,
   type JudgedRecord,
   type ProtectedData,
 } from '../../../../src/auditor/archive/evidence.js';
+import { readSingleFile, verifySingleFile } from '../../../../src/auditor/archive/single-file.js';
 import { verifyArchive, type ArchiveReport } from '../../../../src/auditor/archive/verify.js';
 import { verdictOf, type AuditFinding, type AuditReport } from '../../../../src/auditor/audit-report.js';
 import { throttleProgress } from '../../../../src/auditor/progress.js';
@@ -17,15 +18,14 @@ import type { Json } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import { print, warnerOf, type GlobalFlags, type Session } from '../../cli/settings.js';
+import { describeAnchors } from '../audit/anchors.js';
 import { progressReporter, readSavedCheckpoints, reportJson, reportTable } from '../audit/verify.js';
 import {
   CONFIDENTIAL,
   fileOptions,
-  nextRenewalOf,
   posixNow,
   progressOf,
   readRoots,
-  readSingleFile,
   recordJson,
   recordText,
   target,
@@ -52,7 +52,9 @@ export const verifyCommand = command(
       .positional('target', target)
       .option(
         'tsa-roots',
-        optionalString('root certificates of all services that have time-stamped it (PEM)'),
+        optionalString(
+          'root certificates of all services that have time-stamped it or anchored its log (PEM)',
+        ),
       )
       .option(
         'files-only',
@@ -80,11 +82,7 @@ export const verifyCommand = command(
 );
 
 function ofFile(data: ProtectedData, trust: EvidenceTrust): Outcome {
-  const judged = judgeEvidenceRecord(data, trust);
-  if (judged.verified === null && judged.findings.length === 0)
-    throw usageError(
-      `there is no evidence record ${data.file}; name it with --record, or make one with taactl archive renew`,
-    );
+  const judged = verifySingleFile(data, trust);
   const files = [...data.required.keys()];
   const fields = [['files', `${files.join(', ')}; what they say is judged by taactl cert verify`]] as const;
   return { findings: judged.findings, evidence: [judged], audit: null, document: { files }, fields };
@@ -109,16 +107,19 @@ async function ofArchive(
     audit: { earlier, progress: throttleProgress(progressReporter(session)) },
   });
   const { head, audit } = report;
+  const anchors = audit && describeAnchors(audit, report.anchors, trust.roots);
   const document = {
     confidential: true,
     trustedGenesis: trusted && hexOf(trusted.hash),
     size: head && String(head.size),
     root: head && hexOf(head.root),
+    ...anchors?.document,
   };
   const fields: Fields = [
     ['CONFIDENTIAL', CONFIDENTIAL],
     ['genesis', trusted === null ? "the archive's own" : hexOf(trusted.hash)],
     ...(audit === null ? unauditedFields(head) : []),
+    ...(anchors?.rows ?? []),
     ...unstampedFields(report),
   ];
   return { ...report, document, fields };
@@ -148,7 +149,7 @@ function printOutcome(
 ): void {
   const verdict = verdictOf(findings);
   const records = evidence.flatMap(({ file, verified }) => (verified === null ? [] : [{ file, verified }]));
-  const due = nextRenewalOf(records.map(({ verified }) => verified));
+  const due = nextRenewalOf(records);
   const whole = {
     ...(audit && reportJson(audit)),
     verdict,

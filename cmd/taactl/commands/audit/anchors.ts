@@ -38,14 +38,26 @@ export async function withAnchors<Report extends AuditReport>(
   roots: readonly Uint8Array[] | null,
   withLog: (work: (log: ProofSource) => Promise<AnchorReport>) => Promise<AnchorReport>,
 ) {
-  if (roots === null || report.verdict !== 'intact') {
+  if (roots === null || report.verdict !== 'intact')
+    return { report, ...describeAnchors(report, null, roots) };
+  const { surveyAnchors } = await import('../../../../src/auditor/anchors.js');
+  const found = await withLog((log) => surveyAnchors(log, report.head, report.records.anchors, roots));
+  const judged: Report = found.contradicted.length === 0 ? report : { ...report, verdict: 'damaged' };
+  return { report: judged, ...describeAnchors(report, found, roots) };
+}
+
+/** @param found null if the anchors were not verified */
+export function describeAnchors(
+  report: AuditReport,
+  found: AnchorReport | null,
+  roots: readonly Uint8Array[] | null,
+) {
+  if (found === null) {
     const count = report.records.anchors.length;
     const why = roots === null ? 'give --tsa-roots FILE' : 'the log must be intact first';
     const rows: Rows = count === 0 ? [] : [['anchors', `${count}, not verified: ${why}`]];
-    return { report, rows, document: {} };
+    return { rows, document: {} };
   }
-  const { surveyAnchors } = await import('../../../../src/auditor/anchors.js');
-  const found = await withLog((log) => surveyAnchors(log, report.head, report.records.anchors, roots));
   const anchors = {
     coverage: found.coverage.map(coverageJson),
     unverified: found.unverified.map(({ leaf, service, reason }) => ({
@@ -55,8 +67,7 @@ export async function withAnchors<Report extends AuditReport>(
     })),
     contradicted: found.contradicted.map(({ leaf }) => String(leaf)),
   };
-  const judged: Report = found.contradicted.length === 0 ? report : { ...report, verdict: 'damaged' };
-  return { report: judged, rows: anchorRows(found, report.head.size), document: { anchors } };
+  return { rows: anchorRows(found, report.head.size), document: { anchors } };
 }
 
 function anchorRows({ coverage, unverified, contradicted }: AnchorReport, size: number): Rows {

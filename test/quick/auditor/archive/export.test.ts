@@ -225,6 +225,14 @@ test('the archive of a new cluster knows that there are no doubts, and that of v
   }
 });
 
+test('the archive of a young cluster knows its version, although its first records have no time', async (t) => {
+  const log = new ArchivedLog();
+  const untimed = encode({ v: 1, type: 'labItem', time: 0 });
+  log.tsa.cluster.leaves.splice(1, 0, ...Array.from({ length: 8 }, () => untimed));
+  const { authority } = await openArchiveLog(await log.exported(t));
+  t.is(authority.stateMachineVersion(), 7);
+});
+
 test('an archive knows which devices are audited by token, and their present units', async (t) => {
   const log = new ArchivedLog().audit(1);
   const { device } = new TokenAuditedDevice(log.tsa.keyed);

@@ -7,10 +7,12 @@ import { basename, delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import test from 'ava';
 import { findPackageRoot } from '../../../../src/files/package-root.js';
-import { ArchivedLog, filesIn, verified } from '../../../support/archive/archived-log.js';
+import { ArchivedLog, filesIn, genesisBeside, verified } from '../../../support/archive/archived-log.js';
+import { anchor } from '../../../support/archive/eventful-log.js';
 import { hasOpenssl } from '../../../support/openssl.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { hasBouncyCastle, makeUnit, startOpensslTsa, type RealTsa } from '../../../support/tsa/real-tsas.js';
+import { hasPython, SecondVerifier, withoutPython } from '../../../support/verify/second-verifier.js';
 
 const isPossible = hasOpenssl && hasBouncyCastle();
 const withPeers = isPossible ? test.serial : test.serial.skip;
@@ -157,3 +159,21 @@ withPeers(`we accept and renew the records of BouncyCastle, and it renews ours${
     t.like(await verify(), { code: 4 });
   }
 });
+
+(hasPython ? withPeers : test.serial.skip)(
+  `both verifiers follow the token of an anchor through an intermediate CA${missing}${withoutPython}`,
+  async (t) => {
+    const log = new ArchivedLog().audit(1);
+    await anchor(log, async (body) => {
+      const headers = { 'Content-Type': 'application/timestamp-query' };
+      const response = await fetch(tsa?.url ?? '', { method: 'POST', headers, body: Buffer.from(body) });
+      return new Uint8Array(await response.arrayBuffer());
+    });
+    const path = await log.exported(t);
+    const python = new SecondVerifier();
+    t.teardown(() => python.close());
+    const { out } = await python.run('verify_archive', genesisBeside(path), path, ...trust);
+    t.like(JSON.parse(out), { anchors: { coverage: [{ firstLeaf: 0 }] } });
+    t.like(await verified(path, ...trust), { anchors: { coverage: [{ firstLeaf: '0' }] } });
+  },
+);

@@ -1,6 +1,6 @@
 /** The commands of docs/guides/archiving.md, as written, with a running cluster and an outside time-stamping service. */
 
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -14,16 +14,20 @@ import { commandLine, connection } from '../../../support/cluster/command-line.j
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { runnableBlocks } from '../../../support/taactl/documents.js';
-
-const hasPython = spawnSync('python3', ['--version']).status === 0;
+import { hasPython, withoutPython } from '../../../support/verify/second-verifier.js';
 
 (hasPython ? test.serial : test.serial.skip)(
-  `the guide exports a running cluster, verifies and renews the archive, and the register knows when it is due${hasPython ? '' : ' (Debian: apt install python3)'}`,
+  `the guide exports a running cluster, verifies and renews the archive, and the register knows when it is due${withoutPython}`,
   async (t) => {
     t.timeout(240_000);
     const directory = directoryFor(t, 'taa-archive-guide-');
     const file = (name: string): string => join(directory, name);
-    const cluster = await LabCluster.start({ directory: file('cluster'), policy: LAB_POLICY });
+    // Two nodes are the fewest that give a TSA a receipt.
+    const cluster = await LabCluster.start({
+      directory: file('cluster'),
+      policy: LAB_POLICY,
+      sites: ['tokyo', 'osaka'],
+    });
     t.teardown(() => cluster.close());
     const service = await startTimeStampServer();
     t.teardown(() => service.close());
@@ -55,7 +59,7 @@ const hasPython = spawnSync('python3', ['--version']).status === 0;
     const env = { ...process.env, HOME: directory, TSA_URL: service.url };
     const { stdout } = await promisify(execFile)('bash', ['-euc', script], { cwd: directory, env });
     t.log(stdout);
-    t.regex(stdout, /"verdict": "intact"/);
+    t.regex(stdout, /"verdict": "intact".*"certificates": [1-9]/);
     t.regex(stdout, /first time-stamp +exports/);
 
     const report = await asAdmin(

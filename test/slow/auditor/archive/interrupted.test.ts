@@ -7,7 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
+import { exportArchive } from '../../../../src/auditor/archive/export.js';
 import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { startTimeStampServer } from '../../../../src/lab/rfc3161/server.js';
+import { encodePem } from '../../../../src/pki/pem.js';
 import { ArchivedLog, filesIn, genesisBeside, verified } from '../../../support/archive/archived-log.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 
@@ -22,7 +25,7 @@ test.after.always(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-const largeLog = (): ArchivedLog => new ArchivedLog().audit(1).growTo(10_000, 200);
+const largeLog = (): ArchivedLog => new ArchivedLog().audit(1).growTo(3_000, 800);
 
 test.serial('an export that is killed continues', async (t) => {
   t.timeout(240_000);
@@ -67,5 +70,37 @@ withVolume(
     t.true(Number(filesWritten) < filesIn(source).length - 20, 'what was written stays');
     t.like(await verified(path, '--files-only'), { code: 0 });
     t.deepEqual(filesIn(path), filesIn(source));
+  },
+);
+
+withVolume(
+  `a renewal that fills the volume leaves the archive intact${mounted.status === 0 ? '' : ' (no small volume)'}`,
+  async (t) => {
+    t.timeout(240_000);
+    const log = new ArchivedLog().audit(1);
+    const [path, ballast, roots] = [
+      join(volume, 'renewed'),
+      join(volume, 'ballast'),
+      join(directory, 'roots.pem'),
+    ];
+    const service = await startTimeStampServer();
+    t.teardown(() => service.close());
+    writeFileSync(roots, encodePem('CERTIFICATE', service.unit.root));
+    writeFileSync(genesisBeside(path), log.genesisFile);
+    await exportArchive(path, await log.source());
+    // One block more each time, so that each of its writes fails once.
+    for (let blocks = 0, code = 1; code !== 0; blocks++) {
+      const { bavail, bsize } = statfsSync(volume);
+      writeFileSync(ballast, new Uint8Array((bavail - blocks) * bsize));
+      const ran = await taactl(['archive', 'renew', path, '--tsa', service.url, '--tsa-roots', roots]);
+      rmSync(ballast);
+      ({ code } = ran);
+      if (code !== 0 && !ran.err.includes('ARCHIVE_NO_ROOM')) throw new Error(ran.err);
+      const found = await verified(path, '--files-only', '--tsa-roots', roots);
+      t.like(found, {
+        code: 0,
+        ...(code === 0 ? { evidenceRecords: [{ timeStamps: [{ hash: 'sha512' }] }] } : { nextRenewal: null }),
+      });
+    }
   },
 );

@@ -1,13 +1,19 @@
 /** An archive needs nothing of this program: the Python verifier in it checks all of it, and Go's sumdb/tlog its tree. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import { exportArchive } from '../../../../src/auditor/archive/export.js';
+import { orderNames, recordTypeOf } from '../../../../src/authority/orders/index.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { decode, encode, type CborMap, type CborValue } from '../../../../src/base/cbor.js';
 import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
+import { encodePem } from '../../../../src/pki/pem.js';
+import { spkiOf } from '../../../../src/pki/signer.js';
 import {
   ArchivedLog,
   damages,
@@ -17,124 +23,271 @@ import {
   verified,
   type Verified,
 } from '../../../support/archive/archived-log.js';
-import { clusterId, MS } from '../../../support/authority/cluster.js';
-import { TokenAuditedDevice } from '../../../support/authority/token-device.js';
+import { eventfulLog, outsideUnit } from '../../../support/archive/eventful-log.js';
+import { bornAt, clusterId, S } from '../../../support/authority/cluster.js';
 import { DAY } from '../../../support/verify/audited-device.js';
+import { fixture } from '../../../support/verify/fixtures.js';
+import { hasPython, SecondVerifier, withoutPython } from '../../../support/verify/second-verifier.js';
+import { inBer, makeToken, type TokenOptions } from '../../../support/verify/token-maker.js';
 
 const GOPATH = '/usr/share/gocode';
-const hasPython = spawnSync('python3', ['--version']).status === 0;
 const hasGo =
   spawnSync('go', ['version']).status === 0 && existsSync(`${GOPATH}/src/golang.org/x/mod/sumdb/tlog`);
 const [withPython, withGo] = [
   hasPython ? test.serial : test.serial.skip,
   hasGo ? test.serial : test.serial.skip,
 ];
-const noPython = hasPython ? '' : ' (Debian: apt install python3)';
-const noGo = hasGo ? '' : ' (Debian: apt install golang-go golang-golang-x-mod-dev)';
+const withoutGo = hasGo ? '' : ' (Debian: apt install golang-go golang-golang-x-mod-dev)';
 
-/** @param own the archive whose copy of the verifier runs */
-function python(path: string, own = path, ...flags: readonly string[]): Verified {
-  const program = join(own, 'verifier/verify_archive.py');
-  const { status, stdout, stderr } = spawnSync('python3', [program, ...flags, genesisBeside(path), path], {
-    encoding: 'utf8',
-  });
-  if (stdout === '') throw new Error(stderr);
-  return { ...(JSON.parse(stdout) as Verified), code: status ?? -1 };
+const second = new SecondVerifier();
+test.after.always(() => second.close());
+
+async function python(path: string, ...flags: readonly string[]): Promise<Verified> {
+  const { code, out } = await second.run('verify_archive', ...flags, genesisBeside(path), path);
+  return { ...(JSON.parse(out) as Verified), code };
 }
 
 const namedIn = ({ findings }: Verified): readonly string[] => findings.map(({ where }) => where).sort();
 
-withPython(
-  `the verifier in an archive follows a log through failures, audits by token, an erasure and a recovery${noPython}`,
-  async (t) => {
-    t.timeout(240_000);
-    const log = new ArchivedLog().audit(2);
-    const { tsa } = log;
-    tsa.audit(900n * MS);
-    tsa.voidedAudit();
-    const byToken = new TokenAuditedDevice(tsa.keyed);
-    byToken.audit();
-    byToken.fail('TSA_TIMEOUT');
-    for (const name of ['former', 'present']) log.nameSubscriber(name);
-    tsa.order({ command: 'eraseSubscriber', subscriber: 's-1', reason: 'on request' });
-    tsa.recover(DAY);
-    const path = await log.audit(1).exported(t);
-    const before = filesIn(path);
-    t.like(python(path), { code: 0, verdict: 'intact', certificates: 4, orders: 9 });
-    t.like(await verified(path), { code: 0, records: { certificates: '4' } });
-    t.deepEqual(filesIn(path), before, 'it leaves no files behind');
-    for (const { what, named, plant } of damages(
-      path,
-      before.filter((file) => file.endsWith('/members')),
-    )) {
-      const undo = plant();
-      t.deepEqual([namedIn(python(path)), namedIn(await verified(path))], [named, named], what);
-      undo();
-    }
-    writeFileSync(join(path, 'UNFINISHED'), '');
-    t.like(python(path), { code: 6, findings: [{ where: 'UNFINISHED' }] });
-  },
-);
+function rootsBeside(path: string, root = outsideUnit.root): readonly string[] {
+  writeFileSync(join(path, '..', 'roots.pem'), encodePem('CERTIFICATE', root));
+  return ['--tsa-roots', join(path, '..', 'roots.pem')];
+}
 
-withPython(`both verifiers name each missing, truncated, altered or swapped file${noPython}`, async (t) => {
-  t.timeout(240_000);
-  const log = new ArchivedLog().audit(1).growTo(520);
-  const [path, sound] = [await log.exported(t), await log.exported(t)];
-  for (const { what, named, plant } of [
-    ...damages(path, filesOfEveryKind(path)),
-    ...damages(path, ['SHA256SUMS']),
-  ]) {
+/** Each of the damages is named by both verifiers, and nothing else is. */
+async function namedByBoth(t: ExecutionContext, path: string, files: readonly string[]): Promise<void> {
+  for (const { what, named, plant } of damages(path, files)) {
     const undo = plant();
-    for (const found of [python(path, sound, '--files-only'), await verified(path)]) {
+    for (const found of [await python(path), await verified(path, '--files-only')]) {
       t.deepEqual(namedIn(found), named, what);
       t.is(found.code, /^bodies\/\S+ missing/.test(what) ? 6 : 4, what);
     }
     undo();
   }
+}
+
+withPython(`the verifier in an archive runs by itself, and follows a recovery${withoutPython}`, async (t) => {
+  t.timeout(240_000);
+  const log = new ArchivedLog().audit(1);
+  log.tsa.recover(DAY);
+  const path = await log.audit(1).exported(t);
+  const before = filesIn(path);
+  const ran = spawnSync('python3', ['verifier/verify_archive.py', genesisBeside(path), '.'], {
+    cwd: path,
+    encoding: 'utf8',
+  });
+  t.is(ran.status, 0, ran.stdout + ran.stderr);
+  t.like(JSON.parse(ran.stdout), { verdict: 'intact', certificates: 2, orders: 4 });
+  t.deepEqual(filesIn(path), before, 'it leaves no files behind');
   t.is(spawnSync('sha256sum', ['--check', '--strict', 'SHA256SUMS'], { cwd: path }).status, 0);
+  await namedByBoth(t, path, [`exports/${log.tsa.cluster.leaves.length}/members`]);
+
+  const mistakes = [
+    [[join(path, 'checkpoint'), path], /is not a signed genesis/],
+    [[join(path, 'nothing'), path], /nothing cannot be read/],
+    [[genesisBeside(path), join(path, 'docs')], /is not an archive/],
+    [[genesisBeside(path), path, '--tsa-roots', join(path, 'README.txt')], /holds no certificate/],
+  ] as const;
+  for (const [args, message] of mistakes) {
+    const { code, err } = await second.run('verify_archive', ...args);
+    t.is(code, 2);
+    t.regex(err, message);
+  }
+  writeFileSync(join(path, 'UNFINISHED'), '');
+  t.like(await python(path), { code: 6, certificates: 2, findings: [{ code: 'exportUnfinished' }] });
+  writeFileSync(genesisBeside(path), new ArchivedLog().genesisFile);
+  t.like(await python(path), {
+    code: 4,
+    findings: [{ code: 'exportUnfinished' }, { code: 'genesisMismatch' }],
+  });
 });
 
-withPython(`both verifiers refuse the same forged records under a valid checkpoint${noPython}`, async (t) => {
+test('the Python verifier knows every order', (t) => {
+  const table = readFileSync(join(findPackageRoot(), 'test/second-verifier/whole_log/orders.py'), 'utf8');
+  t.deepEqual(
+    orderNames.filter((name) => !table.includes(`"${name}": "${recordTypeOf(name)}"`)),
+    [],
+  );
+});
+
+withPython(
+  `the Python verifier refuses no record that a released version wrote${withoutPython}`,
+  async (t) => {
+    const people = JSON.stringify(bornAt(6).genesis.administrators.map(({ name, role }) => [name, role]));
+    for (const folder of [fixture('formats/version-5'), fixture('formats/version-6')])
+      for (const file of readdirSync(folder))
+        t.is((await second.run('check_history', join(folder, file), people)).out, '[]\n', file);
+  },
+);
+
+withPython(`both verifiers name the same earliest and late anchors${withoutPython}`, async (t) => {
   t.timeout(240_000);
-  const flipped = (value: CborValue | undefined): CborValue =>
-    (value as Uint8Array).map((byte, at, { length }) => (at === length - 1 ? byte ^ 1 : byte));
-  const forgeries: readonly (readonly [
-    type: string,
-    field: string,
-    change: (value: CborValue | undefined) => CborValue,
-  ])[] = [
-    ['certificate', 'der', flipped],
-    ['certificate', 'measurement', () => 1],
-    ['measurement', 'sequence', () => 3],
-    ['registration', 'signature', flipped],
-    ['genesis', 'genesis', flipped],
-  ];
-  for (const [type, field, change] of forgeries) {
-    const log = new ArchivedLog().audit(2);
-    const { leaves } = log.tsa.cluster;
-    const records = leaves.map((leaf) => decode(leaf) as CborMap);
-    const at = records.findLastIndex((record) => record.get('type') === type);
-    leaves[at] = encode(new Map([...(records[at] ?? []), [field, change(records[at]?.get(field))]]));
-    const path = await log.exported(t);
-    for (const found of [python(path), await verified(path)])
-      t.like(found, { code: 4, findings: [{ where: `leaf ${at}` }] }, `${field} of ${type}`);
+  const path = await (await eventfulLog()).exported(t);
+  const roots = rootsBeside(path);
+  const [ours, theirs] = [await verified(path, ...roots), await python(path, ...roots)];
+  t.like(ours, { code: 0, records: { certificates: '5' } });
+  t.like(theirs, { code: 0, certificates: 5 });
+  const coverageIn = (found: Verified) =>
+    found.anchors?.coverage.map(({ firstLeaf, lastLeaf, leafIndex, time, late }) => ({
+      leaves: [firstLeaf, lastLeaf, leafIndex].map(Number),
+      time,
+      late,
+    }));
+  t.deepEqual(coverageIn(theirs), coverageIn(ours));
+  t.like(coverageIn(theirs), [{ leaves: [0], late: false }, { late: true }]);
+
+  const others = rootsBeside(path, createUnit('Other', { notBefore: 0, notAfter: 2_100_000_000 }).root);
+  for (const found of [await verified(path, ...others), await python(path, ...others)])
+    t.deepEqual([found.code, coverageIn(found), found.anchors?.unverified.length], [0, [], 2]);
+  await namedByBoth(
+    t,
+    path,
+    filesIn(path)
+      .filter((file) => file.startsWith('anchors/'))
+      .slice(0, 2),
+  );
+
+  // Bodies can be erased by hand when no cluster is left.
+  rmSync(join(path, 'bodies'), { recursive: true });
+  const missing = [await verified(path, ...rootsBeside(path)), await python(path, ...roots)];
+  for (const found of missing) {
+    t.deepEqual([found.code, coverageIn(found)], [6, coverageIn(ours)]);
+    t.deepEqual(namedIn(found), missing.map(namedIn)[0]);
   }
 });
 
+withPython(
+  `both verifiers name each missing, truncated, altered or swapped file${withoutPython}`,
+  async (t) => {
+    t.timeout(240_000);
+    const path = await new ArchivedLog().audit(1).growTo(520).exported(t);
+    await namedByBoth(t, path, filesOfEveryKind(path));
+    await namedByBoth(t, path, ['SHA256SUMS']);
+  },
+);
+
+type Change = (value: CborValue | undefined) => CborValue;
+const flipped: Change = (value) =>
+  (value as Uint8Array).map((byte, at, { length }) => (at === length - 1 ? byte ^ 1 : byte));
+const plus =
+  (step: bigint): Change =>
+  (value) =>
+    BigInt(value as bigint) + step;
+const to =
+  (value: CborValue): Change =>
+  () =>
+    value;
+
+function changed(value: CborValue | undefined, [key, ...rest]: readonly string[], change: Change): CborValue {
+  if (key === undefined) return change(value);
+  if (value instanceof Map)
+    return new Map(value).set(key, changed((value as CborMap).get(key), rest, change));
+  return (value as readonly CborValue[]).map((item, at) =>
+    at === Number(key) ? changed(item, rest, change) : item,
+  );
+}
+
+/**
+ * Which record is changed (its type, and its position among those), the path of the field, and what the Python verifier says first. `taactl`
+ * refuses the same record, except where `onlyPython` is set: docs/reference/whole-log.md lists those rules.
+ */
+type Forgery = readonly [type: string, nth: number, field: string, Change, says: RegExp, onlyPython?: true];
+const forgeries: readonly Forgery[] = [
+  ['genesis', 0, 'genesis', flipped, /trusted genesis/],
+  ['registration', 0, 'signature', flipped, /not signed with the key/],
+  ['devicePolicy', 0, 'policy.limit', plus(1n), /policy is not the one that was ordered/],
+  ['clusterPolicy', 1, 'policy.taaStop', plus(1n), /another policy was ordered/],
+  ['stopOrder', 0, 'signer', to('root-admin'), /not signed with the key/],
+  ['stopOrder', 0, 'restriction', plus(1n), /number as a restriction/],
+  ['stopRelease', 0, 'proposal', plus(1n), /just approved/],
+  ['orderProposed', 0, 'until', plus(1n), /seven days/],
+  ['orderVote', 0, 'vote', to('rejected'), /vote is not the one/],
+  ['measurement', -1, 'sequence', plus(1n), /follows number/],
+  ['measurement', -1, 'lastFailure', plus(-1n), /lastFailure does not follow/],
+  ['measurement', -1, 'clientSignature', flipped, /no valid key/],
+  ['measurement', -1, 'samples.0.1', plus(1n), /other readings/],
+  ['measurement', -1, 'seed', flipped, /probes of another audit/],
+  ['measurement', -1, 'policy.limit', plus(1n), /policy is not the one in force/, true],
+  ['measurement', 1, 'judgement.verdict', to('inconclusive'), /verdict of its judgement/, true],
+  ['measurement', 3, 'tokenAudit.tokens.1', flipped, /not signed with the unit's key/],
+  ['measurement', 3, 'seed', flipped, /another request/],
+  ['measurement', 3, 'samples.0.2', plus(-1n), /not the time in its token/],
+  ['measurement', 3, 'judgement.high', plus(-1n), /high of its judgement/],
+  ['measurement', 5, 'lastWrongSigner', plus(1n), /lastWrongSigner does not follow/],
+  ['measurement', 5, 'restriction', plus(1n), /number as a restriction/],
+  ['certificate', -1, 'der', flipped, /signature is wrong/],
+  ['certificate', -1, 'measurement', to(1), /no passed audit/],
+  ['certificate', -1, 'time', plus(-S), /before that of the previous/, true],
+  ['voided', 0, 'sequence', plus(1n), /no passed audit/],
+];
+
+withPython(`both verifiers refuse forged records under a valid checkpoint${withoutPython}`, async (t) => {
+  t.timeout(240_000);
+  const log = await eventfulLog();
+  const { leaves } = log.tsa.cluster;
+  const [sound, records] = [[...leaves], leaves.map((leaf) => decode(leaf) as CborMap)];
+  const leafOf = (type: string, nth: number): number =>
+    records.flatMap((record, at) => (record.get('type') === type ? [at] : [])).at(nth) ?? -1;
+  const path = await log.exported(t);
+  /** Replaces the log in the archive, and keeps its other files. */
+  const forge = async (at: number, field: string, change: Change): Promise<string> => {
+    leaves.splice(0, Infinity, ...sound);
+    leaves[at] = encode(changed(records[at], field.split('.'), change));
+    for (const name of ['checkpoint', 'exports']) rmSync(join(path, name), { recursive: true });
+    await exportArchive(path, await log.source());
+    return path;
+  };
+  for (const [type, nth, field, change, says, onlyPython] of forgeries) {
+    const [at, what] = [leafOf(type, nth), `${field} of ${type} ${nth}`];
+    const found = await python(await forge(at, field, change));
+    t.like(found, { code: 4, findings: [{ where: `leaf ${at}` }] }, what);
+    t.regex(found.findings[0]?.detail ?? '', says, what);
+    if (onlyPython === undefined) t.true(namedIn(await verified(path)).includes(`leaf ${at}`), what);
+  }
+
+  const outcome = await python(await forge(leafOf('voided', 0), 'type', to('labItem')));
+  t.true(outcome.findings.some(({ detail }) => detail.includes('have no outcome')));
+  const approval = await python(await forge(leafOf('orderVote', 0), 'type', to('labItem')));
+  t.like(approval.findings, [{ where: `leaf ${leafOf('stopRelease', 0)}` }]);
+  // No rule but the anchor's notices this change.
+  const rewritten = await forge(leafOf('confirmation', 0), 'rnd', flipped);
+  for (const found of [await python(rewritten), await verified(rewritten, ...rootsBeside(rewritten))])
+    t.deepEqual(namedIn(found), [0, 1].map((nth) => `leaf ${leafOf('anchor', nth)}`).sort());
+});
+
+withPython(`the Python verifier reads the tokens of every accepted algorithm${withoutPython}`, async (t) => {
+  t.timeout(240_000);
+  const rsa = (modulusLength: number) => generateKeyPairSync('rsa', { modulusLength }).privateKey;
+  const ec = (namedCurve: string) => generateKeyPairSync('ec', { namedCurve }).privateKey;
+  const isSigned = async (token: Uint8Array, key: KeyObject): Promise<boolean> =>
+    (await second.run('check_token', hexOf(token), hexOf(spkiOf(key)))).code === 0;
+  const [usual, weak] = [rsa(2048), rsa(1024)];
+  const cases: readonly (readonly [KeyObject, TokenOptions])[] = [
+    [usual, { hash: 'sha512' }],
+    [usual, { pssSaltBytes: 20 }],
+    [usual, { hash: 'sha384', pssSaltBytes: 0 }],
+    [ec('P-256'), { hash: 'sha512' }],
+    [ec('P-384'), { hash: 'sha256' }],
+    [ec('P-521'), { hash: 'sha512' }],
+  ];
+  for (const [key, options] of cases) {
+    const token = makeToken(key, options);
+    for (const encoding of [token, inBer(token, 'indefinite'), inBer(token, 'padded')])
+      t.true(await isSigned(encoding, key), JSON.stringify(options));
+    t.false(await isSigned(flipped(token) as Uint8Array, key));
+  }
+  t.false(await isSigned(makeToken(weak), weak));
+});
+
 withGo(
-  `Go's sumdb/tlog verifies the tree of an archive with three levels of tiles, as both verifiers do${noGo}`,
+  `Go's sumdb/tlog verifies the tree of an archive with three levels of tiles, as both verifiers do${withoutGo}`,
   async (t) => {
     t.timeout(240_000);
     const log = new ArchivedLog().audit(1).growTo(300);
     const path = await log.exported(t);
     const program = join(path, '..', 'tlog');
-    const env = {
-      ...process.env,
-      GOPATH,
-      GO111MODULE: 'off',
-      GOFLAGS: '',
-      GOCACHE: join(path, '..', 'go-cache'),
-    };
+    const GOCACHE = join(tmpdir(), `taa-go-cache-${userInfo().uid}`);
+    const env = { ...process.env, GOPATH, GO111MODULE: 'off', GOFLAGS: '', GOCACHE };
     const source = join(findPackageRoot(), 'test/support/archive/tlog.go');
     t.like(spawnSync('go', ['build', '-o', program, source], { env, encoding: 'utf8' }), {
       status: 0,
@@ -147,16 +300,18 @@ withGo(
     const size = 65_536 + 300;
     await exportArchive(path, await log.growTo(size).source());
     t.like(go(), { status: 0, stdout: `${size} leaves, 2 signatures\n` });
-    for (const file of ['tile/entries/100', 'tile/1/000', 'tile/2/000.p/1']) {
-      const bytes = readFileSync(join(path, file));
-      writeFileSync(
-        join(path, file),
-        bytes.map((byte, at) => (at === 20 ? byte ^ 1 : byte)),
-      );
-      t.is(go().status, 1, file);
-      t.deepEqual(namedIn(await verified(path, '--files-only')), [file]);
-      if (hasPython) t.deepEqual(namedIn(python(path, path, '--files-only')), [file]);
-      writeFileSync(join(path, file), bytes);
+    // A tile is rebuilt from the level below it, so no two of these neighbours are damaged at once.
+    for (const files of [['tile/1/000', 'tile/entries/100'], ['tile/2/000.p/1']]) {
+      const altered = damages(path, files).filter(({ what }) => what.endsWith('altered'));
+      for (const { what, plant } of altered) {
+        const undo = plant();
+        t.is(go().status, 1, what);
+        undo();
+      }
+      const undos = altered.map(({ plant }) => plant());
+      t.deepEqual(namedIn(await verified(path, '--files-only')), files);
+      if (hasPython) t.deepEqual(namedIn(await python(path, '--files-only')), files);
+      for (const undo of undos) undo();
     }
   },
 );

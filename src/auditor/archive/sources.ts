@@ -1,4 +1,4 @@
-/** A running cluster as the source of an export. An export can take hours, so it outlasts a node's restart and its rate limit. */
+/** The sources of an export: a running cluster, or a backup, a copied data directory or another archive. */
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Connection } from '../../operator/connection.js';
@@ -21,7 +21,7 @@ async function retrying<T>(call: () => Promise<T>): Promise<T> {
   }
 }
 
-/** @throws RpcError */
+/** An export can take hours, so this source outlasts a node's restart and its rate limit. @throws RpcError */
 export async function clusterExportSource(connection: Connection): Promise<ExportSource> {
   await connection.askNewest();
   const log = new LogReader(connection);
@@ -34,4 +34,13 @@ export async function clusterExportSource(connection: Connection): Promise<Expor
     consistencyProof: (first, second) => retrying(() => log.consistencyProof(first, second)),
     body: (hash) => retrying(() => log.body(hash)),
   };
+}
+
+/** @throws StoreError, CliError */
+export async function withDirectorySource<T>(
+  path: string,
+  work: (source: ExportSource) => Promise<T>,
+): Promise<T> {
+  const { withDirectoryLog } = await import('../offline/log.js');
+  return withDirectoryLog(path, async (log) => work({ ...log, newest: await log.checkpoint(log.published) }));
 }

@@ -1,0 +1,82 @@
+/** A log with real signatures that has a record for nearly every rule of docs/reference/whole-log.md. */
+
+import { anchorRequest } from '../../../src/authority/anchors.js';
+import { statementOf, type Order } from '../../../src/authority/orders/index.js';
+import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
+import { createUnit } from '../../../src/lab/rfc3161/unit.js';
+import { generateKey, softwareSigner, type SynchronousSigner } from '../../../src/pki/signer.js';
+import { durNs, taiNs } from '../../../src/time/types.js';
+import { orderToBeSigned } from '../../../src/verify/orders.js';
+import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
+import { clusterId, MS, S } from '../authority/cluster.js';
+import { TokenAuditedDevice } from '../authority/token-device.js';
+import { DAY } from '../verify/audited-device.js';
+import { ArchivedLog } from './archived-log.js';
+
+export const outsideUnit = createUnit('Outside', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 });
+const service = 'https://outside.example/';
+
+/** Records an outside time-stamp on the log as it is now. @param respond answers a TimeStampReq */
+export async function anchor(
+  { tsa }: Pick<ArchivedLog, 'tsa'>,
+  respond = (request: Uint8Array): Promise<Uint8Array> | Uint8Array =>
+    answerTimeStampRequest(request, outsideUnit, tsa.cluster.now - 37n * S),
+): Promise<void> {
+  const { version, anchors } = tsa.cluster.authority.policy();
+  if (anchors === undefined)
+    tsa.order({ command: 'setClusterPolicy', basedOn: version, change: { audit: {}, anchors: [service] } });
+  const { note: checkpoint } = await tsa.log().checkpoint();
+  const response = await respond(encodeTimeStampRequest(anchorRequest(checkpoint)));
+  const step = tsa.cluster.propose('n1', { kind: 'anchor', service, checkpoint, response });
+  if (step.records.at(-1)?.get('type') !== 'anchor') throw new Error('no anchor was recorded');
+}
+
+function orderAs(
+  { tsa: { cluster } }: ArchivedLog,
+  signer: string,
+  key: SynchronousSigner,
+  order: Order,
+): void {
+  const [nonce, expires, none] = [cluster.random.bytes(16), taiNs(cluster.now + 60n * S), new Uint8Array(0)];
+  const statement = statementOf({ cluster: clusterId, nonce, expires, order });
+  const signature = key.signNow(orderToBeSigned(statement));
+  const signed = { statement, signature, signer, algorithm: key.algorithm, body: none, bodySalt: none };
+  const step = cluster.propose('n1', { kind: 'signed', ...signed });
+  if (!step.accepted) throw new Error(`${order.command}: ${step.reason}`);
+}
+
+/** It has 5 certificates and 2 anchors, of which the second is late. */
+export async function eventfulLog(): Promise<ArchivedLog> {
+  const log = new ArchivedLog().audit(1);
+  const { tsa } = log;
+  const { device } = tsa;
+  await anchor(log);
+  tsa.audit(900n * MS);
+  tsa.voidedAudit();
+
+  const byToken = new TokenAuditedDevice(tsa.keyed);
+  byToken.audit();
+  const overtaken = byToken.facts({ node: 'n3', offset: 700n * MS });
+  byToken.fail('TSA_WRONG_SIGNER');
+  tsa.cluster.measure('n3', overtaken);
+  byToken.fail('TSA_TIMEOUT');
+
+  for (const name of ['former', 'present']) log.nameSubscriber(name);
+  tsa.order({ command: 'eraseSubscriber', subscriber: 's-1', reason: 'on request' });
+  tsa.keyed.newToken();
+  tsa.order({ command: 'setDevicePolicy', device, policy: { limit: durNs(250n * MS) } });
+  log.audit(1);
+  tsa.wait(3n * DAY);
+  await anchor(log);
+
+  const officer = softwareSigner(generateKey('ecdsa-p384'));
+  tsa.order({ command: 'registerPerson', name: 'officer', role: 'security-officer', spki: officer.spki });
+  const permits = { signatures: 2, roles: ['admin', 'security-officer'] } as const;
+  tsa.order({ command: 'setClusterPolicy', basedOn: 2, change: { audit: {}, approvals: { permits } } });
+  orderAs(log, 'officer', officer, { command: 'stopClient', device, reason: 'drill' });
+  log.audit(1);
+  tsa.order({ command: 'releaseClient', device, reason: 'over' });
+  const waiting = tsa.cluster.steps.at(-1)?.records[0]?.get('waiting') as Uint8Array;
+  orderAs(log, 'officer', officer, { command: 'approveOrder', waiting });
+  return log.audit(2);
+}
