@@ -13,7 +13,6 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
 import type { CertificateHolder } from '../../../src/lab/cluster-files.js';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
@@ -21,6 +20,7 @@ import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { readCertificateFile } from '../../../src/operator/credentials.js';
 import { taactl } from '../../support/taactl/run.js';
 import { commandLine } from '../../support/cluster/command-line.js';
+import { until } from '../../support/cluster/until.js';
 import { fingerprintOf } from '../../../src/operator/answers.js';
 
 let directory: string;
@@ -73,10 +73,10 @@ test.serial(
     copyFileSync(join(out, `${name}-issuing.key`), join(keys, 'issuing.next.key'));
     const replaced = await asAdmin('node', 'renew-issuing', join(out, `${name}-issuing.crt`));
     t.is(replaced.code, 0, replaced.err);
-    const isOnRecord = async (): Promise<boolean> =>
-      (await asAdmin('audit', 'tail', '--lines', '200', '-o', 'json')).out.includes('keyDestroyed');
-    for (let i = 0; i < 60 && !(await isOnRecord()); i++) await delay(500);
-    t.true(await isOnRecord(), 'the old key is gone, and the log says so');
+    await until('the old key to be gone', () => !readdirSync(keys).includes('issuing.next.key'));
+    await until('the record of that', async () =>
+      (await asAdmin('audit', 'tail', '--type', 'keyDestroyed')).out.includes('keyDestroyed'),
+    );
     t.deepEqual(readdirSync(keys).sort(), ['issuing.key', 'log.key', 'tls.key']);
     t.deepEqual(readFileSync(join(keys, 'issuing.key')), readFileSync(join(out, `${name}-issuing.key`)));
     const status = await asAdmin('status', '-o', 'json');
@@ -250,14 +250,14 @@ test.serial(
     const [, lost = '', closing = ''] = cluster.names;
     const removal = await waitsFor('node', 'remove', closing, '--reason', 'the site closes');
     await cluster.process(lost).kill();
-    const deadline = Date.now() + 20_000;
     let refused = '';
     // Only the leader knows who is down, and only after a while; until then nothing may be approved here.
-    while (!refused.includes('TOO_FEW_SIGN') && Date.now() < deadline) {
+    await until('the refusal', async () => {
       const members = await asBob('node', 'list', '-o', 'json');
       const down = JSON.stringify(members.json()).includes('"recentlyActive":false');
       if (down) refused = (await asBob(...removal)).err;
-    }
+      return refused.includes('TOO_FEW_SIGN');
+    });
     t.regex(refused, new RegExp(`TOO_FEW_SIGN.* until ${lost} is back`));
     t.regex((await asBob('approval', 'list')).out, /removeNode/, 'it still waits');
   },

@@ -19,12 +19,14 @@ import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { freePorts } from '../../../src/lab/ports.js';
 import type { TsaClient } from '../../../src/sdk/index.js';
+import { durNs, HOUR, NS_PER_S } from '../../../src/time/types.js';
 import { SmtpServer } from '../../support/host/delivery/smtp-server.js';
 import { readMail } from '../../support/host/read-mail.js';
 import { taactl } from '../../support/taactl/run.js';
+import { buildWithFewFiles } from '../../support/cluster/altered-build.js';
 import { newNode } from '../../support/cluster/new-node.js';
 import { Newcomer } from '../../support/cluster/remedies.js';
-import { until } from '../../support/cluster/until.js';
+import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
 
 type Table = ReturnType<typeof jsonOf>;
 
@@ -42,6 +44,9 @@ const directory = mkdtempSync(join(tmpdir(), 'compliance-'));
 const hasSecondVolume = existsSync('/dev/shm') && statSync('/dev/shm').dev !== statSync(directory).dev;
 const elsewhere = hasSecondVolume ? mkdtempSync('/dev/shm/compliance-') : directory;
 const file = (name: string): string => join(directory, name);
+/** The nodes make some thirty daily reports here. */
+const build = buildWithFewFiles();
+const program = { program: build.taad };
 let cluster: LabCluster;
 let tsa: TsaClient;
 let person: Newcomer;
@@ -63,12 +68,18 @@ test.before(async (t) => {
   await once(web.listen(webPort, '127.0.0.1'), 'listening');
   const smtp = { server: `127.0.0.1:${mail.port}`, tls: 'none', sender: 'notices@taa.example' };
   const notices = { smtp, staff: [{ name: 'second', email: 'ops@taa.example' }] };
-  cluster = await LabCluster.start({ directory: file('cluster'), policy: LAB_POLICY, notices });
-  const client = await cluster.register('tsa');
+  cluster = await LabCluster.start({
+    directory: file('cluster'),
+    policy: LAB_POLICY,
+    notices,
+    process: program,
+  });
+  // Backups, drills and exports read the whole log, so it is kept short. The drill of a lost site waits for the next audit.
+  const client = await cluster.register('tsa', { interval: durNs(5n * NS_PER_S), lease: durNs(HOUR) });
   tsa = cluster.connectTsa(client);
   tsa.on('error', () => undefined);
   person = new Newcomer(cluster, { directory, elsewhere, url: `http://127.0.0.1:${webPort}/` });
-  await tsa.permitted(120_000);
+  await tsa.permitted(TIMEOUT_MS);
 });
 
 test.after.always(async () => {
@@ -77,6 +88,7 @@ test.after.always(async () => {
   await (cluster as LabCluster | undefined)?.close();
   await (mail as SmtpServer | undefined)?.close();
   web.close();
+  build.remove();
   for (const each of [directory, elsewhere]) rmSync(each, { recursive: true, force: true });
 });
 
@@ -146,7 +158,7 @@ test.serial(
     );
     const place = [successor.memberFile, '--address', successor.address];
     await person.taactl(['node', 'replace', 'fukuoka', ...place, '--reason', 'fire']);
-    person.nodes.set('fukuoka-2', successor.process());
+    person.nodes.set('fukuoka-2', successor.process(program));
     await person.node('fukuoka-2').ready();
     person.ports.set('fukuoka-2', successor.ports);
     await until('the attested change', async () => {

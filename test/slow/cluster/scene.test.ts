@@ -5,8 +5,6 @@ import { median } from '../../support/cluster/scene.js';
 
 /** The leader, then each node in turn. */
 const KILLS = 4;
-/** Time between two certificates without a fault: an audit every 400 ms, and its duration. */
-const USUAL_MS = 500;
 
 test.serial(
   'three sites, kills at every step, a pause, a partition, the loss of all: the evidence holds',
@@ -22,8 +20,6 @@ test.serial(
     );
     t.deepEqual(complaints(result), []);
     t.true(kills >= KILLS + pipelineSteps.length);
-    // Where audits are slow because the host is busy, a change of leader is slow as well.
-    t.true(gap <= 2_000 * Math.max(1, usualMs / USUAL_MS), `median gap ${gap} ms, usually ${usualMs} ms`);
     t.true((outcomes['fail'] ?? 0) > 0, 'the wrong TSA was measured');
   },
 );

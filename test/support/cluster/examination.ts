@@ -12,6 +12,7 @@ import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { leafHash, nodeHash } from '../../../src/verify/log/merkle.js';
 import { decodeReceipt } from '../../../src/verify/log/receipt.js';
 import { wholeLog } from './one-node.js';
+import { until } from './until.js';
 
 export interface Examination {
   readonly leaves: number;
@@ -19,13 +20,6 @@ export interface Examination {
   readonly outcomes: Readonly<Record<string, number>>;
   readonly problems: readonly string[];
 }
-
-/**
- * An audit under way has its outcome by its deadline (`voidAfter` of the laboratory's policy, 10 s after the measurement) and the
- * next entry of the log; the rest is a margin for a busy machine.
- */
-const OUTCOME_WITHIN_MS = 10_000 + 20_000;
-const ASK_AGAIN_MS = 250;
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
@@ -47,21 +41,20 @@ export async function examine(
   return { leaves: size, outcomes, problems };
 }
 
-/** The log of one node once every audit in it has an outcome, or after the time by which each must have one. */
+/** The log of one node once every audit in it has an outcome. After a wait in vain, the caller finds which one has none. */
 async function restedLog(
   cluster: LabCluster,
   node: string,
   devices: readonly string[],
 ): Promise<readonly Uint8Array[]> {
-  const deadline = performance.now() + OUTCOME_WITHIN_MS;
-  for (;;) {
-    const log = await wholeLog(cluster, node);
-    const open = devices.some((device) =>
-      [...auditsOf(device, log).values()].some((found) => found.length === 0),
-    );
-    if (!open || performance.now() > deadline) return log;
-    await new Promise((resolve) => setTimeout(resolve, ASK_AGAIN_MS));
-  }
+  let log = await wholeLog(cluster, node);
+  const isOpen = (device: string): boolean =>
+    [...auditsOf(device, log).values()].some((found) => found.length === 0);
+  await until('the outcome of every audit', async () => {
+    if (devices.some(isOpen)) log = await wholeLog(cluster, node);
+    return !devices.some(isOpen);
+  }).catch(() => undefined);
+  return log;
 }
 
 function rootOf(leaves: readonly Uint8Array[]): Uint8Array {

@@ -79,7 +79,9 @@ function build(release: Release, directory: string): void {
       readFileSync(tsconfig, 'utf8').replace(/"include": \[.*]/, '"include": ["cmd", "src"]'),
     );
     const compiler = join(root, 'node_modules', 'typescript-7', 'bin', 'tsc');
-    execFileSync(process.execPath, [compiler, '-p', scratch, '--noCheck'], { stdio: 'inherit' });
+    // Declarations would need the type checker, which is most of the compiler's work.
+    const without = ['declaration', 'sourceMap', 'inlineSources'].flatMap((name) => [`--${name}`, 'false']);
+    execFileSync(process.execPath, [compiler, '-p', scratch, '--noCheck', ...without], { stdio: 'inherit' });
     // From the second release on, taad runs as a bundle, and its reports need a font.
     const bundler = join(scratch, 'scripts', 'join-programs.js');
     if (existsSync(bundler)) {

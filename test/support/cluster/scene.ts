@@ -10,7 +10,7 @@ import type { RegisteredClient } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import type { NodePorts } from '../../../src/lab/cluster-files.js';
 import type { TsaClient, VerifiedCertificate } from '../../../src/sdk/index.js';
-import { NS_PER_MS } from '../../../src/time/types.js';
+import { durNs, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
 import { examine } from './examination.js';
 import type { Examination } from './examination.js';
 import { handLeadershipTo, leaderOf, statusOf } from './one-node.js';
@@ -19,13 +19,13 @@ import { LinkProxy } from '../../../src/lab/link-proxy.js';
 import type { pipelineSteps } from './altered-build.js';
 import type { PowerCutDisks } from './power-cut.js';
 
-const AUDIT_EVERY = 400n * NS_PER_MS;
+const AUDIT_EVERY = 600n * NS_PER_MS;
 /**
  * The clock error of the wrong TSA. It is audited less often, because it gets no certificates between which a gap could be
  * measured.
  */
 const WRONG_BY = 700n * NS_PER_MS;
-const WRONG_AUDIT_EVERY = 1000n * NS_PER_MS;
+const WRONG_POLICY = { interval: durNs(4n * NS_PER_S), lease: durNs(12n * NS_PER_S) };
 
 export interface SceneOptions {
   /** The build to run; it must know the hooks of `killAtStep`. */
@@ -128,7 +128,7 @@ class Scene {
     });
     const [honest, wrong] = await Promise.all([
       this.#cluster.register('tsa-honest'),
-      this.#cluster.register('tsa-wrong'),
+      this.#cluster.register('tsa-wrong', WRONG_POLICY),
     ]);
     const first = this.#startTsa(honest, 0n);
     first.on('certificate', (certificate) => this.#received.push({ at: performance.now(), certificate }));
@@ -142,7 +142,7 @@ class Scene {
 
   #startTsa(client: RegisteredClient, offset: bigint): TsaClient {
     const tsa = this.#cluster.connectTsa(client, {
-      auditEveryNs: offset === 0n ? AUDIT_EVERY : WRONG_AUDIT_EVERY,
+      ...(offset === 0n && { auditEveryNs: AUDIT_EVERY }),
       clock: hostClock(offset),
     });
     tsa.on('error', ({ code, message }) => {

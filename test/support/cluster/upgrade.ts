@@ -7,6 +7,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import test from 'ava';
 import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
@@ -17,7 +18,7 @@ import { commandLine, connection } from './command-line.js';
 import { wholeLog } from './one-node.js';
 import { missingPaths } from './json-paths.js';
 import { releasedProgram, RELEASES, type ReleasedProgram } from './released-program.js';
-import { until } from './until.js';
+import { TIMEOUT_MS, until } from './until.js';
 
 const onlyNew = { program: join(process.cwd(), 'dist', 'cmd', 'taad.js') };
 
@@ -31,7 +32,11 @@ export interface Stage {
   readonly oldAdmin: (...args: string[]) => Promise<Ran>;
   /** Waits for one more certificate. */
   readonly another: (when: string) => Promise<void>;
+  readonly closeTsa: () => Promise<void>;
 }
+
+/** Without a pause the load would take all processor time, and the checks afterwards would read a log of any length. */
+const LOAD_PAUSE_MS = 100;
 
 /** Appends one entry after the other through whichever node answers. Resolves with their number once it is stopped. */
 async function load(cluster: LabCluster, stop: AbortSignal): Promise<number> {
@@ -40,9 +45,13 @@ async function load(cluster: LabCluster, stop: AbortSignal): Promise<number> {
   for (let turn = 0; !isOver(); turn += 1) {
     const appender = new Appender(cluster, cluster.names[turn % cluster.names.length] as string);
     try {
-      for (; !isOver(); entries += 1) await appender.append([Buffer.from(`record ${entries}`)]);
+      for (; !isOver(); entries += 1) {
+        await appender.append([Buffer.from(`record ${entries}`)]);
+        await delay(LOAD_PAUSE_MS);
+      }
     } catch {
       // Its node is being replaced: the next one takes over.
+      await delay(LOAD_PAUSE_MS);
     } finally {
       appender.close();
     }
@@ -56,7 +65,7 @@ async function reportTheft({ cluster, oldAdmin }: Stage, out: string) {
   const { device } = registered;
   const tsa = cluster.connectTsa(registered);
   tsa.on('error', () => undefined);
-  const { sequence } = await tsa.permitted(60_000);
+  const { sequence } = await tsa.permitted(TIMEOUT_MS);
   const at = new Date().toISOString();
   await until('its next audit', () => (tsa.lastCertificate()?.sequence ?? 0) > sequence + 1);
   await tsa.close();
@@ -126,6 +135,7 @@ export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
       admin: commandLine(cluster),
       oldAdmin: (...args) => taactl([...args, ...flags], {}, undefined, released.taactl.runTaactl),
       another,
+      closeTsa: () => tsa.close(),
     };
   });
 
@@ -147,7 +157,7 @@ export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
         store: join(directory, 'new-sdk'),
       });
       t.teardown(() => client.close());
-      await client.permitted(30_000);
+      await client.permitted(TIMEOUT_MS);
       const { connection } = client.state();
       if (connection.kind !== 'connected') return t.fail(connection.kind);
       await cluster.process(connection.node).kill();
@@ -156,7 +166,7 @@ export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
         return node !== undefined && node !== connection.node;
       });
       // On a busy machine the lease of before is over by now, and the new certificate covers tokens from the next full second on.
-      await t.notThrowsAsync(client.permitted(30_000));
+      await t.notThrowsAsync(client.permitted(TIMEOUT_MS));
       await cluster.startNode(connection.node);
     },
   );
@@ -242,6 +252,7 @@ export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
       await another('with everybody back');
       stop.abort();
       t.true((await loaded) > 0);
+      await stage.closeTsa();
 
       const logs = await Promise.all(cluster.names.map((name) => wholeLog(cluster, name)));
       const common = Math.min(...logs.map(({ length }) => length));
