@@ -9,7 +9,7 @@ export const kindWords: Readonly<Record<FileKind, Bilingual>> = {
   bracket: bilingual('Bracket', 'ブラケット'),
   doubts: bilingual('Doubts file', '疑義ファイル'),
   anchors: bilingual('Anchors file', 'アンカーファイル'),
-  roots: bilingual('Roots of outside services', '外部サービスのルート証明書'),
+  roots: bilingual('Root certificates', 'ルート証明書'),
   certificate: bilingual('Certificate', '時刻差証明書'),
   token: bilingual('Time-stamp token', 'タイムスタンプトークン'),
   status: bilingual('Status of a TAA', 'TAA の稼働状況'),

@@ -126,7 +126,7 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
       'taactl client add-key CERTIFICATE',
     ],
     failed: [
-      'Its clock is outside the limit. Its owner corrects the clock; the next audit that passes permits issuing again.',
+      'Its clock is outside the limit, and its owner must correct it. An interlock stops the TSA until it passes an audit. A TSA that is audited by token goes on issuing until its owner stops it.',
     ],
     wrongSigner: [
       'The TSA answered with a key that is not registered for it. Its owner says whether the unit is new; only then does the TAA register it.',
@@ -170,7 +170,7 @@ const advice = bilingual<Readonly<Record<AlertState, readonly [text: string, ...
       'taactl client add-key CERTIFICATE',
     ],
     failed: [
-      '時計の時刻差が規格値を超えています。所有者が時計を合わせ、次の監査に合格すると再び発行できます。',
+      '時計の時刻差が規格値を超えているため、所有者が時計を合わせる必要があります。インターロックのある TSA は、監査に合格するまで停止します。トークンで監査する TSA は、所有者が停止するまで発行を続けます。',
     ],
     wrongSigner: [
       'TSA が、登録されていない鍵で署名して応答しました。新しいユニットであることを所有者に確認できた場合に限り、TAA が登録します。',

@@ -103,9 +103,9 @@ const english = {
   registered: 'Registered',
   removed: 'Registration taken back',
   deviceAudits: 'Audits',
-  ntp: 'Time taken by NTP',
+  ntp: 'Time distributed by NTP',
   ntpOf: (node: string, days: number, responses: string, bound: string): string =>
-    `from ${node}: responses ${responses}, days ${days}, largest stated error ±${bound}`,
+    `${responses} ${responses === '1' ? 'response' : 'responses'} from ${node} on ${days} ${days === 1 ? 'day' : 'days'}, largest stated error ±${bound}`,
   counted: ({ certified, inDoubt, failed, inconclusive, voided, waiting }: Results): string =>
     `certified ${countText(certified)}, outside limit ${countText(failed)}, inconclusive ${countText(inconclusive)}, given up ${countText(voided)}` +
     (inDoubt === 0 ? '' : `, in doubt ${countText(inDoubt)}`) +

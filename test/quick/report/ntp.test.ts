@@ -72,7 +72,7 @@ test('a report adds up the NTP days of its month by node, counts a repeated one 
   t.deepEqual(await derive(), [[fromN2]]);
   const { report, hash } = await log.report('2026-11');
   const names = withoutNames(report);
-  t.regex(htmlOf(reportPage(report, hash, names, 'en')), /from n2: responses 120, days 2, .* ±7 ms/);
+  t.regex(htmlOf(reportPage(report, hash, names, 'en')), /120 responses from n2 on 2 days, .* ±7 ms/);
   t.regex(csvOf(report, hash, names, 'en'), /^ntp,d-.*,2026-11-02 23:59:59,.*,n2,120\r$/m);
   const size = log.cluster.leaves.length;
   const late = summary(device, '2026-11-30', 3);

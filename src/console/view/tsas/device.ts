@@ -139,7 +139,9 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
         name: say.certificate,
         value: certificateText(details, language),
       },
-      { name: say.leaseLeft, value: leaseLeftS === null ? '–' : span(leaseLeftS, language) },
+      ...(byToken
+        ? []
+        : [{ name: say.leaseLeft, value: leaseLeftS === null ? '–' : span(leaseLeftS, language) }]),
     ]),
   ];
 }
@@ -223,11 +225,11 @@ function aboutCard(details: api.DeviceDetails, language: Language): Tag {
   );
 }
 
-function momentCard(visit: Visit, { id, now }: api.DeviceDetails): Tag {
+function momentCard(visit: Visit, { id, now, byToken }: api.DeviceDetails): Tag {
   const say = messages[visit.language];
   return card(
     say.ofMoment,
-    h('p', { class: 'muted' }, say.momentHow),
+    h('p', { class: 'muted' }, byToken ? say.momentHowByToken : say.momentHow),
     h(
       'form',
       { class: 'toolbar', onSubmit: ({ at = '' }) => visit.go('tsas', { device: id, at }) },

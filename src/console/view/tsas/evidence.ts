@@ -38,9 +38,9 @@ const evidenceMessages = bilingual({
     before: 'Before',
     after: 'After',
     verified:
-      'The console has verified signatures and proofs against the genesis that the cluster gave it. To judge the files with your own genesis, save both in one folder:',
+      'The console has verified signatures and proofs against the genesis that the cluster gave it. To judge the files with your own genesis, save them in one folder:',
     verifiedByOwn:
-      'The console has verified signatures and proofs against your genesis. To judge the files elsewhere, save both in one folder:',
+      'The console has verified signatures and proofs against your genesis. To judge the files elsewhere, save them in one folder:',
     laboratory: 'A laboratory proves no traceability to UTC(NICT).',
   },
   ja: {
@@ -52,9 +52,9 @@ const evidenceMessages = bilingual({
     before: '直前',
     after: '直後',
     verified:
-      '署名と証明は、クラスタから取得したジェネシスを基にコンソールが検証しました。お手元のジェネシスで検証するには、両方のファイルを同じフォルダーに保存して次を実行します。',
+      '署名と証明は、クラスタから取得したジェネシスを基にコンソールが検証しました。お手元のジェネシスで検証するには、すべてのファイルを同じフォルダーに保存して次を実行します。',
     verifiedByOwn:
-      '署名と証明は、指定されたジェネシスを基にコンソールが検証しました。別の場所で検証するには、両方のファイルを同じフォルダーに保存して次を実行します。',
+      '署名と証明は、指定されたジェネシスを基にコンソールが検証しました。別の場所で検証するには、すべてのファイルを同じフォルダーに保存して次を実行します。',
     laboratory: '実験環境の証拠は、UTC(NICT) へのトレーサビリティを証明しません。',
   },
 });

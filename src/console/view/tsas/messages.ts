@@ -76,6 +76,7 @@ export const messages = bilingual({
     evidence: 'Evidence',
     evidenceOf: (sequence: number) => `Evidence of audit ${sequence}`,
     ofMoment: 'Evidence of a moment',
+    momentHowByToken: 'Was its clock vouched for? Give the time of a time-stamp.',
     momentHow: 'Was its clock vouched for, and was it permitted to issue? Give the time of a time-stamp.',
     moment: 'Time (UTC, unless you add a zone such as +09:00)',
     look: 'Show the evidence',
@@ -153,6 +154,7 @@ export const messages = bilingual({
     evidence: '証拠',
     evidenceOf: (sequence) => `監査 ${sequence} の証拠`,
     ofMoment: 'ある時点の証拠',
+    momentHowByToken: 'その時点で時計が保証されていたかを調べます。タイムスタンプの時刻を入力してください。',
     momentHow:
       'その時点で時計が保証され、発行が許可されていたかを調べます。タイムスタンプの時刻を入力してください。',
     moment: '時刻（UTC。日本時間は +09:00 を付けます）',
