@@ -12,9 +12,9 @@ import { schemes } from '../src/compliance/core/schemes/index.js';
 import { gatherTable } from '../src/compliance/gather.js';
 import { ReportRenderer } from '../src/host/reporting/report-renderer.js';
 import { deriveReport } from '../src/report/derive.js';
-import { withoutNames } from '../src/report/rendering/names.js';
 import { MonthDirectory } from './logs/month-directory.js';
 import { median, rounded } from './support/statistics.js';
+import { withoutNames } from '../test/support/report/example.js';
 
 export interface MonthOrder {
   readonly directory: string;

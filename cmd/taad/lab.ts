@@ -9,9 +9,10 @@ import yargs from 'yargs';
 import type { RunningConsole } from '../../src/console/server.js';
 import { Laboratory } from '../../src/lab/laboratory.js';
 import { whenNpmEnds } from '../../src/lab/npm-watch.js';
-import { shellCommand, shellWord } from '../../src/lab/shell-command.js';
+import { shellCommand } from '../../src/lab/shell-command.js';
 import { operatorMessage } from '../../src/host/process/failure.js';
 import { flag } from '../shared/options.js';
+import { shellQuote } from '../../src/pki/foreign-files.js';
 
 const print = (line: string): void => {
   process.stdout.write(`${line}\n`);
@@ -41,7 +42,7 @@ function printWelcome({ cluster, gate }: Laboratory): void {
     TAACTL_GENESIS: cluster.files.genesisFile,
     TAA_LAB_TSA: gate.url,
   };
-  const words = Object.entries(settings).map(([name, value]) => `${name}=${shellWord(value)}`);
+  const words = Object.entries(settings).map(([name, value]) => `${name}=${shellQuote(value)}`);
   print(`  export ${words.join(' ')}`);
   const taactl = join(dirname(fileURLToPath(import.meta.url)), '..', 'taactl.js');
   const here = { directory: process.cwd(), path: process.env['PATH'] ?? '' };
@@ -102,7 +103,7 @@ export async function laboratory(call: LaboratoryOptions): Promise<number> {
 const farewell = (name: string, kept: string | undefined): string =>
   kept === undefined
     ? `the laboratory's keys, log and certificates are deleted; to keep them next time: ${name} --dir DIRECTORY`
-    : `the laboratory's keys, log and certificates are kept; to go on with them: ${name} --dir ${shellWord(kept)}`;
+    : `the laboratory's keys, log and certificates are kept; to go on with them: ${name} --dir ${shellQuote(kept)}`;
 
 async function startLaboratory(lab: Laboratory): Promise<void> {
   await lab.startNodes();

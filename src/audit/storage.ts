@@ -6,7 +6,7 @@
  * growing right edge is part of the ledger snapshot.
  */
 
-import type { DetachedBody, LeafIndex, TreeSize } from './types.js';
+import type { DetachedBody, LeafIndex, TreeSize, TreeHead } from './types.js';
 
 /**
  * The right edge of the tree and the replicated state after one applied Raft entry. Stored as one value, so that they
@@ -122,10 +122,7 @@ export interface LedgerStore {
 }
 
 /** The last tree head that this node has cosigned. Synced, outside the database, before every cosignature. */
-export interface WitnessState {
-  readonly size: TreeSize;
-  readonly root: Uint8Array;
-}
+export type WitnessState = TreeHead;
 
 export interface WitnessStore {
   load(done: (error: Error | null, state?: WitnessState | null) => void): void;

@@ -9,6 +9,7 @@ import type { ClockState, DurNs, LeapState, PeerVerdict, ReferenceAnomaly, TaiNs
 import type { ConfirmedBy } from '../verify/certificate/confirmation.js';
 import type { LeafIndex } from '../audit/types.js';
 import type { TokenFacts } from '../verify/token/audit.js';
+import type { RecordedDeviceHistory } from '../verify/log/audit-records.js';
 
 /** Audit policy of a device. All lengths in nanoseconds. */
 export interface AuditPolicy {
@@ -239,14 +240,7 @@ export interface Credential {
 }
 
 /** What each measurement records about its device from state machine version 6 on. Before that, it keeps its initial values. */
-export interface DeviceStanding {
-  /** The number of the device's last failed audit; 0 if none failed. */
-  readonly lastFailure: number;
-  /** How often the device's permission to issue was restricted or given back: stops, releases and key suspensions. */
-  readonly restrictions: number;
-  /** SHA-256(salt ‖ body) of the certificates of its time-stamping units, or null. */
-  readonly units: Uint8Array | null;
-}
+export type DeviceStanding = RecordedDeviceHistory;
 
 /** How a TSA that runs nothing of ours is audited. It has no credentials, no session and no interlock. */
 export interface TokenDevice {

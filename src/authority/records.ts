@@ -133,13 +133,6 @@ export function encodeLabItems(
   });
 }
 
-/** The unguessable bytes of a laboratory item, see `encodeLabItems`. */
-export function labRandom(entryDigest: Uint8Array, position: number): Uint8Array {
-  const random = new Uint8Array(16);
-  mixIn(random, 0, entryDigest, position);
-  return random;
-}
-
 function mixIn(target: Uint8Array, at: number, entryDigest: Uint8Array, position: number): void {
   for (let i = 0; i < 12; i++) target[at + i] = entryDigest[i] as number;
   for (let i = 12; i < 16; i++) target[at + i] = (entryDigest[i] as number) ^ (position >>> (8 * (15 - i)));

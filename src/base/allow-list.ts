@@ -111,31 +111,6 @@ export function requireAllowed(name: string, use: CryptoUse): AllowedAlgorithm {
 export const isAllowed = (name: string, use: CryptoUse): boolean =>
   allowList.algorithms.some((algorithm) => algorithm.name === name && algorithm.uses.includes(use));
 
-/** The parameters of a finished handshake. `group` is the key-exchange group, if the TLS library reports it. */
-export interface TlsSession {
-  readonly version: string | null;
-  readonly cipherSuite: string;
-  readonly group?: string;
-}
-
-const opensslGroups: Readonly<Record<string, string>> = {
-  prime256v1: 'P-256',
-  secp256r1: 'P-256',
-  secp384r1: 'P-384',
-};
-
-/** @throws AlgorithmNotAllowedError for a session outside `tlsProfile` */
-export function requireAllowedSession(session: TlsSession): void {
-  const remedy = `offer ${tlsProfile.version} with ${tlsProfile.cipherSuites.join(' or ')} and ${tlsProfile.groups.join(' or ')}`;
-  const refused = (what: string) => new AlgorithmNotAllowedError(what, 'tls', remedy);
-  if (session.version !== tlsProfile.version) throw refused(session.version ?? 'an unfinished handshake');
-  if (!(tlsProfile.cipherSuites as readonly string[]).includes(session.cipherSuite))
-    throw refused(session.cipherSuite);
-  if (session.group === undefined) return;
-  const group = opensslGroups[session.group] ?? session.group;
-  if (!(tlsProfile.groups as readonly string[]).includes(group)) throw refused(session.group);
-}
-
 function entry(name: string, listed: string, strength: number, uses: readonly CryptoUse[]): AllowedAlgorithm {
   return { name, listed, uses, in2013: true, strength };
 }

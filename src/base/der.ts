@@ -211,9 +211,6 @@ export function decodeUtf8(content: Uint8Array): string {
   }
 }
 
-/** Two's complement, minimal; at most 64 octets (serial numbers and key parameters are shorter). */
-export const decodeInteger = (content: Uint8Array): bigint => integerIn(content, 0, content.length);
-
 function requireMinimalInteger(bytes: Uint8Array, from: number, to: number): void {
   if (to === from || to - from > 64) throw new DerError('an integer is empty or too long');
   if (to - from > 1 && isSignOnly(bytes[from], bytes[from + 1] as number))

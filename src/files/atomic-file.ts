@@ -3,8 +3,7 @@
  * leftover that the next write replaces; a crash after it leaves the new file.
  */
 
-import { mkdir, open, rename, stat, unlink } from 'node:fs/promises';
-import type { FileHandle } from 'node:fs/promises';
+import { mkdir, open, rename, stat, unlink, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /** Suffix of the temporary file. A leftover from a crash is never read, and the next write replaces it. */

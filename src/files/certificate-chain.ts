@@ -2,6 +2,7 @@
 
 import { equalBytes } from '../base/bytes.js';
 import { parseCertificate, type Certificate } from '../base/x509.js';
+import { X509Certificate } from 'node:crypto';
 
 interface ChainEntry {
   readonly der: Uint8Array;
@@ -51,10 +52,19 @@ const issuerOf = ({ certificate }: ChainEntry, all: readonly ChainEntry[]): Chai
     );
   });
 
-function tryParseCertificate(der: Uint8Array): Certificate | null {
+export function tryParseCertificate(der: Uint8Array): Certificate | null {
   try {
     return parseCertificate(der);
   } catch {
     return null;
+  }
+}
+
+/** A certificate's subject on one line. OpenSSL may fail to read the certificates of other authorities. */
+export function subjectOf(der: Uint8Array): string {
+  try {
+    return new X509Certificate(der).subject.replaceAll('\n', ', ');
+  } catch {
+    return 'a certificate whose subject cannot be read';
   }
 }

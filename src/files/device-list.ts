@@ -13,14 +13,14 @@ const DENIAL = /^(?:no|n|false|ng|x|×|✕|✗|否|不可|いいえ|保留|停�
 /** Bullets and numbers in front of an item. */
 const MARKER = /^(?:[-*•・●○□■]\s*|\(?\d+[.)]\s+|\(\d+\))/;
 
-const normalised = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
+export const normaliseName = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
 
 /** Word processors and Japanese input methods replace the hyphen. */
 const withHyphens = (name: string): string => name.replace(/[\p{Pd}−ー]/gu, '-');
 
-/** Splits typed text into normalised device names. */
+/** Splits typed text into normaliseName device names. */
 export const namesIn = (text: string): string[] =>
-  normalised(text.replace(/[#＃].*/, ''))
+  normaliseName(text.replace(/[#＃].*/, ''))
     .replace(MARKER, '')
     .split(/[\s,;、]+/)
     .filter((name) => name !== '')
@@ -36,7 +36,7 @@ export function readDeviceList<Device>(
   find: (name: string) => Device | undefined,
 ): Device[] {
   const isTitle = (cell: string): boolean =>
-    TITLES.test(normalised(cell)) && find(normalised(cell)) === undefined;
+    TITLES.test(normaliseName(cell)) && find(normaliseName(cell)) === undefined;
   const rows = withoutComments(readTable(bytes, (cells) => cells.some(isTitle)));
   const header = rows.findIndex(({ cells }) => cells.some(isTitle));
   const column = rows[header]?.cells.findIndex(isTitle);
@@ -48,7 +48,7 @@ export function readDeviceList<Device>(
     const denial =
       column === undefined
         ? undefined
-        : cells.find((cell, i) => i !== column && DENIAL.test(normalised(cell)));
+        : cells.find((cell, i) => i !== column && DENIAL.test(normaliseName(cell)));
     if (denial !== undefined)
       throw new TableError(
         line,

@@ -7,10 +7,10 @@ import { durNs, taiNs, type DurNs, type TaiInterval, type TaiNs } from '../time/
 import { CborError, type CborMap } from '../base/cbor.js';
 import { asOneOf } from '../base/cbor-reader.js';
 import { verdicts, type StatementVerdict } from '../verify/certificate/statement-facts.js';
-import { recordOf } from '../verify/log/audit-records.js';
 import type { AuditSample } from '../authority/model.js';
 import { bestSample, measuredAt } from '../authority/audits/verdict.js';
 import { commonOf, strictFieldsOf, type StrictRecord } from '../authority/records/index.js';
+import { doubtsAbout, type Doubt } from '../verify/doubts/doubt.js';
 
 /** What became of an audit that was passed. */
 export type AuditEnd =
@@ -81,24 +81,7 @@ export const instantOf = ({ found, recorded }: Pick<AuditRow, 'found' | 'recorde
 export const reasonOf = ({ reason, end }: Pick<AuditRow, 'reason' | 'end'>): string =>
   end?.kind === 'voided' ? end.reason : reason;
 
-/**
- * The audits measured in these leaves, in log order, each with its outcome if the leaves contain it.
- * @param leaves ascending, without a gap
- * @throws CborError for an unreadable audit record, which must not be silently omitted
- */
-export function rowsFrom(
-  leaves: Iterable<{ readonly index: number; readonly leaf: Uint8Array }>,
-): readonly AuditRow[] {
-  const facts: AuditFact[] = [];
-  for (const { index, leaf } of leaves) {
-    const record = recordOf(leaf);
-    const fact = record === null ? null : factIn(index, record);
-    if (fact !== null) facts.push(fact);
-  }
-  return rowsOf(facts);
-}
-
-/** Like `rowsFrom`, for facts that have already been extracted. */
+/** The audits that these facts measure, in log order, each with its outcome if the facts contain it. */
 export function rowsOf(facts: Iterable<AuditFact>): readonly AuditRow[] {
   const rows = new Map<string, AuditRow>();
   for (const fact of facts) {
@@ -189,4 +172,14 @@ function readSample([t1, t2, t3, t4]: readonly bigint[]): AuditSample {
   if (t1 === undefined || t2 === undefined || t3 === undefined || t4 === undefined)
     throw new CborError('wrongType', 'samples', 'four instants are expected');
   return { t1: taiNs(t1), t2: taiNs(t2), t3: taiNs(t3), t4: taiNs(t4) };
+}
+
+/** Empty for an audit without a certificate: it vouches for nothing that could be doubted. */
+export function doubtsOfAudit(
+  doubts: readonly Doubt[],
+  device: string,
+  { node, found, end }: Pick<AuditRow, 'node' | 'found' | 'end'>,
+): readonly Doubt[] {
+  if (end?.kind !== 'certified' || found === null) return [];
+  return doubtsAbout(doubts, { device, certificates: [{ node, measured: found }] });
 }

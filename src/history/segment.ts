@@ -16,9 +16,8 @@ import {
   type ClockSum,
   type ClockSumResolution,
 } from './clock-sums.js';
-import { mentionsOf } from './mentions.js';
 import { encodeContents } from './segment-contents.js';
-import { subjectKeys, subjectOf, type RecordFilter, type RecordSubject } from './subject.js';
+import { mentionsOf, subjectKeys, subjectOf, type RecordFilter, type RecordSubject } from './subject.js';
 import { encodeSubjects, matchingRecords, SubjectList } from './subject-list.js';
 
 /** Leaves per full segment: some minutes of a busy cluster, or some days of a quiet one. */

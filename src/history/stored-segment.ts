@@ -3,11 +3,10 @@
 import { auditTypes, type AuditFact } from './audit-row.js';
 import { decodeAudits } from './audit-table.js';
 import { decodeClockSums, type ClockSum, type ClockSumResolution } from './clock-sums.js';
-import { mayMatchFilter } from './mentions.js';
 import { decodeContents, type SegmentContents } from './segment-contents.js';
 import type { Period, Segment } from './segment.js';
 import { decodeSubjects, matchingRecords } from './subject-list.js';
-import type { RecordFilter } from './subject.js';
+import { mayMatchFilter, type RecordFilter } from './subject.js';
 
 /** Part numbers. One part for each device follows from `DEVICES` on. */
 const CONTENTS = 0;

@@ -2,10 +2,7 @@
 
 import { existsSync, realpathSync } from 'node:fs';
 import { delimiter, join, relative } from 'node:path';
-
-/** Quotes a word for a POSIX shell where necessary. */
-export const shellWord = (text: string): string =>
-  /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
+import { shellQuote } from '../pki/foreign-files.js';
 
 const sameFile = (path: string, file: string): boolean =>
   existsSync(path) && realpathSync(path) === realpathSync(file);
@@ -27,5 +24,5 @@ export function shellCommand(
   if (first !== undefined && sameFile(first, file)) return name;
   if (sameFile(join(directory, local, name), file)) return `npx ${name}`;
   const near = relative(directory, file);
-  return `node ${shellWord(near.startsWith('..') ? file : near)}`;
+  return `node ${shellQuote(near.startsWith('..') ? file : near)}`;
 }

@@ -13,8 +13,7 @@ import { toApplicableEntry } from '../raft/configuration.js';
 import type { Entry } from '../raft/types.js';
 import { readStateDigestRecord } from '../verify/log/audit-records.js';
 import { encodeKeptSnapshot, type RecordedState } from '../audit/kept-snapshot.js';
-import type { DurNs, MonoNs, Timers } from '../time/types.js';
-import { NS_PER_S, clamp, durNs } from '../time/types.js';
+import { type DurNs, type MonoNs, type Timers, NS_PER_S, clamp, durNs } from '../time/types.js';
 
 /** A ledger snapshot is due after this many entries, or after a second, whichever comes first. */
 const ENTRIES_PER_SNAPSHOT = 4096;

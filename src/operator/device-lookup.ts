@@ -3,12 +3,10 @@
 import { RpcError } from '../wire/rpc-error.js';
 import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
 import type { ClusterAccess } from './connection.js';
-import { CliError, exitCodes, usageError } from './errors.js';
+import { usageError, notFoundError } from './errors.js';
+import { normaliseName } from '../files/device-list.js';
 
 type Named = Pick<Client__Output, 'device' | 'identity'>;
-
-/** Ids and names contain no capitals, spaces or full-width letters, but people and their input methods type them. */
-const normaliseName = (text: string): string => text.normalize('NFKC').trim().toLowerCase();
 
 /**
  * The devices that match a text: by id, else by whole name or identity, else by prefix. Ids come first because scripts use them, and a
@@ -34,11 +32,7 @@ const MAX_CANDIDATES = 8;
 export function selectDevice<T extends Named>(devices: readonly T[], text: string): T {
   const [found, ...others] = matchDevices(devices, text);
   if (found === undefined)
-    throw new CliError(
-      exitCodes.failed,
-      'NOT_FOUND',
-      `there is no device ${text}; taactl client list shows names and ids`,
-    );
+    throw notFoundError(`there is no device ${text}; taactl client list shows names and ids`);
   if (others.length === 0) return found;
   const named = [found, ...others].slice(0, MAX_CANDIDATES).map((each) => `${nameOf(each)} (${each.device})`);
   const more = others.length + 1 - named.length;

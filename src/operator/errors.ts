@@ -55,3 +55,6 @@ export const isDenied = ({ status, reason, detail }: RpcError): boolean =>
   status === PERMISSION_DENIED ||
   status === UNAUTHENTICATED ||
   (reason === 'COMMAND_REFUSED' && deniedByState.test(detail));
+
+export const notFoundError = (message: string): CliError =>
+  new CliError(exitCodes.failed, 'NOT_FOUND', message);

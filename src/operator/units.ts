@@ -1,6 +1,5 @@
 /** The certificates of the time-stamping units of a device. */
 
-import { X509Certificate } from 'node:crypto';
 import { posixLabel } from '../base/calendar.js';
 import { hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
@@ -13,15 +12,7 @@ import { usageError } from './errors.js';
 import type { Order } from '../authority/orders/index.js';
 import type { Details } from './submit-order.js';
 import { lookUpDevice } from './device-lookup.js';
-
-/** A certificate's subject on one line. OpenSSL may fail to read the certificates of other authorities. */
-export function subjectOf(der: Uint8Array): string {
-  try {
-    return new X509Certificate(der).subject.replaceAll('\n', ', ');
-  } catch {
-    return 'a certificate whose subject cannot be read';
-  }
-}
+import { subjectOf } from '../files/certificate-chain.js';
 
 /** The subject, hash and expiry of a time-stamping unit's certificate. */
 export function describeUnit(der: Uint8Array): {

@@ -1,9 +1,9 @@
 /** Lists the doubts of a running cluster, and builds the orders that correct, withdraw or enter them. */
 
 import { isSameDoubt } from '../verify/doubts/causes.js';
-import type { Doubt } from '../verify/doubts/doubt.js';
+import { type Doubt, doubtBody } from '../verify/doubts/doubt.js';
 import type { ClusterAccess, Connection } from '../operator/connection.js';
-import { CliError, exitCodes, usageError } from '../operator/errors.js';
+import { CliError, usageError, notFoundError } from '../operator/errors.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS, periodText } from '../operator/orders/doubt-changes.js';
 import { requireVersion, fetchGenesisMembers } from '../operator/answers.js';
 import type { DoubtsInLog } from '../verify/doubts/doubts-in-log.js';
@@ -11,6 +11,10 @@ import { listDoubts } from '../operator/doubts.js';
 import type { TaiNs } from '../time/types.js';
 import type { LeapTable } from '../time/leap-table.js';
 import type { Order } from '../authority/orders/index.js';
+import { MAX_ENTERED } from '../authority/orders/enter-doubts.js';
+import { encode } from '../base/cbor.js';
+import { MAX_STATEMENT } from '../verify/orders.js';
+import { LogReader } from '../operator/log-reader.js';
 
 /**
  * The doubts in the log of the most up-to-date node, and the size of that log.
@@ -21,7 +25,6 @@ export async function fetchDoubtsInLog(
   onScan: () => void,
 ): Promise<{ readonly found: DoubtsInLog; readonly size: number }> {
   const { doubtsFromLog } = await import('../auditor/evidence/doubts-from-log.js');
-  const { LogReader } = await import('../operator/log-reader.js');
   await connection.askNewest();
   const log = new LogReader(connection);
   const size = await log.size();
@@ -61,7 +64,7 @@ export const doubtStateOf = (doubt: Doubt, { missing }: DoubtListing): string =>
   missing.some((other) => isSameDoubt(other, doubt)) ? 'not entered' : (doubt.amendment?.kind ?? 'in force');
 
 export const unknownDoubt = (id: number): CliError =>
-  new CliError(exitCodes.failed, 'NOT_FOUND', `there is no doubt ${id}; taactl doubt list shows the numbers`);
+  notFoundError(`there is no doubt ${id}; taactl doubt list shows the numbers`);
 
 /** Looks up the doubt that an order will change, so that an order with a wrong number never waits for approval. */
 async function doubtInState({ connection }: ClusterAccess, id: number): Promise<Doubt> {
@@ -71,9 +74,7 @@ async function doubtInState({ connection }: ClusterAccess, id: number): Promise<
   const doubt = listed?.doubts.find((one) => one.id === id);
   if (doubt !== undefined) return doubt;
   if (listed?.complete === true) throw unknownDoubt(id);
-  throw new CliError(
-    exitCodes.failed,
-    'NOT_FOUND',
+  throw notFoundError(
     `the cluster does not keep doubt ${id}; if taactl doubt list shows it as not entered, run taactl doubt enter first`,
   );
 }
@@ -113,8 +114,32 @@ export async function prepareEntering(
   connection: Connection,
   onScan: () => void,
 ): Promise<Order<'enterDoubts'> | null> {
-  const { orderToEnter } = await import('../operator/enter-doubts.js');
   await requireVersion(connection, { command: 'enterDoubts', doubts: [], logSize: null });
   const { found, size } = await fetchDoubtsInLog(connection, onScan);
   return orderToEnter(found, size);
+}
+
+/** Bytes available for doubts; the rest of the statement is reserved for its envelope. */
+const MAX_DOUBT_BYTES = MAX_STATEMENT - 1_024;
+/** Devices per doubt in one order. Any further devices remain missing, so the next order adds them. */
+const MAX_DEVICES_EACH = 256;
+
+/**
+ * The next order, or null if none is needed. Only an order that holds all missing doubts states that the list is complete, so orders that
+ * wait for approval can take effect in any sequence.
+ * @param found from the first `size` leaves of a log at version 7
+ */
+export function orderToEnter(found: DoubtsInLog, size: number): Order<'enterDoubts'> | null {
+  const missing = found.missing();
+  if (missing.length === 0 && found.recorded?.unknownUntil === null) return null;
+  const doubts: Doubt[] = [];
+  let [bytes, isAll] = [0, true];
+  for (const whole of missing) {
+    const doubt = { ...whole, devices: whole.devices.slice(0, MAX_DEVICES_EACH) };
+    bytes += encode(doubtBody(doubt)).length;
+    const fits = bytes <= MAX_DOUBT_BYTES && doubts.length < MAX_ENTERED;
+    if (fits) doubts.push(doubt);
+    isAll &&= fits && doubt.devices.length === whole.devices.length;
+  }
+  return { command: 'enterDoubts', doubts, logSize: isAll ? size : null };
 }

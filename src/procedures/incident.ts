@@ -5,7 +5,6 @@ import type { CborMap } from '../base/cbor.js';
 import { sha256 } from '../base/crypto.js';
 import type { Connection, ClusterAccess } from '../operator/connection.js';
 import { EVERYBODY } from '../register/entry.js';
-import { incidentCauseNames, type IncidentCause } from '../register/incidents.js';
 import { NS_PER_S } from '../time/types.js';
 import { type Doubt, concernsDevice } from '../verify/doubts/doubt.js';
 import { fetchRecord } from '../operator/orders/proposal.js';
@@ -18,6 +17,7 @@ import { pastRecords } from '../auditor/evidence/history-queries.js';
 import { usageError } from '../operator/errors.js';
 import { fetchDoubtsInLog } from './doubts.js';
 import { certificatesInDoubt } from '../auditor/evidence/certificates-in-doubt.js';
+import { incidentCauseNames, type IncidentCause } from '../register/kinds.js';
 
 /** How far before an incident to look: the timeline includes what led up to it, and a clock fault is detected only after some time. */
 const LOOKBACK_NS = 600n * NS_PER_S;

@@ -11,7 +11,7 @@ import type { PracticeTerms } from '../practice/terms.js';
 import { decodeVersion, type PracticeText, type RegisteredVersion } from '../practice/version.js';
 import { fetchNewestEntries, type EntryWithTexts } from '../operator/register/entries.js';
 import type { ClusterAccess } from '../operator/connection.js';
-import { CliError, exitCodes, usageError } from '../operator/errors.js';
+import { CliError, exitCodes, usageError, notFoundError } from '../operator/errors.js';
 import type { Language } from '../base/language.js';
 
 export type PracticeSource = Omit<PracticeText, 'text'>;
@@ -113,12 +113,7 @@ export async function fetchVersions(
   oldest = 1,
 ): Promise<readonly [RegisteredVersion, ...RegisteredVersion[]]> {
   const newest = (await fetchPublishedPractice(connected))?.newest ?? null;
-  if (newest === null)
-    throw new CliError(
-      exitCodes.failed,
-      'NOT_FOUND',
-      'no TAA policy is published; begin with taactl practice draft',
-    );
+  if (newest === null) throw notFoundError('no TAA policy is published; begin with taactl practice draft');
   const versions: [RegisteredVersion, ...RegisteredVersion[]] = [newest];
   for (let last = newest; last.before !== null && last.number > oldest;) {
     const earlier = decodeVersion(await fetchDocument(connected.connection, last.before));

@@ -29,7 +29,6 @@ import type {
   RaftStatus,
   ReadResult,
 } from './driver-api.js';
-import { asError, StorageFailure } from './errors.js';
 import { PersistGather } from './gather.js';
 import { isContiguous, loadCore } from './loading.js';
 import { incarnationBytes, incarnationOf, type MembershipTarget } from './membership.js';
@@ -37,6 +36,7 @@ import { Outbox } from './outbox.js';
 import { PendingCalls } from './pending-calls.js';
 import { statusOf } from './status.js';
 import { logIndex, type Incarnation, type LogIndex, type NodeId } from './types.js';
+import { asError, StorageFailure } from './storage.js';
 
 /** @throws RaftConfigError for options that cannot work */
 export function createRaft(options: RaftOptions): Raft {

@@ -8,10 +8,9 @@
 
 import type { LoadedCore } from './core/state.js';
 import type { RaftOptions } from './driver-api.js';
-import { asError, StorageFailure } from './errors.js';
 import { decodeMembership, type MembershipAt } from './membership.js';
 import { lacksEntry, restartAfter } from './restart.js';
-import type { LogBase, StoredLog } from './storage.js';
+import { asError, StorageFailure, type LogBase, type StoredLog } from './storage.js';
 import { logIndex, type Entry, type LogIndex } from './types.js';
 
 /** The most bytes that one read fetches during a start. */

@@ -4,8 +4,7 @@
  */
 
 import { connect } from 'node:net';
-import type { DurNs } from '../time/types.js';
-import { durNs } from '../time/types.js';
+import { type DurNs, durNs } from '../time/types.js';
 import { parseHostPort } from '../wire/host-port.js';
 import { monotonicNow } from './local-clocks.js';
 

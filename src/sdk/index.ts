@@ -44,14 +44,8 @@ export type { StoredFailure } from './store/failure-store.js';
 export type { Report } from './reports.js';
 export { SdkError } from './errors.js';
 export type { SdkErrorCode } from './errors.js';
-export {
-  builtinLeapTable,
-  formatJst,
-  formatUtc,
-  formatUtcOf,
-  taiFromPosixNs,
-  utcParts,
-} from '../time/index.js';
+export { builtinLeapTable, taiFromPosixNs } from '../time/leap-table.js';
+export { formatJst, formatUtc, formatUtcOf, utcParts } from '../time/utc-label.js';
 export { taiNs } from '../time/types.js';
 export type { DurNs, LeapState, MonoNs, TaiNs } from '../time/types.js';
 export type { ClockConfirmation } from '../verify/certificate/confirmation.js';

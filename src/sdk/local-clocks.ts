@@ -6,8 +6,7 @@
 import { openSync, readSync } from 'node:fs';
 import { platform } from 'node:os';
 import type { LocalClocks } from './core/interlock.js';
-import type { MonoNs } from '../time/types.js';
-import { NS_PER_MS, monoNs } from '../time/types.js';
+import { type MonoNs, NS_PER_MS, monoNs } from '../time/types.js';
 
 /** Nanoseconds on the monotonic clock of this process. */
 export const monotonicNow = (): MonoNs => monoNs(process.hrtime.bigint());

@@ -3,12 +3,10 @@
  * message types; protobuf conversion happens here.
  */
 
-import { connectivityState } from '@grpc/grpc-js';
-import type { ClientDuplexStream, ServiceError } from '@grpc/grpc-js';
+import { connectivityState, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js';
 import { orNull } from '../base/cbor-reader.js';
 import { decodeMembershipSteps } from '../verify/members/membership-chain.js';
-import { openClient } from '../wire/clients.js';
-import type { Clients } from '../wire/clients.js';
+import { openClient, type Clients } from '../wire/clients.js';
 import { serviceDefinition } from '../wire/descriptor.js';
 import type { GetCheckpointResponse__Output } from '../wire/gen/taa/v1/GetCheckpointResponse.js';
 import type { GetReceiptRequest } from '../wire/gen/taa/v1/GetReceiptRequest.js';
@@ -17,14 +15,19 @@ import type { GetReportRequest } from '../wire/gen/taa/v1/GetReportRequest.js';
 import type { GetReportResponse__Output } from '../wire/gen/taa/v1/GetReportResponse.js';
 import type { SessionRequest as ProtoRequest } from '../wire/gen/taa/v1/SessionRequest.js';
 import type { SessionResponse__Output as ProtoResponse } from '../wire/gen/taa/v1/SessionResponse.js';
-import { requestToProto, responseFromProto, timeRequestToProto } from '../wire/mapping.js';
 import type { SessionRequest, SessionResponse } from '../wire/messages.js';
 import { RpcError } from '../wire/rpc-error.js';
 import { NS_PER_MS, durNs } from '../time/types.js';
 import type { LinkFailure, Survey } from './core/events.js';
 import { monotonicNow } from './local-clocks.js';
-import { DistrustedRootError, channelOptionsFor, credentialsFor } from './tls.js';
-import type { Credential, ExpectedNode } from './tls.js';
+import {
+  DistrustedRootError,
+  channelOptionsFor,
+  credentialsFor,
+  type Credential,
+  type ExpectedNode,
+} from './tls.js';
+import { requestToProto, responseFromProto, timeRequestToProto } from '../wire/session-mapping.js';
 
 export interface SessionStream {
   send(message: SessionRequest): void;

@@ -1,19 +1,15 @@
 /** The options of `connect`. Whatever can be checked without a network is checked before the first connection. */
 
-import type { DurNs, TaiNs } from '../time/types.js';
-import { NS_PER_MS, durNs } from '../time/types.js';
+import { type DurNs, type TaiNs, NS_PER_MS, durNs } from '../time/types.js';
 import { equalBytes } from '../base/bytes.js';
-import { trustOfGenesis } from '../verify/certificate/bundle.js';
-import type { BundleTrust } from '../verify/certificate/bundle.js';
+import { trustOfGenesis, type BundleTrust } from '../verify/certificate/bundle.js';
 import { nodeVerifier } from '../base/crypto.js';
-import { verifyGenesis } from '../verify/genesis.js';
-import type { Genesis } from '../verify/genesis.js';
+import { verifyGenesis, type Genesis } from '../verify/genesis.js';
 import { isIdentityName } from '../verify/identity.js';
 import { parseHostPort } from '../wire/host-port.js';
 import type { Endpoint } from './core/directory.js';
 import { SdkError } from './errors.js';
-import { openCredential } from './tls.js';
-import type { Credential, TlsOptions } from './tls.js';
+import { openCredential, type Credential, type TlsOptions } from './tls.js';
 
 /** The clock from which a TSA takes the time of its tokens, if it is not the one of the SDK. */
 export interface TsaClock {

@@ -3,12 +3,9 @@
  * is identified by its certificate, never by its address. The same key signs readings and stop acknowledgements.
  */
 
-import { constants, createPrivateKey, createPublicKey, sign } from 'node:crypto';
-import type { KeyObject } from 'node:crypto';
-import { createSecureContext } from 'node:tls';
-import type { DetailedPeerCertificate, SecureContext } from 'node:tls';
-import { credentials } from '@grpc/grpc-js';
-import type { ChannelCredentials, ClientOptions } from '@grpc/grpc-js';
+import { constants, createPrivateKey, createPublicKey, sign, type KeyObject } from 'node:crypto';
+import { createSecureContext, type DetailedPeerCertificate, type SecureContext } from 'node:tls';
+import { credentials, type ChannelCredentials, type ClientOptions } from '@grpc/grpc-js';
 import { ownChain } from '../files/certificate-chain.js';
 import { nodeVerifier, type SignatureAlgorithm } from '../base/crypto.js';
 import { equalBytes } from '../base/bytes.js';

@@ -29,6 +29,7 @@ import {
   writeVersion,
   type DirectoryIdentity,
   type DirectoryLayout,
+  requireComplete,
 } from './directory-files.js';
 import { engineAt, type DiskEngine } from './engines/engine.js';
 import {
@@ -117,13 +118,7 @@ export async function openForInspection(
   copy: PrivateCopy = 'elsewhere',
 ): Promise<DataDirectory> {
   const layout = layoutOf(path);
-  if ((await readVersion(layout)) !== 'complete') {
-    throw new StoreError(
-      'DIRECTORY_NOT_FOUND',
-      `${path} is not a complete data directory`,
-      'Name the directory that holds VERSION, identity, raft and ledger',
-    );
-  }
+  await requireComplete(layout, 'Name the directory that holds VERSION, identity, raft and ledger');
   const identity = await readIdentity(layout);
   return openComponents(layout, identity, await readGenesis(layout, identity), { copy });
 }

@@ -193,3 +193,9 @@ export function unusable(path: string, cause: unknown): StoreError {
     cause,
   );
 }
+
+/** @throws StoreError with this remedy, unless the directory is complete */
+export async function requireComplete(layout: DirectoryLayout, remedy: string): Promise<void> {
+  if ((await readVersion(layout)) === 'complete') return;
+  throw new StoreError('DIRECTORY_NOT_FOUND', `${layout.path} is not a complete data directory`, remedy);
+}

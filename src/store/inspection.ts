@@ -30,10 +30,10 @@ import {
   readHardState,
   requireNoLoss,
   walk,
-  type TermRun,
 } from './raft-log/outline.js';
 import { checkFirstBlock, readMarker, startOfLog, type LogMarker } from './raft-log/trim.js';
 import { openWitnessFile } from './witness-file.js';
+import type { TermRun } from '../raft/core/log.js';
 
 export interface InspectedEntry {
   readonly index: number;

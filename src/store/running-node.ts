@@ -17,9 +17,9 @@ import {
   ledgerDatabases,
   readGenesis,
   readIdentity,
-  readVersion,
   type DirectoryIdentity,
   type DirectoryLayout,
+  requireComplete,
 } from './directory-files.js';
 import { requireOwnership, withLock } from './directory-lock.js';
 import { StoreError } from './errors.js';
@@ -49,13 +49,10 @@ export class RunningNode {
   /** @throws StoreError */
   static async withReader<T>(path: string, work: (node: RunningNode) => Promise<T>): Promise<T> {
     const layout = layoutOf(path);
-    if ((await readVersion(layout)) !== 'complete') {
-      throw new StoreError(
-        'DIRECTORY_NOT_FOUND',
-        `${path} is not a complete data directory`,
-        'Correct `dataDirectory` in the configuration; a node that has never run has nothing to keep',
-      );
-    }
+    await requireComplete(
+      layout,
+      'Correct `dataDirectory` in the configuration; a node that has never run has nothing to keep',
+    );
     const identity = await readIdentity(layout);
     await requireOwnership(layout);
     const node = new RunningNode(layout, identity, await readGenesis(layout, identity));

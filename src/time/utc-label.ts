@@ -28,7 +28,7 @@ export interface UtcParts {
 const JST_OFFSET_S = 9n * 3600n;
 
 /** Rounds towards minus infinity; `b` positive. */
-function floorDiv(a: bigint, b: bigint): bigint {
+export function floorDiv(a: bigint, b: bigint): bigint {
   return a >= 0n ? a / b : -((b - 1n - a) / b);
 }
 

@@ -14,7 +14,7 @@ import {
   verdicts,
 } from './common-mapping.js';
 import type { GetTimeRequest__Output } from './gen/taa/v1/GetTimeRequest.js';
-import type { GetTimeResponse, GetTimeResponse__Output } from './gen/taa/v1/GetTimeResponse.js';
+import type { GetTimeResponse } from './gen/taa/v1/GetTimeResponse.js';
 import type {
   NodeAddress,
   SessionRequest,
@@ -120,12 +120,6 @@ export const timeRequestToProto = (nonce: Uint8Array) => ({ nonce });
 export const timeRequestFromProto = (proto: GetTimeRequest__Output): Uint8Array =>
   nonce.fromProto('nonce', proto.nonce);
 
-const timeAnswer = field.message<Omit<TimeMessage, 'kind'>, GetTimeResponse>(time);
+export const timeAnswer = field.message<Omit<TimeMessage, 'kind'>, GetTimeResponse>(time);
 
 export const timeToProto = (ours: TimeMessage): GetTimeResponse => timeAnswer.toProto(ours);
-
-/** @throws MalformedMessage */
-export const timeFromProto = (proto: GetTimeResponse__Output): TimeMessage => ({
-  kind: 'time',
-  ...timeAnswer.fromProto('time', proto),
-});

@@ -9,8 +9,7 @@ import { print, withConnection, type GlobalFlags, type Session, warnerOf } from 
 import { renderFields } from '../../shared/output/table.js';
 import { noteWaiting } from './waiting.js';
 import { requireVersion } from '../../../src/operator/answers.js';
-
-type Fields = readonly (readonly [name: string, value: string])[];
+import type { Fields } from '../../../src/operator/orders/text.js';
 
 /**
  * @param given the order, or a function that builds it from the present state of the cluster

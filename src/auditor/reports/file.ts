@@ -9,9 +9,9 @@ import { fontWarning } from '../../report/rendering/font.js';
 import { htmlOf } from '../../report/rendering/html.js';
 import { textOf } from '../../report/rendering/page.js';
 import { reportPage } from '../../report/rendering/report-page.js';
-import { subjectOf } from '../../operator/units.js';
 import type { ReportSource } from './log.js';
 import type { Language } from '../../base/language.js';
+import { subjectOf } from '../../files/certificate-chain.js';
 
 export interface ReportFileOptions {
   readonly format: 'pdf' | 'html' | 'csv' | 'cbor';

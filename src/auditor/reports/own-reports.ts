@@ -17,9 +17,10 @@ import { RpcError } from '../../wire/rpc-error.js';
 import type { ClusterAccess } from '../../operator/connection.js';
 import { CliError, exitCodes } from '../../operator/errors.js';
 import { fetchClients } from '../../operator/answers.js';
-import { fetchUnits, subjectOf } from '../../operator/units.js';
+import { fetchUnits } from '../../operator/units.js';
 import type { ReportRecord } from './log.js';
 import type { Language } from '../../base/language.js';
+import { subjectOf } from '../../files/certificate-chain.js';
 
 /** @param named the subscriber whom the person asks for, if any @throws CliError if that is not their own */
 export async function ownReports(

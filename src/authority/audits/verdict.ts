@@ -12,6 +12,7 @@
 import { insideLimit, outsideLimit } from '../../time/interval.js';
 import { NS_PER_MS, NS_PER_S, clockReason, durNs, type DurNs, SECONDS_PER_DAY } from '../../time/types.js';
 import type { AuditPolicy, AuditSample, AuditVerdict, Judgement, MeasurementFacts } from '../model.js';
+import { floorDiv } from '../../time/utc-label.js';
 
 export { clockReason };
 
@@ -138,8 +139,8 @@ function leapDoubt(facts: MeasurementFacts, best: AuditSample): InconclusiveReas
   if (facts.leap !== 'inProgress') return null;
   if (facts.timescale === 'utc') return 'NEAR_LEAP_SECOND';
   const { earliest, latest } = measuredAt(facts, best);
-  const utc = floorDivide((earliest + latest) >> 1n, NS_PER_S) - BigInt(facts.taiMinusUtc);
-  return utc - floorDivide(utc, SECONDS_PER_DAY) * SECONDS_PER_DAY === 0n ? 'NEAR_LEAP_SECOND' : null;
+  const utc = floorDiv((earliest + latest) >> 1n, NS_PER_S) - BigInt(facts.taiMinusUtc);
+  return utc - floorDiv(utc, SECONDS_PER_DAY) * SECONDS_PER_DAY === 0n ? 'NEAR_LEAP_SECOND' : null;
 }
 
 /**
@@ -151,8 +152,4 @@ export function measuredAt(
   best: AuditSample,
 ): { readonly earliest: bigint; readonly latest: bigint } {
   return { earliest: best.t1 - facts.taaHigh, latest: best.t4 - facts.taaLow };
-}
-
-function floorDivide(a: bigint, b: bigint): bigint {
-  return a >= 0n ? a / b : -((b - 1n - a) / b);
 }

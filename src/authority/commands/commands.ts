@@ -9,7 +9,7 @@
 
 import { CborError, encode, type CborValue } from '../../base/cbor.js';
 import { decodeMap, parse, readMap, type CborReader } from '../../base/cbor-reader.js';
-import type { TaiNs } from '../../time/types.js';
+import type { TaiInterval } from '../../time/types.js';
 import { maxBodyOf } from '../file-rules.js';
 import { needsNodeSignature, decodeSignedCommand, type SignedPayload } from './node-signature.js';
 import {
@@ -39,10 +39,7 @@ export interface OrderCommand {
 export type Command = NodeCommand | OrderCommand;
 
 /** The TAI interval in which an event happened that could not be committed at the time. */
-export interface Happened {
-  readonly earliest: TaiNs;
-  readonly latest: TaiNs;
-}
+export type Happened = TaiInterval;
 
 /** Restrictions and faults. They take effect before they are recorded, so their record may be delayed. */
 export const delayableKinds = [

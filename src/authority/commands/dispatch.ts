@@ -6,10 +6,10 @@ import { acknowledgeStop, closeSession, openSession } from '../audits/sessions.j
 import type { Command } from './commands.js';
 import { applyDenied } from './denials.js';
 import { renewDoubtRoot } from '../doubts.js';
-import { leapCheck } from '../leap.js';
 import { attestMembership } from '../members/member-changes.js';
 import { knownMember } from '../members/members.js';
 import {
+  leapCheck,
   clockAnomaly,
   clockComparison,
   clockTransition,

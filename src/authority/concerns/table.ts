@@ -2,11 +2,10 @@
  * The table of concerns: every restriction, compromise and incident that affects a subscriber. Each kind reaches the subscriber as notices,
  * on its console and in its monthly report. The last two show what src/history/concerns reads from the records listed here.
  *
- * No kind can be left out of one of the three: the compiler requires a line here for every record type and notice kind, and a reader for
- * every kind of concern. test/quick/history/concerns.test.ts requires a scenario for each, which must reach all three.
+ * No kind can be left out of one of the three: the compiler requires a line here for every record type, and a reader for every kind of
+ * concern. test/quick/history/concerns.test.ts requires a scenario for each, which must reach all three.
  */
 
-import type { NoticeKind } from '../subscribers/notice-kinds.js';
 import type { RecordType } from '../records.js';
 
 interface ConcernInfo {
@@ -32,7 +31,7 @@ export type ConcernKind = keyof typeof concerns;
 /** The most serious first. */
 export const concernKinds = Object.keys(concerns) as readonly ConcernKind[];
 
-/** Marks a record or notice that is not a restriction, compromise or incident for any subscriber. */
+/** Marks a record that is not a restriction, compromise or incident for any subscriber. */
 const NOBODY: readonly ConcernKind[] = [];
 
 /** The concerns that a record of each type can begin, change or end. */
@@ -132,42 +131,4 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   accessDenied: NOBODY,
   logRead: NOBODY,
   labItem: NOBODY,
-};
-
-/**
- * The concerns whose beginning, change or end each kind of notice announces. An automatically opened incident is announced by the notice
- * about its cause.
- */
-export const concernsOfNotice: { readonly [K in NoticeKind]: readonly ConcernKind[] } = {
-  deviceStopped: ['stop', 'incident'],
-  deviceReleased: ['stop'],
-  keySuspended: ['keySuspended'],
-  keyRestored: ['keySuspended'],
-  keyCompromised: ['keyCompromised', 'keySuspended', 'incident'],
-  rootDistrusted: ['keyCompromised', 'incident'],
-  doubtRaised: ['doubt', 'keyCompromised', 'incident'],
-  doubtCorrected: ['doubt', 'keyCompromised'],
-  doubtWithdrawn: ['doubt'],
-  recordsLost: ['recordsLost', 'hold', 'incident'],
-  holdReleased: ['hold'],
-  serviceSuspended: ['emergency', 'interruption', 'incident'],
-  serviceResumed: ['emergency', 'interruption', 'termination'],
-  serviceTerminated: ['termination'],
-  incidentOpened: ['incident'],
-  incidentChanged: ['incident'],
-  incidentClosed: ['incident'],
-  clockOut: ['incident'],
-
-  // Results and terms of audits, and announcements that restrict nobody by themselves.
-  deviceFailing: NOBODY,
-  deviceStillFailing: NOBODY,
-  deviceRecovered: NOBODY,
-  tokensUnusable: NOBODY,
-  tokensUsable: NOBODY,
-  termsChanged: NOBODY,
-  clockBack: NOBODY,
-  recoveryExpected: NOBODY,
-  interruptionPlanned: NOBODY,
-  disclosureChanged: NOBODY,
-  reportMade: NOBODY,
 };

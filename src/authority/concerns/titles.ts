@@ -1,8 +1,8 @@
 /** The titles of concerns and their causes, shared by notices, the console and reports. */
 
-import { incidentCauses } from '../../register/incidents.js';
 import { concerns } from './table.js';
 import type { Language } from '../../base/language.js';
+import { incidentCauses } from '../../register/kinds.js';
 
 type Translations = Readonly<Record<Language, string>>;
 

@@ -12,8 +12,7 @@ import {
   type Entry,
   type EntryFields,
 } from '../../register/entry.js';
-import type { IncidentCause } from '../../register/incidents.js';
-import { entryKinds, firstStage, type EntryKind } from '../../register/kinds.js';
+import { type IncidentCause, entryKinds, firstStage, type EntryKind } from '../../register/kinds.js';
 import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { personNamed } from '../../verify/members/people.js';
 import { MAX_ENTRIES } from './entry-rows.js';

@@ -6,9 +6,9 @@ import { voidForClock, voidForRun } from '../audits/apply.js';
 import { updateDoubts } from '../doubts.js';
 import { nodeReportBody } from './node-report.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
-import type { NodeCommand } from '../commands/node-commands.js';
 import { clockStateChanged } from '../subscribers/alerts.js';
 import type { ApplyContext } from '../apply-context.js';
+import type { NodeCommand } from '../commands/node-commands.js';
 
 type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
 
@@ -21,7 +21,10 @@ export function nodeStarted(context: ApplyContext, command: Of<'nodeStarted'>): 
 }
 
 /** Anybody with a certificate of the cluster may read the log; `registered` says whether the reader is a registered person. */
-export function logRead(context: ApplyContext, { identity, count, address }: Of<'logRead'>): CommandOutcome {
+export function logRead(
+  context: ApplyContext,
+  { identity, count, address }: Of<'logRead'>,
+): CommandOutcome {
   const name = identity.slice(identity.lastIndexOf('/') + 1);
   const registered = personNamed(context.state.people.known, name) !== undefined;
   return accept(context.record('logRead', { identity, registered, count, address }));
@@ -33,7 +36,10 @@ export const nodeStopping = (context: ApplyContext, { run }: Of<'nodeStopping'>)
 export const nodeReport = (context: ApplyContext, { report }: Of<'nodeReport'>): CommandOutcome =>
   accept(context.record('nodeReport', nodeReportBody(report)));
 
-export function clockTransition(context: ApplyContext, command: Of<'clockTransition'>): CommandOutcome {
+export function clockTransition(
+  context: ApplyContext,
+  command: Of<'clockTransition'>,
+): CommandOutcome {
   const { from, to, reason, detail, clock } = command;
   const leaf = context.record('clockTransition', {
     from,
@@ -54,7 +60,10 @@ export function clockTransition(context: ApplyContext, command: Of<'clockTransit
  * is exceeded: by the uncertainty of the clock if that is stated, otherwise by the largest difference that this
  * comparison allows.
  */
-export function clockComparison(context: ApplyContext, command: Of<'clockComparison'>): CommandOutcome {
+export function clockComparison(
+  context: ApplyContext,
+  command: Of<'clockComparison'>,
+): CommandOutcome {
   const { taaAlarm, taaStop } = context.state.policy;
   const { offset, uncertainty, role, halfWidth } = command;
   const compared = (offset < 0n ? 0n - offset : offset) + uncertainty;
@@ -97,4 +106,19 @@ export function forkEvidence(
 export function labAppend(context: ApplyContext, { items }: Of<'labAppend'>): CommandOutcome {
   if (!context.genesis.lab) return refuse('NOT_LABORATORY');
   return accept(items.length === 0 ? null : context.recordLabItems(items));
+}
+
+/** Records a node's leap-second check, and whether the node uses the approved list. A node with another list does not issue (src/node). */
+export function leapCheck(context: ApplyContext, check: Of<'leapCheck'>): CommandOutcome {
+  const approved = context.state.leap.table;
+  // Null before the first approval, while every node uses its built-in table.
+  const isApproved = approved === null ? null : approved.hash === check.table;
+  return accept(
+    context.record('leapCheck', {
+      ...check,
+      kind: undefined,
+      clock: { ...check.clock },
+      approved: isApproved,
+    }),
+  );
 }

@@ -1,11 +1,13 @@
 import { asText } from '../../base/cbor-reader.js';
 import { orderFormat, reason, type Field } from '../../verify/order-fields.js';
 import { MAX_PEOPLE, type People } from '../../verify/members/people.js';
-import { notifyHoldRelease } from '../concerns/notices.js';
 import { endHold } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';
 import { instant } from './fields.js';
 import { orderKind } from './kind.js';
+import type { LeafIndex } from '../../audit/types.js';
+import { notify } from '../subscribers/outbox.js';
+import type { ApplyContext } from '../apply-context.js';
 
 /** The most devices in one order. More would leave no room for the staff list in the signed statement. */
 export const MAX_RELEASED = 256;
@@ -64,3 +66,19 @@ export const releaseHeld = orderKind(
     },
   },
 );
+
+/** Sends one notice per subscriber, however many of its devices were released from the hold after a recovery. */
+function notifyHoldRelease(context: ApplyContext, leaf: LeafIndex, devices: readonly string[]): void {
+  const bySubscriber = new Map<string, string[]>();
+  for (const device of [...new Set(devices)].sort()) {
+    const subscriber = context.state.devices.get(device)?.device.subscriber;
+    if (subscriber === undefined) continue;
+    const own = bySubscriber.get(subscriber) ?? [];
+    own.push(device);
+    bySubscriber.set(subscriber, own);
+  }
+  for (const [subscriber, own] of bySubscriber) {
+    const facts = { device: own.length === 1 ? own[0] : undefined, released: own.length };
+    notify(context, { kind: 'holdReleased', leaf, subscribers: [subscriber], facts });
+  }
+}

@@ -1,19 +1,14 @@
-import { orderFormat, oneOf, orNull, text, type Field, type OrderOf } from '../../verify/order-fields.js';
-import { taiNs, type TaiNs } from '../../time/types.js';
+import { orderFormat, oneOf, orNull, text, type OrderOf } from '../../verify/order-fields.js';
+import type { TaiNs } from '../../time/types.js';
 import { currentMembership } from '../members/members.js';
 import { notify } from '../subscribers/outbox.js';
 import { accept, refuse } from '../refusals.js';
 import type { ApplyContext } from '../apply-context.js';
-import { details } from './fields.js';
+import { details, instant } from './fields.js';
 import { orderKind } from './kind.js';
 
 /** The size limit of a person's message to subscribers. */
 export const MAX_MESSAGE_BYTES = 8_192;
-
-const instant: Field<TaiNs> = {
-  read: (reader, key) => taiNs(reader.int64(key)),
-  write: (value) => value,
-};
 
 const format = orderFormat('sendNotice', {
   /** A planned interruption; when an interruption is expected to end; or that what the TAA discloses changes. */

@@ -1,4 +1,4 @@
-/** Types that describe accreditation criteria as data. Each scheme is one file in ./schemes. */
+/** Accreditation criteria as data. Each scheme is one file in ./schemes. */
 
 import type { EntryKind } from '../../register/kinds.js';
 import type { CheckName } from './checks/index.js';
@@ -22,3 +22,18 @@ export interface Scheme {
   readonly title: LocalisedText;
   readonly sections: readonly { readonly title: LocalisedText; readonly rows: readonly Row[] }[];
 }
+
+/** A criterion that needs no entry of the register. */
+export const checkedRow = (
+  id: string,
+  software: SoftwareRole,
+  en: string,
+  ja: string,
+  ...checks: [CheckName, ...CheckName[]]
+): Row => ({
+  id,
+  title: { en, ja },
+  software,
+  checks,
+  entries: [],
+});

@@ -1,7 +1,6 @@
 /** Reads one device's audit history for a period: aggregates for the plot, and the newest audits as rows. */
 
-import { doubtsOfAudit } from '../../history/audit-doubts.js';
-import { instantOf, reasonOf, resultOf } from '../../history/audit-row.js';
+import { doubtsOfAudit, instantOf, reasonOf, resultOf } from '../../history/audit-row.js';
 import type { Connection } from '../../operator/connection.js';
 import { listDoubts } from '../../operator/doubts.js';
 import { LogReader } from '../../operator/log-reader.js';

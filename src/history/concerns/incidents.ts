@@ -1,7 +1,6 @@
 /** The incidents of the register. Their texts and the reason for closing them are for the staff, and are not read here. */
 
 import { EVERYBODY } from '../../register/entry.js';
-import type { IncidentCause } from '../../register/incidents.js';
 import { taiNs } from '../../time/types.js';
 import {
   beginConcern,
@@ -11,6 +10,7 @@ import {
   type TrackedConcern,
 } from './concern.js';
 import { strictFieldsOf, type StrictRecord } from '../../authority/records/index.js';
+import type { IncidentCause } from '../../register/kinds.js';
 
 type Extent = Partial<Pick<StrictRecord<'entryChanged'>['change'], 'since' | 'subscribers' | 'sites'>>;
 

@@ -3,7 +3,6 @@
  * heartbeats.
  */
 
-import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { queryAudits, forEachAudit } from '../../history/past-audits.js';
 import { queryClocks } from '../../history/past-clocks.js';
@@ -15,6 +14,7 @@ import { History } from '../../store/history-files/history.js';
 import { storedBundle } from '../../store/ledger/values.js';
 import { encodePastAudits } from '../../wire/past-audits.js';
 import type { FromHistoryWorker, HistoryQuery, ToHistoryWorker } from './history-messages.js';
+import { lowerThreadPriority } from '../process/cpu-priority.js';
 
 /** A lower priority than the node's other threads, but not so low that queries starve under load. */
 const NICE = 5;
@@ -79,11 +79,7 @@ function receive(message: ToHistoryWorker): void {
   }
 }
 
-try {
-  setPriority(0, NICE);
-} catch {
-  // Not permitted: the thread keeps its normal priority.
-}
+lowerThreadPriority(NICE);
 parentPort?.on('message', (message: ToHistoryWorker) => {
   try {
     receive(message);

@@ -14,7 +14,7 @@ import { writeFileAtomically } from '../../files/atomic-file.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import { readFileIfPresent, listDirectory } from '../../store/backup/files.js';
 import { backupWorkDirectoryOf } from '../../store/index.js';
-import { taiNs } from '../../time/types.js';
+import { readBackupMade } from '../../authority/members/backups.js';
 
 /** The first version of the state machine that knows the record. */
 export const RECORDED_SINCE = 6;
@@ -34,15 +34,7 @@ const decodeMarker = (bytes: Uint8Array): BackupMade | null =>
   orNull(() =>
     decodeMap(bytes, 'made', (reader) => {
       reader.version(1);
-      return {
-        size: reader.uint('size'),
-        root: reader.bytes('root', { length: 32 }),
-        until: taiNs(reader.int64('until')),
-        documents: reader.uint('documents'),
-        head: reader.bytes('head', { length: 32 }),
-        keys: reader.bool('keys'),
-        ...(reader.has('sharesVolume') ? { sharesVolume: reader.bool('sharesVolume') } : {}),
-      };
+      return readBackupMade(reader);
     }),
   );
 

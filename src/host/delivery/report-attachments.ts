@@ -1,6 +1,5 @@
 /** Builds the attachments of the e-mail about a monthly report: PDF, CSV, and the report itself with its receipt. */
 
-import { X509Certificate } from 'node:crypto';
 import type { DetachedBody } from '../../audit/types.js';
 import type { SubscriberDetails } from '../../authority/subscribers/details.js';
 import { hexOf } from '../../base/bytes.js';
@@ -18,6 +17,7 @@ import { decodeUnits } from '../../verify/moment/units.js';
 import type { Attachment } from './transport.js';
 import { ReportRenderer } from '../reporting/report-renderer.js';
 import type { NamesRequest } from '../reporting/report-worker.js';
+import { subjectOf } from '../../files/certificate-chain.js';
 
 type Files = readonly Attachment[] | null;
 
@@ -146,13 +146,5 @@ export class ReportAttachments {
     if (hash === null) return null;
     const { ledger } = this.#core.options.environment.storage;
     return (await promisifyCall<DetachedBody | null>((done) => ledger.readBody(hash, done)))?.bytes ?? null;
-  }
-}
-
-function subjectOf(certificate: Uint8Array): string {
-  try {
-    return new X509Certificate(certificate).subject.replaceAll('\n', ', ');
-  } catch {
-    return 'a certificate whose subject cannot be read';
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Raises the CPU priority of the node's session. Linux gives every session an equal share of the processors, and a `nice` value counts only
+ * The CPU priorities of the node's session and threads. Linux gives every session an equal share of the processors, and a `nice` value counts only
  * within one (autogroups, sched(7)). A service has its own session, so its `nice` value alone would not help against other programs.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
-import { getPriority } from 'node:os';
+import { getPriority, setPriority } from 'node:os';
 
 /**
  * Copies a raised process priority to the session, if this process leads the session. Does nothing if the kernel has no autogroups or
@@ -24,4 +24,13 @@ export function raiseSessionPriority(): void {
 function sessionOf(file: string): number {
   const stat = readFileSync(file, 'latin1');
   return Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[3]);
+}
+
+/** Lowers the priority of the calling thread, if that is permitted. @param nice from 1 to 19, the lowest */
+export function lowerThreadPriority(nice: number): void {
+  try {
+    setPriority(0, nice);
+  } catch {
+    // The thread keeps its normal priority.
+  }
 }

@@ -1,11 +1,11 @@
 /** The worker thread that collects file and host facts for the daily report. That takes seconds, and must not delay heartbeats. */
 
-import { setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import type { HostFacts, InstalledFiles } from '../../authority/members/node-report.js';
 import { findPackageRoot } from '../../files/package-root.js';
 import { hostFacts } from './host-facts.js';
 import { installedFiles } from './installed-files.js';
+import { lowerThreadPriority } from '../process/cpu-priority.js';
 
 export interface Installation {
   readonly files: InstalledFiles;
@@ -14,11 +14,7 @@ export interface Installation {
 
 const NICE = 10;
 
-try {
-  setPriority(0, NICE);
-} catch {
-  // Not permitted: the thread keeps its normal priority.
-}
+lowerThreadPriority(NICE);
 parentPort?.postMessage({
   files: installedFiles(findPackageRoot()),
   host: hostFacts(workerData as readonly number[]),

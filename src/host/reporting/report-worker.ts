@@ -1,7 +1,6 @@
 /** The worker thread that renders one report and exits. A PDF takes seconds, and must not delay heartbeats. */
 
 import { once } from 'node:events';
-import { setPriority } from 'node:os';
 import { parentPort, workerData, type MessagePort } from 'node:worker_threads';
 import { decodeReport, reportHash } from '../../report/core/format.js';
 import { csvOf } from '../../report/rendering/csv.js';
@@ -10,6 +9,7 @@ import type { ReportNames } from '../../report/rendering/names.js';
 import { pdfOf } from '../../report/rendering/pdf.js';
 import { reportPage } from '../../report/rendering/report-page.js';
 import type { Language } from '../../base/language.js';
+import { lowerThreadPriority } from '../process/cpu-priority.js';
 
 /** The worker's input. */
 export interface RenderRequest {
@@ -33,11 +33,7 @@ export interface RenderedReport {
 /** A low priority, because rendering is not urgent. */
 const NICE = 10;
 
-try {
-  setPriority(0, NICE);
-} catch {
-  // Not permitted: the thread keeps its normal priority.
-}
+lowerThreadPriority(NICE);
 const node = parentPort as MessagePort;
 const { file, language } = workerData as RenderRequest;
 const [report, hash] = [decodeReport(file), reportHash(file)];

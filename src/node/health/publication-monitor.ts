@@ -3,8 +3,7 @@
  * symptom is that audits never end, because certificates need a published checkpoint.
  */
 
-import type { MonoNs } from '../../time/types.js';
-import { NS_PER_S } from '../../time/types.js';
+import { type MonoNs, NS_PER_S } from '../../time/types.js';
 
 /** Well above the few seconds that a membership change or a restart takes. */
 export const PUBLICATION_TIMEOUT = 30n * NS_PER_S;

@@ -8,8 +8,7 @@ import type { AuthorityEvent } from '../../authority/api.js';
 import { decodeSignedCommand } from '../../authority/commands/node-signature.js';
 import type { ProposeResult, Raft } from '../../raft/driver-api.js';
 import type { Entry } from '../../raft/types.js';
-import type { DurNs, MonoNs, Timers } from '../../time/types.js';
-import { durNs, NS_PER_MS } from '../../time/types.js';
+import { type DurNs, type MonoNs, type Timers, durNs, NS_PER_MS } from '../../time/types.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 
 /** First wait before a refused proposal is tried again; doubled up to RETRY_MAX. */

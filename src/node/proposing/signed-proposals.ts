@@ -12,8 +12,7 @@ import {
   commandToBeSigned,
   batchToBeSigned,
 } from '../../authority/commands/node-signature.js';
-import type { DurNs, MonoNs } from '../../time/types.js';
-import { durNs, NS_PER_MS } from '../../time/types.js';
+import { type DurNs, type MonoNs, durNs, NS_PER_MS } from '../../time/types.js';
 import type { NodeSigner } from '../environment.js';
 import type { AwaitedCommand, CommandResult, Proposals } from './proposals.js';
 

@@ -5,8 +5,7 @@
 
 import { encodeCommand } from '../../authority/commands/commands.js';
 import type { MeasurementFacts } from '../../authority/model.js';
-import type { DurNs, MonoNs } from '../../time/types.js';
-import { NS_PER_S } from '../../time/types.js';
+import { type DurNs, type MonoNs, NS_PER_S } from '../../time/types.js';
 import { hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 

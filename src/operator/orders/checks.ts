@@ -10,6 +10,7 @@ import type { ClusterAccess } from '../connection.js';
 import { checkMembershipOrder } from './membership-checks.js';
 import { fetchLeapStatus } from '../clocks.js';
 import { checkLeapAnnouncement, leapChanges, checkLeapListApproval } from './leap-checks.js';
+import { parseLeapTable } from '../../time/leap-table.js';
 
 /**
  * @param file the order's attached file; null if there is none, or no node has it
@@ -50,7 +51,6 @@ export async function consequencesOf(
       );
     case 'approveLeapTable': {
       if (file === null) return [];
-      const { parseLeapTable } = await import('../../time/leap-table.js');
       const { hash } = parseLeapTable(Buffer.from(file).toString('latin1'), order.source);
       return checkLeapListApproval(hash, await fetchLeapStatus(connected), isForced);
     }

@@ -3,7 +3,7 @@
  * signature is verified, and an approver signs the hash of the statement that was shown.
  */
 
-import type { CborMap } from '../../base/cbor.js';
+import { type CborMap, decode } from '../../base/cbor.js';
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
 import type { Order } from '../../authority/orders/index.js';
@@ -13,6 +13,7 @@ import { RpcError } from '../../wire/rpc-error.js';
 import { CliError, exitCodes } from '../errors.js';
 import { fingerprintOf } from '../answers.js';
 import { commonOf } from '../../authority/records/index.js';
+import { CborReader, isMap } from '../../base/cbor-reader.js';
 
 export interface Proposal {
   readonly leaf: number;
@@ -40,7 +41,6 @@ export async function fetchProposal(connection: Connection, leaf: number): Promi
     );
   const { LogReader } = await import('../log-reader.js');
   const { decodeOrderStatement } = await import('../../authority/orders/index.js');
-  const { CborReader } = await import('../../base/cbor-reader.js');
   const record = new CborReader(map, 'orderProposed');
   const hash = record.optionalBytes('statementHash');
   const statement = hash === undefined ? null : (await new LogReader(connection).body(hash)).body;
@@ -114,8 +114,6 @@ export async function fetchAttachment(connection: Connection, order: Order): Pro
 
 export async function fetchRecord(connection: Connection, leaf: number): Promise<CborMap> {
   const { LogReader } = await import('../log-reader.js');
-  const { decode } = await import('../../base/cbor.js');
-  const { isMap } = await import('../../base/cbor-reader.js');
   const [bytes] = await new LogReader(connection).page(leaf, 1);
   const record = bytes === undefined ? null : decode(bytes);
   if (record !== null && isMap(record)) return record;

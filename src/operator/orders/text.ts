@@ -6,10 +6,11 @@ import { decode, type CborValue } from '../../base/cbor.js';
 import { hexOf } from '../../base/bytes.js';
 import { isMap } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
-import { parseCertificate } from '../../base/x509.js';
 import { dayText } from '../../files/written-day.js';
 import { taiNs } from '../../time/types.js';
 import { formatSpan, utc } from '../time-text.js';
+import { tryParseCertificate } from '../../files/certificate-chain.js';
+import { parseLeapTable } from '../../time/leap-table.js';
 
 export type Fields = readonly (readonly [name: string, value: string])[];
 
@@ -67,26 +68,17 @@ function numberText(value: number | bigint, path: readonly string[]): string {
 /** Keys are shown by their SHA-256, as in `taactl person list` and `client show`. */
 function bytesText(bytes: Uint8Array): string {
   if (bytes.length <= 32) return hexOf(bytes);
-  const certificate = certificateIn(bytes);
+  const certificate = tryParseCertificate(bytes);
   if (certificate === null) return `SHA-256 ${hexOf(sha256(bytes))}`;
   const { spki, notAfter, uris } = certificate;
   const key = `key SHA-256 ${hexOf(sha256(spki))}`;
   return `certificate of ${uris.join(', ') || '-'}, until ${posixLabel(notAfter)}, ${key}`;
 }
 
-function certificateIn(bytes: Uint8Array): ReturnType<typeof parseCertificate> | null {
-  try {
-    return parseCertificate(bytes);
-  } catch {
-    return null;
-  }
-}
-
 /** Describes an order's attached file. */
 export async function fileFields(order: Order, file: Uint8Array): Promise<Fields> {
   const size = ['attached file', `${file.length} bytes, SHA-256 ${hexOf(sha256(file))}`] as const;
   if (order.command === 'approveLeapTable') {
-    const { parseLeapTable } = await import('../../time/leap-table.js');
     const table = parseLeapTable(Buffer.from(file).toString('latin1'), order.source);
     return [size, ['check word', table.hash], ['list ends', posixLabel(Number(table.expiresPosix))]];
   }

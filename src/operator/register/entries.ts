@@ -7,7 +7,7 @@ import { decodeTexts } from '../../register/texts.js';
 import type { RegisterEntry__Output } from '../../wire/gen/taa/v1/RegisterEntry.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { ClusterAccess } from '../connection.js';
-import { CliError, exitCodes, usageError } from '../errors.js';
+import { CliError, exitCodes, usageError, notFoundError } from '../errors.js';
 import { dayText, readDay } from '../../files/written-day.js';
 import { WrittenValueError } from '../../files/written-value.js';
 
@@ -126,9 +126,7 @@ export async function fetchEntry({ connection }: ClusterAccess, number: number):
   await connection.askNewest();
   const [found] = (await connection.call('ListEntries', query)).value.entries.map(entryFromProto);
   if (found?.number === number) return found;
-  throw new CliError(
-    exitCodes.failed,
-    'NOT_FOUND',
+  throw notFoundError(
     `entry ${number} is not open, nor closed within the last 400 days; the audit log has all that ever stood in the register: taactl audit tail`,
   );
 }

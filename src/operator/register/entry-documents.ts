@@ -4,7 +4,7 @@ import type { Document, DocumentMaker } from '../documents.js';
 import { MAX_FILES } from '../../register/entry.js';
 import { encodeTexts, MAX_NOTE, MAX_TITLE, type EntryTexts } from '../../register/texts.js';
 import type { ClusterAccess } from '../connection.js';
-import { usageError, CliError, exitCodes } from '../errors.js';
+import { usageError, CliError, exitCodes, notFoundError } from '../errors.js';
 import { basename } from 'node:path';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { fileKinds, readNamedFile } from '../../files/named-file.js';
@@ -122,5 +122,5 @@ export async function lookUpDocument(
   if (found.length > 1) throw usageError(`${text} may be any of ${found.length} documents; give more digits`);
   if (found[0] !== undefined) return found[0];
   if (wanted.length === 64) return { hash: Buffer.from(wanted, 'hex'), name: '' };
-  throw new CliError(exitCodes.failed, 'NOT_FOUND', `no record names a document ${text}, or it was erased`);
+  throw notFoundError(`no record names a document ${text}, or it was erased`);
 }

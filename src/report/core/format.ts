@@ -7,11 +7,12 @@
  */
 
 import { sha256 } from '../../base/crypto.js';
-import { CborError, encode, type CborInput, type CborLimits, type CborObject } from '../../base/cbor.js';
+import { encode, type CborInput, type CborLimits, type CborObject } from '../../base/cbor.js';
 import { decodeMap, readMap, type CborReader } from '../../base/cbor-reader.js';
 import { durNs, taiNs, type DurNs, type TaiNs } from '../../time/types.js';
-import { formatMonth, parseMonth, type Month } from '../../time/month.js';
+import { formatMonth, type Month } from '../../time/month.js';
 import { bytes, oneOf, text, uint } from '../../verify/order-fields.js';
+import { readMonth } from '../../authority/commands/values.js';
 
 /**
  * Version 2 lists the subscriber's concerns, counts certificates in doubt separately, and counts the time of a stop as a gap. Reports made
@@ -86,14 +87,7 @@ const count = uint();
 const words = text({});
 const digest = bytes({ length: 32 });
 
-const monthField: Field<Month> = {
-  read: (reader, key) => {
-    const month = parseMonth(reader.text(key, { max: 7 }));
-    if (month === null) throw new CborError('outOfRange', key, 'a month like 2026-11 is expected');
-    return month;
-  },
-  write: formatMonth,
-};
+const monthField: Field<Month> = { read: readMonth, write: formatMonth };
 
 type ValueOf<F> = F extends Fields<infer V> ? V : never;
 

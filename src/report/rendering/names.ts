@@ -21,14 +21,6 @@ export interface ReportNames {
   readonly notes: ReadonlyMap<string, string>;
 }
 
-/** The fallback when only the report is available: ids stand in for names. */
-export const withoutNames = ({ cluster, subscriber }: MonthlyReport): ReportNames => ({
-  issuer: cluster,
-  subscriber,
-  devices: new Map(),
-  notes: new Map(),
-});
-
 /** Sanitises the texts: each name becomes one line, and nothing can change the display order of characters. */
 export const safeNames = ({ issuer, subscriber, devices, notes }: ReportNames): ReportNames => ({
   issuer: safeText(issuer),

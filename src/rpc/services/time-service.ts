@@ -5,7 +5,6 @@
 
 import type { ServerDuplexStream } from '@grpc/grpc-js';
 import { clockReason, type ClockReading } from '../../time/types.js';
-import { requestFromProto, responseToProto, timeRequestFromProto, timeToProto } from '../../wire/mapping.js';
 import type { TimeServiceDefinition } from '../../wire/gen/taa/v1/TimeService.js';
 import type { SessionRequest__Output } from '../../wire/gen/taa/v1/SessionRequest.js';
 import type { SessionResponse as ProtoResponse } from '../../wire/gen/taa/v1/SessionResponse.js';
@@ -16,6 +15,12 @@ import { errorOfRefusal, type AuthInterceptor } from '../authorize.js';
 import { failureStatus, requireReadable, unary, type Unreadable } from '../handlers.js';
 import { TokenBucket, type RpcLimits } from '../limits.js';
 import { resetStream } from '../reset-stream.js';
+import {
+  requestFromProto,
+  responseToProto,
+  timeRequestFromProto,
+  timeToProto,
+} from '../../wire/session-mapping.js';
 
 /** @throws RpcError while the clock is in a state in which it serves no time */
 export function requireServable(reading: ClockReading): void {

@@ -4,8 +4,7 @@
  * again under its number, and the lease counts from the first request.
  */
 
-import type { DurNs, MonoNs } from '../../time/types.js';
-import { NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../time/types.js';
+import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../time/types.js';
 import type { AuditPolicyMessage } from '../../wire/messages.js';
 import type { ProbeReading } from './statements.js';
 

@@ -14,8 +14,12 @@ import { trustOfGenesis } from '../../verify/certificate/bundle.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { historyOf, laterMembers, readHistory, settledPart } from '../../verify/members/member-history.js';
 import type { MembershipStep } from '../../verify/members/membership-chain.js';
-import { MAX_MEMBERS, memberOf, membershipOfGenesis } from '../../verify/members/membership.js';
-import type { Membership } from '../../verify/members/membership.js';
+import {
+  MAX_MEMBERS,
+  memberOf,
+  membershipOfGenesis,
+  type Membership,
+} from '../../verify/members/membership.js';
 import { trustedRoots, verifyDistrustProof } from '../../verify/roots.js';
 import type { NodeAddress } from '../../wire/messages.js';
 

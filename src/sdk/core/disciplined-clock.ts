@@ -12,14 +12,22 @@
  * between the two times.
  */
 
-import { builtinLeapTable, nextLeap, taiMinusUtcAt } from '../../time/leap-table.js';
-import type { LeapTable } from '../../time/leap-table.js';
-import type { DurNs, LeapState, MonoNs, TaiInterval, TaiNs } from '../../time/types.js';
-import { NS_PER_MS, NS_PER_S, clockReason, durNs, taiNs } from '../../time/types.js';
+import { builtinLeapTable, nextLeap, taiMinusUtcAt, type LeapTable } from '../../time/leap-table.js';
+import {
+  type DurNs,
+  type LeapState,
+  type MonoNs,
+  type TaiInterval,
+  type TaiNs,
+  NS_PER_MS,
+  NS_PER_S,
+  clockReason,
+  durNs,
+  taiNs,
+} from '../../time/types.js';
 import { nextPossibleLeap } from '../../time/utc-label.js';
 import type { TimeMessage } from '../../wire/messages.js';
-import { TimeBound } from './time-bound.js';
-import type { ExchangeResult } from './time-bound.js';
+import { TimeBound, type ExchangeResult } from './time-bound.js';
 
 /** Distributed time. Instants are nanoseconds since 1970-01-01T00:00:00 TAI. */
 export type ServedTime =

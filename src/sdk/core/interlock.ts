@@ -6,8 +6,7 @@
  * clock from when the audit was requested, so a slow response makes it shorter, never longer.
  */
 
-import type { DurNs, MonoNs } from '../../time/types.js';
-import { NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../time/types.js';
+import { type DurNs, type MonoNs, NS_PER_MS, NS_PER_S, durNs, monoNs } from '../../time/types.js';
 
 /** Why the interlock is closed. The names are stable: alarms depend on them. */
 export type ClosedCode =

@@ -3,8 +3,7 @@
  * connection while another program uses the store.
  */
 
-import type { DurNs, MonoNs } from '../../time/types.js';
-import { NS_PER_S, durNs } from '../../time/types.js';
+import { type DurNs, type MonoNs, NS_PER_S, durNs } from '../../time/types.js';
 import type {
   AuditPolicyMessage,
   SessionRequest,

@@ -4,8 +4,7 @@
  * session needs a commit and therefore a quorum.
  */
 
-import type { DurNs, MonoNs } from '../../time/types.js';
-import { NS_PER_S, durNs, monoNs } from '../../time/types.js';
+import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '../../time/types.js';
 import type { ErrorReason } from '../../wire/reasons.js';
 import type { Endpoints } from './endpoints.js';
 

@@ -3,8 +3,7 @@
  * interlock closes at once, however long its lease still runs.
  */
 
-import type { DurNs, MonoNs } from '../../time/types.js';
-import { NS_PER_MS } from '../../time/types.js';
+import { type DurNs, type MonoNs, NS_PER_MS } from '../../time/types.js';
 import type { AuditSchedule } from './audit-schedule.js';
 import type { DisciplinedClock } from './disciplined-clock.js';
 import type { ClientPorts } from './events.js';

@@ -3,8 +3,7 @@
  * without evidence on disk.
  */
 
-import type { DurNs, MonoNs } from '../../time/types.js';
-import { NS_PER_S, durNs, monoNs } from '../../time/types.js';
+import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '../../time/types.js';
 import type { OutcomeMessage } from '../../wire/messages.js';
 import type { RequestedAudit } from './audit-schedule.js';
 import { CertificateQueue } from './certificate-queue.js';

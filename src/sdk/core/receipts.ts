@@ -7,8 +7,11 @@
 import { equalBytes } from '../../base/bytes.js';
 import { isMap } from '../../base/cbor-reader.js';
 import { decode } from '../../base/cbor.js';
-import { verifyCertificateBundle } from '../../verify/certificate/bundle.js';
-import type { BundleTrust, VerifiedBundle } from '../../verify/certificate/bundle.js';
+import {
+  verifyCertificateBundle,
+  type BundleTrust,
+  type VerifiedBundle,
+} from '../../verify/certificate/bundle.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import type { TimeAuditStatement } from '../../verify/certificate/statement.js';
 import type { ReceiptClaim, VerifiedCertificate } from './events.js';

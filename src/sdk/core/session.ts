@@ -11,8 +11,7 @@
  * before it is stored, and is acknowledged only once it is stored. A pass opens the interlock only once its receipt is verified and stored.
  */
 
-import type { DurNs, MonoNs } from '../../time/types.js';
-import { clockReason } from '../../time/types.js';
+import { type DurNs, type MonoNs, clockReason } from '../../time/types.js';
 import type { SessionResponse } from '../../wire/messages.js';
 import { AuditSchedule } from './audit-schedule.js';
 import { AuditExchange } from './audit-exchange.js';
@@ -20,10 +19,15 @@ import type { DisciplinedClock } from './disciplined-clock.js';
 import { Effects } from './effects.js';
 import { Endpoints } from './endpoints.js';
 import type { ClientEffect, ClientEvent, ClientPorts, LinkFailure, OwnReading } from './events.js';
-import { Interlock, storeInUse } from './interlock.js';
-import type { InterlockStatus, LocalClocks, Permission, StoredStop } from './interlock.js';
-import { NodeLink } from './node-link.js';
-import type { LiveSession } from './node-link.js';
+import {
+  Interlock,
+  storeInUse,
+  type InterlockStatus,
+  type LocalClocks,
+  type Permission,
+  type StoredStop,
+} from './interlock.js';
+import { NodeLink, type LiveSession } from './node-link.js';
 import { OwnClockCheck } from './own-clock-check.js';
 import { PassEvidence } from './pass-evidence.js';
 import { stopStatement } from './statements.js';

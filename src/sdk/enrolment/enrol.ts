@@ -4,11 +4,14 @@ import { existsSync } from 'node:fs';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { posixLabel } from '../../base/calendar.js';
 import { nodeVerifier } from '../../base/crypto.js';
-import { CertificateError, checkChain, parseCertificate } from '../../base/x509.js';
-import type { Certificate } from '../../base/x509.js';
+import { CertificateError, checkChain, parseCertificate, type Certificate } from '../../base/x509.js';
 import { ownChain } from '../../files/certificate-chain.js';
-import { EnrolmentFileError, formatEnrolment, parseEnrolment } from '../../files/enrolment-file.js';
-import type { EnrolmentFile } from '../../files/enrolment-file.js';
+import {
+  EnrolmentFileError,
+  formatEnrolment,
+  parseEnrolment,
+  type EnrolmentFile,
+} from '../../files/enrolment-file.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { SdkError, type SdkErrorCode } from '../errors.js';
 import { checkOptions, openGenesis, type ConnectOptions, type Endpoint } from '../options.js';

@@ -84,24 +84,20 @@ export interface OpenOptions {
   readonly createIfMissing: boolean;
 }
 
-export interface KeyValueStore {
+export interface KeyValueStore extends Pick<
+  Engine,
+  'batch' | 'flush' | 'get' | 'iterate' | 'compact' | 'retire'
+> {
   readonly engine: EngineName;
   /** What the engine knows to have lost; null: nothing. */
   readonly loss: DataLoss | null;
   /** The first place that the disk could not read, for which zeros were returned; null: none so far. */
   readonly unreadable: string | null;
   settleLoss(): Promise<void>;
-  batch(operations: readonly Operation[], sync: boolean): Promise<void>;
-  flush(marker: Operation): Promise<void>;
-  get(key: Uint8Array): Promise<Uint8Array | undefined>;
   /** The values in the order of the keys. */
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]>;
-  iterate(options: IterateOptions, visit: KeyValueVisitor): Promise<void>;
   /** Removes a range. Not atomic and not durable until the next synced batch; slow (tombstones), so never on a hot path. */
   clear(range: KeyRange): Promise<void>;
-  compact(range: Required<KeyRange>): Promise<void>;
-  /** See `Engine.retire`. */
-  retire?(): void;
   /**
    * Waits for pending work; a second call returns the same promise. After a failed write it may never resolve: RocksDB
    * can wait for ever for a flush that a full disk has refused (DBImpl::CloseHelper). `closeAllStores` has a limit.

@@ -15,9 +15,9 @@ import {
   layoutOf,
   ledgerDatabases,
   readIdentity,
-  readVersion,
   type DirectoryIdentity,
   type DirectoryLayout,
+  requireComplete,
 } from '../directory-files.js';
 import { explainLockFailure, requireOwnership } from '../directory-lock.js';
 import { engineAt, type DiskEngine } from '../engines/engine.js';
@@ -66,13 +66,10 @@ export async function moveLedger(
   progress: (progress: MoveProgress) => void,
 ): Promise<MoveResult> {
   const layout = layoutOf(path);
-  if ((await readVersion(layout)) !== 'complete') {
-    throw new StoreError(
-      'DIRECTORY_NOT_FOUND',
-      `${path} is not a complete data directory`,
-      'Correct `dataDirectory` in the configuration; a node that has never run has nothing to move',
-    );
-  }
+  await requireComplete(
+    layout,
+    'Correct `dataDirectory` in the configuration; a node that has never run has nothing to move',
+  );
   const identity = await readIdentity(layout);
   await requireOwnership(layout);
   const lock = await explainLockFailure(layout, openKeyValueStore(await engineAt(to, layout.lock)));

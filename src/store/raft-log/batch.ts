@@ -12,8 +12,8 @@ import {
   HARD_STATE_KEY,
   OUTLINE_KEY,
   type LogEnd,
-  type TermRun,
 } from './outline.js';
+import type { TermRun } from '../../raft/core/log.js';
 
 /** Payload bytes after which a batch continues in a further block, so that reading one entry reads at most about this. */
 const BLOCK_PAYLOAD_BYTES = 1 << 20;

@@ -17,6 +17,7 @@ import { LogDamagedError, StoreError, messageOf } from '../errors.js';
 import type { KeyValueStore } from '../engines/kv.js';
 import { decodeBlock, writeUint53, type Block } from './block.js';
 import { seal, unseal } from '../sealed-value.js';
+import type { TermRun } from '../../raft/core/log.js';
 
 export const WALKED_BYTES = 12 << 20;
 
@@ -35,11 +36,6 @@ export function blockKey(index: number): Uint8Array {
 
 /** Sorts after every block key. */
 export const BLOCKS_END: Uint8Array = Uint8Array.of(BLOCK_PREFIX + 1);
-
-export interface TermRun {
-  readonly firstIndex: LogIndex;
-  readonly term: Term;
-}
 
 /** A place where a walk may begin: a block starts here, and this is the hash of the one before it. */
 export interface Boundary {

@@ -8,8 +8,14 @@
  * 4. `done` is called. The guard's last index follows within 100 ms.
  */
 
-import { requireBelowLast, requireContiguous } from '../../raft/storage.js';
-import type { LogBase, LogBatch, StoredLog, RaftLogStore } from '../../raft/storage.js';
+import {
+  requireBelowLast,
+  requireContiguous,
+  type LogBase,
+  type LogBatch,
+  type StoredLog,
+  type RaftLogStore,
+} from '../../raft/storage.js';
 import type { Entry, HardState, LogIndex, Term } from '../../raft/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { deliver } from '../promisify.js';

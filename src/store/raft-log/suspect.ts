@@ -34,11 +34,11 @@ import {
   mapLogErrors,
   readHardState,
   readRecord,
-  type TermRun,
 } from './outline.js';
 import { readMarker, type LogMarker } from './trim.js';
 import { openRaftLog, type OpenRaftLog } from './raft-log.js';
 import { seal } from '../sealed-value.js';
+import type { TermRun } from '../../raft/core/log.js';
 
 export const REPAIR_KEY: Uint8Array = Uint8Array.of(0x52); // R
 

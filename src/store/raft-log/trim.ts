@@ -17,8 +17,9 @@ import { equalBytes } from '../../base/bytes.js';
 import { encode } from '../../base/cbor.js';
 import { ALL_KEYS, type KeyValueStore } from '../engines/kv.js';
 import { NO_HASH } from './block.js';
-import { blockHolding, blockKey, logHoleError, readRecord, type Boundary, type TermRun } from './outline.js';
+import { blockHolding, blockKey, logHoleError, readRecord, type Boundary } from './outline.js';
 import { seal } from '../sealed-value.js';
+import type { TermRun } from '../../raft/core/log.js';
 
 export const MARKER_KEY: Uint8Array = Uint8Array.of(0x46); // F
 

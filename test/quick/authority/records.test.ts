@@ -1,13 +1,7 @@
 /** Records: what every leaf says, what is recorded at all and for how long, and bulk appends in the laboratory. */
 
 import test from 'ava';
-import {
-  encodeLabItems,
-  encodeRecord,
-  labRandom,
-  leafRandom,
-  recordCatalogue,
-} from '../../../src/authority/records.js';
+import { encodeLabItems, encodeRecord, leafRandom, recordCatalogue } from '../../../src/authority/records.js';
 import { taiNs } from '../../../src/time/types.js';
 import { hex, Random, text } from '../../support/verify/random.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
@@ -73,6 +67,14 @@ test('the first leaf names the genesis that the cluster was born from', (t) => {
   t.is(record.get('type'), 'genesis');
   t.deepEqual(record.get('genesis'), genesisHash(genesisDocument(genesisOf())));
 });
+
+/** The first 16 bytes of the digest, with the position XORed into the last four. */
+function labRandom(digest: Uint8Array, position: number): Uint8Array {
+  const random = Uint8Array.from(digest.subarray(0, 16));
+  const view = new DataView(random.buffer);
+  view.setUint32(12, view.getUint32(12) ^ position);
+  return random;
+}
 
 test('laboratory items: the fast encoder makes the bytes of the ordinary one', (t) => {
   const random = new Random(11);

@@ -8,7 +8,6 @@ import {
   DerError,
   DerReader,
   Tag,
-  decodeInteger,
   decodeOid,
   encode,
   integer,
@@ -48,7 +47,7 @@ test('integers are two’s complement in the fewest octets', (t) => {
   for (let i = 0; i < runs(2000); i += 1) {
     const magnitude = BigInt(`0x${hex(random.bytes(1 + random.below(30)))}`);
     const value = random.below(2) === 0 ? magnitude : -magnitude;
-    t.is(decodeInteger(content(integer(value))), value);
+    t.is(new DerReader(integer(value)).integer(), value);
   }
 });
 

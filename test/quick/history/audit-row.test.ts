@@ -1,8 +1,9 @@
 import test from 'ava';
-import { instantOf, reasonOf, resultOf, rowsFrom, type AuditRow } from '../../../src/history/audit-row.js';
+import { instantOf, reasonOf, resultOf, type AuditRow } from '../../../src/history/audit-row.js';
 import { CborError, encode } from '../../../src/base/cbor.js';
 import { MS, S } from '../../support/authority/cluster.js';
 import { AuditedDevice, LEASE } from '../../support/verify/audited-device.js';
+import { rowsFrom } from '../../support/history/rows.js';
 
 const leavesOf = (device: AuditedDevice) => device.cluster.leaves.map((leaf, index) => ({ index, leaf }));
 

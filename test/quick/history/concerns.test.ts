@@ -1,7 +1,7 @@
 /** Every kind of concern reaches the subscriber's notices, its console and the first page of its monthly report, and nobody else's. */
 
 import test from 'ava';
-import { concernKinds, concernsOfNotice, type ConcernKind } from '../../../src/authority/concerns/table.js';
+import { concernKinds, type ConcernKind } from '../../../src/authority/concerns/table.js';
 import { concernTitle, kindTitle } from '../../../src/authority/concerns/titles.js';
 import { noticeKinds } from '../../../src/authority/subscribers/notice-kinds.js';
 import { languages } from '../../../src/authority/subscribers/details.js';
@@ -11,7 +11,6 @@ import { ConcernLog, concernRecordTypes } from '../../../src/history/concerns/co
 import { SubscriberIndex } from '../../../src/host/backends/subscriber-index.js';
 import { messageOf } from '../../../src/notices/index.js';
 import { readNoticeRecord, valuesOf } from '../../../src/notices/values.js';
-import { withoutNames } from '../../../src/report/rendering/names.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
@@ -21,6 +20,8 @@ import { keyOf, type Step } from '../../support/authority/cluster.js';
 import { closing, incident, recover, releasing, unitStolen } from '../../support/report/concern-stories.js';
 import { at, MonthLog } from '../../support/report/month-log.js';
 import { fakeHistory } from '../../support/history/fake-history.js';
+import { concernsOfNotice } from '../../support/report/concerns-of-notices.js';
+import { withoutNames } from '../../support/report/example.js';
 
 function twoSubscribers(version = 7) {
   const log = new MonthLog('2026-06-01', version);

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { instantOf, resultOf, rowsFrom, type AuditRow } from '../../../src/history/audit-row.js';
+import { instantOf, resultOf, type AuditRow } from '../../../src/history/audit-row.js';
 import { queryAudits, type AuditQuery } from '../../../src/history/past-audits.js';
 import { readSegmentOutline, StoredSegment } from '../../../src/history/stored-segment.js';
 import { SegmentBuilder, type Segment } from '../../../src/history/segment.js';
@@ -11,6 +11,7 @@ import { comparison } from '../../support/authority/confirmation-story.js';
 import { recover, releasing } from '../../support/report/concern-stories.js';
 import { MonthLog } from '../../support/report/month-log.js';
 import { AuditedDevice } from '../../support/verify/audited-device.js';
+import { rowsFrom } from '../../support/history/rows.js';
 
 const ALL: Omit<AuditQuery, 'device'> = {
   period: { from: 0n, to: 1n << 62n },

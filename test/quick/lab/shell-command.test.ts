@@ -4,8 +4,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { shellCommand, shellWord } from '../../../src/lab/shell-command.js';
+import { shellCommand } from '../../../src/lab/shell-command.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { shellQuote } from '../../../src/pki/foreign-files.js';
 
 test('a path with a blank was two words for the shell', (t) => {
   for (const text of [
@@ -15,8 +16,8 @@ test('a path with a blank was two words for the shell', (t) => {
     "it's $HOME `x`",
     '',
   ])
-    t.is(execFileSync('sh', ['-c', `printf %s ${shellWord(text)}`], { encoding: 'utf8' }), text);
-  t.is(shellWord('tokyo=127.0.0.1:7403,osaka=127.0.0.1:7407'), 'tokyo=127.0.0.1:7403,osaka=127.0.0.1:7407');
+    t.is(execFileSync('sh', ['-c', `printf %s ${shellQuote(text)}`], { encoding: 'utf8' }), text);
+  t.is(shellQuote('tokyo=127.0.0.1:7403,osaka=127.0.0.1:7407'), 'tokyo=127.0.0.1:7403,osaka=127.0.0.1:7407');
 });
 
 test('a program is called by its name where that leads to it, by npx in its project, else by its path', (t) => {

@@ -21,7 +21,6 @@ import {
   secureContextOptions,
   type TlsMaterial,
 } from '../../../src/pki/tls.js';
-import { requireAllowedSession } from '../../../src/base/allow-list.js';
 import { peerOf, PeerRefusedError } from '../../../src/verify/peer.js';
 import { clusterId, nowSeconds, testCluster } from '../../support/pki/material.js';
 
@@ -88,9 +87,6 @@ test('two ends that follow the profile meet in TLS 1.3 with AES-GCM', async (t) 
   const { error, session } = await handshake(ours(node), ours(client));
   t.is(error, null);
   t.deepEqual(session, { version: 'TLSv1.3', cipherSuite: 'TLS_AES_256_GCM_SHA384' });
-  t.notThrows(() => {
-    if (session) requireAllowedSession(session);
-  });
 });
 
 test('P-384 and AES-128 are allowed too', async (t) => {

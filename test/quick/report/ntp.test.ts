@@ -6,12 +6,12 @@ import { decodeReport } from '../../../src/report/core/format.js';
 import { ReportDeriver } from '../../../src/report/derive.js';
 import { csvOf } from '../../../src/report/rendering/csv.js';
 import { htmlOf } from '../../../src/report/rendering/html.js';
-import { withoutNames } from '../../../src/report/rendering/names.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
 import { parseMonth } from '../../../src/time/month.js';
 import { durNs } from '../../../src/time/types.js';
 import { MS, typesOf, type Step } from '../../support/authority/cluster.js';
 import { at, MonthLog } from '../../support/report/month-log.js';
+import { withoutNames } from '../../support/report/example.js';
 
 const summary = (device: string, day: string, responses: number, boundMs = 2n): NtpSummary => ({
   device,

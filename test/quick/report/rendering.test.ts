@@ -7,12 +7,11 @@ import { csvOf } from '../../../src/report/rendering/csv.js';
 import { msText } from '../../../src/report/rendering/figures.js';
 import { fontWarning, missingInFont, printable } from '../../../src/report/rendering/font.js';
 import { htmlOf } from '../../../src/report/rendering/html.js';
-import { withoutNames } from '../../../src/report/rendering/names.js';
 import { textOf } from '../../../src/report/rendering/page.js';
 import { pdfOf } from '../../../src/report/rendering/pdf.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
 import { durNs } from '../../../src/time/types.js';
-import { awkward, exampleReport, isSha256 } from '../../support/report/example.js';
+import { withoutNames, awkward, exampleReport, isSha256 } from '../../support/report/example.js';
 import type { Language } from '../../../src/base/language.js';
 
 const example = exampleReport();

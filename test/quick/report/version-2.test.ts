@@ -6,7 +6,6 @@ import { reportTasks } from '../../../src/node/report-schedule.js';
 import { decodeReport, encodeReport } from '../../../src/report/core/format.js';
 import { csvOf } from '../../../src/report/rendering/csv.js';
 import { htmlOf } from '../../../src/report/rendering/html.js';
-import { withoutNames } from '../../../src/report/rendering/names.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
 import { formatMonth } from '../../../src/time/month.js';
 import { taiNs } from '../../../src/time/types.js';
@@ -21,7 +20,7 @@ import {
   releasing,
   unitStolen,
 } from '../../support/report/concern-stories.js';
-import { exampleReport } from '../../support/report/example.js';
+import { withoutNames, exampleReport } from '../../support/report/example.js';
 import { at, MonthLog } from '../../support/report/month-log.js';
 
 const HOUR = 3_600n * S;

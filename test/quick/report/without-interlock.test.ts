@@ -5,11 +5,11 @@ import { durNs } from '../../../src/time/types.js';
 import { decodeReport } from '../../../src/report/core/format.js';
 import { csvOf } from '../../../src/report/rendering/csv.js';
 import { htmlOf } from '../../../src/report/rendering/html.js';
-import { withoutNames } from '../../../src/report/rendering/names.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
 import { MS } from '../../support/authority/cluster.js';
 import { MonthLog } from '../../support/report/month-log.js';
 import { TokenStory } from '../../support/verify/token-audit-stories.js';
+import { withoutNames } from '../../support/report/example.js';
 
 test('a report marks a TSA without interlock, and names the outcomes of its audits', async (t) => {
   const { tsa } = new TokenStory((story) => story.tsa.fail('TSA_WRONG_SIGNER')).passAgain();

@@ -5,11 +5,12 @@ import { durNs, taiNs } from '../../../src/time/types.js';
 import type { GetTimeResponse__Output } from '../../../src/wire/gen/taa/v1/GetTimeResponse.js';
 import type { SessionRequest as ProtoRequest } from '../../../src/wire/gen/taa/v1/SessionRequest.js';
 import type { SessionResponse__Output } from '../../../src/wire/gen/taa/v1/SessionResponse.js';
-import { requestToProto, responseFromProto, timeFromProto } from '../../../src/wire/mapping.js';
 import type { SessionResponse } from '../../../src/wire/messages.js';
 import type { Clients } from '../../../src/wire/clients.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { answerOf, clusterId, endOf, policy, startFake, until } from '../../support/rpc/fake-node.js';
+import { requestToProto, responseFromProto } from '../../../src/wire/session-mapping.js';
+import { timeFromProto } from '../../support/wire/time-answer.js';
 
 const hello = {
   kind: 'hello',

@@ -6,7 +6,6 @@ import {
   allowList,
   isAllowed,
   requireAllowed,
-  requireAllowedSession,
 } from '../../../src/base/allow-list.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { DerError, Tag, bitString, encode, oid, sequence } from '../../../src/base/der.js';
@@ -80,26 +79,6 @@ test('an algorithm is allowed for its use only', (t) => {
       instanceOf: AlgorithmNotAllowedError,
       message: /use one of/,
     });
-  }
-});
-
-test('a finished handshake is judged by version, suite and group', (t) => {
-  const good = { version: 'TLSv1.3', cipherSuite: 'TLS_AES_256_GCM_SHA384', group: 'prime256v1' };
-  t.notThrows(() => {
-    requireAllowedSession(good);
-  });
-  for (const change of [
-    { version: 'TLSv1.2' },
-    { version: null },
-    { cipherSuite: 'TLS_CHACHA20_POLY1305_SHA256' },
-    { group: 'X25519' },
-  ]) {
-    t.throws(
-      () => {
-        requireAllowedSession({ ...good, ...change });
-      },
-      { code: 'ALGORITHM_NOT_ALLOWED' },
-    );
   }
 });
 

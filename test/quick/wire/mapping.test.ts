@@ -4,16 +4,6 @@ import test from 'ava';
 import { clockStates, durNs, leapStates, taiNs } from '../../../src/time/types.js';
 import { serviceDefinition } from '../../../src/wire/descriptor.js';
 import { MalformedMessage } from '../../../src/wire/malformed.js';
-import {
-  requestFromProto,
-  requestToProto,
-  responseFromProto,
-  responseToProto,
-  timeFromProto,
-  timeRequestFromProto,
-  timeRequestToProto,
-  timeToProto,
-} from '../../../src/wire/mapping.js';
 import type {
   InstantMessage,
   SessionRequest,
@@ -21,6 +11,16 @@ import type {
   TimeMessage,
 } from '../../../src/wire/messages.js';
 import { Random } from '../../support/verify/random.js';
+import {
+  requestFromProto,
+  requestToProto,
+  responseFromProto,
+  responseToProto,
+  timeRequestFromProto,
+  timeRequestToProto,
+  timeToProto,
+} from '../../../src/wire/session-mapping.js';
+import { timeFromProto } from '../../support/wire/time-answer.js';
 
 const { Session, GetTime } = serviceDefinition('taa.v1.TimeService');
 

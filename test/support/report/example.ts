@@ -6,6 +6,7 @@ import type { DerivedReport } from '../../../src/report/derive.js';
 import type { ReportNames } from '../../../src/report/rendering/names.js';
 import { Random } from '../verify/random.js';
 import { MonthLog } from './month-log.js';
+import type { MonthlyReport } from '../../../src/report/core/format.js';
 
 const two = (value: number): string => value.toString().padStart(2, '0');
 
@@ -61,3 +62,11 @@ export async function exampleReport(): Promise<Example> {
 /** As anybody would compute it. */
 export const isSha256 = (hash: Uint8Array, file: Uint8Array): boolean =>
   equalBytes(hash, createHash('sha256').update(file).digest()) && hexOf(hash).length === 64;
+
+/** Ids stand in for names. */
+export const withoutNames = ({ cluster, subscriber }: MonthlyReport): ReportNames => ({
+  issuer: cluster,
+  subscriber,
+  devices: new Map(),
+  notes: new Map(),
+});

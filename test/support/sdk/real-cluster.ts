@@ -11,12 +11,17 @@ import type { TlsMaterial } from '../../../src/pki/tls.js';
 import type { Caller, SessionHost } from '../../../src/rpc/backend.js';
 import type { SessionPeer } from '../../../src/node/node-api.js';
 import { createPeerNetwork } from '../../../src/rpc/peers/peers.js';
-import { startServers } from '../../../src/rpc/server.js';
-import type { RunningServers } from '../../../src/rpc/server.js';
+import { startServers, type RunningServers } from '../../../src/rpc/server.js';
 import type { ConnectOptions } from '../../../src/sdk/index.js';
-import { builtinLeapTable, formatUtc, taiFromPosixNs, taiMinusUtcAt } from '../../../src/time/index.js';
-import { NS_PER_MS, NS_PER_S, durNs, monoNs, taiNs } from '../../../src/time/types.js';
-import type { ClockReading, TaiNs } from '../../../src/time/types.js';
+import {
+  NS_PER_MS,
+  NS_PER_S,
+  durNs,
+  monoNs,
+  taiNs,
+  type ClockReading,
+  type TaiNs,
+} from '../../../src/time/types.js';
 import { trustOfGenesis } from '../../../src/verify/certificate/bundle.js';
 import { decode, encode } from '../../../src/base/cbor.js';
 import { isMap } from '../../../src/base/cbor-reader.js';
@@ -41,6 +46,8 @@ import { fakeNode, unobserved } from '../rpc/fake-node.js';
 import { born, clusterId, genesisFixture, signGenesis } from '../verify/genesis-fixture.js';
 import { statement as template } from '../verify/statement-fixture.js';
 import { directoryFor } from '../directory-for.js';
+import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../../../src/time/leap-table.js';
+import { formatUtc } from '../../../src/time/utc-label.js';
 
 const policy = {
   limit: durNs(500n * NS_PER_MS),

@@ -3,17 +3,14 @@
  * Everything that a process touches belongs to one life; after its death nothing of it has an effect.
  */
 import type { TransitionEvent } from '../../../src/clock/core/events.js';
-import { NodeCore } from '../../../src/node/node.js';
-import type { NodeCoreHooks } from '../../../src/node/node.js';
+import { NodeCore, type NodeCoreHooks } from '../../../src/node/node.js';
 import { MemberEmptiedError } from '../../../src/node/membership/reconciler.js';
 import type { Environment, NodeSigner, SuspectLog } from '../../../src/node/environment.js';
-import { StorageFailure } from '../../../src/raft/errors.js';
 import type { Raft, RaftLimits, TimingProfile } from '../../../src/raft/driver-api.js';
 import { durNs, type DurNs } from '../../../src/time/types.js';
 import type { NodeId } from '../../../src/raft/types.js';
 import type { Genesis } from '../../../src/verify/genesis.js';
-import type { Host } from './environment/clock.js';
-import { SimulatedClock } from './environment/clock.js';
+import { type Host, SimulatedClock } from './environment/clock.js';
 import type { CrashPoint } from './description.js';
 import { DiskFault, SimulatedDisk } from './environment/disk.js';
 import type { Invariants } from './checks/invariants.js';
@@ -22,13 +19,13 @@ import type { SimulatedNetwork } from './environment/network.js';
 import type { PeerDatagrams } from './environment/peer-datagrams.js';
 import { onHsm, type HsmDescription } from './environment/hsm.js';
 import type { Prng } from './prng.js';
-import type { Life, Scheduler } from './scheduler.js';
-import { newLife } from './scheduler.js';
+import { type Life, type Scheduler, newLife } from './scheduler.js';
 import { simulatedSign, simulatedStatements, simulatedVerifier } from './environment/signatures.js';
 import { MS } from './units.js';
 import { demand, Violation } from './violation.js';
 import type { TokenInvariants } from './token-audits/invariants.js';
 import type { SimulatedTokenTsa } from './token-audits/tsa.js';
+import { StorageFailure } from '../../../src/raft/storage.js';
 
 /** Deliberate defects for negative controls. Nothing that ships reads these. */
 export interface NodeMutation {

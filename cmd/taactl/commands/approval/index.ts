@@ -18,16 +18,12 @@ import {
   inspectedOrderFields,
 } from '../../../../src/operator/orders/votes.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { CliError, exitCodes } from '../../../../src/operator/errors.js';
+import { notFoundError } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
-import { flag, requiredString, optionalString } from '../../../shared/options.js';
+import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
 import { missingSignatures, waitsUntilText } from '../../../../src/operator/orders/waiting.js';
 
-const order = {
-  type: 'number',
-  demandOption: true,
-  describe: 'number of the order (taactl approval list)',
-} as const;
+const order = requiredNumber('number of the order (taactl approval list)');
 
 const waitingOrders = async ({ connection }: ClusterAccess): Promise<readonly WaitingOrder__Output[]> => {
   await connection.askNewest();
@@ -124,12 +120,7 @@ const nextOf = (
       ];
 
 async function save(path: string, file: Uint8Array | null): Promise<void> {
-  if (file === null)
-    throw new CliError(
-      exitCodes.failed,
-      'NOT_FOUND',
-      'no file is attached to this order, or no node shows it',
-    );
+  if (file === null) throw notFoundError('no file is attached to this order, or no node shows it');
   const { writeTogether } = await import('../../../../src/operator/new-files.js');
   writeTogether([{ file: path, contents: file }]);
 }

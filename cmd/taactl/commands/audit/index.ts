@@ -21,9 +21,16 @@ import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { command, group } from '../../cli/options.js';
 import { lookUpDevice, selectDevice } from '../../../../src/operator/device-lookup.js';
 import { periodOf, periodOptions, type PeriodFlags } from '../../cli/period.js';
-import { wholeNumber, CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import {
+  wholeNumber,
+  CliError,
+  exitCodes,
+  usageError,
+  notFoundError,
+} from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
-import { flag, optionalString } from '../../../shared/options.js';
+import { flag, optionalString, requiredNumber } from '../../../shared/options.js';
+import { proveLeaf } from '../../../../src/auditor/evidence/leaf-proof.js';
 
 /** A leaf, raw and decoded. */
 interface DecodedRecord {
@@ -274,7 +281,7 @@ const get = command(
   'show one record with all its fields',
   (sub) =>
     sub
-      .positional('leaf', { type: 'number', demandOption: true, describe: 'leaf index, from 0' })
+      .positional('leaf', requiredNumber('leaf index, from 0'))
       .option('raw', optionalString('write the leaf as stored (CBOR) to this file'))
       .option(
         'body',
@@ -297,8 +304,7 @@ const get = command(
       if (flags.raw !== undefined) writeFileSync(flags.raw, record.leaf);
       if (flags.body !== undefined) {
         const hashes = bodyFields.map((field) => textOf(record.view, field)).filter((hash) => hash !== '');
-        if (hashes.length === 0)
-          throw new CliError(exitCodes.failed, 'NOT_FOUND', `leaf ${index} names no body`);
+        if (hashes.length === 0) throw notFoundError(`leaf ${index} names no body`);
         for (const [i, hash] of hashes.entries()) {
           const { body } = await reader.body(Buffer.from(hash, 'hex'));
           // A body may hold personal data, so an existing file, which others might read, is replaced instead of written to.
@@ -323,14 +329,13 @@ const prove = command(
   'print a C2SP tlog-proof that a record is in the published log',
   (sub) =>
     sub
-      .positional('leaf', { type: 'number', demandOption: true, describe: 'leaf index, from 0' })
+      .positional('leaf', requiredNumber('leaf index, from 0'))
       .option('raw', optionalString('write the proven leaf as stored (CBOR) to this file'))
       .option('data-dir', dataDir),
   async (flags, session) => {
     const index = wholeNumber('LEAF', flags.leaf, 0);
     const { genesis } = resolveFlags(flags, session);
     await withLog(flags, session, async (log) => {
-      const { proveLeaf } = await import('../../../../src/auditor/evidence/leaf-proof.js');
       const trusted = genesis === undefined ? null : readGenesisFile(genesis).genesis;
       const proven = await proveLeaf(log, index, trusted);
       if (flags.raw !== undefined) writeFileSync(flags.raw, proven.leaf);

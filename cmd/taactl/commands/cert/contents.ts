@@ -23,8 +23,8 @@ import { jsonOf } from '../../cli/answers.js';
 import { withFormatErrors, readEvidenceFile, decodeAuditCertificate } from './files.js';
 import { auditText, doubtJson, type Fields } from './moment-text.js';
 import type { Json } from '../../../shared/output/output.js';
-import { subjectOf } from '../../../../src/operator/units.js';
 import { commonOf } from '../../../../src/authority/records/index.js';
+import { subjectOf } from '../../../../src/files/certificate-chain.js';
 
 interface Contents {
   readonly document: Readonly<Record<string, Json>>;

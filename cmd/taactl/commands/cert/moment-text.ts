@@ -21,7 +21,7 @@ import type { Json } from '../../../shared/output/output.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { formatNs } from '../../../../src/time/duration-text.js';
-import { subjectOf } from '../../../../src/operator/units.js';
+import { subjectOf } from '../../../../src/files/certificate-chain.js';
 
 export type Fields = readonly (readonly [name: string, value: string])[];
 

@@ -13,8 +13,14 @@ import { flag, optionalString, requiredString } from '../../../shared/options.js
 import { renderFields } from '../../../shared/output/table.js';
 import { ANY_NODE } from '../../cli/endpoints.js';
 import { command, withDryRun } from '../../cli/options.js';
-import { parseEndpoints, print, resolveFlags, withConnection } from '../../cli/settings.js';
-import type { GlobalFlags, Session } from '../../cli/settings.js';
+import {
+  parseEndpoints,
+  print,
+  resolveFlags,
+  withConnection,
+  type GlobalFlags,
+  type Session,
+} from '../../cli/settings.js';
 import { checkBeforeProposing, printDryRun } from '../../order/submit.js';
 import { noteWaiting } from '../../order/waiting.js';
 

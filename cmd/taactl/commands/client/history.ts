@@ -1,8 +1,14 @@
 /** `taactl client history`: the past audits of one device. */
 
 import { concernTitle } from '../../../../src/authority/concerns/titles.js';
-import { doubtsOfAudit } from '../../../../src/history/audit-doubts.js';
-import { instantOf, reasonOf, resultOf, results, type AuditRow } from '../../../../src/history/audit-row.js';
+import {
+  doubtsOfAudit,
+  instantOf,
+  reasonOf,
+  resultOf,
+  results,
+  type AuditRow,
+} from '../../../../src/history/audit-row.js';
 import { csvOf } from '../../../../src/base/csv.js';
 import { taiFromDate } from '../../../../src/time/leap-table.js';
 import { taiNs, type TaiNs, DAY } from '../../../../src/time/types.js';

@@ -18,8 +18,9 @@ import { requireHarmlessFor } from '../../../../src/operator/orders/policy-gaps.
 import { deviceId } from '../../cli/settings.js';
 import { command, group, reason, type Command, withDryRun } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { flag, requiredString, optionalString } from '../../../shared/options.js';
+import { flag, requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import { maxTokensIn, registerByUrl, setUrlCommand } from './token-audits.js';
+import { formatIdentity, parseIdentity } from '../../../../src/verify/identity.js';
 
 const durationFlags = {
   limit: 'limit',
@@ -43,11 +44,7 @@ const register = command(
         optionalString('audit by token: the RFC 3161 service of a TSA that runs no SDK or agent'),
       )
       .option('name', optionalString('with --url: what the device is called'))
-      .option('unit', {
-        type: 'string',
-        array: true,
-        describe: 'with --url: certificate files of its time-stamping units',
-      })
+      .option('unit', optionalStrings('with --url: certificate files of its time-stamping units'))
       .conflicts('url', ['client-cert', 'identity', 'public-key', 'details', 'lease'])
       .option('subscriber', requiredString('opaque id of the subscriber'))
       .option(
@@ -136,7 +133,6 @@ async function deviceKey(flags: {
   readonly identity?: string | undefined;
   readonly publicKey?: string | undefined;
 }): Promise<{ readonly identity: string; readonly spki: Uint8Array }> {
-  const { formatIdentity, parseIdentity } = await import('../../../../src/verify/identity.js');
   if (flags.clientCert !== undefined) {
     const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
     const { certificate, identity } = readCertificateFile(flags.clientCert);
@@ -158,19 +154,18 @@ async function readDetails(file: string): Promise<Details> {
   );
 }
 
-function order(
+const order = (
   name: 'stop' | 'release' | 'deregister',
-  command: 'stopClient' | 'releaseClient' | 'deregisterClient',
+  orderName: 'stopClient' | 'releaseClient' | 'deregisterClient',
   describe: string,
-): Command {
-  return (cli, session) =>
-    cli.command(
-      `${name} <device>`,
-      describe,
-      (sub) => withDryRun(sub).positional('device', deviceId).option('reason', reason),
-      (flags) => submitOrder(flags, session, { command, device: flags.device, reason: flags.reason }),
-    );
-}
+): Command =>
+  command(
+    `${name} <device>`,
+    describe,
+    (sub) => withDryRun(sub).positional('device', deviceId).option('reason', reason),
+    (flags, session) =>
+      submitOrder(flags, session, { command: orderName, device: flags.device, reason: flags.reason }),
+  );
 
 export const clientCommands = group(
   'client',

@@ -21,46 +21,42 @@ const add = command(
   (flags, session) => submitOrder(flags, session, (connected) => addKeyOrder(connected, flags.certificate)),
 );
 
-function keyStateCommand(
+const keyStateCommand = (
   verb: string,
-  command: 'suspendCredential' | 'restoreCredential',
+  orderName: 'suspendCredential' | 'restoreCredential',
   describe: string,
-): Command {
-  return (cli, session) =>
-    cli.command(
-      `${verb} <device> <sha256>`,
-      describe,
-      (sub) =>
-        withDryRun(sub)
-          .positional('device', deviceId)
-          .positional(
-            'sha256',
-            requiredString('of the key, as client show tells it; the first 8 digits or more'),
-          )
-          .option('reason', reason)
-          .option('compromised', {
-            type: 'boolean',
-            default: false,
-            describe: 'with suspend-key: somebody else may have the key; it is refused for ever',
-            hidden: command === 'restoreCredential',
-          })
-          .check(
-            ({ sha256 }) =>
-              /^[0-9a-f]{8,64}$/.test(sha256) ||
-              'a key is named by 8 to 64 hexadecimal digits (taactl client show)',
-          ),
-      (flags) =>
-        submitOrder(flags, session, async (connected) => {
-          const { device, compromised } = flags;
-          if (compromised && command === 'restoreCredential')
-            throw usageError(
-              'a compromised key is never restored; register a new one (taactl client add-key)',
-            );
-          const spki = await lookUpDeviceKey(connected, device, flags.sha256);
-          return { command: compromised ? 'revokeCredential' : command, device, spki, reason: flags.reason };
-        }),
-    );
-}
+): Command =>
+  command(
+    `${verb} <device> <sha256>`,
+    describe,
+    (sub) =>
+      withDryRun(sub)
+        .positional('device', deviceId)
+        .positional(
+          'sha256',
+          requiredString('of the key, as client show tells it; the first 8 digits or more'),
+        )
+        .option('reason', reason)
+        .option('compromised', {
+          type: 'boolean',
+          default: false,
+          describe: 'with suspend-key: somebody else may have the key; it is refused for ever',
+          hidden: orderName === 'restoreCredential',
+        })
+        .check(
+          ({ sha256 }) =>
+            /^[0-9a-f]{8,64}$/.test(sha256) ||
+            'a key is named by 8 to 64 hexadecimal digits (taactl client show)',
+        ),
+    (flags, session) =>
+      submitOrder(flags, session, async (connected) => {
+        const { device, compromised } = flags;
+        if (compromised && orderName === 'restoreCredential')
+          throw usageError('a compromised key is never restored; register a new one (taactl client add-key)');
+        const spki = await lookUpDeviceKey(connected, device, flags.sha256);
+        return { command: compromised ? 'revokeCredential' : orderName, device, spki, reason: flags.reason };
+      }),
+  );
 
 export const keyCommands: readonly Command[] = [
   add,

@@ -12,60 +12,55 @@ import { unjudgedKey } from '../../../../src/verify/token/algorithms.js';
 import type { Units } from '../../../../src/verify/moment/units.js';
 import { submitOrder } from '../../order/submit.js';
 import { deviceId, type GlobalFlags, type Session } from '../../cli/settings.js';
-import { type Command, withDryRun } from '../../cli/options.js';
+import { type Command, withDryRun, command } from '../../cli/options.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { readUnitCertificates, prepareUnitsChange } from '../../../../src/operator/units.js';
-import { requiredString } from '../../../shared/options.js';
+import { requiredString, requiredStrings } from '../../../shared/options.js';
 
 export const unitCommands: readonly Command[] = [
-  (cli, session) =>
-    cli.command(
-      'add-unit <device> <certificates..>',
-      'register certificates of time-stamping units, so that time-stamps can be tied to the device',
-      (sub) =>
-        withDryRun(sub).positional('device', deviceId).positional('certificates', {
-          type: 'string',
-          array: true,
-          demandOption: true,
-          describe: 'certificate files of the units, PEM or DER',
-        }),
-      async (flags) => {
-        const added = flags.certificates.flatMap((file) => {
-          const units = readUnitCertificates(file);
-          for (const { spki } of units) warnOfKey(session, file, spki);
-          return units.map(({ der }) => der);
-        });
-        await submitChange(flags, session, flags.device, (known) => [
-          ...known,
-          ...added.filter((one) => !known.some((other) => equalBytes(one, other))),
-        ]);
-      },
-    ),
-  (cli, session) =>
-    cli.command(
-      'remove-unit <device> <sha256>',
-      'order that a time-stamping unit no longer issues for the device',
-      (sub) =>
-        withDryRun(sub)
-          .positional('device', deviceId)
-          .positional(
-            'sha256',
-            requiredString('of the certificate, as client show tells it; the first 8 digits or more'),
-          ),
-      async (flags) => {
-        const digits = flags.sha256.toLowerCase();
-        if (!/^[0-9a-f]{8,64}$/.test(digits))
-          throw usageError('a certificate is named by 8 to 64 hexadecimal digits (taactl client show)');
-        await submitChange(flags, session, flags.device, (known) => {
-          const others = known.filter((one) => !hexOf(sha256(one)).startsWith(digits));
-          if (others.length === known.length - 1) return others;
-          throw usageError(
-            `${flags.device} has ${others.length === known.length ? 'no' : 'more than one'} time-stamping unit whose SHA-256 begins with ${digits}; taactl client show lists them`,
-          );
-        });
-      },
-    ),
+  command(
+    'add-unit <device> <certificates..>',
+    'register certificates of time-stamping units, so that time-stamps can be tied to the device',
+    (sub) =>
+      withDryRun(sub)
+        .positional('device', deviceId)
+        .positional('certificates', requiredStrings('certificate files of the units, PEM or DER')),
+    async (flags, session) => {
+      const added = flags.certificates.flatMap((file) => {
+        const units = readUnitCertificates(file);
+        for (const { spki } of units) warnOfKey(session, file, spki);
+        return units.map(({ der }) => der);
+      });
+      await submitChange(flags, session, flags.device, (known) => [
+        ...known,
+        ...added.filter((one) => !known.some((other) => equalBytes(one, other))),
+      ]);
+    },
+  ),
+  command(
+    'remove-unit <device> <sha256>',
+    'order that a time-stamping unit no longer issues for the device',
+    (sub) =>
+      withDryRun(sub)
+        .positional('device', deviceId)
+        .positional(
+          'sha256',
+          requiredString('of the certificate, as client show tells it; the first 8 digits or more'),
+        ),
+    async (flags, session) => {
+      const digits = flags.sha256.toLowerCase();
+      if (!/^[0-9a-f]{8,64}$/.test(digits))
+        throw usageError('a certificate is named by 8 to 64 hexadecimal digits (taactl client show)');
+      await submitChange(flags, session, flags.device, (known) => {
+        const others = known.filter((one) => !hexOf(sha256(one)).startsWith(digits));
+        if (others.length === known.length - 1) return others;
+        throw usageError(
+          `${flags.device} has ${others.length === known.length ? 'no' : 'more than one'} time-stamping unit whose SHA-256 begins with ${digits}; taactl client show lists them`,
+        );
+      });
+    },
+  ),
 ];
 
 /** Only warns of an unsupported algorithm: the TSA chose its key, and other verifiers may support it. */

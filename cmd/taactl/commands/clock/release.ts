@@ -1,10 +1,8 @@
 /** `taactl clock release`: an administrator clears a fault state of a node's clock. Recorded before the node carries it out. */
 
-import type { Argv } from 'yargs';
 import type { ClockRelease } from '../../../../src/authority/model.js';
 import { submitOrder } from '../../order/submit.js';
-import type { GlobalFlags, Session } from '../../cli/settings.js';
-import { withDryRun } from '../../cli/options.js';
+import { withDryRun, command } from '../../cli/options.js';
 import { requiredString } from '../../../shared/options.js';
 
 const releases: Readonly<Record<string, ClockRelease>> = {
@@ -13,32 +11,30 @@ const releases: Readonly<Record<string, ClockRelease>> = {
   leap: 'leap',
 };
 
-export function releaseCommand(cli: Argv<GlobalFlags>, session: Session): void {
-  cli.command(
-    'release',
-    'let the clock of a node resume after a quarantine, a dispute or a forward jump',
-    (sub) =>
-      withDryRun(sub)
-        .option('node', requiredString('whose clock'))
-        .option('what', {
-          choices: Object.keys(releases),
-          default: 'latch',
-          describe:
-            'latch: a quarantine, an absurd rate or a dispute; high-water: a mark left by a forward jump; leap: a contradiction',
-        })
-        .option('reason', requiredString('what was found, for the audit log')),
-    async (flags) => {
-      const { node, what, reason } = flags;
-      await submitOrder(
-        flags,
-        session,
-        { command: 'releaseClock', clock: node, what: releases[what] ?? 'latch', reason },
-        null,
-        [
-          ['clock', node],
-          ['released', what],
-        ],
-      );
-    },
-  );
-}
+export const releaseCommand = command(
+  'release',
+  'let the clock of a node resume after a quarantine, a dispute or a forward jump',
+  (sub) =>
+    withDryRun(sub)
+      .option('node', requiredString('whose clock'))
+      .option('what', {
+        choices: Object.keys(releases),
+        default: 'latch',
+        describe:
+          'latch: a quarantine, an absurd rate or a dispute; high-water: a mark left by a forward jump; leap: a contradiction',
+      })
+      .option('reason', requiredString('what was found, for the audit log')),
+  async (flags, session) => {
+    const { node, what, reason } = flags;
+    await submitOrder(
+      flags,
+      session,
+      { command: 'releaseClock', clock: node, what: releases[what] ?? 'latch', reason },
+      null,
+      [
+        ['clock', node],
+        ['released', what],
+      ],
+    );
+  },
+);

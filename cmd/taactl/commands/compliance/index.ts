@@ -21,7 +21,7 @@ import {
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
 import type { ComplianceSource } from '../../../../src/auditor/compliance-source.js';
-import { requiredString, optionalString } from '../../../shared/options.js';
+import { requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import { HOUR_S } from '../../../../src/time/types.js';
 import { languages } from '../../../../src/base/language.js';
 
@@ -87,11 +87,7 @@ const status = command(
   'each criterion at each site: green with its evidence, amber, or red with its remedy; exit code 1 if one is red',
   (sub) =>
     withSchemeOptions(sub)
-      .positional('rows', {
-        type: 'string',
-        array: true,
-        describe: 'only these, with all their evidence: O8.2, O10, F',
-      })
+      .positional('rows', optionalStrings('only these, with all their evidence: O8.2, O10, F'))
       .option('language', language),
   async (flags, session) => {
     const rows = flags.rows ?? [];

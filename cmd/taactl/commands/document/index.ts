@@ -12,14 +12,14 @@ import {
   listDocuments,
   lookUpDocument,
 } from '../../../../src/operator/register/entry-documents.js';
-import { requiredString, optionalString } from '../../../shared/options.js';
+import { requiredString, optionalString, requiredStrings } from '../../../shared/options.js';
 
 const hash = requiredString('hash of the document, or its beginning (taactl document list)');
 
 const add = command(
   'add <file..>',
   'send files of up to 20 MB to the nodes, for an entry that is to name them within two weeks',
-  (sub) => sub.positional('file', { type: 'string', array: true, demandOption: true, describe: 'the files' }),
+  (sub) => sub.positional('file', requiredStrings('the files')),
   async (flags, session) => {
     const make = await documentMaker(flags, session);
     const documents = flags.file.map((path) => readDocument(path, make));

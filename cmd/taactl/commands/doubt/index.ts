@@ -13,7 +13,7 @@ import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { doubtSentence, periodText } from '../../../../src/operator/orders/doubt-changes.js';
-import { optionalString } from '../../../shared/options.js';
+import { optionalString, requiredString } from '../../../shared/options.js';
 import { nameOf } from '../../../../src/operator/device-lookup.js';
 import {
   fetchDoubtListing,
@@ -25,11 +25,7 @@ import {
 } from '../../../../src/procedures/doubts.js';
 import { warnOfLogScan } from '../audit/index.js';
 
-const doubtNumber = {
-  type: 'string',
-  demandOption: true,
-  describe: 'its number in taactl doubt list',
-} as const;
+const doubtNumber = requiredString('its number in taactl doubt list');
 
 function numberOf(text: string): number {
   const digits = text.normalize('NFKC').trim();

@@ -3,7 +3,7 @@
 import { parseDuration } from '../../cli/durations.js';
 import { command, group } from '../../cli/options.js';
 import { deviceId, type GlobalFlags, type Session, withConnection, print } from '../../cli/settings.js';
-import { requiredString } from '../../../shared/options.js';
+import { requiredString, optionalStrings } from '../../../shared/options.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import type { Drill } from '../../../../src/drills/entry.js';
 import { printable } from '../../../../src/report/rendering/font.js';
@@ -20,8 +20,6 @@ const within = (length: string) =>
   ({ type: 'string', default: length, describe: 'how long to wait for each step' }) as const;
 
 const millisecondsOf = (text: string): number => Number(parseDuration('--within', text) / 1_000_000n);
-
-const several = (describe: string) => ({ type: 'string', array: true, describe }) as const;
 
 /** @param plan prepares the drill, and refuses one that cannot pass or would do harm before anything is recorded */
 async function holdInTerminal(
@@ -59,8 +57,14 @@ const restore = command(
   (sub) =>
     sub
       .option('from', requiredString('a copy of what taad backup wrote'))
-      .option('keys', several("copy of a member's directory of keys; together they must allow a recovery"))
-      .option('keys-passphrase-file', several('passphrase of these keys: one for all, or one for each'))
+      .option(
+        'keys',
+        optionalStrings("copy of a member's directory of keys; together they must allow a recovery"),
+      )
+      .option(
+        'keys-passphrase-file',
+        optionalStrings('passphrase of these keys: one for all, or one for each'),
+      )
       .option('entry', entry),
   async (flags, session) => {
     const { restoreDrill } = await import('../../../../src/drills/restore.js');

@@ -22,7 +22,7 @@ import {
   requireTransferPossible,
 } from '../../../../src/operator/orders/membership-checks.js';
 import { fetchAllStatuses } from '../../../../src/operator/answers.js';
-import { flag, requiredString, optionalString } from '../../../shared/options.js';
+import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
 
 /** Covers an election, and the time that the old leader waits for it. */
 const TRANSFER_DEADLINE_MS = 15_000;
@@ -43,80 +43,55 @@ const renewIssuing = command(
   },
 );
 
-export const nodeCommands = group(
-  'node',
-  'the nodes of the cluster',
-  'list, add, replace, remove, promote, renew-issuing, transfer-leader, prefer-site, raise-version, inspect',
-  [
-    inspectCommand,
-    listCommand,
-    add,
-    replace,
-    remove,
-    promote,
-    renewIssuing,
-    transfer,
-    preferSite,
-    raiseVersion,
-  ],
-);
-
 // ---- orders --------------------------------------------------------------------------------------------------------
 
-function add(cli: Argv<GlobalFlags>, session: Session): void {
-  cli.command(
-    'add <member>',
-    'order that a node joins; it gets its vote automatically once it has the whole log (a standby never)',
-    (sub) => withAddress(withDryRun(sub).positional('member', memberFile)),
-    (flags) =>
-      submit(flags, session, async (cluster) => ({
-        command: 'addNode',
-        member: await readMember(flags.member, cluster, flags.address),
-      })),
-  );
-}
+const add = command(
+  'add <member>',
+  'order that a node joins; it gets its vote automatically once it has the whole log (a standby never)',
+  (sub) => withAddress(withDryRun(sub).positional('member', memberFile)),
+  (flags, session) =>
+    submit(flags, session, async (cluster) => ({
+      command: 'addNode',
+      member: await readMember(flags.member, cluster, flags.address),
+    })),
+);
 
-function replace(cli: Argv<GlobalFlags>, session: Session): void {
-  cli.command(
-    'replace <node> <member>',
-    'order that a new node takes the place of a member, which leaves for good',
-    (sub) =>
-      withForce(
-        withAddress(withDryRun(sub).positional('node', nodeName).positional('member', memberFile)).option(
-          'reason',
-          reason,
-        ),
+const replace = command(
+  'replace <node> <member>',
+  'order that a new node takes the place of a member, which leaves for good',
+  (sub) =>
+    withForce(
+      withAddress(withDryRun(sub).positional('node', nodeName).positional('member', memberFile)).option(
+        'reason',
+        reason,
       ),
-    (flags) =>
-      submit(flags, session, async (cluster) => ({
-        command: 'replaceNode',
-        node: flags.node,
-        member: await readMember(flags.member, cluster, flags.address),
-        reason: flags.reason,
-      })),
-  );
-}
+    ),
+  (flags, session) =>
+    submit(flags, session, async (cluster) => ({
+      command: 'replaceNode',
+      node: flags.node,
+      member: await readMember(flags.member, cluster, flags.address),
+      reason: flags.reason,
+    })),
+);
 
-function remove(cli: Argv<GlobalFlags>, session: Session): void {
-  cli.command(
-    'remove <node>',
-    'order that a member leaves for good, also a standby under promotion; or withdraw an addition not yet in force',
-    (sub) => withForce(withDryRun(sub).positional('node', nodeName).option('reason', reason)),
-    (flags) =>
-      submit(flags, session, () =>
-        Promise.resolve({ command: 'removeNode', node: flags.node, reason: flags.reason }),
-      ),
-  );
-}
+const remove = command(
+  'remove <node>',
+  'order that a member leaves for good, also a standby under promotion; or withdraw an addition not yet in force',
+  (sub) => withForce(withDryRun(sub).positional('node', nodeName).option('reason', reason)),
+  (flags, session) =>
+    submit(flags, session, () =>
+      Promise.resolve({ command: 'removeNode', node: flags.node, reason: flags.reason }),
+    ),
+);
 
-function promote(cli: Argv<GlobalFlags>, session: Session): void {
-  cli.command(
-    'promote <node>',
-    'make a standby a voter, once it has caught up',
-    (sub) => withDryRun(sub).positional('node', nodeName),
-    (flags) => submit(flags, session, () => Promise.resolve({ command: 'promoteNode', node: flags.node })),
-  );
-}
+const promote = command(
+  'promote <node>',
+  'make a standby a voter, once it has caught up',
+  (sub) => withDryRun(sub).positional('node', nodeName),
+  (flags, session) =>
+    submit(flags, session, () => Promise.resolve({ command: 'promoteNode', node: flags.node })),
+);
 
 const nodeName = requiredString('name of the member');
 const memberFile = requiredString('member.yaml of taactl ca issue --role node');
@@ -187,70 +162,78 @@ function nextStepText(act: MembershipOrder): string {
 
 // ---- rolling upgrade -----------------------------------------------------------------------------------------------
 
-function raiseVersion(cli: Argv<GlobalFlags>, session: Session): void {
-  cli.command(
-    'raise-version <next>',
-    'put a newer version of the replicated state machine in force, once every member runs a program that knows it',
-    (sub) =>
-      withDryRun(sub)
-        .positional('next', {
-          type: 'number',
-          demandOption: true,
-          describe: 'the next version: one step at a time',
-        })
-        .check(
-          ({ next }) => (Number.isSafeInteger(next) && next > 1) || 'the version is a whole number from 2 on',
-        ),
-    (flags) =>
-      submitOrder(flags, session, { command: 'raiseVersion', version: flags.next }, null, [
-        ['state machine', `version ${flags.next}: older programs cannot come back`],
-        ...(flags.next === 7
-          ? [['next', 'Run taactl doubt enter. Until then, verifiers answer "provisional" at best.'] as const]
-          : []),
-      ]),
-  );
-}
+const raiseVersion = command(
+  'raise-version <next>',
+  'put a newer version of the replicated state machine in force, once every member runs a program that knows it',
+  (sub) =>
+    withDryRun(sub)
+      .positional('next', requiredNumber('the next version: one step at a time'))
+      .check(
+        ({ next }) => (Number.isSafeInteger(next) && next > 1) || 'the version is a whole number from 2 on',
+      ),
+  (flags, session) =>
+    submitOrder(flags, session, { command: 'raiseVersion', version: flags.next }, null, [
+      ['state machine', `version ${flags.next}: older programs cannot come back`],
+      ...(flags.next === 7
+        ? [['next', 'Run taactl doubt enter. Until then, verifiers answer "provisional" at best.'] as const]
+        : []),
+    ]),
+);
 
 // ---- leadership ----------------------------------------------------------------------------------------------------
 
-function transfer(cli: Argv<GlobalFlags>, session: Session): void {
-  cli.command(
-    'transfer-leader [node]',
-    'hand leadership over, to the best voter if none is named',
-    (sub) => sub.positional('node', optionalString('name of the voter that is to lead')),
-    (flags) =>
-      withConnection(flags, session, async ({ connection }) => {
-        requireTransferPossible(await fetchAllStatuses(connection), flags.node ?? null);
-        const { value, node } = await connection.call(
-          'TransferLeadership',
-          { node: flags.node ?? '' },
-          TRANSFER_DEADLINE_MS,
-        );
-        const leader = value.leader === '' ? null : value.leader;
-        print(session, flags, { from: node, leader }, () =>
-          renderFields([
-            ['handed over by', node],
-            ['leader', leader ?? 'not known yet'],
-          ]),
-        );
-      }),
-  );
-}
+const transfer = command(
+  'transfer-leader [node]',
+  'hand leadership over, to the best voter if none is named',
+  (sub) => sub.positional('node', optionalString('name of the voter that is to lead')),
+  (flags, session) =>
+    withConnection(flags, session, async ({ connection }) => {
+      requireTransferPossible(await fetchAllStatuses(connection), flags.node ?? null);
+      const { value, node } = await connection.call(
+        'TransferLeadership',
+        { node: flags.node ?? '' },
+        TRANSFER_DEADLINE_MS,
+      );
+      const leader = value.leader === '' ? null : value.leader;
+      print(session, flags, { from: node, leader }, () =>
+        renderFields([
+          ['handed over by', node],
+          ['leader', leader ?? 'not known yet'],
+        ]),
+      );
+    }),
+);
 
-function preferSite(cli: Argv<GlobalFlags>, session: Session): void {
-  cli.command(
-    'prefer-site [site]',
-    'order at which site the leader should be: leadership goes there, and returns there after a failure',
-    (sub) =>
-      withDryRun(sub)
-        .positional('site', optionalString('site of a full member'))
-        .option('none', flag('anywhere: no site is preferred'))
-        .check(({ site = '', none }) => (site === '') === none || 'give either a site, or --none'),
-    async (flags) => {
-      const site = flags.site ?? null;
-      const leader =
-        site === null ? 'stays where it is' : `goes to ${site} once a node there has been up for a while`;
-      await submitOrder(flags, session, { command: 'preferSite', site }, null, [['leader', leader]]);
-    },
-  );
-}
+const preferSite = command(
+  'prefer-site [site]',
+  'order at which site the leader should be: leadership goes there, and returns there after a failure',
+  (sub) =>
+    withDryRun(sub)
+      .positional('site', optionalString('site of a full member'))
+      .option('none', flag('anywhere: no site is preferred'))
+      .check(({ site = '', none }) => (site === '') === none || 'give either a site, or --none'),
+  async (flags, session) => {
+    const site = flags.site ?? null;
+    const leader =
+      site === null ? 'stays where it is' : `goes to ${site} once a node there has been up for a while`;
+    await submitOrder(flags, session, { command: 'preferSite', site }, null, [['leader', leader]]);
+  },
+);
+
+export const nodeCommands = group(
+  'node',
+  'the nodes of the cluster',
+  'list, add, replace, remove, promote, renew-issuing, transfer-leader, prefer-site, raise-version, inspect',
+  [
+    inspectCommand,
+    listCommand,
+    add,
+    replace,
+    remove,
+    promote,
+    renewIssuing,
+    transfer,
+    preferSite,
+    raiseVersion,
+  ],
+);

@@ -1,6 +1,5 @@
 /** `taactl node inspect --dir DIR`: shows each part of a node's data directory, offline and read-only. */
 
-import type { Argv } from 'yargs';
 import { hexOf } from '../../../../src/base/bytes.js';
 import type { Inspection } from '../../../../src/store/index.js';
 import { jsonOf } from '../../cli/answers.js';
@@ -9,34 +8,33 @@ import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
 import { requiredString } from '../../../shared/options.js';
+import { command } from '../../cli/options.js';
 
 /** Entries that one call shows at most. */
 const MAX_ENTRIES = 10_000;
 
-export function inspectCommand(cli: Argv<GlobalFlags>, session: Session): Argv<GlobalFlags> {
-  return cli.command(
-    'inspect',
-    'dump and check the consensus log, guard, witness and ledger of a stopped node',
-    (sub) =>
-      sub
-        .option('dir', requiredString('the data directory'))
-        .option('from', { type: 'number', describe: 'first entry to show' })
-        .option('to', { type: 'number', describe: 'last entry to show' }),
-    async (flags) => {
-      const { inspectDirectory, StoreError } = await import('../../../../src/store/index.js');
-      try {
-        const range = rangeOf(flags.from, flags.to);
-        show(flags, session, flags.dir, await inspectDirectory(flags.dir, range));
-      } catch (error) {
-        if (error instanceof StoreError && /NOT_FOUND|INCOMPLETE|UNUSABLE/.test(error.code)) {
-          throw usageError(`--dir: ${error.message}`, { cause: error });
-        }
-        if (error instanceof StoreError) throw new CliError(exitCodes.failed, error.code, error.message);
-        throw error;
+export const inspectCommand = command(
+  'inspect',
+  'dump and check the consensus log, guard, witness and ledger of a stopped node',
+  (sub) =>
+    sub
+      .option('dir', requiredString('the data directory'))
+      .option('from', { type: 'number', describe: 'first entry to show' })
+      .option('to', { type: 'number', describe: 'last entry to show' }),
+  async (flags, session) => {
+    const { inspectDirectory, StoreError } = await import('../../../../src/store/index.js');
+    try {
+      const range = rangeOf(flags.from, flags.to);
+      show(flags, session, flags.dir, await inspectDirectory(flags.dir, range));
+    } catch (error) {
+      if (error instanceof StoreError && /NOT_FOUND|INCOMPLETE|UNUSABLE/.test(error.code)) {
+        throw usageError(`--dir: ${error.message}`, { cause: error });
       }
-    },
-  );
-}
+      if (error instanceof StoreError) throw new CliError(exitCodes.failed, error.code, error.message);
+      throw error;
+    }
+  },
+);
 
 function rangeOf(from?: number, to?: number): { readonly from: number; readonly to: number } | null {
   if (from === undefined && to === undefined) return null;

@@ -1,7 +1,12 @@
-/** The delivery status in `taactl subscriber show`: which notices are queued and why, and which never arrived. */
+/** Prints whether notices arrive: the delivery status in `taactl subscriber show`, and the result of `taactl notice test`. */
 
 import { shellQuote } from '../../../../src/compliance/core/finding.js';
-import type { ContactState, Undelivered } from '../../../../src/operator/subscribers/deliveries.js';
+import type {
+  ContactState,
+  Undelivered,
+  MailTestRow,
+} from '../../../../src/operator/subscribers/deliveries.js';
+import { renderTable } from '../../../shared/output/table.js';
 
 export const waitingText = (notices: readonly string[]): string =>
   notices.length === 0 ? 'nothing waits' : `${notices.length} wait, the oldest is notice ${notices.at(-1)}`;
@@ -76,4 +81,22 @@ export function undeliveredFields(
           `taactl subscriber set ${shellQuote(subscriber)}${newContacts(contacts)} --again ${first.notice}`,
         ],
   ];
+}
+
+export function mailTestText(rows: readonly MailTestRow[]): string {
+  const table = renderTable(
+    [
+      { title: 'node', value: (row) => row.node },
+      { title: 'mail server', value: (row) => row.server || '-' },
+      { title: 'result', value: (row) => (row.reply === '' ? row.result : `${row.result} (${row.reply})`) },
+    ],
+    rows,
+  );
+  const remarks = rows.flatMap(({ node, problem, warnings }) =>
+    [problem, ...warnings].filter((text) => text !== '').map((text) => `${node}: ${text}\n`),
+  );
+  const recipients = new Set(rows.filter(({ result }) => result === 'accepted').map((row) => row.recipient));
+  if (recipients.size > 0)
+    remarks.push(`Check that each accepted message has arrived at ${[...recipients].join(', ')}.\n`);
+  return `${table}\n${remarks.join('')}`;
 }

@@ -7,16 +7,16 @@ import { fileKinds, readNamedText } from '../../../../src/files/named-file.js';
 import { parseTemplate, TemplateError } from '../../../../src/notices/template.js';
 import { variablesOf } from '../../../../src/notices/variables.js';
 import { builtinText } from '../../../../src/notices/index.js';
-import { mailTestText } from './mail-test.js';
 import { parseInstant } from '../../cli/durations.js';
 import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { wholeNumber, exitCodes, usageError } from '../../../../src/operator/errors.js';
-import { optionalString } from '../../../shared/options.js';
+import { optionalString, requiredNumber } from '../../../shared/options.js';
 import { emailOf } from '../../../../src/operator/subscribers/details.js';
 import { mailTestRows } from '../../../../src/operator/subscribers/deliveries.js';
+import { mailTestText } from './deliveries.js';
 
 const subscriber = optionalString('only this subscriber; default: all of them');
 
@@ -59,11 +59,7 @@ const show = command(
   'a notice as its reader gets it',
   (sub) =>
     sub
-      .positional('notice', {
-        type: 'number',
-        demandOption: true,
-        describe: 'its number (taactl notice list)',
-      })
+      .positional('notice', requiredNumber('its number (taactl notice list)'))
       .option('subscriber', optionalString('as this subscriber reads it; default: in English')),
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {

@@ -3,7 +3,6 @@
  * when it is applied, and recorded permanently.
  */
 
-import type { Argv } from 'yargs';
 import {
   personRoles,
   type PersonOrder,
@@ -16,24 +15,10 @@ import { unconfirmedFields } from '../../order/approvers.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
-import { group, reason, type Command, withDryRun } from '../../cli/options.js';
+import { group, reason, type Command, withDryRun, command } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { fingerprintOf } from '../../../../src/operator/answers.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
-
-export const personCommands = group(
-  'person',
-  'the people of the TAA and of its subscribers, their roles and keys',
-  'list, register, suspend, restore, rotate, set-tls-key',
-  [
-    list,
-    register,
-    personStateCommand('suspend', 'suspendPerson', 'revoke all rights of a person, effective at once'),
-    personStateCommand('restore', 'restorePerson', 'give a suspended person the rights back'),
-    rotate,
-    setTlsKeyCommand,
-  ],
-);
 
 // ---- list ----------------------------------------------------------------------------------------------------------
 
@@ -43,76 +28,72 @@ function tlsKeyOf({ spki, tlsKeys }: Person__Output): string | null {
   return inForce === undefined ? null : fingerprintOf(inForce.spki);
 }
 
-function list(cli: Argv<GlobalFlags>, session: Session): void {
-  cli.command(
-    'list',
-    'everybody who is or was registered',
-    (sub) => sub,
-    (flags) =>
-      withConnection(flags, session, async ({ connection }) => {
-        await connection.askNewest();
-        const { value } = await connection.call('ListPeople', {});
-        const document = {
-          people: value.people.map((person) => ({
-            name: person.name,
-            role: person.role,
-            ...(person.subscriber === '' ? {} : { subscriber: person.subscriber }),
-            suspended: person.suspended,
-            unconfirmed: person.unconfirmed,
-            keySha256: fingerprintOf(person.spki),
-            formerKeys: person.formerKeys,
-            tlsKeySha256: tlsKeyOf(person),
-          })),
-        };
-        print(session, flags, document, () =>
-          renderTable<Person__Output>(
-            [
-              { title: 'name', value: ({ name }) => name },
-              {
-                title: 'role',
-                value: ({ role, subscriber }) => (subscriber === '' ? role : `${role} ${subscriber}`),
-              },
-              {
-                title: 'suspended',
-                value: ({ suspended, unconfirmed }) => (unconfirmed ? 'unconfirmed' : yesNo(suspended)),
-              },
-              { title: 'key (SHA-256)', value: ({ spki }) => fingerprintOf(spki).slice(0, 16) },
-              { title: 'TLS key', value: (person) => tlsKeyOf(person)?.slice(0, 16) ?? 'the same' },
-              { title: 'former keys', value: ({ formerKeys }) => String(formerKeys), right: true },
-            ],
-            value.people,
-          ),
-        );
-      }),
-  );
-}
+const list = command(
+  'list',
+  'everybody who is or was registered',
+  (sub) => sub,
+  (flags, session) =>
+    withConnection(flags, session, async ({ connection }) => {
+      await connection.askNewest();
+      const { value } = await connection.call('ListPeople', {});
+      const document = {
+        people: value.people.map((person) => ({
+          name: person.name,
+          role: person.role,
+          ...(person.subscriber === '' ? {} : { subscriber: person.subscriber }),
+          suspended: person.suspended,
+          unconfirmed: person.unconfirmed,
+          keySha256: fingerprintOf(person.spki),
+          formerKeys: person.formerKeys,
+          tlsKeySha256: tlsKeyOf(person),
+        })),
+      };
+      print(session, flags, document, () =>
+        renderTable<Person__Output>(
+          [
+            { title: 'name', value: ({ name }) => name },
+            {
+              title: 'role',
+              value: ({ role, subscriber }) => (subscriber === '' ? role : `${role} ${subscriber}`),
+            },
+            {
+              title: 'suspended',
+              value: ({ suspended, unconfirmed }) => (unconfirmed ? 'unconfirmed' : yesNo(suspended)),
+            },
+            { title: 'key (SHA-256)', value: ({ spki }) => fingerprintOf(spki).slice(0, 16) },
+            { title: 'TLS key', value: (person) => tlsKeyOf(person)?.slice(0, 16) ?? 'the same' },
+            { title: 'former keys', value: ({ formerKeys }) => String(formerKeys), right: true },
+          ],
+          value.people,
+        ),
+      );
+    }),
+);
 
 // ---- orders --------------------------------------------------------------------------------------------------------
 
 const personName = requiredString('name of the person');
 
-function register(cli: Argv<GlobalFlags>, session: Session): void {
-  cli.command(
-    'register <certificate>',
-    'appoint a person: name, role and key are those of the certificate',
-    (sub) =>
-      withDryRun(sub)
-        .positional(
-          'certificate',
-          requiredString(
-            'PEM certificate of taactl ca issue --role admin, operator, security-officer, auditor or subscriber',
-          ),
-        )
-        .option(
-          'subscriber',
-          optionalString('for the role subscriber: opaque id of the subscriber whose data they read'),
+const register = command(
+  'register <certificate>',
+  'appoint a person: name, role and key are those of the certificate',
+  (sub) =>
+    withDryRun(sub)
+      .positional(
+        'certificate',
+        requiredString(
+          'PEM certificate of taactl ca issue --role admin, operator, security-officer, auditor or subscriber',
         ),
-    async (flags) => {
-      const person = await readPersonCertificate(flags.certificate);
-      await order(flags, session, registrationOf(person, flags.subscriber), person.name, flags.certificate);
-    },
-  );
-}
+      )
+      .option(
+        'subscriber',
+        optionalString('for the role subscriber: opaque id of the subscriber whose data they read'),
+      ),
+  async (flags, session) => {
+    const person = await readPersonCertificate(flags.certificate);
+    await order(flags, session, registrationOf(person, flags.subscriber), person.name, flags.certificate);
+  },
+);
 
 /** @throws CliError usage */
 function registrationOf({ name, role, spki }: CertifiedPerson, subscriber: string | undefined): PersonOrder {
@@ -129,50 +110,47 @@ function registrationOf({ name, role, spki }: CertifiedPerson, subscriber: strin
   return { command: 'registerSubscriberPerson', name, subscriber, spki };
 }
 
-function personStateCommand(
+const personStateCommand = (
   verb: string,
-  command: 'suspendPerson' | 'restorePerson',
+  orderName: 'suspendPerson' | 'restorePerson',
   describe: string,
-): Command {
-  return (cli, session) =>
-    cli.command(
-      `${verb} <name>`,
-      describe,
-      (sub) => withDryRun(sub).positional('name', personName).option('reason', reason),
-      (flags) => order(flags, session, { command, name: flags.name, reason: flags.reason }, flags.name),
-    );
-}
-
-function rotate(cli: Argv<GlobalFlags>, session: Session): void {
-  cli.command(
-    'rotate <certificate>',
-    "replace a person's key: one's own or, if the old one is lost, by an administrator",
-    (sub) =>
-      withDryRun(sub)
-        .positional(
-          'certificate',
-          requiredString("PEM certificate over the person's new key, for the same name and role"),
-        )
-        .option(
-          'new-signing-key',
-          optionalString(
-            "PKCS#11 URI of the key on a card, or a file with its public key; the certificate's key then only connects",
-          ),
-        )
-        .option('reason', reason),
-    async (flags) => {
-      if (flags.newSigningKey !== undefined) return rotateToCard(flags, session, flags.newSigningKey);
-      const { name, spki } = await readPersonCertificate(flags.certificate);
-      await order(
-        flags,
-        session,
-        { command: 'rotatePerson', name, spki, reason: flags.reason },
-        name,
-        flags.certificate,
-      );
-    },
+): Command =>
+  command(
+    `${verb} <name>`,
+    describe,
+    (sub) => withDryRun(sub).positional('name', personName).option('reason', reason),
+    (flags, session) =>
+      order(flags, session, { command: orderName, name: flags.name, reason: flags.reason }, flags.name),
   );
-}
+
+const rotate = command(
+  'rotate <certificate>',
+  "replace a person's key: one's own or, if the old one is lost, by an administrator",
+  (sub) =>
+    withDryRun(sub)
+      .positional(
+        'certificate',
+        requiredString("PEM certificate over the person's new key, for the same name and role"),
+      )
+      .option(
+        'new-signing-key',
+        optionalString(
+          "PKCS#11 URI of the key on a card, or a file with its public key; the certificate's key then only connects",
+        ),
+      )
+      .option('reason', reason),
+  async (flags, session) => {
+    if (flags.newSigningKey !== undefined) return rotateToCard(flags, session, flags.newSigningKey);
+    const { name, spki } = await readPersonCertificate(flags.certificate);
+    await order(
+      flags,
+      session,
+      { command: 'rotatePerson', name, spki, reason: flags.reason },
+      name,
+      flags.certificate,
+    );
+  },
+);
 
 /** @param certificate the file from which the order takes a key, if it does */
 const order = (
@@ -207,3 +185,17 @@ async function readPersonCertificate(file: string): Promise<CertifiedPerson> {
   }
   return { name: identity.name, role, spki: certificate.spki };
 }
+
+export const personCommands = group(
+  'person',
+  'the people of the TAA and of its subscribers, their roles and keys',
+  'list, register, suspend, restore, rotate, set-tls-key',
+  [
+    list,
+    register,
+    personStateCommand('suspend', 'suspendPerson', 'revoke all rights of a person, effective at once'),
+    personStateCommand('restore', 'restorePerson', 'give a suspended person the rights back'),
+    rotate,
+    setTlsKeyCommand,
+  ],
+);

@@ -2,7 +2,7 @@
 
 import type { PolicyChange } from '../../../../src/authority/policy.js';
 import { durNs } from '../../../../src/time/types.js';
-import type { CborObject } from '../../../../src/base/cbor.js';
+import { type CborObject, encode } from '../../../../src/base/cbor.js';
 import { DRILL_DAYS, drills } from '../../../../src/register/drills.js';
 import { jsonOf } from '../../cli/answers.js';
 import { auditFields } from '../client/list.js';
@@ -18,8 +18,9 @@ import { CliError, exitCodes, usageError } from '../../../../src/operator/errors
 import { formatNs } from '../../../../src/time/duration-text.js';
 import { formatSpan } from '../../../../src/operator/time-text.js';
 import { fetchPeople } from '../../../../src/operator/orders/approvers.js';
-import { requiredString } from '../../../shared/options.js';
+import { requiredString, requiredNumber } from '../../../shared/options.js';
 import { maxTokensIn } from '../client/token-audits.js';
+import { decodeMap, parse } from '../../../../src/base/cbor-reader.js';
 
 const show = command(
   'show',
@@ -70,11 +71,10 @@ const change = command(
   (sub) =>
     withDryRun(sub)
       .positional('file', requiredString('YAML with what is to change'))
-      .option('based-on', {
-        type: 'number',
-        demandOption: true,
-        describe: 'version shown by policy show; refused if somebody has changed the policy since',
-      })
+      .option(
+        'based-on',
+        requiredNumber('version shown by policy show; refused if somebody has changed the policy since'),
+      )
       .check(
         ({ 'based-on': basedOn }) =>
           (Number.isSafeInteger(basedOn) && basedOn > 0) ||
@@ -96,8 +96,6 @@ const change = command(
 /** @throws CliError usage */
 async function readPolicyChange(file: string): Promise<PolicyChange> {
   const { readChange } = await import('../../../../src/authority/policy.js');
-  const { encode } = await import('../../../../src/base/cbor.js');
-  const { decodeMap, parse } = await import('../../../../src/base/cbor-reader.js');
   const policy = await readPolicyFile(file);
   if (Object.keys(policy).length === 0) throw usageError(`${file} changes nothing`);
   const read = parse(() => decodeMap(encode(policy), file, readChange));

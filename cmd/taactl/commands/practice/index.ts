@@ -8,7 +8,7 @@ import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, printFields, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { printable, renderTable } from '../../../shared/output/table.js';
-import { wholeNumber, CliError, exitCodes } from '../../../../src/operator/errors.js';
+import { wholeNumber, notFoundError } from '../../../../src/operator/errors.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 const directory = requiredString('directory with policy.ja.md, policy.en.md, or both');
@@ -173,11 +173,7 @@ const diff = command(
       const numbered = (wanted: number): PracticeVersion => {
         const found = versions.find(({ number }) => number === wanted);
         if (found !== undefined) return found;
-        throw new CliError(
-          exitCodes.failed,
-          'NOT_FOUND',
-          `there is no version ${wanted}; the newest is ${newest}`,
-        );
+        throw notFoundError(`there is no version ${wanted}; the newest is ${newest}`);
       };
       await printDifference(
         session,

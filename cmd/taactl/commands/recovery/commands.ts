@@ -16,13 +16,11 @@ import type { RecoveryFindings, KeptReceipts } from '../../../../src/procedures/
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
 import type { ReleasePlan } from '../../../../src/procedures/recovery/release.js';
-import { flag, optionalString } from '../../../shared/options.js';
+import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
 
-const receipts = {
-  type: 'string',
-  array: true,
-  describe: 'receipts that TSAs have kept, or directories with them; those that the log has lost are shown',
-} as const;
+const receipts = optionalStrings(
+  'receipts that TSAs have kept, or directories with them; those that the log has lost are shown',
+);
 
 function keptReceipts(
   flags: GlobalFlags & { readonly receipts?: readonly string[] | undefined },
@@ -95,7 +93,7 @@ export const releaseCommand = command(
   'end the hold that a recovery put on devices; a device that is stopped stays stopped',
   (sub) =>
     withDryRun(sub)
-      .positional('devices', { type: 'string', array: true, describe: 'names or ids of the devices' })
+      .positional('devices', optionalStrings('names or ids of the devices'))
       .option(
         'list',
         optionalString('file with whole names or ids: one on each line, or CSV with a column "device"'),

@@ -8,20 +8,18 @@ import { parseInstant } from '../../cli/durations.js';
 import { requireSetting, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { entryNumber, parseDay } from '../../../../src/operator/register/entries.js';
-import { optionalString } from '../../../shared/options.js';
-
-const several = (describe: string) => ({ type: 'string', array: true, describe }) as const;
+import { optionalString, optionalStrings } from '../../../shared/options.js';
 
 export const entryOptions = {
-  site: several('site that it is about; none: the whole TAA'),
-  subscriber: several('id of a subscriber that it is about; all: every subscriber'),
+  site: optionalStrings('site that it is about; none: the whole TAA'),
+  subscriber: optionalStrings('id of a subscriber that it is about; all: every subscriber'),
   responsible: optionalString('who sees to it: the name of a registered person, or anybody else'),
   from: optionalString('first day on which it is valid, e.g. 2027-04-01'),
   until: optionalString('last day on which it is valid; none takes a day back'),
   due: optionalString('day by which the next step has to be taken'),
   since: optionalString('since when an incident lasts, if earlier than now'),
   expected: optionalString('when an incident is expected to be over; its subscribers are told'),
-  file: several('document that belongs to it, up to 20 MB each'),
+  file: optionalStrings('document that belongs to it, up to 20 MB each'),
   note: optionalString('whatever else there is to say'),
   of: { type: 'number', describe: 'entry to which it belongs, as a finding does to an audit' },
   readers: { choices: readers, describe: 'who may read its documents, each with those before' },

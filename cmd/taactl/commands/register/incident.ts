@@ -1,7 +1,6 @@
 /** `taactl register incident`: reads from the log an incident's timeline, and the certificates that it puts in doubt. */
 
 import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
-import { incidentCauses } from '../../../../src/register/incidents.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import { searchResultTable, recordJson, warnOfLogScan, decodeLeaf } from '../audit/index.js';
@@ -11,11 +10,13 @@ import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { exitCodes } from '../../../../src/operator/errors.js';
 import { doubtSentence } from '../../../../src/operator/orders/doubt-changes.js';
+import { incidentCauses } from '../../../../src/register/kinds.js';
+import { requiredNumber } from '../../../shared/options.js';
 
 export const incidentCommand = command(
   'incident <number>',
   'the timeline of an incident and the certificates that it puts in doubt, from the log',
-  (sub) => sub.positional('number', { type: 'number', demandOption: true, describe: 'number of its entry' }),
+  (sub) => sub.positional('number', requiredNumber('number of its entry')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { investigateIncident, MAX_PER_TYPE } = await import('../../../../src/procedures/incident.js');

@@ -21,14 +21,14 @@ import {
   today,
   type EntryWithTexts,
 } from '../../../../src/operator/register/entries.js';
-import { fetchOpenedNumbers } from '../../../../src/operator/register/steps.js';
+import { fetchOpenedNumbers, stepsOf } from '../../../../src/operator/register/steps.js';
 import { print, withConnection, warnerOf } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { warnOfFiles, readDocument } from '../../../../src/operator/register/entry-documents.js';
-import { flag, requiredString, optionalString } from '../../../shared/options.js';
+import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
 import {
   checkNewEntry,
   prepareOpening,
@@ -36,11 +36,7 @@ import {
 } from '../../../../src/operator/register/entry-orders.js';
 import { readEntryList, prepareImport } from '../../../../src/operator/register/list-import.js';
 
-const number = {
-  type: 'number',
-  demandOption: true,
-  describe: 'number of the entry (taactl register list)',
-} as const;
+const number = requiredNumber('number of the entry (taactl register list)');
 
 const newSite = flag('accept a site at which no node stands yet');
 
@@ -188,7 +184,6 @@ const show = command(
       const { withFiling } = await import('../../../../src/auditor/compliance-source.js');
       const listed = await fetchEntry(connected, flags.number);
       const [entry = listed] = await withFiling(connected.connection, [listed]);
-      const { stepsOf } = await import('../../../../src/operator/register/steps.js');
       const steps = await stepsOf(connected.connection, entry);
       const drillDays = await fetchDrillDays(connected);
       const document = documentOf(entry, drillDays);

@@ -13,7 +13,7 @@ import { renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { wholeNumber, usageError } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
-import { flag, optionalString } from '../../../shared/options.js';
+import { flag, optionalString, requiredNumber } from '../../../shared/options.js';
 import type { ServiceScope } from '../../../../src/authority/subscribers/interruption-state.js';
 
 const withScope = <T>(cli: Argv<T>) =>
@@ -100,11 +100,7 @@ const resume = command(
   'end an interruption, or call off one that has not begun',
   (sub) =>
     withDryRun(sub)
-      .positional('number', {
-        type: 'number',
-        demandOption: true,
-        describe: 'of the interruption (taactl service list)',
-      })
+      .positional('number', requiredNumber('of the interruption (taactl service list)'))
       .option('reason', reason),
   (flags, session) =>
     submitOrder(flags, session, {

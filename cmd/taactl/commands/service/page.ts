@@ -13,6 +13,7 @@ import { printFields, requireSetting, resolveFlags, withConnection } from '../..
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
+import { writeFileAtomically } from '../../../../src/files/atomic-file.js';
 
 const LEAST_FRESH_SECONDS = 60;
 
@@ -74,7 +75,6 @@ export const pageCommand = command(
 /** Replaces each file atomically, and makes it readable for a web server's account. */
 async function replaceFiles(directory: string, files: Readonly<Record<string, string>>): Promise<void> {
   const { mkdir } = await import('node:fs/promises');
-  const { writeFileAtomically } = await import('../../../../src/files/atomic-file.js');
   await mkdir(directory).catch((error: unknown) => {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
   });

@@ -9,8 +9,8 @@ import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { wholeNumber, CliError, exitCodes } from '../../../../src/operator/errors.js';
-import { flag, requiredString, optionalString } from '../../../shared/options.js';
+import { wholeNumber, notFoundError } from '../../../../src/operator/errors.js';
+import { flag, requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import {
   emailOf,
   urlOf,
@@ -24,8 +24,6 @@ import { contactStates, undeliveredNotices } from '../../../../src/operator/subs
 
 const subscriberId = requiredString('opaque id of the subscriber, as its devices are registered with it');
 
-const several = (describe: string) => ({ type: 'string', array: true, describe }) as const;
-
 // ---- set -----------------------------------------------------------------------------------------------------------
 
 const set = command(
@@ -36,8 +34,11 @@ const set = command(
       .positional('subscriber', subscriberId)
       .option('name', optionalString('as it stands in messages and reports'))
       .option('language', { choices: languages, describe: 'of messages and reports' })
-      .option('email', several('e-mail address that is told; replaces all contacts, and may be given again'))
-      .option('webhook', several('URL that is told by signed requests; likewise'))
+      .option(
+        'email',
+        optionalStrings('e-mail address that is told; replaces all contacts, and may be given again'),
+      )
+      .option('webhook', optionalStrings('URL that is told by signed requests; likewise'))
       .option('again', { type: 'number', describe: 'notices from this number on are sent again' })
       .option('forget', flag('leave it without name and contacts; the SDK still tells its devices')),
   async (flags, session) => {
@@ -119,11 +120,7 @@ const show = command(
     withConnection(flags, session, async (connected) => {
       const found = (await fetchSubscribers(connected)).find((each) => each.subscriber === flags.subscriber);
       if (found === undefined)
-        throw new CliError(
-          exitCodes.failed,
-          'NOT_FOUND',
-          `there is no subscriber ${flags.subscriber}; taactl subscriber list shows them`,
-        );
+        throw notFoundError(`there is no subscriber ${flags.subscriber}; taactl subscriber list shows them`);
       const { subscriber, details, settledBefore, acknowledgedBefore, devices } = found;
       const request = { subscriber, count: MAX_NOTICES_SEARCHED, withDeliveries: true };
       const { value } = await connected.connection.call('ListNotices', request);

@@ -8,6 +8,7 @@
 
 import { MAX_PACKET_BYTES, NTP_HEADER_BYTES } from './ntp-packet.js';
 import { MAX_COOKIES, MAX_COOKIE_BYTES } from './nts-records.js';
+import { concat } from '../../../base/bytes.js';
 
 export const fieldTypes = {
   uniqueIdentifier: 0x0104,
@@ -59,16 +60,6 @@ export function encodeField(type: number, body: Uint8Array): Uint8Array {
   view.setUint16(0, type);
   view.setUint16(2, bytes.length);
   bytes.set(body, FIELD_HEADER_BYTES);
-  return bytes;
-}
-
-function concat(parts: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let at = 0;
-  for (const part of parts) {
-    bytes.set(part, at);
-    at += part.length;
-  }
   return bytes;
 }
 

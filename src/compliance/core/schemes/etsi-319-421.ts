@@ -3,22 +3,7 @@
  * audits of this TAA show of them. Those on the form and the signature of time-stamps (7.7.1-01 to -03, -08, -09) are left out.
  */
 
-import type { CheckName } from '../checks/index.js';
-import type { SoftwareRole, Row, Scheme } from '../scheme.js';
-
-const row = (
-  id: string,
-  software: SoftwareRole,
-  en: string,
-  ja: string,
-  ...checks: [CheckName, ...CheckName[]]
-): Row => ({
-  id,
-  title: { en, ja },
-  software,
-  checks,
-  entries: [],
-});
+import { type Scheme, checkedRow } from '../scheme.js';
 
 export const etsi319421: Scheme = {
   title: {
@@ -29,7 +14,7 @@ export const etsi319421: Scheme = {
     {
       title: { en: '7.7.1 Issuing time-stamps', ja: '7.7.1 タイムスタンプの発行' },
       rows: [
-        row(
+        checkedRow(
           'TIS-7.7.1-04',
           'proves',
           'Traceable to a UTC(k) laboratory',
@@ -39,14 +24,14 @@ export const etsi319421: Scheme = {
           'clocksTraceable',
           'devicesWithinLimit',
         ),
-        row(
+        checkedRow(
           'TIS-7.7.1-05',
           'proves',
           'As accurate as the policy says',
           'ポリシーの精度での同期',
           'devicesWithinLimit',
         ),
-        row(
+        checkedRow(
           'TIS-7.7.1-06',
           'proves',
           'As accurate as the time-stamp says',
@@ -54,7 +39,7 @@ export const etsi319421: Scheme = {
           'devicesWithinLimit',
           'deviceUnshown',
         ),
-        row(
+        checkedRow(
           'TIS-7.7.1-07',
           'performs',
           'Nothing is issued when inaccurate',
@@ -66,14 +51,14 @@ export const etsi319421: Scheme = {
     {
       title: { en: '7.7.2 Synchronisation with UTC', ja: '7.7.2 UTC との同期' },
       rows: [
-        row(
+        checkedRow(
           'TIS-7.7.2-01',
           'proves',
           'Within the declared accuracy',
           '宣言した精度での同期',
           'devicesWithinLimit',
         ),
-        row(
+        checkedRow(
           'TIS-7.7.2-02',
           'proves',
           'Calibration is kept up',
@@ -81,8 +66,14 @@ export const etsi319421: Scheme = {
           'clocksTraceable',
           'devicesWithinLimit',
         ),
-        row('TIS-7.7.2-03', 'enforces', 'One second or better', '精度は 1 秒以内', 'limitsWithinSecond'),
-        row(
+        checkedRow(
+          'TIS-7.7.2-03',
+          'enforces',
+          'One second or better',
+          '精度は 1 秒以内',
+          'limitsWithinSecond',
+        ),
+        checkedRow(
           'TIS-7.7.2-04',
           'proves',
           'No change goes unnoticed',
@@ -90,15 +81,15 @@ export const etsi319421: Scheme = {
           'everyDeviceMeasured',
           'deviceUnshown',
         ),
-        row(
+        checkedRow(
           'TIS-7.7.2-05',
           'performs',
           'Drift and jumps are detected',
           'ずれと跳びの検知',
           'everyDeviceMeasured',
         ),
-        row('TIS-7.7.2-06', 'performs', 'Issuing stops then', '検知時の発行停止', 'devicesStoppable'),
-        row(
+        checkedRow('TIS-7.7.2-06', 'performs', 'Issuing stops then', '検知時の発行停止', 'devicesStoppable'),
+        checkedRow(
           'TIS-7.7.2-07',
           'proves',
           'In step through a leap second',
@@ -106,7 +97,7 @@ export const etsi319421: Scheme = {
           'leapSecondsChecked',
           'deviceUnshown',
         ),
-        row(
+        checkedRow(
           'TIS-7.7.2-08',
           'proves',
           'The leap falls in the last minute',
@@ -114,7 +105,7 @@ export const etsi319421: Scheme = {
           'leapSecondsChecked',
           'deviceUnshown',
         ),
-        row(
+        checkedRow(
           'TIS-7.7.2-09',
           'proves',
           'Its exact time is recorded',

@@ -5,7 +5,7 @@
 
 import { entryKindNames, entryKinds } from '../../../register/kinds.js';
 import type { CheckName } from '../checks/index.js';
-import type { SoftwareRole, Row, Scheme } from '../scheme.js';
+import { type Row, type Scheme, checkedRow } from '../scheme.js';
 
 /** These rows require that the business audit was disclosed, not merely held. */
 const disclosed = ['O6 H', 'O6.4'];
@@ -17,19 +17,7 @@ const entriesFor = (id: string): Row['entries'] =>
       kind === 'business-audit' && disclosed.includes(id) ? { kind, stage: 'disclosed' } : { kind },
     );
 
-const row = (
-  id: string,
-  software: SoftwareRole,
-  en: string,
-  ja: string,
-  ...checks: [CheckName, ...CheckName[]]
-): Row => ({
-  id,
-  title: { en, ja },
-  software,
-  checks,
-  entries: entriesFor(id),
-});
+const row: typeof checkedRow = (id, ...rest) => ({ ...checkedRow(id, ...rest), entries: entriesFor(id) });
 
 const filed = (id: string, en: string, ja: string, ...checks: CheckName[]): Row => ({
   id,

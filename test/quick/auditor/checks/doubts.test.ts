@@ -7,7 +7,6 @@ import type { Order } from '../../../../src/authority/orders/index.js';
 import { concat, hexOf } from '../../../../src/base/bytes.js';
 import { decode, encode, type CborInput, type CborMap } from '../../../../src/base/cbor.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import { orderToEnter } from '../../../../src/operator/enter-doubts.js';
 import { generateKey, spkiOf } from '../../../../src/pki/signer.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
@@ -24,6 +23,7 @@ import { clockChange } from '../../../support/authority/doubt-stories.js';
 import { recoveryFile } from '../../../support/authority/people-story.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
 import { unitCertificate } from '../../../support/verify/token-maker.js';
+import { orderToEnter } from '../../../../src/procedures/doubts.js';
 
 const SINCE = taiNs(START - 136n * S);
 

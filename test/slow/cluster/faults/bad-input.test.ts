@@ -3,34 +3,30 @@
  * other client. That every method and role is covered is shown in test/quick/rpc.
  */
 import { createPrivateKey, randomBytes } from 'node:crypto';
-import { createSocket } from 'node:dgram';
-import type { Socket } from 'node:dgram';
+import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { makeClientConstructor } from '@grpc/grpc-js';
-import type { Client } from '@grpc/grpc-js';
+import { makeClientConstructor, type Client } from '@grpc/grpc-js';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
-import { LabCluster } from '../../../../src/lab/lab-cluster.js';
-import type { RegisteredClient } from '../../../../src/lab/lab-cluster.js';
+import { LabCluster, type RegisteredClient } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import { signAndSubmit } from '../../../../src/operator/submit-order.js';
 import { openAuthority } from '../../../../src/pki/ca.js';
 import { encodePem, pemContents } from '../../../../src/pki/pem.js';
 import { generateKey, softwareSigner, spkiOf } from '../../../../src/pki/signer.js';
-import { channelOptions, clientCredentials } from '../../../../src/pki/tls.js';
-import type { TlsMaterial } from '../../../../src/pki/tls.js';
+import { channelOptions, clientCredentials, type TlsMaterial } from '../../../../src/pki/tls.js';
 import type { CborMap } from '../../../../src/base/cbor.js';
 import { openClient } from '../../../../src/wire/clients.js';
 import type { SessionResponse__Output } from '../../../../src/wire/gen/taa/v1/SessionResponse.js';
-import { requestToProto, responseFromProto } from '../../../../src/wire/mapping.js';
 import type { SessionRequest, SessionResponse } from '../../../../src/wire/messages.js';
 import type { ErrorReason } from '../../../../src/wire/reasons.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
 import { clockOf, recordsOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';
+import { requestToProto, responseFromProto } from '../../../../src/wire/session-mapping.js';
 
 const NODE = 'tokyo';
 const directory = mkdtempSync(join(tmpdir(), 'taa-bad-input-'));

@@ -1,0 +1,11 @@
+/** Reads the answer to GetTime. No program of ours needs it: the SDK takes its time over its session. */
+
+import type { GetTimeResponse__Output } from '../../../src/wire/gen/taa/v1/GetTimeResponse.js';
+import type { TimeMessage } from '../../../src/wire/messages.js';
+import { timeAnswer } from '../../../src/wire/session-mapping.js';
+
+/** @throws MalformedMessage */
+export const timeFromProto = (proto: GetTimeResponse__Output): TimeMessage => ({
+  kind: 'time',
+  ...timeAnswer.fromProto('time', proto),
+});
