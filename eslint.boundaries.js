@@ -136,7 +136,7 @@ export const pureFolders = [
 ];
 
 /** The only file of the pure parts that may import node:crypto: hashing and signature verification, both deterministic. */
-const cryptoDoor = 'src/base/crypto.ts';
+const cryptoModule = 'src/base/crypto.ts';
 
 const root = import.meta.dirname;
 const fileOf = (context) => relative(root, context.filename).replaceAll(sep, '/');
@@ -260,4 +260,4 @@ const purity = {
   ],
 };
 
-export const boundaries = [importRules, { files: pureFolders, ignores: [cryptoDoor], rules: purity }];
+export const boundaries = [importRules, { files: pureFolders, ignores: [cryptoModule], rules: purity }];

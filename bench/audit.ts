@@ -23,7 +23,7 @@ import type { FromTsas, Tally, ToTsas } from './logs/audited-messages.js';
 import { cpuSeconds, fdatasyncMs, QuietMoments, watchOthers, workDirectory } from './support/machine.js';
 import { numbersOf, optionsOf, positive } from './support/options.js';
 import { print } from './support/print.js';
-import { stopAndWalk } from './walk.js';
+import { stopAndWalk } from './stored-logs.js';
 import { whenInterrupted } from './support/interrupt.js';
 import { percentile, rounded } from './support/statistics.js';
 import { Acknowledged } from './support/acknowledged.js';

@@ -41,16 +41,21 @@ export async function beside(args: readonly string[]): Promise<void> {
       stateMachineVersion: 5,
     });
     targets.push(other);
-    print({ bench: 'beside', of: 'start', ...(await inTurns(own, other, rounds, restart)) });
+    print({ bench: 'beside', of: 'start', ...(await alternately(own, other, rounds, restart)) });
     const builds = new Map([
       [own, join(import.meta.dirname, '..', '..')],
       [other, resolve(values.checkout)],
     ]);
     const ask = (target: TaaTarget) =>
       Promise.resolve(status(target, builds.get(target) as string, directory));
-    print({ bench: 'beside', of: 'taactl status', ...(await inTurns(own, other, 3 * rounds, ask)) });
+    print({ bench: 'beside', of: 'taactl status', ...(await alternately(own, other, 3 * rounds, ask)) });
     for (const target of targets) await appends(target, WARM_MS);
-    print({ bench: 'beside', of: 'appends', concurrency, ...(await inTurns(own, other, rounds, appends)) });
+    print({
+      bench: 'beside',
+      of: 'appends',
+      concurrency,
+      ...(await alternately(own, other, rounds, appends)),
+    });
   } finally {
     for (const target of targets) await target.close();
     orderly();
@@ -85,7 +90,7 @@ export const appendsOf =
   };
 
 /** Medians of each figure and of its ratio within a round, and where that ratio lies. The two take turns in going first. */
-export async function inTurns(
+export async function alternately(
   own: TaaTarget,
   other: TaaTarget,
   rounds: number,

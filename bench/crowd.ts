@@ -26,10 +26,10 @@ import { numbersOf, optionError, optionsOf, positive } from './support/options.j
 import { print } from './support/print.js';
 import { percentile, rounded } from './support/statistics.js';
 import { startCluster } from './support/taa-target.js';
-import { CommitWatch } from './support/commit-watch.js';
+import { CommitMonitor } from './support/commit-monitor.js';
 
 const USAGE =
-  '--tsas 50,500, --processes 4, --scenes start,site,restart,busy, --patience 120, --profile DIRECTORY, --sdk MODULE, --taad PROGRAM, --dir /var/tmp';
+  '--tsas 50,500, --processes 4, --scenes start,site,restart,busy, --timeout 120, --profile DIRECTORY, --sdk MODULE, --taad PROGRAM, --dir /var/tmp';
 
 const SCENES = ['start', 'site', 'restart', 'busy'] as const;
 /** A connection that was reset is noticed at once; the processes of the crowd report ten times a second. */
@@ -115,7 +115,7 @@ async function play(cluster: LabCluster, tsas: Crowd, scene: Scene, timeoutMs: n
   const pids = cluster.names.map((name) => cluster.process(name).pid);
   const nodesBefore = cpuSeconds(pids);
   const tsasBefore = cpuSeconds(tsas.pids);
-  const watch = await CommitWatch.start(cluster);
+  const watch = await CommitMonitor.start(cluster);
   const free = scene === 'busy' ? keepBusy() : null;
   const others = watchOthers([...pids, ...tsas.pids]);
   tsas.takeErrors();
@@ -191,7 +191,7 @@ function readOptions(args: readonly string[]): Options {
       tsas: '50,500',
       processes: '4',
       scenes: SCENES.join(','),
-      patience: '120',
+      timeout: '120',
       profile: '',
       sdk: '',
       taad: '',
@@ -208,7 +208,7 @@ function readOptions(args: readonly string[]): Options {
     tsas: numbersOf('tsas', values.tsas, USAGE),
     processes: Math.floor(positive('processes', values.processes, 1, USAGE)),
     scenes,
-    timeoutMs: 1000 * positive('patience', values.patience, 1, USAGE),
+    timeoutMs: 1000 * positive('timeout', values.timeout, 1, USAGE),
     profile: values.profile,
     sdk: values.sdk === '' ? '' : resolve(values.sdk),
     taad: values.taad === '' ? '' : resolve(values.taad),

@@ -17,7 +17,7 @@ import { optionsOf, positive } from './support/options.js';
 import { recordOf } from './support/records.js';
 import { percentile, rounded } from './support/statistics.js';
 import { startCluster } from './support/taa-target.js';
-import { stopAndWalk } from './walk.js';
+import { stopAndWalk } from './stored-logs.js';
 
 const USAGE = '--kills 20, --dir /var/tmp';
 /** Interval of the appends to each node, and so the resolution of the gap. */

@@ -11,7 +11,7 @@ import type { LabCluster } from '../src/lab/lab-cluster.js';
 import { LAN_TIMING } from '../src/raft/timing.js';
 import { historyDirectoryOf } from '../src/store/index.js';
 import { parseMonth } from '../src/time/month.js';
-import { CommitWatch } from './support/commit-watch.js';
+import { CommitMonitor } from './support/commit-monitor.js';
 import { BenchError } from './support/errors.js';
 import { whenInterrupted } from './support/interrupt.js';
 import { cpuSeconds, requireRoom, watchOthers, workDirectory } from './support/machine.js';
@@ -109,7 +109,7 @@ async function inLeader(directory: string, order: MonthOrder) {
   });
   try {
     const { pid } = cluster.process((await cluster.status()).value.leader);
-    const watch = await CommitWatch.start(cluster);
+    const watch = await CommitMonitor.start(cluster);
     const others = watchOthers(pidsOf(cluster));
     process.kill(pid, 'SIGUSR2');
     // Asking for its processor time fails if it has ended.

@@ -15,8 +15,8 @@ import { signAndSubmit } from '../src/operator/submit-order.js';
 import { MAX_DOCUMENT } from '../src/store/documents.js';
 import { connection } from '../test/support/cluster/command-line.js';
 import { age } from './logs/ageing.js';
-import { appendsOf, compared, inTurns, pairOf, restart, WARM_MS, type Figures } from './beside.js';
-import { CommitWatch } from './support/commit-watch.js';
+import { appendsOf, compared, alternately, pairOf, restart, WARM_MS, type Figures } from './beside.js';
+import { CommitMonitor } from './support/commit-monitor.js';
 import { BenchError } from './support/errors.js';
 import { fillRegister } from './logs/full-register.js';
 import { whenInterrupted } from './support/interrupt.js';
@@ -27,7 +27,7 @@ import { median, rounded } from './support/statistics.js';
 import { TaaTarget } from './support/taa-target.js';
 
 const USAGE =
-  '--entries 1000, --gigabytes 10, --megabytes 20, --starts 60, --lives 6, --rounds 10, --records 0, --dir /var/tmp';
+  '--entries 1000, --gigabytes 10, --megabytes 20, --starts 60, --restarts 6, --rounds 10, --records 0, --dir /var/tmp';
 const appends = appendsOf(64, 1_000);
 const AGEING_CONCURRENCY = 2_048;
 const AUDIT_EVERY_NS = 250_000_000n;
@@ -38,7 +38,7 @@ function readOptions(args: readonly string[]) {
   const sizes = { entries: '1000', gigabytes: '10', megabytes: '20', records: '0' };
   const values = optionsOf(
     args,
-    { ...sizes, starts: '60', lives: '6', rounds: '10', dir: '/var/tmp' },
+    { ...sizes, starts: '60', restarts: '6', rounds: '10', dir: '/var/tmp' },
     USAGE,
   );
   const count = (name: keyof typeof values, least: number): number =>
@@ -50,18 +50,19 @@ function readOptions(args: readonly string[]) {
     throw optionError('a document has at most 20 MB', USAGE);
   return {
     ...{ entries, each: entries > 0 ? each : 0, large, records: count('records', 0), dir: values.dir },
-    ...{ starts: count('starts', 1), lives: count('lives', 1), rounds: count('rounds', 1) },
+    ...{ starts: count('starts', 1), restarts: count('restarts', 1), rounds: count('rounds', 1) },
   };
 }
 
 export async function register(args: readonly string[]): Promise<void> {
-  const { entries, each, large, records, starts, lives, rounds, dir } = readOptions(args);
+  const { entries, each, large, records, starts, restarts, rounds, dir } = readOptions(args);
   const directory = workDirectory(dir);
   const removeDirectory = (): void => rmSync(directory, { recursive: true, force: true });
   const orderly = whenInterrupted(removeDirectory);
   const targets: TaaTarget[] = [];
   const sizes = { entries, gigabytes: rounded((entries * each) / 1e9) };
-  const tell = (of: string, figures: object): void => print({ bench: 'register', of, ...sizes, ...figures });
+  const printFigures = (of: string, figures: object): void =>
+    print({ bench: 'register', of, ...sizes, ...figures });
   try {
     const full = await TaaTarget.start(join(directory, 'full'));
     targets.push(full);
@@ -69,12 +70,12 @@ export async function register(args: readonly string[]): Promise<void> {
     const none = await TaaTarget.start(join(directory, 'none'));
     targets.push(none);
     // While nothing but the register tells the two apart.
-    tell('start', await inTurns(full, none, starts, restart));
-    tell('appends', await appendsInLives(full, none, lives, rounds));
+    printFigures('start', await alternately(full, none, starts, restart));
+    printFigures('appends', await appendsAcrossRestarts(full, none, restarts, rounds));
     await targets.pop()?.close();
-    tell('document', { bytes: large, ...(await documentUnderAudits(full.cluster, large)) });
+    printFigures('document', { bytes: large, ...(await documentUnderAudits(full.cluster, large)) });
     await age(full, records, AGEING_CONCURRENCY);
-    tell('compliance status', await complianceStatus(full.cluster, rounds));
+    printFigures('compliance status', await complianceStatus(full.cluster, rounds));
   } finally {
     for (const target of targets) await target.close();
     orderly();
@@ -83,19 +84,20 @@ export async function register(args: readonly string[]): Promise<void> {
 }
 
 /**
- * One life of a process differs from the next by some per cent, so all nodes are started again and again.
+ * One run of a process differs from the next by some per cent, so all nodes are restarted several times.
  */
-async function appendsInLives(full: TaaTarget, none: TaaTarget, lives: number, rounds: number) {
+async function appendsAcrossRestarts(full: TaaTarget, none: TaaTarget, restarts: number, rounds: number) {
   const pairs: (readonly [Figures, Figures])[] = [];
-  for (let life = 0; life < lives; life++) {
-    console.error(`life ${life + 1} of ${lives}`);
-    await pairOf(full, none, life, async (target) => {
+  for (let restart = 0; restart < restarts; restart++) {
+    console.error(`restart ${restart + 1} of ${restarts}`);
+    await pairOf(full, none, restart, async (target) => {
       const { cluster } = target;
       await Promise.all(cluster.names.map((node) => cluster.process(node).stop()));
       await Promise.all(cluster.names.map((node) => cluster.startNode(node)));
       return appends(target, WARM_MS);
     });
-    for (let round = 0; round < rounds; round++) pairs.push(await pairOf(full, none, life + round, appends));
+    for (let round = 0; round < rounds; round++)
+      pairs.push(await pairOf(full, none, restart + round, appends));
   }
   return compared(pairs);
 }
@@ -133,7 +135,7 @@ async function documentUnderAudits(cluster: LabCluster, size: number) {
       const [p50Ms, slowestMs] = [rounded(median(taken)), rounded(Math.max(...taken))];
       return { perSecond: rounded((1000 * taken.length) / ms), p50Ms, slowestMs };
     };
-    const watch = await CommitWatch.start(cluster);
+    const watch = await CommitMonitor.start(cluster);
     await sleep(CALM_MS);
     const before = audits(CALM_MS);
     const begun = performance.now();

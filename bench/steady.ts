@@ -34,7 +34,7 @@ export async function steady(args: readonly string[]): Promise<void> {
     taa = await TaaTarget.start(join(directory, 'taa'));
     await taa.followLeader();
     const syncMs = fdatasyncMs(directory);
-    const terms = new TermWatch(taa, directory);
+    const terms = new TermMonitor(taa, directory);
     const load = closedLoop(taa, options.concurrency, { warmMs: 0, runMs: options.minutes * 60_000 });
     const { opsPerSecond, p50Ms, p99Ms, otherCpu, errors } = await Promise.race([load, terms.failure]);
     const elections = await terms.stop();
@@ -60,7 +60,7 @@ export async function steady(args: readonly string[]): Promise<void> {
 }
 
 /** Watches the term, each increase of which is an election, and the free space on the disk. */
-class TermWatch {
+class TermMonitor {
   /** Rejects when the benchmark cannot go on. */
   readonly failure: Promise<never>;
   readonly #taa: TaaTarget;

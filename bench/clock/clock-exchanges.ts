@@ -7,7 +7,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { profiles } from '../../src/clock/core/profile.js';
 import { makeSample } from '../../src/clock/core/sample.js';
 import type { Sample } from '../../src/clock/core/sample.js';
-import { validateResponse } from '../../src/clock/core/verdict.js';
+import { validateResponse } from '../../src/clock/core/packet-tests.js';
 import { sendNtpRequest } from '../../src/clock/exchange.js';
 import { unprotected } from '../../src/clock/protection.js';
 import { raiseThreadPriority } from '../../src/clock/thread-priority.js';

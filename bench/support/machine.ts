@@ -117,7 +117,7 @@ export class QuietMoments {
     this.#leftMs = timeoutMs;
   }
 
-  /** Resolves when the machine is quiet, or the patience is used up. */
+  /** Resolves when the machine is quiet, or after the timeout. */
   async next(pids: readonly number[]): Promise<void> {
     while (this.#leftMs > 0) {
       const others = watchOthers(pids);

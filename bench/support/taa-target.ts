@@ -10,8 +10,8 @@ import type { Done, Target } from './closed-loop.js';
 import { BenchError } from './errors.js';
 import { whenInterrupted } from './interrupt.js';
 import { recordOf } from './records.js';
-import { stopAndWalk } from '../walk.js';
-import type { Walked } from '../walk.js';
+import { stopAndWalk } from '../stored-logs.js';
+import type { Walked } from '../stored-logs.js';
 
 const SETTLE_TIMEOUT_MS = 20_000;
 

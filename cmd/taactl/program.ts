@@ -11,7 +11,7 @@ import { explainModeError, declareWatch, isWatchable, requirePlainDryRun } from 
 import type { Command } from './cli/options.js';
 import { exitCodeOf, messageOf } from '../shared/outcome.js';
 import { globalOptions, type Session, type ProcessContext } from './cli/settings.js';
-import { normaliseCommandLine } from './words.js';
+import { normaliseCommandLine } from './aliases.js';
 import { exitCodes, usageError } from '../../src/operator/errors.js';
 
 export interface ProgramOptions {

@@ -9,7 +9,7 @@
 import { randomBytes } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { decodeNtp, encodeRequest } from './core/packets/ntp-packet.js';
-import type { Exchange } from './core/verdict.js';
+import type { Exchange } from './core/packet-tests.js';
 import { readMono } from './monotonic.js';
 import type { Protect } from './protection.js';
 

@@ -1,7 +1,7 @@
 /** How requests to a source are authenticated: not at all, with a shared AES-CMAC key, or with NTS (nts/session.ts). */
 
 import { appendMac, decodeNtp } from './core/packets/ntp-packet.js';
-import type { Exchange } from './core/verdict.js';
+import type { Exchange } from './core/packet-tests.js';
 import { macIsGood, makeMac, type NtpKey } from './mac.js';
 
 /** A request as it is sent, and the check of its response. */

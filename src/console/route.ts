@@ -6,9 +6,6 @@ import type { Details } from '../operator/submit-order.js';
 import type { Role } from '../verify/identity.js';
 import type { EncodedFile, FlatJson, OrderResult, PageEntry, Route } from './view/api.js';
 
-/** The user's own connection and credentials, which are the console's only access to the cluster. */
-export type Reach = ClusterAccess;
-
 /** A refused request. The message is one sentence and includes the remedy. */
 export class Refusal extends Error {
   override readonly name = 'Refusal';
@@ -59,7 +56,7 @@ export interface Handler {
   /** @param propose the only way for a handler to get an order signed */
   readonly handle: (
     fields: object,
-    reach: Reach,
+    connected: ClusterAccess,
     propose: (proposal: Proposal) => Promise<OrderResult>,
   ) => Promise<unknown>;
 }
@@ -72,20 +69,20 @@ export interface ConsolePage extends PageEntry {
 
 type RouteFunction<Asked extends FlatJson, Result> = (
   asked: RequestFields<Asked>,
-  reach: Reach,
+  connected: ClusterAccess,
 ) => Result | Promise<Result>;
 
 export const jsonHandler = <Asked extends FlatJson, Answer>(
   { name }: Route<Asked, Answer>,
   answer: RouteFunction<Asked, NoInfer<Answer>>,
-): Handler => ({ name, handle: async (fields, reach) => answer(new RequestFields(fields), reach) });
+): Handler => ({ name, handle: async (fields, connected) => answer(new RequestFields(fields), connected) });
 
 export const fileHandler = <Asked extends FlatJson>(
   route: Route<Asked, EncodedFile>,
   file: RouteFunction<Asked, { readonly name: string; readonly bytes: Uint8Array }>,
 ): Handler =>
-  jsonHandler(route, async (asked, reach) => {
-    const { name, bytes } = await file(asked, reach);
+  jsonHandler(route, async (asked, connected) => {
+    const { name, bytes } = await file(asked, connected);
     return { name, base64: Buffer.from(bytes).toString('base64') };
   });
 
@@ -94,5 +91,5 @@ export const orderHandler = <Asked extends FlatJson>(
   proposal: RouteFunction<Asked, Proposal>,
 ): Handler => ({
   name,
-  handle: async (fields, reach, propose) => propose(await proposal(new RequestFields(fields), reach)),
+  handle: async (fields, connected, propose) => propose(await proposal(new RequestFields(fields), connected)),
 });

@@ -7,11 +7,12 @@ import type { AddressInfo } from 'node:net';
 import { mayOrder, orderNames } from '../authority/orders/index.js';
 import { readAssets, type Asset } from './assets.js';
 import { isOwnOrigin, isAuthorisedRequest, securityHeaders } from './origin-check.js';
-import { jsonHandler, Refusal, type ConsolePage, type Handler, type Reach } from './route.js';
+import { jsonHandler, Refusal, type ConsolePage, type Handler } from './route.js';
 import { signIfConfirmed, type Terminal } from './signing.js';
 import { session, type Failure, type FailureKind } from './view/api.js';
 import { statusCodes } from '../wire/reasons.js';
 import { RpcError } from '../wire/rpc-error.js';
+import type { ClusterAccess } from '../operator/connection.js';
 
 const unreachable = ['UNREACHABLE', 'DEADLINE_EXCEEDED', 'NOT_LEADER', 'NO_QUORUM', 'SHUTTING_DOWN'];
 const denials: readonly number[] = [statusCodes.PERMISSION_DENIED, statusCodes.UNAUTHENTICATED];
@@ -33,7 +34,8 @@ function kindOf(error: Error, code: string): FailureKind {
 const MAX_REQUEST_BYTES = 64 * 1024;
 
 export interface ConsoleOptions {
-  readonly reach: Reach;
+  /** The user's own connection and credentials, which are the console's only access to the cluster. */
+  readonly connected: ClusterAccess;
   readonly terminal: Terminal;
   /** In the order of the navigation. */
   readonly pages: readonly ConsolePage[];
@@ -80,8 +82,8 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
 }
 
 /** The request handlers, keyed by URL path. */
-function handlersOf({ pages, reach }: ConsoleOptions): ReadonlyMap<string, Handler> {
-  const { role, name, clusterId } = reach.credentials.identity;
+function handlersOf({ pages, connected }: ConsoleOptions): ReadonlyMap<string, Handler> {
+  const { role, name, clusterId } = connected.credentials.identity;
   const shown = pages.filter(({ isFor }) => isFor?.(role) ?? true);
   const ofSession = jsonHandler(session, () => ({
     person: name,
@@ -132,8 +134,8 @@ async function replyTo(
   const handler = context.handlers.get(url);
   if (handler === undefined) return [404, json({ failure: unknown })];
   try {
-    const answer = await handler.handle(await fieldsOf(request), context.reach, (proposal) =>
-      signIfConfirmed(context.reach, context.terminal, proposal, gone),
+    const answer = await handler.handle(await fieldsOf(request), context.connected, (proposal) =>
+      signIfConfirmed(context.connected, context.terminal, proposal, gone),
     );
     return [200, json({ answer: answer ?? null })];
   } catch (error) {

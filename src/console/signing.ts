@@ -2,8 +2,9 @@
 
 import { mayOrder, versionFor } from '../authority/orders/index.js';
 import { prepareOrder, submitSigned } from '../operator/submit-order.js';
-import { Refusal, type Proposal, type Reach } from './route.js';
+import { Refusal, type Proposal } from './route.js';
 import type { OrderResult } from './view/api.js';
+import type { ClusterAccess } from '../operator/connection.js';
 
 export interface SigningPrompt extends Proposal {
   /** The person whose key will sign. */
@@ -23,7 +24,7 @@ export interface Terminal {
 
 /** @throws Refusal, RpcError */
 export async function signIfConfirmed(
-  { connection, credentials: { identity, person } }: Reach,
+  { connection, credentials: { identity, person } }: ClusterAccess,
   terminal: Terminal,
   proposal: Proposal,
   withdrawn: AbortSignal,

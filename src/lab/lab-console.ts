@@ -34,9 +34,14 @@ export async function startLabConsole(
 ): Promise<RunningConsole> {
   const { operator: connection, files } = lab.cluster;
   const { certificate: cert, key, authority: ca } = files.administrator.files;
-  const reach = { connection, credentials: readCredentials({ ca, cert, key, passphraseFile: null }) };
+  const connected = { connection, credentials: readCredentials({ ca, cert, key, passphraseFile: null }) };
   const controls = new LabControls(lab, terminal.print);
-  const running = await startConsole({ reach, terminal, pages: [pageOf(lab, controls), ...pages], port: 0 });
+  const running = await startConsole({
+    connected,
+    terminal,
+    pages: [pageOf(lab, controls), ...pages],
+    port: 0,
+  });
   return { ...running, close: () => running.close().finally(() => controls.close()) };
 }
 

@@ -102,9 +102,9 @@ class Driver implements Raft {
       this.#enqueue({ kind: 'peerLost', peer });
     });
     const loading = (): boolean => this.#phase === 'loading';
-    loadCore(this.#options, loading, (error, image) => {
-      if (image === undefined) this.#fail(error ?? new StorageFailure('load the log', null));
-      else this.#run(image, ready);
+    loadCore(this.#options, loading, (error, stored) => {
+      if (stored === undefined) this.#fail(error ?? new StorageFailure('load the log', null));
+      else this.#run(stored, ready);
     });
   }
 
@@ -183,9 +183,9 @@ class Driver implements Raft {
 
   // ---- start
 
-  #run(image: LoadedCore, ready: () => void): void {
+  #run(stored: LoadedCore, ready: () => void): void {
     try {
-      this.#core = createCore(this.#config, image, this.#now());
+      this.#core = createCore(this.#config, stored, this.#now());
     } catch (error) {
       this.#fail(asError(error));
       return;

@@ -18,7 +18,7 @@ const LOAD_READ_BYTES = 1 << 20;
 
 export type LoadOptions = Pick<RaftOptions, 'store' | 'appliedIndex' | 'installed' | 'membership'>;
 
-type Loaded = (error: Error | null, image?: LoadedCore) => void;
+type Loaded = (error: Error | null, stored?: LoadedCore) => void;
 
 /** @param isWanted checked whenever the store answers; once it is false, loading stops and `done` does not run */
 export function loadCore(options: LoadOptions, isWanted: () => boolean, done: Loaded): void {
@@ -37,35 +37,35 @@ class CoreLoader {
   }
 
   begin(): void {
-    this.#options.store.load((error, image) => {
+    this.#options.store.load((error, stored) => {
       if (!this.#isWanted()) return;
-      if (error !== null || image === undefined) this.#done(new StorageFailure('load the log', error));
-      else this.#found(image);
+      if (error !== null || stored === undefined) this.#done(new StorageFailure('load the log', error));
+      else this.#found(stored);
     });
   }
 
-  #found(image: StoredLog): void {
+  #found(stored: StoredLog): void {
     const { appliedIndex, installed, membership } = this.#options;
-    if (installed !== undefined && installed !== null && lacksEntry(image, installed)) {
-      this.#restart(image, installed);
+    if (installed !== undefined && installed !== null && lacksEntry(stored, installed)) {
+      this.#restart(stored, installed);
       return;
     }
-    if (appliedIndex > image.lastIndex) {
+    if (appliedIndex > stored.lastIndex) {
       // The log lost its tail, or is not the one that this state was made from.
-      const what = `continue after entry ${appliedIndex}, which the state machine has applied: the log ends at ${image.lastIndex}`;
+      const what = `continue after entry ${appliedIndex}, which the state machine has applied: the log ends at ${stored.lastIndex}`;
       this.#done(new StorageFailure(what, null));
       return;
     }
     // A log that begins later was trimmed, and the ledger has been
     // lost since: a snapshot will bring the memberships in between.
-    const from = Math.max(membership.asOf + 1, image.firstIndex);
-    this.#findMemberships(logIndex(from), image.lastIndex, [], (laterMemberships) => {
+    const from = Math.max(membership.asOf + 1, stored.firstIndex);
+    this.#findMemberships(logIndex(from), stored.lastIndex, [], (laterMemberships) => {
       const known = { appliedIndex, membership, laterMemberships };
-      const last = image.lastIndex;
-      if (last < image.firstIndex) this.#done(null, { ...image, ...known, lastEntry: null });
+      const last = stored.lastIndex;
+      if (last < stored.firstIndex) this.#done(null, { ...stored, ...known, lastEntry: null });
       else {
         this.#read(last, last, (entries) => {
-          this.#done(null, { ...image, ...known, lastEntry: entries[0] ?? null });
+          this.#done(null, { ...stored, ...known, lastEntry: entries[0] ?? null });
         });
       }
     });
@@ -74,12 +74,12 @@ class CoreLoader {
   /**
    * The state machine was installed from a snapshot whose last entry the log does not hold: restart the log behind it.
    */
-  #restart(image: StoredLog, base: LogBase): void {
-    const begun = restartAfter(image, base);
+  #restart(stored: StoredLog, base: LogBase): void {
+    const begun = restartAfter(stored, base);
     this.#options.store.persist(begun.batch, (failed) => {
       if (!this.#isWanted()) return;
       if (failed !== null) this.#done(new StorageFailure('begin the log behind a snapshot', failed));
-      else this.#found(begun.image);
+      else this.#found(begun.stored);
     });
   }
 

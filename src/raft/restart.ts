@@ -7,17 +7,17 @@ import type { LogBase, LogBatch, StoredLog } from './storage.js';
 import { logIndex, type HardState } from './types.js';
 
 /** Whether the log neither holds this entry nor held it before it was trimmed. */
-export function lacksEntry(image: StoredLog, { index, term }: LogBase): boolean {
-  if (index <= (image.base?.index ?? 0)) return false;
-  return index > image.lastIndex || image.termRuns.findLast((run) => run.firstIndex <= index)?.term !== term;
+export function lacksEntry(log: StoredLog, { index, term }: LogBase): boolean {
+  if (index <= (log.base?.index ?? 0)) return false;
+  return index > log.lastIndex || log.termRuns.findLast((run) => run.firstIndex <= index)?.term !== term;
 }
 
 /** The batch to persist, and the resulting log. The vote is kept unless the term grows. */
 export function restartAfter(
-  image: StoredLog,
+  stored: StoredLog,
   base: LogBase,
-): { readonly batch: LogBatch; readonly image: StoredLog & { readonly hardState: HardState } } {
-  const { term, vote } = image.hardState;
+): { readonly batch: LogBatch; readonly stored: StoredLog & { readonly hardState: HardState } } {
+  const { term, vote } = stored.hardState;
   const raised = base.term > term;
   const hardState: HardState = {
     term: raised ? base.term : term,
@@ -26,7 +26,7 @@ export function restartAfter(
   };
   return {
     batch: { hardState, restartAfter: base, entries: [] },
-    image: {
+    stored: {
       hardState,
       base,
       firstIndex: logIndex(base.index + 1),

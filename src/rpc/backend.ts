@@ -224,7 +224,7 @@ export interface NodeBackend {
   readonly sessions: SessionHost;
   readonly log: LogBackend;
   readonly history: HistoryBackend;
-  readonly holdings: SubscriberIndexBackend;
+  readonly subscriberIndex: SubscriberIndexBackend;
   readonly doubts: DoubtsBackend;
   readonly admin: AdminBackend;
   readonly register: RegisterBackend;

@@ -5,7 +5,7 @@ import type { LeapChange, LeapVotes } from '../../time/leap-votes.js';
 import type { TransitionReason } from './machine.js';
 import type { HostTest } from './host-clock/host-report.js';
 import type { PeerNoteCode } from './peers.js';
-import type { PacketTest } from './verdict.js';
+import type { PacketTest } from './packet-tests.js';
 
 export type SourceRole = 'reference' | 'monitor';
 

@@ -8,7 +8,7 @@ import type { PeersConfig } from './peers.js';
 import type { LeapKnowledge } from './leap/leap-policy.js';
 import type { ClockProfile } from './profile.js';
 import type { SourceConfig } from './sources/source.js';
-import type { Exchange } from './verdict.js';
+import type { Exchange } from './packet-tests.js';
 
 export interface DisciplineConfig {
   readonly sources: readonly SourceConfig[];

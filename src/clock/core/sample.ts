@@ -13,7 +13,7 @@ import { taiFromPosixNs, type LeapTable } from '../../time/leap-table.js';
 import { monoNs, type MonoNs } from '../../time/types.js';
 import { nsFromLog2, nsFromShort, type DecodedNtp } from './packets/ntp-packet.js';
 import { tuning } from './profile.js';
-import type { Exchange, ExchangeTimes } from './verdict.js';
+import type { Exchange, ExchangeTimes } from './packet-tests.js';
 
 export interface Sample {
   readonly m1: MonoNs;

@@ -13,7 +13,6 @@ import {
   fileHandler,
   type ConsolePage,
   type Proposal,
-  type Reach,
 } from '../route.js';
 import { label, posixMs } from './instants.js';
 import { deviceNames, matterOfIncident } from './matters.js';
@@ -32,8 +31,9 @@ import {
 } from '../../operator/orders/votes.js';
 import { clusterComplianceSource } from '../../auditor/compliance-source.js';
 import { isBeforeFirstTime, missingSignatures } from '../../operator/orders/waiting.js';
+import type { ClusterAccess } from '../../operator/connection.js';
 
-async function fetchWaitingOrders({ connection }: Reach): Promise<readonly api.WaitingOrderView[]> {
+async function fetchWaitingOrders({ connection }: ClusterAccess): Promise<readonly api.WaitingOrderView[]> {
   return (await connection.call('ListWaitingOrders', {})).value.orders.map((waiting) => {
     const { leafIndex, command, signer, approvedBy, approvers, untilTaiNs } = waiting;
     return {
@@ -49,17 +49,17 @@ async function fetchWaitingOrders({ connection }: Reach): Promise<readonly api.W
 }
 
 async function fetchOpenEntries(
-  reach: Reach,
+  connected: ClusterAccess,
 ): Promise<{ readonly entries: readonly api.Entry[]; readonly laboratory: boolean }> {
-  const { connection } = reach;
+  const { connection } = connected;
   const [entries, drillDays, status] = await Promise.all([
     fetchEntries(connection),
-    fetchDrillDays(reach),
+    fetchDrillDays(connected),
     connection.call('GetStatus', {}),
   ]);
   // The criteria on the same page use cluster time, which may be ahead in a laboratory.
   const day = Math.max(today(), Math.floor(posixMs(BigInt(status.value.clusterTimeTaiNs)) / 86_400_000));
-  const incidents = await fetchOpenIncidents(reach, entries);
+  const incidents = await fetchOpenIncidents(connected, entries);
   const open = entries.flatMap((entry): readonly api.Entry[] => {
     const standing = entryStatusOf(entry, day, drillDays);
     if (standing === 'closed') return [];
@@ -85,7 +85,7 @@ async function fetchOpenEntries(
 
 /** The open incidents, by entry number. */
 async function fetchOpenIncidents(
-  { connection }: Reach,
+  { connection }: ClusterAccess,
   entries: readonly EntryWithTexts[],
 ): Promise<ReadonlyMap<number, api.Entry['incident']>> {
   const open = entries.filter(({ kind, closed }) => kind === 'incident' && closed === null);
@@ -101,7 +101,7 @@ async function fetchOpenIncidents(
   return incidents;
 }
 
-async function fetchCriteria({ connection }: Reach): Promise<api.Criteria> {
+async function fetchCriteria({ connection }: ClusterAccess): Promise<api.Criteria> {
   const { facts, find } = await clusterComplianceSource(connection);
   const table = await gatherTable(schemes['japan-taa'], facts, find);
   const shown = ({ colour, says, remedy, records, entries, basis, signers }: Finding): api.Finding => ({
@@ -135,16 +135,16 @@ async function fetchCriteria({ connection }: Reach): Promise<api.Criteria> {
 }
 
 /** The command's warnings are shown beside what is signed. Only the command line can force an order. */
-async function approval(reach: Reach, order: number, sha256: string): Promise<Proposal> {
+async function approval(connected: ClusterAccess, order: number, sha256: string): Promise<Proposal> {
   const warnings: (readonly [string, string])[] = [];
   const warn = (text: string): void => void warnings.push(['WARNING', text]);
-  const vote = await prepareApproval(reach, warn, { order, sha256, force: false });
+  const vote = await prepareApproval(connected, warn, { order, sha256, force: false });
   return { order: vote.order, notes: [...vote.notes, ...warnings] };
 }
 
 const ending = (route: typeof api.reject, command: 'rejectOrder' | 'withdrawOrder') =>
-  orderHandler(route, (asked, reach) =>
-    prepareCancellation(reach, command, { order: asked.number('order'), reason: asked.text('reason') }),
+  orderHandler(route, (asked, connected) =>
+    prepareCancellation(connected, command, { order: asked.number('order'), reason: asked.text('reason') }),
   );
 
 export const registerPage: ConsolePage = {
@@ -154,10 +154,10 @@ export const registerPage: ConsolePage = {
   style: 'browser/records.css',
   isFor: (role) => role !== 'subscriber',
   routes: [
-    jsonHandler(api.waitingOrders, (_asked, reach) => fetchWaitingOrders(reach)),
-    jsonHandler(api.orderContent, async (asked, reach) => {
+    jsonHandler(api.waitingOrders, (_asked, connected) => fetchWaitingOrders(connected)),
+    jsonHandler(api.orderContent, async (asked, connected) => {
       const { proposal, statement, attached, changes, refusal } = await inspectOrder(
-        reach,
+        connected,
         asked.number('order'),
       );
       return {
@@ -167,8 +167,8 @@ export const registerPage: ConsolePage = {
         refusal,
       };
     }),
-    jsonHandler(api.openEntries, (_asked, reach) => fetchOpenEntries(reach)),
-    jsonHandler(api.criteria, (_asked, reach) => fetchCriteria(reach)),
+    jsonHandler(api.openEntries, (_asked, connected) => fetchOpenEntries(connected)),
+    jsonHandler(api.criteria, (_asked, connected) => fetchCriteria(connected)),
     fileHandler(api.documentFile, async (asked, { connection }) => {
       if (!/^[0-9a-f]{64}$/.test(asked.text('hash')))
         throw new Refusal('MALFORMED_MESSAGE', 'hash has 64 hexadecimal digits');
@@ -179,7 +179,9 @@ export const registerPage: ConsolePage = {
         bytes: await fetchDocument(connection, new Uint8Array(Buffer.from(asked.text('hash'), 'hex'))),
       };
     }),
-    orderHandler(api.approve, (asked, reach) => approval(reach, asked.number('order'), asked.text('sha256'))),
+    orderHandler(api.approve, (asked, connected) =>
+      approval(connected, asked.number('order'), asked.text('sha256')),
+    ),
     ending(api.reject, 'rejectOrder'),
     ending(api.withdraw, 'withdrawOrder'),
   ],

@@ -4,7 +4,7 @@ import { checkpointIn, fetchProvenLeaf } from '../../auditor/evidence/leaf-proof
 import { languages } from '../../authority/subscribers/details.js';
 import { bytesOf } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
-import { jsonHandler, Refusal, fileHandler, type ConsolePage, type Reach } from '../route.js';
+import { jsonHandler, Refusal, fileHandler, type ConsolePage } from '../route.js';
 import { label } from './instants.js';
 import { deviceNames } from './matters.js';
 import {
@@ -28,13 +28,14 @@ import {
   requireSigned,
   type WantedReport,
 } from '../../auditor/reports/own-reports.js';
+import type { ClusterAccess } from '../../operator/connection.js';
 
 const NOTICES = 20;
 
-async function reportsFor(reach: Reach): Promise<readonly Report[]> {
-  const { connection } = reach;
+async function reportsFor(connected: ClusterAccess): Promise<readonly Report[]> {
+  const { connection } = connected;
   const all = connection.isOfSubscriber
-    ? await ownReports(reach, undefined)
+    ? await ownReports(connected, undefined)
     : await listReportRecords(await clusterReportSource(connection));
   return all
     .toSorted((a, b) => b.month - a.month || a.subscriber.localeCompare(b.subscriber) || b.number - a.number)
@@ -47,7 +48,7 @@ async function reportsFor(reach: Reach): Promise<readonly Report[]> {
     }));
 }
 
-async function noticesFor({ connection }: Reach, subscriber: string) {
+async function noticesFor({ connection }: ClusterAccess, subscriber: string) {
   const sent = (await connection.call('ListNotices', { subscriber, count: NOTICES + 1 })).value.notices;
   const names = deviceNames((await connection.call('ListClients', {})).value.clients);
   const notices: Notice[] = [];
@@ -63,7 +64,7 @@ async function noticesFor({ connection }: Reach, subscriber: string) {
 }
 
 /** Staff do not call the subscribers' service, so their receipt is assembled from the log. It is verified like a subscriber's. */
-async function receiptFromLog({ connection }: Reach, wanted: WantedReport, genesis: Genesis) {
+async function receiptFromLog({ connection }: ClusterAccess, wanted: WantedReport, genesis: Genesis) {
   const reports = await clusterReportSource(connection);
   const { leaf, confirmedLeaf, number } = await findReportRecord(reports, wanted);
   if (confirmedLeaf === null)
@@ -91,10 +92,10 @@ export const reportsPage = (genesis: Uint8Array | null): ConsolePage => ({
   module: 'view/reports/page.js',
   style: 'browser/records.css',
   routes: [
-    jsonHandler(listReports, (_asked, reach) => reportsFor(reach)),
-    jsonHandler(listNotices, (asked, reach) => noticesFor(reach, asked.text('subscriber'))),
-    fileHandler(reportFile, async (asked, reach) => {
-      const { connection } = reach;
+    jsonHandler(listReports, (_asked, connected) => reportsFor(connected)),
+    jsonHandler(listNotices, (asked, connected) => noticesFor(connected, asked.text('subscriber'))),
+    fileHandler(reportFile, async (asked, connected) => {
+      const { connection } = connected;
       const month = parseMonth(asked.text('month'));
       const format = formats.find((name) => name === asked.text('format'));
       const language = languages.find((name) => name === asked.text('language'));
@@ -108,13 +109,13 @@ export const reportsPage = (genesis: Uint8Array | null): ConsolePage => ({
         ).genesis;
       if (format === 'receipt') {
         const { number, receipt } = connection.isOfSubscriber
-          ? await ownReport(reach, wanted, trusted)
-          : await receiptFromLog(reach, wanted, await trusted());
+          ? await ownReport(connected, wanted, trusted)
+          : await receiptFromLog(connected, wanted, await trusted());
         // The same file name as `taactl report get` uses.
         return { name: `${fileNameOf(wanted, number, 'cbor')}.receipt`, bytes: receipt };
       }
       const { record, contents } = connection.isOfSubscriber
-        ? await reportFromNode(reach, wanted, { format, language }, trusted)
+        ? await reportFromNode(connected, wanted, { format, language }, trusted)
         : await reportFromLog(await clusterReportSource(connection), wanted, { format, language });
       return {
         name: fileNameOf(wanted, record.number, format),

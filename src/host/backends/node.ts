@@ -83,7 +83,7 @@ export class NodeBackendAdapter {
       sessions: { open: (caller, send, end) => core.openSession(caller, send, end) },
       log,
       history: options.history,
-      holdings: new SubscriberIndex(log, options.history),
+      subscriberIndex: new SubscriberIndex(log, options.history),
       doubts: this.#doubts,
       admin: this.#admin(),
       register: this.#register,

@@ -1,11 +1,10 @@
 /**
  * Catching up by snapshot, on both sides: serving lagging peers, and pulling when this node lags. First the small snapshot
- * (./snapshot-pull.ts) is installed and the node takes part again. Then the older records are fetched (./ledger-fill.ts), and only then
- * does the ledger count as complete. A node that cannot read its old ledger first makes sure that a peer has its records
- * (./former-ledger.ts).
+ * is pulled (./snapshot-pull.ts) and installed (./snapshot-install.ts), and the node takes part again. Then the older records are fetched
+ * (./ledger-fill.ts), and only then does the ledger count as complete. A node that cannot read its old ledger first makes sure that a peer
+ * has its records (./former-ledger.ts).
  */
 
-import { fillStart } from '../../audit/fill.js';
 import type { Ledger } from '../../audit/ledger.js';
 import type { FormerLedger, LedgerOrigin, LedgerStore } from '../../audit/storage.js';
 import type { RaftLimits } from '../../raft/driver-api.js';
@@ -21,8 +20,9 @@ import { LedgerFill } from './ledger-fill.js';
 import { answersRepair, LogRepair, type LogRepairDeps } from './log-repair.js';
 import { decodeSnapshotMessage, isAboutDocuments, type DocumentMessage } from './snapshot-messages.js';
 import { SnapshotPull, type ProvenSnapshot } from './snapshot-pull.js';
-import { encodeKeptSnapshot, type RecordedState } from '../../audit/kept-snapshot.js';
+import type { RecordedState } from '../../audit/kept-snapshot.js';
 import { SnapshotServer } from './snapshot-server.js';
+import { installSnapshot } from './snapshot-install.js';
 
 /** How often the digest of the replicated state becomes a record: by bytes of applied entries, and by time if there were any. */
 export interface DigestPace {
@@ -287,36 +287,8 @@ export class CatchUp {
     this.#fill?.stop();
   }
 
-  /** Replaces the stored ledger snapshot by the received one: one write, then a sync. */
-  write({ image, term, kept, checkpoint }: ProvenSnapshot, done: (error: Error | null) => void): void {
-    const { store, ledger, origin, begun } = this.#deps;
-    const { size, appliedIndex, appliedTime } = image;
-    const whole = origin === null || origin.next === null;
-    // A prefix that was itself still being filled is fetched again.
-    const present = begun ? Math.min(size, whole ? ledger.size : origin.present) : 0;
-    store.write(
-      {
-        bundles: [],
-        tiles: [],
-        bodies: [],
-        checkpoints: [checkpoint],
-        image,
-        // The log will begin after this snapshot, so this node must be able to serve it to peers.
-        kept: encodeKeptSnapshot(kept),
-        origin: {
-          appliedIndex,
-          appliedTerm: term,
-          time: appliedTime,
-          size,
-          present,
-          next: fillStart(size, present),
-        },
-      },
-      (error) => {
-        if (error === null) store.sync(done);
-        else done(error);
-      },
-    );
+  write(snapshot: ProvenSnapshot, done: (error: Error | null) => void): void {
+    installSnapshot(this.#deps, snapshot, done);
   }
 
   #propose(): void {

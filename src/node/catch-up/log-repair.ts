@@ -88,7 +88,7 @@ export class LogRepair {
       const begun = restartAfter(image, installed);
       store.persist(begun.batch, (failed) => {
         if (failed !== null) fatal(failed);
-        else if (!this.#stopped) this.#begin(begun.image);
+        else if (!this.#stopped) this.#begin(begun.stored);
       });
     });
   }

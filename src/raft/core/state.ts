@@ -143,32 +143,32 @@ export interface LoadedCore extends LogOutline {
   readonly laterMemberships: readonly MembershipAt[];
 }
 
-export function createCore(config: CoreConfig, image: LoadedCore, now: Nanos): CoreState {
+export function createCore(config: CoreConfig, stored: LoadedCore, now: Nanos): CoreState {
   checkConfig(config);
-  assert(image.appliedIndex <= image.lastIndex, 'nothing was applied that the log does not hold');
-  assert(image.hardState.commit <= image.lastIndex, 'nothing was committed that the log does not hold');
-  const log = new RaftLog(image, image.lastEntry);
-  assert(log.lastTerm <= image.hardState.term, 'no entry is newer than the term');
+  assert(stored.appliedIndex <= stored.lastIndex, 'nothing was applied that the log does not hold');
+  assert(stored.hardState.commit <= stored.lastIndex, 'nothing was committed that the log does not hold');
+  const log = new RaftLog(stored, stored.lastEntry);
+  assert(log.lastTerm <= stored.hardState.term, 'no entry is newer than the term');
   const prng = new Prng(config.seed);
-  const { membership, laterMemberships } = image;
+  const { membership, laterMemberships } = stored;
   const memberships = new MembershipLog(membership, laterMemberships, config.id, config.incarnation);
-  memberships.committedTo(logIndex(Math.max(image.hardState.commit, image.appliedIndex)));
+  memberships.committedTo(logIndex(Math.max(stored.hardState.commit, stored.appliedIndex)));
   return {
     config,
     memberships,
     reads: new Reads(prng, now),
     prng,
     log,
-    durability: new Durability(image.lastIndex),
-    requests: new Requests(image.hardState.term, prng, now),
+    durability: new Durability(stored.lastIndex),
+    requests: new Requests(stored.hardState.term, prng, now),
     compaction: new Compaction(config.compaction, log.base.index, log.lastIndex, now),
     now,
     role: 'follower',
-    term: image.hardState.term,
-    vote: image.hardState.vote,
+    term: stored.hardState.term,
+    vote: stored.hardState.vote,
     leader: null,
-    commit: logIndex(Math.max(image.hardState.commit, image.appliedIndex, log.base.index)),
-    applied: image.appliedIndex,
+    commit: logIndex(Math.max(stored.hardState.commit, stored.appliedIndex, log.base.index)),
+    applied: stored.appliedIndex,
     applyWaits: false,
     termSeq: 0,
     electionAt: now + electionDelay(config, memberships.members, prng),

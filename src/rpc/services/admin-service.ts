@@ -45,7 +45,7 @@ const commandLimits = {
 const MAX_PIECE = 1 << 20;
 
 export function adminHandlers(
-  backend: Pick<NodeBackend, 'admin' | 'register' | 'holdings'>,
+  backend: Pick<NodeBackend, 'admin' | 'register' | 'subscriberIndex'>,
   auth: AuthInterceptor,
   certificates: SeenCertificates,
 ) {

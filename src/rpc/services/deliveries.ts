@@ -16,11 +16,11 @@ const toProto = ({ notice, contact, outcome, reply }: DeliveryResult) => ({
 });
 
 export async function deliveriesTo(
-  { admin, holdings }: Pick<NodeBackend, 'admin' | 'holdings'>,
+  { admin, subscriberIndex }: Pick<NodeBackend, 'admin' | 'subscriberIndex'>,
   subscriber: string,
 ): Promise<Pick<ListNoticesResponse, 'deliveries'>> {
   const details = admin.subscribers().find(({ id }) => id === subscriber)?.details ?? new Uint8Array(0);
-  const { latest, undelivered } = await holdings.deliveries(subscriber, hexOf(details));
+  const { latest, undelivered } = await subscriberIndex.deliveries(subscriber, hexOf(details));
   return {
     deliveries: {
       latest: latest.map(toProto),

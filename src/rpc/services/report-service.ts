@@ -15,14 +15,14 @@ import { unary } from '../handlers.js';
 import type { FairQueue } from '../fair-queue.js';
 
 export function reportHandlers(
-  { admin, holdings, log, register }: NodeBackend,
+  { admin, subscriberIndex, log, register }: NodeBackend,
   auth: AuthInterceptor,
   queue: FairQueue,
 ) {
   return unary<ReportServiceDefinition>(auth, {
     ListReports: async (_request, caller, signal) => {
       const { subscriber } = new CallerScope(admin, caller);
-      const reports = await queue.run(subscriber, signal, () => holdings.reports(subscriber));
+      const reports = await queue.run(subscriber, signal, () => subscriberIndex.reports(subscriber));
       return {
         subscriber,
         reports: reports.map(({ month, number, hash, leaf, node, confirmedBy, confirmedLeaf }) => ({
@@ -36,7 +36,7 @@ export function reportHandlers(
       const { subscriber } = new CallerScope(admin, caller);
       const at = countOf('at', request.at);
       const report = findRequestedReport(
-        await queue.run(subscriber, signal, () => holdings.reports(subscriber)),
+        await queue.run(subscriber, signal, () => subscriberIndex.reports(subscriber)),
         request,
       );
       // Outside the fair queue: without a majority this wait would hold up every subscriber.

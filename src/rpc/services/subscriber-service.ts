@@ -81,7 +81,7 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
     }),
 
     ListConcerns: queued(async (_request, { subscriber }) => {
-      const all = await backend.holdings.concerns(subscriber);
+      const all = await backend.subscriberIndex.concerns(subscriber);
       return { concerns: recentConcerns(all, BigInt(admin.status().clusterTimeTaiNs)).map(concernToProto) };
     }),
 
@@ -205,7 +205,7 @@ async function documentsFor(
 }
 
 async function isBodyOf(
-  { admin, holdings }: NodeBackend,
+  { admin, subscriberIndex }: NodeBackend,
   hash: Uint8Array,
   scope: CallerScope,
 ): Promise<boolean> {
@@ -214,5 +214,5 @@ async function isBodyOf(
   const contacts = admin.subscribers().find(({ id }) => id === scope.subscriber)?.details;
   if (isWanted(contacts) || devices.some(({ standing }) => isWanted(standing?.units))) return true;
   const ids = devices.map(({ id }) => id);
-  return (await holdings.bodies(scope.subscriber, ids)).some(isWanted);
+  return (await subscriberIndex.bodies(scope.subscriber, ids)).some(isWanted);
 }

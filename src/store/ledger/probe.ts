@@ -31,5 +31,5 @@ export async function withOpeningMarker<T>(ledger: string, open: () => Promise<T
 export async function requireOpenable(ledger: string, engine: DiskEngine): Promise<void> {
   // LevelDB reports damage as an error, and probing it would copy the whole ledger.
   if (engine === 'rocksdb' && existsSync(markerPath(ledger)))
-    await runInSubprocess('trial-process.js', 'opens the ledger', engine, ledger);
+    await runInSubprocess('probe-process.js', 'opens the ledger', engine, ledger);
 }

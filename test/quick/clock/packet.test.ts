@@ -13,8 +13,8 @@ import {
 } from '../../../src/clock/core/packets/ntp-packet.js';
 import type { NtpPacket } from '../../../src/clock/core/packets/ntp-packet.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { validateResponse, packetTests } from '../../../src/clock/core/verdict.js';
-import type { Exchange, ResponseLimits, PacketTest } from '../../../src/clock/core/verdict.js';
+import { validateResponse, packetTests } from '../../../src/clock/core/packet-tests.js';
+import type { Exchange, ResponseLimits, PacketTest } from '../../../src/clock/core/packet-tests.js';
 import { aesCmac, macIsGood, makeMac } from '../../../src/clock/mac.js';
 import { monoNs } from '../../../src/time/types.js';
 import { Random } from '../../support/clock/random.js';

@@ -1,6 +1,7 @@
 /** Runs the protocol stories in ./scripts: each block's effects must be exactly those written below it. */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import test from 'ava';
 import { ScriptWorld } from '../../support/raft/script.js';
 
@@ -24,14 +25,16 @@ function replayBlock(world: ScriptWorld, block: string): string {
   return [...given, '----', happened.length === 0 ? 'nothing' : happened.join('\n')].join('\n');
 }
 
-const stories = readdirSync(folder).filter((name) => name.endsWith('.txt'));
+const stories = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+  name.endsWith('.txt'),
+);
 
 test('there are stories', (t) => {
   t.true(stories.length >= 10);
 });
 
 for (const name of stories) {
-  test(name.replace('.txt', '').replaceAll('-', ' '), (t) => {
+  test(basename(name, '.txt').replaceAll('-', ' '), (t) => {
     const file = new URL(name, folder);
     const story = readFileSync(file, 'utf8');
     const happened = replay(story);

@@ -14,12 +14,14 @@ const simulators = ['test/support/raft', 'test/support/simulation']
   .map(textOf)
   .join('\n');
 
+const raftScripts = readdirSync('test/support/raft/scripts', { recursive: true, encoding: 'utf8' });
+
 /** What an entry names, and is not there. */
 function missingFrom({ scripts = [], tests = [], simulated = [] }: Pitfall): readonly string[] {
   const path = (file: string): string =>
     [`test/slow/${file}.test.ts`].find(existsSync) ?? `test/quick/${file}.test.ts`;
   return [
-    ...scripts.filter((name) => !existsSync(`test/support/raft/scripts/${name}.txt`)),
+    ...scripts.filter((name) => !raftScripts.some((path) => path.endsWith(`/${name}.txt`))),
     ...tests
       .filter(([file, title = '']) => !existsSync(path(file)) || !textOf(path(file)).includes(title))
       .map(([file, title = '']) => `${file}: ${title}`),

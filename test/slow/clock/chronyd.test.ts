@@ -9,7 +9,7 @@ import { profiles } from '../../../src/clock/core/profile.js';
 import { halfWidthOf } from '../../../src/clock/core/reading.js';
 import { makeSample } from '../../../src/clock/core/sample.js';
 import type { Sample } from '../../../src/clock/core/sample.js';
-import { validateResponse } from '../../../src/clock/core/verdict.js';
+import { validateResponse } from '../../../src/clock/core/packet-tests.js';
 import { sendNtpRequest } from '../../../src/clock/exchange.js';
 import { unprotected } from '../../../src/clock/protection.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';

@@ -114,7 +114,7 @@ export async function consoleOf(
     write: (text) => written.emit('text', screen.push(text)),
   });
   const pages = [overviewPage, clocksPage, tsasPage(genesis, tsaRoots), registerPage, reportsPage(genesis)];
-  const running = await startConsole({ reach: { connection, credentials }, terminal, pages, port: 0 });
+  const running = await startConsole({ connected: { connection, credentials }, terminal, pages, port: 0 });
   t.teardown(async () => {
     await running.close();
     terminal.close();

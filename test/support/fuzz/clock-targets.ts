@@ -39,7 +39,7 @@ import {
   PEER_PACKET_COVERED,
 } from '../../../src/clock/core/packets/peer-packet.js';
 import { profiles } from '../../../src/clock/core/profile.js';
-import { validateResponse, packetTests } from '../../../src/clock/core/verdict.js';
+import { validateResponse, packetTests } from '../../../src/clock/core/packet-tests.js';
 import { parseVmClock, VMCLOCK_HEAD_BYTES } from '../../../src/clock/core/packets/vmclock.js';
 import { makeMac } from '../../../src/clock/mac.js';
 import { seal } from '../../../src/clock/nts/aead.js';

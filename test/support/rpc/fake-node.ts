@@ -119,7 +119,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
         },
       },
       history: fakeHistory(leaves),
-      holdings: {
+      subscriberIndex: {
         reports: () => Promise.resolve([]),
         concerns: () => Promise.resolve([]),
         bodies: () => Promise.resolve([]),

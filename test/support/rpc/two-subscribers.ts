@@ -90,10 +90,10 @@ export class TwoSubscribers extends AuditedDevice {
     node.refuse = (caller, acts) => admissionRefusal(authority, caller, acts);
     Object.assign(backend.log, this.#logDoor());
     Object.assign(backend.history, fakeHistory(leaves));
-    const holdings = new SubscriberIndex(backend.log, backend.history);
-    backend.holdings.reports = (subscriber) => holdings.reports(subscriber);
-    backend.holdings.concerns = (subscriber) => holdings.concerns(subscriber);
-    backend.holdings.bodies = (subscriber, devices) => holdings.bodies(subscriber, devices);
+    const subscriberIndex = new SubscriberIndex(backend.log, backend.history);
+    backend.subscriberIndex.reports = (subscriber) => subscriberIndex.reports(subscriber);
+    backend.subscriberIndex.concerns = (subscriber) => subscriberIndex.concerns(subscriber);
+    backend.subscriberIndex.bodies = (subscriber, devices) => subscriberIndex.bodies(subscriber, devices);
     Object.assign(backend.register, this.#registerDoor());
     const { admin } = backend;
     admin.status = () => ({

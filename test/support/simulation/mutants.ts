@@ -225,7 +225,7 @@ export const mutants: readonly Mutant[] = [
   ),
   nodes('M3', 'the log does not begin anew behind a snapshot that it does not reach', {
     file: 'src/raft/restart.js',
-    find: 'return index > image.lastIndex || image.termRuns.findLast((run) => run.firstIndex <= index)?.term !== term;',
+    find: 'return index > log.lastIndex || log.termRuns.findLast((run) => run.firstIndex <= index)?.term !== term;',
     replace: 'return false;',
   }),
   nodes('M12', 'a log is trimmed though no majority of ledgers holds what goes', {

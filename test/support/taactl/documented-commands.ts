@@ -5,7 +5,7 @@
 
 import { loadCommands } from '../../../cmd/taactl/commands.js';
 import { commandTree } from '../../../cmd/taactl/program.js';
-import { normaliseCommandLine } from '../../../cmd/taactl/words.js';
+import { normaliseCommandLine } from '../../../cmd/taactl/aliases.js';
 
 export interface DocumentedCommand {
   readonly text: string;

@@ -3,7 +3,7 @@
 import { completionScript, shells } from '../../../shared/completion.js';
 import { describeProgram } from './description.js';
 import { command } from '../../cli/options.js';
-import { plurals } from '../../words.js';
+import { plurals } from '../../aliases.js';
 
 export const completionCommand = command(
   'completion <shell>',

@@ -21,7 +21,7 @@ export const consoleCommand = command(
   (flags, session) => {
     const port = wholeNumber('--port', flags.port, 0, 65_535);
     const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
-    return withConnection(flags, session, async (reach) => {
+    return withConnection(flags, session, async (connected) => {
       const { startConsole } = await import('../../../../src/console/server.js');
       const { consolePages } = await import('../../../../src/console/pages.js');
       const { openInBrowser } = await import('../../../../src/console/opener.js');
@@ -29,12 +29,12 @@ export const consoleCommand = command(
       const pages = consolePages(resolveFlags(flags, session).genesis, roots);
       const terminal = createConsoleTerminal(process.stdin, session.stderr);
       try {
-        const running = await startConsole({ reach, terminal, pages, port });
+        const running = await startConsole({ connected, terminal, pages, port });
         const ended = waitForShutdown(session);
         const { address } = running;
         print(session, flags, { address }, () => `${address}\n`);
         session.stderr.write(
-          `Whoever has this address reads what ${reach.credentials.person.name} may read. Ctrl-C closes the console.\n`,
+          `Whoever has this address reads what ${connected.credentials.person.name} may read. Ctrl-C closes the console.\n`,
         );
         const notOpened = (why: string): unknown =>
           session.stderr.write(`No browser was started (${why}); open the address yourself.\n`);

@@ -19,7 +19,7 @@ import { SmearMonitor } from '../leap/smear-monitor.js';
 import type { TimeSource } from './source.js';
 import type { SourceSet } from './source-set.js';
 import type { Timekeeper } from '../timekeeper.js';
-import type { Exchange } from '../verdict.js';
+import type { Exchange } from '../packet-tests.js';
 
 export class ResponseHandler {
   readonly #time: Timekeeper;

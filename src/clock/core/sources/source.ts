@@ -13,7 +13,7 @@ import { RefusalMonitor } from './refusal-monitor.js';
 import type { ClockProfile } from '../profile.js';
 import { makeSample, type Sample } from '../sample.js';
 import type { Comparison } from '../tracker.js';
-import { validateResponse, type Exchange, type PacketTest } from '../verdict.js';
+import { validateResponse, type Exchange, type PacketTest } from '../packet-tests.js';
 
 export interface SourceConfig {
   /** Unique; names the source in records and in the memory. */

@@ -7,11 +7,11 @@ export interface PeerMessage {
    */
   'raft'?: (Buffer | Uint8Array | string);
   /**
-   * Checkpoint lines, deterministic CBOR (docs/internals/node-formats.md, Lines between nodes).
+   * Cosignatures and checkpoints, deterministic CBOR (docs/internals/node-formats.md, Cosignatures between nodes).
    */
   'checkpoint'?: (Buffer | Uint8Array | string);
   /**
-   * A reading of the sender's clock, deterministic CBOR (docs/internals/node-formats.md, Clock words).
+   * A reading of the sender's clock, deterministic CBOR (docs/internals/node-formats.md, Clock gossip).
    */
   'clock'?: (Buffer | Uint8Array | string);
   /**
@@ -35,11 +35,11 @@ export interface PeerMessage__Output {
    */
   'raft'?: (Buffer);
   /**
-   * Checkpoint lines, deterministic CBOR (docs/internals/node-formats.md, Lines between nodes).
+   * Cosignatures and checkpoints, deterministic CBOR (docs/internals/node-formats.md, Cosignatures between nodes).
    */
   'checkpoint'?: (Buffer);
   /**
-   * A reading of the sender's clock, deterministic CBOR (docs/internals/node-formats.md, Clock words).
+   * A reading of the sender's clock, deterministic CBOR (docs/internals/node-formats.md, Clock gossip).
    */
   'clock'?: (Buffer);
   /**

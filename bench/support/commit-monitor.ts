@@ -16,7 +16,7 @@ export interface Watched {
   readonly longestGapMs: number;
 }
 
-export class CommitWatch {
+export class CommitMonitor {
   readonly #cluster: LabCluster;
   readonly #term: number;
   readonly #timer: NodeJS.Timeout;
@@ -31,8 +31,8 @@ export class CommitWatch {
     this.#timer = setInterval(() => this.#append(), APPEND_EVERY_MS);
   }
 
-  static async start(cluster: LabCluster): Promise<CommitWatch> {
-    return new CommitWatch(cluster, await termOf(cluster));
+  static async start(cluster: LabCluster): Promise<CommitMonitor> {
+    return new CommitMonitor(cluster, await termOf(cluster));
   }
 
   async stop(): Promise<Watched> {

@@ -165,9 +165,9 @@ test.serial(
     const { world } = audited();
     const node = await nodeOf(t, world);
     world.order({ command: 'stopClient', device: world.device, reason: 'inspection' });
-    const [stop] = await (await nodeOf(t, world)).node.backend.holdings.concerns('s-1');
+    const [stop] = await (await nodeOf(t, world)).node.backend.subscriberIndex.concerns('s-1');
     world.order({ command: 'releaseClient', device: world.device, reason: 'inspected' });
-    node.node.backend.holdings.concerns = () =>
+    node.node.backend.subscriberIndex.concerns = () =>
       Promise.resolve(
         [...concernKinds, 'novelty'].map((kind) => ({ ...stop, kind }) as NonNullable<typeof stop>),
       );
@@ -178,7 +178,7 @@ test.serial(
 
     const later = await overviewOf(t, world, 'subscriber');
     t.like(later.otherMatters, [{ status: 'ended', reason: 'inspection', title: { en: 'Ordered to stop' } }]);
-    node.node.backend.holdings.concerns = () => Promise.reject(new RpcError('CATCHING_UP'));
+    node.node.backend.subscriberIndex.concerns = () => Promise.reject(new RpcError('CATCHING_UP'));
     t.notRegex((await overviewOf(t, world, 'subscriber', node)).said(), /All is well/);
   },
 );

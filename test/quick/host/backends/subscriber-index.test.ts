@@ -1,9 +1,9 @@
 import test from 'ava';
-import { hexOf } from '../../../src/base/bytes.js';
-import { encode, type CborObject } from '../../../src/base/cbor.js';
-import { SubscriberIndex } from '../../../src/host/backends/subscriber-index.js';
-import { RpcError } from '../../../src/wire/rpc-error.js';
-import { fakeHistory } from '../../support/history/fake-history.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { encode, type CborObject } from '../../../../src/base/cbor.js';
+import { SubscriberIndex } from '../../../../src/host/backends/subscriber-index.js';
+import { RpcError } from '../../../../src/wire/rpc-error.js';
+import { fakeHistory } from '../../../support/history/fake-history.js';
 
 const hash = (byte: number): Uint8Array => new Uint8Array(32).fill(byte);
 const report = (number: number) => ({
@@ -27,13 +27,13 @@ function logOf() {
   };
   const record = (fields: CborObject, node = 'n1'): number =>
     leaves.push(encode({ v: 1, node, time: 0, ...fields })) - 1;
-  return { log, record, holdings: new SubscriberIndex(log, fakeHistory(leaves)) };
+  return { log, record, subscriberIndex: new SubscriberIndex(log, fakeHistory(leaves)) };
 }
 
 test('reports are held once they are confirmed, and no record is read twice', async (t) => {
-  const { log, record, holdings } = logOf();
+  const { log, record, subscriberIndex } = logOf();
   const held = async () =>
-    (await holdings.reports('s-1')).map(({ number, confirmedBy }) => [number, confirmedBy]);
+    (await subscriberIndex.reports('s-1')).map(({ number, confirmedBy }) => [number, confirmedBy]);
   record({ type: 'reportDisputed', report: record(report(1)) }, 'n2');
   const second = record(report(2));
   t.deepEqual(await held(), []);
@@ -43,18 +43,18 @@ test('reports are held once they are confirmed, and no record is read twice', as
   t.is(log.read, 1);
   record({ type: 'notice', kind: 'reportMade', about: record(report(3)) });
   t.deepEqual((await held()).at(-1), [3, 'n1'], 'of a cluster with one node');
-  t.deepEqual(await holdings.reports('s-2'), []);
+  t.deepEqual(await subscriberIndex.reports('s-2'), []);
 });
 
 test('a refused notice counts as undelivered until a contact has it, whatever the contacts are by then', async (t) => {
-  const { record, holdings } = logOf();
+  const { record, subscriberIndex } = logOf();
   const sent = (details: number, contact: number, notice: number, outcome: string) =>
     record({
       type: 'noticesSent',
       results: [{ subscriber: 's-1', details: hash(details), contact, notice, outcome, reply: '' }],
     });
   const state = async (details: number) => {
-    const { latest, undelivered } = await holdings.deliveries('s-1', hexOf(hash(details)));
+    const { latest, undelivered } = await subscriberIndex.deliveries('s-1', hexOf(hash(details)));
     return [latest, undelivered].map((results) =>
       results.map(({ notice, outcome }) => `${notice} ${outcome}`),
     );
@@ -69,17 +69,17 @@ test('a refused notice counts as undelivered until a contact has it, whatever th
   sent(2, 0, 7, 'delivered');
   sent(2, 0, 9, 'lapsed');
   t.deepEqual(await state(2), [['9 lapsed'], ['9 lapsed']]);
-  t.deepEqual(await holdings.deliveries('s-2', ''), { latest: [], undelivered: [] });
+  t.deepEqual(await subscriberIndex.deliveries('s-2', ''), { latest: [], undelivered: [] });
 });
 
 test('a subscriber holds the notes for it and for all, and a search that failed goes on where it was', async (t) => {
-  const { log, record, holdings } = logOf();
+  const { log, record, subscriberIndex } = logOf();
   record({ type: 'reportNote', subscriber: '', details: hash(1) });
   log.missing = record({ type: 'reportNote', subscriber: 's-1', details: hash(2) });
   record({ type: 'reportNote', subscriber: 's-2', details: hash(3) });
   record({ type: 'units', device: 'd-1', details: hash(4) });
   record({ type: 'units', device: 'd-2', details: hash(5) });
-  await t.throwsAsync(holdings.bodies('s-1', ['d-1']), { message: /CATCHING_UP/ });
+  await t.throwsAsync(subscriberIndex.bodies('s-1', ['d-1']), { message: /CATCHING_UP/ });
   log.missing = -1;
-  t.deepEqual(await holdings.bodies('s-1', ['d-1']), [hash(1), hash(2), hash(4)]);
+  t.deepEqual(await subscriberIndex.bodies('s-1', ['d-1']), [hash(1), hash(2), hash(4)]);
 });
