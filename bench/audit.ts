@@ -86,6 +86,7 @@ export async function audit(args: readonly string[]): Promise<void> {
       await leaveUndelivered(side.cluster, options.undelivered);
     }
     const rates = new Map<string, number>();
+    const costs = new Map<string, number>();
     const receipts = new Map(sides.map((side) => [side, [] as string[]]));
     const quiet = new QuietMoments(options.timeoutMs);
     for (let round = 0; round < options.rounds; round++)
@@ -95,6 +96,7 @@ export async function audit(args: readonly string[]): Promise<void> {
           receipts.get(side)?.push(...issued);
           const key = `${side.name} ${clients}`;
           rates.set(key, (rates.get(key) ?? 0) + result.auditsPerSecond);
+          costs.set(key, (costs.get(key) ?? 0) + result.serverCpuSecondsPer1000);
           print({
             bench: 'audit',
             build: side.name,
@@ -106,6 +108,10 @@ export async function audit(args: readonly string[]): Promise<void> {
     for (const clients of options.hsm ? options.clients : []) {
       const ratio = (rates.get(`softhsm ${clients}`) ?? 0) / (rates.get(`this ${clients}`) ?? 0);
       print({ bench: 'audit', clients, softHsmToFiles: rounded(ratio) });
+    }
+    for (const clients of options.beside === '' ? [] : options.clients) {
+      const ratio = (costs.get(`this ${clients}`) ?? 0) / (costs.get(`beside ${clients}`) ?? 0);
+      print({ bench: 'audit', clients, serverCpuRatio: rounded(ratio) });
     }
     for (const [side, issued] of receipts) requireAllValid(side, issued);
     const { nodes, entries, leaves } = await stopAndWalk((sides[0] as Side).cluster, new Acknowledged());

@@ -37,11 +37,21 @@ export function lengthOf(parts: readonly Uint8Array[]): number {
   return length;
 }
 
+const WORDWISE_FROM = 256;
+
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   // A leader compares each entry that it applies with what it proposed: up to a megabyte, and nearly always the same array.
   if (a === b) return true;
   if (a.length !== b.length) return false;
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
+  let at = 0;
+  // Certificates are compared several times for each audit. For these, four octets at a time pay for the two views.
+  if (a.length >= WORDWISE_FROM) {
+    const first = new DataView(a.buffer, a.byteOffset, a.length);
+    const second = new DataView(b.buffer, b.byteOffset, b.length);
+    for (const last = a.length - 4; at <= last; at += 4)
+      if (first.getInt32(at, true) !== second.getInt32(at, true)) return false;
+  }
+  for (; at < a.length; at++) if (a[at] !== b[at]) return false;
   return true;
 }
 

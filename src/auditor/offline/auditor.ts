@@ -116,9 +116,19 @@ export class DirectoryAuditor {
   }
 }
 
+/**
+ * The workers occupy every core, so helper threads of the garbage collector would only wait for each other. The heaps hold little
+ * but garbage. They are kept from growing, so that a long run takes no more memory than a short one.
+ */
+const V8_FLAGS = ['--single-threaded-gc', '--max-semi-space-size=8', '--heap-growing-percent=30'];
+
 function start(): Auditor {
   const program = new URL('audit-process.js', import.meta.url);
-  const child = fork(program, { serialization: 'advanced', stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
+  const child = fork(program, {
+    execArgv: [...V8_FLAGS, ...process.execArgv],
+    serialization: 'advanced',
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+  });
   let stderr = '';
   let wasOutOfMemory = false;
   child.stderr?.on('data', (chunk: Buffer) => {

@@ -21,8 +21,11 @@ const MAX_DEFAULT_THREADS = 8;
 /** Jobs in flight for each worker: enough that it is never idle, and few enough to bound the memory. */
 const JOBS_PER_THREAD = 3;
 
-/** A worker keeps nothing between jobs. Without this limit V8 would let its heap grow for the first minutes of a run. */
-const WORKER_LIMITS = { maxYoungGenerationSizeMb: 8 };
+/**
+ * A worker keeps nothing between jobs. Without this limit V8 would let its heap grow for the first minutes of a run. With less, it would
+ * collect garbage during every job, and copy all that the job has read.
+ */
+const WORKER_LIMITS = { maxYoungGenerationSizeMb: 24 };
 
 interface Thread {
   readonly worker: Worker;
@@ -84,8 +87,7 @@ export class CheckPool {
     if (thread === undefined) return Promise.resolve([]);
     return new Promise((resolve) => {
       thread.waiting.push((answers) => resolve(answers as readonly T[]));
-      const job = jobFor(thread);
-      thread.worker.postMessage(job, 'bundle' in job ? [job.bundle.buffer as ArrayBuffer] : []);
+      thread.worker.postMessage(jobFor(thread));
     });
   }
 

@@ -204,3 +204,15 @@ function mutate(seed: Uint8Array, random: Random): Uint8Array {
       return copy;
   }
 }
+
+test('a count is exact up to 2^53 − 1, and no integer beyond is rounded into that range', (t) => {
+  const countOf = (value: bigint): number => new DerReader(integer(value)).count();
+  for (const value of [0, 127, 128, 2 ** 32, Number.MAX_SAFE_INTEGER]) t.is(countOf(BigInt(value)), value);
+  for (const value of [-1n, -129n, -(2n ** 63n), 2n ** 53n, 2n ** 53n + 1n, 2n ** 500n])
+    t.throws(() => countOf(value), { instanceOf: DerError, message: /out of its range/ });
+});
+
+test('two object identifiers that share a place in the cache are told apart', (t) => {
+  // 31 × 1 + 0 = 31 × 0 + 31
+  for (const dotted of ['1.2.1.0', '1.2.0.31', '1.2.1.0']) t.is(decodeOid(content(oid(dotted))), dotted);
+});

@@ -2,7 +2,7 @@
 
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import { Ledger } from '../../../../src/audit/ledger.js';
@@ -41,7 +41,8 @@ test('a copy that this account may not read was called no data directory', (t) =
 test('a verification that was interrupted left the copies that LevelDB makes for itself', async (t) => {
   const [path, scratch] = [temporaryDirectory(), temporaryDirectory()];
   await (await openNode(path, 'leveldb')).close();
-  const program = join(import.meta.dirname, '../../../../src/auditor/offline/audit-process.js');
+  // The joined program, which taactl starts, has to find the storage engine from its own folder.
+  const program = join(import.meta.dirname, '../../../../cmd/verifier-joined/audit-process.js');
   // Where nothing can be left, a copy outside of `scratch` fails.
   const env = { ...process.env, TMPDIR: join(scratch, 'nowhere') };
   const child = fork(program, { serialization: 'advanced', env });
@@ -49,6 +50,9 @@ test('a verification that was interrupted left the copies that LevelDB makes for
   child.send({ options: { path, genesis: null }, scratch } satisfies AuditorRequest);
   const [answer] = (await once(child, 'message')) as [AuditorResponse];
   t.like(answer, { report: { directory: { engine: 'leveldb' } } });
+  child.disconnect();
+  await once(child, 'exit');
+  t.false(existsSync(scratch), 'when its parent is killed, the process removes the copies itself');
 });
 
 test('of a running node, the tree was copied before an index that spoke of more than it held', (t) => {
