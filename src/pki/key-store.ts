@@ -116,10 +116,10 @@ export function readSecretFile(file: string, kind: FileKind = fileKinds.pem): Bu
   } catch (cause) {
     if (!(cause instanceof NamedFileError)) throw cause;
     const code = cause.code === 'FILE_TOO_LARGE' ? 'KEY_FILE_SIZE' : 'KEY_FILE_MISSING';
-    const message =
-      cause.code === 'ENOENT'
-        ? `${file} ${cause.problem}; correct the path, or restore the file from a copy`
-        : cause.message;
+    const remedy = file.startsWith('/run/credentials/')
+      ? 'a systemd credential exists only while a unit that loads it runs; use systemd-run, as docs/guides/ceremony.md shows'
+      : 'correct the path, or restore the file from a copy';
+    const message = cause.code === 'ENOENT' ? `${file} ${cause.problem}; ${remedy}` : cause.message;
     throw new KeyFileError(code, message, { cause });
   }
 }
