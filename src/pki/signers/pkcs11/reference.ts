@@ -24,7 +24,7 @@ export const encodeKeyReference = (uri: TokenUri, spki: Uint8Array): string =>
 export function readKeyReference(file: string): TokenKeyName | null {
   const text = textOf(readSecretFile(file)).trimStart();
   if (!isTokenUri(text)) return null;
-  const [line = ''] = text.split(/\r?\n/);
+  const [line = ''] = text.split(/[\r\n]/);
   try {
     return { uri: parseTokenUri(line, dirname(file)), spki: pemContents(text, 'PUBLIC KEY')[0] ?? null };
   } catch (cause) {

@@ -40,6 +40,8 @@ export function parseTokenUri(text: string, base = '.'): TokenUri {
     throw invalid(
       'has a pin-value, which others could read; put the PIN in a file, and write pin-source=FILE',
     );
+  if (/\?[\w-]+=/.test(queryText))
+    throw invalid('has a second "?"; join the attributes after the first with "&"');
   const path = attributesIn(pathText, ';', pathAttributes, 'before');
   const query = attributesIn(queryText, '&', queryAttributes, 'after');
   const module = query.get('module-path')?.toString();
@@ -93,6 +95,8 @@ function parsePinSource(value: string, base: string): PinSource {
   const file = value.replace(/^file:(\/\/(localhost)?(?=\/))?/i, '');
   if (file === '' || /^(\||[a-z][a-z0-9+.-]*:)/i.test(file))
     throw invalid('has a pin-source that is not supported; write file:PATH, or credential:NAME for systemd');
+  if (file.startsWith('~/'))
+    throw invalid('has a pin-source with "~", which no shell expands there; write the whole path');
   return { file: resolve(base, file) };
 }
 
