@@ -1,11 +1,11 @@
 // `npm run generate [-- DIR]`: generates the TypeScript types of proto/ into src/wire/gen (or DIR). They are checked in;
-// test/quick/wire/generated.test.ts fails when they are not current. Without DIR it also writes the pages of reference-pages.js into
+// test/quick/wire/generated.test.ts fails when they are not current. Without DIR it also writes the pages of reference/pages.js into
 // docs/, and adds what is new to test/fixtures/proto-outline.json.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { readCommandLine } from './command-line.js';
-import { referencePages } from './reference-pages.js';
+import { referencePages } from './reference/pages.js';
 
 // The directory is deleted first, so an option must not be taken for its name.
 const [directory] = readCommandLine('usage: npm run generate [-- DIR]').positionals;

@@ -33,7 +33,7 @@ test('the types in src/wire/gen are what npm run generate makes of proto/', (t) 
 });
 
 test('the pages of docs/ that list what the program knows are current (npm run generate writes them)', async (t) => {
-  const { referencePages } = (await import(join(root, 'scripts/reference-pages.js'))) as {
+  const { referencePages } = (await import(join(root, 'scripts/reference/pages.js'))) as {
     readonly referencePages: Readonly<Record<string, () => Promise<string>>>;
   };
   t.true(Object.keys(referencePages).length >= 6);

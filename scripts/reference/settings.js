@@ -2,13 +2,13 @@
 // generate if a key has no description or a description has no key.
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { code, compiled, made, root, table } from './reference-markdown.js';
+import { code, compiled, made, root, table } from './markdown.js';
 
 function requireSame(what, known, described) {
   const missing = known.filter((key) => !described.includes(key));
   const extra = described.filter((key) => !known.includes(key));
   if (missing.length + extra.length > 0)
-    throw new Error(`${what} in scripts/reference-settings.js: describe [${missing}], remove [${extra}]`);
+    throw new Error(`${what} in scripts/reference/settings.js: describe [${missing}], remove [${extra}]`);
 }
 
 const LENGTH = '1 ns to 3,653 days';
@@ -120,7 +120,7 @@ export async function policy() {
   ]);
   return `# Policy keys
 
-${made('src/authority/policy.ts` and `scripts/reference-settings.js')}
+${made('src/authority/policy.ts` and `scripts/reference/settings.js')}
 
 The policy holds every setting that can change a verdict or a record, so it is the same on all nodes. The genesis contains the first policy,
 and [\`taactl policy change\`](../guides/service.md#policy) orders the next. The file names only the keys that change:
@@ -352,7 +352,7 @@ export function configuration() {
   });
   return `# The configuration file taad.yaml
 
-${made('scripts/reference-settings.js')}
+${made('scripts/reference/settings.js')}
 
 This file configures one node; [deploy/taad.yaml](../../deploy/taad.yaml) is a complete example. Settings of the whole cluster are in the
 [policy](policy.md). \`taad --check-config FILE\` checks the file, and an unknown key is an error. Restart the node after a change.
@@ -383,7 +383,7 @@ export async function exitCodes() {
   const rows = Object.entries(codes).map(([name, value]) => [value, exitMeanings[name]]);
   return `# Exit codes
 
-${made('src/operator/errors.ts` and `scripts/reference-settings.js')}
+${made('src/operator/errors.ts` and `scripts/reference/settings.js')}
 
 Scripts can rely on these codes: their meanings never change.
 

@@ -1,8 +1,5 @@
 // The reference page of all record types, made from their compiled declarations in src/authority/records/.
-import { join } from 'node:path';
-
-const compiled = (module) => import(join(import.meta.dirname, '..', 'dist', 'src', 'authority', module));
-const code = (text) => `\`${text}\``;
+import { code, compiled } from './markdown.js';
 
 /** One row for each field, followed by the rows of the fields inside it. */
 const rowsOf = (fields, version, prefix = '') =>
@@ -28,8 +25,8 @@ const table = (fields, version) =>
   ].join('\n');
 
 export async function recordsPage() {
-  const { recordTypes, retentionClasses } = await compiled('records.js');
-  const { headFields } = await compiled('records/declaration.js');
+  const { recordTypes, retentionClasses } = await compiled('authority/records.js');
+  const { headFields } = await compiled('authority/records/declaration.js');
   const classes = Object.entries(retentionClasses).map(
     ([name, { minimumYears }]) => `${code(name)} ${minimumYears}`,
   );

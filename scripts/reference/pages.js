@@ -1,8 +1,8 @@
 // Generates the reference pages of docs/ from the program's compiled tables. `npm run generate` writes them;
 // test/quick/wire/generated.test.ts fails when one is out of date.
-import { recordsPage } from './records-page.js';
-import { code, compiled, made, table } from './reference-markdown.js';
-import { configuration, exitCodes, policy } from './reference-settings.js';
+import { recordsPage } from './records.js';
+import { code, compiled, made, table } from './markdown.js';
+import { configuration, exitCodes, policy } from './settings.js';
 
 async function errorReasons() {
   const { reasons } = await compiled('wire/reasons.js');

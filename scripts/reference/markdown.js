@@ -1,7 +1,7 @@
 // Helpers that the generated reference pages share.
 import { join } from 'node:path';
 
-export const root = join(import.meta.dirname, '..');
+export const root = join(import.meta.dirname, '..', '..');
 export const compiled = (module) => import(join(root, 'dist', 'src', module));
 
 export const code = (text) => `\`${text}\``;
