@@ -22,11 +22,9 @@ import { print } from './support/print.js';
 import { median, rounded } from './support/statistics.js';
 import { startCluster } from './support/taa-target.js';
 
-const USAGE = '--seconds 1, --rounds 3, --idle 10, --connections 16, --dir /var/tmp';
+const USAGE = '--seconds 1, --rounds 3, --settle 40, --idle 60, --connections 16, --dir /var/tmp';
 /** Code is slower until V8 has compiled it. */
 const WARM_MS = 2_000;
-/** After a start, V8 collects garbage once more when the process has been quiet for 8 s. */
-const SETTLE_MS = 10_000;
 const targets = ['direct', 'nginx', 'bareProxy', 'gate'] as const;
 type Target = (typeof targets)[number];
 
@@ -36,12 +34,13 @@ const kills: (() => void)[] = [];
 export async function gate(args: readonly string[]): Promise<void> {
   const given = optionsOf(
     args,
-    { seconds: '1', rounds: '3', idle: '10', connections: '16', dir: '/var/tmp' },
+    { seconds: '1', rounds: '3', settle: '40', idle: '60', connections: '16', dir: '/var/tmp' },
     USAGE,
   );
   const number = (name: keyof typeof given, least: number): number =>
     positive(name, given[name], least, USAGE);
-  const [runMs, idleMs] = [1000 * number('seconds', 0.1), 1000 * number('idle', 1)];
+  const runMs = 1000 * number('seconds', 0.1);
+  const [settleMs, idleMs] = [1000 * number('settle', 1), 1000 * number('idle', 1)];
   const [rounds, connections] = [number('rounds', 1), number('connections', 1)];
   if (nginxPath === undefined) throw new BenchError('nginx is not on the PATH; on Debian: apt install nginx');
   const directory = workDirectory(given.dir);
@@ -61,7 +60,7 @@ export async function gate(args: readonly string[]): Promise<void> {
       startPeer('tsa', String(direct)),
       startProxyingNginx(directory, nginx, direct),
     ]);
-    await compareIdle(idle.pid, [client, proxy], idleMs);
+    await compareIdle(idle.pid, [client, proxy], settleMs, idleMs);
     const auditsBefore = await busy.audits();
     await compareLoad({ direct, nginx, bareProxy, gate: gatePort }, rounds, connections, runMs);
     const audits = await busy.audits();
@@ -77,14 +76,25 @@ export async function gate(args: readonly string[]): Promise<void> {
   }
 }
 
-async function compareIdle(agent: number, bare: readonly number[], idleMs: number): Promise<void> {
+/**
+ * @param settleMs For about 30 s after a start, V8 compacts the heap of each thread every 8 s, and then stops. That counts as part of the
+ * start, whose processor time is printed separately
+ * @param idleMs by default one audit interval, so that both sides have one audit in it
+ */
+async function compareIdle(
+  agent: number,
+  bare: readonly number[],
+  settleMs: number,
+  idleMs: number,
+): Promise<void> {
   const sum = (of: (pid: number) => number): number => bare.reduce((total, pid) => total + of(pid), 0);
-  await sleep(SETTLE_MS);
+  await sleep(settleMs);
   const [agentBefore, bareBefore] = [processorMs(agent), sum(processorMs)];
   await sleep(idleMs);
   const perSecond = (ms: number): number => (1000 * ms) / idleMs;
   print({
     bench: 'gate',
+    startProcessor: compared('ms', agentBefore, bareBefore),
     idleMemory: compared('MiB', residentMiB(agent), sum(residentMiB)),
     idleProcessor: compared(
       'ms/s',

@@ -68,7 +68,7 @@ async function main(): Promise<number | null> {
     case 'check':
       return (await import('./taa-agent/check.js')).check(config());
     case 'close':
-      return (await import('./taa-agent/close.js')).close(values.config ?? null);
+      return (await import('./taa-agent/close.js')).close(values.config ?? null, directory);
     case '':
       throw new UsageError('give a command');
     default:

@@ -14,6 +14,7 @@ import { monotonicNow } from '../sdk/local-clocks.js';
 import { everyTick } from '../sdk/ticks.js';
 import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
 import { DAY_MS, NS_PER_MS, type MonoNs } from '../time/types.js';
+import { noteOutputs } from './closing.js';
 import type { AgentConfig } from './config.js';
 import { closedBy, nextSnapshot, statusAt } from './core/status.js';
 import type { SdkState, Snapshot, Statistics } from './core/status.js';
@@ -44,6 +45,7 @@ export interface AgentEnvironment {
 export async function startAgent(config: AgentConfig, environment: AgentEnvironment): Promise<Agent> {
   const agent = new Agent(config, environment);
   try {
+    await noteOutputs(config);
     await agent.startThreads();
   } catch (error) {
     await agent.stop();

@@ -4,15 +4,14 @@ import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { fileKinds, readNamedText } from '../files/named-file.js';
-import { ConfigError, rootSection, type Section } from '../host/config/section.js';
+import { rootSection, type Section } from '../host/config/section.js';
 import type { Endpoint } from '../sdk/index.js';
 import { DAY_S } from '../time/types.js';
 import { addressText, type HostPort } from '../wire/host-port.js';
 import { hostOf, isLoopback, keepsClientPath, portOf } from './address.js';
 
 export const DEFAULT_CONFIG = '/etc/taa-agent/agent.yaml';
-const DEFAULT_DIRECTORY = '/var/lib/taa-agent';
-const DEFAULT_COMMAND_TIMEOUT_S = 120;
+export const DEFAULT_DIRECTORY = '/var/lib/taa-agent';
 
 /** Paths of PEM files. */
 export interface KeyPairFiles {
@@ -55,6 +54,7 @@ export interface AgentConfig {
   readonly credentials: (KeyPairFiles & { readonly genesis: string }) | null;
   readonly passphraseFile: string | null;
   readonly endpoints: readonly Endpoint[];
+  readonly discover: boolean;
   readonly clock: 'host' | 'distributed';
   readonly gate: GateConfig | null;
   readonly signServer: SignServerConfig | null;
@@ -75,7 +75,7 @@ export type OutputsConfig = Pick<AgentConfig, 'commands' | 'signServer' | 'statu
 /** The keys of each section. A test compares them with the reference page. */
 export const configKeys = {
   '': [
-    ...['directory', 'genesis', 'certificate', 'key', 'passphraseFile', 'endpoints', 'clock'],
+    ...['directory', 'genesis', 'certificate', 'key', 'passphraseFile', 'endpoints', 'discover', 'clock'],
     ...['gate', 'signServer', 'ntp', 'status', 'statusFile', 'onClose', 'onOpen', 'commandTimeout'],
     ...['inbox', 'keepReceipts', 'chrony'],
   ],
@@ -96,33 +96,6 @@ export function readAgentConfig(file: string | null, directory?: string): AgentC
   const path = file ?? DEFAULT_CONFIG;
   const text = file === null && !existsSync(path) ? '' : readNamedText(path, fileKinds.configuration);
   return parseAgentConfig(path, text, directory);
-}
-
-/**
- * What can still be read of the outputs in a file that `readAgentConfig` refuses. The file may have been edited while the agent ran, and
- * a mistake in another key must not leave the TSA running.
- * @throws ConfigError, NamedFileError if the file is unreadable or no YAML
- */
-export function readRemainingOutputs(file: string | null): OutputsConfig {
-  const path = file ?? DEFAULT_CONFIG;
-  const root = rootSection(path, readNamedText(path, fileKinds.configuration));
-  const unlessFaulty = <T>(key: string, read: () => T): T | null => {
-    try {
-      return root.has(key) ? read() : null;
-    } catch (error) {
-      if (error instanceof ConfigError) return null;
-      throw error;
-    }
-  };
-  return {
-    commands: unlessFaulty('onClose', () => ({
-      close: commandOf(root, 'onClose'),
-      open: null,
-      timeoutMs: 1000 * DEFAULT_COMMAND_TIMEOUT_S,
-    })),
-    signServer: unlessFaulty('signServer', () => signServerOf(root.section('signServer'))),
-    statusFile: unlessFaulty('statusFile', () => root.path('statusFile')),
-  };
 }
 
 /** @throws ConfigError */
@@ -148,6 +121,7 @@ export function parseAgentConfig(file: string, text: string, givenDirectory?: st
   return {
     directory,
     ...credentialsOf(root),
+    discover: root.boolean('discover', true),
     clock,
     gate,
     signServer,
@@ -256,6 +230,6 @@ function commandsOf(root: Section): CommandsConfig | null {
   return {
     close: commandOf(root, 'onClose'),
     open: root.has('onOpen') ? commandOf(root, 'onOpen') : null,
-    timeoutMs: 1000 * root.seconds('commandTimeout', 1, 3_600, DEFAULT_COMMAND_TIMEOUT_S),
+    timeoutMs: 1000 * root.seconds('commandTimeout', 1, 3_600, 120),
   };
 }

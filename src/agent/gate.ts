@@ -20,16 +20,11 @@ import {
   readResponse,
 } from './core/tokens.js';
 import type { Token } from './core/tokens.js';
+import { headersForClient, headersForTsa } from './headers.js';
 import { errorText, throttled, type Log } from './log.js';
 import { readBody, readKeyPair } from './network.js';
 import type { GateOutcome, SharedState } from './shared-state.js';
 import { Upstream, UpstreamTimeout, type UpstreamResponse } from './upstream.js';
-
-/** Headers that concern one connection (RFC 9110 §7.6.1), and those that the gate sets itself. A compressed token could not be checked. */
-const NOT_FORWARDED = new Set([
-  ...['connection', 'keep-alive', 'proxy-connection', 'te', 'trailer', 'transfer-encoding', 'upgrade'],
-  ...['host', 'content-length', 'expect', 'accept-encoding', 'x-forwarded-for', 'x-forwarded-proto'],
-]);
 
 interface Answer {
   readonly outcome: GateOutcome;
@@ -129,17 +124,7 @@ export class Gate {
       answer(httpError('refused', 503, 'The TSA has too many requests.', 'Retry-After', '1'));
       return;
     }
-    const headers = endToEnd(request.rawHeaders);
-    const route = [
-      request.headers['x-forwarded-for'] ?? [],
-      request.socket.remoteAddress ?? 'unknown',
-    ].flat();
-    headers.push(
-      'X-Forwarded-For',
-      route.join(', '),
-      'X-Forwarded-Proto',
-      this.#config.tls ? 'https' : 'http',
-    );
+    const headers = headersForTsa(request, this.#config.tls === null ? 'http' : 'https');
     this.#inFlight += 1;
     this.#tsa.post(this.#path ?? request.url ?? '/', headers, body, (result) => {
       this.#inFlight -= 1;
@@ -155,7 +140,12 @@ export class Gate {
 
   /** @param closings the count of the snapshot that `before` is from */
   #judge({ status, headers, body }: UpstreamResponse, before: Open, closings: number): Answer {
-    const passed = (outcome: GateOutcome): Answer => ({ outcome, status, headers: endToEnd(headers), body });
+    const passed = (outcome: GateOutcome): Answer => ({
+      outcome,
+      status,
+      headers: headersForClient(headers),
+      body,
+    });
     if (status < 200 || (status >= 300 && status < 400))
       return this.#failed(
         new Error(`it answered with HTTP status ${status}, which could lead past the gate`),
@@ -200,13 +190,4 @@ function refusalOf({ method, url = '', headers }: IncomingMessage): Answer | nul
   if (/^(NTLM|Negotiate)\b/i.test(headers.authorization ?? ''))
     return httpError('refused', 501, 'NTLM and Negotiate cannot pass this proxy.');
   return null;
-}
-
-function endToEnd(raw: readonly string[]): string[] {
-  const kept: string[] = [];
-  for (let i = 0; i < raw.length; i += 2) {
-    const name = raw[i] ?? '';
-    if (!NOT_FORWARDED.has(name.toLowerCase())) kept.push(name, raw[i + 1] ?? '');
-  }
-  return kept;
 }

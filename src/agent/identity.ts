@@ -17,13 +17,13 @@ export const passphraseOf = ({ passphraseFile }: AgentConfig): string | undefine
 
 /** @throws NamedFileError, AgentError, SdkError */
 export function connectOptionsOf(config: AgentConfig): ConnectOptions {
-  const { directory, credentials, endpoints } = config;
+  const { directory, credentials, endpoints, discover } = config;
   const store = join(directory, 'store');
   const passphrase = passphraseOf(config);
   if (credentials === null) {
     const enrolled = enrolledOptions(directory, passphrase);
     const others = enrolled.endpoints.filter(({ node }) => !endpoints.some((own) => own.node === node));
-    return { ...enrolled, endpoints: [...endpoints, ...others], store };
+    return { ...enrolled, endpoints: [...endpoints, ...others], discover, store };
   }
   const trust = readNamedFile(credentials.genesis, fileKinds.genesis);
   const tls = {
@@ -31,7 +31,7 @@ export function connectOptionsOf(config: AgentConfig): ConnectOptions {
     key: readNamedText(credentials.key, fileKinds.pem),
     ...(passphrase === undefined ? {} : { passphrase }),
   };
-  return { cluster: clusterOf(trust), trust, endpoints, tls, store };
+  return { cluster: clusterOf(trust), trust, endpoints, discover, tls, store };
 }
 
 function clusterOf(genesis: Uint8Array): string {

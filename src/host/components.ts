@@ -1,6 +1,7 @@
 /** What a running node has beside its core: records of its clock, monitors, delivery, history, and the back ends of its listeners. */
 
 import { join } from 'node:path';
+import { readPassphrase } from '../pki/key-store.js';
 import type { TlsMaterial } from '../pki/tls.js';
 import { promisifyCall, historyDirectoryOf } from '../store/index.js';
 import { indexedLog } from '../report/indexed.js';
@@ -103,12 +104,13 @@ export function openComponents(
       logger,
     }),
   );
+  const { ntpFile, passphraseFile } = config.keys;
   const ntp =
     config.listen.ntp &&
     closers.add(
       new NtpService({
         listen: config.listen.ntp,
-        keysFile: config.keys.ntpFile,
+        keys: { path: ntpFile, passphrase: passphraseFile === null ? null : readPassphrase(passphraseFile) },
         usageFile: join(config.dataDirectory, 'ntp-usage'),
         node: core,
         clock: hostEnvironment.clock,

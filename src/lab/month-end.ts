@@ -1,5 +1,5 @@
 /**
- * Ends the month of a running laboratory, by switching it off until the day on which its reports are due. No node is told anything: they
+ * Ends the month of a running laboratory, by switching it off until its reports are due. No node is told anything: they
  * make and confirm the reports by their own schedule.
  */
 
@@ -11,6 +11,7 @@ import { beginningOf, formatMonth, monthAt } from '../time/month.js';
 import { NS_PER_S, SECONDS_PER_DAY } from '../time/types.js';
 import { formatUtc } from '../time/utc-label.js';
 import { recordOf } from '../verify/log/audit-records.js';
+import { STOPS_SETTLE_AFTER } from '../verify/moment/restriction.js';
 import { subscriberOf } from './lab-cluster.js';
 import { neverExpiring } from './lab-time.js';
 import type { Laboratory } from './laboratory.js';
@@ -18,8 +19,15 @@ import { listOf } from './messages.js';
 import { certificateSince, recordsIn, type LabObservation } from './observation.js';
 import { installLeapList, pollUntil, waitForArrival, type SkipMonitor } from './time-skip.js';
 
-/** Reports are due within the first minute of their day. */
-const AFTER_MIDNIGHT_S = 120n;
+/** Reports are due within the first minute of their day, and tokens are made until the nodes have stopped. */
+const MARGIN_S = 120n;
+
+/** When the reports on the present month are due, and the answers about every token so far can be final. POSIX seconds. */
+export function skipTarget(now: bigint, reportDay: number): bigint {
+  const due = beginningOf(monthAt(now) + 1) + BigInt(reportDay - 1) * SECONDS_PER_DAY;
+  const settled = now + STOPS_SETTLE_AFTER / NS_PER_S;
+  return (due > settled ? due : settled) + MARGIN_S;
+}
 
 /**
  * Has no timeout of its own.
@@ -31,15 +39,14 @@ export async function endMonth(lab: Laboratory, monitor: SkipMonitor): Promise<N
   // Past the expiry of the built-in list, the nodes would doubt the skipped midnight and certify nothing.
   const table = neverExpiring(time.table);
   if (table.hash !== time.table.hash) await installLeapList(lab, table, signal);
-  const month = monthAt(posixNsFromTai(time.now(), table) / NS_PER_S);
+  const today = posixNsFromTai(time.now(), table) / NS_PER_S;
   const { value: policy } = await cluster.operator.call('GetPolicy', {});
-  const due = beginningOf(month + 1) + BigInt(policy.reportDay - 1) * SECONDS_PER_DAY;
-  const arrival = taiFromPosixNs((due + AFTER_MIDNIGHT_S) * NS_PER_S, table);
+  const arrival = taiFromPosixNs(skipTarget(today, policy.reportDay) * NS_PER_S, table);
   const before = await lab.observe();
   // A running clock would take the skip for a fault of its own, and put its last ten minutes of certificates in doubt.
   await Promise.all(cluster.names.map((node) => cluster.process(node).stop()));
   await time.skipTo(arrival);
-  const [name, day] = [formatMonth(month), formatUtc(arrival, table).slice(0, 10)];
+  const [name, day] = [formatMonth(monthAt(today)), formatUtc(arrival, table).slice(0, 10)];
   tell({
     en: `The nodes were stopped, and start again on ${day}, when the reports on ${name} are due. From now on the laboratory’s calendar is ahead of this computer’s, as the nodes will warn.`,
     ja: `全ノードを止め、実験環境の日時を ${name} の月次レポートを作成する ${day} まで進めて、起動し直します。以後はこのコンピュータの時計より先に進んでいるため、ノードが警告を出します。`,

@@ -6,7 +6,8 @@
  */
 
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { Worker } from 'node:worker_threads';
 import type { Authority } from '../../authority/api.js';
 import { MAX_NTP_SUMMARIES, NTP_SINCE } from '../../authority/ntp.js';
@@ -15,15 +16,16 @@ import { writeFileAtomically } from '../../files/atomic-file.js';
 import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
-import { readSecretFile } from '../../pki/key-store.js';
 import type { IssuedNtpKey } from '../../rpc/backend.js';
 import { ListenError } from '../../rpc/listen-error.js';
 import { posixNsFromTai, type LeapTable } from '../../time/leap-table.js';
 import { clockReason, DAY, NS_PER_S } from '../../time/types.js';
+import { personNamed } from '../../verify/members/people.js';
 import type { HostPort } from '../../wire/host-port.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { operatorMessage } from '../process/failure.js';
-import { decodeDeviceKeys, encodeDeviceKeys, generateDeviceKey, type DeviceKey } from './keys.js';
+import { readNtpKeys, writeNtpKeys, type NtpKeyFile } from './key-file.js';
+import { generateDeviceKey, type DeviceKey } from './keys.js';
 import { decodeUsage, encodeUsage, NtpUsage } from './usage.js';
 import { noCounts, type FromNtpWorker, type NtpWorkerData, type ToNtpWorker } from './worker-protocol.js';
 
@@ -33,10 +35,10 @@ const AFTER_MIDNIGHT = 3n * NS_PER_S;
 
 export interface NtpServiceOptions {
   readonly listen: HostPort;
-  readonly keysFile: string;
+  readonly keys: NtpKeyFile;
   readonly usageFile: string;
-  readonly node: Pick<NodeCore, 'clusterTimeNow'> & {
-    readonly authority: Pick<Authority, 'device' | 'stateMachineVersion'>;
+  readonly node: Pick<NodeCore, 'clusterTimeNow' | 'impairments'> & {
+    readonly authority: Pick<Authority, 'device' | 'people' | 'stateMachineVersion'>;
     readonly nodeCommands: Pick<NodeCore['nodeCommands'], 'ntpKeyIssued' | 'ntpServed'>;
   };
   readonly clock: Pick<ClockService, 'reading' | 'shared' | 'limits' | 'leapTable'>;
@@ -65,13 +67,17 @@ export class NtpService {
 
   /** @throws ListenError */
   async start(): Promise<void> {
-    const { listen, clock, keysFile, usageFile } = this.#options;
-    this.#keys = this.#load(
-      keysFile,
-      () => decodeDeviceKeys(readSecretFile(keysFile)),
+    const { listen, clock, keys, usageFile } = this.#options;
+    this.#keys = await this.#load(
+      keys.path,
+      () => readNtpKeys(keys),
       'no device gets time from this node; repair the file and restart, or issue new keys with taactl client ntp-keys',
     );
-    const saved = this.#load(usageFile, () => decodeUsage(readFileSync(usageFile)), 'its counts are lost');
+    const saved = await this.#load(
+      usageFile,
+      () => readFile(usageFile).then(decodeUsage),
+      'its counts are lost',
+    );
     for (const usage of saved) this.#usage.add(usage);
     const workerData: NtpWorkerData = {
       listen,
@@ -111,6 +117,12 @@ export class NtpService {
         'NTP_KEY_NOT_ISSUED',
         `NTP needs version ${NTP_SINCE} of the state machine; run taactl node raise-version ${NTP_SINCE}`,
       );
+    // Admission has compared the key of a registered person, but lets others read with any certificate of the cluster's CA.
+    if (personNamed(node.authority.people(), identity.slice(identity.lastIndexOf('/') + 1)) === undefined)
+      throw new RpcError(
+        'CREDENTIAL_NOT_REGISTERED',
+        `only a registered person gets NTP keys; have ${identity} registered with taactl person register`,
+      );
     const known = this.#keys.find((key) => key.device === device);
     const key = known === undefined || renew ? generateDeviceKey(device, this.#keys) : known;
     const fresh = key !== known;
@@ -127,10 +139,10 @@ export class NtpService {
   }
 
   async #storeKeys(keys: readonly DeviceKey[]): Promise<void> {
-    const { keysFile } = this.#options;
-    await writeFileAtomically(keysFile, encodeDeviceKeys(keys)).catch((error: unknown) => {
+    const file = this.#options.keys;
+    await writeNtpKeys(file, keys).catch((error: unknown) => {
       const remedy = 'name a file that the node can write in keys.ntpFile';
-      throw new RpcError('NTP_KEY_NOT_ISSUED', `${keysFile}: ${operatorMessage(error)}; ${remedy}`);
+      throw new RpcError('NTP_KEY_NOT_ISSUED', `${file.path}: ${operatorMessage(error)}; ${remedy}`);
     });
     this.#keys = keys;
     this.#configure();
@@ -142,7 +154,10 @@ export class NtpService {
   }
 
   #configure(): void {
-    const next = { keys: this.#registeredKeys(), table: this.#options.clock.leapTable };
+    const { node, clock } = this.#options;
+    // What a removed node serves could not be put on record, and no peer checks its clock.
+    const isRemoved = node.impairments().includes('NODE_REMOVED');
+    const next = { keys: isRemoved ? [] : this.#registeredKeys(), table: clock.leapTable };
     const last = this.#configured;
     const isSame =
       last?.table === next.table &&
@@ -207,9 +222,13 @@ export class NtpService {
   }
 
   /** A damaged file of this optional service does not keep the node from starting. */
-  #load<T>(file: string, read: () => readonly T[], consequence: string): readonly T[] {
+  async #load<T>(
+    file: string,
+    read: () => Promise<readonly T[]>,
+    consequence: string,
+  ): Promise<readonly T[]> {
     try {
-      return existsSync(file) ? read() : [];
+      return existsSync(file) ? await read() : [];
     } catch (error) {
       this.#warn(`${file} cannot be used (${operatorMessage(error)}): ${consequence}`);
       return [];

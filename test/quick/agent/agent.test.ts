@@ -6,6 +6,7 @@ import test from 'ava';
 import { startAgent } from '../../../src/agent/agent.js';
 import { readAgentConfig } from '../../../src/agent/config.js';
 import { TIME_NOT_AVAILABLE, readResponse } from '../../../src/agent/core/tokens.js';
+import { connectOptionsOf } from '../../../src/agent/identity.js';
 import { errorText, type AgentEvent } from '../../../src/agent/log.js';
 import { freePorts } from '../../../src/lab/ports.js';
 import { post, writeAgentFiles } from '../../support/agent/setup.js';
@@ -23,9 +24,11 @@ test('the agent opens with a pass, closes with a stop order, and leaves everythi
     writeAgentFiles(directory, options, {
       gate: { listen: gate, tsa },
       status,
+      discover: false,
       statusFile: 'status.json',
     }),
   );
+  t.false(connectOptionsOf(config).discover);
   const events: AgentEvent[] = [];
   const environment = {
     log: (event: AgentEvent) => events.push(event),

@@ -6,12 +6,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { checkHostFiles } from '../../../src/agent/check.js';
-import {
-  configKeys,
-  parseAgentConfig,
-  readAgentConfig,
-  readRemainingOutputs,
-} from '../../../src/agent/config.js';
+import { configKeys, parseAgentConfig } from '../../../src/agent/config.js';
 import { agentMetrics } from '../../../src/agent/outputs/metrics.js';
 import { gateOutcomes } from '../../../src/agent/shared-state.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
@@ -131,10 +126,3 @@ test('check finds commands that cannot run, and an agent that stops nothing', (t
     t.deepEqual(withTsa('192.0.2.1:8080'), ['TSA_PORT']);
   },
 );
-
-test('the closing command is still found after a mistake in other keys', (t) => {
-  const file = join(directoryFor(t), 'agent.yaml');
-  writeFileSync(file, 'gaet: 1\nsignServer: {}\nonOpen: []\nonClose: [systemctl, stop, tsa]\n');
-  t.throws(() => readAgentConfig(file), { message: /gaet/ });
-  t.like(readRemainingOutputs(file), { commands: { close: ['systemctl', 'stop', 'tsa'] }, signServer: null });
-});

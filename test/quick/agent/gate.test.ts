@@ -75,7 +75,7 @@ test('request, token and authentication pass the gate unchanged', async (t) => {
     response.setHeader('Set-Cookie', 'a=b').write(TOKEN.subarray(0, 9));
     response.end(TOKEN.subarray(9));
   };
-  const headers = { ...QUERY_HEADERS, Authorization: 'Basic dTpw', 'X-Forwarded-For': '192.0.2.9' };
+  const headers = { ...QUERY_HEADERS, Authorization: 'Basic dTpw' };
   const response = await send({ headers }, '/tsa?policy=1');
   t.deepEqual(Buffer.from(await response.arrayBuffer()), TOKEN);
   t.is(response.headers.get('set-cookie'), 'a=b');
@@ -84,11 +84,43 @@ test('request, token and authentication pass the gate unchanged', async (t) => {
     url: '/tsa?policy=1',
     headers: {
       authorization: 'Basic dTpw',
-      'x-forwarded-for': '192.0.2.9, 127.0.0.1',
       'accept-encoding': undefined,
     },
   });
   t.deepEqual(scene.outcomes, ['rejectedByTsa', 'granted']);
+});
+
+test('headers of one connection do not pass, and a client cannot say where it comes from', async (t) => {
+  const { scene, port } = await setUp(t);
+  scene.answer = (response) =>
+    response.writeHead(200, { Connection: 'X-Secret', 'X-Secret': '1', 'X-Kept': '1' }).end(TOKEN);
+  const sent = [
+    ...['Host: gate', 'Content-Type: application/timestamp-query', 'Content-Type: text/plain'],
+    ...[
+      'X-Hop: 1',
+      'Connection: close ,x-hop',
+      'Connection: X-Other, Content-Type',
+      'x-other: 1',
+      'X-Kept: 1',
+    ],
+    ...['Forwarded: for=192.0.2.9', 'X-Forwarded-For: 192.0.2.9', 'X_Forwarded_For: 192.0.2.9'],
+    ...['X-Forwarded-Host: a.example', 'X-Forwarded-Proto: https', 'X-Real-IP: 192.0.2.9'],
+  ];
+  const socket = connect(port, '127.0.0.1');
+  socket.write(`POST / HTTP/1.1\r\n${sent.join('\r\n')}\r\n\r\n`);
+  const response = await text(socket);
+  t.deepEqual([response.includes('X-Kept'), response.includes('X-Secret')], [true, false]);
+  const { host, ...received } = scene.received[0]?.request.headersDistinct ?? {};
+  t.notDeepEqual(host, ['gate']);
+  t.deepEqual(received, {
+    'x-kept': ['1'],
+    'content-type': ['application/timestamp-query'],
+    'x-forwarded-for': ['127.0.0.1'],
+    'x-forwarded-proto': ['http'],
+    via: ['1.1 taa-agent'],
+    'content-length': ['0'],
+    connection: ['keep-alive'],
+  });
 });
 
 test('a file name that is not ASCII passes in a header', async (t) => {

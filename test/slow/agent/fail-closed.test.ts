@@ -118,15 +118,20 @@ async function setUp(t: ExecutionContext) {
     if (!isOpen) t.log(`closed after ${Math.round(performance.now() - begun)} ms`);
   };
   const execStopPost = () =>
-    promisify(execFile)(process.execPath, [agentProgram, 'close', '--config', config], {
-      env: agentEnvironment,
-    });
+    promisify(execFile)(
+      process.execPath,
+      [agentProgram, 'close', '--config', config, '--directory', directory],
+      {
+        env: agentEnvironment,
+      },
+    );
   await agent.logged('OPEN');
   await untilAll(true);
   return {
     cluster,
     servers,
     agent,
+    config,
     signServer,
     notified,
     hang,
@@ -141,92 +146,76 @@ async function setUp(t: ExecutionContext) {
 
 const ALL_CLOSED = { signServer: false, file: false, command: false };
 
-test.serial(
-  'a stop order and a leap second in doubt close every output; only the doubt silences NTP',
-  async (t) => {
-    const { cluster, signServer, ntp, file, untilAll } = await setUp(t);
-    cluster.order('suspect');
-    await untilAll(false);
-    t.is(signServer.entries.get('TIMESOURCE0_INSYNC')?.value, 'false');
-    await until('NTP', () => isNtpSynchronised(ntp));
-    cluster.release();
-    await untilAll(true);
-    cluster.leap = 'doubtful';
-    await untilAll(false);
-    await until('the code', () => file().code === 'LEAP_SECOND_IN_DOUBT');
-    t.false(await isNtpSynchronised(ntp));
-    cluster.leap = 'none';
-    await untilAll(true);
-  },
-);
-
-test.serial(
-  'when the main thread hangs, the other threads close everything, and stop feeding the watchdog',
-  async (t) => {
-    const { agent, notified, hang, ntp, file, untilAll } = await setUp(t);
-    await until('the watchdog', () => notified.includes('WATCHDOG=1'));
-    t.is(notified[0], 'READY=1');
-    writeFileSync(hang, '');
-    agent.child.kill('SIGUSR2');
-    await untilAll(false);
-    await until('the code', () => file().code === 'AGENT_STALLED');
-    t.false(await isNtpSynchronised(ntp));
-    await until('silence', async () => {
-      const before = notified.length;
-      await sleep(1_200);
-      return notified.length === before;
-    });
-    rmSync(hang);
-    await untilAll(true);
-    await agent.logged('AGENT_STALLED');
-  },
-);
-
-for (const signal of ['SIGSTOP', 'SIGKILL'] as const)
-  test.serial(
-    `after ${signal}, what the agent has told expires by itself, and ExecStopPost stops the TSA`,
-    async (t) => {
-      const { agent, signServer, passive, outputs, file, execStopPost } = await setUp(t);
-      agent.child.kill(signal);
-      const asked = outputs().then(
-        () => 'answered',
-        () => 'no answer',
-      );
-      // WatchdogSec, and a margin for the delivery of the signal.
-      await sleep(2_200);
-      t.like(passive(), { signServer: false, file: false });
-      await agent.kill();
-      t.is(await asked, 'no answer');
-      const begun = performance.now();
-      await execStopPost();
-      t.log(`ExecStopPost took ${Math.round(performance.now() - begun)} ms`);
-      t.deepEqual(passive(), ALL_CLOSED);
-      t.deepEqual(
-        [file().code, signServer.entries.get('TIMESOURCE0_INSYNC')?.value],
-        ['AGENT_STOPPED', 'false'],
-      );
-    },
-  );
-
-test.serial('without a node the lease closes everything, and NTP ends in holdover', async (t) => {
-  const { servers, ntp, file, untilAll } = await setUp(t);
-  await servers.get('n1')?.close(50);
+test('a stop order and a leap second in doubt close every output, as SIGTERM does; only the doubt silences NTP', async (t) => {
+  const { cluster, agent, signServer, ntp, file, passive, untilAll } = await setUp(t);
+  cluster.order('suspect');
   await untilAll(false);
-  await until('the code', () => file().code === 'LEASE_EXPIRED');
-  await until('holdover', async () => !(await isNtpSynchronised(ntp)));
-  t.is(file().code, 'LEASE_EXPIRED');
-});
-
-test.serial('on SIGTERM the agent closes everything before it ends', async (t) => {
-  const { agent, passive } = await setUp(t);
+  t.is(signServer.entries.get('TIMESOURCE0_INSYNC')?.value, 'false');
+  await until('NTP', () => isNtpSynchronised(ntp));
+  cluster.release();
+  await untilAll(true);
+  cluster.leap = 'doubtful';
+  await untilAll(false);
+  await until('the code', () => file().code === 'LEAP_SECOND_IN_DOUBT');
+  t.false(await isNtpSynchronised(ntp));
+  cluster.leap = 'none';
+  await untilAll(true);
   agent.child.kill('SIGTERM');
   t.is(await agent.exited, 0);
   t.deepEqual(passive(), ALL_CLOSED);
 });
 
-test.serial('after an error that nobody handled, the agent closes everything and ends with 70', async (t) => {
-  const { agent, passive } = await setUp(t);
+test('when the main thread hangs, the others close everything and stop feeding the watchdog; when it throws, the agent ends with 70', async (t) => {
+  const { agent, notified, hang, ntp, file, passive, untilAll } = await setUp(t);
+  await until('the watchdog', () => notified.includes('WATCHDOG=1'));
+  t.is(notified[0], 'READY=1');
+  writeFileSync(hang, '');
+  agent.child.kill('SIGUSR2');
+  await untilAll(false);
+  await until('the code', () => file().code === 'AGENT_STALLED');
+  t.false(await isNtpSynchronised(ntp));
+  await until('silence', async () => {
+    const before = notified.length;
+    await sleep(1_200);
+    return notified.length === before;
+  });
+  rmSync(hang);
+  await untilAll(true);
+  await agent.logged('AGENT_STALLED');
   agent.child.kill('SIGUSR2');
   t.is(await agent.exited, 70);
   t.deepEqual(passive(), ALL_CLOSED);
+});
+
+for (const signal of ['SIGSTOP', 'SIGKILL'] as const)
+  test(`after ${signal}, what the agent has told expires by itself, and ExecStopPost stops the TSA`, async (t) => {
+    const { agent, config, signServer, passive, outputs, file, execStopPost } = await setUp(t);
+    // Somebody is editing the configuration at that moment.
+    if (signal === 'SIGKILL') writeFileSync(config, 'onClose: [');
+    agent.child.kill(signal);
+    const asked = outputs().then(
+      () => 'answered',
+      () => 'no answer',
+    );
+    // WatchdogSec, and a margin for the delivery of the signal.
+    await sleep(2_200);
+    t.like(passive(), { signServer: false, file: false });
+    await agent.kill();
+    t.is(await asked, 'no answer');
+    if (signal === 'SIGKILL') await t.throwsAsync(execStopPost(), { message: /not YAML/ });
+    else await execStopPost();
+    t.deepEqual(passive(), ALL_CLOSED);
+    t.deepEqual(
+      [file().code, signServer.entries.get('TIMESOURCE0_INSYNC')?.value],
+      ['AGENT_STOPPED', 'false'],
+    );
+  });
+
+test('without a node the lease closes everything, and NTP ends in holdover', async (t) => {
+  const { servers, ntp, file, untilAll } = await setUp(t);
+  await servers.get('n1')?.close(50);
+  await until('the code', () => file().code === 'LEASE_EXPIRED');
+  await untilAll(false);
+  await until('holdover', async () => !(await isNtpSynchronised(ntp)));
+  t.is(file().code, 'LEASE_EXPIRED');
 });

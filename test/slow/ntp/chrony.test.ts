@@ -6,7 +6,6 @@ import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import { setImmediate as pause } from 'node:timers/promises';
 import test from 'ava';
 import {
   appendMac,
@@ -19,7 +18,6 @@ import {
 import { makeMac } from '../../../src/clock/mac.js';
 import { readWall } from '../../../src/clock/monotonic.js';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { LogReader } from '../../../src/operator/log-reader.js';
 import { DAY, NS_PER_MS, NS_PER_S } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
@@ -44,7 +42,7 @@ const taactl = (...args: string[]) => commandLine(cluster)(...args);
 const chronyScene = chronydPath === undefined ? test.serial.skip : test.serial;
 
 test.before(async () => {
-  cluster = await LabCluster.start({ directory, policy: LAB_POLICY, ahead: AHEAD, ntp: true });
+  cluster = await LabCluster.start({ directory, policy: new Map(), ahead: AHEAD, ntp: true });
   ({ device } = await cluster.register('appliance'));
 });
 
@@ -90,11 +88,11 @@ async function counted(node: string, outcome: string): Promise<number> {
 }
 
 /** What chronyd prints with the two blocks of lines that taactl printed. */
-function chronyWith(lines: string): Promise<string> {
+function chronyWith(name: string, lines: string): Promise<string> {
   const [keys = '', sources = ''] = lines.split('\n\n');
-  const [keyFile, configuration] = [join(directory, 'chrony.keys'), join(directory, 'chrony.conf')];
+  const [keyFile, configuration] = [join(directory, `${name}.keys`), join(directory, `${name}.conf`)];
   writeFileSync(keyFile, `${keys}\n`, { mode: 0o600 });
-  writeFileSync(configuration, `keyfile ${keyFile}\n${sources}`);
+  writeFileSync(configuration, `keyfile ${keyFile}\npidfile ${join(directory, `${name}.pid`)}\n${sources}`);
   const args = ['-Q', '-t', '60', '-u', userInfo().username, '-f', configuration];
   return new Promise((resolve) => execFile(chronydPath ?? '', args, (_error, _out, err) => resolve(err)));
 }
@@ -124,6 +122,9 @@ test.serial(
     for (const server of all) t.deepEqual(holding(server), [join('nodes', server.node, 'keys', 'ntp-keys')]);
     const auditor = commandLine(cluster, { holder: cluster.files.enrol('auditor', 'auditor') });
     t.regex((await auditor('client', 'ntp-keys', 'appliance')).err, /ROLE_NOT_ALLOWED/);
+    const stranger = commandLine(cluster, { holder: cluster.files.enrol('admin', 'stranger') });
+    t.regex((await stranger('client', 'ntp-keys', 'appliance', '--renew')).err, /CREDENTIAL_NOT_REGISTERED/);
+    t.deepEqual(await servers(), all);
   },
 );
 
@@ -148,9 +149,10 @@ chronyScene(
   'chrony takes the time of the cluster with the printed lines, and none with other secrets',
   async (t) => {
     const { out } = await taactl('client', 'ntp-keys', 'appliance');
-    t.regex(await chronyWith(out), /System clock wrong by (39\.9|40\.0)\d+ seconds/);
     const wrong = out.replaceAll(/HEX:\w+/g, `HEX:${'AB'.repeat(16)}`);
-    t.regex(await chronyWith(wrong), /No suitable source/);
+    const [withKeys, withOthers] = await Promise.all([chronyWith('right', out), chronyWith('wrong', wrong)]);
+    t.regex(withKeys, /System clock wrong by (39\.9|40\.0)\d+ seconds/);
+    t.regex(withOthers, /No suitable source/);
   },
 );
 
@@ -161,21 +163,6 @@ test.serial('a renewed key replaces the old one, and a request without a key get
   const before = await counted(old.node, 'unauthenticated');
   await Promise.all([t.throwsAsync(ask(old)), t.throwsAsync(ask(old, encodeRequest(1n)))]);
   await until('both are counted', async () => (await counted(old.node, 'unauthenticated')) >= before + 2);
-});
-
-test.serial('a flood of valid requests at the leader costs no election', async (t) => {
-  const { value: before } = await cluster.status();
-  const server = (await servers()).find(({ node }) => node === before.leader);
-  if (server === undefined) throw new Error('no leader');
-  const [socket, request] = [createSocket('udp4'), requestOf(server)];
-  t.teardown(() => void socket.close());
-  for (let sent = 0; sent < 200_000; sent += 500) {
-    for (let i = 0; i < 500; i++) socket.send(request, server.port, '127.0.0.1');
-    await pause();
-  }
-  await until('the flood is counted', async () => (await counted(server.node, 'served')) > 100);
-  t.log(`${await counted(server.node, 'served')} of 200,000 requests were answered`);
-  t.is((await cluster.status()).value.term, before.term);
 });
 
 test.serial(

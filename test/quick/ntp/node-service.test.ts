@@ -1,0 +1,66 @@
+/** A node's NTP service with its thread, beside a scripted node whose clock has no time. */
+
+import { createSocket } from 'node:dgram';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { appendMac, encodeRequest } from '../../../src/clock/core/packets/ntp-packet.js';
+import { makeMac } from '../../../src/clock/mac.js';
+import { ClockReader } from '../../../src/clock/reader.js';
+import { createSharedState } from '../../../src/clock/shared-state.js';
+import { readNtpKeys, writeNtpKeys } from '../../../src/host/ntp/key-file.js';
+import { generateDeviceKey } from '../../../src/host/ntp/keys.js';
+import { NtpService, type NtpServiceOptions } from '../../../src/host/ntp/service.js';
+import { freePorts } from '../../../src/lab/ports.js';
+import { builtinLeapTable } from '../../../src/time/leap-table.js';
+import { until } from '../../support/cluster/until.js';
+import { directoryFor } from '../../support/directory-for.js';
+
+const key = generateDeviceKey('d-1', []);
+
+async function fileInTheClear(t: ExecutionContext) {
+  const file = { path: join(directoryFor(t), 'ntp-keys'), passphrase: null };
+  await writeNtpKeys(file, [key]);
+  return file;
+}
+
+test('NTP keys in the clear are encrypted once the node has a passphrase, and then need it', async (t) => {
+  const plain = await fileInTheClear(t);
+  const file = { ...plain, passphrase: Buffer.from('the passphrase of tokyo') };
+  t.true(readFileSync(file.path).includes(Buffer.from(key.secret)));
+  t.deepEqual(await readNtpKeys(file), await readNtpKeys(file));
+  t.false(readFileSync(file.path).includes(Buffer.from(key.secret)));
+  await t.throwsAsync(readNtpKeys(plain), { message: /keys.passphraseFile/ });
+});
+
+test('a node stops answering NTP when it learns that it was removed', async (t) => {
+  const keys = await fileInTheClear(t);
+  const [port = 0] = await freePorts(1);
+  const limits = { samplesNeeded: 1, addressesNeeded: 1, staleAfterNs: 1n, syncNs: 1n, holdNs: 1n };
+  const clock = { shared: createSharedState(), limits, leapTable: builtinLeapTable };
+  const reader = new ClockReader({ ...clock, table: builtinLeapTable });
+  const impairments: string[] = [];
+  const node = { authority: { device: () => ({}) }, impairments: () => impairments };
+  const service = new NtpService({
+    listen: { host: '127.0.0.1', port },
+    keys,
+    usageFile: `${keys.path}.usage`,
+    node: node as unknown as NtpServiceOptions['node'],
+    clock: { ...clock, reading: () => reader.reading() },
+    logger: { notify: ({ message }) => t.fail(message) } as NtpServiceOptions['logger'],
+  });
+  await service.start();
+  const socket = createSocket('udp4');
+  t.teardown(() => service.close().then(() => void socket.close()));
+  const plain = encodeRequest(1n);
+  const askUntilMore = (outcome: 'unsynchronised' | 'unauthenticated'): Promise<void> => {
+    const before = service.counts[outcome];
+    return until(outcome, () => {
+      socket.send(appendMac(plain, makeMac(key, plain)), port, '127.0.0.1');
+      return service.counts[outcome] > before;
+    });
+  };
+  await askUntilMore('unsynchronised');
+  impairments.push('NODE_REMOVED');
+  await t.notThrowsAsync(askUntilMore('unauthenticated'));
+});
