@@ -16,7 +16,7 @@ import { runThread } from './threads.js';
 const REFRESH_MS = 500;
 
 await runThread(async ({ config, shared, log }) => {
-  const outputs = createOutputs(config, log);
+  const outputs = await createOutputs(config, log);
   if (config.status !== null) await listen(createStatusServer(shared, outputs), 'status', config.status);
   if (config.ntp !== null) await serveNtp(config.ntp, shared);
   const watchdog = startWatchdog(log);

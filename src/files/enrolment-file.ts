@@ -31,7 +31,9 @@ export function formatEnrolment({ certificate, genesis, endpoints }: EnrolmentFi
 export function parseEnrolment(text: string): EnrolmentFile {
   const { format, v, certificate, genesis, endpoints } = fieldsOf(jsonIn(text));
   if (format !== FORMAT) throw new EnrolmentFileError('is not an enrolment file');
-  if (v !== VERSION) throw new EnrolmentFileError('has a format version that only a newer release can read');
+  if (typeof v === 'number' && v > VERSION)
+    throw new EnrolmentFileError('has a format version that only a newer release can read');
+  if (v !== VERSION) throw damaged('v');
   const genesisBytes = typeof genesis === 'string' ? fromBase64(genesis) : null;
   if (genesisBytes === null) throw damaged('genesis');
   if (typeof certificate !== 'string') throw damaged('certificate');
@@ -39,9 +41,11 @@ export function parseEnrolment(text: string): EnrolmentFile {
   return { certificate, genesis: genesisBytes, endpoints: endpoints.map(endpointOf) };
 }
 
+/** Lines around the document are ignored, as around a PEM block: it may have been copied from a message. */
 function jsonIn(text: string): unknown {
+  if (text.trim() === '') throw new EnrolmentFileError('is empty');
   try {
-    return JSON.parse(text);
+    return JSON.parse(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1));
   } catch (cause) {
     const label = /-----BEGIN ([A-Z0-9 ]+)-----/.exec(text)?.[1];
     if (text.includes(FORMAT)) throw new EnrolmentFileError('is cut short or damaged', { cause });

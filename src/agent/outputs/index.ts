@@ -6,18 +6,23 @@ import { errorText, type Log } from '../log.js';
 import { readHostClocks } from '../shared-state.js';
 import { Commands } from './commands.js';
 import type { Output } from './output.js';
-import { SignServerStatus } from './sign-server.js';
 import { StatusFile } from './status-file.js';
 
-const factories = ({ commands, signServer, statusFile }: OutputsConfig, log: Log): (() => Output)[] => [
-  ...(commands === null ? [] : [() => new Commands(commands, log)]),
-  ...(signServer === null ? [] : [() => new SignServerStatus(signServer, log)]),
-  ...(statusFile === null ? [] : [() => new StatusFile(statusFile, log)]),
+/** SignServer's output is loaded on demand: Node's HTTP and TLS modules would double the time until `taa-agent close` runs its command. */
+const factories = (
+  { commands, signServer, statusFile }: OutputsConfig,
+  log: Log,
+): (() => Promise<Output>)[] => [
+  ...(commands === null ? [] : [() => Promise.resolve(new Commands(commands, log))]),
+  ...(signServer === null
+    ? []
+    : [async () => new (await import('./sign-server.js')).SignServerStatus(signServer, log)]),
+  ...(statusFile === null ? [] : [() => Promise.resolve(new StatusFile(statusFile, log))]),
 ];
 
 /** @throws NamedFileError, AgentError */
-export const createOutputs = (config: OutputsConfig, log: Log): readonly Output[] =>
-  factories(config, log).map((create) => create());
+export const createOutputs = (config: OutputsConfig, log: Log): Promise<readonly Output[]> =>
+  Promise.all(factories(config, log).map((create) => create()));
 
 /**
  * Closes every output in place of an agent that no longer can. One that fails does not keep the others open.
@@ -26,7 +31,7 @@ export const createOutputs = (config: OutputsConfig, log: Log): readonly Output[
 export async function closeOutputs(config: OutputsConfig, log: Log): Promise<boolean> {
   const results = factories(config, log).map(async (create) => {
     try {
-      const output = create();
+      const output = await create();
       output.update(closedBy('AGENT_STOPPED'), readHostClocks());
       await output.finish();
       return !output.health.isFailing;

@@ -49,6 +49,7 @@ test('a request and the file that answers it give the options of connect', (t) =
   });
   const fromWindows = Buffer.from(`\ufeff${text.replaceAll('\n', '\r\n')}`, 'utf16le');
   t.deepEqual(enrolWith(fromWindows, { genesisHash: enrolment.genesisHash.toUpperCase() }), enrolment);
+  t.deepEqual(enrolWith(`Your file:\n~~~\n${text}~~~\n`), enrolment);
 });
 
 test('a repeated request keeps the key, and takes the new name', (t) => {
@@ -81,6 +82,8 @@ test('a wrong enrolment file is refused with its cause, and the stored one stays
   refuses(text.slice(0, 500), /cut short/);
   refuses(readFileSync(request, 'utf8'), /not an enrolment file \(it holds a certificate request/);
   refuses(text.replace('"v": 1', '"v": 2'), /newer release/);
+  refuses(text.replace('"v": 1', '"v": null'), /its field "v"/);
+  refuses('\n', /is empty/);
   refuses(text.replace('127.0.0.1:7402', 'nowhere'), /is not host:port/);
   refuses(text.replace(/("genesis": ".{400})..../, '$1AAAA'), /GENESIS_INVALID/);
   t.deepEqual(enrolledOptions(directory), before);

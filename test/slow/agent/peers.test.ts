@@ -1,4 +1,4 @@
-/** docs/guides/agent.md against real peers: a node that audits the host's clock, `openssl ts` as TSA and as client, curl, nginx and chrony. */
+/** docs/guides/agent.md against real peers: nodes that audit the host's clock, `openssl ts` as TSA and as client, curl, nginx and chrony. */
 
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -62,7 +62,7 @@ test.before(async () => {
   if (!hasClients) return;
   cluster = await LabCluster.start({
     directory: join(directory, 'cluster'),
-    sites: ['tokyo'],
+    sites: ['tokyo', 'osaka'],
     policy: new Map(),
     ahead: BigInt(AHEAD_MS) * NS_PER_MS,
   });
