@@ -193,11 +193,17 @@ for (const signal of ['SIGSTOP', 'SIGKILL'] as const)
     // Somebody is editing the configuration at that moment.
     if (signal === 'SIGKILL') writeFileSync(config, 'onClose: [');
     agent.child.kill(signal);
+    // On a busy machine, the threads run on until one of them has taken the signal.
+    if (signal === 'SIGKILL') await agent.exited;
+    else
+      await until('the stop', () =>
+        /^State:\s+T/m.test(readFileSync(`/proc/${agent.child.pid}/status`, 'utf8')),
+      );
     const asked = outputs().then(
       () => 'answered',
       () => 'no answer',
     );
-    // WatchdogSec, and a margin for the delivery of the signal.
+    // WatchdogSec, and a margin.
     await sleep(2_200);
     t.like(passive(), { signServer: false, file: false });
     await agent.kill();
