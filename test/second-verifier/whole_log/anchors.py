@@ -1,42 +1,63 @@
-"""Outside time-stamps on checkpoints: since when each leaf is known to have existed ("Anchors")."""
+"""Outside time-stamps on checkpoints, and since when they prove each leaf to exist (whole-log.md, "Anchors")."""
 
-from collections.abc import Iterator
+from typing import NamedTuple
 
-import cbor
 from certificate import TAI_MINUS_UTC
+from errors import FAULTS, require
 from statement import SECOND
 from tokens import LATE_AFTER_S, certified_time, utc_label
-from whole_log.tiles import WIDTH, Tree
+from whole_log.cluster import Cluster
+from whole_log.leaf import Leaf, Map, read_leaf
+from whole_log.tiles import Tree
 from x509 import Certificate
 
 
+class Anchor(NamedTuple):
+    time: int  # genTime in POSIX seconds
+    position: int
+    size: int
+
+
 class Anchors:
-    def __init__(self, roots: list[Certificate]):
-        self.roots = roots
-        self.counted: list[tuple[int, int, int]] = []  # genTime in POSIX seconds, the leaf, and the checkpoint's size
-        self.unverified: list[int] = []
+    def __init__(self, cluster: Cluster, tree: Tree, roots: list[Certificate] | None):
+        self.cluster, self.tree, self.roots = cluster, tree, roots
+        self.counting: list[Anchor] = []
+        self.unverified: list[int] = []  # the leaves of the anchors that do not count
 
-    def add(self, leaf: int, record: dict) -> None:
-        seconds = certified_time(record["token"], record["checkpoint"], self.roots)
-        if seconds is None:
-            self.unverified.append(leaf)
+    def follow(self, leaf: Leaf) -> None:
+        if leaf.type != "anchor":
+            return
+        record = leaf.record
+        checkpoint = self.cluster.checkpoint_in(leaf, record["checkpoint"])
+        require(checkpoint.size == record["size"] and checkpoint.root == self.tree.root_at(checkpoint.size),
+                "the anchored checkpoint is not one of this log: the log was rewritten")
+        time = certified_time(record["token"], record["checkpoint"], self.roots) if self.roots else None
+        if time is None:
+            self.unverified.append(leaf.position)
         else:
-            self.counted.append((seconds, leaf, record["size"]))
+            self.counting.append(Anchor(time, leaf.position, checkpoint.size))
 
-    def report(self, tree: Tree) -> dict:
-        """Each range of leaves with the earliest time-stamp that covers it."""
-        coverage, first = [], 0
-        for seconds, leaf, size in sorted(self.counted):
-            if size > first:
-                oldest = next(_times(tree, first, size), seconds)
-                coverage.append({"firstLeaf": first, "lastLeaf": size - 1, "leafIndex": leaf,
-                                 "time": utc_label(seconds), "late": seconds - oldest > LATE_AFTER_S})
-                first = size
-        return {"coverage": coverage, "unverified": self.unverified}
+    def coverage(self) -> list[Map]:
+        """The anchors that are the earliest for some leaves."""
+        found, covered = [], 0
+        for anchor in sorted(self.counting):
+            if anchor.size > covered:
+                first = self._first_time(covered, anchor.size)
+                late = first is not None and anchor.time - (first // SECOND - TAI_MINUS_UTC) > LATE_AFTER_S
+                found.append({"firstLeaf": covered, "lastLeaf": anchor.size - 1, "leafIndex": anchor.position,
+                              "time": utc_label(anchor.time), "late": late})
+                covered = anchor.size
+        return found
 
-
-def _times(tree: Tree, first: int, end: int) -> Iterator[int]:
-    """The POSIX seconds of those of the leaves that have a time."""
-    for leaf in range(first, end):
-        if tai := cbor.decode(tree.bundle(leaf // WIDTH)[leaf % WIDTH])["time"]:
-            yield tai // SECOND - TAI_MINUS_UTC
+    def _first_time(self, start: int, end: int) -> int | None:
+        """The first `time` in a range of leaves that is not 0. Reading them again saves remembering every time."""
+        for first, leaves in self.tree.bundles(start):
+            for position, data in enumerate(leaves or [], first):
+                if position >= end:
+                    return None
+                try:
+                    if position >= start and (time := read_leaf(position, data).record["time"]):
+                        return time
+                except FAULTS:
+                    pass  # the leaf has its finding already
+        return None

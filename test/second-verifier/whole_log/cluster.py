@@ -1,84 +1,103 @@
-"""What is in force at a point of the log: version, policy, members and their keys ("All records")."""
+"""The state of the whole cluster: its version, policy, members and refused keys (whole-log.md, "All records")."""
 
-from collections import deque
+from functools import lru_cache
 from hashlib import sha256
 
-from certificate import MINUTE
+import cbor
 from checkpoint import Checkpoint, read_checkpoint, require_published
 from errors import require
 from genesis import Genesis
-from membership import change_members, first_membership, names_and_keys
-from x509 import Certificate
+from membership import Membership, change_members, first_membership, names_and_keys
+from whole_log.leaf import MINUTE, Leaf, Map
 
 
 class Cluster:
     def __init__(self, genesis: Genesis):
-        self.genesis = genesis  # without the roots that were distrusted
-        self.version, self.policy, self.first_audit = 0, {}, 1
+        self.genesis = genesis
+        self.version = 0
+        self.policy: Map = {}
+        self.index, self.time = 0, 0  # of the last record
+        self.minutes: dict[int, int] = {}  # the first leaf of the present minute, and of the one before
         self.membership = first_membership(genesis)
-        self.memberships = {"": self.membership}  # by the fourth line of their checkpoints
-        self.used = set().union(*map(names_and_keys, genesis.members))
-        self.member_orders: dict[int, dict] = {}  # by leaf
-        self.renewed: dict[str, bytes] = {}  # issuing certificates, by node
-        self.compromised: set[bytes] = set()
-        self.index = self.time = 0  # of the last record
-        self.minutes = deque([(0, 0)], 2)  # the last two minutes that have records, each with its first leaf
+        self.memberships: dict[str, Membership] = {"": self.membership}  # all so far, by their line in a checkpoint
+        self.used_by_members = set().union(*map(names_and_keys, genesis.members))
+        self.membership_orders: dict[int, bytes] = {}  # statements by leaf
+        self.renewed_issuers: dict[str, bytes] = {}  # certificates by node
+        self.compromised_keys: set[bytes] = set()
+        self.distrusted_roots: set[bytes] = set()
+        self.first_audit = 0  # of the last recovery
+        self._published = lru_cache(16)(self._read_published)  # many audits bind the same checkpoint
 
-    def take(self, leaf: int, record: dict, order: dict | None) -> None:
-        require((leaf == 0) == (record["type"] == "genesis"), "the first record, and no other, must be of the genesis")
-        match record["type"]:
+    def follow_time(self, leaf: Leaf) -> None:
+        if leaf.position == 0:
+            return
+        index, time = self.index, self.time
+        self.index, self.time = leaf.record["index"], leaf.record["time"]
+        minute = self.time // MINUTE
+        if minute not in self.minutes:
+            self.minutes = {one: first for one, first in self.minutes.items() if one == minute - 1} | {minute: leaf.position}
+        require(self.index >= index and self.time >= time, "its index or time is before that of the previous record")
+
+    def follow(self, leaf: Leaf) -> None:
+        record = leaf.record
+        require((leaf.type == "genesis") == (leaf.position == 0), "the first record, and no other, must be the genesis")
+        match leaf.type:
             case "genesis":
                 self.version, self.policy = record["stateMachineVersion"], record["policy"]
                 require(record["genesis"] == self.genesis.hash, "the log does not begin with the trusted genesis")
             case "versionRaised":
                 self.version = record["version"]
             case "clusterPolicy":
-                old, self.policy = self.policy, record["policy"]
-                change = {name: old.get(name, {}) | value if isinstance(value, dict) else value
-                          for name, value in order["body"]["change"].items()}
-                require(self.policy == old | change | {"version": old["version"] + 1}, "another policy was ordered")
+                previous, self.policy = self.policy, record["policy"]
+                change = cbor.decode(record["statement"])["body"]["change"] | {"version": previous["version"] + 1}
+                require(self.policy == _merged(previous, change), "another policy was ordered")
             case "membershipOrder" | "recovery":
-                self.member_orders[leaf] = order
+                self.membership_orders[leaf.position] = record["statement"]
                 self.first_audit = record.get("firstAudit", self.first_audit)
             case "membershipChanged" if record["inForce"]:
                 self._change_members(record)
             case "issuerRenewed":
-                self.renewed[record["renewed"]] = record["certificate"]
+                self.renewed_issuers[record["renewed"]] = record["certificate"]
             case "keyCompromised":
-                self.compromised.add(record["spki"])
+                self.compromised_keys.add(record["spki"])
+            case "credential" if record["change"] == "compromised":
+                self.compromised_keys.add(record["spki"])
             case "rootDistrusted":
-                roots = [root for root in self.genesis.anchors if sha256(root.key).digest() != record["key"]]
-                self.genesis = self.genesis._replace(anchors=roots)
+                self.distrusted_roots.add(record["key"])
 
-    def advance(self, leaf: int, record: dict) -> None:
-        """Call it for each record but the first, which is dated by whoever wrote the genesis."""
-        is_in_order = record["index"] >= self.index and record["time"] >= self.time
-        self.index, self.time = record["index"], record["time"]
-        if self.time // MINUTE > self.minutes[-1][0]:
-            self.minutes.append((self.time // MINUTE, leaf))
-        require(is_in_order, "its index or its time is before that of the previous record")
+    def checkpoint_in(self, leaf: Leaf, note: bytes) -> Checkpoint:
+        """Checks a checkpoint that a measurement or an anchor holds."""
+        checkpoint = self._published(note)
+        require(checkpoint.size <= leaf.position, "its checkpoint covers leaves that are not earlier")
+        return checkpoint
 
-    def issuer(self, node: str, signer: Certificate) -> dict:
-        """The member of this name, which must be allowed to sign under this certificate."""
-        member = next((member for member in self.membership.members if member["id"] == node), None)
-        require(member and signer.whole == self.renewed.get(node, member["issuingCertificate"]),
-                "the signer's certificate is not the issuing certificate of a member")
-        require(signer.key not in self.compromised, "the signer's key had been reported as compromised")
+    def leaves_before_previous_minute(self) -> int:
+        return min(self.minutes.values())
+
+    def member(self, node: str) -> Map:
+        member = next((one for one in self.membership.members if one["id"] == node), None)
+        require(member, f"the node {node} is not a member")
         return member
 
-    def earlier_checkpoint(self, note: bytes, leaf: int) -> Checkpoint:
+    def with_trusted_roots(self) -> Genesis:
+        """The genesis without the roots that have been distrusted."""
+        return self.genesis._replace(
+            anchors=[root for root in self.genesis.anchors if sha256(root.key).digest() not in self.distrusted_roots])
+
+    def _read_published(self, note: bytes) -> Checkpoint:
         checkpoint = read_checkpoint(note, self.genesis.cluster)
-        require(checkpoint.size <= leaf and checkpoint.membership in self.memberships, "its checkpoint is not an earlier one")
+        require(checkpoint.membership in self.memberships, "its checkpoint states a membership that was never in force")
         require_published(checkpoint, self.memberships[checkpoint.membership], one_stamp=True)
         return checkpoint
 
-    def require_recent(self, checkpoint: Checkpoint) -> None:
-        first = min(leaf for minute, leaf in self.minutes if minute >= self.time // MINUTE - 1)
-        require(checkpoint.size >= first, "its checkpoint lacks records from before the previous minute")
-
-    def _change_members(self, record: dict) -> None:
-        order = self.member_orders.pop(record["order"], None)
-        require(order, "the members changed without an order")
-        self.membership = change_members(self.genesis, self.membership, self.used, order["command"], order["body"])
+    def _change_members(self, record: Map) -> None:
+        require(record["order"] in self.membership_orders, "the members changed without an order")
+        order = cbor.decode(self.membership_orders.pop(record["order"]))
+        self.membership = change_members(self.genesis, self.membership, self.used_by_members, order["command"], order["body"])
         self.memberships[self.membership.line()] = self.membership
-        require(record["hash"] == self.membership.hash(), "the members are not those that were ordered")
+        require(record["hash"] == self.membership.hash(), "the membership does not follow from the order")
+
+
+def _merged(old: Map, change: Map) -> Map:
+    return old | {name: _merged(old.get(name, {}), value) if isinstance(value, dict) else value
+                  for name, value in change.items()}

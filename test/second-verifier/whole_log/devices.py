@@ -1,72 +1,109 @@
-"""The state of each device, and what a device or its time-stamping unit must have signed ("Devices", "Measurements")."""
+"""The state of each device, and what devices acknowledge (whole-log.md, "Devices")."""
 
-from dataclasses import dataclass, field
-from hashlib import sha256
+from dataclasses import dataclass
 
 import cbor
 import keys
 from errors import require
-from statement import SECOND
-from tokens import read_token
+from whole_log.cluster import Cluster
+from whole_log.leaf import Leaf, Map, require_fields
 
-MAX_PROBES = 64
-TOKEN_MAX_DELAY = 400_000_000
+DEFAULT_TOKEN_DELAY = 400_000_000
+STATE_SINCE_VERSION = 6  # earlier records count for neither restrictions nor lastFailure
 
 
 @dataclass
 class Device:
     subscriber: str
-    overrides: dict
-    keys: set[bytes]
     by_token: bool
-    is_stopped: bool = False
-    sequence: int = 0
-    state: dict = field(default_factory=lambda: {"restrictions": 0})  # the fields that its next measurement repeats
+    keys: set[bytes]
+    overrides: Map
+    stopped: bool = False
+    sequence: int = 0  # of its last measurement
+    restrictions: int = 0
+    last_failure: int | None = None
+    last_wrong_signer: int | None = None
+    units: bytes | None = None
 
-    def audit_policy(self, policy: dict) -> dict:
+    def audit_policy(self, policy: Map) -> Map:
         if not self.by_token:
             return policy["audit"] | self.overrides
-        max_delay = policy.get("tokenAudit", {}).get("maxDelay", TOKEN_MAX_DELAY)
+        max_delay = policy.get("tokenAudit", {}).get("maxDelay", DEFAULT_TOKEN_DELAY)
         return policy["audit"] | {"maxDelay": max_delay} | self.overrides | {"lease": 0}
 
-    def require_signed(self, cluster: str, data: bytes, signature: bytes, expected: dict) -> dict:
-        """Returns the statement, which must have the expected fields."""
-        require(any(keys.verify(key, keys.own_algorithm(key), data, signature) for key in self.keys),
-                "no valid key of the device signed its statement")
-        statement = cbor.decode(data)
-        for name, value in (expected | {"v": 1, "cluster": cluster}).items():
-            require(statement.get(name) == value, f"the device signed another {name}")
-        return statement
+    def read_signed(self, statement: bytes, signature: bytes, expected: Map) -> Map:
+        """A statement that one of the device's keys signed, and that has the expected fields."""
+        require(any(keys.verify(key, keys.own_algorithm(key), statement, signature) for key in self.keys),
+                "no valid key of the device has signed its statement")
+        fields = cbor.decode(statement)
+        require_fields(fields, {"v": 1} | expected, "the device signed another {}")
+        return fields
 
 
-def require_readings(cluster: str, device: Device, record: dict) -> None:
-    """The device signed these readings, for this run of this node."""
-    readings = device.require_signed(cluster, record["clientStatement"], record["clientSignature"],
-                                     _fields(record, "device", "session", "request", "timescale"))["readings"]
-    require([times for _, *times in readings] == [[t2, t3] for _, t2, t3, _ in record["samples"]],
-            "the device signed other readings")
-    prefix, node = b"taa probe v1\0" + record["seed"] + record["run"], record["node"].encode()
-    nonces = (sha256(prefix + bytes([number]) + node).digest()[:16] for number in range(MAX_PROBES))
-    # Each search goes on where the last one ended, so the numbers must ascend.
-    require(all(nonce in nonces for nonce, _, _ in readings), "the readings answer the probes of another audit")
+class Devices:
+    def __init__(self, cluster: Cluster):
+        self.cluster = cluster
+        self.by_id: dict[str, Device] = {}
+
+    def of(self, record: Map) -> Device:
+        require(record["device"] in self.by_id, f"the device {record['device']} is not registered")
+        return self.by_id[record["device"]]
+
+    def follow(self, leaf: Leaf) -> None:
+        record = leaf.record
+        match leaf.type:
+            case "registration":
+                require(record["device"] not in self.by_id, "the device is registered already")
+                self.by_id[record["device"]] = Device(
+                    record["subscriber"], "method" in record, {record["spki"]} if "spki" in record else set(), record["policy"])
+            case "deregistration":
+                require(self.of(record).sequence == 0, "a device that has been measured cannot be deregistered")
+                del self.by_id[record["device"]]
+            case "devicePolicy":
+                self.of(record).overrides = record["policy"]
+            case "units":
+                self.of(record).units = record.get("details")
+            case "credential" if record["change"] in ("added", "restored"):
+                self.of(record).keys.add(record["spki"])
+                self._count_restriction(record, False)
+            case "credential":
+                self.of(record).keys.discard(record["spki"])
+                self._count_restriction(record, True)
+            case "stopOrder" | "stopRelease":
+                if "extends" not in record:
+                    self.of(record).stopped = leaf.type == "stopOrder"
+                self._count_restriction(record, True)
+            case "measurement":
+                self._follow_measurement(record)
+            case "stopAcknowledgement":
+                self._require_acknowledged(record, {"order": record["order"]})
+            case "noticeAcknowledgement":
+                self._require_acknowledged(record, {"notice": record.get("number", record["notice"])})
+
+    def _follow_measurement(self, record: Map) -> None:
+        device = self.of(record)
+        was_overtaken = "tokenAudit" in record and record["request"] != device.sequence
+        device.sequence = record["sequence"]
+        if has_failed(record) and self.cluster.version >= STATE_SINCE_VERSION:
+            device.last_failure = record["sequence"]
+        if has_wrong_signer(record):
+            device.last_wrong_signer = record["sequence"]
+        self._count_restriction(record, was_overtaken and (has_failed(record) or has_wrong_signer(record)))
+
+    def _count_restriction(self, record: Map, restricts: bool) -> None:
+        device = self.of(record)
+        counts = restricts and self.cluster.version >= STATE_SINCE_VERSION
+        device.restrictions += counts
+        require(record.get("restriction") == (device.restrictions if counts else None),
+                "its number as a restriction does not follow from the earlier records")
+
+    def _require_acknowledged(self, record: Map, expected: Map) -> None:
+        self.of(record).read_signed(record["statement"], record["signature"], {"cluster": self.cluster.genesis.cluster} | expected)
 
 
-def require_tokens(cluster: str, record: dict) -> None:
-    """Each sample is the time in a token that `unitKey` signed in answer to a request of this audit."""
-    audit, last = record["tokenAudit"], -1
-    require(len(audit["tokens"]) == len(record["samples"]), "there is not one token for each sample")
-    request = {"cluster": cluster, "checkpoint": audit["checkpoint"]} | \
-        _fields(record, "node", "run", "device", "session", "request", "seed")
-    for token, (_, t2, t3, _) in zip(map(read_token, audit["tokens"]), record["samples"]):
-        number = token.nonce & 255
-        imprint = sha256(b"taa token audit v1\0" + cbor.encode(request | {"number": number})).digest()
-        require(last < number < audit["requests"] and token.imprint == ("sha256", imprint) and
-                token.nonce >> 8 == int.from_bytes(imprint[:7], "big"), "a token answers another request")
-        require(token.is_signed_by(audit["unitKey"]), "a token is not signed with the unit's key")
-        require((t3, t2) == (token.time + record["taiMinusUtc"] * SECOND, t3 + token.resolution),
-                "a sample is not the time in its token")
-        last = number
+def has_failed(measurement: Map) -> bool:
+    return measurement["judgement"]["verdict"] == "fail"
 
 
-def _fields(record: dict, *names: str) -> dict:
-    return {name: record[name] for name in names}
+def has_wrong_signer(measurement: Map) -> bool:
+    return measurement.get("tokenAudit", {}).get("failure") == "TSA_WRONG_SIGNER"

@@ -1,82 +1,105 @@
-"""Computes the judgement of a measurement again from its samples ("The judgement")."""
+"""The judgement that follows from the facts of a measurement (whole-log.md, "The judgement")."""
+
+from typing import NamedTuple
 
 from statement import SECOND
+from whole_log.leaf import DAY, Map
 
-MILLISECOND = 10**6
-NO_VALUES = dict.fromkeys(("tsaLow", "tsaHigh", "delay", "low", "high"), 0)
+DRIFT_DIVISOR = 2000  # 500 ppm
+TOLERATED_CONTRADICTION = 1_000_000
 
 
-def judge(record: dict, taa_stop: int, is_stopped: bool) -> dict:
+class Sample(NamedTuple):
+    """Sent by the node, received and answered by the device, received by the node."""
+    t1: int
+    t2: int
+    t3: int
+    t4: int
+
+    @property
+    def lower(self) -> int:
+        return self.t3 - self.t4
+
+    @property
+    def upper(self) -> int:
+        return self.t2 - self.t1
+
+
+def samples_of(record: Map) -> list[Sample]:
+    return [Sample(*sample) for sample in record["samples"]]
+
+
+def measured_at(record: Map) -> tuple[int, int]:
+    """The earliest and the latest true time of the deciding sample."""
+    sample = _deciding(samples_of(record))
+    return sample.t1 - record["taaHigh"], sample.t4 - record["taaLow"]
+
+
+def judge(record: Map, taa_stop: int, is_stopped: bool) -> Map:
     """The fields of `judgement`, without `reason`."""
-    samples, policy, by_token = record["samples"], record["policy"], "tokenAudit" in record
-    if not samples or by_token and any(t4 < t1 for t1, _, _, t4 in samples):
-        return NO_VALUES | {"verdict": "inconclusive"}
+    samples, by_token, policy = samples_of(record), "tokenAudit" in record, record["policy"]
+    if not samples or by_token and any(sample.t4 < sample.t1 for sample in samples):
+        return {"tsaLow": 0, "tsaHigh": 0, "delay": 0, "low": 0, "high": 0, "verdict": "inconclusive"}
     if by_token:
-        values, is_consistent = _values_of_tokens(record)
+        values, is_consistent = _token_values(record, samples)
     else:
-        low, high = _bounds([_deciding(samples)])
-        values, is_consistent = _values(record, low, high, high - low), _are_readings_consistent(record)
+        deciding = _deciding(samples)
+        values = _values(record, deciding.lower, deciding.upper, deciding.upper - deciding.lower)
+        is_consistent = _readings_agree(record, samples)
     may_pass = is_consistent and values["delay"] <= policy["maxDelay"]
-    if _is_clock_in_doubt(record, taa_stop) or _is_leap_in_doubt(record) or not (by_token or may_pass):
+    # One token outside the limit is enough to fail; signed readings that cannot pass cannot fail either.
+    if not _is_clock_reliable(record, taa_stop) or not (by_token or may_pass):
         verdict = "inconclusive"
     elif _is_outside(values, policy["limit"]):
         verdict = "fail"
+    elif may_pass and not is_stopped and -policy["limit"] < values["low"] and values["high"] < policy["limit"]:
+        verdict = "pass"
     else:
-        is_inside = -policy["limit"] < values["low"] and values["high"] < policy["limit"]
-        verdict = "pass" if is_inside and may_pass and not is_stopped else "inconclusive"
+        verdict = "inconclusive"
     return values | {"verdict": verdict}
 
 
-def measured_at(record: dict) -> tuple[int, int]:
-    t1, _, _, t4 = _deciding(record["samples"])
-    return t1 - record["taaHigh"], t4 - record["taaLow"]
+def _deciding(samples: list[Sample]) -> Sample:
+    return min(samples, key=lambda sample: sample.upper - sample.lower)
 
 
-def _deciding(samples: list) -> list[int]:
-    return min(samples, key=lambda sample: (sample[1] - sample[0]) - (sample[2] - sample[3]))
+def _values(record: Map, tsa_low: int, tsa_high: int, delay: int) -> Map:
+    return {"tsaLow": tsa_low, "tsaHigh": tsa_high, "delay": delay,
+            "low": tsa_low + record["taaLow"], "high": tsa_high + record["taaHigh"]}
 
 
-def _bounds(samples: list) -> tuple[int, int]:
-    """The bounds of TSA − TAA that all of the samples allow."""
-    return max(t3 - t4 for _, _, t3, t4 in samples), min(t2 - t1 for t1, t2, _, _ in samples)
+def _is_outside(values: Map, limit: int) -> bool:
+    return values["high"] <= -limit or values["low"] >= limit
 
 
-def _values(record: dict, low: int, high: int, delay: int) -> dict:
-    return {"tsaLow": low, "tsaHigh": high, "delay": delay, "low": low + record["taaLow"], "high": high + record["taaHigh"]}
-
-
-def _values_of_tokens(record: dict) -> tuple[dict, bool]:
+def _token_values(record: Map, samples: list[Sample]) -> tuple[Map, bool]:
     """The values, and whether the tokens agree with each other."""
-    samples = record["samples"]
-    drift = (max(t4 for *_, t4 in samples) - min(t1 for t1, *_ in samples)) // 2000 + 1
+    drift = (max(sample.t4 for sample in samples) - min(sample.t1 for sample in samples)) // DRIFT_DIVISOR + 1
 
-    def values_of(chosen: list) -> dict:
-        low, high = _bounds(chosen)
-        return _values(record, low - drift, high + drift, min(t4 - t1 for t1, _, _, t4 in chosen))
+    def values_of(some: list[Sample]) -> Map:
+        return _values(record, max(sample.lower for sample in some) - drift, min(sample.upper for sample in some) + drift,
+                       min(sample.t4 - sample.t1 for sample in some))
 
-    common = values_of(samples)
-    if common["tsaLow"] <= common["tsaHigh"]:
-        return common, True
+    together = values_of(samples)
+    if together["tsaLow"] <= together["tsaHigh"]:
+        return together, True
     alone = [values_of([sample]) for sample in samples]
     return next((values for values in alone if _is_outside(values, record["policy"]["limit"])), alone[0]), False
 
 
-def _are_readings_consistent(record: dict) -> bool:
-    low, high = _bounds(record["samples"])
-    return all(t1 <= t4 and t2 <= t3 and t3 - t4 <= t2 - t1 for t1, t2, t3, t4 in record["samples"]) and \
-        low + record["taaLow"] <= high + record["taaHigh"] + MILLISECOND
+def _readings_agree(record: Map, samples: list[Sample]) -> bool:
+    if any(sample.t4 < sample.t1 or sample.t3 < sample.t2 or sample.lower > sample.upper for sample in samples):
+        return False
+    highest_low = max(sample.lower for sample in samples) + record["taaLow"]
+    lowest_high = min(sample.upper for sample in samples) + record["taaHigh"]
+    return highest_low - lowest_high <= TOLERATED_CONTRADICTION
 
 
-def _is_outside(values: dict, limit: int) -> bool:
-    return values["high"] <= -limit or values["low"] >= limit
-
-
-def _is_clock_in_doubt(record: dict, taa_stop: int) -> bool:
-    return record["clockState"] not in ("synchronised", "holdover") or record["peers"] == "disagree" or \
-        record.get("anomaly") == "confirmed" or not -taa_stop <= record["taaLow"] <= record["taaHigh"] <= taa_stop
-
-
-def _is_leap_in_doubt(record: dict) -> bool:
-    second_of_day = (sum(measured_at(record)) // 2 // SECOND - record["taiMinusUtc"]) % 86_400
-    return record["leap"] == "doubtful" or \
-        record["leap"] == "inProgress" and (record["timescale"] == "utc" or second_of_day == 0)
+def _is_clock_reliable(record: Map, taa_stop: int) -> bool:
+    if record["leap"] == "inProgress":
+        utc = sum(measured_at(record)) // 2 - record["taiMinusUtc"] * SECOND
+        if record["timescale"] == "utc" or utc % DAY < SECOND:
+            return False
+    return record["clockState"] in ("synchronised", "holdover") and record["peers"] != "disagree" and \
+        record.get("anomaly") != "confirmed" and record["leap"] != "doubtful" and \
+        -taa_stop <= record["taaLow"] <= record["taaHigh"] <= taa_stop

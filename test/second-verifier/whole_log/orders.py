@@ -1,184 +1,90 @@
-"""Orders: who signed them, whether they were allowed to, and whether enough people approved ("Orders")."""
+"""Each order by itself: its signature, role, time and content (whole-log.md, "Orders")."""
 
-from dataclasses import dataclass
 from hashlib import sha256
 
 import cbor
 import keys
 from errors import require
-from genesis import PEOPLE, Genesis
 from membership_chain import STATEMENT
-from statement import SECOND
-from whole_log.archive import Bodies
+from whole_log.approvals import Approvals, Order
+from whole_log.bodies import Bodies
+from whole_log.cluster import Cluster
+from whole_log.leaf import DAY, Leaf, Map, require_fields
+from whole_log.order_table import ORDER_TYPES, ORDERS
+from whole_log.people import People
 
-DAY = 86_400 * SECOND
-ADMIN, OPERATORS, OFFICERS = ("admin",), ("admin", "operator"), ("admin", "security-officer")
-ALL_BUT_AUDITORS = ("admin", "operator", "security-officer")
-
-# The table of access.md: the roles, the class of approval, and the type of record of each order. The class is None
-# where one signature is enough, or where only taactl knows the number.
-TABLE = [
-    (ADMIN, "permits", {
-        "releaseClient": "stopRelease", "resumeService": "serviceResumed", "terminateService": "serviceTerminated",
-        "setClusterPolicy": "clusterPolicy", "releaseClock": "clockRelease", "approveLeapTable": "leapTable",
-        "addNode": "membershipOrder", "removeNode": "membershipOrder", "replaceNode": "membershipOrder",
-        "promoteNode": "membershipOrder", "renewIssuer": "issuerRenewed", "raiseVersion": "versionRaised",
-        "registerPerson": "person", "registerSubscriberPerson": "person", "restorePerson": "person",
-        "releaseHeld": "holdRelease", "distrustRoot": "rootDistrusted"}),
-    (ADMIN, "routine", {"deregisterClient": "deregistration", "preferSite": "sitePreference"}),
-    (ADMIN, None, {"recoverCluster": "recovery"}),
-    (OPERATORS, "permits", {"setDevicePolicy": "devicePolicy", "enterLeap": "leapEntry", "setTokenUrl": "tokenUrl"}),
-    (OPERATORS, "routine", {
-        "registerClient": "registration", "registerTokenClient": "registration", "registerUnits": "units",
-        "setSubscriber": "subscriber", "sendNotice": "noticeOrder", "setNoticeText": "noticeText",
-        "importCommonView": "commonView", "importCircularT": "circularT", "noteForReport": "reportNote"}),
-    (OFFICERS, "permits", {
-        "addCredential": "credential", "restoreCredential": "credential", "eraseDocument": "documentErased",
-        "eraseSubscriber": "subscriberErased", "correctDoubt": "doubtCorrected", "withdrawDoubt": "doubtWithdrawn",
-        "enterDoubts": "doubtsEntered"}),
-    (OFFICERS, None, {
-        "suspendCredential": "credential", "revokeCredential": "credential", "compromiseKey": "keyCompromised"}),
-    (ALL_BUT_AUDITORS, None, {
-        "stopClient": "stopOrder", "suspendService": "serviceSuspended", "recordCeremony": "keyCeremony",
-        "openEntry": "entryOpened", "changeEntry": "entryChanged", "closeEntry": "entryClosed"}),
-    (PEOPLE, "permits", {"rotatePerson": "person", "setPersonTlsKey": "personTlsKey"}),
-    (PEOPLE, None, {
-        "suspendPerson": "person", "approveOrder": "orderVote", "rejectOrder": "orderVote", "withdrawOrder": "orderVote"}),
-]
-ORDERS = {name: (roles, approval, type_) for roles, approval, types in TABLE for name, type_ in types.items()}
-SIGNED_TYPES = {type_ for _, _, type_ in ORDERS.values()} | {"orderProposed"}
-CAUSES = {"stopOrder": {"service", "recovery"}, "stopRelease": {"service", "recovery"}, "credential": {"extends"}}
-ROLES_FOR_OTHERS = {"rotatePerson": ADMIN, "setPersonTlsKey": ADMIN, "suspendPerson": OFFICERS}
-NOT_REPEATED = {"node", "member", "incarnation", "identity", "url", "basedOn",
-                "setClusterPolicy.change", "changeEntry.kind", "closeEntry.kind"}
-IMPLIED = {
-    "addCredential": {"change": "added"}, "suspendCredential": {"change": "suspended"},
-    "restoreCredential": {"change": "restored"}, "revokeCredential": {"change": "compromised"},
-    "approveOrder": {"vote": "approved"}, "rejectOrder": {"vote": "rejected"}, "withdrawOrder": {"vote": "withdrawn"},
-    "registerClient": {"method": None}, "registerTokenClient": {"method": "token"},
-}
-ONE_SIGNATURE = {"signatures": 1, "roles": ADMIN}
-
-
-@dataclass
-class Person:
-    role: str
-    spki: bytes
-    suspended: bool = False
-    unconfirmed: bool = False
-
-
-@dataclass
-class Proposal:
-    record: dict
-    about: str | None  # the person whom the order names
-    signers: set[str]
-    approved_in: int | None = None  # the index of the log entry
+PREFIX = b"taa command v1\0"
+CAUSES = {"stopOrder": ("service", "recovery"), "stopRelease": ("service", "recovery"), "credential": ("extends",)}
 
 
 class Orders:
-    def __init__(self, genesis: Genesis, bodies: Bodies):
-        self.cluster, self.bodies = genesis.cluster, bodies
-        self.people = {name: Person(person["role"], person["spki"]) for name, person in genesis.people.items()}
-        self.given: set[bytes] = set()  # the hashes of all statements so far
-        self.proposals: dict[int, Proposal] = {}  # by leaf
+    def __init__(self, cluster: Cluster, people: People, bodies: Bodies):
+        self.cluster, self.people, self.bodies = cluster, people, bodies
+        self.approvals = Approvals(cluster, people)
+        self.seen: set[bytes] = set()  # the hashes of all statements
 
-    def take(self, leaf: int, record: dict, approvals: dict) -> dict | None:
-        """Returns the order that takes effect with this record; None if none does, or its detached body is missing."""
-        type_ = record["type"]
-        if type_ == "orderLapsed":
-            require(self.proposals.pop(record["proposal"], None), "no such order is waiting")
-        if type_ not in SIGNED_TYPES or record.keys() & CAUSES.get(type_, set()):
-            return None
-        data = record["statement"] if "statement" in record else self.bodies.read(record["statementHash"])
-        order = None if data is None else self._read_signed(record, data)
-        if type_ == "orderProposed":
-            return self._propose(leaf, record, order)
-        if order is None:
-            return None
-        _require_repeated(record, order)
-        signatures = 1
-        if "proposal" in record and type_ != "orderVote":
-            proposal = self.proposals.pop(record["proposal"], None)
-            require(proposal and (proposal.record["waiting"], proposal.approved_in) == (order["hash"], record["index"]),
-                    "the order is not one that was just approved")
-            signatures = len(proposal.signers)
-        else:
-            self._require_fresh(record, order)
-        require(signatures >= self._signatures_needed(order, record["signer"], approvals), "the order lacks an approval")
-        if type_ == "orderVote":
-            self._vote(record, approvals)
-        if type_ == "person":
-            self._change_person(order["command"], order["body"], record.get("unconfirmed") is True)
-        return order
-
-    def _read_signed(self, record: dict, data: bytes) -> dict:
-        signer = self.people.get(record["signer"])
-        require(signer and keys.verify(signer.spki, record["algorithm"], b"taa command v1\0" + data, record["signature"]),
-                "the order is not signed with the key of its signer")
-        order = cbor.record(cbor.decode(data), STATEMENT)
-        require((order["v"], order["cluster"]) == (1, self.cluster), "the order is for another cluster")
-        roles = ORDERS[order["command"]][0]
-        if order["body"].get("name") != record["signer"] and record["type"] != "orderProposed":
-            roles = ROLES_FOR_OTHERS.get(order["command"], roles)
-        require(signer.role in roles, "the signer's role does not permit the order")
-        require(not signer.suspended or signer.unconfirmed and record["type"] == "orderVote", "the signer is suspended")
-        return order | {"hash": sha256(data).digest()}
-
-    def _require_fresh(self, record: dict, order: dict) -> None:
-        delayed = record["type"] == "stopOrder" and record.get("happened")
-        require(order["hash"] not in self.given or delayed and "extends" in record, "the order was recorded before")
-        self.given.add(order["hash"])
-        given = max(delayed["earliest"], record["time"] - DAY) if delayed else record["time"]
-        require(given < order["expires"], "the order had expired")
-
-    def _signatures_needed(self, order: dict, signer: str, approvals: dict) -> int:
-        rule = approvals.get(ORDERS[order["command"]][1], ONE_SIGNATURE)
-        restored = order["body"]["name"] if order["command"] == "restorePerson" else None
-        others = sum(person.role in rule["roles"] and (not person.suspended or person.unconfirmed)
-                     for name, person in self.people.items() if name not in (signer, restored))
-        return min(rule["signatures"], 1 + others)
-
-    def _propose(self, leaf: int, record: dict, order: dict | None) -> None:
-        self.proposals[leaf] = Proposal(record, order and order["body"].get("name"), {record["signer"]})
-        require(record["until"] == record["time"] + 7 * DAY, "the order does not wait for seven days")
-        if order is not None:
-            require((record["command"], record["waiting"]) == (order["command"], order["hash"]), "another order was signed")
-            self._require_fresh(record, order)
-
-    def _vote(self, record: dict, approvals: dict) -> None:
-        name, proposal = record["signer"], self.proposals.get(record["proposal"])
-        require(proposal and proposal.approved_in is None and proposal.record["waiting"] == record["waiting"] and
-                record["time"] < proposal.record["until"], "no such order is waiting")
-        require((record["vote"] == "withdrawn") == (name == proposal.record["signer"]), "only the proposer withdraws")
-        require(proposal.about or not self.people[name].suspended, "the signer is suspended")
-        if record["vote"] != "approved":
-            del self.proposals[record["proposal"]]
+    def follow(self, leaf: Leaf) -> None:
+        record = leaf.record
+        if leaf.type == "orderLapsed":
+            self.approvals.lapse(record)
+        if leaf.type not in ORDER_TYPES or any(cause in record for cause in CAUSES.get(leaf.type, ())):
             return
-        approval = ORDERS[proposal.record["command"]][1]
-        require(name != proposal.about and name not in proposal.signers and
-                (approval is None or self.people[name].role in approvals.get(approval, ONE_SIGNATURE)["roles"]),
-                "the signer may not approve this order")
-        proposal.signers.add(name)
-        if "missing" not in record:
-            proposal.approved_in = record["index"]
-
-    def _change_person(self, command: str, body: dict, unconfirmed: bool) -> None:
-        person = self.people.get(body["name"])
-        require((person is None) == command.startswith("register"), "the name is unknown, or is registered twice")
-        if person is None:
-            self.people[body["name"]] = Person(body.get("role", "subscriber"), body["spki"])
-        elif command == "rotatePerson":
-            person.spki = body["spki"]
+        require("statement" in record or "statementHash" in record, "the record carries no signed order")
+        signed = record["statement"] if "statement" in record else self.bodies.read(record["statementHash"])
+        if signed is None:
+            order = _without_statement(record)
         else:
-            person.suspended, person.unconfirmed = command == "suspendPerson", unconfirmed
+            statement = cbor.record(cbor.decode(signed), STATEMENT)
+            order = Order(statement["command"], statement["body"], record["signer"], sha256(signed).digest())
+        require(order.command in ORDERS, f"the order {order.command} is unknown")
+        if signed is not None:
+            self._require_signature(record, signed, statement)
+            self._require_once_and_in_time(record, order, statement["expires"])
+            _require_content(record, order, statement["nonce"])
+        self._require_authority(record, order)
+        self.approvals.follow(leaf, order)
+
+    def _require_signature(self, record: Map, signed: bytes, statement: Map) -> None:
+        require((statement["v"], statement["cluster"]) == (1, self.cluster.genesis.cluster), "the order is for another cluster")
+        require(keys.verify(self.people.named(record["signer"]).key, record["algorithm"], PREFIX + signed, record["signature"]),
+                f"the order is not signed with the key of {record['signer']}")
+
+    def _require_once_and_in_time(self, record: Map, order: Order, expires: int) -> None:
+        if "proposal" in record and record["type"] not in ("orderVote", "orderProposed"):
+            return  # its orderProposed was checked
+        is_delayed_stop = record["type"] == "stopOrder" and "happened" in record
+        require(order.digest not in self.seen or is_delayed_stop and "extends" in record, "the order was used before")
+        self.seen.add(order.digest)
+        may_be_late = is_delayed_stop and record["happened"]["earliest"] < expires
+        require(record["time"] < expires or may_be_late and record["time"] <= expires + DAY, "the order had expired")
+
+    def _require_authority(self, record: Map, order: Order) -> None:
+        rule, signer = ORDERS[order.command], self.people.named(order.signer)
+        affects_another = rule.roles_for_others and record["type"] != "orderProposed" and record["name"] != order.signer
+        require(signer.role in (rule.roles_for_others if affects_another else rule.roles),
+                f"the role {signer.role} may not give the order {order.command}")
+        may_still_vote = signer.unconfirmed and record["type"] == "orderVote" and \
+            "name" in self.approvals.waiting_order(record).order.body
+        require(not signer.suspended or may_still_vote, f"the signer {order.signer} is suspended")
 
 
-def _require_repeated(record: dict, order: dict) -> None:
-    command, body = order["command"], order["body"]
-    require(record["type"] == ORDERS[command][2], f"the order {command} writes another type of record")
-    expected = {name: value for name, value in body.items() if not {name, f"{command}.{name}"} & NOT_REPEATED}
-    if command == "renewIssuer":
-        expected["renewed"] = body["node"]
-    for name, value in (expected | IMPLIED.get(command, {})).items():
-        require(record.get(name) == value, f"its {name} is not the one that was ordered")
+def _without_statement(record: Map) -> Order:
+    """What the record itself tells about an order whose detached statement is missing."""
+    if record["type"] == "orderProposed":
+        return Order(record["command"], {}, record["signer"], record["waiting"])
+    require(record["type"] == "registration", "only the statement of a registration is a detached body")
+    return Order("registerTokenClient" if "method" in record else "registerClient", {}, record["signer"], None)
+
+
+def _require_content(record: Map, order: Order, nonce: bytes) -> None:
+    rule = ORDERS[order.command]
+    if record["type"] == "orderProposed":
+        expected = {"command": order.command, "waiting": order.digest}
+    else:
+        repeated = {name: value for name, value in order.body.items() if name not in rule.not_repeated}
+        expected = repeated | rule.implied | {"type": rule.record_type}
+    if record["type"] == "issuerRenewed":
+        expected["renewed"] = order.body.get("node")
+    if record["type"] == "registration":
+        expected["device"] = "d-" + sha256(PREFIX + nonce).hexdigest()[:16]
+    require_fields(record, expected, "its {} is not the one that was ordered")

@@ -38,7 +38,7 @@ def check_history(arguments: list[str]) -> int:
                       [], 1, 1, first["genesis"])
     with patch("whole_log.log.Tree") as tree, patch.multiple("keys", verify=Mock(), own_algorithm=Mock()), \
             patch("whole_log.cluster.Cluster._change_members"), \
-            patch("whole_log.audits.Audits._certify", lambda audits, _, record: audits.open.pop(record["measurement"])):
+            patch("whole_log.outcomes.Outcomes._require_certificate"):
         tree.return_value.bundles.return_value = [(0, leaves)]
         Log(archive, genesis, Mock(size=len(leaves), membership=""), None).verify(files_only=False)
     print(json.dumps([finding for finding in archive.findings.values() if finding["code"] == "leafRefused"]))
