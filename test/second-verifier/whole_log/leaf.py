@@ -33,5 +33,5 @@ def read_leaf(position: int, data: bytes) -> Leaf:
 def require_fields(found: Map, expected: Map, complaint: str) -> None:
     """None stands for an absent field. The complaint has {} in the place of the name of the field that differs."""
     for name, value in expected.items():
-        if type(found.get(name)) is not type(value) or found.get(name) != value:  # in Python, True equals 1
-            require(False, complaint.format(name))
+        has_same_type = type(found.get(name)) is type(value)  # in Python, True equals 1
+        require(has_same_type and found.get(name) == value, complaint.format(name))

@@ -54,14 +54,17 @@ class Log:
         self.exports.check_checkpoints(self.cluster.genesis)
         if saw_all_records:
             self.exports.check_lists()
-            if not files_only and self.cluster.membership.line() != self.checkpoint.membership:
-                self._refuse(self.checkpoint.size - 1, "the records do not lead to the membership of the checkpoint")
         totals = {"size": self.checkpoint.size, "root": self.checkpoint.root.hex()}
-        if not files_only:
-            totals |= {"measurements": self.types["measurement"], "certificates": self.types["certificate"],
+        return totals | self._finish_records() if saw_all_records and not files_only else totals
+
+    def _finish_records(self) -> Map:
+        self._refuse_overdue_audits()
+        if self.cluster.membership.line() != self.checkpoint.membership:
+            self._refuse(self.checkpoint.size - 1, "the records do not lead to the membership of the checkpoint")
+        totals: Map = {"measurements": self.types["measurement"], "certificates": self.types["certificate"],
                        "orders": len(self.orders.seen)}
-            if self.anchors.roots:
-                totals["anchors"] = {"coverage": self.anchors.coverage(), "unverified": self.anchors.unverified}
+        if self.anchors.roots:
+            totals["anchors"] = {"coverage": self.anchors.coverage(), "unverified": self.anchors.unverified}
         return totals
 
     def _apply(self, rules: list[Rule], position: int, data: bytes) -> None:
@@ -80,8 +83,11 @@ class Log:
 
     def _end_previous_entry(self, leaf: Leaf) -> None:
         if leaf.record["index"] != self.cluster.index:
-            for position in self.outcomes.take_overdue(self.cluster.time):
-                self._refuse(position, "the records have no outcome for this passed audit within voidAfter")
+            self._refuse_overdue_audits()
+
+    def _refuse_overdue_audits(self) -> None:
+        for position in self.outcomes.take_overdue(self.cluster.time):
+            self._refuse(position, "the records have no outcome for this passed audit within voidAfter")
 
     def _refuse(self, position: int, detail: str) -> None:
         if self.refused < MAX_REFUSED_LEAVES:

@@ -53,8 +53,8 @@ class Outcomes:
         require_measurement(statement, measurement.position, leaf_hash(measurement.data), measurement.record)
         require_issuance(statement, certificate, leaf.position, leaf.record)
         member = self.cluster.member(statement["auditor"]["node"])
-        require(signer.whole in (member["issuingCertificate"], self.cluster.renewed_issuers.get(member["id"])),
-                "the certificate is not signed under the issuing certificate of the member")
+        require(signer.whole == self.cluster.renewed_issuers.get(member["id"], member["issuingCertificate"]),
+                "the certificate is not signed under the member's present issuing certificate")
         require(signer.key not in self.cluster.compromised_keys, "the issuing key was reported as compromised")
         self._require_values(statement, measurement.record, member["site"])
 

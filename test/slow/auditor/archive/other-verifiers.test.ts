@@ -103,7 +103,10 @@ withPython(`the verifier in an archive runs by itself, and follows a recovery${w
 });
 
 test('the Python verifier knows every order', (t) => {
-  const table = readFileSync(join(findPackageRoot(), 'test/second-verifier/whole_log/order_table.py'), 'utf8');
+  const table = readFileSync(
+    join(findPackageRoot(), 'test/second-verifier/whole_log/order_table.py'),
+    'utf8',
+  );
   t.deepEqual(
     orderNames.filter((name) => !table.includes(`"${name}": OrderRule("${recordTypeOf(name)}"`)),
     [],
