@@ -2,7 +2,7 @@
 import test from 'ava';
 import { OLDEST_VERSION } from '../../../src/authority/state.js';
 import type { WorldDescription } from '../../support/simulation/description.js';
-import { describe, describePlain, PATIENT_CRASH } from '../../support/simulation/description.js';
+import { describe, describePlain, describeSeed, PATIENT_CRASH } from '../../support/simulation/description.js';
 import { runWorld } from '../../support/simulation/world.js';
 
 /** As it was when it was kept: clusters were born at the oldest version, appends made one record each, and no crash waited for its moment. */
@@ -275,4 +275,11 @@ test('an addition is withdrawn when consensus has taken the node in already, and
 test('a node whose damaged record is trimmed at the very end may still be fetching old ones (seed 94038631)', (t) => {
   // LedgerIsWhole: nobody had waited for it, because a node with a damaged log is lost.
   t.is(runWorld(describe(94_038_631)).violation, null);
+});
+
+test('the leader hands over to the preferred site while the world waits for an audit by token (seed 4031783)', (t) => {
+  // StableLeader: the hand-over was taken for an election without a reason.
+  const { violation, leaderTerms } = runWorld(describeSeed(4_031_783));
+  t.is(violation, null);
+  t.is(leaderTerms, 3);
 });

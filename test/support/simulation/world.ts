@@ -284,12 +284,13 @@ export class World {
     // Whose clock was quarantined may lead only from here on.
     this.#runWhile(() => !this.#isLed(), this.#scheduler.now + pace * LEADER_WITHIN);
     this.#demandLeader();
-    const patience = SERVICE_WITHIN + (this.description.trims ? SNAPSHOT_WITHIN : 0);
-    this.#runWhile(() => !this.#isServed(before), healAt + pace * patience);
+    const serviceWithin = SERVICE_WITHIN + (this.description.trims ? SNAPSHOT_WITHIN : 0);
+    this.#runWhile(() => !this.#isServed(before), healAt + pace * serviceWithin);
     this.#demandService(before);
     if (this.description.tokenTsa?.isAwaited === true) this.#awaitTokenCertificate(pace);
     this.#runWhile(() => !this.#isLevel(), healAt + pace * CONVERGES_WITHIN);
     const term = this.#demandLeader();
+    const priority = this.#leaderPriority();
     this.#runUntil(this.#scheduler.now + pace * STEADY);
     this.#runWhile(() => this.#invariants.commits < COMMITS, this.#scheduler.now + pace * S);
     for (const writer of this.#writers) writer.stop();
@@ -298,8 +299,10 @@ export class World {
     this.#runUntil(this.#scheduler.now + pace * REST);
     // Damage may have gone with the front of a log meanwhile: its node counts again, and may still be fetching records.
     this.#runWhile(() => !this.#isLevel(), this.#scheduler.now + pace * CONVERGES_WITHIN);
+    // A world that lasts long enough sees the leader hand over to the preferred site.
+    const handOvers = this.#leaderPriority() > priority ? 1 : 0;
     demand(
-      this.#invariants.highestTerm === term,
+      this.#invariants.highestTerm === term + handOvers,
       'StableLeader',
       () => `term ${term} ended without a reason`,
     );
@@ -612,6 +615,12 @@ export class World {
       return `${String(leader?.id)} is followed by ${followers.map(({ id }) => id).join(', ')}`;
     });
     return leader?.term ?? 0;
+  }
+
+  #leaderPriority(): number {
+    const leader = this.#leader();
+    const voters = leader?.raft?.membership().membership.voters ?? [];
+    return voters.find(({ id }) => id === leader?.id)?.priority ?? 0;
   }
 
   /** Everyone has caught up, and what was ordered is in force. */
