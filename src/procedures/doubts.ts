@@ -3,7 +3,7 @@
 import { isSameDoubt } from '../verify/doubts/causes.js';
 import { type Doubt, doubtBody } from '../verify/doubts/doubt.js';
 import type { ClusterAccess, Connection } from '../operator/connection.js';
-import { CliError, usageError, notFoundError } from '../operator/errors.js';
+import { type CliError, usageError, notFoundError } from '../operator/errors.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS, periodText } from '../operator/orders/doubt-changes.js';
 import { requireVersion, fetchGenesisMembers } from '../operator/answers.js';
 import type { DoubtsInLog } from '../verify/doubts/doubts-in-log.js';

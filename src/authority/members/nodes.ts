@@ -21,10 +21,7 @@ export function nodeStarted(context: ApplyContext, command: Of<'nodeStarted'>): 
 }
 
 /** Anybody with a certificate of the cluster may read the log; `registered` says whether the reader is a registered person. */
-export function logRead(
-  context: ApplyContext,
-  { identity, count, address }: Of<'logRead'>,
-): CommandOutcome {
+export function logRead(context: ApplyContext, { identity, count, address }: Of<'logRead'>): CommandOutcome {
   const name = identity.slice(identity.lastIndexOf('/') + 1);
   const registered = personNamed(context.state.people.known, name) !== undefined;
   return accept(context.record('logRead', { identity, registered, count, address }));
@@ -36,10 +33,7 @@ export const nodeStopping = (context: ApplyContext, { run }: Of<'nodeStopping'>)
 export const nodeReport = (context: ApplyContext, { report }: Of<'nodeReport'>): CommandOutcome =>
   accept(context.record('nodeReport', nodeReportBody(report)));
 
-export function clockTransition(
-  context: ApplyContext,
-  command: Of<'clockTransition'>,
-): CommandOutcome {
+export function clockTransition(context: ApplyContext, command: Of<'clockTransition'>): CommandOutcome {
   const { from, to, reason, detail, clock } = command;
   const leaf = context.record('clockTransition', {
     from,
@@ -60,10 +54,7 @@ export function clockTransition(
  * is exceeded: by the uncertainty of the clock if that is stated, otherwise by the largest difference that this
  * comparison allows.
  */
-export function clockComparison(
-  context: ApplyContext,
-  command: Of<'clockComparison'>,
-): CommandOutcome {
+export function clockComparison(context: ApplyContext, command: Of<'clockComparison'>): CommandOutcome {
   const { taaAlarm, taaStop } = context.state.policy;
   const { offset, uncertainty, role, halfWidth } = command;
   const compared = (offset < 0n ? 0n - offset : offset) + uncertainty;

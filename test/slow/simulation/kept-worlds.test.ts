@@ -2,7 +2,12 @@
 import test from 'ava';
 import { OLDEST_VERSION } from '../../../src/authority/state.js';
 import type { WorldDescription } from '../../support/simulation/description.js';
-import { describe, describePlain, describeSeed, PATIENT_CRASH } from '../../support/simulation/description.js';
+import {
+  describe,
+  describePlain,
+  describeSeed,
+  PATIENT_CRASH,
+} from '../../support/simulation/description.js';
 import { runWorld } from '../../support/simulation/world.js';
 
 /** As it was when it was kept: clusters were born at the oldest version, appends made one record each, and no crash waited for its moment. */
