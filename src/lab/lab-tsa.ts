@@ -4,6 +4,7 @@ import { nodeVerifier } from '../base/crypto.js';
 import type { TsaClient, VerdictEvent, VerifiedCertificate } from '../sdk/index.js';
 import type { TaiNs } from '../time/types.js';
 import { verifyCertificateBundle, type BundleTrust } from '../verify/certificate/bundle.js';
+import { midpoint } from '../verify/certificate/statement-facts.js';
 import type { SeenCertificate, TsaObservation } from './observation.js';
 
 const UNDATED = ' '.repeat(30);
@@ -85,7 +86,8 @@ export class LabTsa {
     const checked = verifyCertificateBundle(null, receipt, this.#environment.trust, nodeVerifier);
     if (!checked.ok) this.#unverified += 1;
     const taiMinusUtc = checked.ok ? checked.statement.measuredAt.taiMinusUtc : null;
-    const certificate = { sequence, serial, node, measuredAt, taiMinusUtc, receivedMs: performance.now() };
+    const dated = checked.ok ? midpoint(checked.statement.measuredAt) : measuredAt;
+    const certificate = { sequence, serial, node, dated, taiMinusUtc, receivedMs: performance.now() };
     this.#update({ certificate, certificates: this.#observation.certificates + 1 });
     this.listener?.certificate(certificate);
     const text = `certificate ${sequence} by ${node}: ${difference(low, high)}`;

@@ -85,10 +85,10 @@ function clockFaults(passage: LeapPassage): readonly LabMessage[] {
 }
 
 function certificateFaults({ certificates, table, leap }: LeapPassage): readonly LabMessage[] {
-  return certificates.flatMap(({ sequence, measuredAt, taiMinusUtc }) => {
+  return certificates.flatMap(({ sequence, dated, taiMinusUtc }) => {
     if (taiMinusUtc === null)
       return { en: `Certificate ${sequence} does not verify.`, ja: `証明書 ${sequence} は検証できません。` };
-    if (!isInserted(leap, measuredAt) && taiMinusUtc === taiMinusUtcAt(measuredAt, table)) return [];
+    if (!isInserted(leap, dated) && taiMinusUtc === taiMinusUtcAt(dated, table)) return [];
     return {
       en: `Certificate ${sequence} is dated wrongly.`,
       ja: `証明書 ${sequence} の日時が誤っています。`,

@@ -45,7 +45,8 @@ export interface SeenCertificate {
   /** The leaf index of the certificate's measurement. */
   readonly serial: number;
   readonly node: string;
-  readonly measuredAt: TaiNs;
+  /** The instant whose UTC label the certificate states: the middle of its measurement, which may reach into a leap second. */
+  readonly dated: TaiNs;
   /** The value stated in the certificate; null if the certificate does not verify. */
   readonly taiMinusUtc: number | null;
   /** By `performance.now()`. */

@@ -34,7 +34,7 @@ const certificate = (serial: number, ms = 0, taiMinusUtc: number | null = NEW): 
   sequence: serial,
   serial,
   node: 'osaka',
-  measuredAt: taiNs(leap.sinceTai + BigInt(ms) * NS_PER_MS),
+  dated: taiNs(leap.sinceTai + BigInt(ms) * NS_PER_MS),
   taiMinusUtc,
   receivedMs: serial * 100,
 });
