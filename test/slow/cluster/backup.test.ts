@@ -109,10 +109,11 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   );
   t.regex(damaged.err, /FAILED: the backup is damaged: \S+keys\/osaka\/log\.key does not match its checksum/);
 
-  await backUp('tokyo');
+  const backedUp = Number(/holds (\d+) records/.exec(await backUp('tokyo'))?.[1]);
   for (const order of ['stop', 'release']) await admin('client', order, 'tsa', '--reason', 'a drill');
-  const before = certificates.length;
-  await until('certificates that no backup has', () => certificates.length > before + 1);
+  // A busy TSA may still be fetching older certificates, so their number says nothing.
+  const isLater = ({ serial }: VerifiedCertificate): boolean => serial >= backedUp;
+  await until('certificates that no backup has', () => certificates.filter(isLater).length > 1);
 
   const stopped = connectBoth();
   await until('their certificates', () => stopped.every(({ audits }) => audits.length > 0));
