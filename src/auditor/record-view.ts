@@ -7,7 +7,11 @@ import { orNull } from '../base/cbor-reader.js';
 import { decode, type CborValue } from '../base/cbor.js';
 
 export type RecordJson =
-  string | boolean | null | readonly RecordJson[] | { readonly [key: string]: RecordJson };
+  | string
+  | boolean
+  | null
+  | readonly RecordJson[]
+  | { readonly [key: string]: RecordJson };
 export type RecordView = Readonly<Record<string, RecordJson>>;
 
 /** Fields of records that name a detached body by its hash; a registration may have the first two, `forkEvidence` and `doubtRoot` have one of the others. */

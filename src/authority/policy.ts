@@ -235,7 +235,6 @@ const optionalReportDay = (reportDay: number | undefined): { readonly reportDay?
   reportDay === undefined ? {} : { reportDay };
 
 export function encodeAuditPolicy<P extends Partial<AuditPolicy>>(policy: P): Pick<P, keyof AuditPolicy> {
-  // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-assertion -- the compiler of the build needs it
   return Object.fromEntries(auditKeys.map((key) => [key, policy[key]])) as Pick<P, keyof AuditPolicy>;
 }
 

@@ -46,7 +46,8 @@ export function readMap<T>(value: CborValue, name: string, read: (reader: CborRe
 }
 
 export type Parsed<T> =
-  { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: CborError };
+  | { readonly ok: true; readonly value: T }
+  | { readonly ok: false; readonly error: CborError };
 
 /** Runs `read` and returns a CborError as a value instead of throwing it. */
 export function parse<T>(read: () => T): Parsed<T> {

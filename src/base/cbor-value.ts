@@ -2,7 +2,14 @@
 
 /** What `decode` returns. Integers are `number` within ±(2^53 − 1) and `bigint` beyond. */
 export type CborValue =
-  number | bigint | string | Uint8Array | boolean | null | readonly CborValue[] | CborMap;
+  | number
+  | bigint
+  | string
+  | Uint8Array
+  | boolean
+  | null
+  | readonly CborValue[]
+  | CborMap;
 export type CborMap = ReadonlyMap<string, CborValue>;
 
 /** What `encode` takes: also plain objects, in any key order; keys whose value is `undefined` are left out. */

@@ -47,13 +47,7 @@ export function readYaml(given: string): YamlText {
   return { value: expandAliases(document), lineOf: (path) => lineOf(document, path, lineAt) };
 }
 
-const describeParseError = ({
-  code,
-  message,
-}: {
-  readonly code: string;
-  readonly message: string;
-}): string =>
+const describeParseError = ({ code, message }: { readonly code: string; readonly message: string }): string =>
   code === 'MULTIPLE_DOCS'
     ? 'a second document begins here (---); leave one in the file'
     : message.split('\n', 1).join('');
@@ -131,7 +125,8 @@ function lineOf(
 ): number {
   for (let length = path.length; length >= 0; length -= 1) {
     const node = document.getIn(path.slice(0, length), true) as
-      { range?: [number, number, number] } | undefined;
+      | { range?: [number, number, number] }
+      | undefined;
     if (node?.range) return lineAt(node.range[0]);
   }
   return 1;

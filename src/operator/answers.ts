@@ -24,7 +24,8 @@ export function enumLabel(name: string): string | null {
 export const fingerprintOf = (spki: Uint8Array): string => createHash('sha256').update(spki).digest('hex');
 
 export type NodeAnswer<T> = { readonly node: string } & (
-  { readonly value: T } | { readonly error: RpcError }
+  | { readonly value: T }
+  | { readonly error: RpcError }
 );
 
 /** Every node's status. @throws RpcError of the last node when none answers */

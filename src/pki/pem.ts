@@ -1,7 +1,11 @@
 /** PEM (RFC 7468): the text form of DER in key and certificate files. */
 
 export type PemLabel =
-  'CERTIFICATE' | 'PRIVATE KEY' | 'ENCRYPTED PRIVATE KEY' | 'PUBLIC KEY' | 'CERTIFICATE REQUEST';
+  | 'CERTIFICATE'
+  | 'PRIVATE KEY'
+  | 'ENCRYPTED PRIVATE KEY'
+  | 'PUBLIC KEY'
+  | 'CERTIFICATE REQUEST';
 
 export interface PemBlock {
   readonly label: string;

@@ -1,5 +1,4 @@
 // The script of the status page. It shows only data that it has verified against the signature.
-/* global document, setInterval */
 
 import { fromBase64 } from '../base/base64.js';
 import { taiFromDate } from '../time/leap-table.js';

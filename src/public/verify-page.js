@@ -1,5 +1,4 @@
 // The script of verify.html: accepts files and shows the result of verifying them.
-/* global document, addEventListener, TextDecoder */
 
 import { equalBytes } from '../base/bytes.js';
 import { taiFromDate } from '../time/leap-table.js';

@@ -93,7 +93,12 @@ export interface CorrectionFact extends ClockFact {
 }
 
 export type ClockHistoryFact =
-  ComparisonFact | TransitionFact | AnomalyFact | LeapFact | RunFact | CorrectionFact;
+  | ComparisonFact
+  | TransitionFact
+  | AnomalyFact
+  | LeapFact
+  | RunFact
+  | CorrectionFact;
 
 const MJD_OF_1970 = 40_587n;
 

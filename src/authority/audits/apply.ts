@@ -417,7 +417,8 @@ function voidAudit(context: ApplyContext, audit: Audit, reason: string): number 
 const memberOf = (context: ApplyContext): Member | undefined => memberInForce(context.state, context.node);
 
 type OwnAudit =
-  { readonly ok: true; readonly audit: Audit } | { readonly ok: false; readonly refusal: CommandOutcome };
+  | { readonly ok: true; readonly audit: Audit }
+  | { readonly ok: false; readonly refusal: CommandOutcome };
 
 function ownAudit(
   context: ApplyContext,

@@ -93,7 +93,8 @@ export const documentsOf = ({ documents = [], texts }: Partial<EntryFields>): re
   texts == null ? documents : [texts, ...documents];
 
 type Found =
-  { readonly ok: true; readonly entry: Entry } | { readonly ok: false; readonly refusal: CommandRefusal };
+  | { readonly ok: true; readonly entry: Entry }
+  | { readonly ok: false; readonly refusal: CommandRefusal };
 
 /** Finds the open entry that an order names. Refuses if the entry has changed since the signer saw it. */
 export function findOpenEntry(

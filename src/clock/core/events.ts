@@ -125,4 +125,9 @@ export interface LeapEvent extends EventTime {
 }
 
 export type ClockEvent =
-  TransitionEvent | ComparisonEvent | AnomalyEvent | SampleRejectedEvent | KissEvent | LeapEvent;
+  | TransitionEvent
+  | ComparisonEvent
+  | AnomalyEvent
+  | SampleRejectedEvent
+  | KissEvent
+  | LeapEvent;

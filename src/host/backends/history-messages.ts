@@ -16,7 +16,12 @@ export type HistoryQuery =
 
 /** Null if the worker needs more bundles first. An `audits` query is answered with an encoded ListAuditsResponse. */
 export type HistoryAnswer =
-  Uint8Array | AuditAnswer | RecordAnswer | readonly ClockSum[] | readonly TrendStep[] | null;
+  | Uint8Array
+  | AuditAnswer
+  | RecordAnswer
+  | readonly ClockSum[]
+  | readonly TrendStep[]
+  | null;
 
 export type ToHistoryWorker =
   /** The requested bundle: encoded, or in the form that the ledger's database stores. */

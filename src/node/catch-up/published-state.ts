@@ -47,7 +47,8 @@ export interface PublishedState {
 }
 
 export type StateVerdict =
-  { readonly ok: true; readonly state: PublishedState } | { readonly ok: false; readonly fault: string };
+  | { readonly ok: true; readonly state: PublishedState }
+  | { readonly ok: false; readonly fault: string };
 
 type StartingState = Pick<PublishedState, 'ledger' | 'authority' | 'base'>;
 

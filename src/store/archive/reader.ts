@@ -21,7 +21,10 @@ const MAX_FILE_BYTES = 256 * 2 ** 20;
 
 /** Why a file has no contents; a phrase that follows its name. */
 export type FileProblem =
-  'is missing' | 'is not a file' | 'is larger than any file of an archive' | 'cannot be read from the disk';
+  | 'is missing'
+  | 'is not a file'
+  | 'is larger than any file of an archive'
+  | 'cannot be read from the disk';
 
 /** Any of these shows that a directory is, or was to become, an archive. */
 export const isArchive = (path: string): boolean =>

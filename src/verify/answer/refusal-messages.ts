@@ -11,7 +11,8 @@ export type RefusalCode =
   | 'STATUS_NOT_SIGNED';
 
 export type Refusal =
-  MomentQueryRefusal | { readonly codes: readonly RefusalCode[]; readonly message: string };
+  | MomentQueryRefusal
+  | { readonly codes: readonly RefusalCode[]; readonly message: string };
 
 /** One or more whole sentences. */
 export const refusalReason = (refusal: Refusal): Bilingual =>

@@ -99,7 +99,10 @@ export interface TimeAuditStatement {
 }
 
 export type StatementErrorCode =
-  'STATEMENT_MALFORMED' | 'STATEMENT_VERSION' | 'STATEMENT_INCONSISTENT' | 'UNKNOWN_CRITICAL_EXTENSION';
+  | 'STATEMENT_MALFORMED'
+  | 'STATEMENT_VERSION'
+  | 'STATEMENT_INCONSISTENT'
+  | 'UNKNOWN_CRITICAL_EXTENSION';
 
 export class StatementError extends CodedError<StatementErrorCode> {
   override readonly name = 'StatementError';

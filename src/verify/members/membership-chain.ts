@@ -141,7 +141,8 @@ export function followMembership(
 }
 
 type OrderResult =
-  { readonly ok: true; readonly membership: Membership } | { readonly ok: false; readonly detail: string };
+  | { readonly ok: true; readonly membership: Membership }
+  | { readonly ok: false; readonly detail: string };
 
 type StepResult =
   | {
@@ -213,7 +214,8 @@ export function recoveryOf(
 }
 
 type AppointmentResult =
-  { readonly ok: true; readonly people: People } | { readonly ok: false; readonly detail: string };
+  | { readonly ok: true; readonly people: People }
+  | { readonly ok: false; readonly detail: string };
 
 /**
  * The people after orders that appointed administrators. Suspensions are not needed: an order signed by a suspended

@@ -85,7 +85,11 @@ export interface Evidence {
 export interface EvidenceRefusal {
   readonly ok: false;
   readonly codes: readonly (
-    'EVIDENCE_MISSING' | 'OTHER_DEVICE' | 'NOT_ONE_CHECKPOINT' | 'OTHER_RECORDS' | 'SEQUENCE_GAP'
+    | 'EVIDENCE_MISSING'
+    | 'OTHER_DEVICE'
+    | 'NOT_ONE_CHECKPOINT'
+    | 'OTHER_RECORDS'
+    | 'SEQUENCE_GAP'
   )[];
   readonly message: string;
 }

@@ -106,7 +106,11 @@ export interface MomentQueryRefusal {
 }
 
 export type MomentRefusal =
-  BundleRefusal | EvidenceRefusal | DoubtsRefusal | OtherDeviceRefusal | MomentQueryRefusal;
+  | BundleRefusal
+  | EvidenceRefusal
+  | DoubtsRefusal
+  | OtherDeviceRefusal
+  | MomentQueryRefusal;
 
 /**
  * @param files receipts of one device or its bracket, and its doubts file, in any order. Of several doubts files the newest counts

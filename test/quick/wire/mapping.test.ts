@@ -48,8 +48,8 @@ const count = (random: Random): number => random.pick([0, 1, 2 ** 31, 2 ** 32 + 
 const text = (random: Random): string => random.pick(['', 'n1', '東京', 'x'.repeat(64)]);
 
 function instant(random: Random): InstantMessage {
-  const [earliest = 0n, best = 0n, latest = 0n] = [int64(random), int64(random), int64(random)].sort(
-    (a, b) => (a < b ? -1 : 1),
+  const [earliest = 0n, best = 0n, latest = 0n] = [int64(random), int64(random), int64(random)].sort((a, b) =>
+    a < b ? -1 : 1,
   );
   return {
     earliest: taiNs(earliest),

@@ -138,7 +138,8 @@ export async function consoleOf(
     ) => {
       const sent = { method: 'POST', headers, body: JSON.stringify(asked), ...(signal && { signal }) };
       const said = JSON.parse((await send(port, `/api/${route.name}`, sent)).text) as
-        { answer: Answer } | { failure: Failure };
+        | { answer: Answer }
+        | { failure: Failure };
       if ('failure' in said) throw new RequestFailed(said.failure);
       return said.answer;
     },

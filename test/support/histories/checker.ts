@@ -24,7 +24,12 @@ export interface Violation {
 }
 
 export type Rule =
-  'two-contents' | 'two-indexes' | 'never-appended' | 'refused-but-there' | 'order' | 'malformed';
+  | 'two-contents'
+  | 'two-indexes'
+  | 'never-appended'
+  | 'refused-but-there'
+  | 'order'
+  | 'malformed';
 
 interface Bound {
   readonly at: number;

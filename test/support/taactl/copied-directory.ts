@@ -35,7 +35,8 @@ interface Seen {
   readonly hasImage?: boolean;
   /** Leaves behind those of the birth. */
   readonly records?:
-    readonly Uint8Array[] | ((birth: readonly Uint8Array[]) => Promise<readonly Uint8Array[]>);
+    | readonly Uint8Array[]
+    | ((birth: readonly Uint8Array[]) => Promise<readonly Uint8Array[]>);
 }
 
 /** The directory of a node that has seen the birth of its cluster and one published checkpoint of it. */

@@ -82,7 +82,12 @@ export type ChronydDecodeResult =
   | { readonly ok: false; readonly reason: ChronydRefusal };
 
 export type ChronydRefusal =
-  'tooShort' | 'notAReply' | 'otherVersion' | 'refused' | 'unexpected' | 'notANumber';
+  | 'tooShort'
+  | 'notAReply'
+  | 'otherVersion'
+  | 'refused'
+  | 'unexpected'
+  | 'notANumber';
 
 export function encodeChronydRequest(request: ChronydRequest, sequence: number): Uint8Array {
   const bytes = new Uint8Array(Math.max(REQUEST_HEADER_BYTES + 4, replyBytes[request.kind]));

@@ -1,0 +1,30 @@
+// The project's own lint rules. .oxlintrc.json says to which files each applies, and test/slow/lint/rules.test.ts plants a violation
+// of each kind.
+import { boundaries } from './boundaries.js';
+
+/** @param messages for each forbidden syntax, by its selector */
+const forbidding = (messages) => ({
+  create: (context) =>
+    Object.fromEntries(
+      Object.entries(messages).map(([selector, message]) => [
+        selector,
+        (node) => context.report({ node, message }),
+      ]),
+    ),
+});
+
+export default {
+  meta: { name: 'taa' },
+  rules: {
+    boundaries,
+    'pure-syntax': forbidding({
+      ':matches(NewExpression, CallExpression)[callee.name="Date"]': 'pure code has no Date; see src/time',
+      ImportExpression: 'pure code loads nothing at run time',
+      AwaitExpression: 'pure code is synchronous',
+    }),
+    'no-top-level-await': forbidding({
+      'AwaitExpression:not(:function AwaitExpression, IfStatement AwaitExpression)':
+        'test files share processes, and ava refuses the tests that are declared after a top-level await',
+    }),
+  },
+};
