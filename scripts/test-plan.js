@@ -59,8 +59,12 @@ const sharedProcesses = {
   'quick host': /^test\/quick\/(deploy|files|host|lab|pki)\//,
   'quick commands': /^test\/quick\/(console|operator|public|taactl)\//,
   'quick network': /^test\/quick\/(agent|ntp|rpc|sdk|wire)\//,
-  'slow simulation': /^test\/slow\/simulation\//,
-  'slow raft': /^test\/slow\/raft\//,
+  'slow simulation': /^test\/slow\/(raft|simulation)\//,
+  'slow auditing': /^test\/slow\/(auditor|taactl|verify)\//,
+  'slow storage': /^test\/slow\/(store|host\/backup)\//,
+  'slow clock': /^test\/slow\/clock\//,
+  'slow network': /^test\/slow\/(host|node|rpc|sdk)\//,
+  'slow deployment': /^test\/slow\/(deploy|lint|public)\//,
 };
 
 function processOf(file) {
@@ -73,6 +77,7 @@ function processOf(file) {
 /**
  * Divides the files into jobs, the longest first. A job is one process:
  * - `isConcurrent`: its tests run at the same time unless they say `test.serial`. Otherwise none may delay the timers of another.
+ * - `hasCluster`: it starts real nodes, which use processor time for as long as it runs.
  * - `runsAlone`: it needs every processor. Beside other jobs, the load alone would cause the elections that it counts.
  */
 export function jobsFor(files) {
@@ -87,6 +92,7 @@ export function jobsFor(files) {
       files: own,
       seconds: own.reduce((sum, file) => sum + secondsOf(file), 0),
       isConcurrent: /^test\/(\w+\/cluster|slow\/agent)\//.test(name),
+      hasCluster: /^test\/\w+\/cluster\//.test(name),
       runsAlone: /\/(crowd|flood)\.test\.ts$/.test(name),
     }))
     .sort((a, b) => b.seconds - a.seconds);

@@ -11,8 +11,8 @@ import { join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
-import { findPackageRoot } from '../../../../src/files/package-root.js';
-import { npmEnvironment } from '../../../support/cluster/npm-environment.js';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { npmEnvironment } from '../../support/cluster/npm-environment.js';
 
 const root = findPackageRoot();
 const folder = mkdtempSync(join(tmpdir(), 'taa 導入 '));
