@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The program beside a TSA (docs/guides/agent.md). Each command loads only what it needs, because `close` has a second to do its work. */
+/** The program beside a TSA (docs/guides/tsa/agent.md). Each command loads only what it needs, because `close` has a second to do its work. */
 
 import { parseArgs } from 'node:util';
 import { readAgentConfig } from '../src/agent/config.js';

@@ -100,10 +100,10 @@ function manifest() {
 
 /** The pages of the package, by their paths in docs/. The package keeps them in one folder. */
 const guides = {
-  'guides/sdk.md': 'sdk.md',
-  'ja/sdk.md': 'sdk.ja.md',
-  'guides/joining.md': 'joining.md',
-  'ja/joining.md': 'joining.ja.md',
+  'guides/tsa/sdk.md': 'sdk.md',
+  'ja/tsa/sdk.md': 'sdk.ja.md',
+  'guides/tsa/joining.md': 'joining.md',
+  'ja/tsa/joining.md': 'joining.ja.md',
   'reference/error-reasons.md': 'error-reasons.md',
 };
 

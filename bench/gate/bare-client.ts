@@ -1,4 +1,4 @@
-/** The least that a program with the SDK can do to have the host's clock audited, as docs/guides/sdk.md shows it. Argument: its options. */
+/** The least that a program with the SDK can do to have the host's clock audited, as docs/guides/tsa/sdk.md shows it. Argument: its options. */
 
 import { builtinLeapTable, connect, taiFromPosixNs, type ConnectOptions } from '../../src/sdk/index.js';
 

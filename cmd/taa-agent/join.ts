@@ -1,4 +1,4 @@
-/** `taa-agent request` and `taa-agent enrol`: the TSA's two steps of joining (docs/guides/joining.md). */
+/** `taa-agent request` and `taa-agent enrol`: the TSA's two steps of joining (docs/guides/tsa/joining.md). */
 
 import { lchownSync, statSync } from 'node:fs';
 import type { AgentConfig } from '../../src/agent/config.js';

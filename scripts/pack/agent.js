@@ -6,12 +6,12 @@ import { checkout } from './release.js';
 import { write } from './tools.js';
 
 const guides = {
-  'guides/agent.md': 'agent.md',
-  'ja/agent.md': 'agent.ja.md',
-  'guides/joining.md': 'joining.md',
-  'ja/joining.md': 'joining.ja.md',
-  'guides/agent-reference.md': 'agent-reference.md',
-  'ja/agent-reference.md': 'agent-reference.ja.md',
+  'guides/tsa/agent.md': 'agent.md',
+  'ja/tsa/agent.md': 'agent.ja.md',
+  'guides/tsa/joining.md': 'joining.md',
+  'ja/tsa/joining.md': 'joining.ja.md',
+  'guides/tsa/agent-reference.md': 'agent-reference.md',
+  'ja/tsa/agent-reference.md': 'agent-reference.ja.md',
   'reference/error-reasons.md': 'error-reasons.md',
 };
 

@@ -117,7 +117,7 @@ ${made('src/rpc/access.ts` and `src/authority/orders/')}
 
 Every gRPC listener requires TLS 1.3 and a client certificate of the cluster's CA. The identity in it, \`taa://<cluster>/<role>/<name>\`, must be
 of this cluster, and its role must be listed here. *People* are the roles admin, operator, security-officer and auditor; the
-role subscriber is for the [people of a subscriber](../guides/subscriber.md).
+role subscriber is for the [people of a subscriber](../guides/tsa/subscriber.md).
 
 ${table(['Listener', 'Roles', 'Methods'], rows)}
 

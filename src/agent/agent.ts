@@ -1,5 +1,5 @@
 /**
- * The agent (docs/guides/agent.md): the SDK as a program beside any TSA. This is its main thread, which answers the nodes' probes and
+ * The agent (docs/guides/tsa/agent.md): the SDK as a program beside any TSA. This is its main thread, which answers the nodes' probes and
  * therefore serves no requests. It publishes the SDK's state twice a second, and at once when that changes.
  *
  *   main thread ── snapshot in shared memory ──┬─► ./gate-worker.ts      the reverse proxy

@@ -6,14 +6,14 @@
 import { isErrorReason, reasonInfo, type ErrorReason } from '../wire/reasons.js';
 
 const ownRemedies = {
-  OPTIONS_INVALID: 'Correct the named option; docs/guides/sdk.md describes each.',
+  OPTIONS_INVALID: 'Correct the named option; docs/guides/tsa/sdk.md describes each.',
   GENESIS_INVALID: 'Use the genesis file of this cluster, unchanged, as its operator handed it out.',
   CREDENTIAL_INVALID:
     'Use a certificate that the CA of this cluster issued for taa://<cluster>/client/<name>, and its key, both as PEM.',
   ENROLMENT_INVALID:
     'Use the file that the operator of the TAA made from the request in this directory (taactl client enrol), unchanged.',
   NOT_ENROLLED:
-    'Name the directory in which the request was made, and enrol there with the file from the operator of the TAA (docs/guides/joining.md).',
+    'Name the directory in which the request was made, and enrol there with the file from the operator of the TAA (docs/guides/tsa/joining.md).',
   CERTIFICATE_ENDS:
     'Make a new key, have the operator of the TAA issue a certificate for it and register it, and restart with both before that day.',
   ROOT_DISTRUSTED:

@@ -1,5 +1,5 @@
 /**
- * The SDK for Time-Stamping Authorities (docs/guides/sdk.md): distributed time with a proven bound, audits of the TSA's clock,
+ * The SDK for Time-Stamping Authorities (docs/guides/tsa/sdk.md): distributed time with a proven bound, audits of the TSA's clock,
  * verified certificates stored as evidence, and an interlock that fails closed.
  *
  * ```ts

@@ -13,7 +13,7 @@ import type { DeliveryAttempt, Envelope, Transport } from './transport.js';
 const TIMEOUT_MS = 30_000;
 /** Domain separation: this prefix is signed with the body, so that the signature is valid for nothing else. */
 const domain = bytesOf('taa notice v1\0');
-/** The statuses by which a subscriber's server refuses a notice permanently, as docs/guides/subscriber.md promises. */
+/** The statuses by which a subscriber's server refuses a notice permanently, as docs/guides/tsa/subscriber.md promises. */
 const PERMANENT: readonly number[] = [400, 410, 413, 415, 422];
 
 export interface WebhookOptions {

@@ -10,7 +10,7 @@ test('the guides for auditors name the records that may go before ten years', (t
   const sooner = Object.entries(recordTypes)
     .filter(([, { retention }]) => retention === 'operation' || retention === 'access')
     .map(([type, { retention }]) => `${retention} ${type}`);
-  for (const document of ['guides/archiving.md', 'ja/archiving.md']) {
+  for (const document of ['guides/audit/archiving.md', 'ja/audit/archiving.md']) {
     const text = readFileSync(join(findPackageRoot(), 'docs', document), 'utf8');
     const rows = [...text.matchAll(/^\| `(operation|access)` \| \d \| (.*) \|$/gm)];
     const named = rows.flatMap(([, retention = '', records = '']) =>

@@ -104,7 +104,8 @@ test('the index lists every page, and every guide has a translation', (t) => {
     pages.filter((page) => !index.includes(`](${page})`)),
     [],
   );
-  t.deepEqual(readdirSync(join(root, 'docs/ja')), readdirSync(join(root, 'docs/guides')));
+  const namesIn = (folder: string) => readdirSync(join(root, 'docs', folder), { recursive: true }).sort();
+  t.deepEqual(namesIn('ja'), namesIn('guides'));
 });
 
 test('every section about formats that the interfaces refer to exists', (t) => {
@@ -147,14 +148,14 @@ test('the pages about formats name the golden files: each one or, of a folder, s
 if (!hasOpenssl) console.log('skipped: what an auditor does with openssl (package openssl is not installed)');
 
 (hasOpenssl ? test : test.skip)(
-  'docs/guides/auditor.md: OpenSSL verifies a certificate at the time of its measurement, and not after its signer’s end',
+  'docs/guides/audit/auditor.md: OpenSSL verifies a certificate at the time of its measurement, and not after its signer’s end',
   (t) => {
     const directory = directoryFor(t, 'taa-auditor-');
     const golden = join(root, 'test/fixtures/v1');
     copyFileSync(join(golden, 'statement.cms'), join(directory, 'audit.p7m'));
     const anchor = encodePem('CERTIFICATE', readFileSync(join(golden, 'root.crt.der')));
     writeFileSync(join(directory, 'roots.crt'), anchor);
-    const [block = ''] = runnableBlocks('guides/auditor.md', 'run-with-openssl');
+    const [block = ''] = runnableBlocks('guides/audit/auditor.md', 'run-with-openssl');
     t.is(runInShell(block, directory).code, 0);
     t.regex(runInShell(block.replace('2026-11-18', '2029-11-18'), directory).err, /certificate has expired/);
   },

@@ -1,4 +1,4 @@
-/** docs/guides/agent.md against real peers: nodes that audit the host's clock, `openssl ts` as TSA and as client, curl, nginx and chrony. */
+/** docs/guides/tsa/agent.md against real peers: nodes that audit the host's clock, `openssl ts` as TSA and as client, curl, nginx and chrony. */
 
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -88,7 +88,7 @@ test.after.always(async () => {
 });
 
 /** Runs the guide's block that time-stamps a file, at another port. @returns what `openssl ts` says of the response */
-function stampAsInGuide(port: number, page = 'guides/agent.md'): string {
+function stampAsInGuide(port: number, page = 'guides/tsa/agent.md'): string {
   const [block = ''] = runnableBlocks(page, 'run-with-openssl');
   const { out, err } = runInShell(block.replace(':8318', `:${port}`), directory, { no_proxy: '*' });
   return out + err;
@@ -115,7 +115,7 @@ testWith(
   'openssl and curl',
   'openssl ts verifies a token that has passed the gate, and reads timeNotAvailable after a stop',
   async (t) => {
-    for (const page of ['guides/agent.md', 'ja/agent.md'])
+    for (const page of ['guides/tsa/agent.md', 'ja/tsa/agent.md'])
       t.regex(stampAsInGuide(ports.gate, page), /^Verification: OK$/m);
     await whileStopped(() => {
       t.regex(stampAsInGuide(ports.gate), /status code: rejection, .*failure codes: timeNotAvailable/);

@@ -248,13 +248,13 @@ test.serial(
   },
 );
 
-test.serial('the commands of docs/guides/auditor.md run as written', async (t) => {
+test.serial('the commands of docs/guides/audit/auditor.md run as written', async (t) => {
   const auditorFiles = connection(cluster.files.enrol('auditor', 'auditor-2'), cluster.ports);
   const [, endpoints = '', , ca = '', , cert = '', , key = ''] = auditorFiles;
   cpSync(cluster.files.genesisFile, file('genesis'));
   const [certificates = '', offline = '', running = '', resumed = ''] = [
-    'guides/auditor.md',
-    'guides/verify-log.md',
+    'guides/audit/auditor.md',
+    'guides/audit/verify-log.md',
   ].flatMap((page) => runnableBlocks(page));
   const environment = { TAACTL_ENDPOINTS: endpoints, TAACTL_CA: ca, TAACTL_CERT: cert, TAACTL_KEY: key };
   for (const script of [certificates, running]) {

@@ -1,4 +1,4 @@
-/** The example of docs/guides/sdk.md does what the text says, against real nodes. */
+/** The example of docs/guides/tsa/sdk.md does what the text says, against real nodes. */
 
 import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { startCluster } from '../../support/sdk/real-cluster.js';
 
 const root = findPackageRoot();
 const guide = (name: string): string => readFileSync(join(root, 'docs', name), 'utf8');
-const example = /```ts\n([\s\S]*?)```/.exec(guide('guides/sdk.md'))?.[1] ?? '';
+const example = /```ts\n([\s\S]*?)```/.exec(guide('guides/tsa/sdk.md'))?.[1] ?? '';
 
 test('the example of the guide runs: closed at start, then granted, then closed', async (t) => {
   const { cluster, servers, options } = await startCluster(t, ['n1', 'n2']);
@@ -55,7 +55,7 @@ test('the programs of the guides compile as they stand, and the clock tells TAI'
   const place = join(root, 'dist', `guide-${process.pid}`);
   mkdirSync(place, { recursive: true });
   t.teardown(() => rmSync(place, { recursive: true, force: true }));
-  const [english, japanese] = ['guides/sdk.md', 'ja/sdk.md'].map(
+  const [english, japanese] = ['guides/tsa/sdk.md', 'ja/tsa/sdk.md'].map(
     (name) => /```ts\n([^`]*TsaClock[^`]*)```/.exec(guide(name))?.[1] ?? '',
   );
   t.is(japanese, english);
@@ -105,7 +105,7 @@ const refusals: readonly SdkErrorCode[] = [
 
 test('both guides name every reason for which the interlock closes, and every error of connect', (t) => {
   const codes = [...Object.keys(closing), ...refusals];
-  for (const name of ['guides/sdk.md', 'ja/sdk.md']) {
+  for (const name of ['guides/tsa/sdk.md', 'ja/tsa/sdk.md']) {
     for (const code of codes) t.true(guide(name).includes(`\`${code}\``), `${name}: ${code}`);
   }
 });

@@ -86,7 +86,14 @@ test.serial('private keys are encrypted and readable by their owner only', (t) =
 });
 
 test('English and Japanese documents hold the same commands', (t) => {
-  for (const name of ['operator', 'certificates', 'troubleshooting', 'auditor', 'verify-log', 'archiving']) {
+  for (const name of [
+    'operator',
+    'certificates',
+    'troubleshooting',
+    'audit/auditor',
+    'audit/verify-log',
+    'audit/archiving',
+  ]) {
     t.true(marks.some((mark) => runnableBlocks(`guides/${name}.md`, mark).length > 0));
     for (const mark of marks)
       t.deepEqual(runnableBlocks(`ja/${name}.md`, mark), runnableBlocks(`guides/${name}.md`, mark));

@@ -67,7 +67,7 @@ needsPython(`a verifier made from the document alone says what this one says${wi
 
 test('the program of the auditor’s guide verifies a certificate', async (t) => {
   const [example = ''] =
-    /(?<=```js\n)[^`]*/.exec(readFileSync(fixture('../../docs/guides/auditor.md'), 'utf8')) ?? [];
+    /(?<=```js\n)[^`]*/.exec(readFileSync(fixture('../../docs/guides/audit/auditor.md'), 'utf8')) ?? [];
   // Inside the package, so that `taa/verify` is resolved as in the program of an auditor.
   const directory = mkdtempSync(fixture('../../dist/example-'));
   t.teardown(() => rmSync(directory, { recursive: true }));

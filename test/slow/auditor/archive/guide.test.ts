@@ -1,4 +1,4 @@
-/** The commands of docs/guides/archiving.md, as written, with a running cluster and an outside time-stamping service. */
+/** The commands of docs/guides/audit/archiving.md, as written, with a running cluster and an outside time-stamping service. */
 
 import { execFile } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';
@@ -55,7 +55,7 @@ import { hasPython, withoutPython } from '../../../support/verify/second-verifie
     // The service runs in this process, so the shell must not block it.
     const context = connection(cluster.files.administrator, cluster.ports).map((word) => `'${word}'`);
     const taactl = `taactl() { '${process.execPath}' '${findPackageRoot()}/dist/cmd/taactl.js' "$@" ${context.join(' ')}; }`;
-    const script = [taactl, ...runnableBlocks('guides/archiving.md')].join('\n');
+    const script = [taactl, ...runnableBlocks('guides/audit/archiving.md')].join('\n');
     const env = { ...process.env, HOME: directory, TSA_URL: service.url };
     const { stdout } = await promisify(execFile)('bash', ['-euc', script], { cwd: directory, env });
     t.log(stdout);
