@@ -18,6 +18,7 @@ import {
   type AnchoredTree,
   type StampedCheckpoint,
 } from '../verify/moment/anchors.js';
+import type { AuditReport } from './audit-report.js';
 import { fetchProvenLeaf, type ProofSource } from './evidence/leaf-proof.js';
 
 type Tree = Pick<Checkpoint, 'size' | 'root'>;
@@ -53,6 +54,21 @@ export function readAnchorRecord(index: number, leaf: Uint8Array): AnchorRecord 
   const { service, checkpoint, token } = fieldsOf('anchor', record);
   if (service === undefined || checkpoint === undefined || token === undefined) return null;
   return { leaf: index, service, checkpoint, token };
+}
+
+/**
+ * Verifies the anchors of a log that was just verified. One that contradicts the log makes the verdict `damaged`.
+ * @param roots null if none were given
+ * @returns `found` is null if the anchors were not verified
+ */
+export async function judgeAnchoredLog<Report extends AuditReport>(
+  report: Report,
+  roots: readonly Uint8Array[] | null,
+  withLog: (work: (log: ProofSource) => Promise<AnchorReport>) => Promise<AnchorReport>,
+): Promise<{ readonly report: Report; readonly found: AnchorReport | null }> {
+  if (roots === null || report.verdict !== 'intact') return { report, found: null };
+  const found = await withLog((log) => surveyAnchors(log, report.head, report.records.anchors, roots));
+  return { report: found.contradicted.length === 0 ? report : { ...report, verdict: 'damaged' }, found };
 }
 
 /**

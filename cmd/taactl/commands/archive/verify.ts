@@ -19,7 +19,8 @@ import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import { print, warnerOf, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { describeAnchors } from '../audit/anchors.js';
-import { progressReporter, readSavedCheckpoints, reportJson, reportTable } from '../audit/verify.js';
+import { readSavedCheckpoints } from '../../../../src/auditor/saved-checkpoints.js';
+import { progressReporter, reportJson, reportTable } from '../audit/verify.js';
 import {
   CONFIDENTIAL,
   fileOptions,

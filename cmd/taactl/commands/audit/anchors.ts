@@ -1,7 +1,6 @@
 /** The option `--tsa-roots`, and what `taactl audit verify` prints about outside time-stamps. */
 
 import type { AnchorReport, Coverage } from '../../../../src/auditor/anchors.js';
-import type { ProofSource } from '../../../../src/auditor/evidence/leaf-proof.js';
 import type { AuditReport } from '../../../../src/auditor/audit-report.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { safeText } from '../../../../src/base/safe-text.js';
@@ -28,23 +27,6 @@ const coverageJson = ({ anchor, first, isLate }: Coverage) => ({
   leafIndex: String(anchor.leaf),
   late: isLate,
 });
-
-/**
- * Verifies the anchors of a log that was just verified. One that contradicts the log makes the verdict `damaged`.
- * @param roots null if none were given
- */
-export async function withAnchors<Report extends AuditReport>(
-  report: Report,
-  roots: readonly Uint8Array[] | null,
-  withLog: (work: (log: ProofSource) => Promise<AnchorReport>) => Promise<AnchorReport>,
-) {
-  if (roots === null || report.verdict !== 'intact')
-    return { report, ...describeAnchors(report, null, roots) };
-  const { surveyAnchors } = await import('../../../../src/auditor/anchors.js');
-  const found = await withLog((log) => surveyAnchors(log, report.head, report.records.anchors, roots));
-  const judged: Report = found.contradicted.length === 0 ? report : { ...report, verdict: 'damaged' };
-  return { report: judged, ...describeAnchors(report, found, roots) };
-}
 
 /** @param found null if the anchors were not verified */
 export function describeAnchors(

@@ -1,19 +1,14 @@
 /** `taactl audit verify`: verifies the whole log of the running nodes or of a copied data directory, and prints the findings. */
 
-import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { AuditReport } from '../../../../src/auditor/audit-report.js';
 import type { DirectoryReport } from '../../../../src/auditor/offline/report.js';
-import type { KeptCheckpoint } from '../../../../src/auditor/checks/kept-checkpoints.js';
+import { readSavedCheckpoints } from '../../../../src/auditor/saved-checkpoints.js';
 import { progressText, throttleProgress, type Progress } from '../../../../src/auditor/progress.js';
 import type { StateFile } from '../../../../src/auditor/state/file.js';
 import type { NotResumed, StateReport } from '../../../../src/auditor/state/keeper.js';
-import { fileKinds } from '../../../../src/files/named-file.js';
-import type { Connection, Endpoint } from '../../../../src/operator/connection.js';
 import { hexOf } from '../../../../src/base/bytes.js';
-import { logOrigin } from '../../../../src/verify/log/checkpoint-policy.js';
-import { readCheckpoint } from '../../../../src/verify/log/checkpoint.js';
-import type { Genesis, VerifiedGenesis } from '../../../../src/verify/genesis.js';
+import type { VerifiedGenesis } from '../../../../src/verify/genesis.js';
 import { replaceFile, requireWritable } from '../../../shared/output/output.js';
 import { recoveryJson, recoveryText } from '../recovery/answers.js';
 import {
@@ -25,12 +20,12 @@ import {
   type Session,
 } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
+import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { command } from '../../cli/options.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { optionalString } from '../../../shared/options.js';
-import { tsaRootsOption, withAnchors } from './anchors.js';
+import { describeAnchors, tsaRootsOption } from './anchors.js';
 import { readRoots } from '../archive/shared.js';
 
 export const verifyCommand = command(
@@ -88,42 +83,6 @@ async function runOptions(
   return { ...given, state: readStateFile(state, trusted.hash) };
 }
 
-/**
- * Reads the --checkpoint files, and the file that --save-checkpoint would replace: it may be the only proof of a rollback.
- * @param trusted the genesis; null accepts checkpoints of any log
- * @throws CliError usage for a wrong file, which says nothing about the log
- */
-export function readSavedCheckpoints(
-  { checkpoint: named = [], saveCheckpoint }: VerifyFlags,
-  trusted: Genesis | null,
-): readonly KeptCheckpoint[] {
-  const kept = named.map((name) => readSavedCheckpoint('--checkpoint', name, trusted));
-  if (saveCheckpoint === undefined || named.includes(saveCheckpoint) || !hasContent(saveCheckpoint))
-    return kept;
-  return [...kept, readSavedCheckpoint('--save-checkpoint', saveCheckpoint, trusted)];
-}
-
-function hasContent(file: string): boolean {
-  const found = statSync(file, { throwIfNoEntry: false });
-  return found?.isFile() === true && found.size > 0;
-}
-
-function readSavedCheckpoint(flag: string, name: string, trusted: Genesis | null): KeptCheckpoint {
-  const note = readFileOf(flag, name, fileKinds.checkpoint);
-  const origin = readCheckpoint(note)?.checkpoint.origin;
-  if (origin === undefined)
-    throw usageError(
-      flag === '--checkpoint'
-        ? `${flag}: ${name} is not a checkpoint; give a file that --save-checkpoint wrote`
-        : `${flag}: ${name} holds something other than a checkpoint and is not overwritten; name another file`,
-    );
-  if (trusted !== null && origin !== logOrigin(trusted.clusterId))
-    throw usageError(
-      `${flag}: ${name} is a checkpoint of ${origin}, but the genesis is of ${trusted.clusterId}; name another file`,
-    );
-  return { name, note };
-}
-
 export const progressReporter =
   ({ stderr }: Session) =>
   (progress: Progress): void =>
@@ -145,9 +104,11 @@ async function verifyDirectory(flags: VerifyFlags, path: string, session: Sessio
   const audited = await auditor
     .audit({ path, genesis: trusted, earlier, ...options })
     .finally(() => auditor.close());
-  const { report, ...anchors } = await withAnchors(audited, roots, async (work) =>
+  const { judgeAnchoredLog } = await import('../../../../src/auditor/anchors.js');
+  const { report, found } = await judgeAnchoredLog(audited, roots, async (work) =>
     (await import('../../../../src/auditor/offline/log.js')).withDirectoryLog(path, work),
   );
+  const anchors = describeAnchors(report, found, roots);
   const { directory, log } = report;
   const document = {
     ...reportJson(report),
@@ -200,14 +161,9 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
         `the genesis is of ${trusted.genesis.clusterId}, but your certificate is of ${credentials.identity.clusterId}`,
       );
     }
-    const { LogReader } = await import('../../../../src/operator/log-reader.js');
+    const { chooseNodes } = await import('../../../../src/auditor/node-choice.js');
     const { auditNode } = await import('../../../../src/auditor/node-audit.js');
-    const readers = (await wholeLogsFirst(connection)).map((endpoint) => ({
-      node: endpoint.node,
-      reader: new LogReader(only(endpoint)),
-    }));
-    const [primary, ...others] = await reachableFirst(readers);
-    if (primary === undefined) throw usageError('--endpoints names no node');
+    const { primary, others } = await chooseNodes(connection, only);
     const progress = throttleProgress(progressReporter(session));
     const audited = await auditNode({
       genesis: trusted.genesis,
@@ -217,7 +173,9 @@ async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> 
       progress,
       ...options,
     });
-    const { report, ...anchors } = await withAnchors(audited, roots, (work) => work(primary.reader));
+    const { judgeAnchoredLog } = await import('../../../../src/auditor/anchors.js');
+    const { report, found } = await judgeAnchoredLog(audited, roots, (work) => work(primary.reader));
+    const anchors = describeAnchors(report, found, roots);
     const document = {
       ...reportJson(report),
       ...anchors.document,
@@ -246,32 +204,6 @@ export async function keepCheckpoint(
 ): Promise<void> {
   if (checkpoint !== undefined && verdict !== 'damaged') await replaceFile(file, checkpoint, 0o644);
   else stderr.write(`taactl: no checkpoint was saved in ${file}; the findings say why\n`);
-}
-
-/** The endpoints in their given order, with nodes that are catching up last, because their logs may be incomplete. */
-export async function wholeLogsFirst(connection: Connection): Promise<readonly Endpoint[]> {
-  const answers = await connection.callAll('GetStatus', {});
-  const behind = answers.flatMap((answer) =>
-    'value' in answer && answer.value.impairments.includes('CATCHING_UP') ? [answer.node] : [],
-  );
-  const isBehind = ({ node }: Endpoint): number => Number(behind.includes(node));
-  return connection.nodes.map(({ endpoint }) => endpoint).sort((a, b) => isBehind(a) - isBehind(b));
-}
-
-/** The first node that answers comes first; the others keep their order. @throws RpcError when none answers */
-async function reachableFirst<T extends { readonly reader: { checkpoint(): Promise<unknown> } }>(
-  nodes: readonly T[],
-): Promise<readonly T[]> {
-  let last: unknown = usageError('--endpoints names no node');
-  for (const node of nodes) {
-    try {
-      await node.reader.checkpoint();
-      return [node, ...nodes.filter((other) => other !== node)];
-    } catch (error) {
-      last = error;
-    }
-  }
-  throw last;
 }
 
 export function codeOfReport({ verdict }: AuditReport): number {

@@ -1,0 +1,45 @@
+/** Chooses the node whose log is downloaded, and those that it is compared with. */
+
+import type { Connection, Endpoint } from '../operator/connection.js';
+import { usageError } from '../operator/errors.js';
+import { LogReader } from '../operator/log-reader.js';
+
+interface NodeLog {
+  readonly node: string;
+  readonly reader: LogReader;
+}
+
+/**
+ * The first node that answers is the primary one; the others keep their order.
+ * @param only connects to one node
+ * @throws RpcError when none answers
+ */
+export async function chooseNodes(
+  connection: Connection,
+  only: (endpoint: Endpoint) => Connection,
+): Promise<{ readonly primary: NodeLog; readonly others: readonly NodeLog[] }> {
+  const nodes = (await wholeLogsFirst(connection)).map((endpoint) => ({
+    node: endpoint.node,
+    reader: new LogReader(only(endpoint)),
+  }));
+  let last: unknown = usageError('--endpoints names no node');
+  for (const primary of nodes) {
+    try {
+      await primary.reader.checkpoint();
+      return { primary, others: nodes.filter((other) => other !== primary) };
+    } catch (error) {
+      last = error;
+    }
+  }
+  throw last;
+}
+
+/** The endpoints in their given order, with nodes that are catching up last, because their logs may be incomplete. */
+async function wholeLogsFirst(connection: Connection): Promise<readonly Endpoint[]> {
+  const answers = await connection.callAll('GetStatus', {});
+  const behind = answers.flatMap((answer) =>
+    'value' in answer && answer.value.impairments.includes('CATCHING_UP') ? [answer.node] : [],
+  );
+  const isBehind = ({ node }: Endpoint): number => Number(behind.includes(node));
+  return connection.nodes.map(({ endpoint }) => endpoint).sort((a, b) => isBehind(a) - isBehind(b));
+}
