@@ -24,7 +24,7 @@ test('whoever grants a pre-vote is as if it had not been asked: the same term, l
     play(world, 'advance 0');
     return world.core('n3');
   });
-  t.is(asked?.leader, nodeId('n1'), 'its own patience with the leader has not run out');
+  t.is(asked?.leader, nodeId('n1'), 'its own timeout with the leader has not run out');
   t.deepEqual(asked, unasked);
 });
 

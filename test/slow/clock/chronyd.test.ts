@@ -84,8 +84,8 @@ const SHARP_NS = 2_000n;
  */
 function sharpTruth(): { lo: bigint; hi: bigint } {
   let { lo, hi } = measureWallOffsetRange();
-  const patience = performance.now() + 5_000;
-  for (let i = 0; i < 50 || (hi - lo > SHARP_NS && performance.now() < patience); i++) {
+  const deadline = performance.now() + 5_000;
+  for (let i = 0; i < 50 || (hi - lo > SHARP_NS && performance.now() < deadline); i++) {
     const look = measureWallOffsetRange();
     if (look.lo > lo) lo = look.lo;
     if (look.hi < hi) hi = look.hi;

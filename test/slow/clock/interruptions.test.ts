@@ -174,8 +174,8 @@ test('a host that slept for a thirtieth of a second has slept: the time that is 
     ['src'],
   );
   t.teardown(() => build.remove());
-  const door = pathToFileURL(join(build.directory, 'dist/src/clock/index.js')).href;
-  const { startClock: startAltered } = (await import(door)) as { startClock: typeof startClock };
+  const entry = pathToFileURL(join(build.directory, 'dist/src/clock/index.js')).href;
+  const { startClock: startAltered } = (await import(entry)) as { startClock: typeof startClock };
   const { events } = await laboratory(t, startAltered);
   await until('it is noticed', () => events.some((e) => e.kind === 'transition' && e.reason === 'suspended'));
   t.is(events.filter((e) => e.kind === 'transition' && e.to === 'disrupted').length, 1);
@@ -195,8 +195,8 @@ test('the clock’s own worker is blocked: the service says so meanwhile, and ti
     ['src'],
   );
   t.teardown(() => build.remove());
-  const door = pathToFileURL(join(build.directory, 'dist/src/clock/index.js')).href;
-  const { startClock: startAltered } = (await import(door)) as { startClock: typeof startClock };
+  const entry = pathToFileURL(join(build.directory, 'dist/src/clock/index.js')).href;
+  const { startClock: startAltered } = (await import(entry)) as { startClock: typeof startClock };
   const { clock, events } = await laboratory(t, startAltered);
   const blocked = process.hrtime.bigint();
   clock.requestPeerRounds(77);

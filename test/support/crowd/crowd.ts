@@ -97,7 +97,7 @@ export class Crowd {
     return [...this.#state.values()].filter(({ served }) => served).length;
   }
 
-  /** Resolves when all are served, or the patience is used up. @returns how many are */
+  /** Resolves when all are served, or the timeout has passed. @returns how many are */
   async allServed(timeoutMs: number): Promise<number> {
     const deadline = performance.now() + timeoutMs;
     while (this.served < this.#size && performance.now() < deadline) await sleep(LOOK_MS);

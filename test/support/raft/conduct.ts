@@ -142,12 +142,12 @@ export class Conduct {
   /** CheckQuorum: a leader that hears nobody falls silent. StalledDisk: so does one that cannot write (pitfall L17). */
   #mayStillLead(node: Observed): void {
     const { heardAnyone, writingSince } = node.company;
-    const patience = 3 * this.#limits.electionMax;
+    const timeout = 3 * this.#limits.electionMax;
     const silence = this.#now() - heardAnyone;
     const alone = node.raft?.membership().stable.membership.voters.length === 1;
-    if (silence > patience && !alone)
+    if (silence > timeout && !alone)
       this.#broken('CheckQuorum', `${node.id} leads on, ${silence / 1e6} ms without a word`);
-    if (writingSince !== null && this.#now() - writingSince > patience) {
+    if (writingSince !== null && this.#now() - writingSince > timeout) {
       this.#broken('StalledDisk', `${node.id} leads on a disk that does not answer`);
     }
   }

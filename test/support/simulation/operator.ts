@@ -21,7 +21,7 @@ import { MS, S } from './units.js';
 
 const LOOK_EVERY = 80 * MS;
 /** An order that another change keeps out for so long is given up. */
-const PATIENCE = 1500 * MS;
+const ORDER_TIMEOUT = 1500 * MS;
 
 export interface OperatorContext {
   readonly scheduler: Scheduler;
@@ -152,7 +152,7 @@ export class Operator {
         if (vote?.command !== 'rejectOrder') submission.accepted();
         return;
       }
-      const late = scheduler.now - submission.since > PATIENCE;
+      const late = scheduler.now - submission.since > ORDER_TIMEOUT;
       const inTheWay =
         vote === null &&
         result.status === 'refused' &&

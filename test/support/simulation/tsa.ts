@@ -34,7 +34,7 @@ export interface TsaOptions {
 }
 
 /** Offsets that the device showed in the answers of one audit. */
-export interface Said {
+export interface ShownOffsets {
   readonly low: bigint;
   readonly high: bigint;
   readonly allowance: bigint;
@@ -42,11 +42,11 @@ export interface Said {
 
 export interface TsaListener {
   /** `said` belongs to the measurement that a receipt certifies; null without one, or if this TSA never signed it. */
-  readonly outcome: (outcome: OutcomeMessage, said: Said | null) => void;
+  readonly outcome: (outcome: OutcomeMessage, said: ShownOffsets | null) => void;
 }
 
 /** No answer for so long: try the next node. */
-export const PATIENCE = 900 * MS;
+export const ANSWER_TIMEOUT = 900 * MS;
 /** Pause after an audit that decided nothing. */
 export const RETRY = 150 * MS;
 
@@ -76,9 +76,9 @@ export class SimulatedTsa {
   #waitingSince: number | null = null;
   #nextAudit = 0;
   #readings: (readonly [Uint8Array, bigint, bigint])[] = [];
-  #said: Said | null = null;
+  #said: ShownOffsets | null = null;
   /** By what it signed: several nodes may have measured for one request, and its clock may have been set in between. */
-  readonly #saidIn = new Map<string, Said>();
+  readonly #saidIn = new Map<string, ShownOffsets>();
 
   constructor(
     scheduler: Scheduler,
@@ -115,7 +115,7 @@ export class SimulatedTsa {
 
   #tick(): void {
     const { now } = this.#scheduler;
-    if (this.#waitingSince !== null && now - this.#waitingSince > PATIENCE) this.#elsewhere();
+    if (this.#waitingSince !== null && now - this.#waitingSince > ANSWER_TIMEOUT) this.#elsewhere();
     if (this.#connection === null) this.#connect();
     else if (this.device !== null && this.#waitingSince === null && now >= this.#nextAudit) this.#ask(now);
   }
@@ -266,7 +266,7 @@ export class SimulatedTsa {
     this.#listener.outcome(message, this.#saidFor(message.receipt));
   }
 
-  #saidFor(receipt: Uint8Array): Said | null {
+  #saidFor(receipt: Uint8Array): ShownOffsets | null {
     const readings = receipt.length === 0 ? null : readingsBehind(receipt);
     return readings === null ? null : (this.#saidIn.get(hexOf(readings)) ?? null);
   }

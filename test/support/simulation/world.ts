@@ -6,45 +6,38 @@
 import { checkpointPolicy, logOrigin } from '../../../src/verify/log/checkpoint-policy.js';
 import { profiles } from '../../../src/clock/core/profile.js';
 import { RETRY_MAX } from '../../../src/node/proposing/proposals.js';
-import type { CommandResult } from '../../../src/node/proposing/proposals.js';
 import { RECOVERY_TIMEOUT, SIGN_TIMEOUT } from '../../../src/node/signing/supervised-signer.js';
 import { durNs } from '../../../src/time/types.js';
 import { initialMembership } from '../../../src/node/membership/initial.js';
 import type { Genesis } from '../../../src/verify/genesis.js';
 import { WAN_TIMING } from '../../../src/raft/timing.js';
 import { nodeId } from '../../../src/raft/types.js';
-import type { SessionPeer, SignedCommandSubmission } from '../../../src/node/node-api.js';
-import { equalBytes } from '../../../src/base/bytes.js';
-import type { OutcomeMessage, SessionResponse } from '../../../src/wire/messages.js';
 import { EXCHANGE_TIMEOUT, Host, Reference } from './environment/clock.js';
 import type { WorldDescription } from './description.js';
 import { describeSeed, WIDE_PACE } from './description.js';
 import { EvidenceCheck } from './checks/evidence.js';
 import { Faults } from './faults.js';
-import { CLUSTER, clientKey, makeGenesis, memberNamed, registrationOf } from './genesis.js';
+import { CLUSTER, makeGenesis, memberNamed } from './genesis.js';
 import { Invariants, Violation } from './checks/invariants.js';
 import { SimulatedNetwork } from './environment/network.js';
 import { PeerDatagrams } from './environment/peer-datagrams.js';
 import { Prng } from './prng.js';
 import { RecoveryWorld } from './recovery/world.js';
 import { Scheduler } from './scheduler.js';
-import { simulatedSign } from './environment/signatures.js';
 import type { NodeMutation } from './simulated-node.js';
 import { SimulatedNode } from './simulated-node.js';
-import type { Said } from './tsa.js';
-import { PATIENCE, RETRY, SimulatedTsa } from './tsa.js';
+import { ANSWER_TIMEOUT, RETRY } from './tsa.js';
 import { Clerk, demandErasures, wrongBodies } from './clerk.js';
 import { Operator } from './operator.js';
 import { Quorums } from './checks/quorums.js';
 import { MS, S } from './units.js';
 import { demand } from './violation.js';
-import { SimulatedWriter } from './writer.js';
+import { Clients } from './clients.js';
+import { Convergence } from './checks/convergence.js';
 import { CUT_OFF_MS } from './token-audits/description.js';
 import { TokenInvariants } from './token-audits/invariants.js';
 import { SimulatedTokenTsa } from './token-audits/tsa.js';
 
-const TSA_NAMES = ['honest', 'wrong', 'moody'] as const;
-const LIMIT = 500_000_000n;
 /** A healed cluster has a leader within three of the longest election timeouts. */
 const LEADER_WITHIN = 1800 * MS;
 /**
@@ -55,7 +48,7 @@ const LEADER_WITHIN = 1800 * MS;
  */
 const SERVICE_WITHIN =
   LEADER_WITHIN +
-  PATIENCE +
+  ANSWER_TIMEOUT +
   Number(RETRY_MAX) +
   RETRY +
   EXCHANGE_TIMEOUT +
@@ -116,9 +109,9 @@ export class World {
   readonly #reference = new Reference(this.#scheduler);
   readonly #genesis: Genesis;
   readonly #nodes: SimulatedNode[] = [];
-  readonly #tsas: SimulatedTsa[] = [];
+  readonly #clients: Clients;
   readonly #offsets: readonly bigint[];
-  readonly #writers: SimulatedWriter[] = [];
+  readonly #convergence: Convergence;
   readonly #invariants: Invariants;
   readonly #evidence: EvidenceCheck;
   readonly #faults: Faults;
@@ -126,8 +119,6 @@ export class World {
   readonly #operator: Operator;
   readonly #clerk: Clerk;
   readonly #byToken: { readonly tsa: SimulatedTokenTsa; readonly invariants: TokenInvariants } | null = null;
-  #certificates = 0;
-  #reads = 0;
 
   constructor(description: WorldDescription, setup: WorldSetup = {}) {
     this.description = description;
@@ -179,7 +170,19 @@ export class World {
           : !this.#operator.takesOut && this.#quorums.bears(victim),
       lost: (victim) => this.#operator.lost(victim),
     });
-    this.#makeClients();
+    const shared = { description, nodes: this.#nodes, invariants: this.#invariants };
+    this.#clients = new Clients(
+      {
+        ...shared,
+        scheduler: this.#scheduler,
+        prng: this.#prng,
+        genesis: this.#genesis,
+        reference: this.#reference,
+        evidence: this.#evidence,
+        trace: (who, what) => this.#trace(who, what),
+      },
+      this.#offsets,
+    );
     this.#clerk = new Clerk(this.#scheduler, new Prng(description.seed ^ 0xc1e4), this.#nodes);
     this.#operator = new Operator(
       {
@@ -193,6 +196,13 @@ export class World {
       },
       description.orders,
     );
+    this.#convergence = new Convergence({
+      ...shared,
+      writers: this.#clients.writers,
+      quorums: this.#quorums,
+      operator: this.#operator,
+      leader: () => this.#leader(),
+    });
   }
 
   run(): WorldResult {
@@ -213,8 +223,8 @@ export class World {
       commits: this.#invariants.commits,
       leaderTerms: this.#invariants.leaderTerms,
       leaderChanges: this.#invariants.leaderChanges,
-      leads: this.#isLed(),
-      certificates: this.#certificates,
+      leads: this.#convergence.isLed(),
+      certificates: this.#clients.certificates,
       checks: this.#invariants.checks,
       simulatedSeconds: this.#scheduler.now / S,
       faults: this.#faults.counts(),
@@ -234,7 +244,7 @@ export class World {
     const seen = {
       snapshot: installs,
       repair: repairs,
-      read: this.#reads,
+      read: this.#clients.reads,
       byPeers: peers,
       bySample: reference,
     };
@@ -249,7 +259,7 @@ export class World {
   #demandSigners(): void {
     if (this.description.hsms === undefined) return;
     const unavailable = (): readonly SimulatedNode[] =>
-      this.#healthy.filter((node) => node.ready && node.core?.signer.refusal() != null);
+      this.#convergence.healthy.filter((node) => node.ready && node.core?.signer.refusal() != null);
     this.#runUntil(this.#scheduler.now + Number(SIGN_TIMEOUT) + 200 * MS);
     this.#runWhile(() => unavailable().length > 0, this.#scheduler.now + Number(RECOVERY_TIMEOUT) + S);
     demand(unavailable().length === 0, 'SignerReturns', () => `${unavailable()[0]?.id} still cannot sign`);
@@ -258,11 +268,11 @@ export class World {
   #live(): void {
     const { faultMs, faults, readEveryMs } = this.description;
     for (const node of this.#nodes) node.boot();
-    this.#register();
-    for (const tsa of this.#tsas) tsa.start();
-    for (const writer of this.#writers) writer.start();
+    this.#clients.register(this.#byToken?.tsa.registration() ?? []);
+    for (const tsa of this.#clients.tsas) tsa.start();
+    for (const writer of this.#clients.writers) writer.start();
     if (this.description.clerk === true) this.#clerk.start();
-    if (readEveryMs > 0) this.#readEvery(readEveryMs * MS);
+    if (readEveryMs > 0) this.#clients.readEvery(readEveryMs * MS);
     this.#faults.plan(faults);
     this.#planTsaFaults();
     const pace = this.description.wide ? WIDE_PACE : 1;
@@ -276,48 +286,51 @@ export class World {
     this.#demandSigners();
     if (this.#invariants.leaderChanges === 0) this.#deposeTheOnlyLeader(pace);
     const healAt = this.#scheduler.now;
-    const before = this.#tsas[0]?.certificates ?? 0;
+    const before = this.#clients.tsas[0]?.certificates ?? 0;
     // Most worlds are well again long before they must be.
-    this.#runWhile(() => !this.#isLed() || !this.#isServed(before), healAt + pace * LEADER_WITHIN);
+    this.#runWhile(
+      () => !this.#convergence.isLed() || !this.#isServed(before),
+      healAt + pace * LEADER_WITHIN,
+    );
     // A clock that a fault led astray finds that out at its first sample after healing, and may be quarantined only then.
     this.#operatorsLook();
     // Whose clock was quarantined may lead only from here on.
-    this.#runWhile(() => !this.#isLed(), this.#scheduler.now + pace * LEADER_WITHIN);
-    this.#demandLeader();
+    this.#runWhile(() => !this.#convergence.isLed(), this.#scheduler.now + pace * LEADER_WITHIN);
+    this.#convergence.demandLeader();
     const serviceWithin = SERVICE_WITHIN + (this.description.trims ? SNAPSHOT_WITHIN : 0);
     this.#runWhile(() => !this.#isServed(before), healAt + pace * serviceWithin);
     this.#demandService(before);
     if (this.description.tokenTsa?.isAwaited === true) this.#awaitTokenCertificate(pace);
-    this.#runWhile(() => !this.#isLevel(), healAt + pace * CONVERGES_WITHIN);
-    const term = this.#demandLeader();
-    const priority = this.#leaderPriority();
+    this.#runWhile(() => !this.#convergence.isLevel(), healAt + pace * CONVERGES_WITHIN);
+    const term = this.#convergence.demandLeader();
+    const priority = this.#convergence.leaderPriority();
     this.#runUntil(this.#scheduler.now + pace * STEADY);
     this.#runWhile(() => this.#invariants.commits < COMMITS, this.#scheduler.now + pace * S);
-    for (const writer of this.#writers) writer.stop();
-    for (const tsa of this.#tsas) tsa.stop();
+    for (const writer of this.#clients.writers) writer.stop();
+    for (const tsa of this.#clients.tsas) tsa.stop();
     this.#byToken?.tsa.stop();
     this.#runUntil(this.#scheduler.now + pace * REST);
     // Damage may have gone with the front of a log meanwhile: its node counts again, and may still be fetching records.
-    this.#runWhile(() => !this.#isLevel(), this.#scheduler.now + pace * CONVERGES_WITHIN);
+    this.#runWhile(() => !this.#convergence.isLevel(), this.#scheduler.now + pace * CONVERGES_WITHIN);
     // A world that lasts long enough sees the leader hand over to the preferred site.
-    const handOvers = this.#leaderPriority() > priority ? 1 : 0;
+    const handOvers = this.#convergence.leaderPriority() > priority ? 1 : 0;
     demand(
       this.#invariants.highestTerm === term + handOvers,
       'StableLeader',
       () => `term ${term} ended without a reason`,
     );
-    this.#runWhile(() => !this.#isEqual(), this.#scheduler.now + pace * S);
-    this.#demandMembers();
-    this.#demandEquality();
-    this.#demandDurability();
-    const isErased = (): boolean => this.#healthy.every((node) => wrongBodies(node).length === 0);
+    this.#runWhile(() => !this.#convergence.isEqual(), this.#scheduler.now + pace * S);
+    this.#convergence.demandMembers();
+    this.#convergence.demandEquality();
+    this.#convergence.demandDurability();
+    const isErased = (): boolean => this.#convergence.healthy.every((node) => wrongBodies(node).length === 0);
     this.#runWhile(() => !isErased(), this.#scheduler.now + pace * CONVERGES_WITHIN);
-    demandErasures(this.#healthy);
+    demandErasures(this.#convergence.healthy);
   }
 
   /** In one world of twelve there was no change of leader while the faults lasted: force one. */
   #deposeTheOnlyLeader(pace: number): void {
-    this.#runWhile(() => !this.#isLed(), this.#scheduler.now + pace * LEADER_WITHIN);
+    this.#runWhile(() => !this.#convergence.isLed(), this.#scheduler.now + pace * LEADER_WITHIN);
     const leader = this.#leader();
     if (leader === undefined) return;
     this.#faults.depose(leader, (pace * LEADER_WITHIN) / MS);
@@ -396,60 +409,6 @@ export class World {
     return best;
   }
 
-  // --- clients
-
-  /** Linearizable reads, wherever they are asked. */
-  #readEvery(every: number): void {
-    this.#scheduler.after(Math.floor(every * (0.5 + this.#prng.float())), () => {
-      const node = this.#prng.pick(this.#nodes);
-      const { life, raft, id } = node;
-      const floor = this.#invariants.commits;
-      if (raft !== null && node.isServing) {
-        raft.readIndex((result) => {
-          if (!life.alive || result.status !== 'ready') return;
-          this.#reads += 1;
-          this.#invariants.read(id, floor, result.index, raft.status().appliedIndex);
-        });
-      }
-      this.#readEvery(every);
-    });
-  }
-
-  /** The administrator registers the TSAs with whichever node answers, one after the other. */
-  #register(): void {
-    for (const name of TSA_NAMES.slice(0, this.description.tsas))
-      this.#submit([registrationOf(name).command], 500 * MS);
-    this.#submit(this.#byToken?.tsa.registration() ?? [], 500 * MS);
-  }
-
-  /** Submits each order until it is answered, and then the next one. */
-  #submit([order, ...later]: readonly SignedCommandSubmission[], delay: number): void {
-    if (order === undefined) return;
-    let at: number | null = null;
-    const attempt = (): void => {
-      at = at === null ? this.#prng.between(0, this.#nodes.length - 1) : (at + 1) % this.#nodes.length;
-      const node = this.#nodes[at];
-      const again = (): void => void this.#scheduler.after(200 * MS, attempt);
-      if (node?.core == null || !node.isServing) {
-        again();
-        return;
-      }
-      let answered = false;
-      node.core.submitSigned(order, (result) => {
-        answered = true;
-        // A node that is no member any more has nothing to say.
-        const inVain = result.status === 'refused' && result.reason === 'NODE_UNKNOWN';
-        if (result.status === 'unknown' || inVain) again();
-        else if (later.length > 0) this.#submit(later, 0);
-      });
-      // The node may die with the answer.
-      this.#scheduler.after(S, () => {
-        if (!answered) again();
-      });
-    };
-    this.#scheduler.after(delay, attempt);
-  }
-
   #planTsaFaults(): void {
     const { faultMs, tokenTsa } = this.description;
     const tsa = this.#byToken?.tsa;
@@ -484,98 +443,6 @@ export class World {
     );
   }
 
-  #makeClients(): void {
-    const { tsas, writers, writeEveryMs, recordsAtOnce, auditEveryMs, lies } = this.description;
-    TSA_NAMES.slice(0, tsas).forEach((name, i) => {
-      const tsa: SimulatedTsa = new SimulatedTsa(
-        this.#scheduler,
-        this.#prng.fork(),
-        {
-          nodes: this.#nodes.length,
-          dial: (node, send, ended) => this.#dial(name, node, send, ended),
-          reference: () => this.#reference.now(),
-          allowance: (node) => this.#nodes[node]?.clock?.allowance() ?? 0n,
-        },
-        { outcome: (outcome, said) => this.#outcome(name, outcome, said) },
-        {
-          name,
-          cluster: this.#genesis.clusterId,
-          lies: name === 'moody' ? lies : 0,
-          interval: auditEveryMs * MS * (i === 0 ? 1 : 2),
-          sign: (message) => simulatedSign(clientKey(name), message),
-        },
-        this.#offsets[i] ?? 0n,
-      );
-      this.#tsas.push(tsa);
-    });
-    for (let name = 1; name <= writers; name += 1) {
-      const door = {
-        nodes: this.#nodes.length,
-        append: (node: number, records: readonly Uint8Array[], done: (result: CommandResult) => void) =>
-          this.#append(node, records, done),
-      };
-      this.#writers.push(
-        new SimulatedWriter(this.#scheduler, this.#prng.fork(), door, name, {
-          every: writeEveryMs * writers * MS,
-          recordsAtOnce,
-        }),
-      );
-    }
-  }
-
-  #append(index: number, records: readonly Uint8Array[], done: (result: CommandResult) => void): boolean {
-    const node = this.#nodes[index];
-    if (node?.core == null || !node.isServing) return false;
-    const { life } = node;
-    node.core.nodeCommands.labAppend(records, (result) => {
-      if (life.alive) done(result);
-    });
-    return true;
-  }
-
-  #outcome(name: string, outcome: OutcomeMessage, said: Said | null): void {
-    this.#trace(name, `is told ${outcome.sequence} ${outcome.verdict} ${outcome.reason}`);
-    this.#invariants.outcome(name, outcome, said, LIMIT);
-    if (outcome.receipt.length === 0) return;
-    this.#certificates += 1;
-    this.#evidence.released(outcome, registrationOf(name).device);
-    demand(
-      said !== null,
-      'CertificateMatches',
-      () => `${name} never signed what outcome ${outcome.sequence} rests on`,
-    );
-  }
-
-  #dial(
-    name: string,
-    index: number,
-    send: (message: SessionResponse) => boolean,
-    ended: () => void,
-  ): SessionPeer | null {
-    const node = this.#nodes[index];
-    if (node?.core == null || !node.isServing) return null;
-    const { life, core } = node;
-    const peer = core.openSession(
-      {
-        identity: `taa://${this.#genesis.clusterId}/client/${name}`,
-        spki: clientKey(name),
-        address: 'simulated',
-      },
-      (message) => life.alive && send(message),
-      () => {
-        if (life.alive) ended();
-      },
-    );
-    // The client notices a dead node by the end of its connection.
-    life.atDeath.push(() => this.#scheduler.after(10 * MS, ended));
-    return {
-      receive: (message) => this.#scheduler.inLife(life, 0, () => peer.receive(message)),
-      closed: () => this.#scheduler.inLife(life, 0, () => peer.closed()),
-    };
-  }
-
-  // --- the healed phase
-
   #heal(): void {
     this.#trace('world', 'heals');
     this.#faults.heal();
@@ -583,7 +450,7 @@ export class World {
     this.#clerk.rest();
     // Operators look at the clocks that wait for them, and at the TSA whose time the reference has left.
     this.#operatorsLook();
-    const honest = this.#tsas[0];
+    const honest = this.#clients.tsas[0];
     if (honest !== undefined) honest.offset = (this.#offsets[0] ?? 0n) + this.#reference.stepped;
   }
 
@@ -591,156 +458,17 @@ export class World {
     for (const node of this.#nodes) node.clock?.release();
   }
 
-  /** The members that can take part. */
-  get #healthy(): readonly SimulatedNode[] {
-    const members = this.#leader()?.core?.authority.membership().current.members;
-    const isMember = ({ id, isGone }: SimulatedNode): boolean =>
-      !isGone && (members === undefined || members.some((member) => member.id === id));
-    return this.#nodes.filter((node) => node.isCalled && !node.isLost && isMember(node));
-  }
-
-  /** A quorum follows one leader. */
-  #isLed(): boolean {
-    const leader = this.#leader();
-    return (
-      leader !== undefined && this.#quorums.isMajority((node) => node.raft?.status().leader === leader.id)
-    );
-  }
-
-  /** @returns the leader's term */
-  #demandLeader(): number {
-    const leader = this.#leader();
-    demand(leader !== undefined && this.#isLed(), 'LeaderAfterHealing', () => {
-      const followers = this.#nodes.filter((node) => node.raft?.status().leader === leader?.id);
-      return `${String(leader?.id)} is followed by ${followers.map(({ id }) => id).join(', ')}`;
-    });
-    return leader?.term ?? 0;
-  }
-
-  #leaderPriority(): number {
-    const leader = this.#leader();
-    const voters = leader?.raft?.membership().membership.voters ?? [];
-    return voters.find(({ id }) => id === leader?.id)?.priority ?? 0;
-  }
-
-  /** Everyone has caught up, and what was ordered is in force. */
-  #isLevel(): boolean {
-    if (this.description.orders.length > 0 && !this.#operator.isSettled) return false;
-    const { commits } = this.#invariants;
-    const leader = this.#leader();
-    return (
-      this.#isLed() &&
-      this.#healthy.every(
-        ({ raft, core, suspect, isStopping }) =>
-          raft !== null &&
-          suspect === null &&
-          // It hands its leadership over.
-          !isStopping &&
-          raft.status().leader === leader?.id &&
-          raft.status().appliedIndex + 20 >= commits &&
-          core?.catchUp.ledgerComplete === true,
-      )
-    );
-  }
-
-  /** All logs end alike: nothing is under way. */
-  #isEqual(): boolean {
-    const { commits } = this.#invariants;
-    return this.#healthy.every(
-      ({ disk, raft }) => disk.durableEntries.length === commits && raft?.status().appliedIndex === commits,
-    );
-  }
-
-  /** JointIsLeft, OrdersComeIntoForce, WipedIsRefused. */
-  #demandMembers(): void {
-    const raft = this.#leader()?.raft;
-    if (raft == null || this.description.spares === 0) return;
-    const { membership, committed } = raft.membership();
-    demand(
-      committed &&
-        membership.outgoing === null &&
-        membership.learners.every(({ kind }) => kind === 'standby'),
-      'JointIsLeft',
-      () => `a change of the members is unfinished`,
-    );
-    demand(this.#operator.isSettled, 'OrdersComeIntoForce', () => 'an order has had no consequence');
-    const members = this.#leader()?.core?.authority.membership().current.members ?? [];
-    // Who was replaced meanwhile is told something else, and takes its leave.
-    for (const node of this.#nodes.filter(({ id }) => members.some((member) => member.id === id))) {
-      demand(!node.isWiped || !node.life.alive, 'WipedIsRefused', () => `${node.id} runs on an emptied disk`);
-    }
-  }
-
   #isServed(before: number): boolean {
-    const [honest] = this.#tsas;
+    const [honest] = this.#clients.tsas;
     return honest === undefined || honest.certificates > before;
   }
 
   /** Liveness: a healed cluster certifies the honest TSA again, and the wrong one never. */
   #demandService(before: number): void {
-    const wrong = this.#tsas[1];
+    const wrong = this.#clients.tsas[1];
     demand(this.#isServed(before), 'ServiceAfterHealing', () => 'the honest TSA got no certificate');
     demand(wrong === undefined || wrong.certificates === 0, 'WrongClockCertified', () => 'the wrong TSA');
   }
-
-  /** All nodes have the same log, have applied it, and hold the same tree and state. */
-  #demandEquality(): void {
-    const [first, ...others] = this.#healthy.flatMap(({ id, core, disk }) =>
-      core === null ? [] : [{ id, core, disk }],
-    );
-    demand(
-      first !== undefined && others.length === this.#healthy.length - 1,
-      'EveryoneReturns',
-      () => `${others.length + 1} of ${this.#healthy.length} nodes run`,
-    );
-    if (first === undefined) return;
-    for (const { id, disk } of [first, ...others])
-      demand(disk.isLedgerWhole, 'LedgerIsWhole', () => `the ledger of ${id} lacks records`);
-    const applied = first.core.raft.status().appliedIndex;
-    demand(applied === this.#invariants.commits, 'EqualAtTheEnd', () => `${first.id} applied ${applied}`);
-    const head = first.core.ledger.head();
-    const state = first.core.authority.snapshot();
-    for (const { id, core, disk } of others) {
-      const their = core.ledger.head();
-      const status = core.raft.status();
-      demand(
-        status.appliedIndex === applied && disk.durableEntries.length === first.disk.durableEntries.length,
-        'EqualAtTheEnd',
-        () => `${id} applied ${status.appliedIndex} of ${disk.durableEntries.length}, ${first.id} ${applied}`,
-      );
-      demand(
-        their.size === head.size && equalBytes(their.root, head.root),
-        'EqualAtTheEnd',
-        () => `${id} has another tree than ${first.id} at ${their.size} and ${head.size}`,
-      );
-      demand(
-        equalBytes(core.authority.snapshot(), state),
-        'EqualAtTheEnd',
-        () => `${id} and ${first.id} hold different states`,
-      );
-    }
-  }
-
-  /** What was acknowledged is in the log where the answer said. */
-  #demandDurability(): void {
-    for (const writer of this.#writers) {
-      for (const { record, raftIndex } of writer.acknowledged) {
-        const payload = this.#invariants.committedPayload(raftIndex);
-        demand(
-          payload !== undefined && contains(payload, record),
-          'AcknowledgedIsDurable',
-          () => `the record acknowledged at ${raftIndex} is not there`,
-        );
-      }
-    }
-  }
-}
-
-function contains(payload: Uint8Array, record: Uint8Array): boolean {
-  for (let at = 0; at + record.length <= payload.length; at += 1) {
-    if (equalBytes(payload.subarray(at, at + record.length), record)) return true;
-  }
-  return false;
 }
 
 export function runWorld(description: WorldDescription, setup: WorldSetup = {}): WorldResult {

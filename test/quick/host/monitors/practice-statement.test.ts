@@ -15,7 +15,7 @@ import { said, terms, written } from '../../../support/practice/samples.js';
 
 const PAGE = '<p>the policy</p>';
 
-async function watching(t: ExecutionContext, patience: number) {
+async function watching(t: ExecutionContext, timeout: number) {
   const web = { answer: (response: ServerResponse): unknown => response.end(PAGE) };
   const server = createServer((_request, response) => web.answer(response)).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -39,7 +39,7 @@ async function watching(t: ExecutionContext, patience: number) {
       logger: { notify: ({ severity, code }) => void told.push(`${severity} ${code}`) },
       changed: () => undefined,
     },
-    { checkInterval: 5, fetchInterval: 5, retryInterval: 5, alarmAfter: patience },
+    { checkInterval: 5, fetchInterval: 5, retryInterval: 5, alarmAfter: timeout },
   );
   t.teardown(() => {
     watch.close();

@@ -45,7 +45,7 @@ const entry = (payload: Uint8Array): { index: LogIndex; payload: Uint8Array } =>
   payload,
 });
 
-test('behind a stuck disk everything waited in memory until its patience ended', (t) => {
+test('behind a stuck disk everything waited in memory until its timeout ended', (t) => {
   const bench = new Bench();
   const told: CommandResult['status'][] = [];
   const payload = new Uint8Array(MAX_WAITING_BYTES / 4);
@@ -61,7 +61,7 @@ test('behind a stuck disk everything waited in memory until its patience ended',
   t.is(bench.asked.length, 5, 'there is room again');
 });
 
-test('patience ends when it was said to, though consensus does not know yet', (t) => {
+test('timeout ends when it was said to, though consensus does not know yet', (t) => {
   const bench = new Bench();
   bench.submit();
   bench.run(10 * S);
@@ -71,7 +71,7 @@ test('patience ends when it was said to, though consensus does not know yet', (t
   t.is(bench.asked.length, 1, 'nothing is proposed for somebody who no longer waits');
 });
 
-test('what was refused is proposed again, ever more rarely, until its patience ends', (t) => {
+test('what was refused is proposed again, ever more rarely, until its timeout ends', (t) => {
   const bench = new Bench();
   const at: number[] = [];
   bench.submit();
@@ -142,5 +142,5 @@ test('a stolen leader answered for a command that it kept back, with one of its 
   bench.proposals.applied(refused, entry(seal(3)));
   t.deepEqual(told, []);
   bench.proposals.applied({ kind: 'accepted', nonce, leaf: 7 }, entry(seal(1)));
-  t.deepEqual(told, ['accepted'], 'an earlier attempt, which took longer than its patience');
+  t.deepEqual(told, ['accepted'], 'an earlier attempt, which took longer than its timeout');
 });

@@ -140,7 +140,7 @@ test('what a node far behind has sealed is too old when it is committed: it seal
   t.deepEqual(alone.told, ['1 accepted']);
 });
 
-test('each has an end of its patience, and before version 6 an entry of its own', (t) => {
+test('each has a timeout of its own, and before version 6 an entry of its own', (t) => {
   const desk = new Desk();
   desk.version = 5;
   desk.say(1, 2);
