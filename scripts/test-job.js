@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
+import { getPriority, setPriority } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -9,6 +10,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 const root = join(import.meta.dirname, '..');
 const ava = join(root, 'node_modules', 'ava', 'entrypoints', 'cli.mjs');
 const runners = new Set();
+const BACKGROUND_NICE = 10;
 
 /** The log output (figures) of these files is printed for passing tests, too. */
 const figures = /\/(scene|laboratory)[^/]*$/;
@@ -74,7 +76,7 @@ function readResults(output, { name, files, showsLogs, report }) {
  * @param titles patterns as for ava's `--match`; none selects all tests
  * @param report called with 'passed', 'failed' or 'skipped', and the title of each test
  */
-export function runJob({ name, files, isConcurrent }, { titles, profile, showsLogs, report }) {
+export function runJob({ name, files, isConcurrent, isBackground }, { titles, profile, showsLogs, report }) {
   const begun = performance.now();
   const entry = writeEntry(files, profile);
   const options = [...(isConcurrent ? [] : ['--serial']), ...titles.map((title) => `--match=${title}`)];
@@ -84,6 +86,7 @@ export function runJob({ name, files, isConcurrent }, { titles, profile, showsLo
     env: { ...process.env, FORCE_COLOR: '0', TAA_TEST_ENTRY: entry },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
+  if (isBackground) setPriority(child.pid, Math.max(getPriority(), BACKGROUND_NICE));
   runners.add(child);
   const outcomes = [];
   readResults(child.stdout, {

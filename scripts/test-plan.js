@@ -59,6 +59,7 @@ const sharedProcesses = {
   'quick host': /^test\/quick\/(deploy|files|host|lab|pki)\//,
   'quick commands': /^test\/quick\/(console|operator|public|taactl)\//,
   'quick network': /^test\/quick\/(agent|ntp|rpc|sdk|wire)\//,
+  'slow shared cluster': /^test\/slow\/cluster\/shared\//,
   'slow simulation': /^test\/slow\/(raft|simulation)\//,
   'slow auditing': /^test\/slow\/(auditor|taactl|verify)\//,
   'slow storage': /^test\/slow\/(store|host\/backup)\//,
@@ -78,6 +79,7 @@ function processOf(file) {
  * Divides the files into jobs, the longest first. A job is one process:
  * - `isConcurrent`: its tests run at the same time unless they say `test.serial`. Otherwise none may delay the timers of another.
  * - `hasCluster`: it starts real nodes, which use processor time for as long as it runs.
+ * - `isBackground`: it only computes, so it starts first and takes the processor time that the others leave.
  * - `runsAlone`: it needs every processor. Beside other jobs, the load alone would cause the elections that it counts.
  */
 export function jobsFor(files) {
@@ -92,8 +94,9 @@ export function jobsFor(files) {
       files: own,
       seconds: own.reduce((sum, file) => sum + secondsOf(file), 0),
       isConcurrent: /^test\/(\w+\/cluster|slow\/agent)\//.test(name),
-      hasCluster: /^test\/\w+\/cluster\//.test(name),
+      hasCluster: /^test\/\w+\/cluster\//.test(own[0]),
+      isBackground: name === 'slow simulation',
       runsAlone: /\/(crowd|flood)\.test\.ts$/.test(name),
     }))
-    .sort((a, b) => b.seconds - a.seconds);
+    .sort((a, b) => b.isBackground - a.isBackground || b.seconds - a.seconds);
 }

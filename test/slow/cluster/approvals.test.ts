@@ -22,6 +22,7 @@ import { taactl } from '../../support/taactl/run.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
 import { fingerprintOf } from '../../../src/operator/answers.js';
+import { withShortTimers } from '../../support/cluster/short-timers.js';
 
 let directory: string;
 let cluster: LabCluster;
@@ -33,7 +34,11 @@ const hashIn = (shown: string): string => /--sha256 ([0-9a-f]{64})$/m.exec(shown
 
 test.before(async () => {
   directory = mkdtempSync(join(tmpdir(), 'approvals-'));
-  cluster = await LabCluster.start({ directory: file('cluster'), policy: LAB_POLICY });
+  cluster = await LabCluster.start({
+    directory: file('cluster'),
+    policy: LAB_POLICY,
+    process: withShortTimers(),
+  });
 });
 
 test.after.always(async () => {

@@ -14,6 +14,8 @@ import { commandLine } from '../../support/cluster/command-line.js';
 import { newNode } from '../../support/cluster/new-node.js';
 import { releasedProgram, RELEASES } from '../../support/cluster/released-program.js';
 import { until } from '../../support/cluster/until.js';
+import '../../support/pki/decryption-cache.js';
+import { withShortTimers } from '../../support/cluster/short-timers.js';
 
 async function taad(...args: string[]): Promise<string> {
   const program = join(import.meta.dirname, '../../../cmd/taad.js');
@@ -35,7 +37,12 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   const directory = directoryFor(t, 'taa-backups-');
   const at = (...names: string[]): string => join(directory, ...names);
   const store = { trimSeconds: 2, syncSeconds: 1 };
-  const cluster = await LabCluster.start({ directory, policy: LAB_POLICY, store });
+  const cluster = await LabCluster.start({
+    directory,
+    policy: LAB_POLICY,
+    store,
+    process: withShortTimers(),
+  });
   t.teardown(() => cluster.close());
   const ports = new Map(cluster.ports);
   const run = commandLine(cluster, { ports });

@@ -23,10 +23,11 @@ import { durNs, HOUR, NS_PER_S } from '../../../src/time/types.js';
 import { SmtpServer } from '../../support/host/delivery/smtp-server.js';
 import { readMail } from '../../support/host/read-mail.js';
 import { taactl } from '../../support/taactl/run.js';
-import { buildWithFewFiles } from '../../support/cluster/altered-build.js';
 import { newNode } from '../../support/cluster/new-node.js';
 import { Newcomer } from '../../support/cluster/remedies.js';
 import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
+import { withShortTimers } from '../../support/cluster/short-timers.js';
+import '../../support/pki/decryption-cache.js';
 
 type Table = ReturnType<typeof jsonOf>;
 
@@ -44,15 +45,13 @@ const directory = mkdtempSync(join(tmpdir(), 'compliance-'));
 const hasSecondVolume = existsSync('/dev/shm') && statSync('/dev/shm').dev !== statSync(directory).dev;
 const elsewhere = hasSecondVolume ? mkdtempSync('/dev/shm/compliance-') : directory;
 const file = (name: string): string => join(directory, name);
-/** The nodes make some thirty daily reports here. */
-const build = buildWithFewFiles();
-const program = { program: build.taad };
+const program = withShortTimers();
 let cluster: LabCluster;
 let tsa: TsaClient;
 let person: Newcomer;
 let mail: SmtpServer;
 
-/** The web server of the TAA. A node that came before the page would ask again only after a minute. */
+/** The web server of the TAA. It answers once the page is there. */
 const web = createServer((_request, response) => {
   const page = file('site/index.html');
   until('the page', () => existsSync(page) && !person.isPublishing).then(
@@ -88,7 +87,6 @@ test.after.always(async () => {
   await (cluster as LabCluster | undefined)?.close();
   await (mail as SmtpServer | undefined)?.close();
   web.close();
-  build.remove();
   for (const each of [directory, elsewhere]) rmSync(each, { recursive: true, force: true });
 });
 

@@ -12,13 +12,18 @@ import { filledIn } from '../../support/practice/samples.js';
 import { unhex } from '../../support/verify/random.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
+import { withShortTimers } from '../../support/cluster/short-timers.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'register-'));
 const file = (name: string): string => join(directory, name);
 let cluster: LabCluster;
 
 test.before(async () => {
-  cluster = await LabCluster.start({ directory: file('cluster'), policy: LAB_POLICY });
+  cluster = await LabCluster.start({
+    directory: file('cluster'),
+    policy: LAB_POLICY,
+    process: withShortTimers(),
+  });
 });
 
 test.after.always(async () => {

@@ -19,6 +19,7 @@ import { taactl, type Ran } from '../../support/taactl/run.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { releasedProgram } from '../../support/cluster/released-program.js';
 import { until } from '../../support/cluster/until.js';
+import { withShortTimers } from '../../support/cluster/short-timers.js';
 
 const HOUR = 3_600_000;
 /** The first month that ends late enough for all acts to lie ahead. */
@@ -79,7 +80,11 @@ act('the cluster is upgraded, and learns whom to tell', async (t) => {
   mailServer = new MailServer(mailDirectory, port);
   await mailServer.start();
   const smtp = { server: `127.0.0.1:${port}`, tls: 'none', sender: 'TAA <notices@taa.example>' };
-  cluster = await LabCluster.start({ ...stage(), notices: { smtp, issuer: 'Midori Time Audit' } });
+  cluster = await LabCluster.start({
+    ...stage(),
+    process: withShortTimers(),
+    notices: { smtp, issuer: 'Midori Time Audit' },
+  });
   await until(
     'every member knows version 6',
     async () => (await admin('node', 'raise-version', '6')).code === 0,

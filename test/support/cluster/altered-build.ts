@@ -61,18 +61,6 @@ export function alteredBuild(
 }
 
 /**
- * The unaltered program, in a package that lists only the few files of the joined node. Each daily report reads all listed files and
- * dependencies, which takes more than a second for the 9,000 of a checkout.
- */
-export function buildWithFewFiles(): AlteredBuild {
-  const build = alteredBuild([]);
-  const file = join(build.directory, 'package.json');
-  const manifest = JSON.parse(readFileSync(file, 'utf8')) as object;
-  writeFileSync(file, JSON.stringify({ ...manifest, files: ['dist/cmd/taad-joined'], dependencies: {} }));
-  return build;
-}
-
-/**
  * A process kills itself when it reaches the step of the pipeline that is named in the file TAA_TEST_KILL_FILE. The first one
  * renames the file, so that no other process dies.
  */

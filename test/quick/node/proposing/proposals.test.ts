@@ -61,7 +61,7 @@ test('behind a stuck disk everything waited in memory until its timeout ended', 
   t.is(bench.asked.length, 5, 'there is room again');
 });
 
-test('timeout ends when it was said to, though consensus does not know yet', (t) => {
+test('a proposal times out when it was said to, though consensus does not know yet', (t) => {
   const bench = new Bench();
   bench.submit();
   bench.run(10 * S);

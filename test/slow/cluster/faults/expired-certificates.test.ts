@@ -10,6 +10,7 @@ import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import { certificateFor, filesOf } from '../../../support/node/node-certificate.js';
 import { statusOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';
+import { withShortTimers } from '../../../support/cluster/short-timers.js';
 
 /** Longer than a dead connection between nodes is noticed. */
 const PAUSE_MS = 5_000;
@@ -31,7 +32,7 @@ function metricsOf(port: number): Promise<string> {
 test('one node paused for seconds never came back once certificates had ended, and the second pause cost the quorum', async (t) => {
   t.timeout(10 * 60_000);
   const directory = mkdtempSync(join(tmpdir(), 'taa-expired-'));
-  const cluster = await LabCluster.start({ directory, policy: LAB_POLICY });
+  const cluster = await LabCluster.start({ directory, policy: LAB_POLICY, process: withShortTimers() });
   t.teardown(async () => {
     await cluster.close();
     rmSync(directory, { recursive: true, force: true });

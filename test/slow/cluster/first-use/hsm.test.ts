@@ -32,6 +32,8 @@ import { childrenOf, hasSoftHsm, SOFTHSM_LIBRARY } from '../../../support/hsm/so
 import { hasOpenssl } from '../../../support/openssl.js';
 import { runInShell, runnableBlocks } from '../../../support/taactl/documents.js';
 import { taactl } from '../../../support/taactl/run.js';
+import { withShortTimers } from '../../../support/cluster/short-timers.js';
+import '../../../support/pki/decryption-cache.js';
 
 const scene = hasSoftHsm && hasOpenssl ? test.serial : test.serial.skip;
 const blocks = runnableBlocks('guides/hsm.md');
@@ -52,7 +54,7 @@ const certificates: VerifiedCertificate[] = [];
 const importedSecrets: Buffer[] = [];
 let reference: ReferenceServer | undefined;
 let tsa: TsaClient | undefined;
-/** For polling: each taactl command decrypts a key, which takes half a second. */
+/** For polling, which would be slow with taactl. */
 let connection: Connection | undefined;
 
 test.after.always(async () => {
@@ -80,7 +82,13 @@ function edit(file: string, change: (text: string) => string): () => void {
 
 function launch(name: string): TaadProcess {
   const files = { configuration: at('nodes', name, 'taad.yaml'), logFile: at(`${name}.log`) };
-  const node = new TaadProcess({ name, ...files, metricsPort: metricsPorts.get(name) ?? 0, environment });
+  const node = new TaadProcess({
+    name,
+    ...files,
+    metricsPort: metricsPorts.get(name) ?? 0,
+    environment,
+    ...withShortTimers(),
+  });
   nodes.set(name, node);
   return node;
 }

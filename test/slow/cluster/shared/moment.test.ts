@@ -1,30 +1,16 @@
 /** From a registered time-stamping unit to the answer for a court: a real cluster, a real token, OpenSSL as the TSA. */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync, writeFileSync } from 'node:fs';
 import test from 'ava';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import type { TsaClient } from '../../../src/sdk/index.js';
-import { commandLine } from '../../support/cluster/command-line.js';
+import type { TsaClient } from '../../../../src/sdk/index.js';
+import { commandLine } from '../../../support/cluster/command-line.js';
+import { cluster, newFolder } from '../../../support/cluster/shared-cluster.js';
+import { TIMEOUT_MS } from '../../../support/cluster/until.js';
 
-let directory: string;
-let cluster: LabCluster;
+const file = newFolder();
+const directory = file('.');
 let tsa: TsaClient;
-const file = (name: string): string => join(directory, name);
-
-test.before(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'taa-court-'));
-  cluster = await LabCluster.start({ directory: file('cluster'), policy: LAB_POLICY });
-});
-
-test.after.always(async () => {
-  await (tsa as TsaClient | undefined)?.close();
-  await (cluster as LabCluster | undefined)?.close();
-  rmSync(directory, { recursive: true, force: true });
-});
 
 const openssl = (...args: readonly string[]): void =>
   void execFileSync('openssl', args, { cwd: directory, stdio: 'pipe' });
@@ -51,7 +37,7 @@ function makeUnit(): void {
 
 /** Waits until the TSA may issue by an audit of this number or later. */
 async function passed(sequence: number): Promise<void> {
-  while ((await tsa.permitted(60_000)).sequence < sequence)
+  while ((await tsa.permitted(TIMEOUT_MS)).sequence < sequence)
     await new Promise((resolve) => setTimeout(resolve, 100));
 }
 
@@ -59,28 +45,29 @@ test.serial('a court gets one file and one answer', async (t) => {
   const admin = commandLine(cluster);
   makeUnit();
   const registeredAt = new Date().toISOString();
-  const holder = cluster.files.enrol('client', 'tsa-1');
+  const holder = cluster.files.enrol('client', 'court-1');
   const { certificate } = holder.files;
   // A lease that outlasts whatever else the machine does between two audits.
   const registered = await admin(
     ...['client', 'register', '--client-cert', certificate, '--subscriber', 's-1', '--lease', '10m'],
   );
   t.is(registered.code, 0, registered.err);
-  const added = await admin('client', 'add-unit', 'tsa-1', file('unit.pem'));
+  const added = await admin('client', 'add-unit', 'court-1', file('unit.pem'));
   t.is(added.code, 0, added.err);
-  t.regex((await admin('client', 'show', 'tsa-1')).out, /time-stamping unit +CN=Example Unit 7, until/);
+  t.regex((await admin('client', 'show', 'court-1')).out, /time-stamping unit +CN=Example Unit 7, until/);
   tsa = cluster.connectTsa(holder, { store: file('store') });
+  t.teardown(() => tsa.close());
   await passed(2);
   openssl(
     ...['ts', '-reply', '-config', 'tsa.cnf', '-queryfile', 'document.tsq'],
     ...['-signer', 'unit.pem', '-inkey', 'unit.key', '-out', 'document.tsr'],
   );
   const at = new Date().toISOString();
-  await passed((await tsa.permitted(60_000)).sequence + 3);
-  const got = await admin('cert', 'get', 'tsa-1', '--at', at, '--out', file('evidence'));
+  await passed((await tsa.permitted(TIMEOUT_MS)).sequence + 3);
+  const got = await admin('cert', 'get', 'court-1', '--at', at, '--out', file('evidence'));
   t.is(got.code, 0, got.out + got.err);
   const token = file('document.tsr');
-  const byToken = await admin('cert', 'get', 'tsa-1', '--token', token, '--out', file('by-token'));
+  const byToken = await admin('cert', 'get', 'court-1', '--token', token, '--out', file('by-token'));
   t.is(byToken.code, 0, byToken.out + byToken.err);
   t.regex(byToken.out, /^signer +Yes: the token was signed by CN=Example Unit 7, a registered/m);
   // Evidence about its own interval: it may begin before the permission that was in force when the token was made.
@@ -101,9 +88,9 @@ test.serial('a court gets one file and one answer', async (t) => {
     ],
   );
   t.is(stolen.code, 0, stolen.out + stolen.err);
-  const again = await admin('cert', 'get', 'tsa-1', '--token', token, '--out', file('again'));
+  const again = await admin('cert', 'get', 'court-1', '--token', token, '--out', file('again'));
   rmSync(file('again.doubts'));
-  t.is((await admin('cert', 'get', 'tsa-1', '--doubts-only', '--out', file('by-token'))).code, 0);
+  t.is((await admin('cert', 'get', 'court-1', '--doubts-only', '--out', file('by-token'))).code, 0);
   for (const ran of [
     again,
     await admin('cert', 'verify', file('again.bracket'), '--token', token),

@@ -1,32 +1,16 @@
 /** taactl for audited TSAs: their devices, keys and policy, registered and changed in a real cluster. */
 
 import { generateKeyPairSync } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { writeFileSync } from 'node:fs';
 import test from 'ava';
-import { LabCluster } from '../../../src/lab/lab-cluster.js';
-import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { sha256 } from '../../../src/base/crypto.js';
-import { isOneSentence, taactl, type Ran } from '../../support/taactl/run.js';
-import { commandLine } from '../../support/cluster/command-line.js';
+import { sha256 } from '../../../../src/base/crypto.js';
+import { isOneSentence, taactl, type Ran } from '../../../support/taactl/run.js';
+import { commandLine } from '../../../support/cluster/command-line.js';
+import { cluster, newFolder } from '../../../support/cluster/shared-cluster.js';
 
-let directory: string;
-let cluster: LabCluster;
-let asAdmin: ReturnType<typeof commandLine>;
+const file = newFolder();
+const asAdmin = (...args: string[]): Promise<Ran> => commandLine(cluster)(...args);
 let device: string;
-const file = (name: string): string => join(directory, name);
-
-test.before(async () => {
-  directory = mkdtempSync(join(tmpdir(), 'taactl-devices-'));
-  cluster = await LabCluster.start({ directory: file('cluster'), policy: LAB_POLICY });
-  asAdmin = commandLine(cluster);
-});
-
-test.after.always(async () => {
-  await (cluster as LabCluster | undefined)?.close();
-  rmSync(directory, { recursive: true, force: true });
-});
 
 test.serial('a device is registered, listed, shown, stopped and released', async (t) => {
   const holder = cluster.files.enrol('client', 'tsa-1');
@@ -93,7 +77,17 @@ test.serial(
     writeFileSync(file('next.pub'), publicKey.export({ type: 'spki', format: 'pem' }));
     const issue = (name: string): Promise<Ran> =>
       taactl([
-        ...['ca', 'issue', '--authority', file('cluster'), '--lab', '--role', 'client', '--name', name],
+        ...[
+          'ca',
+          'issue',
+          '--authority',
+          cluster.files.plan.directory,
+          '--lab',
+          '--role',
+          'client',
+          '--name',
+          name,
+        ],
         ...[
           '--cluster',
           cluster.files.plan.clusterId,

@@ -1,0 +1,47 @@
+/**
+ * A node whose background jobs look and retry within a second or two, where a real one waits for up to a minute. Tests of what those
+ * jobs do would otherwise spend most of their time waiting. Consensus, clocks and audits keep their real timing.
+ */
+
+import { existsSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { alteredBuild, type Alteration } from './altered-build.js';
+
+const shorten = (file: string, name: string, real: string, ms: number): Alteration => ({
+  file: `src/host/${file}.js`,
+  find: `${name} ${real}`,
+  replace: `${name} ${ms}`,
+});
+
+const shortTimers = [
+  shorten('keys/credentials-renewal', 'POLL_MS =', '5_000', 1_000),
+  shorten('keys/issuing-keys', 'POLL_MS =', '5_000', 1_000),
+  shorten('monitors/practice-statement', 'checkInterval:', '5_000', 1_000),
+  shorten('monitors/practice-statement', 'retryInterval:', '60_000', 2_000),
+  shorten('reporting/daily-job', 'RETRY_MS =', '60_000', 2_000),
+  shorten('reporting/monthly-reports', 'POLL_MS =', '5_000', 1_000),
+  shorten('reporting/monthly-reports', 'SOON_MS =', '15_000', 2_000),
+];
+
+/** For `process` of a cluster. The tests of one run share the build. */
+export function withShortTimers(): { readonly program: string } {
+  const directory = join(tmpdir(), `taa-short-timers-${statSync('dist/.built').mtimeMs}`);
+  if (!existsSync(directory)) buildInto(directory);
+  return { program: join(directory, 'dist', 'cmd', 'taad.js') };
+}
+
+function buildInto(directory: string): void {
+  const build = alteredBuild(shortTimers);
+  // Each daily report reads all listed files and dependencies, which takes more than a second for the 9,000 of a checkout.
+  const file = join(build.directory, 'package.json');
+  const manifest = JSON.parse(readFileSync(file, 'utf8')) as object;
+  writeFileSync(file, JSON.stringify({ ...manifest, files: ['dist/cmd/taad-joined'], dependencies: {} }));
+  try {
+    renameSync(build.directory, directory);
+  } catch (error) {
+    build.remove();
+    // Another test may have been faster.
+    if (!existsSync(directory)) throw error;
+  }
+}

@@ -1,0 +1,38 @@
+/**
+ * Importing this makes the process, and the Node programs that it starts, remember the keys that they have decrypted. Each decryption takes
+ * 600,000 iterations of PBKDF2, and a story about something else may open the same keys a hundred times. The first one is real. The
+ * cache holds the key under the same passphrase with few iterations, so a wrong passphrase or a changed file finds nothing there.
+ */
+
+import crypto, { type KeyObject } from 'node:crypto';
+import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+function newCache(): string {
+  const made = mkdtempSync(join(tmpdir(), 'taa-decryptions-'));
+  process.once('exit', () => rmSync(made, { recursive: true, force: true }));
+  process.env['NODE_OPTIONS'] = `${process.env['NODE_OPTIONS'] ?? ''} --import=${import.meta.url}`;
+  return made;
+}
+
+const cache = (process.env['TAA_TEST_DECRYPTIONS'] ??= newCache());
+const { createPrivateKey } = crypto;
+
+crypto.createPrivateKey = (input): KeyObject => {
+  if (typeof input !== 'object' || !('passphrase' in input) || input.passphrase === undefined)
+    return createPrivateKey(input);
+  const { key, passphrase } = input;
+  const file = join(cache, crypto.createHmac('sha256', passphrase).update(key).digest('hex'));
+  if (existsSync(file)) return createPrivateKey({ key: readFileSync(file), passphrase });
+  const opened = createPrivateKey(input);
+  const temporary = `${file}.${crypto.randomUUID()}`;
+  writeFileSync(
+    temporary,
+    opened.export({ type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc', passphrase }),
+  );
+  renameSync(temporary, file);
+  return opened;
+};
+syncBuiltinESMExports();
