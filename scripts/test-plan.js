@@ -60,6 +60,9 @@ const sharedProcesses = {
   'quick commands': /^test\/quick\/(console|operator|public|taactl)\//,
   'quick network': /^test\/quick\/(agent|ntp|rpc|sdk|wire)\//,
   'slow shared cluster': /^test\/slow\/cluster\/shared\//,
+  'slow cluster faults': /^test\/slow\/cluster\/(commands|faults)\//,
+  'slow cluster members': /^test\/slow\/cluster\/(members|releases)\//,
+  'slow cluster first use': /^test\/slow\/cluster\/first-use\//,
   'slow simulation': /^test\/slow\/(raft|simulation)\//,
   'slow auditing': /^test\/slow\/(auditor|taactl|verify)\//,
   'slow storage': /^test\/slow\/(store|host\/backup)\//,
@@ -71,6 +74,8 @@ const sharedProcesses = {
 function processOf(file) {
   // Process handlers and these hooks would affect all tests in the process.
   if (/\bprocess\.on\(|\btest\.(serial\.)?(before|afterEach)/.test(textOf(file))) return file;
+  // A cluster that a hook closes would go on running beside the later files.
+  if (/^test\/slow\/cluster\/(?!shared)/.test(file) && mentions(file, /[tT]est\.after/)) return file;
   const shared = Object.keys(sharedProcesses).find((name) => sharedProcesses[name].test(file));
   return shared ?? /^test\/quick\/(?!cluster\/)[^/]+/.exec(file)?.[0] ?? file;
 }

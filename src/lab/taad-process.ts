@@ -4,6 +4,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { dirname, join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { findPackageRoot } from '../files/package-root.js';
 
@@ -75,12 +76,13 @@ export class TaadProcess {
 
   /** Resolves when /readyz succeeds, which implies that the clock serves time. Rejects if the process exits or the timeout passes. */
   async ready(timeoutMs = READY_TIMEOUT_MS): Promise<void> {
-    const deadline = performance.now() + timeoutMs;
-    while (performance.now() < deadline) {
+    const begun = performance.now();
+    for (let waited = 0; waited < timeoutMs; waited = performance.now() - begun) {
       if (!this.#running)
         throw new Error(`${this.options.name} ended while starting: ${this.#lastLogLine()}`);
       if (await isReady(this.options.metricsPort)) return;
-      await new Promise((resolve) => setTimeout(resolve, 40));
+      // Each request takes processor time from a node that is starting, so a slow one is asked less often.
+      await delay(Math.min(500, Math.max(40, waited / 25)));
     }
     throw new Error(`${this.options.name} was not ready within ${timeoutMs} ms: ${this.#lastLogLine()}`);
   }
