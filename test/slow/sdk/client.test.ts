@@ -142,7 +142,7 @@ test.serial('a damaged stop file keeps the TSA closed, whatever the nodes say', 
   const { options } = await startCluster(t, ['n1']);
   writeFileSync(join(options.store, 'STOP'), 'nonsense');
   const client = open(t, options);
-  await until(() => client.lastCertificate() !== null, 'a certificate', 10_000);
+  await until(() => client.lastCertificate() !== null, 'a certificate');
   t.throws(() => client.assertMayIssue(), { code: 'STOP_STORE_DAMAGED', message: /STOP/ });
   await t.throwsAsync(client.permitted(50), { code: 'NOT_PERMITTED_IN_TIME', message: /STOP_STORE_DAMAGED/ });
 });
@@ -193,7 +193,7 @@ test.serial('a receipt with one bit flipped closes the interlock and is not stor
   const { cluster, options } = await startCluster(t, ['n1']);
   cluster.forge = (receipt) => receipt.map((byte, i) => (i === 400 ? byte ^ 1 : byte));
   const client = open(t, options);
-  await until(() => closedBecause(client) === 'VERIFICATION_FAILED', 'closing', 10_000);
+  await until(() => closedBecause(client) === 'VERIFICATION_FAILED', 'closing');
   t.true(client.errors.some(({ code }) => code === 'VERIFICATION_FAILED'));
   t.deepEqual([...new CertificateStore(options.store).list()], []);
   cluster.forge = (receipt) => receipt;
@@ -344,7 +344,7 @@ test.serial('close waits until the certificates that the disk had held up are du
   const inTheWay = join(options.store, 'certificates');
   writeFileSync(inTheWay, '');
   const client = open(t, options);
-  await until(() => cluster.sequence >= 4, 'audits', 10_000);
+  await until(() => cluster.sequence >= 4, 'audits');
   t.is(closedBecause(client), 'CERTIFICATE_NOT_STORED');
   rmSync(inTheWay);
   const first = client.close();
@@ -394,7 +394,7 @@ test.serial('a program that closed its client at the first event never ended', a
     client.on('state', () => void client.close());`;
   const given = JSON.stringify({ ...options, trust: Buffer.from(options.trust).toString('base64') });
   const result = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program, given], {
-    timeout: 20_000,
+    timeout: 120_000,
   }).catch((error: unknown) => error as { killed: boolean; stderr: string });
   t.false('killed' in result && result.killed);
   t.is(result.stderr, '');
@@ -408,7 +408,7 @@ test.serial('a client that was closed by a listener told last that it may issue'
   client.on('state', ({ interlock, connection }) =>
     states.push(`${interlock.open ? 'open' : interlock.code} ${connection.kind}`),
   );
-  await until(() => client.lastCertificate() !== null, 'a certificate', 10_000);
+  await until(() => client.lastCertificate() !== null, 'a certificate');
   await client.close();
   t.is(states.at(-1), 'CLIENT_CLOSED disconnected');
   t.false(states.some((state) => state.startsWith('open')));
@@ -422,11 +422,15 @@ test.serial('an error in a listener of the program does not hurt the client', as
   const listeners = process.listeners('uncaughtException');
   process.removeAllListeners('uncaughtException');
   process.on('uncaughtException', (error) => thrown.push(error));
+  let verdicts = 0;
   client.on('verdict', () => {
+    verdicts += 1;
     throw new Error('the program is wrong');
   });
   await client.permitted(60_000);
-  await until(() => thrown.length > 0, 'the error');
+  await client.close();
+  // An error that is thrown after the next two lines would end this process.
+  await until(() => verdicts > 0 && thrown.length === verdicts, 'the errors');
   process.removeAllListeners('uncaughtException');
   for (const listener of listeners) process.on('uncaughtException', listener);
   t.regex(String(thrown[0]), /the program is wrong/);

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import type { ExecutionContext } from 'ava';
+import { measureWallOffsetRange, readMono } from '../../../../src/clock/monotonic.js';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import type { LabAcknowledgement } from '../../../../src/wire/lab-messages.js';
@@ -21,6 +22,7 @@ const traced = unavailable === null ? test.serial : test.serial.skip;
 const reason = unavailable === null ? '' : ` (${unavailable})`;
 
 const MAJORITY = 2;
+const MAX_CLOCK_ERROR_NS = 20_000n;
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** One acknowledgement of records sent together. Seconds since 1970 on this machine's clock. */
@@ -30,12 +32,13 @@ interface Acknowledged {
   readonly acknowledged: number;
 }
 
-/** `Date.now()` with microseconds: the tracer's clock, read at the instant when its millisecond changes. */
+/**
+ * `Date.now()` with microseconds, which is the tracer's clock. An acknowledgement may follow its sync by less than a millisecond, so a
+ * comparison of the two clocks during which this process was descheduled is repeated.
+ */
 function wallClock(): () => number {
-  const before = Date.now();
-  while (Date.now() === before);
-  const base = Date.now() / 1000 - performance.now() / 1000;
-  return () => base + performance.now() / 1000;
+  const { lo, hi } = measureWallOffsetRange();
+  return hi - lo > MAX_CLOCK_ERROR_NS ? wallClock() : () => Number(readMono() + lo) / 1e9;
 }
 
 interface Run {
