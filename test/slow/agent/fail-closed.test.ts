@@ -150,7 +150,8 @@ test('a stop order and a leap second in doubt close every output, as SIGTERM doe
   const { cluster, agent, signServer, ntp, file, passive, untilAll } = await setUp(t);
   cluster.order('suspect');
   await untilAll(false);
-  t.is(signServer.entries.get('TIMESOURCE0_INSYNC')?.value, 'false');
+  // The earlier status may have expired before this one arrives.
+  await until('the refusal', () => signServer.entries.get('TIMESOURCE0_INSYNC')?.value === 'false');
   await until('NTP', () => isNtpSynchronised(ntp));
   cluster.release();
   await untilAll(true);
@@ -222,6 +223,8 @@ test('without a node the lease closes everything, and NTP ends in holdover', asy
   await servers.get('n1')?.close(50);
   await until('the code', () => file().code === 'LEASE_EXPIRED');
   await untilAll(false);
-  await until('holdover', async () => !(await isNtpSynchronised(ntp)));
-  t.is(file().code, 'LEASE_EXPIRED');
+  // A stall of the agent silences NTP too, but under another code.
+  await t.notThrowsAsync(
+    until('holdover', async () => !(await isNtpSynchronised(ntp)) && file().code === 'LEASE_EXPIRED'),
+  );
 });

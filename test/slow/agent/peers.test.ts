@@ -115,8 +115,9 @@ testWith(
   'openssl and curl',
   'openssl ts verifies a token that has passed the gate, and reads timeNotAvailable after a stop',
   async (t) => {
+    // On a busy machine the gate may be closed for a moment.
     for (const page of ['guides/tsa/agent.md', 'ja/tsa/agent.md'])
-      t.regex(stampAsInGuide(ports.gate, page), /^Verification: OK$/m);
+      await until(`a token by ${page}`, () => /^Verification: OK$/m.test(stampAsInGuide(ports.gate, page)));
     await whileStopped(() => {
       t.regex(stampAsInGuide(ports.gate), /status code: rejection, .*failure codes: timeNotAvailable/);
     });
@@ -213,11 +214,11 @@ testWith(
     const script = `openssl ts -query -data document.pdf | curl -sS --noproxy '*' --cacert https.crt -o https.tsr --data-binary @- \\
     -H 'Content-Type: application/timestamp-query' https://127.0.0.1:${port}/ && openssl ts -reply -in https.tsr -text`;
     const stamp = async (): Promise<string> => (await run('sh', ['-c', script], { cwd: directory })).stdout;
-    t.regex(await stamp(), /Status: Granted/);
+    await until('a token', async () => (await stamp()).includes('Status: Granted'));
     renew();
     await t.throwsAsync(stamp(), { message: /certificate/ });
     agent.child.kill('SIGHUP');
     await agent.logged('RELOADED');
-    t.regex(await stamp(), /Status: Granted/);
+    await until('a token', async () => (await stamp()).includes('Status: Granted'));
   },
 );

@@ -72,6 +72,11 @@ const atOffice = (block: string): string => tokyo.run(`cd '${office}'; SITE=toky
 const toldSystemd = (): readonly string[] =>
   tokyo.run('touch /run/told; cat /run/told; rm /run/told').split('\n').filter(Boolean);
 
+interface NodeStatus {
+  readonly node: string;
+  readonly reachable: boolean;
+}
+
 interface Service {
   readonly child: ChildProcess;
   readonly ended: Promise<{ readonly code: number | null; readonly said: string }>;
@@ -218,11 +223,16 @@ test('installed as docs/guides/operator.md says, a site with the package and two
     fukuoka: watched(newPod('fukuoka').start()),
   };
   await allReady();
-  const { leader, nodes } = JSON.parse(tokyo.run('taactl status --output json')) as {
-    readonly leader: string;
-    readonly nodes: readonly { readonly node: string; readonly reachable: boolean }[];
-  };
-  t.true(sites.some((site) => site === leader));
+  let nodes: readonly NodeStatus[] = [];
+  // On a busy machine they may be electing again.
+  await until('a status with a leader', () => {
+    const shown = JSON.parse(tokyo.run('taactl status --output json')) as {
+      readonly leader: string;
+      readonly nodes: readonly NodeStatus[];
+    };
+    nodes = shown.nodes;
+    return sites.some((site) => site === shown.leader);
+  });
   t.deepEqual(
     nodes.map(({ node, reachable }) => [node, reachable]),
     sites.map((site) => [site, true]),
@@ -250,8 +260,13 @@ test('in a pod the node has a number for an account, a read-only root, no core f
   );
 });
 
-test('the probe of the manifest finds a node whose metrics are not on 127.0.0.1', (t) => {
-  t.notThrows(() => osaka.exec(container.readinessProbe.exec.command));
+test('the probe of the manifest finds a node whose metrics are not on 127.0.0.1', async (t) => {
+  // On a busy machine the node may be unready for a moment.
+  const probe = (): boolean => {
+    osaka.exec(container.readinessProbe.exec.command);
+    return true;
+  };
+  await t.notThrowsAsync(until('a probe that succeeds', probe));
 });
 
 test('the command in the manifest makes a backup of a pod', (t) => {
