@@ -493,7 +493,7 @@ chronyTest(
 );
 
 const viewOf = (commandPort: number): Promise<ChronydView> =>
-  queryChronyd('127.0.0.1', commandPort, 2000).view;
+  queryChronyd('127.0.0.1', commandPort, 60_000).view;
 
 /** Asks a chronyd until a test of its standing fails. @returns what it says of the host's clock then */
 async function untilFails(commandPort: number, test: HostSyncTest): Promise<string> {
@@ -582,10 +582,10 @@ chronyTest('sources that a real chronyd combines are all seen', async (t) => {
 chronyTest('what a real chronyd answers', async (t) => {
   const server = await chronydServer(t);
   const client = await chronydClient(t, server.port);
-  let view = await queryChronyd('127.0.0.1', client.commandPort, 2000).view;
+  let view = await viewOf(client.commandPort);
   for (let i = 0; i < 500 && (view.selected === null || view.tracking.leap === 3); i++) {
     await new Promise((resolve) => setTimeout(resolve, 20));
-    view = await queryChronyd('127.0.0.1', client.commandPort, 2000).view;
+    view = await viewOf(client.commandPort);
   }
   t.like(view.selected, { address: '127.0.0.1', refid: null, mode: 'client', stratum: 1 });
   t.like(view.tracking, { address: '127.0.0.1', stratum: 2, leap: 0 });

@@ -94,13 +94,15 @@ test('a worker that died in the middle of a write leaves readers with the last w
 test.serial('under a writer that hardly rests, no reader ever sees half of a state', async (t) => {
   const buffer = createSharedState();
   const source = new URL('../../../src/clock/shared-state.js', import.meta.url).href;
+  // The writer goes on until the reader has seen enough, since either may be kept from running.
+  const progress = new Int32Array(new SharedArrayBuffer(4));
   const worker = new Worker(
     `import(${JSON.stringify(source)}).then(({ SharedStateWriter }) => {
       const { workerData, parentPort } = require('node:worker_threads');
-      const writer = new SharedStateWriter(workerData);
+      const writer = new SharedStateWriter(workerData.buffer);
       const end = Date.now() + 700;
       let n = 0n;
-      while (Date.now() < end) {
+      while (Date.now() < end || Atomics.load(workerData.progress, 0) <= 10) {
         n++;
         writer.publish({ state: 'synchronised', epoch: 3, samples: Number(n), leap: 'announced', unmonitored: true, anomaly: 'none', peers: 'agree', peerRounds: Number(n), known: {
           bound: { mono: n, lo: 0n, hi: n, ratePpb: n, rhoPpb: n },
@@ -110,7 +112,7 @@ test.serial('under a writer that hardly rests, no reader ever sees half of a sta
       }
       parentPort.postMessage(Number(n));
     });`,
-    { eval: true, workerData: buffer },
+    { eval: true, workerData: { buffer, progress } },
   );
   const reader = new SharedStateReader(buffer);
   let [torn, seen, last] = [0, 0, -1];
@@ -134,12 +136,12 @@ test.serial('under a writer that hardly rests, no reader ever sees half of a sta
       ];
       if (values.some((value) => value !== n)) torn++;
     }
+    Atomics.store(progress, 0, seen);
     await new Promise((resolve) => setImmediate(resolve));
   }
   await worker.terminate();
   t.is(torn, 0);
-  // On a busy host the writer itself writes little.
-  t.true(seen > Math.min(10, written / 100), `${seen} states seen of ${written}`);
+  t.true(seen > 10, `${seen} states seen of ${written}`);
 });
 
 test('without any help of the worker: the bound grows, the state falls, and it never says more than the worker did', (t) => {

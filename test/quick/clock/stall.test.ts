@@ -9,7 +9,7 @@ import { startStallMonitor } from '../../../src/clock/stall-monitor.js';
 
 const MS = 1_000_000n;
 
-/** A thread that gives signs of life as the clock's does, and is blocked for two seconds when told to. */
+/** A thread that gives signs of life as the clock's does, and is blocked for good when told to. */
 function blockable(shared: SharedArrayBuffer): Worker {
   const source = new URL('../../../src/clock/shared-state.js', import.meta.url).href;
   return new Worker(
@@ -21,7 +21,8 @@ function blockable(shared: SharedArrayBuffer): Worker {
       setInterval(beat, 100);
       parentPort.on('message', () => {
         beat();
-        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_000);
+        parentPort.postMessage('blocked');
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
       });
       parentPort.postMessage('beating');
     });`,
@@ -35,25 +36,26 @@ test('a blocked worker is seen within a second of its last sign of life, once', 
   const worker = blockable(shared);
   t.teardown(() => worker.terminate());
   await once(worker, 'message');
-  // Instants at which this thread looked: on a busy host it may itself be kept from running.
-  const looks: bigint[] = [];
-  const seen: { silentForNs: bigint; lastBeat: bigint }[] = [];
+  worker.postMessage('block');
+  await once(worker, 'message');
+  // The last sign of life, then the instants at which this thread looked: it may itself be kept from running.
+  const looks: bigint[] = [reader.heartbeat()];
+  const seen: { silentForNs: bigint; lookCount: number }[] = [];
   const unwatch = startStallMonitor(
     () => {
       looks.push(readMono());
       return reader.heartbeat();
     },
-    (silentForNs) => seen.push({ silentForNs, lastBeat: reader.heartbeat() }),
+    (silentForNs) => seen.push({ silentForNs, lookCount: looks.length }),
   );
   t.teardown(unwatch);
-  worker.postMessage('block');
   while (seen.length === 0) await new Promise((resolve) => setTimeout(resolve, 20));
   await new Promise((resolve) => setTimeout(resolve, 500));
   const [stall, ...more] = seen;
   t.deepEqual(more, [], 'told once, although it was looked at again');
   if (stall === undefined) return;
   t.true(stall.silentForNs > 700n * MS);
-  const last = looks.filter((at) => at < stall.lastBeat + stall.silentForNs);
+  const last = looks.slice(0, stall.lookCount);
   const gaps = last.slice(1).map((at, i) => at - (last[i] ?? at));
   const late = gaps.filter((gap) => gap > 280n * MS);
   if (late.length === 0)

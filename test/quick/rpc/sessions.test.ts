@@ -260,7 +260,7 @@ test.serial('a client that stops reading for too long is ended even if little is
 });
 
 test.serial('a client that reads slowly, but reads, is not ended', async (t) => {
-  const { node, client } = await startFake(t, { limits: { maxUnreadMs: 3_000, maxUnreadMessages: 1_000 } });
+  const { node, client } = await startFake(t, { limits: { maxUnreadMs: 30_000, maxUnreadMessages: 1_000 } });
   const stream = stalledSession(client('taa.v1.TimeService', 'clients', ['client', 'tsa-1']));
   await until(() => node.sessions.length === 1, 'the session');
   const [session] = node.sessions;

@@ -24,7 +24,7 @@ function lockOf(t: ExecutionContext, ...of: ConstructorParameters<typeof StoreLo
 function keepAlive(lock: StoreLock): () => Promise<unknown> {
   let last: Promise<unknown> = Promise.resolve();
   const timer = setInterval(() => {
-    last = lock.beat();
+    last = last.then(() => lock.beat());
   }, QUICK.beatMs);
   return () => {
     clearInterval(timer);
@@ -65,7 +65,9 @@ test('a program in another container has the store for as long as it counts', as
   const here = lockOf(t, place, QUICK, elsewhere('here'));
   t.is(await there.take(), null);
   const freeze = keepAlive(there);
-  t.not(await here.take(), null);
+  // It gives up at the first sign of life, however late that comes.
+  const patient = lockOf(t, place, { ...QUICK, silentMs: 60_000 }, elsewhere('here'));
+  t.not(await patient.take(), null);
   await freeze();
   t.is(await here.take(), null, 'it is gone');
   t.not(await there.beat(), null, 'it was only frozen, and hears that it has lost the store');

@@ -1,15 +1,15 @@
 import test from 'ava';
-import { setTimeout as delay } from 'node:timers/promises';
-import { TICK_MS, everyTick } from '../../../src/sdk/ticks.js';
+import { everyTick } from '../../../src/sdk/ticks.js';
+import { until } from '../../support/cluster/until.js';
 
 test('clients tick together until each has ended', async (t) => {
   const counts = [0, 0];
   const ends = counts.map((_, client) => everyTick(() => (counts[client] = (counts[client] ?? 0) + 1)));
-  await delay(3.5 * TICK_MS);
+  await until('a tick', () => counts.every((count) => count > 0));
   ends[0]?.();
   const [ended = 0] = counts;
   t.true(ended > 0);
-  await delay(3.5 * TICK_MS);
+  await until('more ticks', () => (counts[1] ?? 0) > ended + 1);
   t.is(counts[0], ended);
   t.true((counts[1] ?? 0) > ended);
   ends[1]?.();

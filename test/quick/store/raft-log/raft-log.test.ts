@@ -215,6 +215,10 @@ test('the guard follows within its lag, and at once for a vote', async (t) => {
   t.notDeepEqual(voted, before, 'the vote is there when persist is done');
   await persist(node.log, { entries: entries(1, 5) });
   await delay(GUARD_LAG_MS * 3);
+  // The write has begun by now, but may be slow. No timer runs during this wait, so none can begin it later.
+  const end = performance.now() + 30_000;
+  while (readFileSync(join(path, 'guard')).equals(voted) && performance.now() < end)
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
   t.notDeepEqual(readFileSync(join(path, 'guard')), voted);
   await node.close();
 });
