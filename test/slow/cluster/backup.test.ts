@@ -120,7 +120,12 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   for (const order of ['stop', 'release']) await admin('client', order, 'tsa', '--reason', 'a drill');
   // A busy TSA may still be fetching older certificates, so their number says nothing.
   const isLater = ({ serial }: VerifiedCertificate): boolean => serial >= backedUp;
+  const afterOrders = Number((await cluster.status()).value.logSize);
   await until('certificates that no backup has', () => certificates.filter(isLater).length > 1);
+  // Both may be older than the orders, of which only a later one tells.
+  await until('a certificate after the orders', () =>
+    certificates.some(({ serial }) => serial >= afterOrders),
+  );
 
   const stopped = connectBoth();
   await until('their certificates', () => stopped.every(({ audits }) => audits.length > 0));

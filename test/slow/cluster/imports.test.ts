@@ -65,7 +65,8 @@ test('a day of a receiver of two frequencies: named with the way out under versi
     t.is(refused.code, 1, refused.out);
     t.regex(refused.err, /STATE_MACHINE_OLDER: .*at version 5 and would refuse .*raise-version 6/);
   }
-  t.is((await admin('node', 'raise-version', '6')).code, 0);
+  // A node records the versions that it supports only after its start.
+  await until('version 6', async () => (await admin('node', 'raise-version', '6')).code === 0);
   const away = cluster.names.find((name) => name !== 'tokyo') ?? '';
   await cluster.process(away).stop();
   const view = await imported();

@@ -17,6 +17,7 @@ import { MailServer, eximPath } from '../../support/host/mail-server.js';
 import { readMail, type Mail } from '../../support/host/read-mail.js';
 import { taactl, type Ran } from '../../support/taactl/run.js';
 import { commandLine } from '../../support/cluster/command-line.js';
+import { leaderOf } from '../../support/cluster/one-node.js';
 import { releasedProgram } from '../../support/cluster/released-program.js';
 import { until } from '../../support/cluster/until.js';
 import { withShortTimers } from '../../support/cluster/short-timers.js';
@@ -135,7 +136,7 @@ act('a day later it is back, and the site that sends is lost: every message arri
   const before = (await mails('acme')).length;
   await goOnAt(midnight - 35 * HOUR);
   await until('a first message', async () => (await mails('acme')).length > before);
-  await cluster.process((await cluster.status()).value.leader).kill();
+  await cluster.process(await leaderOf(cluster)).kill();
   for (const id of both) {
     await until('the others', async () => (await waitingFor(id)).length === 0);
     for (const number of waiting[id]) await mailWith(id, { number });

@@ -198,7 +198,9 @@ export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
         // A node records the versions that it supports right after its start.
         await until('the record of the start', async () => {
           refused = await raise();
-          return !replaced.some((other) => refused.err.includes(`${other} (program`));
+          // During an election the order may get no verdict at all.
+          const isJudged = refused.code === 0 || refused.err.includes('VERSION_NOT_ALLOWED');
+          return isJudged && !replaced.some((other) => refused.err.includes(`${other} (program`));
         });
         t.is(refused.code, 1, refused.out);
         t.true(

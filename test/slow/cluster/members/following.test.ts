@@ -154,6 +154,8 @@ test.serial(
       await process.ready(180_000);
       await certifiedAgain();
     }
+    // A certificate of the last old node may arrive after that node has ended.
+    await until('a certificate of a new node', () => seen.certifiers.at(-1)?.endsWith('-2') === true);
     t.deepEqual(seen.closings, []);
     t.regex(seen.certifiers.at(-1) ?? '', /-2$/);
     await client.close();

@@ -56,8 +56,17 @@ test.serial('a standby is promoted and made the leader, a witness votes: by comm
     await ordered('promote', 'nagoya');
     await comesAbout(2);
     t.is(await kindOf('nagoya'), 'full');
-    await ordered('transfer-leader', 'nagoya');
-    await until('it leads', async () => (await listed()).leader === 'nagoya');
+    // On a busy machine a transfer may be refused or time out, and an election may undo it or come before it.
+    const leads = async (): Promise<boolean> => (await listed()).leader === 'nagoya';
+    let isTransferred = false;
+    await until('it leads by order', async () => {
+      if (await leads()) {
+        if (isTransferred) return true;
+        await admin('node', 'transfer-leader');
+      }
+      if ((await admin('node', 'transfer-leader', 'nagoya')).code === 0) isTransferred = true;
+      return isTransferred && (await leads());
+    });
 
     await takeIn('sapporo', 'witness');
     await comesAbout(3);

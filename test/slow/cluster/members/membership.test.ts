@@ -104,9 +104,10 @@ test.serial(
         return compared.includes('sapporo') && !compared.includes('osaka');
       });
 
-      const { nodes, criticalSites } = await statusOf(cluster);
+      const { nodes } = await statusOf(cluster);
       t.deepEqual(nodes.map(({ node }) => node).sort(), ['fukuoka', 'nagoya', 'sapporo', 'tokyo']);
-      t.deepEqual(criticalSites, []);
+      // A leader counts a member that is silent for a moment as down.
+      await until('no critical site', async () => (await statusOf(cluster)).criticalSites.length === 0);
 
       // The lost one comes back with an empty directory: it is told that it is no longer a member, and ends by itself.
       const lost = cluster.launch('osaka');

@@ -31,6 +31,8 @@ for (const release of Object.values(RELEASES))
         const node = client.lastCertificate()?.node;
         return node !== undefined && node !== connection.node;
       }, 'a certificate of another node');
+      // If the lease ran out meanwhile, the new certificate covers tokens only from the next full second on.
+      await client.permitted(30_000);
       t.notThrows(() => client.assertMayIssue());
     },
   );
