@@ -72,12 +72,18 @@ test('a clock that is killed has served nothing above the mark that it wrote, an
     const served = first.saying('served');
     return BigInt(served.at(-1)?.['served'] ?? 0) - BigInt(served[0]?.['served'] ?? 0) > 3000n * MS;
   });
+  const markOnDisk = (): bigint =>
+    BigInt(/"highWaterTai":"(\d+)"/.exec(readFileSync(memoryPath, 'utf8'))?.[1] ?? 0);
+  // A mark may be written after the last reading, so its lead is judged by a reading that is certainly later.
+  const earlierMark = markOnDisk();
+  const said = first.saying('served').length;
+  await until('a later reading', () => first.saying('served').length > said + 1);
   first.signal('SIGKILL');
   await first.exited;
   const last = BigInt(first.saying('served').at(-1)?.['served'] ?? 0);
-  const mark = BigInt(/"highWaterTai":"(\d+)"/.exec(readFileSync(memoryPath, 'utf8'))?.[1] ?? 0);
+  const mark = markOnDisk();
   t.true(mark >= last, `${((last - mark) / MS).toString()} ms above the mark were served`);
-  t.true(mark - last <= 2000n * MS, 'no further ahead than the lease');
+  t.true(earlierMark - last <= 2000n * MS, 'no further ahead than the lease');
 
   const second = new ClockProcess(t, port, memoryPath);
   await until('the successor serves', () => second.saying('served').length > 0);
@@ -93,11 +99,15 @@ test('a process that stood still says so when it goes on, before its clock is sy
   await until('synchronised', () => clock.saying('served').length > 0);
   clock.signal('SIGSTOP');
   await sleep(2_000);
+  // A busy host may have made it stand still before.
+  const before = clock.lines.length;
+  const since = (): readonly Line[] => clock.lines.slice(before);
   const resumed = process.hrtime.bigint();
   clock.signal('SIGCONT');
-  const paused = (): Line | undefined => clock.lines.find((line) => line['anomaly'] === 'processPaused');
-  await until('both sides', () => paused() !== undefined && clock.saying('resumed').length > 0);
-  const [back] = clock.saying('resumed');
+  const paused = (): Line | undefined => since().find((line) => line['anomaly'] === 'processPaused');
+  const returned = (): Line | undefined => since().find((line) => 'resumed' in line);
+  await until('both sides', () => paused() !== undefined && returned() !== undefined);
+  const back = returned();
   const noticed = BigInt(paused()?.['mono'] ?? 0);
   const after = noticed - resumed;
   t.log(
@@ -182,14 +192,18 @@ test('a host that slept for a thirtieth of a second has slept: the time that is 
 });
 
 test('the clock’s own worker is blocked: the service says so meanwhile, and time is in holdover at best', async (t) => {
-  // Asked for so many rounds, this build's worker does nothing at all for two seconds.
+  // Asked for so many rounds, this build's worker does nothing at all until this file exists.
+  const released = join(directoryFor(t), 'released');
   const build = alteredBuild(
     [
       {
         file: 'src/clock/worker.js',
         find: "case 'input':",
         replace: `case 'input':
-                if (message.input.rounds === 77) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_000);`,
+                for (let i = 0; message.input.rounds === 77 && i < 6_000; i++) {
+                  if (process.getBuiltinModule('node:fs').existsSync(${JSON.stringify(released)})) break;
+                  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+                }`,
       },
     ],
     ['src'],
@@ -199,6 +213,7 @@ test('the clock’s own worker is blocked: the service says so meanwhile, and ti
   const { startClock: startAltered } = (await import(entry)) as { startClock: typeof startClock };
   const { clock, events } = await laboratory(t, startAltered);
   const blocked = process.hrtime.bigint();
+  events.length = 0;
   clock.requestPeerRounds(77);
   const stall = (): ClockEvent | undefined =>
     events.find((e) => e.kind === 'anomaly' && e.code === 'workerStalled');
@@ -206,6 +221,7 @@ test('the clock’s own worker is blocked: the service says so meanwhile, and ti
   t.is(clock.reading().state, 'holdover');
   const after = (stall()?.mono ?? 0n) - blocked;
   t.log(`seen after ${(Number(after) / 1e6).toFixed(0)} ms`);
+  writeFileSync(released, '');
   await until('it goes on', () => clock.reading().state === 'synchronised');
   await until('and says that it stood still', () =>
     events.some((e) => e.kind === 'anomaly' && e.code === 'processPaused'),

@@ -132,6 +132,8 @@ test.serial('two programs with one store and one certificate both issued, withou
   t.is(closedBecause(second), 'STORE_IN_USE');
   await delay(300);
   t.deepEqual(second.state().connection, { kind: 'disconnected' });
+  // Its lease may have lapsed while this process stood still.
+  await first.permitted(60_000);
   t.notThrows(() => first.assertMayIssue());
   await first.close();
   // Once nobody else uses it, without a restart.
@@ -358,6 +360,7 @@ test.serial(
   'certificates of audits that ended while the TSA was down are fetched, but for those that have none',
   async (t) => {
     const { cluster, options } = await startCluster(t, ['n1']);
+    cluster.auditsUpTo = 8;
     const client = open(t, options);
     await until(() => (client.lastCertificate()?.sequence ?? 0) >= 8, 'eight certificates');
     await client.close();
@@ -368,6 +371,8 @@ test.serial(
     cluster.receipts.delete(3);
     cluster.receipts.set(5, cluster.receipts.get(4) as Uint8Array);
 
+    // Only the last eight audits are fetched, and the fourth must stay among them.
+    cluster.auditsUpTo = 11;
     const second = open(t, options);
     const events: number[] = [];
     second.on('certificate', ({ sequence }) => events.push(sequence));
@@ -378,6 +383,7 @@ test.serial(
       second.errors.map(({ code }) => code),
       ['VERIFICATION_FAILED'],
     );
+    cluster.auditsUpTo = Infinity;
     // It is evidence: no permission rests on it, nor ends with it.
     await second.permitted(60_000);
     for (const { file } of store.list())

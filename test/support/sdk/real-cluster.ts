@@ -94,6 +94,8 @@ export class RealCluster {
   readonly outcomes = new Map<string, OutcomeMessage>();
   stop: { order: number; reason: string } | null = null;
   sequence = 0;
+  /** Audits beyond this number are turned down, so that they do not run ahead of a test that waits for the disk. */
+  auditsUpTo = Infinity;
   /** Damages receipts before they are sent. */
   forge: (receipt: Uint8Array) => Uint8Array = (receipt) => receipt;
   /** The TSA's key is registered. */
@@ -232,6 +234,7 @@ export class RealCluster {
     if (!isMap(said) || JSON.stringify(said.get('readings'), bigints) !== JSON.stringify(readings, bigints)) {
       return { ...nothing, request, reason: 'READINGS_NOT_SIGNED' };
     }
+    if (this.sequence >= this.auditsUpTo) return { ...nothing, request, reason: 'RATE_LIMITED' };
     this.sequence += 1;
     const receipt = this.#receipt(node, this.sequence, statement);
     this.receipts.set(this.sequence, receipt);
