@@ -149,7 +149,13 @@ test.serial(
     await cluster.reference.stop();
     await sleep(500);
     const confirmed = await newest();
-    await until('a measurement that waits', async () => (await newest()) > confirmed);
+    // An inconclusive one waits for nothing.
+    await leafOf(
+      'measurement',
+      (record) =>
+        Number(record.get('sequence')) > confirmed &&
+        (record.get('judgement') as CborMap).get('verdict') === 'pass',
+    );
     cluster.reference.setOffset(200n * NS_PER_MS);
     await cluster.reference.start();
     for (const name of cluster.names) {

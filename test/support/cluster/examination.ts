@@ -11,7 +11,7 @@ import { nodeVerifier } from '../../../src/base/crypto.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { leafHash, nodeHash } from '../../../src/verify/log/merkle.js';
 import { decodeReceipt } from '../../../src/verify/log/receipt.js';
-import { wholeLog } from './one-node.js';
+import { statusOf, wholeLog } from './one-node.js';
 import { until } from './until.js';
 
 export interface Examination {
@@ -30,6 +30,7 @@ export async function examine(
 ): Promise<Examination> {
   const problems: string[] = [];
   const [first = '', ...others] = cluster.names;
+  await caughtUp(cluster);
   const rested = await restedLog(cluster, first, devices);
   const logs = [rested, ...(await Promise.all(others.map((node) => wholeLog(cluster, node))))];
   const size = Math.min(...logs.map((log) => log.length));
@@ -39,6 +40,15 @@ export async function examine(
   const outcomes: Record<string, number> = {};
   for (const device of devices) checkSequences(device, rested, outcomes, problems);
   return { leaves: size, outcomes, problems };
+}
+
+/** A certificate needs only a majority, so one node may lag. After a wait in vain, the caller finds what it lacks. */
+async function caughtUp(cluster: LabCluster): Promise<void> {
+  const sizes = (): Promise<number[]> =>
+    Promise.all(cluster.names.map(async (node) => Number((await statusOf(cluster, node)).logSize)));
+  const longest = Math.max(...(await sizes()));
+  const isEverywhere = async (): Promise<boolean> => Math.min(...(await sizes())) >= longest;
+  await until('every node to catch up', isEverywhere).catch(() => undefined);
 }
 
 /** The log of one node once every audit in it has an outcome. After a wait in vain, the caller finds which one has none. */

@@ -15,6 +15,7 @@ import {
   leapSecondsList,
 } from '../../../support/time/transfer-files.js';
 import { isOneSentence, taactl, type Ran } from '../../../support/taactl/run.js';
+import { handLeadershipTo, leaderOf, statusOf } from '../../../support/cluster/one-node.js';
 import { until } from '../../../support/cluster/until.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
 
@@ -23,6 +24,23 @@ let cluster: LabCluster;
 let asAdmin: ReturnType<typeof commandLine>;
 
 const file = (name: string): string => join(directory, name);
+
+/**
+ * Repeats a command while its answer tells of an election or of a late node, which a busy host may cause at any time.
+ * After a wait in vain, the caller's checks show what is wrong with the last answer.
+ */
+async function settled(run: () => Promise<Ran>, isSettled: (ran: Ran) => boolean): Promise<Ran> {
+  let ran: Ran | undefined;
+  await until('a settled answer', async () => isSettled((ran = await run()))).catch(() => undefined);
+  return ran ?? run();
+}
+
+const ledBy = (leader: string, run: () => Promise<Ran>) => async (): Promise<Ran> => {
+  await handLeadershipTo(cluster, leader);
+  return run();
+};
+
+const rowsOf = (ran: Ran) => ran.json()['nodes'] as Record<string, unknown>[];
 
 test.before(async () => {
   directory = mkdtempSync(join(tmpdir(), 'taactl-cluster-'));
@@ -40,7 +58,11 @@ test.serial('status, node list and clock status: one table, one document', async
   t.is(table.code, 0, table.err);
   t.regex(table.out, /^NODE +SITE +ROLE/m);
   t.regex(table.out, /laboratory: not UTC\(NICT\)/);
-  const status = (await asAdmin('status', '--output', 'json')).json();
+  const withOneLeader = await settled(
+    () => asAdmin('status', '--output', 'json'),
+    (ran) => rowsOf(ran).filter((row) => row['role'] === 'leader').length === 1,
+  );
+  const status = withOneLeader.json();
   t.is(status['cluster'], cluster.files.plan.clusterId);
   t.true(cluster.names.includes(status['leader'] as string));
   t.regex(status['logSize'] as string, /^\d+$/, '64-bit numbers are decimal strings');
@@ -81,32 +103,47 @@ test.serial('status, node list and clock status: one table, one document', async
 test.serial(
   'without the leader among the endpoints the others looked lost: unknown is unknown, and the leader is named',
   async (t) => {
-    const leader = (await asAdmin('status', '-o', 'json')).json()['leader'] as string;
+    const leader = await leaderOf(cluster);
     const others = cluster.names.filter((name) => name !== leader);
     const ports = new Map([...cluster.ports].filter(([name]) => name !== leader));
     const asked = commandLine(cluster, { ports });
-    const nodes = (await asked('node', 'list', '-o', 'json')).json()['nodes'] as Record<string, unknown>[];
-    for (const row of nodes) {
+    const listed = await settled(
+      ledBy(leader, () => asked('node', 'list', '-o', 'json')),
+      (ran) => rowsOf(ran).every((row) => row['lag'] === null),
+    );
+    for (const row of rowsOf(listed)) {
       t.is(row['lag'], null);
       if (row['node'] !== others[0]) t.like(row, { recentlyActive: null, matchIndex: null, standing: null });
     }
     const remedy = new RegExp(`${leader} leads and is not among the endpoints; add ${leader}=HOST:PORT`);
-    t.regex((await asked('node', 'list')).out, remedy);
-    const transfer = await asked('node', 'transfer-leader', others[0] ?? '');
+    const table = await settled(
+      ledBy(leader, () => asked('node', 'list')),
+      ({ out }) => remedy.test(out),
+    );
+    t.regex(table.out, remedy);
+    const transfer = await settled(
+      ledBy(leader, () => asked('node', 'transfer-leader', others[0] ?? '')),
+      ({ err }) => remedy.test(err),
+    );
     t.is(transfer.code, 3);
     t.regex(transfer.err, remedy);
   },
 );
 
 test.serial('leadership cannot go to nobody, nor to who has it: refused with the reason', async (t) => {
-  const leader = (await asAdmin('status', '-o', 'json')).json()['leader'] as string;
-  const toNobody = await asAdmin('node', 'transfer-leader', 'nowhere');
+  const toNobody = await settled(
+    () => asAdmin('node', 'transfer-leader', 'nowhere'),
+    ({ err }) => /those that could are [a-z]+, /.test(err),
+  );
   t.is(toNobody.code, 2);
   t.regex(
     toNobody.err,
     /nowhere is no voter that runs, and cannot lead; those that could are [a-z]+, [a-z]+$/m,
   );
-  const toItself = await asAdmin('node', 'transfer-leader', leader);
+  const toItself = await settled(
+    async () => asAdmin('node', 'transfer-leader', await leaderOf(cluster)),
+    ({ err }) => err.includes('leads already'),
+  );
   t.is(toItself.code, 2);
   t.regex(toItself.err, /leads already/);
 });
@@ -140,6 +177,8 @@ test.serial(
       t.regex((await asAdmin(...command)).out, new RegExp(`^preferred site +${site}$`, 'm'));
 
     t.is((await asAdmin('node', 'prefer-site', '--none')).code, 0);
+    for (const name of cluster.names)
+      await until(`${name} prefers none`, async () => (await statusOf(cluster, name)).preferredSite === '');
     t.is((await status()).preferredSite, null);
     t.notRegex((await asAdmin('node', 'list')).out, /preferred/);
   },
@@ -170,7 +209,11 @@ test.serial(
     t.is(approved.code, 0, approved.err);
     const entry = ['--month', '2027-06', '--change', 'none', '--reference', 'IERS Bulletin C 73'];
     t.is((await asAdmin('clock', 'leap', 'enter', ...entry)).code, 0);
-    const leap = (await asAdmin('clock', 'leap', '-o', 'json')).json()['nodes'] as { leap: object }[];
+    const shown = await settled(
+      () => asAdmin('clock', 'leap', '-o', 'json'),
+      (ran) => rowsOf(ran).every((row) => (row['leap'] as { approved: boolean }).approved),
+    );
+    const leap = shown.json()['nodes'] as { leap: object }[];
     for (const node of leap) {
       t.like(node.leap, {
         approved: true,
@@ -281,7 +324,18 @@ test.serial('a node that is down: the others answer, and the exit code says that
 test.serial(
   'a removal stopped all certificates, because a member that had to sign it was down',
   async (t) => {
-    const refused = await asAdmin('node', 'remove', 'osaka', '--reason', 'the site closes');
+    const refused = await settled(
+      async () => {
+        // A new leader takes every node for active at first.
+        await until('the leader misses fukuoka', async () => {
+          const { role, nodes } = await statusOf(cluster, await leaderOf(cluster));
+          const missed = nodes.some(({ node, recentlyActive }) => node === 'fukuoka' && !recentlyActive);
+          return role === 'RAFT_ROLE_LEADER' && missed;
+        });
+        return asAdmin('node', 'remove', 'osaka', '--reason', 'the site closes');
+      },
+      ({ err }) => !/NO_QUORUM|until (tokyo or fukuoka|fukuoka or tokyo) is back/.test(err),
+    );
     t.is(refused.code, 1);
     t.regex(refused.err, /TOO_FEW_SIGN: no certificate would be issued until fukuoka is back/);
     t.true(isOneSentence(refused.err));
@@ -289,7 +343,10 @@ test.serial(
 );
 
 test.serial('three voters were ordered down to two without a word of what that does', async (t) => {
-  const removed = await asAdmin('node', 'remove', 'fukuoka', '--reason', 'the site closes', '-o', 'json');
+  const removed = await settled(
+    () => asAdmin('node', 'remove', 'fukuoka', '--reason', 'the site closes', '-o', 'json'),
+    ({ err }) => !/NO_QUORUM|TOO_FEW_SIGN/.test(err),
+  );
   t.is(removed.code, 0, removed.err);
   t.like(removed.json(), { command: 'removeNode', node: 'fukuoka' });
   t.regex(

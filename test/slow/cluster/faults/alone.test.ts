@@ -125,7 +125,8 @@ function timeOf(node: string, { tls }: RegisteredClient): Promise<GetTimeRespons
 test.serial('a node left alone says the time, uncertified, and issues nothing', async (t) => {
   await until('synchronised', inState('SYNCHRONISED'));
   const registered = await cluster.register('tsa');
-  t.false((await timeOf('tokyo', registered)).uncertified);
+  // During an election it is uncertified, too.
+  await until('certified time', async () => !(await timeOf('tokyo', registered)).uncertified);
   const certificates: VerifiedCertificate[] = [];
   const tsa = cluster.connectTsa(registered, {
     endpoints: cluster.clientEndpoints().filter(({ node }) => node === 'tokyo'),
@@ -234,6 +235,7 @@ test.serial('the latch stands over kill -9; releases are on record before the cl
   );
   const mark = await release('highWater');
   await until('time is served again', inState('SYNCHRONISED'));
+  await until('osaka has both releases', async () => (await ofTokyo('clockRelease')).length >= 2);
   const releases = await ofTokyo('clockRelease');
   t.deepEqual(
     releases.map((record) => [record.get('what'), Number(record.get('index'))]),

@@ -69,16 +69,14 @@ test('one node paused for seconds never came back once certificates had ended, a
   await cluster.process(first).stop();
   await cluster.startNode(first);
   await until('every node follows', isWhole);
-  for (const name of others)
-    t.regex(
-      journal(name),
-      new RegExp(`"alarm","code":"CERTIFICATE_ENDS","message":"the TLS certificate of ${first} ended`),
-    );
+  const alarm = `"alarm","code":"CERTIFICATE_ENDS","message":"the TLS certificate of ${first} ended`;
+  for (const name of others) await until(`the alarm of ${name}`, () => journal(name).includes(alarm));
 
   await t.throwsAsync(statusOf(cluster, first), undefined, 'people need a valid certificate');
   issue({ notBefore: nowSeconds() - 600, notAfter: nowSeconds() + 86_400 });
   await until('the new certificates are in use', () =>
     cluster.names.every((name) => journal(name).includes('"CERTIFICATE_RENEWED"')),
   );
-  t.deepEqual((await statusOf(cluster, first)).impairments, []);
+  // An election impairs a node for a moment.
+  await until('no impairment', async () => (await statusOf(cluster, first)).impairments.length === 0);
 });

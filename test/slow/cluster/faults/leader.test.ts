@@ -149,7 +149,8 @@ withFailures(
     rmSync(stallFile(stalled));
     await until('the stalled one caught up', async () => {
       const [behind, ahead] = [await statusOf(cluster, stalled), await statusOf(cluster, leader)];
-      return behind.root.equals(ahead.root) && behind.leader === leader;
+      // On a busy host there may have been another election.
+      return behind.root.equals(ahead.root) && behind.leader !== '' && behind.leader === ahead.leader;
     });
   },
 );
@@ -186,10 +187,11 @@ async function meetDamage(t: ExecutionContext): Promise<{ first: string; damaged
   const first = await leaderOf(cluster);
   const [damaged, away] = othersThan(first);
   await cluster.process(away).stop();
+  const lacksFrom = await lastBlockKey(away);
   // More than a start verifies, so that the damage is in the old part.
   await append(cluster, first, 48, 60_000);
   await cluster.process(damaged).stop();
-  await damageAnOldBlock(damaged);
+  await damageAnOldBlock(damaged, lacksFrom);
   const seen = readFileSync(cluster.logFile(damaged), 'utf8').length;
   await cluster.startNode(damaged);
   await handLeadershipTo(cluster, damaged);
@@ -203,7 +205,13 @@ async function meetDamage(t: ExecutionContext): Promise<{ first: string; damaged
     const [back, ahead] = [await statusOf(cluster, away), await statusOf(cluster, first)];
     return back.impairments.length === 0 && back.root.equals(ahead.root);
   });
-  if (running.running) return null;
+  if (running.running) {
+    // The same flip mends the block, so that the next attempt begins with whole logs.
+    await running.stop();
+    await damageAnOldBlock(damaged, lacksFrom);
+    await cluster.startNode(damaged);
+    return null;
+  }
   t.is((await running.exited).code, 70);
   return { first, damaged };
 }
@@ -274,11 +282,22 @@ async function loseTheEnd(name: string): Promise<void> {
   await database.close();
 }
 
-/** Flips one bit in a block of large records, far from the end of the log. */
-async function damageAnOldBlock(name: string): Promise<void> {
+async function lastBlockKey(name: string): Promise<Uint8Array> {
+  const database = await logOf(name);
+  let last = blockKey(0);
+  await database.iterate({ gte: blockKey(0), lt: BLOCKS_END, reverse: true, limit: 1 }, (key) => {
+    last = Uint8Array.from(key);
+    return true;
+  });
+  await database.close();
+  return last;
+}
+
+/** Flips one bit in a block of large records after the key `from`, far from the end of the log. */
+async function damageAnOldBlock(name: string, from: Uint8Array): Promise<void> {
   const database = await logOf(name);
   const large: { readonly key: Uint8Array; readonly value: Uint8Array }[] = [];
-  await database.iterate({ gte: blockKey(0), lt: BLOCKS_END }, (key, value) => {
+  await database.iterate({ gte: from, lt: BLOCKS_END }, (key, value) => {
     if (value.length > 100_000) large.push({ key: key.slice(), value: value.slice() });
     return large.length < 2;
   });
