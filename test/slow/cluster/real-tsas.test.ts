@@ -33,6 +33,8 @@ import {
 
 const GUIDE = 'guides/token-audits.md';
 const MS = 1_000_000n;
+/** Safely less than three of the guide's intervals. */
+const VOUCHED_GAP_MS = 29_000;
 
 const hasTools = hasOpenssl && spawnSync('curl', ['--version']).status === 0;
 const hasJava = hasTools && hasBouncyCastle();
@@ -143,10 +145,16 @@ async function followGuide(
   shell(registration);
   const first = await auditAfter(name, 0, 'passed');
   t.true(BigInt(first.lowNs) <= offset && offset <= BigInt(first.highNs), JSON.stringify(first));
-  // A genTime in whole seconds stands for that whole second, so the audits around the token must keep clear of it.
-  await until('the next second but one', () => Date.now() > Date.parse(first.utc) + 2_000);
-  const shown = shell(`${status}${stamp}`);
-  await auditAfter(name, Date.now() + 2_000, 'passed');
+  let [passedAt, shown] = [Date.parse(first.utc), ''];
+  for (;;) {
+    const before = passedAt;
+    // A genTime in whole seconds stands for that whole second, so the audits around the token must keep clear of it.
+    await until('the next second but one', () => Date.now() > before + 2_000);
+    shown += shell(`${status}${stamp}`);
+    passedAt = Date.parse((await auditAfter(name, Date.now() + 2_000, 'passed')).utc);
+    // After inconclusive audits the two passes may be too far apart to vouch for this token, so another one is made.
+    if (passedAt - before < VOUCHED_GAP_MS) break;
+  }
   const answer = shell(get);
   // On a busy machine the other sites may miss their turns, and the last site takes over. The simulator checks the turns.
   t.regex(
@@ -234,6 +242,8 @@ const AUDITS = 200;
         await register(`planted-${i}`, url, '3s');
       }),
     );
+    // A node that lags does not list the last of them yet.
+    await cluster.operator.askNewest();
     const planted = new Map<string, bigint>();
     for (const { device, identity } of (await cluster.operator.call('ListClients', {})).value.clients) {
       const [, i] = /planted-(\d+)$/.exec(identity) ?? [];

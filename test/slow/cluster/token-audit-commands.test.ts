@@ -68,6 +68,8 @@ function file(name: string, contents: string): string {
 }
 
 async function device() {
+  // The node that answered last may not have applied the last order yet.
+  await cluster.operator.askNewest();
   const [client] = (await cluster.operator.call('ListClients', {})).value.clients;
   if (client === undefined) throw new Error('no device is registered');
   return client;
@@ -90,8 +92,13 @@ test.serial('the password is sent only once the registered URL is the configured
   const registered = await register(`${url}/old`, '--unit', join(directory, 'unit.cer'), '--interval', '3s');
   t.is(registered.code, 0, registered.err);
   t.log(registered.out);
-  await until('a refusal', async () => (await device()).tokenAudit?.lastReason === 'TSA_ACCESS_DENIED');
-  t.is((await device()).tokenAudit?.lastDetail, 'HTTP 401');
+  let detail = '';
+  await until('a refusal', async () => {
+    const { tokenAudit } = await device();
+    detail = tokenAudit?.lastDetail ?? '';
+    return tokenAudit?.lastReason === 'TSA_ACCESS_DENIED';
+  });
+  t.is(detail, 'HTTP 401');
   t.is((await taactl('client', 'set-url', 'appliance', url)).code, 0);
   await until('a certificate of at most 100 ms', async () => {
     const { certifiedSequence, lastSequence, lastLowNs, lastHighNs } = await device();
@@ -137,7 +144,10 @@ test.serial(
     await until('a published anchor', async () => {
       const query = { filter: { type: 'anchor' }, start: 0, end: await log.size(), limit: 1, newest: false };
       const [anchor] = await log.find(query);
-      return anchor !== undefined && (await log.checkpoint(anchor.index + 1)).size > anchor.index;
+      if (anchor === undefined) return false;
+      // taactl may verify at any node, up to the checkpoint that this node has.
+      const answers = await cluster.operator.callAll('GetCheckpoint', { minSize: anchor.index + 1 });
+      return answers.every((one) => 'value' in one && Number(one.value.size) > anchor.index);
     });
     const state = ['--state', join(directory, 'verified.state')];
     t.regex((await taactl('audit', 'verify', ...state)).out, /anchors +1, not verified/);

@@ -57,7 +57,8 @@ test.serial('a court gets one file and one answer', async (t) => {
   t.regex((await admin('client', 'show', 'court-1')).out, /time-stamping unit +CN=Example Unit 7, until/);
   tsa = cluster.connectTsa(holder, { store: file('store') });
   t.teardown(() => tsa.close());
-  await passed(2);
+  // The second pass need not be audit 2, and the interval of the token must begin after the first.
+  await passed((await tsa.permitted(TIMEOUT_MS)).sequence + 1);
   openssl(
     ...['ts', '-reply', '-config', 'tsa.cnf', '-queryfile', 'document.tsq'],
     ...['-signer', 'unit.pem', '-inkey', 'unit.key', '-out', 'document.tsr'],
