@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { connection } from '../test/support/cluster/command-line.js';
 import { closedLoop } from './support/closed-loop.js';
 import { BenchError } from './support/errors.js';
@@ -35,10 +36,12 @@ export async function beside(args: readonly string[]): Promise<void> {
     const own = await TaaTarget.start(join(directory, 'this'));
     targets.push(own);
     const program = join(resolve(values.checkout), 'dist', 'cmd', 'taad.js');
-    // The first release knows no later version.
+    // Each build runs its newest state machine. Under an older one it would do less work, such as compressing the ledger.
+    const state = pathToFileURL(join(resolve(values.checkout), 'dist', 'src', 'authority', 'state.js'));
+    const { SUPPORTED_VERSION } = (await import(state.href)) as { readonly SUPPORTED_VERSION: number };
     const other = await TaaTarget.start(join(directory, 'beside'), {
       process: { program },
-      stateMachineVersion: 5,
+      stateMachineVersion: SUPPORTED_VERSION,
     });
     targets.push(other);
     print({ bench: 'beside', of: 'start', ...(await alternately(own, other, rounds, restart)) });
@@ -46,8 +49,7 @@ export async function beside(args: readonly string[]): Promise<void> {
       [own, join(import.meta.dirname, '..', '..')],
       [other, resolve(values.checkout)],
     ]);
-    const ask = (target: TaaTarget) =>
-      Promise.resolve(status(target, builds.get(target) as string, directory));
+    const ask = (target: TaaTarget) => Promise.resolve(status(target, builds.get(target) as string));
     print({ bench: 'beside', of: 'taactl status', ...(await alternately(own, other, 3 * rounds, ask)) });
     for (const target of targets) await appends(target, WARM_MS);
     print({
@@ -63,12 +65,12 @@ export async function beside(args: readonly string[]): Promise<void> {
   }
 }
 
-/** As a process of its own. Its first run, which is slower, fills the cache in `caches`. */
-function status({ cluster: { files, ports } }: TaaTarget, build: string, caches: string): Figures {
+/** As a process of its own. Its first run, which is slower, fills a code cache that the other build must not overwrite. */
+function status({ cluster: { files, ports } }: TaaTarget, build: string): Figures {
   const taactl = [process.execPath, join(build, 'dist', 'cmd', 'taactl.js')];
   const timed = ['-c', 'TIMEFORMAT="%3U %3S"; time "$@"', 'bash', ...taactl];
   const ran = spawnSync('bash', [...timed, 'status', ...connection(files.administrator, ports)], {
-    env: { XDG_CACHE_HOME: caches },
+    env: { XDG_CACHE_HOME: files.plan.directory },
     // With a socket as its input, bash takes itself for a remote shell and reads its startup file.
     stdio: ['ignore', 'ignore', 'pipe'],
     encoding: 'utf8',

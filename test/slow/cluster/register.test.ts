@@ -11,25 +11,12 @@ import { fetchSalted, sendDocument } from '../../../src/operator/documents.js';
 import { filledIn } from '../../support/practice/samples.js';
 import { unhex } from '../../support/verify/random.js';
 import { commandLine } from '../../support/cluster/command-line.js';
-import { statusOf } from '../../support/cluster/one-node.js';
 import { TIMEOUT_MS, until } from '../../support/cluster/until.js';
 import { withShortTimers } from '../../support/cluster/short-timers.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'register-'));
 const file = (name: string): string => join(directory, name);
 let cluster: LabCluster;
-
-/** taactl reads the register at the first node, which may lag behind the one that took the last order. */
-async function admin(...args: string[]) {
-  let newest = 0;
-  await until('the first node to apply the last order', async () => {
-    const statuses = await Promise.all(cluster.names.map((name) => statusOf(cluster, name)));
-    const applied = statuses.map(({ appliedIndex }) => Number(appliedIndex));
-    if (newest === 0) newest = Math.max(...applied);
-    return (applied[0] ?? 0) >= newest;
-  });
-  return commandLine(cluster)(...args);
-}
 
 test.before(async () => {
   cluster = await LabCluster.start({
@@ -55,6 +42,7 @@ const sheet = (second: string): string =>
 test.serial(
   'documents of the register reach every node, survive its disk, and go when they are erased',
   async (t) => {
+    const admin = commandLine(cluster);
     const plan = Buffer.alloc(3_000_000, 'plan ');
     writeFileSync(file('plan.pdf'), plan);
     writeFileSync(file('list.csv'), sheet('organisation-chart;組織図;;administrator;chart.pdf'));
@@ -120,6 +108,7 @@ test.serial(
 );
 
 test.serial('the TAA policy is published once it is complete, and again when a limit changes', async (t) => {
+  const admin = commandLine(cluster);
   const practice = (...args: readonly string[]) => admin('practice', ...args);
   t.is((await practice('list')).code, 1);
   t.is((await practice('draft', '--out', file('policy'))).code, 0);
@@ -158,6 +147,7 @@ test.serial('the TAA policy is published once it is complete, and again when a l
 });
 
 test.serial('an incident has its timeline from the log, and names the certificates in doubt', async (t) => {
+  const admin = commandLine(cluster);
   const holder = cluster.files.enrol('client', 'tsa-1');
   const { certificate } = holder.files;
   // One audit only, because the certificates in doubt are counted.
@@ -221,6 +211,7 @@ test.serial('an incident has its timeline from the log, and names the certificat
 test.serial(
   'the doubts of those keys are listed, corrected and withdrawn, and the log verifies',
   async (t) => {
+    const admin = commandLine(cluster);
     const listed = async () => {
       const { complete, doubts } = (await admin('doubt', 'list', '-o', 'json')).json();
       t.true(complete);
