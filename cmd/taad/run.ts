@@ -2,7 +2,7 @@
 
 import { closeSync, openSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
-import { nodeGcFlags } from '../../src/host/process/gc-flags.js';
+import { messageGcFlags, threadGcFlags } from '../../src/host/process/gc-flags.js';
 import { readConfig } from '../../src/host/config/index.js';
 import type { Daemon } from '../../src/host/daemon.js';
 import { operatorMessage, stackOf, startFailure } from '../../src/host/process/failure.js';
@@ -46,7 +46,7 @@ function hasTerminal(): boolean {
 async function run(file: string, version: string): Promise<void> {
   const config = readConfig(file);
   node = config.node;
-  for (const flag of nodeGcFlags(process.versions.node)) setFlagsFromString(flag);
+  for (const flag of threadGcFlags(process.versions.node)) setFlagsFromString(flag);
   raiseSessionPriority();
   // The bulk of the program is loaded only now, so that a mistake in the configuration is reported in half the time.
   const { startDaemon } = await import('../../src/host/daemon.js');
@@ -95,6 +95,7 @@ async function run(file: string, version: string): Promise<void> {
       stop('removal');
     },
   });
+  for (const flag of messageGcFlags(process.versions.node)) setFlagsFromString(flag);
   process.on('SIGTERM', () => stop('SIGTERM'));
   process.on('SIGINT', () => stop('SIGINT'));
   log({ severity: 'info', code: 'STARTED', message: `${config.node} runs`, version, pid: process.pid });

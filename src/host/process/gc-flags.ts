@@ -12,15 +12,18 @@
 
 const isNode24 = (version: string): boolean => Number.parseInt(version, 10) === 24;
 
-/** The flags for any process that handles many messages. @param version as in `process.versions.node` */
+/**
+ * The flags for any process that handles many messages. They make V8 reject the compiled code of Node's own modules, so a node sets them
+ * only after its start.
+ * @param version as in `process.versions.node`
+ */
 export const messageGcFlags = (version: string): readonly string[] => [
   '--heap-growing-percent=300',
   ...(isNode24(version) ? ['--external-memory-accounted-in-global-limit'] : []),
 ];
 
-/** All flags for a node process. */
-export const nodeGcFlags = (version: string): readonly string[] => [
-  ...messageGcFlags(version),
+/** The further flags of a node, which it sets before the collector has begun any work on another thread. */
+export const threadGcFlags = (version: string): readonly string[] => [
   '--no-parallel-scavenge',
   '--no-concurrent-sweeping',
   ...(isNode24(version) ? [] : ['--no-concurrent-marking', '--no-concurrent-array-buffer-sweeping']),

@@ -2,10 +2,10 @@
 
 import { spawnSync } from 'node:child_process';
 import test from 'ava';
-import { nodeGcFlags } from '../../../../src/host/process/gc-flags.js';
+import { messageGcFlags, threadGcFlags } from '../../../../src/host/process/gc-flags.js';
 
 test('this version of Node knows every setting of the collector', (t) => {
-  const flags = nodeGcFlags(process.versions.node);
+  const flags = [threadGcFlags, messageGcFlags].flatMap((of) => of(process.versions.node));
   t.true(flags.length > 3);
   const { status, stderr } = spawnSync(process.execPath, [...flags, '-e', ''], { encoding: 'utf8' });
   t.is(status, 0, stderr);

@@ -3,12 +3,16 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import { nodeGcFlags } from '../../../../src/host/process/gc-flags.js';
+import { messageGcFlags, threadGcFlags } from '../../../../src/host/process/gc-flags.js';
 import { nodeBinary } from '../../../support/cluster/node-binary.js';
 
 test('under Node 24 a load of messages was nothing but full collections', (t) => {
   const load = fileURLToPath(new URL('../../../support/host/message-load.js', import.meta.url));
-  const printed = execFileSync(nodeBinary(24), [load, ...nodeGcFlags('24.0.0')], { encoding: 'utf8' });
+  const printed = execFileSync(
+    nodeBinary(24),
+    [load, ...threadGcFlags('24.0.0'), ...messageGcFlags('24.0.0')],
+    { encoding: 'utf8' },
+  );
   const { full, young } = JSON.parse(printed) as { readonly full: number; readonly young: number };
   t.true(4 * full < young, printed);
 });
