@@ -82,7 +82,7 @@ export class TaadProcess {
         throw new Error(`${this.options.name} ended while starting: ${this.#lastLogLine()}`);
       if (await isReady(this.options.metricsPort)) return;
       // Each request takes processor time from a node that is starting, so a slow one is asked less often.
-      await delay(Math.min(500, Math.max(40, waited / 25)));
+      await delay(Math.min(500, Math.max(40, waited / 50)));
     }
     throw new Error(`${this.options.name} was not ready within ${timeoutMs} ms: ${this.#lastLogLine()}`);
   }

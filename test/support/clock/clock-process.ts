@@ -10,7 +10,7 @@ import type { ClockReading } from '../../../src/time/types.js';
 
 const LOOK_MS = 5;
 const STOOD_STILL_NS = 1_000_000_000n;
-const PATIENCE_NS = 5_000_000_000n;
+const RETURN_TIMEOUT_NS = 5_000_000_000n;
 
 const [port, memoryPath] = process.argv.slice(2);
 // Written before anything else happens: what a killed process has said is known.
@@ -33,7 +33,7 @@ clock.on((event) => {
 /** Without a pause, so that no reading between the two instants goes unseen. */
 function watchReturn(first: ClockReading): void {
   let reading = first;
-  while (reading.state !== 'synchronised' && reading.mono - first.mono < PATIENCE_NS)
+  while (reading.state !== 'synchronised' && reading.mono - first.mono < RETURN_TIMEOUT_NS)
     reading = clock.reading();
   say({ resumed: first.mono, serving: reading.mono });
 }
@@ -41,9 +41,11 @@ function watchReturn(first: ClockReading): void {
 let before = clock.reading();
 setInterval(() => {
   const reading = clock.reading();
-  if (reading.mono - before.mono > STOOD_STILL_NS) watchReturn(reading);
+  const hasStoodStill = reading.mono - before.mono > STOOD_STILL_NS;
+  if (hasStoodStill) watchReturn(reading);
   else if (reading.state === 'synchronised') say({ served: reading.best });
-  before = clock.reading();
+  // A stop that comes while this function runs must be seen by the next look.
+  before = hasStoodStill ? clock.reading() : reading;
 }, LOOK_MS);
 
 // The test is gone: so is this process.
