@@ -238,9 +238,13 @@ chronyTest('the smoothed time of a chronyd was taken for that of its reference',
   });
   const refused = (): number =>
     events.filter((e) => e.kind === 'sampleRejected' && e.test === 'notSmeared').length;
-  // Until it begins to smooth, its time is as good as any.
-  await until('smoothed answers', () => refused() >= 3);
-  const { samples } = clock.reading();
-  await until('more of them', () => refused() >= 8);
-  t.is(clock.reading().samples, samples);
+  // chronyd marks an answer as smoothed only while its correction exceeds the precision of its clock. On loopback the correction
+  // keeps crossing zero, and the unmarked answers of those moments are good samples.
+  let [samples, refusedBefore] = [0, 0];
+  const fiveRefusedWithoutSample = (): boolean => {
+    const current = clock.reading().samples;
+    if (current !== samples) [samples, refusedBefore] = [current, refused()];
+    return refused() - refusedBefore >= 5;
+  };
+  await t.notThrowsAsync(until('five smoothed answers in a row', fiveRefusedWithoutSample));
 });
