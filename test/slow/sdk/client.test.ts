@@ -53,7 +53,10 @@ test.serial('a TSA connects, is audited, gets time and certificates, and may iss
 
   const permission = await client.permitted(60_000);
   t.true(permission.until > process.hrtime.bigint());
-  t.deepEqual(client.assertMayIssue(), permission);
+  const current = client.assertMayIssue();
+  // The certificates of one second begin to cover tokens at almost the same instant, so a later one may have taken over.
+  if (current.sequence === permission.sequence) t.deepEqual(current, permission);
+  else t.true(current.sequence > permission.sequence && current.until > permission.until);
   const time = client.now();
   if (time.state === 'unsynchronised') return t.fail(time.reason);
   t.true(time.earliest <= time.best && time.best <= time.latest);

@@ -27,7 +27,8 @@ chronyTest(
     const watch = (): HostClockMonitor => {
       const started = new HostClockMonitor(
         { nodeCommands: { clockAnomaly: (code: string) => told.push(code) } } as unknown as NodeCore,
-        {} as unknown as ClockService,
+        // After five seconds the monitor reads the TAA clock; without a time there it compares nothing.
+        { reading: () => ({ state: 'unsynchronised' }) } as unknown as ClockService,
         { hostClock: { chronyd: command, configuration }, rhoFloorPpb: 15_000 } as unknown as ClockConfig,
         { notify: ({ severity, code }) => told.push(`${severity} ${code}`) },
       );

@@ -116,7 +116,8 @@ async function startMember(t: ExecutionContext, options: MemberOptions): Promise
 }
 
 async function portsOf(names: readonly string[]): Promise<ReadonlyMap<string, number>> {
-  return new Map(await Promise.all(names.map(async (name) => [name, await freePort()] as const)));
+  const ports = await freePorts(names.length);
+  return new Map(names.map((name, i) => [name, ports[i] as number] as const));
 }
 
 const connected = ({ network }: Member): boolean =>
