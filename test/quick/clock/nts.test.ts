@@ -420,7 +420,9 @@ ntsTest(
     const asked: string[] = [];
     const inputs: Parameters<LinkHost['handle']>[0][] = [];
     let turn = 0;
-    const link = new NtsLink('nts', profiles.lab, {
+    // A late answer must not count as lost. A server that is gone is found at once, by its closed port.
+    const patient = { ...profiles.lab, windowNs: 20_000_000_000n };
+    const link = new NtsLink('nts', patient, {
       handle: (input) => inputs.push(input),
       later: (ms, task) => void setTimeout(task, Math.min(ms, 100)).unref(),
       establish: () =>

@@ -162,7 +162,8 @@ test('a kernel that measures time by another counter has another oscillator: the
   writeFileSync(clocksourcePath, 'tsc\n');
   const { clock, events } = await laboratory(t, startClock, { clocksourcePath, memoryPath });
   const { epoch } = clock.reading();
-  writeFileSync(clocksourcePath, 'hpet\n');
+  // Without truncating it: the clock would take an empty file for a third counter.
+  writeFileSync(clocksourcePath, 'hpet\n', { flag: 'r+' });
   await until('a new epoch', () => clock.reading().epoch === epoch + 1);
   await until('its event', () => events.some((e) => e.kind === 'transition' && /by hpet now/.test(e.detail)));
   await until('synchronised again', () => clock.reading().state === 'synchronised');

@@ -51,10 +51,32 @@ test.after.always(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
+/** Each run puts at most one record for each node into the log. */
+let keyFetches = 0;
+
+/** Runs the command again if a node gave no key: an election may outlast the deadline of its call. */
+async function fetchKeys(...flags: string[]) {
+  for (let attempt = 1; ; attempt++) {
+    keyFetches += 1;
+    const ran = await taactl('client', 'ntp-keys', 'appliance', ...flags);
+    if (ran.code === 0) return ran;
+    if (attempt === 5 || !ran.err.includes('gave no key')) throw new Error(ran.err);
+  }
+}
+
 async function servers(...flags: string[]): Promise<readonly [Server, ...Server[]]> {
-  const { code, err, json } = await taactl('client', 'ntp-keys', 'appliance', '-o', 'json', ...flags);
-  if (code !== 0) throw new Error(err);
+  const { json } = await fetchKeys('-o', 'json', ...flags);
   return json()['servers'] as [Server, ...Server[]];
+}
+
+/** Empty for a folder, and for a temporary file that a running node has renamed since it was listed. */
+function contentsOf(path: string): Buffer {
+  try {
+    return statSync(path).isFile() ? readFileSync(path) : Buffer.alloc(0);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return Buffer.alloc(0);
+    throw error;
+  }
 }
 
 function requestOf({ keyId, key }: Server): Uint8Array {
@@ -110,13 +132,14 @@ test.serial(
     const all = await servers();
     t.is(new Set(all.map(({ key }) => key)).size, 3);
     t.deepEqual(await servers(), all);
-    await until('six records', async () => (await recordsOf('ntpKeyIssued')).length === 6);
-    const [first] = await recordsOf('ntpKeyIssued');
+    await until('six records', async () => (await recordsOf('ntpKeyIssued')).length >= 6);
+    const records = await recordsOf('ntpKeyIssued');
+    t.true(records.length <= 3 * keyFetches, `${records.length} records of ${keyFetches} runs`);
+    const [first] = records;
     t.like(first, { device, identity: cluster.files.administrator.identity, fresh: true });
     const holding = ({ key }: Server): string[] =>
       readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((name) => {
-        if (statSync(join(directory, name), { throwIfNoEntry: false })?.isFile() !== true) return false;
-        const bytes = readFileSync(join(directory, name));
+        const bytes = contentsOf(join(directory, name));
         return bytes.includes(Buffer.from(key, 'hex')) || bytes.includes(key);
       });
     for (const server of all) t.deepEqual(holding(server), [join('nodes', server.node, 'keys', 'ntp-keys')]);
@@ -148,7 +171,7 @@ test.serial('the true time lies within the root dispersion of a node', async (t)
 chronyScene(
   'chrony takes the time of the cluster with the printed lines, and none with other secrets',
   async (t) => {
-    const { out } = await taactl('client', 'ntp-keys', 'appliance');
+    const { out } = await fetchKeys();
     const wrong = out.replaceAll(/HEX:\w+/g, `HEX:${'AB'.repeat(16)}`);
     const [withKeys, withOthers] = await Promise.all([chronyWith('right', out), chronyWith('wrong', wrong)]);
     t.regex(withKeys, /System clock wrong by (39\.9|40\.0)\d+ seconds/);

@@ -4,9 +4,11 @@
  */
 import { execFileSync, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { createSocket } from 'node:dgram';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { queryChronyd } from '../../../src/clock/chronyd/query.js';
+import { freePorts } from '../../../src/lab/ports.js';
+import { until } from '../cluster/until.js';
 
 /** Undefined where chrony is not installed. */
 export const chronydPath = ['/usr/sbin/chronyd', '/usr/local/sbin/chronyd'].find((path) => existsSync(path));
@@ -15,20 +17,19 @@ export const KEY = { id: 7, secret: new Uint8Array(16).map((_, i) => i * 11 + 1)
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex').toUpperCase();
 
 export async function freePort(): Promise<number> {
-  const socket = createSocket('udp4');
-  await new Promise<void>((resolve) => socket.bind(0, '127.0.0.1', resolve));
-  const { port } = socket.address();
-  await new Promise<void>((resolve) => socket.close(resolve));
+  const [port = 0] = await freePorts(1);
   return port;
 }
 
 export class Chronyd {
   readonly directory: string;
+  readonly #commandPort: number;
   #process: ChildProcess | null = null;
 
   /** @param lines of the configuration, beside files and command port */
   constructor(directory: string, commandPort: number, lines: readonly string[]) {
     this.directory = directory;
+    this.#commandPort = commandPort;
     writeFileSync(
       join(directory, 'chrony.conf'),
       [
@@ -49,12 +50,13 @@ export class Chronyd {
     let log = '';
     child.stderr.on('data', (chunk: Buffer) => (log += chunk.toString()));
     this.#process = child;
-    await new Promise<void>((resolve, reject) => {
-      child.once('exit', (code) => reject(new Error(`chronyd ended with ${String(code)}: ${log}`)));
-      child.stderr.on('data', () => {
-        if (/Disabled control of system clock|starting/.test(log)) setTimeout(resolve, 200);
-      });
+    const hasEnded = (): boolean => child.exitCode !== null || child.signalCode !== null;
+    // It answers commands only after it has opened all of its ports.
+    await until('an answer of chronyd', async () => {
+      if (!hasEnded()) await queryChronyd('127.0.0.1', this.#commandPort, 1_000).view;
+      return true;
     });
+    if (hasEnded()) throw new Error(`chronyd ended with ${String(child.exitCode)}: ${log}`);
   }
 
   async stop(): Promise<void> {
