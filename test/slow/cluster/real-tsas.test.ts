@@ -217,10 +217,16 @@ needsJava(
     const shell = shellFor('gated', `http://${gate}/`);
     const stamp = runnableBlocks(GUIDE)[2] ?? '';
     const verify = 'openssl ts -verify -queryfile contract.tsq -in contract.tsr -CAfile unit.pem';
-    t.regex(shell(`${stamp}${verify}`), /Verification: OK/);
+    // After a stall the gate is closed for a moment, and then refuses a request without judging any token.
+    await until('a token through the gate', () => shell(`${stamp}${verify}`).includes('Verification: OK'));
     await plantOffset(tsa, 5_000);
-    t.regex(shell(`${stamp}openssl ts -reply -in contract.tsr -text`), /time source is not available/);
-    await agent.logged('TOKEN_TIME_WRONG');
+    const hasFoundWrongTime = (): boolean => agent.events.some(({ code }) => code === 'TOKEN_TIME_WRONG');
+    t.false(hasFoundWrongTime(), 'a right token was withheld for its time');
+    await until('a token that is withheld for its time', () => {
+      if (hasFoundWrongTime()) return true;
+      t.regex(shell(`${stamp}openssl ts -reply -in contract.tsr -text`), /time source is not available/);
+      return false;
+    });
   },
 );
 

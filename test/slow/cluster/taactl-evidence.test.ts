@@ -124,10 +124,12 @@ test.serial('records are read, proven, and their detached bodies fetched', async
 
 test.serial('a certificate is fetched, shown and verified; without its receipt it is refused', async (t) => {
   tsa = cluster.connectTsa(cluster.files.enrol('client', 'tsa-1'), { store: file('tsa') });
-  await tsa.permitted(TIMEOUT_MS);
-  const { connectedTo } = (await asAdmin('client', 'show', device, '-o', 'json')).json();
-  t.is((connectedTo as string[]).length, 1, 'only one node knows of the session, and the first was asked');
-  const sequence = String(tsa.assertMayIssue().sequence);
+  const sequence = String((await tsa.permitted(TIMEOUT_MS)).sequence);
+  // Only the node of a session knows of it. While the TSA moves away from a slow node, none or two are shown.
+  await until('the one node that has the session', async () => {
+    const { connectedTo } = (await asAdmin('client', 'show', device, '-o', 'json')).json();
+    return (connectedTo as string[]).length === 1;
+  });
   // The node that is asked may not know yet that the audit is published.
   await until(
     'the certificate',
