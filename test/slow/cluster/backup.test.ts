@@ -12,6 +12,7 @@ import type { TsaClient, VerifiedCertificate } from '../../../src/sdk/index.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { newNode } from '../../support/cluster/new-node.js';
+import { statusOf } from '../../support/cluster/one-node.js';
 import { releasedProgram, RELEASES } from '../../support/cluster/released-program.js';
 import { until } from '../../support/cluster/until.js';
 import '../../support/pki/decryption-cache.js';
@@ -80,6 +81,14 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   writeFileSync(at('list.csv'), 'kind,title,files\ntraining,Training,plan.pdf\n');
   await admin('register', 'import', at('list.csv'));
   await until('a certificate', () => certificates.length > 0);
+  // A backup holds only what is published, and that certificate may be older than the import.
+  const statuses = await Promise.all(cluster.names.map((node) => statusOf(cluster, node)));
+  const imported = Math.max(...statuses.map(({ logSize }) => Number(logSize)));
+  for (const node of ['tokyo', 'osaka'])
+    await until(`the import to be published at ${node}`, async () => {
+      const { publishedSize } = await statusOf(cluster, node);
+      return Number(publishedSize) >= imported;
+    });
 
   writeFileSync(at('safe.pass'), 'a long sentence\n', { mode: 0o600 });
   const withKeys = ['--keys-passphrase-file', at('safe.pass')];

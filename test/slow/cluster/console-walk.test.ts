@@ -81,6 +81,15 @@ async function open(page: Page, id: string): Promise<void> {
     .waitFor();
 }
 
+/** The log loads its newest records only once, and those may all be of inconclusive audits. */
+const seesInLog = (page: Page, words: string | RegExp): Promise<void> =>
+  until(`${String(words)} in the log`, async () => {
+    if ((await page.locator('main').getByText(words).count()) > 0) return true;
+    await open(page, 'tsas');
+    await open(page, 'log');
+    return false;
+  });
+
 const menuOf = (page: Page): Promise<readonly string[]> =>
   page.evaluate('[...document.querySelectorAll("nav a")].map(({ hash }) => hash.slice(2))');
 
@@ -166,7 +175,7 @@ test.serial('every page says what it is for, at a desk in English and on a phone
   t.teardown(() => phone.close());
   for (const [id, all] of Object.entries(expected)) {
     await Promise.all([open(admin, id), open(phone, id)]);
-    for (const words of all) await sees(admin, words);
+    for (const words of all) await (id === 'log' ? seesInLog(admin, words) : sees(admin, words));
     t.regex(await phone.locator('main').innerText(), /\p{Script=Hiragana}/u, id);
     await isUsable(t, admin);
     await isUsable(t, phone);

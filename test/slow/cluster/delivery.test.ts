@@ -82,7 +82,8 @@ test('a notice arrives, or the operator is told why it does not', async (t) => {
   await mail.messages(1, 'ops@yamada.example');
   await shows(/ops@yamada\.example \(nothing waits\)/);
 
-  // A notice that is ordered again must not look like a duplicate.
+  // A notice that is ordered again must not look like a duplicate, such as a change of the leader may send.
+  const sent = (await mail.messages(1, 'ops@yamada.example')).length;
   const header = async (count: number, name: string): Promise<string> =>
     readMail((await mail.messages(count, 'ops@yamada.example'))[count - 1]?.raw ?? '').header(name);
   await order(
@@ -94,7 +95,7 @@ test('a notice arrives, or the operator is told why it does not', async (t) => {
     '--again',
     await header(1, 'X-TAA-Notice'),
   );
-  t.not(await header(2, 'Message-ID'), await header(1, 'Message-ID'));
+  t.not(await header(sent + 1, 'Message-ID'), await header(1, 'Message-ID'));
   await until('nothing waits', async () => (await waitingAge()) === 0);
 
   // A notice bounces. A new address alone does not bring it there; the printed command does.
