@@ -122,9 +122,12 @@ test('a verification that is told to end leaves no copy behind', async (t) => {
   const { path, kept } = await copiedDirectory();
   mkdirSync(kept);
   const program = join(process.cwd(), 'dist/cmd/taactl.js');
+  // The process that taactl forks is held at its start, so that the verification cannot end before the signal comes.
+  const hold = 'if (process.send) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60_000);';
+  const preload = `--import=data:text/javascript,${encodeURIComponent(hold)}`;
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     const child = spawn(process.execPath, [program, 'audit', 'verify', '--data-dir', path], {
-      env: { ...process.env, TMPDIR: kept },
+      env: { ...process.env, TMPDIR: kept, NODE_OPTIONS: `${process.env['NODE_OPTIONS'] ?? ''} ${preload}` },
       stdio: 'ignore',
     });
     const ended = once(child, 'exit');

@@ -35,7 +35,7 @@ import { hasPython, withoutPython } from '../../../support/verify/second-verifie
     const holder = cluster.files.enrol('client', 'tsa-1');
     await asAdmin('client', 'register', '--client-cert', holder.files.certificate, '--subscriber', 's-0001');
     const tsa = cluster.connectTsa(holder, { store: file('tsa') });
-    await tsa.permitted(60_000).finally(() => tsa.close());
+    const { sequence } = await tsa.permitted(60_000).finally(() => tsa.close());
     const opened = await asAdmin(
       'register',
       'open',
@@ -55,7 +55,10 @@ import { hasPython, withoutPython } from '../../../support/verify/second-verifie
     // The service runs in this process, so the shell must not block it.
     const context = connection(cluster.files.administrator, cluster.ports).map((word) => `'${word}'`);
     const taactl = `taactl() { '${process.execPath}' '${findPackageRoot()}/dist/cmd/taactl.js' "$@" ${context.join(' ')}; }`;
-    const script = [taactl, ...runnableBlocks('guides/audit/archiving.md')].join('\n');
+    // The first audit may be inconclusive, and then a later one has the first certificate.
+    const script = [taactl, ...runnableBlocks('guides/audit/archiving.md')]
+      .join('\n')
+      .replace('cert get tsa-1 1 ', `cert get tsa-1 ${sequence} `);
     const env = { ...process.env, HOME: directory, TSA_URL: service.url };
     const { stdout } = await promisify(execFile)('bash', ['-euc', script], { cwd: directory, env });
     t.log(stdout);
