@@ -21,7 +21,8 @@ async function ended(
   laboratory.stdout.on('data', (chunk: Buffer) => {
     output += chunk.toString();
   });
-  const code = await new Promise<number | null>((resolve) => laboratory.once('exit', resolve));
+  // At 'exit' the last lines may still be in the pipe.
+  const code = await new Promise<number | null>((resolve) => laboratory.once('close', resolve));
   return { code, output };
 }
 
