@@ -158,16 +158,21 @@ export function testUpgradeFrom(version: keyof typeof RELEASES): () => Stage {
       });
       t.teardown(() => client.close());
       await client.permitted(TIMEOUT_MS);
-      const { connection } = client.state();
-      if (connection.kind !== 'connected') return t.fail(connection.kind);
-      await cluster.process(connection.node).kill();
+      // The interlock also opens while the TSA moves to another node.
+      let serving = '';
+      await until('a session', () => {
+        const { connection } = client.state();
+        if (connection.kind === 'connected') serving = connection.node;
+        return serving !== '';
+      });
+      await cluster.process(serving).kill();
       await until('a certificate of another node', () => {
         const node = client.lastCertificate()?.node;
-        return node !== undefined && node !== connection.node;
+        return node !== undefined && node !== serving;
       });
       // On a busy machine the lease of before is over by now, and the new certificate covers tokens from the next full second on.
       await t.notThrowsAsync(client.permitted(TIMEOUT_MS));
-      await cluster.startNode(connection.node);
+      await cluster.startNode(serving);
     },
   );
 

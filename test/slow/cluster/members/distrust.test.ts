@@ -146,7 +146,8 @@ test('after the order nothing new rests on the stolen root, and earlier evidence
     tsa.notices.some(({ text }) => text.includes('SDKs of earlier releases cannot')),
   );
   await tsa.client.close();
-  t.not((await oldAdmin('client', 'list')).code, 0);
+  // A follower answers until it has applied the order.
+  await t.notThrowsAsync(until('the refusal', async () => (await oldAdmin('client', 'list')).code !== 0));
   t.regex((await enrolUnder('cluster', 'second')).err, /not issued under a root that this cluster trusts/);
   const stranger = cluster.files.enrol('operator', 'stranger').files.certificate;
   t.regex(

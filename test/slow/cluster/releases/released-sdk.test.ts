@@ -24,12 +24,17 @@ for (const release of Object.values(RELEASES))
       const before = client.lastCertificate()?.sequence ?? 0;
       const another = (than: number) => () => (client.lastCertificate()?.sequence ?? 0) > than;
       await until(another(before + 1), 'certificates after an unknown message');
-      const { connection } = client.state();
-      if (connection.kind !== 'connected') return t.fail(connection.kind);
-      await servers.get(connection.node)?.close(0);
+      // After a certificate the TSA may be moving to another node.
+      let serving = '';
+      await until(() => {
+        const { connection } = client.state();
+        if (connection.kind === 'connected') serving = connection.node;
+        return serving !== '';
+      }, 'a session');
+      await servers.get(serving)?.close(0);
       await until(() => {
         const node = client.lastCertificate()?.node;
-        return node !== undefined && node !== connection.node;
+        return node !== undefined && node !== serving;
       }, 'a certificate of another node');
       // If the lease ran out meanwhile, the new certificate covers tokens only from the next full second on.
       await client.permitted(30_000);

@@ -3,9 +3,16 @@
 import { rmSync } from 'node:fs';
 import test from 'ava';
 import { commandLine } from '../../../support/cluster/command-line.js';
+import { until } from '../../../support/cluster/until.js';
 import { testUpgradeFrom } from '../../../support/cluster/upgrade.js';
 
 const upgraded = testUpgradeFrom(5);
+
+/** A follower answers a suspended person until it has applied the order. The status fails only if no node answers. */
+const refusedByEveryNode = (person: ReturnType<typeof commandLine>): Promise<void> =>
+  until('the suspension on every node', async () =>
+    (await person('status')).err.includes('CREDENTIAL_SUSPENDED'),
+  );
 
 test.serial(
   'people: appointed, suspended, restored, with a new key; what they may not is refused in one sentence',
@@ -32,6 +39,7 @@ test.serial(
     t.is((await admin('person', 'register', second.files.certificate)).code, 0);
     const asAda = commandLine(cluster, { holder: second });
     t.is((await asOfficer('person', 'suspend', 'administrator', '--reason', 'left')).code, 0);
+    await refusedByEveryNode(admin);
     const suspended = await admin('person', 'list');
     t.is(suspended.code, 5);
     t.regex(suspended.err, /CREDENTIAL_SUSPENDED/);
@@ -61,6 +69,7 @@ test.serial(
       'left',
     );
     t.is(withNewKey.code, 0, withNewKey.err);
+    await refusedByEveryNode(asAda);
     t.regex((await asAda('status')).err, /CREDENTIAL_SUSPENDED/);
     t.is((await admin('person', 'restore', 'ada', '--reason', 'is back')).code, 0);
     const again = await admin('person', 'rotate', renewed.files.certificate, '--reason', 'x');
