@@ -224,7 +224,7 @@ test.serial('the latch stands over kill -9; releases are on record before the cl
   await until('it collects samples again', inState('ACQUIRING'));
   await until('the mark is still an hour ahead', async () =>
     (await ofTokyo('clockAnomaly')).some(
-      (record) => record.get('code') === 'highWaterAhead' && record.get('delayed') === undefined,
+      (record) => record.get('code') === 'highWaterAhead' && Number(record.get('index')) > latch.raftIndex,
     ),
   );
   t.is((await clockOf(cluster, 'tokyo')).state, 'CLOCK_STATE_ACQUIRING');

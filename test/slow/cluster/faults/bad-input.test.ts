@@ -345,12 +345,13 @@ test.serial('garbage UDP at the reference and at the node’s own questions dist
   for (let i = 0; i < 2_000; i += 1) flood.send(randomBytes(i % 100), reference.port, '127.0.0.1');
   await synchronised();
   const before = await clockOf(cluster, NODE);
-  await until(
-    'more samples',
-    async () => Number((await clockOf(cluster, NODE)).acceptedSamples) > Number(before.acceptedSamples) + 2,
-  );
-  const after = await clockOf(cluster, NODE);
-  t.is(after.state, 'CLOCK_STATE_SYNCHRONISED');
+  let after = before;
+  // Late answers put the clock into holdover for a while, which is no disruption.
+  await until('a synchronised clock with more samples', async () => {
+    after = await clockOf(cluster, NODE);
+    const hasMore = Number(after.acceptedSamples) > Number(before.acceptedSamples) + 2;
+    return hasMore && after.state === 'CLOCK_STATE_SYNCHRONISED';
+  });
   t.is(after.epoch, before.epoch, 'no disruption');
   // The counters are up to a second old.
   await until(

@@ -190,7 +190,9 @@ async function meetDamage(t: ExecutionContext): Promise<{ first: string; damaged
   const lacksFrom = await lastBlockKey(away);
   // More than a start verifies, so that the damage is in the old part.
   await append(cluster, first, 48, 60_000);
-  await cluster.process(damaged).stop();
+  // `stop` kills a node that is slow to end, and the next start would then replay the damaged block.
+  cluster.process(damaged).signal('SIGTERM');
+  await until('a clean stop', () => !cluster.isRunning(damaged));
   await damageAnOldBlock(damaged, lacksFrom);
   const seen = readFileSync(cluster.logFile(damaged), 'utf8').length;
   await cluster.startNode(damaged);
