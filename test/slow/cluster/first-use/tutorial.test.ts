@@ -16,8 +16,7 @@ const TUTORIAL = 'guides/tutorial.md';
 // The line "permission" appears only if an earlier audit was still in force, which depends on timing.
 const labelsOf = (output: string): readonly string[] => output.match(/^(?!permission )\S+/gm) ?? [];
 
-// Serial, because its shell blocks the process, and calls of other tests would run into their deadlines.
-test.serial('the tutorial leads to a verified answer, with the output that it shows', async (t) => {
+test('the tutorial leads to a verified answer, with the output that it shows', async (t) => {
   t.timeout(300_000);
   const blocks = runnableBlocks(TUTORIAL);
   t.deepEqual(runnableBlocks('ja/tutorial.md'), blocks);
