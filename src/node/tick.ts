@@ -71,7 +71,8 @@ export class PeriodicTasks {
     const isLeader = raft.status().role === 'leader';
     const reading = env.clockReading();
     this.#clockMonitor.check(reading, nodeCommands);
-    lastKnown.update(reading);
+    // A disruption is dated by the time before it, also if this thread stood still until the clock had another time.
+    if (!this.#clockMonitor.isAheadOfRecords(reading)) lastKnown.update(reading);
     if (raft.status().leader !== null) caughtUp.check();
     // The approval of the list may be among what is still to be applied.
     if (caughtUp.isReached) leapMonitor.check(authority, nodeCommands);

@@ -33,6 +33,8 @@ export class ClockStateMonitor {
   readonly #logger: Logger;
   /** The state according to the last record. */
   #state: ClockState = 'unsynchronised';
+  /** The epoch according to the last record; null before the first. */
+  #epoch: number | null = null;
   /** Since when readings have differed from `#state`; null if they agree. */
   #differsSince: MonoNs | null = null;
   /** Whether the operator was last told that this node has stopped measuring. */
@@ -46,6 +48,7 @@ export class ClockStateMonitor {
   changed(change: ClockChange, reading: ClockReading, nodeCommands: NodeCommands): void {
     const { from, to, reason, detail } = change;
     this.#state = to;
+    this.#epoch = change.epoch;
     this.#differsSince = null;
     nodeCommands.clockTransition(change, reading);
     if (this.#alarmed && isServing(to)) {
@@ -66,6 +69,11 @@ export class ClockStateMonitor {
       code: 'CLOCK_STATE',
       message: `the clock went from ${from} to ${to}${why === '' ? '' : ` (${formatDurationsInText(why)})`}; nothing is measured or issued here${remedy}`,
     });
+  }
+
+  /** Whether the reading shows a new epoch, whose event has not arrived yet. */
+  isAheadOfRecords({ epoch }: ClockReading): boolean {
+    return this.#epoch !== null && epoch > this.#epoch;
   }
 
   check(reading: ClockReading, nodeCommands: NodeCommands): void {

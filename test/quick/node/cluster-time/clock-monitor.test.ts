@@ -69,6 +69,10 @@ class WatchedClock {
     }
   }
 
+  get isAheadOfRecords(): boolean {
+    return this.#watch.isAheadOfRecords(this.world.reading());
+  }
+
   get alarms(): readonly string[] {
     return this.notices.flatMap(({ severity, message }) => (severity === 'alarm' ? [message] : []));
   }
@@ -139,6 +143,19 @@ test('an empty intersection is on record with both statements that exclude each 
   t.is(disruption?.clock.epoch, epoch + 1);
   t.is(disruption?.reason, 'emptyIntersection');
   t.regex(disruption?.detail ?? '', /nict .*\d/);
+});
+
+test('after a stall of the node, a new epoch is ahead of the records until its event is handled', (t) => {
+  const clock = new WatchedClock({ seed: 3 });
+  clock.runUntil('synchronised');
+  t.false(clock.isAheadOfRecords);
+  clock.world.server().error = 200n * NS_PER_MS;
+  // Only the clock's worker runs.
+  clock.world.run(60n * NS_PER_S);
+  t.is(clock.world.reading().state, 'synchronised');
+  t.true(clock.isAheadOfRecords);
+  clock.run(100n * NS_PER_MS);
+  t.false(clock.isAheadOfRecords);
 });
 
 test('disruptions are counted, not epochs', (t) => {
