@@ -15,9 +15,16 @@ const BLOCK = 64;
 /** Processes with neighbouring ids start in different blocks. */
 let next = FIRST + ((process.pid * BLOCK) % (END - FIRST - BLOCK));
 let left = 0;
+/** Calls run one after the other, because they share the position in the block. */
+let latestCall: Promise<readonly number[]> = Promise.resolve([]);
 
 /** No port is handed out twice, by this or another process, even while nothing listens on it. */
-export async function freePorts(count: number): Promise<readonly number[]> {
+export function freePorts(count: number): Promise<readonly number[]> {
+  latestCall = latestCall.then(() => allocate(count));
+  return latestCall;
+}
+
+async function allocate(count: number): Promise<readonly number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
     if (left === 0) await takeBlock();
