@@ -92,8 +92,10 @@ export function measureWallOffsetRange(): Range {
   return known;
 }
 
-/** The midpoint of the range that `measureWallOffsetRange` returns. */
+/** The midpoint of a narrow range. A range is up to a millisecond wide if the process was preempted, and is then measured again. */
 export function measureWallOffset(): bigint {
-  const { lo, hi } = measureWallOffsetRange();
+  let { lo, hi } = measureWallOffsetRange();
+  for (let attempt = 1; attempt < 10 && hi - lo > 10n * TARGET_WIDTH_NS; attempt++)
+    ({ lo, hi } = measureWallOffsetRange());
   return (lo + hi) / 2n;
 }
