@@ -4,8 +4,12 @@ import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 
 /** A new directory, which is removed after the test. */
-export function directoryFor(t: Pick<ExecutionContext, 'teardown'>, beginning = 'taa-'): string {
-  const path = mkdtempSync(join(tmpdir(), beginning));
-  t.teardown(() => rmSync(path, { recursive: true, force: true }));
+export function directoryFor(
+  t: Pick<ExecutionContext, 'teardown'>,
+  beginning = 'taa-',
+  parent = tmpdir(),
+): string {
+  const path = mkdtempSync(join(parent, beginning));
+  t.teardown(() => rmSync(path, { recursive: true, force: true, maxRetries: 5 }));
   return path;
 }

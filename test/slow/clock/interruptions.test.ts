@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { openSync, readFileSync, writeFileSync, writeSync, closeSync } from 'node:fs';
+import { existsSync, openSync, readFileSync, writeFileSync, writeSync, closeSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -64,7 +64,8 @@ class ClockProcess {
 }
 
 test('a clock that is killed has served nothing above the mark that it wrote, and its successor serves nothing below it', async (t) => {
-  const memoryPath = join(directoryFor(t), 'memory');
+  // The mark only holds if a write takes less than a second, which a disk that other tests use does not promise.
+  const memoryPath = join(directoryFor(t, 'taa-', existsSync('/dev/shm') ? '/dev/shm' : undefined), 'memory');
   const port = await referencePort(t);
   const first = new ClockProcess(t, port, memoryPath);
   // Well past the writes that its start makes.
