@@ -154,7 +154,7 @@ testWith(
   async (t) => {
     const server = `server 127.0.0.1 port ${ports.ntp} iburst minpoll -2 maxpoll -2`;
     const [commandPort = 0] = await freePorts(1);
-    const chronyd = new Chronyd(directoryFor(t), commandPort, [server, 'port 0', 'bindcmdaddress /']);
+    const chronyd = new Chronyd(directoryFor(t), commandPort, [server, 'port 0']);
     t.teardown(() => chronyd.stop());
     await whileStopped(async () => {
       await chronyd.start();

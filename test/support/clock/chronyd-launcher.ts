@@ -36,6 +36,8 @@ export class Chronyd {
         ...lines,
         `cmdport ${commandPort}`,
         'bindcmdaddress 127.0.0.1',
+        // No Unix socket: its default path belongs to the chronyd of the host.
+        'bindcmdaddress /',
         `pidfile ${join(directory, 'chronyd.pid')}`,
         '',
       ].join('\n'),
