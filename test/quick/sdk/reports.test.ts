@@ -38,7 +38,7 @@ function december(): TwoSubscribers {
 
 function materialOf({ base }: TwoSubscribers, role: 'node' | 'client', name: string): TlsMaterial {
   const key = generateKey('ecdsa-p256');
-  const validity = { notBefore: born, notAfter: born + 365 * 86_400 };
+  const validity = { notBefore: born, notAfter: born + 9 * 365 * 86_400 };
   const identity = { clusterId, role, name };
   return {
     chain: [base.authority.issue({ identity, purpose: 'tls', spki: spkiOf(key), ...validity })],

@@ -136,7 +136,7 @@ export class RealCluster {
       purpose: 'tls',
       spki: spkiOf(key),
       notBefore: born,
-      notAfter: born + 365 * 86_400,
+      notAfter: born + 9 * 365 * 86_400,
       ...change,
     });
     return {
