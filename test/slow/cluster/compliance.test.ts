@@ -114,16 +114,14 @@ test.serial('on day 1 nearly all is red, and the printed remedies mend it', asyn
   const seconds = Math.round((performance.now() - begun) / 1000);
   t.log(`${person.typed.length} commands in ${rounds} rounds and ${seconds} s: ${JSON.stringify(counts)}`);
   t.true(counts.green >= 68, JSON.stringify(counts));
-  // Whether a node has to be asked for its report depends on how long the steps before have taken.
+  // Whether a node has to be asked for its report, or a clock looked at after its restart, depends on how long the steps have taken.
+  const needed = person.typed.filter((line) => !/(reload taad|taactl (clock )?(status|sources))$/.test(line));
   for (const [guide, number] of [
     ['guides/criteria.md', /about (\d+) commands/],
     ['ja/criteria.md', /約 (\d+) 個のコマンド/],
   ] as const) {
     const stated = Number(number.exec(readFileSync(join(findPackageRoot(), 'docs', guide), 'utf8'))?.[1]);
-    t.true(
-      Math.abs(person.typed.filter((line) => !line.endsWith('reload taad')).length - stated) <= 5,
-      guide,
-    );
+    t.true(Math.abs(needed.length - stated) <= 5, `${guide}: ${needed.join('\n')}`);
   }
 
   const drills = (await entriesOf()).filter(({ kind }) => kind.startsWith('drill'));
@@ -338,12 +336,14 @@ test.serial(
     const copy = ['--data-dir', cluster.dataDirectory('osaka')];
     const copied = (await taactl(['compliance', 'status', ...copy, '-o', 'json'])).json() as unknown as Table;
     // The clocks were compared again in between, and a newer report may say the same.
+    const isLasting = ({ says }: Table['rows'][number]['findings'][number]): boolean =>
+      !/TAA clock − |^last |^starts/.test(says.en);
     const lasting = ({ rows }: Table) =>
       rows.map((row) => ({
         ...row,
-        findings: row.findings
-          .filter(({ says }) => !/TAA clock − |^last |^starts/.test(says.en))
-          .map((found) => ({ ...found, records: [] })),
+        // A slow exchange turns the newest comparison amber, and the row with it.
+        ...(row.findings.some(({ says }) => says.en.startsWith('TAA clock − ')) && { colour: '', sites: {} }),
+        findings: row.findings.filter(isLasting).map((found) => ({ ...found, records: [] })),
       }));
     t.deepEqual(lasting(copied), lasting(live));
     t.is((await taactl(['compliance', 'export', file('again'), ...copy])).code, 0);
