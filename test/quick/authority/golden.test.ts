@@ -1,7 +1,7 @@
 /**
  * Golden histories of the released state machine versions: what was committed, and which records and which state came of
  * it. Every later program must make the same bytes. The releases themselves wrote the files, which are never made anew.
- * A history whose name ends in `.raised` was born at version 5; the others were born at the version of their folder.
+ * Unless a history states its first version, that is 5 if its name ends in `.raised`, and otherwise the version of its folder.
  */
 
 import { orderNames } from '../../../src/authority/orders/index.js';
@@ -18,9 +18,12 @@ import {
 } from '../../../src/authority/commands/node-commands.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
 import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '../../../src/verify/members/recovery.js';
+import { statementCodec } from '../../../src/authority/audits/statements.js';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { decodeGenesis } from '../../../src/verify/genesis.js';
 import { fixture } from '../../support/verify/fixtures.js';
 import { hex } from '../../support/verify/random.js';
-import { bornAt, directoryOf } from '../../support/authority/cluster.js';
+import { bornAt, Cluster, directoryOf } from '../../support/authority/cluster.js';
 import { decodeStory, replay } from '../../support/authority/recorded-story.js';
 
 const storiesOf = (version: number) =>
@@ -30,9 +33,12 @@ const storiesOf = (version: number) =>
   });
 const stories = storiesOf(5);
 
-for (const [title, story, version] of [...stories, ...storiesOf(6)]) {
+for (const [title, story, version] of [...stories, ...storiesOf(6), ...storiesOf(7)]) {
   test(`at version ${version}, the history ${title} gives the records and the state of its release`, (t) => {
-    const cluster = bornAt(title.endsWith('.raised') ? 5 : version);
+    const cluster =
+      story.genesis === undefined
+        ? bornAt(story.born ?? (title.endsWith('.raised') ? 5 : version))
+        : new Cluster(decodeGenesis(story.genesis), { verifier: nodeVerifier, statements: statementCodec });
     replay(cluster, story, (entry) => {
       // A restart from an image in the middle of the story changes nothing either.
       if (entry === Math.floor(story.entries.length / 2)) cluster.restart();

@@ -11,6 +11,10 @@ import type { Cluster } from './cluster.js';
 const LIMITS = { maxBytes: 1 << 24, maxDepth: 4 };
 
 export interface RecordedStory {
+  /** The state machine version of the genesis, if the file states it. */
+  readonly born: number | undefined;
+  /** The genesis document of a story with real keys. */
+  readonly genesis: Uint8Array | undefined;
   readonly entries: readonly {
     readonly time: bigint;
     readonly payload: Uint8Array;
@@ -32,6 +36,8 @@ export const decodeStory = (file: Uint8Array): RecordedStory =>
     file,
     'story',
     (reader) => ({
+      born: reader.has('born') ? reader.uint('born') : undefined,
+      genesis: reader.optionalBytes('genesis'),
       entries: reader.maps(
         'entries',
         (entry) => ({
