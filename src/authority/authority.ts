@@ -112,6 +112,7 @@ class StateMachine implements Authority {
       case 5:
       case 6:
       case 7:
+      case 8:
         return this.#applyEntry(entry, nextLeaf);
       default:
         throw newerVersion(this.#state.version);

@@ -28,7 +28,7 @@ import type { AnchorService } from './anchors.js';
 
 /** The state machine versions that this program can apply. To find what a version changes, search for comparisons with `version`. */
 export const OLDEST_VERSION = 5;
-export const SUPPORTED_VERSION = 7;
+export const SUPPORTED_VERSION = 8;
 
 export const MAX_SESSIONS = 8;
 /**

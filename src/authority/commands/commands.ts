@@ -12,12 +12,7 @@ import { decodeMap, parse, readMap, type CborReader } from '../../base/cbor-read
 import type { TaiInterval } from '../../time/types.js';
 import { maxBodyOf } from '../file-rules.js';
 import { needsNodeSignature, decodeSignedCommand, type SignedPayload } from './node-signature.js';
-import {
-  nodeCommandKinds,
-  nodeCommandsSince6,
-  nodeCommandsSince7,
-  type NodeCommand,
-} from './node-commands.js';
+import { nodeCommandKinds, nodeCommandSince, type NodeCommand } from './node-commands.js';
 import { nodeCommandBody } from './encode.js';
 import { readNodeCommand } from './decode.js';
 import { readInstant } from './values.js';
@@ -83,8 +78,8 @@ export type DecodedCommand =
 
 const envelopeVersion = 1;
 const kinds = [...nodeCommandKinds, 'signed'] as const;
-const kindsOf6 = kinds.filter((kind) => !(nodeCommandsSince7 as readonly string[]).includes(kind));
-const kindsOf5 = kindsOf6.filter((kind) => !(nodeCommandsSince6 as readonly string[]).includes(kind));
+const kindsOf = (version: number): readonly Command['kind'][] =>
+  kinds.filter((kind) => kind === 'signed' || (nodeCommandSince[kind] ?? 0) <= version);
 const LIMITS = { maxBytes: 1 << 24, maxDepth: 6 };
 
 /** @throws CborError for a value that CBOR cannot carry, such as a lone surrogate */
@@ -133,7 +128,7 @@ export function decodeCommand(bytes: Uint8Array, version: number): DecodedComman
         const node = reader.text('node', { min: 1, max: 64 });
         const nonce = reader.bytes('nonce', { length: 16 });
         seen = { node, nonce, kind: '' };
-        const kind = reader.oneOf('kind', version < 6 ? kindsOf5 : version < 7 ? kindsOf6 : kinds);
+        const kind = reader.oneOf('kind', kindsOf(version));
         seen = { node, nonce, kind };
         const command =
           kind === 'signed'

@@ -248,25 +248,21 @@ export const nodeCommandKinds = [
   'anchor',
 ] as const satisfies readonly NodeCommandKind[];
 
-/** The kinds that were added in state machine version 6. */
-export const nodeCommandsSince6: readonly NodeCommandKind[] = [
-  'logRead',
-  'nodeReport',
-  'backupMade',
-  'keyDestroyed',
-  'noticesSent',
-  'noticeAcknowledged',
-  'report',
-  'reportDerived',
-];
-
-/** The kinds that were added in state machine version 7. */
-export const nodeCommandsSince7: readonly NodeCommandKind[] = [
-  'doubtRoot',
-  'ntpKeyIssued',
-  'ntpServed',
-  'anchor',
-];
+/** The first state machine version of each kind that version 5 does not know. */
+export const nodeCommandSince: Partial<Record<NodeCommandKind, number>> = {
+  logRead: 6,
+  nodeReport: 6,
+  backupMade: 6,
+  keyDestroyed: 6,
+  noticesSent: 6,
+  noticeAcknowledged: 6,
+  report: 6,
+  reportDerived: 6,
+  doubtRoot: 7,
+  ntpKeyIssued: 7,
+  ntpServed: 7,
+  anchor: 7,
+};
 
 export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;
 

@@ -11,11 +11,7 @@ import { decodeCommand, encodeCommand } from '../../../src/authority/commands/co
 import { recordCatalogue } from '../../../src/authority/records.js';
 import { decodeSignedCommand } from '../../../src/authority/commands/node-signature.js';
 import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
-import {
-  nodeCommandKinds,
-  nodeCommandsSince6,
-  nodeCommandsSince7,
-} from '../../../src/authority/commands/node-commands.js';
+import { nodeCommandKinds, nodeCommandSince } from '../../../src/authority/commands/node-commands.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
 import { decodeRecovery, decodeRecoveryOrder, encodeRecovery } from '../../../src/verify/members/recovery.js';
 import { statementCodec } from '../../../src/authority/audits/statements.js';
@@ -70,7 +66,7 @@ test('golden commands decode and encode to the same bytes', (t) => {
   }
   t.deepEqual(
     [...nodeCommandKinds, 'signed'].filter((kind) => !kinds.has(kind)),
-    [...nodeCommandsSince6, ...nodeCommandsSince7],
+    nodeCommandKinds.filter((kind) => kind in nodeCommandSince),
   );
 });
 

@@ -277,7 +277,11 @@ export function describeSeed(seed: number): WorldDescription {
   }
   const [first, ...later] = world.orders;
   if (first?.kind !== 'raise' || world.born >= SUPPORTED_VERSION - 1) return world;
-  return { ...world, orders: [first, { kind: 'raise', at: first.at * 1.6 }, ...later] };
+  const further = Array.from({ length: SUPPORTED_VERSION - 1 - world.born }, (_, i) => ({
+    ...first,
+    at: first.at * (1.6 + 0.2 * i),
+  }));
+  return { ...world, orders: [first, ...further, ...later] };
 }
 
 /** Half of them are born at a version whose apply knows no hold. */

@@ -9,7 +9,7 @@ import { TokenStory } from '../../../support/verify/token-audit-stories.js';
 import { AuditedDevice, instant } from '../../../support/verify/audited-device.js';
 import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
 
-for (const release of Object.values(RELEASES))
+for (const release of [RELEASES[5], RELEASES[6]])
   test.serial(
     `${release} reads receipts and brackets of version 7, but no bracket with a doubt`,
     async (t) => {
@@ -33,7 +33,7 @@ for (const release of Object.values(RELEASES))
     },
   );
 
-for (const release of Object.values(RELEASES))
+for (const release of [RELEASES[5], RELEASES[6]])
   test.serial(
     `${release} accepts a certificate by token, and never finds that issuing was permitted`,
     async (t) => {
