@@ -32,6 +32,7 @@ import type {
 import type { Interruption } from './subscribers/interruption-state.js';
 import type { Language } from '../base/language.js';
 import type { AnchorService } from './anchors.js';
+import type { AuditSummary } from './audits/summary.js';
 
 export interface WaitingView {
   /** The leaf of the record that proposed the order. */
@@ -184,9 +185,9 @@ export interface Authority {
   /** The next time at which an audit expires or an interruption begins or ends. The first entry after that time makes the change. */
   nextDeadline(): TaiNs | null;
   /** An audit that is pending or among the device's most recent ones. */
-  audit(device: string, sequence: number): Audit | undefined;
+  audit(device: string, sequence: number): AuditSummary | undefined;
   /** The audit that a client's (session, request) led to, if it is still remembered. */
-  auditOfRequest(device: string, session: Uint8Array, request: number): Audit | undefined;
+  auditOfRequest(device: string, session: Uint8Array, request: number): AuditSummary | undefined;
   /** The number of leaves that no checkpoint boundary covers yet. */
   uncovered(): number;
 

@@ -67,6 +67,7 @@ import { checkOrder, type OrderCheck, type UnsignedOrder } from './orders/dry-ru
 import { mailboxOf } from './subscribers/subscribers.js';
 import { RecordTooLong, ApplyContext, type AuthorityDeps } from './apply-context.js';
 import { approvesEndedOrder, waitingAfter, listWaitingOrders } from './approval/waiting-view.js';
+import type { AuditSummary } from './audits/summary.js';
 
 export type { AuthorityDeps } from './apply-context.js';
 
@@ -279,11 +280,11 @@ class StateMachine implements Authority {
     return audits === null || (service !== null && service < audits) ? service : audits;
   }
 
-  audit(device: string, sequence: number): Audit | undefined {
+  audit(device: string, sequence: number): AuditSummary | undefined {
     return findAudit(this.#state, device, sequence);
   }
 
-  auditOfRequest(device: string, session: Uint8Array, request: number): Audit | undefined {
+  auditOfRequest(device: string, session: Uint8Array, request: number): AuditSummary | undefined {
     return auditOfRequest(this.#state, device, session, request);
   }
 

@@ -5,13 +5,13 @@
  */
 
 import { taiNs } from '../time/types.js';
-import { CborError, encode, type CborObject, type CborValue } from '../base/cbor.js';
+import { CborError, encode, type CborInput, type CborObject, type CborValue } from '../base/cbor.js';
 import { asText, decodeMap, readMap, type CborReader } from '../base/cbor-reader.js';
 import type { Genesis } from '../verify/genesis.js';
 import { membershipOfGenesis } from '../verify/members/membership.js';
 import { readSignedOrder } from '../verify/orders.js';
 import { earliestDeadline } from './audits/apply.js';
-import { auditBody, deviceBody, readAudit, readDevice } from './audits/snapshot.js';
+import { auditBody, deviceEncoder, readAudit, readDevice } from './audits/snapshot.js';
 import { initialDoubts, doubtStateBody, readDoubtState } from './doubts.js';
 import { AuthorityError, malformedState, olderVersion } from './errors.js';
 import { asMap, leafOrNull, orNull, readMapOf } from './snapshot-readers.js';
@@ -72,7 +72,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     members: hasInitialMembers(state) ? undefined : membersBody(state),
     people: state.people.changed ? peopleBody(state.people) : undefined,
     // The encoder sorts the keys of maps, so the order of insertion does not matter.
-    devices: mapValues(state.devices, deviceBody),
+    devices: mapValues(state.devices, deviceEncoder(state.version)),
     nodes: mapValues(state.nodes, ({ run, version, supports }) => ({ run, version, supports })),
     pending: pending.map(auditBody),
     anchors: state.anchors.length === 0 ? undefined : state.anchors.map((service) => ({ ...service })),
@@ -124,7 +124,7 @@ function formatOf(state: State): number {
   return hasInitialMembers(state) ? 1 : 2;
 }
 
-function mapValues<T>(map: ReadonlyMap<string, T>, body: (value: T) => CborObject): Map<string, CborObject> {
+function mapValues<T>(map: ReadonlyMap<string, T>, body: (value: T) => CborInput): Map<string, CborInput> {
   return new Map([...map].map(([key, value]) => [key, body(value)]));
 }
 
@@ -175,7 +175,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
   const version = reader.uint('stateMachineVersion');
   requireKnown('state machine version', version, SUPPORTED_VERSION);
   if (version < OLDEST_VERSION) throw olderVersion(version);
-  const devices = readMapOf(reader, 'devices', readDevice);
+  const devices = readMapOf(reader, 'devices', (device, id) => readDevice(device, id, version));
   const pending = reader.maps('pending', readAudit);
   const state: State = {
     version,
@@ -222,7 +222,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
   if (formatOf(state) !== format) throw malformedState(`format ${format} does not say what it holds`);
   state.nextDeadline = earliestDeadline(state);
   // Fills the encoding cache now, while nobody waits for this node. Otherwise its first snapshot could outlast the election timeout.
-  for (const { recent } of devices.values()) recent.forEach(auditBody);
+  devices.forEach(deviceEncoder(version));
   return state;
 }
 

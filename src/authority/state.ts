@@ -25,6 +25,7 @@ import { SIGNATURE_VALID_ENTRIES } from './commands/node-signature.js';
 import type { Interruption } from './subscribers/interruption-state.js';
 import { tokenPolicyOf, type MinuteSizes } from './token-audits/policy.js';
 import type { AnchorService } from './anchors.js';
+import type { AuditSummary } from './audits/summary.js';
 
 /** The state machine versions that this program can apply. To find what a version changes, search for comparisons with `version`. */
 export const OLDEST_VERSION = 5;
@@ -69,7 +70,7 @@ export interface DeviceState {
   /** Oldest first. */
   sessions: readonly SessionState[];
   /** Finished audits, in order of their sequence. */
-  recent: readonly Audit[];
+  recent: readonly AuditSummary[];
 }
 
 export interface NodeState {
@@ -238,7 +239,7 @@ export const policyFor = (policy: ClusterPolicy, device: Device): AuditPolicy =>
 export const keysInUse = ({ credentials }: Device): readonly Uint8Array[] =>
   credentials.flatMap(({ spki, suspended }) => (suspended ? [] : [spki]));
 
-export function findAudit(state: State, device: string, sequence: number): Audit | undefined {
+export function findAudit(state: State, device: string, sequence: number): AuditSummary | undefined {
   return (
     state.pending.get(auditKey(device, sequence)) ??
     state.devices.get(device)?.recent.find((audit) => audit.sequence === sequence)

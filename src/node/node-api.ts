@@ -2,7 +2,6 @@
 
 import type { TreeHead } from '../audit/types.js';
 import type { AuthorityEvent } from '../authority/api.js';
-import type { Audit } from '../authority/model.js';
 import type { StatementCodec } from '../authority/audits/statements.js';
 import type { RaftLimits, TimingProfile } from '../raft/driver-api.js';
 import type { Entry } from '../raft/types.js';
@@ -11,6 +10,7 @@ import type { DurNs } from '../time/types.js';
 import type { Genesis } from '../verify/genesis.js';
 import type { SessionRequest } from '../wire/messages.js';
 import type { Environment } from './environment.js';
+import type { AuditSummary } from '../authority/audits/summary.js';
 
 /** Hooks that observe a node. The simulator checks its invariants here, and tests that reintroduce a bug replace a component. */
 export interface NodeCoreHooks {
@@ -19,7 +19,7 @@ export interface NodeCoreHooks {
   readonly event?: (event: AuthorityEvent, entry: Entry) => void;
   readonly role?: (role: string, term: number) => void;
   /** Called before this node takes a step of the issuance pipeline. */
-  readonly step?: (kind: string, audit: Audit) => void;
+  readonly step?: (kind: string, audit: AuditSummary) => void;
   readonly published?: (size: number) => void;
   /** Called when this node has been removed from the cluster. The host should stop it. */
   readonly removed?: (detail: string) => void;

@@ -4,7 +4,7 @@
  */
 
 import type { Authority } from '../authority/api.js';
-import type { Audit, AuditPolicy, ClusterPolicy, Device } from '../authority/model.js';
+import type { AuditPolicy, ClusterPolicy, Device } from '../authority/model.js';
 import type { SubscriberState } from '../authority/subscribers/subscribers.js';
 import type { ReportedStop } from '../node/recovery/reported-stops.js';
 import type { RenderedNotice } from '../node/sessions/notice-renderer.js';
@@ -26,6 +26,7 @@ import type { RegisterEntry__Output } from '../wire/gen/taa/v1/RegisterEntry.js'
 import type { StoredDocument__Output } from '../wire/gen/taa/v1/StoredDocument.js';
 import type { Refusal, SessionResponse } from '../wire/messages.js';
 import type { DoubtsBackend } from './doubts.js';
+import type { AuditSummary } from '../authority/audits/summary.js';
 
 /**
  * A message type in which every field is required, so that the compiler finds senders that miss a field newly added to proto/. `Output` is
@@ -141,7 +142,7 @@ export interface ClientView {
   /** In force for this device: the cluster's with the device's own overrides. */
   readonly policy: AuditPolicy;
   readonly connected: boolean;
-  readonly lastAudit: Audit | null;
+  readonly lastAudit: AuditSummary | null;
   readonly lastResults?: LastResults;
   /** The budget of an audit by token that is in force for this device. */
   readonly maxTokens?: number;

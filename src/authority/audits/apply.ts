@@ -6,7 +6,6 @@
 
 import { taiNs, type ClockState } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
-import { encode } from '../../base/cbor.js';
 import { isDatedAhead } from '../../verify/certificate/dating.js';
 import { isMeasurementSigned } from '../../verify/device-statements.js';
 import type { Member } from '../../verify/members/membership.js';
@@ -51,6 +50,16 @@ import {
   withSignerOf,
 } from '../token-audits/evidence.js';
 import { judgeTokens } from '../token-audits/verdict.js';
+import {
+  hasCertificate,
+  hasMeasurement,
+  hasSeed,
+  isPending,
+  summariesOf,
+  SUMMARIES_VERSION,
+  type AuditSummary,
+} from './summary.js';
+import { encodedDevice } from './snapshot.js';
 
 type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
 
@@ -67,8 +76,7 @@ export function applyMeasure(context: ApplyContext, { facts }: Of<'measure'>): C
   if (tokenAudit !== undefined) return applyTokenMeasure(context, entry, { ...facts, tokenAudit });
   const known = auditOfRequest(state, facts.device, facts.session, facts.request);
   if (known !== undefined) {
-    const same =
-      known.node === context.node && equalBytes(encode(factsBody(known.facts)), encode(factsBody(facts)));
+    const same = known.node === context.node && hasMeasurement(known, facts);
     return same ? accept(known.leaf) : refuse('REQUEST_REUSED');
   }
   const session = sessionOf(context, entry, facts);
@@ -91,9 +99,9 @@ function applyTokenMeasure(
 ): CommandOutcome {
   const { state, node } = context;
   const pending = pendingOf(state, ({ device }) => device === facts.device);
-  const isSame = ({ seed }: MeasurementFacts): boolean =>
-    seed !== undefined && facts.seed !== undefined && equalBytes(seed, facts.seed);
-  const known = [...pending, ...entry.recent].find((audit) => audit.node === node && isSame(audit.facts));
+  const known = [...pending, ...entry.recent].find(
+    (audit) => audit.node === node && hasSeed(audit, facts.seed),
+  );
   if (known !== undefined) return accept(known.leaf);
   const judgement = judgeFor(state, entry, facts);
   if (pending.length >= MAX_PENDING && !isRestricting(facts, judgement)) return refuse('TOO_MANY_PENDING');
@@ -109,7 +117,7 @@ function acceptAudit(context: ApplyContext, entry: DeviceState, audit: Audit): C
   const { state } = context;
   entry.device = withSignerOf(withAudit(state, entry.device, audit), audit);
   if (audit.outcome === null) addPending(state, audit);
-  else rememberFinishedAudit(entry, audit);
+  else rememberFinishedAudit(state, entry, audit);
   context.events.push({ kind: 'measured', audit });
   if (audit.judgement.verdict === 'fail' || audit.facts.tokenAudit?.failure !== undefined)
     deviceFailed(context, audit);
@@ -239,9 +247,9 @@ export function auditOfRequest(
   device: string,
   session: Uint8Array,
   request: number,
-): Audit | undefined {
-  const matches = ({ facts }: Audit): boolean =>
-    facts.device === device && facts.request === request && equalBytes(facts.session, session);
+): AuditSummary | undefined {
+  const matches = (audit: AuditSummary): boolean =>
+    audit.device === device && audit.facts.request === request && equalBytes(audit.facts.session, session);
   return pendingOf(state, matches)[0] ?? state.devices.get(device)?.recent.find(matches);
 }
 
@@ -251,7 +259,7 @@ export function applyConfirm(context: ApplyContext, command: Of<'confirm'>): Com
   const found = ownAudit(context, command);
   if (!found.ok) return found.refusal;
   const { audit } = found;
-  if (audit.outcome !== null) return refuse('AUDIT_FINISHED');
+  if (!isPending(audit)) return refuse('AUDIT_FINISHED');
   if (audit.stage === 'confirmed') return accept(null);
   const { facts } = audit;
   const by = confirmedBy(context.state.policy.confirmBy, facts, command);
@@ -276,13 +284,10 @@ export function applyIssue(context: ApplyContext, command: Of<'issue'>): Command
   const found = ownAudit(context, command);
   if (!found.ok) return found.refusal;
   const { audit } = found;
-  if (
-    audit.outcome?.kind === 'certified' &&
-    equalBytes(audit.certificate ?? new Uint8Array(0), command.der)
-  ) {
+  if (audit.outcome?.kind === 'certified' && hasCertificate(audit, command.der)) {
     return accept(audit.outcome.leaf);
   }
-  if (audit.outcome !== null) return refuse('AUDIT_FINISHED');
+  if (!isPending(audit)) return refuse('AUDIT_FINISHED');
   if (audit.stage !== 'confirmed') return refuse('NOT_CONFIRMED');
   if (!isCertificateOf(context, audit, command.der)) return refuse('CERTIFICATE_WRONG');
   const leaf = context.record('certificate', {
@@ -338,7 +343,7 @@ export function applyVoid(context: ApplyContext, command: Of<'void'>): CommandOu
   if (audit.outcome?.kind === 'voided' && audit.outcome.reason === command.reason) {
     return accept(audit.outcome.leaf);
   }
-  if (audit.outcome !== null) return refuse('AUDIT_FINISHED');
+  if (!isPending(audit)) return refuse('AUDIT_FINISHED');
   return accept(voidAudit(context, audit, command.reason));
 }
 
@@ -417,7 +422,7 @@ function voidAudit(context: ApplyContext, audit: Audit, reason: string): number 
 const memberOf = (context: ApplyContext): Member | undefined => memberInForce(context.state, context.node);
 
 type OwnAudit =
-  | { readonly ok: true; readonly audit: Audit }
+  | { readonly ok: true; readonly audit: AuditSummary }
   | { readonly ok: false; readonly refusal: CommandOutcome };
 
 function ownAudit(
@@ -439,7 +444,7 @@ function finish(state: State, audit: Audit): void {
   state.pending.delete(auditKey(audit.device, audit.sequence));
   state.nextDeadline = earliestDeadline(state);
   const entry = state.devices.get(audit.device);
-  if (entry !== undefined) rememberFinishedAudit(entry, audit);
+  if (entry !== undefined) rememberFinishedAudit(state, entry, audit);
 }
 
 export function earliestDeadline(state: State): State['nextDeadline'] {
@@ -451,9 +456,16 @@ export function earliestDeadline(state: State): State['nextDeadline'] {
 }
 
 /** Audits may finish out of order. The list stays sorted by sequence number, and the lowest are dropped. */
-function rememberFinishedAudit(entry: DeviceState, audit: Audit): void {
+function rememberFinishedAudit(state: State, entry: DeviceState, audit: Audit): void {
   const { recent } = entry;
   const at = recent.findLastIndex(({ sequence }) => sequence < audit.sequence) + 1;
   const all = [...recent.slice(0, at), withoutEvidence(audit), ...recent.slice(at)];
   entry.recent = all.slice(-REMEMBERED_AUDITS);
+  if (state.version >= SUMMARIES_VERSION) summariseAudits(entry);
+}
+
+export function summariseAudits(entry: DeviceState): void {
+  entry.recent = summariesOf(entry.recent);
+  // Every device may be audited between two snapshots. Encoding each one now spreads the work that would otherwise block the node.
+  encodedDevice(entry);
 }

@@ -24,9 +24,13 @@ import {
   type SessionState,
 } from '../state.js';
 import { factsBody, readFacts } from './measurement-facts.js';
-import { readTokenDevice } from '../token-audits/encoding.js';
+import { readTokenDevice, readTokenFacts } from '../token-audits/encoding.js';
+import { isWhole, SUMMARIES_VERSION, type AuditSummary } from './summary.js';
 
-export function deviceBody({ device, sessions, recent }: DeviceState): CborObject {
+export const deviceEncoder = (version: number): ((entry: DeviceState) => CborInput) =>
+  version >= SUMMARIES_VERSION ? encodedDevice : deviceBody;
+
+function deviceBody({ device, sessions, recent }: DeviceState): CborObject {
   const { subscriber, identity, credentials, policy, stop, held, lastSequence, standing } = device;
   return {
     subscriber,
@@ -39,8 +43,20 @@ export function deviceBody({ device, sessions, recent }: DeviceState): CborObjec
     standing: standing && { ...standing },
     tokenAudit: device.tokenAudit && { ...device.tokenAudit },
     sessions: sessions.map(({ id, node, lastRequest }) => ({ id, node, lastRequest })),
-    recent: recent.map(auditBody),
+    recent: recent.map((audit) => (isWhole(audit) ? auditBody(audit) : summaryBody(audit))),
   };
+}
+
+const deviceEncodings = new WeakMap<DeviceState, DeviceState & { readonly encoded: EncodedCbor }>();
+
+/** `deviceBody`, cached until a part of the entry is replaced. It is not used for whole audits, whose memory it would double. */
+export function encodedDevice(entry: DeviceState): EncodedCbor {
+  const cached = deviceEncodings.get(entry);
+  const parts = Object.keys(entry) as (keyof DeviceState)[];
+  if (cached !== undefined && parts.every((part) => cached[part] === entry[part])) return cached.encoded;
+  const encoded = encodeOnce(deviceBody(entry));
+  deviceEncodings.set(entry, { ...entry, encoded });
+  return encoded;
 }
 
 /**
@@ -62,7 +78,19 @@ const credentialsBody = encodedOnce((credentials: readonly Credential[]) =>
 
 const policyBody = encodedOnce(encodeAuditPolicy);
 
-/** Finished audits make up nearly all of the state. */
+const summaryBody = encodedOnce(({ facts, policy, judgement, outcome, ...rest }: AuditSummary) => ({
+  ...rest,
+  ...policy,
+  ...judgement,
+  device: undefined,
+  outcome: outcome === null ? null : { ...outcome },
+  session: facts.session,
+  request: facts.request,
+  seed: facts.seed,
+  t1: facts.samples[0]?.t1,
+  tokenAudit: facts.tokenAudit && { ...facts.tokenAudit },
+}));
+
 export const auditBody = encodedOnce((audit: Audit) => ({
   ...audit,
   facts: factsBody(audit.facts),
@@ -75,7 +103,7 @@ export const auditBody = encodedOnce((audit: Audit) => ({
 
 // ---- reading -------------------------------------------------------------------------------------------------------
 
-export function readDevice(reader: CborReader, id: string): DeviceState {
+export function readDevice(reader: CborReader, id: string, version: number): DeviceState {
   const device: Device = {
     id,
     subscriber: reader.text('subscriber'),
@@ -91,7 +119,11 @@ export function readDevice(reader: CborReader, id: string): DeviceState {
   return {
     device,
     sessions: reader.maps('sessions', readSession, MAX_SESSIONS),
-    recent: reader.maps('recent', readAudit, REMEMBERED_AUDITS),
+    recent: reader.maps(
+      'recent',
+      (audit) => (version >= SUMMARIES_VERSION ? readSummary(audit, id) : readAudit(audit)),
+      REMEMBERED_AUDITS,
+    ),
   };
 }
 
@@ -140,6 +172,26 @@ export function readAudit(reader: CborReader): Audit {
     certificate: reader.value('certificate') === null ? null : reader.bytes('certificate'),
   };
 }
+
+const readSummary = (reader: CborReader, device: string): AuditSummary => ({
+  device,
+  sequence: reader.uint('sequence'),
+  node: reader.text('node'),
+  leaf: reader.uint('leaf'),
+  judgement: readJudgement(reader),
+  policyVersion: reader.uint('policyVersion'),
+  deadline: taiNs(reader.int64('deadline')),
+  outcome: reader.map('outcome', readAuditOutcome),
+  facts: {
+    session: reader.bytes('session', { length: 16 }),
+    request: reader.uint('request'),
+    seed: reader.optionalBytes('seed', { length: 16 }),
+    tokenAudit: reader.optionalMap('tokenAudit', readTokenFacts),
+    samples: reader.has('t1') ? [{ t1: taiNs(reader.int64('t1')) }] : [],
+  },
+  policy: { lease: durNs(reader.int64('lease')), voidAfter: durNs(reader.int64('voidAfter')) },
+  certificateHash: reader.optionalBytes('certificateHash', { length: 32 }),
+});
 
 const readTerms = (reader: CborReader): PolicyTerms => ({
   policyOid: reader.text('policyOid'),

@@ -5,6 +5,8 @@ import { viewOf } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
 import { SUPPORTED_VERSION, type State } from '../state.js';
 import { orderKind } from './kind.js';
+import { summariseAudits } from '../audits/apply.js';
+import { SUMMARIES_VERSION } from '../audits/summary.js';
 
 /** Raises the state machine by one version, if every member has reported a program that supports it. */
 export const raiseVersion = orderKind(orderFormat('raiseVersion', { version: uint(1_000_000) }), {
@@ -35,6 +37,7 @@ export const raiseVersion = orderKind(orderFormat('raiseVersion', { version: uin
     if (version > SUPPORTED_VERSION) throw newerVersion(version);
     const leaf = record();
     state.version = version;
+    if (version === SUMMARIES_VERSION) state.devices.forEach(summariseAudits);
     beginDoubts(context, leaf);
     return accept(leaf);
   },

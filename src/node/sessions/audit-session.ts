@@ -5,7 +5,7 @@
 
 import type { Authority, AuthorityEvent } from '../../authority/api.js';
 import { ROUNDS_TO_CONFIRM } from '../../authority/audits/issuance.js';
-import type { Audit, Device, MeasurementFacts } from '../../authority/model.js';
+import type { Device, MeasurementFacts } from '../../authority/model.js';
 import {
   durNs,
   monoNs,
@@ -35,6 +35,7 @@ import { withoutVerdict, type Outcomes } from './outcomes.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
 import type { CommandResult } from '../proposing/proposals.js';
 import type { RecoveryGate } from '../recovery/gate.js';
+import type { AuditSummary } from '../../authority/audits/summary.js';
 
 /**
  * A device that asks more often than this, over all its streams together, is
@@ -431,7 +432,7 @@ export class AuditSession {
     else this.#sendOutcome(known, request);
   }
 
-  #sendOutcome(audit: Audit, request: number): void {
+  #sendOutcome(audit: AuditSummary, request: number): void {
     if (this.#awaited.has(request)) return;
     this.#awaited.set(request, () => undefined);
     const cancel = this.#node.outcomes.tell(audit, request, (outcome) => {

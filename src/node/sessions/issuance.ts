@@ -13,6 +13,7 @@ import { equalBytes } from '../../base/bytes.js';
 import type { OutcomeMessage } from '../../wire/messages.js';
 import type { Environment } from '../environment.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
+import { isPending } from '../../authority/audits/summary.js';
 
 export interface IssuanceListener {
   /** Whether this node may confirm and sign now, given that its clock serves time. */
@@ -189,8 +190,7 @@ export class Issuance {
       }
       this.#listener.step('propose', audit);
       const current = this.#authority.audit(audit.device, audit.sequence);
-      // An audit that was voided meanwhile still has its stage.
-      const isWaiting = current !== undefined && current.stage !== 'issued' && current.outcome === null;
+      const isWaiting = current !== undefined && isPending(current);
       if (isWaiting && equalBytes(current.facts.run, audit.facts.run) && this.#isUnchanged(toBeSigned, audit))
         issue(this.#authority.assemble(audit, signature));
       else failed();

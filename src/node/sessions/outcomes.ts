@@ -4,23 +4,23 @@
  * certificate; the receipt is made against the newest published checkpoint that covers it.
  */
 
-import type { Audit } from '../../authority/model.js';
 import { durNs } from '../../time/types.js';
 import type { OutcomeMessage } from '../../wire/messages.js';
+import type { AuditSummary } from '../../authority/audits/summary.js';
 
 export interface OutcomeSource {
   /** The audit as it stands now. */
-  readonly current: (audit: Audit) => Audit | undefined;
+  readonly current: (audit: AuditSummary) => AuditSummary | undefined;
   readonly publishedSize: () => number;
   /** Requests a checkpoint that covers all current records. */
   readonly wanted: () => void;
   /** Receipt bundle for an issued audit; null when it cannot be made (damaged storage: recorded elsewhere). */
-  readonly receipt: (audit: Audit, done: (receipt: Uint8Array | null) => void) => void;
+  readonly receipt: (audit: AuditSummary, done: (receipt: Uint8Array | null) => void) => void;
 }
 
 interface Waiting {
   /** The audit as last seen: newer audits of the device may have replaced it in the state since. */
-  audit: Audit;
+  audit: AuditSummary;
   readonly request: number;
   readonly done: (outcome: OutcomeMessage) => void;
 }
@@ -40,7 +40,7 @@ export class Outcomes {
    * gone, and the client had better ask for a new audit here. For the same reason, this node requests the publication of what another node
    * has certified. Returns a function that cancels the wait.
    */
-  tell(audit: Audit, request: number, done: (outcome: OutcomeMessage) => void): () => void {
+  tell(audit: AuditSummary, request: number, done: (outcome: OutcomeMessage) => void): () => void {
     const current = this.#source.current(audit) ?? audit;
     if (current.outcome === null && current.node !== this.#node) {
       done(withoutVerdict(request, 'AUDIT_PENDING'));
@@ -74,7 +74,7 @@ export class Outcomes {
     waiting.done(outcomeMessage(current, waiting.request, reason, outcome.kind === 'voided'));
   }
 
-  #deliver(audit: Audit, waiting: Waiting): void {
+  #deliver(audit: AuditSummary, waiting: Waiting): void {
     this.#source.receipt(audit, (receipt) => {
       if (receipt === null) {
         waiting.done(withoutVerdict(waiting.request, 'STORAGE_FAILED'));
@@ -104,7 +104,7 @@ export const withoutVerdict = (request: number, reason: string): OutcomeMessage 
 });
 
 const outcomeMessage = (
-  { sequence, judgement: { verdict, low, high } }: Audit,
+  { sequence, judgement: { verdict, low, high } }: AuditSummary,
   request: number,
   reason: string,
   voided: boolean,

@@ -5,10 +5,11 @@
 
 import type { Ledger } from '../../audit/ledger.js';
 import type { Authority } from '../../authority/api.js';
-import type { Audit } from '../../authority/model.js';
 import type { StatementCodec } from '../../authority/audits/statements.js';
 import { encodeReceipt, type ProvenLeaf } from '../../verify/log/receipt.js';
 import { encodeDistrustProof } from '../../verify/roots.js';
+import type { AuditSummary } from '../../authority/audits/summary.js';
+import { readCertificateRecord } from '../../verify/log/audit-records.js';
 
 /** Where the newest published checkpoint is found. */
 export interface PublishedCheckpoint {
@@ -41,9 +42,9 @@ export class Receipts {
     this.#codec = codec;
   }
 
-  of(audit: Audit, done: Done<Uint8Array>): void {
-    const { outcome, certificate } = audit;
-    if (outcome?.kind !== 'certified' || certificate === null) {
+  of(audit: AuditSummary, done: Done<Uint8Array>): void {
+    const { outcome } = audit;
+    if (outcome?.kind !== 'certified') {
       done(new NoReceiptError(`audit ${audit.sequence} of ${audit.device} has no certificate`));
       return;
     }
@@ -61,6 +62,11 @@ export class Receipts {
       this.#prove(outcome.leaf, checkpoint.size, (failed, issuance) => {
         if (failed !== null || issuance === undefined) {
           done(failed);
+          return;
+        }
+        const certificate = readCertificateRecord(issuance.leaf)?.der;
+        if (certificate === undefined) {
+          done(new Error(`leaf ${outcome.leaf} is not the record of a certificate`));
           return;
         }
         done(

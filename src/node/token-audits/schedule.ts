@@ -3,8 +3,8 @@
  * first node begins when the audit is due, and each further one begins if no audit was recorded while those before it had their time.
  */
 
-import type { Audit } from '../../authority/model.js';
 import { MINUTE, NS_PER_S, clamp } from '../../time/types.js';
+import type { AuditSummary } from '../../authority/audits/summary.js';
 
 export interface Auditor {
   readonly id: string;
@@ -59,7 +59,7 @@ export const turnLength = (interval: bigint, auditors: number): bigint =>
 const localFailures: readonly unknown[] = ['TSA_UNREACHABLE', 'TSA_ACCESS_DENIED', 'TSA_HTTP_ERROR'];
 
 /** How long after `now` (TAI) the audit after this one is due; zero if it is overdue. */
-export function dueIn({ facts, deadline, policy }: Audit, interval: bigint, now: bigint): bigint {
+export function dueIn({ facts, deadline, policy }: AuditSummary, interval: bigint, now: bigint): bigint {
   const recorded = deadline - policy.voidAfter;
   const sent = facts.samples[0]?.t1 ?? recorded;
   const { failure, requests = 0 } = facts.tokenAudit ?? {};

@@ -1,6 +1,6 @@
 /** The image of the state: what it costs when most of the state is as it was. */
 import test from 'ava';
-import type { Audit } from '../../../src/authority/model.js';
+import type { AuditSummary } from '../../../src/authority/audits/summary.js';
 import { decodeState, encodeState } from '../../../src/authority/snapshot.js';
 import { Cluster, clusterId, factsOf, genesisOf } from '../../support/authority/cluster.js';
 
@@ -27,7 +27,7 @@ test('a finished audit is encoded once, however many images follow', (t) => {
   const entry = state.devices.get(device);
   if (entry === undefined) throw new Error('the device is gone');
   const read: number[] = [];
-  const watched = (audit: Audit): Audit => ({
+  const watched = (audit: AuditSummary): AuditSummary => ({
     ...audit,
     get leaf() {
       read.push(audit.sequence);

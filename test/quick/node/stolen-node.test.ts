@@ -6,6 +6,7 @@ import type { CommandResult } from '../../../src/node/proposing/proposals.js';
 import { durNs } from '../../../src/time/types.js';
 import { S, SmallCluster } from '../../support/node/small-cluster.js';
 import { device, tsaOf } from '../../support/node/small-tsa.js';
+import { isWhole } from '../../../src/authority/audits/summary.js';
 
 test('with the keys of one node a device could be kept from being audited by all others', (t) => {
   const cluster = new SmallCluster(5);
@@ -17,8 +18,9 @@ test('with the keys of one node a device could be kept from being audited by all
     honest.core?.authority.audit(device, sequence)?.outcome?.kind === 'certified';
   cluster.until(() => certified(1), 10n * S, 'the device is certified');
 
-  const facts = honest.core?.authority.audit(device, 1)?.facts;
-  if (facts === undefined) throw new Error('unreachable');
+  const audit = honest.core?.authority.audit(device, 1);
+  if (audit === undefined || !isWhole(audit)) throw new Error('unreachable');
+  const { facts } = audit;
   let result: CommandResult | null = null;
   stolen.core?.nodeCommands.measure(
     { ...facts, request: Number.MAX_SAFE_INTEGER },
@@ -41,8 +43,9 @@ test('with the keys of one node another one was brought to sign what it had neve
   const last = (): number => honest.core?.authority.device(device)?.lastSequence ?? 0;
   cluster.until(() => last() >= 2, 10n * S, 'the device is audited');
   tsa.stop();
-  const facts = honest.core?.authority.audit(device, last())?.facts;
-  if (facts === undefined) throw new Error('unreachable');
+  const audit = honest.core?.authority.audit(device, last());
+  if (audit === undefined || !isWhole(audit)) throw new Error('unreachable');
+  const { facts } = audit;
   // In the name of the honest node, of its run and its clock, with another difference.
   const forged = { ...facts, request: facts.request + 1, taaLow: durNs(facts.taaLow + 1n) };
   const payload = encodeCommand('n1', new Uint8Array(16).fill(9), { kind: 'measure', facts: forged });

@@ -38,6 +38,7 @@ import { orderToBeSigned } from '../../../src/verify/orders.js';
 import { clusterId, factsOf, MS, S, signedFacts, START } from '../authority/cluster.js';
 import { signGenesis } from '../verify/genesis-fixture.js';
 import { MembersFixture } from '../verify/membership-fixture.js';
+import { isWhole } from '../../../src/authority/audits/summary.js';
 
 const TSAS = 100;
 const AUDIT_INTERVAL = 60n * S;
@@ -179,7 +180,8 @@ class AuditLog {
     const facts = signedFacts({ ...template, request: sequence, samples, anomaly: 'none' }, sign, node);
     this.#propose(node, { kind: 'measure', facts });
     const measured = this.#authority.audit(device, sequence);
-    if (measured === undefined) throw new Error(`audit ${sequence} of ${device} was not recorded`);
+    if (measured === undefined || !isWhole(measured))
+      throw new Error(`audit ${sequence} of ${device} was not recorded`);
     const audit = { ...measured, stage: 'confirmed', confirmedBy: 'reference' } as const;
     const signature = this.#fixture.issuing.get(node)?.signNow(this.#authority.toBeSigned(audit) ?? NOTHING);
     const clock = {

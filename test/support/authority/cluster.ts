@@ -43,6 +43,7 @@ import { describeConfiguration } from '../../../src/raft/configuration.js';
 import { encodeMembership, incarnationOf, type Learner, type Voter } from '../../../src/raft/membership.js';
 import { logIndex, nodeId, term, type Entry } from '../../../src/raft/types.js';
 import { Random, text } from '../verify/random.js';
+import { isWhole } from '../../../src/authority/audits/summary.js';
 
 export const MS = 1_000_000n;
 export const S = 1_000_000_000n;
@@ -342,10 +343,15 @@ export class Cluster {
     return this.authority.assemble(audit, sign(key, message));
   }
 
+  /** The whole audit, even if the state keeps only its summary. */
   audit(device: string, sequence: number): Audit {
     const audit = this.authority.audit(device, sequence);
     if (audit === undefined) throw new Error(`no audit ${sequence} of ${device}`);
-    return audit;
+    if (isWhole(audit)) return audit;
+    const audits = this.steps.flatMap(({ events }) =>
+      events.flatMap((event) => ('audit' in event ? [event.audit] : [])),
+    );
+    return audits.findLast(({ leaf }) => leaf === audit.leaf) as Audit;
   }
 
   /** The steps as consensus holds them. */

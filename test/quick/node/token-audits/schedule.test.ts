@@ -55,7 +55,8 @@ function audited() {
   const certificates = (count: number): readonly CborMap[] => {
     const device = () => cluster.leader?.core?.authority.device(tsa.device);
     const last = (device()?.lastSequence ?? 0) + count;
-    const isIssued = () => cluster.leader?.core?.authority.audit(tsa.device, last)?.stage === 'issued';
+    const isIssued = () =>
+      cluster.leader?.core?.authority.audit(tsa.device, last)?.outcome?.kind === 'certified';
     cluster.until(isIssued, BigInt(count) * 3n * INTERVAL, 'the TSA is certified');
     return cluster.records('certificate').slice(-count);
   };
