@@ -219,7 +219,10 @@ export function readUnitCertificate(der: Uint8Array): UnitCertificate | null {
 }
 
 /** Whether the token names this certificate as its signer's. The signed hash takes precedence over the unsigned identifier. */
-function isNamed({ certificateHash, issuer, serial, keyId }: TokenSigner, unit: UnitCertificate): boolean {
+export function isNamed(
+  { certificateHash, issuer, serial, keyId }: TokenSigner,
+  unit: UnitCertificate,
+): boolean {
   if (certificateHash !== null)
     return equalBytes(certificateHash.value, tokenDigest(certificateHash.name, unit.der));
   if (issuer !== null) return serial === unit.serial && equalBytes(issuer, unit.issuer);

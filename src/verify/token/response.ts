@@ -116,7 +116,11 @@ export const answersRequest = ({ hashOid, digest, nonce }: Stamp, request: TimeS
   hashOid === oids[request.hash ?? 'sha256'] && equalBytes(digest, request.digest) && nonce === request.nonce;
 
 /** @param spki DER SubjectPublicKeyInfo @returns false also for an algorithm that is not judged */
-export function isStampSignedBy({ signer }: Stamp, spki: Uint8Array, verifier: SignatureVerifier): boolean {
+export function isStampSignedBy(
+  { signer }: Pick<Stamp, 'signer'>,
+  spki: Uint8Array,
+  verifier: SignatureVerifier,
+): boolean {
   const { scheme, signed, signature } = signer;
   if ('notJudged' in scheme) return false;
   // The verifier, which the simulator replaces, knows one of the schemes that TSAs use.
