@@ -122,6 +122,10 @@ notices:
 # tsaAccess:
 #   - url: https://tsa.example.jp/tsa
 #     accountFile: tsa.account
+#     headerFile: tsa.headers
+#     hash: sha512
+#     policy: 2.999.1.2
+#     spacingSeconds: 15
 #     ca: tsa-ca.pem
 #     clientCertificate: tsa-client.pem
 #     clientKey: tsa-client.key

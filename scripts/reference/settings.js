@@ -314,12 +314,25 @@ const configKeys = {
   },
   'Access to TSAs': {
     'tsaAccess[].url': [
-      'The URL of a TSA that is audited by token, as `taactl client show` prints it. The files of this item are used for exactly this URL. They are read again after each failed request.',
+      'The URL of a TSA that is audited by token, as `taactl client show` prints it, or of a service for anchors. The files of this item are used for exactly this URL. They are read again after each failed request.',
       'required in each item',
     ],
     'tsaAccess[].accountFile': [
       'A file with two lines, name and password, for HTTP Basic authentication.',
       'none',
+    ],
+    'tsaAccess[].headerFile': [
+      'A file with HTTP headers, one on each line, such as `X-API-Key: SECRET`.',
+      'none',
+    ],
+    'tsaAccess[].hash': [
+      'The hash function of the imprint: `sha256`, `sha384` or `sha512`. Below state machine version 8, nodes always use SHA-256.',
+      '`sha256`',
+    ],
+    'tsaAccess[].policy': ['The OID of the policy that requests name.', 'none: the TSA chooses'],
+    'tsaAccess[].spacingSeconds': [
+      'The least time between two requests, from 0 to 30. Set the same value on all nodes.',
+      '0',
     ],
     'tsaAccess[].ca': ['A file with roots that are trusted for this TSA, beside the public ones.', 'none'],
     'tsaAccess[].clientCertificate': [

@@ -6,16 +6,19 @@
 import { equalBytes, hexOf } from '../base/bytes.js';
 import { CborError } from '../base/cbor.js';
 import type { CborReader } from '../base/cbor-reader.js';
-import { sha256, type SignatureVerifier } from '../base/crypto.js';
+import { tokenDigest, type SignatureVerifier, type TokenHash } from '../base/crypto.js';
 import { DAY, MINUTE, NS_PER_S } from '../time/types.js';
 import { readUnitCertificate } from '../verify/time-stamp-token.js';
 import { tsaFailures, type TsaFailure } from '../verify/token/audit.js';
 import type { TimeStampRequest } from '../verify/token/request.js';
 import {
+  acceptedHash,
   answersRequest,
+  failureBitsOf,
   isStampSignedBy,
   readStamp,
   readTimeStampResponse,
+  TOKEN_RULES_VERSION,
 } from '../verify/token/response.js';
 import { MAX_ANCHOR_SERVICES, type AnchorFailure } from './anchor-policy.js';
 import type { ApplyContext } from './apply-context.js';
@@ -38,7 +41,7 @@ const REPEATED_WITHIN = HOUR / 2n;
 /** What one node got from one service: its response, or the reason why there is none. */
 export interface AnchorAttempt {
   readonly service: string;
-  /** The signed note. Its SHA-256 is the imprint. */
+  /** The signed note. Its hash is the imprint. */
   readonly checkpoint: Uint8Array;
   readonly response?: Uint8Array | undefined;
   /** `AUDITED_HERE`: the node found the signer among the units of a device, which apply cannot read. */
@@ -61,9 +64,9 @@ export const nextAttemptAt = ({ attempted, isFailing }: AnchorService): bigint =
 export const isOverdue = ({ since, attempted }: AnchorService): boolean => attempted - since >= 2n * DAY;
 
 /** A repeated token for the same note would be as good as a new one, so the nonce need not be random. */
-export function anchorRequest(note: Uint8Array): TimeStampRequest {
-  const digest = sha256(note);
-  return { digest, nonce: BigInt(`0x1${hexOf(digest.subarray(0, 7))}`), wantsCertificate: true };
+export function anchorRequest(note: Uint8Array, hash: TokenHash = 'sha256'): TimeStampRequest {
+  const digest = tokenDigest(hash, note);
+  return { hash, digest, nonce: BigInt(`0x1${hexOf(digest.subarray(0, 7))}`), wantsCertificate: true };
 }
 
 export function applyAnchor(context: ApplyContext, attempt: AnchorAttempt): CommandOutcome {
@@ -85,9 +88,20 @@ export function applyAnchor(context: ApplyContext, attempt: AnchorAttempt): Comm
   state.anchors = [...others, { url: service, since, attempted: time, isFailing }];
   return accept(
     isFailing
-      ? context.record('anchorFailed', { service, failure: judged, since })
+      ? context.record('anchorFailed', {
+          service,
+          failure: judged,
+          since,
+          detail: rejectionDetail(state, attempt),
+        })
       : context.record('anchor', { service, size, checkpoint, token: judged }),
   );
+}
+
+function rejectionDetail({ version }: State, { response }: AnchorAttempt): string | undefined {
+  const read =
+    version < TOKEN_RULES_VERSION || response === undefined ? null : readTimeStampResponse(response);
+  return read?.status === 'rejected' ? failureBitsOf(read.reasons) : undefined;
 }
 
 /** @returns the token, or why there is no valid one */
@@ -101,7 +115,9 @@ function judgeResponse(
   if (read?.status === 'rejected') return 'TSA_REJECTED';
   const stamp = read === null ? null : readStamp(read.token);
   if (read === null || stamp === null) return 'TSA_BAD_RESPONSE';
-  if (!answersRequest(stamp, anchorRequest(checkpoint))) return 'WRONG_IMPRINT';
+  const hash = acceptedHash(stamp, state.version);
+  if (hash === null) return 'TSA_BAD_RESPONSE';
+  if (!answersRequest(stamp, anchorRequest(checkpoint, hash))) return 'WRONG_IMPRINT';
   const signers = stamp.signer.certificates
     .slice(0, MAX_CERTIFICATES)
     .flatMap((der) => readUnitCertificate(der) ?? [])

@@ -18,7 +18,12 @@ import { readUnitCertificate } from '../verify/time-stamp-token.js';
 import { encodeTimeStampRequest } from '../verify/token/request.js';
 import { isStampSignedBy, readStamp, readTimeStampResponse, type Stamp } from '../verify/token/response.js';
 import type { NodeContext } from './components.js';
-import type { TsaProblem, TsaTransport } from './token-audits/transport.js';
+import {
+  rejectionProblem,
+  requestProfile,
+  type TsaProblem,
+  type TsaTransport,
+} from './token-audits/transport.js';
 
 const TURN = 60n * MINUTE;
 /** Connecting and asking together must end while the checkpoint still counts as recent, which is at least a minute. */
@@ -106,15 +111,20 @@ export class Anchoring {
 
   #request(service: string, checkpoint: Uint8Array): void {
     this.#pausedUntil.set(service, this.#node.env.mono() + MIN_PAUSE);
+    const version = this.#node.components().authority.stateMachineVersion();
+    const { hash, policy } = requestProfile(this.#transport, service, version);
     this.#transport.connect(service, TIMEOUT, (connection) => {
       if ('failure' in connection) this.#propose(service, checkpoint, connection);
       else if (this.#isStopped) connection.close();
       else
-        connection.exchange(encodeTimeStampRequest(anchorRequest(checkpoint)), (answer) => {
-          connection.close();
-          const isTooLong = answer instanceof Uint8Array && answer.length > MAX_ANCHOR_RESPONSE;
-          this.#propose(service, checkpoint, isTooLong ? TOO_LONG : answer);
-        });
+        connection.exchange(
+          encodeTimeStampRequest({ ...anchorRequest(checkpoint, hash), policy }),
+          (answer) => {
+            connection.close();
+            const isTooLong = answer instanceof Uint8Array && answer.length > MAX_ANCHOR_RESPONSE;
+            this.#propose(service, checkpoint, isTooLong ? TOO_LONG : answer);
+          },
+        );
     });
   }
 
@@ -122,6 +132,8 @@ export class Anchoring {
     if (this.#isStopped) return;
     const { nodeCommands } = this.#node.components();
     if (answer instanceof Uint8Array) {
+      const read = readTimeStampResponse(answer);
+      if (read?.status === 'rejected') this.#log(service, rejectionProblem(read.reasons));
       this.#isAuditedHere(answer, (isAudited) => {
         const outcome = isAudited ? ({ failure: 'AUDITED_HERE' } as const) : { response: answer };
         if (!this.#isStopped) nodeCommands.anchor({ service, checkpoint, ...outcome });
@@ -129,10 +141,14 @@ export class Anchoring {
       return;
     }
     nodeCommands.anchor({ service, checkpoint, failure: answer.failure });
+    this.#log(service, answer);
+  }
+
+  #log(service: string, { failure, cause, detail }: TsaProblem): void {
     this.#node.env.logger.notify({
       severity: 'warning',
-      code: answer.failure,
-      message: `${service} gave no time-stamp for the checkpoint: ${safeText((answer.cause ?? answer.detail).slice(0, 500))}`,
+      code: failure,
+      message: `${service} gave no time-stamp for the checkpoint: ${safeText((cause ?? detail).slice(0, 500))}`,
     });
   }
 

@@ -3,14 +3,13 @@
  * the stamped data is left to the TSA's own verifiers.
  */
 
-import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
+import { builtinLeapTable, taiFromPosixNs } from '../time/leap-table.js';
 import { NS_PER_S, taiNs, type TaiInterval } from '../time/types.js';
-import { parseUtc } from '../time/utc-label.js';
 import { berReader, intoBer } from '../base/ber.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
 import { decodeTime, type PosixSeconds } from '../base/calendar.js';
 import { tokenDigest, type TokenHash } from '../base/crypto.js';
-import { DerError, DerReader, Tag, context, octetString, retag, type DerElement } from '../base/der.js';
+import { DerError, DerReader, Tag, context, octetString, retag } from '../base/der.js';
 import { oids } from '../base/oids.js';
 import {
   isSignedWith,
@@ -22,6 +21,7 @@ import {
 } from './token/algorithms.js';
 import { openEnvelope, type TokenEnvelope } from './token/envelope.js';
 import { damaged, tokenFaults, type TokenFault } from './token/faults.js';
+import { paddedInteger, readTstInfo } from './token/tst-info.js';
 
 export type { TokenFault };
 
@@ -77,55 +77,18 @@ export function readTimeStampToken(bytes: Uint8Array): TimeStampToken | null {
   return 'fault' in read || 'notJudged' in read.signer.scheme ? null : read;
 }
 
+/** `genTime` becomes TAI by the built-in leap seconds. */
 function readInfo(content: Uint8Array): Omit<TimeStampToken, 'signer'> {
-  const info = intoBer(berReader(content));
-  info.element(Tag.integer);
-  info.element(Tag.oid);
-  info.element(Tag.sequence);
-  const serial = integerOf(info.element(Tag.integer));
-  const genTime = new TextDecoder().decode(info.element(Tag.generalizedTime).content);
-  const { at, seconds, digit } = instantOf(genTime);
-  const accuracy = info.nextTag === Tag.sequence ? accuracyOf(intoBer(info)) : 0n;
-  const latest = taiNs(at + (accuracy > digit ? accuracy : digit));
-  return { genTime, seconds, serial, made: { earliest: taiNs(at - accuracy), latest } };
-}
-
-/** @returns the instant in TAI by the built-in leap seconds, its POSIX second, and the nanoseconds of its last digit */
-function instantOf(genTime: string): { at: bigint; seconds: PosixSeconds; digit: bigint } {
-  const [, year, month, day, hour, minute, second, fraction = ''] =
-    /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(?:\.(\d{1,9})\d{0,21})?Z$/.exec(genTime) ?? [];
-  const parsed = (time: string, dayOfMonth = day): bigint | null =>
-    parseUtc(`${year}-${month}-${dayOfMonth}T${time}Z`, builtinLeapTable);
-  // Any month may end with a leap second that was announced after this program was built.
-  const isLeap =
-    `${hour}${minute}${second}` === '235960' &&
-    parsed('00:00:00', `${Number(day) + 1}`.padStart(2, '0')) === null;
-  const whole = parsed(isLeap ? '23:59:59' : `${hour}:${minute}:${second}`);
-  if (whole === null) throw new DerError('its genTime is no instant of UTC');
+  const { genTime, posixNs, isLeapSecond, resolution, accuracy, serial } = readTstInfo(content);
+  const leap = isLeapSecond ? NS_PER_S : 0n;
+  const at = taiFromPosixNs(posixNs - leap, builtinLeapTable) + leap;
+  const latest = taiNs(at + (accuracy > resolution ? accuracy : resolution));
   return {
-    at: whole + (isLeap ? NS_PER_S : 0n) + BigInt(fraction.padEnd(9, '0')),
-    seconds: Number(posixNsFromTai(taiNs(whole), builtinLeapTable) / NS_PER_S),
-    digit: NS_PER_S / 10n ** BigInt(fraction.length),
+    genTime,
+    seconds: Number((posixNs - leap) / NS_PER_S),
+    serial: paddedInteger(serial),
+    made: { earliest: taiNs(at - accuracy), latest },
   };
-}
-
-/** Some TSAs write serial numbers at a fixed width, with leading zeros that DER forbids. */
-function integerOf({ content }: DerElement): bigint {
-  if (content.length === 0 || content.length > 64) throw new DerError('an integer is empty or too long');
-  return BigInt.asIntN(8 * content.length, BigInt(`0x${hexOf(content)}`));
-}
-
-/** Nanoseconds. */
-function accuracyOf(accuracy: DerReader): bigint {
-  const part = (tag: number): bigint => {
-    const element = accuracy.optional(tag);
-    const value = element === undefined ? 0n : integerOf(element);
-    if (value < 0n || value > 1_000_000_000n) throw new DerError('its accuracy is out of range');
-    return value;
-  };
-  return (
-    part(Tag.integer) * NS_PER_S + part(context(0, false)) * 1_000_000n + part(context(1, false)) * 1_000n
-  );
 }
 
 /** The state machine calls this too, so what it accepts may change only with a new version. @throws DerError */
@@ -162,7 +125,11 @@ function readSignerId(info: DerReader): Pick<TokenSigner, 'issuer' | 'serial' | 
   if (info.nextTag !== Tag.sequence)
     return { issuer: null, serial: null, keyId: info.element(context(0, false)).content };
   const id = intoBer(info);
-  return { issuer: id.element(Tag.sequence).bytes, serial: integerOf(id.element(Tag.integer)), keyId: null };
+  return {
+    issuer: id.element(Tag.sequence).bytes,
+    serial: paddedInteger(id.element(Tag.integer).content),
+    keyId: null,
+  };
 }
 
 /** The values of each signed attribute. */

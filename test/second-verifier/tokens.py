@@ -37,7 +37,7 @@ class Token(NamedTuple):
         return keys.verify_foreign(spki, self.algorithm, self.hash, self.attributes, self.signature)
 
 
-def read_token(data: bytes) -> Token:
+def read_token(data: bytes, any_day: bool = False) -> Token:
     """Also checks that the signed attributes hold the hash of the content."""
     kind, wrapped = inside(der.read(der.from_ber(data), der.SEQUENCE))
     _, _, encapsulated, *optional, signers = inside(inside(wrapped)[0])
@@ -54,7 +54,7 @@ def read_token(data: bytes) -> Token:
     imprint_algorithm, hashed = inside(imprint)
     nonce = next((int.from_bytes(item.content, "big") for item in rest if item.tag == der.INTEGER), None)
     certificates = [one.whole for item in optional if item.tag == der.context(0) for one in inside(item)]
-    return Token((keys.hash_name(imprint_algorithm), hashed.content), *_read_time(gen_time.content), nonce,
+    return Token((keys.hash_name(imprint_algorithm), hashed.content), *_read_time(gen_time.content, any_day), nonce,
                  certificates, hash_name, algorithm.whole, der.write(der.SET, attributes.content), signature.content)
 
 
@@ -62,7 +62,8 @@ def certified_time(data: bytes, note: bytes, roots: list[Certificate]) -> int | 
     """genTime in POSIX seconds, if this is a token on the note and the roots certify its signer."""
     try:
         token = read_token(data)
-        counts = token.imprint == ("sha256", hashlib.sha256(note).digest()) and _is_certified(token, roots)
+        name, digest = token.imprint
+        counts = name is not None and digest == hashlib.new(name, note).digest() and _is_certified(token, roots)
     except FAULTS:
         return None
     return token.time // SECOND if counts else None
@@ -108,10 +109,15 @@ def _is_issued_by(certificate: Certificate, issuer: Certificate) -> bool:
         keys.verify_foreign(issuer.key, certificate.algorithm, None, certificate.signed, certificate.signature)
 
 
-def _read_time(text: bytes) -> tuple[int, int]:
+def _read_time(text: bytes, any_day: bool) -> tuple[int, int]:
     match = GEN_TIME.fullmatch(text)
     if match is None:
         raise Malformed("genTime has another form")
-    seconds = calendar.timegm(time.strptime(match[1].decode(), "%Y%m%d%H%M")) + int(match[2])
+    # State machine version 7 accepted a day beyond the end of its month, and counted on into the next month.
+    month, day = time.strptime(match[1][:6].decode(), "%Y%m"), time.strptime(match[1][6:].decode(), "%d%H%M")
+    seconds = calendar.timegm((*month[:2], *day[2:5], int(match[2])))
+    exists = day.tm_mday <= calendar.monthrange(*month[:2])[1] and (match[2] != b"60" or time.gmtime(seconds)[2:6] == (1, 0, 0, 0))
+    if not (exists or any_day):
+        raise Malformed("genTime is no instant of UTC")
     digits = match[3] or b""
     return seconds * SECOND + int(digits.ljust(9, b"0")), 10**(9 - len(digits))

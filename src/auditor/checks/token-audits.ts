@@ -130,7 +130,9 @@ export class TokenAuditsInLog {
       : publishedSize(tokenAudit.checkpoint, (at) => members.policyAt(at), nodeVerifier);
     if (size === null || size > leaf || size < this.minuteSizes[0])
       return 'the tokens are not bound to a published and recent checkpoint';
-    const fault = isKnown ? null : tokenFault(this.clusterId, node, { ...facts, tokenAudit }, nodeVerifier);
+    const fault = isKnown
+      ? null
+      : tokenFault(this.clusterId, node, { ...facts, tokenAudit }, nodeVerifier, this.version);
     if (fault !== null) return `${device} did not sign what ${node} says it measured: ${fault}`;
     return (
       this.#signer(leaf, tokenAudit.unitKey, units) ??

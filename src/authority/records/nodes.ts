@@ -163,12 +163,13 @@ export const nodeRecords = {
   anchor: evidence(7, 'An outside RFC 3161 service time-stamped a published checkpoint.', {
     service: text('The URL of the service.'),
     size: uint('The number of leaves that the checkpoint covers.'),
-    checkpoint: bytes('The signed note. Its SHA-256 hash is the imprint of the token.'),
+    checkpoint: bytes('The signed note. Its hash is the imprint of the token.'),
     token: bytes('The TimeStampToken, with the certificates that the service sent.'),
   }),
   anchorFailed: operation(7, 'An outside service gave no valid time-stamp for a checkpoint.', {
     service: text('The URL of the service.'),
     failure: oneOf(anchorFailures, 'Why there is no token, or why it was refused.'),
+    detail: optional(text('The failure bits of a rejection, such as `badAlg`.'), 8),
     since: int64('The time of its last token, or else of the first attempt, in TAI ns.'),
   }),
   diverged: operation(5, 'A node found that its own tree differs from the published one.', {

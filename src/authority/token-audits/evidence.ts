@@ -51,7 +51,7 @@ export function refusalOfTokens(
   if (size === null || size > nextLeaf || size < state.minuteSizes[0]) return refuse('CHECKPOINT_NOT_RECENT');
   if (unitKey !== undefined && !isUnitInForce(state, device, unitKey))
     return refuse('NOT_SIGNED_BY_DEVICE', 'the key is not that of a registered time-stamping unit');
-  const fault = tokenFault(genesis.clusterId, node, facts, deps.verifier);
+  const fault = tokenFault(genesis.clusterId, node, facts, deps.verifier, state.version);
   if (fault !== null) return refuse('NOT_SIGNED_BY_DEVICE', fault);
   return judgement.verdict === 'pass' && !isBefore(facts, time) ? refuse('DATED_AHEAD') : null;
 }

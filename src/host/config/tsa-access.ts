@@ -1,9 +1,13 @@
 /** The section `tsaAccess` of the configuration: what this node shows to a TSA, and which CA it trusts there. None of it is ever in the log. */
 
 import { isTsaUrl } from '../../authority/token-audits/policy.js';
+import { isOid } from '../../base/der.js';
+import { MAX_SPACING_S } from '../../node/token-audits/measurement.js';
+import type { RequestProfile } from '../../node/token-audits/transport.js';
+import { NS_PER_S } from '../../time/types.js';
 import type { Section } from './section.js';
 
-/** All values but the URL are paths of files. */
+/** All values but the URL and the profile are paths of files. */
 export interface TsaAccess {
   /** Normalised. The files are used for exactly this URL, so an order that names another one cannot obtain them. */
   readonly url: string;
@@ -16,6 +20,9 @@ export interface TsaAccess {
   readonly clientKey: string | null;
   /** The passphrase of the key or of the PKCS#12 file. */
   readonly passphraseFile: string | null;
+  /** Lines of the form `Name: value`, such as an API key. */
+  readonly headerFile?: string | null;
+  readonly profile?: RequestProfile;
 }
 
 export function readTsaAccess(root: Section): readonly TsaAccess[] {
@@ -30,7 +37,18 @@ export function readTsaAccess(root: Section): readonly TsaAccess[] {
 }
 
 function readEntry(section: Section): TsaAccess {
-  section.allow(['url', 'accountFile', 'ca', 'clientCertificate', 'clientKey', 'passphraseFile']);
+  section.allow([
+    'url',
+    'accountFile',
+    'ca',
+    'clientCertificate',
+    'clientKey',
+    'passphraseFile',
+    'headerFile',
+    'hash',
+    'policy',
+    'spacingSeconds',
+  ]);
   const written = section.text('url');
   const url = URL.canParse(written) ? new URL(written).href : '';
   // The value is not repeated in the message, because it may contain a password.
@@ -54,5 +72,17 @@ function readEntry(section: Section): TsaAccess {
     clientCertificate: path('clientCertificate'),
     clientKey: path('clientKey'),
     passphraseFile: path('passphraseFile'),
+    headerFile: path('headerFile'),
+    profile: readProfile(section),
   };
+}
+
+function readProfile(section: Section): RequestProfile {
+  const written = (section.optionalText('hash') ?? 'sha256').toLowerCase().replace('-', '');
+  const hash = (['sha256', 'sha384', 'sha512'] as const).find((name) => name === written);
+  if (hash === undefined) throw section.error('hash', 'is not supported', 'write sha256, sha384 or sha512');
+  const policy = section.optionalText('policy') ?? undefined;
+  if (policy !== undefined && !isOid(policy))
+    throw section.error('policy', 'is not an object identifier', 'write numbers and dots, such as 2.999.1.2');
+  return { hash, policy, spacing: BigInt(section.seconds('spacingSeconds', 0, MAX_SPACING_S, 0)) * NS_PER_S };
 }

@@ -10,7 +10,12 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
-import type { TsaConnection, TsaProblem, TsaTransport } from '../../node/token-audits/transport.js';
+import type {
+  RequestProfile,
+  TsaConnection,
+  TsaProblem,
+  TsaTransport,
+} from '../../node/token-audits/transport.js';
 import { NS_PER_MS, type DurNs } from '../../time/types.js';
 import type { TsaFailure } from '../../verify/token/audit.js';
 import type { TsaAccess } from '../config/tsa-access.js';
@@ -38,7 +43,7 @@ export class TsaError extends Error {
 interface Link {
   readonly url: URL;
   readonly socket: Socket;
-  readonly authorization: string | undefined;
+  readonly headers: TsaCredentials['headers'];
 }
 
 export class TsaClient implements TsaTransport {
@@ -64,6 +69,10 @@ export class TsaClient implements TsaTransport {
     } finally {
       controller.abort();
     }
+  }
+
+  profileFor(url: string): RequestProfile | undefined {
+    return this.#access.find((entry) => entry.url === url)?.profile;
   }
 
   connect(url: string, timeout: DurNs, done: (result: TsaConnection | TsaProblem) => void): void {
@@ -119,7 +128,7 @@ export class TsaClient implements TsaTransport {
 
   async #connect(href: string, signal: AbortSignal): Promise<Link> {
     const url = new URL(href);
-    const { authorization, ca, secureContext } = this.#credentialsFor(url.href);
+    const { headers, ca, secureContext } = this.#credentialsFor(url.href);
     const [host, isTls] = [hostOf(url), url.protocol === 'https:'];
     const port = Number(url.port || (isTls ? 443 : 80));
     const proxy = proxyFor(url, this.#variables);
@@ -133,7 +142,7 @@ export class TsaClient implements TsaTransport {
       : connectTcp({ host, port });
     await once(closedBy(signal, socket), isTls ? 'secureConnect' : 'connect', { signal });
     socket.setNoDelay(true);
-    return { url, socket, authorization };
+    return { url, socket, headers };
   }
 
   #credentialsFor(url: string): TsaCredentials {
@@ -155,7 +164,7 @@ function closedBy(signal: AbortSignal, socket: Socket): Socket {
   return socket.on('error', () => undefined);
 }
 
-async function post({ url, socket, authorization }: Link, body: Uint8Array): Promise<Uint8Array> {
+async function post({ url, socket, headers: credentials }: Link, body: Uint8Array): Promise<Uint8Array> {
   if (!socket.writable) throw socket.errored ?? new Error('the connection was closed before the request');
   const headers = {
     Host: url.host,
@@ -163,7 +172,7 @@ async function post({ url, socket, authorization }: Link, body: Uint8Array): Pro
     Connection: 'close',
     'Content-Type': 'application/timestamp-query',
     'Content-Length': body.length,
-    ...(authorization !== undefined && { Authorization: authorization }),
+    ...credentials,
   };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const path = url.pathname + url.search;

@@ -11,8 +11,8 @@ import { errorText } from '../delivery/network-errors.js';
 import { readAccount, trustedRoots } from '../delivery/secrets.js';
 
 export interface TsaCredentials {
-  /** The value of the header Authorization. */
-  readonly authorization?: string | undefined;
+  /** The HTTP headers that authenticate the node. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   /** In PEM, for a proxy; undefined for the roots of Node. */
   readonly ca?: string[] | undefined;
   readonly secureContext?: SecureContext | undefined;
@@ -22,16 +22,17 @@ export interface TsaCredentials {
 export function readTsaCredentials(access: TsaAccess): TsaCredentials {
   const account = access.accountFile === null ? null : readAccount(access.accountFile);
   const ca = trustedRoots(access.ca);
-  const authorization =
-    account === null
-      ? undefined
-      : `Basic ${Buffer.from(`${account.user}:${account.pass}`).toString('base64')}`;
+  const headers = {
+    ...(access.headerFile != null && readHeaders(access.headerFile)),
+    ...(account !== null && {
+      Authorization: `Basic ${Buffer.from(`${account.user}:${account.pass}`).toString('base64')}`,
+    }),
+  };
   const { clientCertificate, clientKey } = access;
-  if (clientCertificate === null)
-    return { authorization, ca, secureContext: ca && createSecureContext({ ca }) };
+  if (clientCertificate === null) return { headers, ca, secureContext: ca && createSecureContext({ ca }) };
   const identity = clientIdentity(clientCertificate, access);
   try {
-    return { authorization, ca, secureContext: createSecureContext({ ...identity, ca }) };
+    return { headers, ca, secureContext: createSecureContext({ ...identity, ca }) };
   } catch (cause) {
     const problem =
       clientKey === null
@@ -39,6 +40,24 @@ export function readTsaCredentials(access: TsaAccess): TsaCredentials {
         : `does not belong to the key ${clientKey}`;
     throw new ConfigError(`${clientCertificate} ${problem} (${errorText(cause)})`, { cause });
   }
+}
+
+function readHeaders(file: string): Record<string, string> {
+  const lines = readNamedText(file, fileKinds.passphrase)
+    .trim()
+    .split(/\s*\n\s*/);
+  return Object.fromEntries(
+    lines.map((line) => {
+      const [, name, value] = /^([\w-]+)\s*:\s*([ -~]+)$/.exec(line) ?? [];
+      if (name === undefined || value === undefined)
+        throw new ConfigError(
+          `${file} must have one HTTP header on each line, in ASCII, such as "X-API-Key: SECRET"`,
+        );
+      if (/^(host|connection|content-length|transfer-encoding)$/i.test(name))
+        throw new ConfigError(`${file} must not set the header ${name}`);
+      return [name, value];
+    }),
+  );
 }
 
 function clientIdentity(file: string, { clientKey, passphraseFile }: TsaAccess): SecureContextOptions {
@@ -76,7 +95,7 @@ export const tsaAccessWarnings = (entries: readonly TsaAccess[]): readonly strin
     } catch (error) {
       return [`${access.url} cannot be asked for tokens, because of tsaAccess: ${errorText(error)}`];
     }
-    const isInClear = access.accountFile !== null && access.url.startsWith('http:');
+    const isInClear = (access.accountFile ?? access.headerFile) != null && access.url.startsWith('http:');
     return isInClear
       ? [`the password for ${access.url} is sent unencrypted; use https if the TSA offers it`]
       : [];

@@ -16,6 +16,8 @@ export interface AimingPlan {
   /** The limit of the audit, in ns. */
   readonly limit: bigint;
   readonly maxTokens: number;
+  /** Set if tokens are scarce, because units share the budget or the TSA demands pauses. Any pass then ends the audit. */
+  readonly isFrugal?: boolean;
   /** TSA − TAA according to the last audit; null if there is none, and a right clock is then expected. */
   readonly expected: Pick<Judgement, 'tsaLow' | 'tsaHigh' | 'delay'> | null;
 }
@@ -46,7 +48,8 @@ function nextLead(plan: AimingPlan, samples: readonly AuditSample[]): bigint {
   const { tsaLow = 0n, tsaHigh = 0n, delay: lastDelay = 0n } = plan.expected ?? {};
   const centre = (tsaLow + tsaHigh) / 2n;
   // A small budget leaves no tokens for a second try, so its questions leave more room.
-  const usual = plan.maxTokens <= 3 ? plan.limit / 2n : (targetWidth(plan) * 3n) / 10n;
+  const usual =
+    plan.maxTokens <= 3 || plan.isFrugal === true ? plan.limit / 2n : (targetWidth(plan) * 3n) / 10n;
   const margin = larger(usual, larger((tsaHigh - tsaLow) / 4n, (lastDelay * 3n) / 4n));
   if (samples.length === 0) return centre + margin;
   const { low, high, delay } = intersect(samples);
@@ -54,6 +57,8 @@ function nextLead(plan: AimingPlan, samples: readonly AuditSample[]): bigint {
   const guesses =
     samples.length < GUESSES ? [centre - step + delay, centre + 3n * step, centre - 3n * step + delay] : [];
   const isOpen = (lead: bigint): boolean => low + step / 2n < lead - delay && lead < high - step / 2n;
+  // With several units, the first question may have reached another one.
+  if (plan.isFrugal === true && samples.length === 1) guesses.splice(1, 0, centre + margin);
   return guesses.find(isOpen) ?? (low + high + delay) / 2n;
 }
 
@@ -62,6 +67,7 @@ export function isSettled(plan: AimingPlan, samples: readonly AuditSample[], jud
   const { low, high, delay } = intersect(samples);
   const isDelayKnown = samples.length >= TOKENS_TO_KNOW_DELAY;
   if (judgement.verdict === 'pass') {
+    if (plan.isFrugal === true) return true;
     // The round trip and the node's own bound may leave the target out of reach.
     const reachable = larger((delay * 3n) / 2n + 2n * JITTER, targetWidth(plan) / 4n);
     return judgement.high - judgement.low <= targetWidth(plan) || (isDelayKnown && high - low <= reachable);

@@ -13,6 +13,7 @@ import {
   MAX_TOKEN_BYTES,
 } from '../../authority/token-audits/encoding.js';
 import { clamp, durNs, NS_PER_S, taiNs, type ClockReading } from '../../time/types.js';
+import { equalBytes } from '../../base/bytes.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
 import { unjudgedKey } from '../../verify/token/algorithms.js';
 import { readingsOfStamp, requestOf, type TokenBinding, type TokenFacts } from '../../verify/token/audit.js';
@@ -27,19 +28,28 @@ import {
 } from '../../verify/token/response.js';
 import type { Environment } from '../environment.js';
 import { isSettled, waitBeforeRequest, type AimingPlan } from './aiming.js';
-import type { TsaConnection, TsaProblem, TsaTransport } from './transport.js';
+import {
+  rejectionProblem,
+  type RequestProfile,
+  type TsaConnection,
+  type TsaProblem,
+  type TsaTransport,
+} from './transport.js';
 
-/** No request begins later than this. With the timeouts, the checkpoint of the audit is then still recent when it is recorded. */
-const MAX_DURATION = 25n * NS_PER_S;
+/** No request is planned later than this. With spacing and timeouts, the checkpoint of the audit is still recent when it is recorded. */
+export const MAX_DURATION = 25n * NS_PER_S;
+export const MAX_SPACING_S = 30;
 
 /** A TSA that answers within this is too slow, which is recorded with its delay. Later it counts as not answering. */
 const timeoutFor = (maxDelay: bigint) => durNs(clamp(10n * maxDelay, NS_PER_S, 15n * NS_PER_S));
 
-export interface TokenAuditPlan extends AimingPlan {
+export interface TokenAuditPlan extends AimingPlan, RequestProfile {
   readonly url: string;
   readonly binding: TokenBinding;
   /** The keys of the units that are in force. */
   readonly keys: readonly Uint8Array[];
+  /** The units of which one should be measured; by default any. Another one is measured only if none of these answers. */
+  readonly wanted?: readonly Uint8Array[] | undefined;
   readonly maxDelay: bigint;
   /** The verdict that apply would reach. */
   readonly judge: (facts: MeasurementFacts) => Judgement;
@@ -49,6 +59,8 @@ export interface TokenAuditResult {
   /** Null if the node's own clock was disrupted or a leap second came, so that there is nothing to record. */
   readonly facts: MeasurementFacts | null;
   readonly requests: number;
+  /** The keys of the units that answered. */
+  readonly signers: readonly Uint8Array[];
   /** Why the facts hold no tokens. */
   readonly problem: TsaProblem | null;
 }
@@ -60,6 +72,8 @@ interface Series {
   readonly unitKey: Uint8Array;
   readonly samples: AuditSample[];
   readonly tokens: Uint8Array[];
+  /** Whether more tokens of this unit would be wasted. */
+  isComplete: boolean;
 }
 
 type Rejection = TsaProblem & { readonly rejected?: Uint8Array };
@@ -70,7 +84,7 @@ export class TokenAuditRun {
   readonly #plan: TokenAuditPlan;
   readonly #done: (result: TokenAuditResult) => void;
   readonly #first: ClockReading;
-  /** The series with the most tokens comes first. */
+  /** Wanted units come first, and among them the one with the most tokens. */
   readonly #series: Series[] = [];
   #requests = 0;
   /** The last reading of the node's clock, and the bounds of TAA − UTC over all readings. */
@@ -103,6 +117,13 @@ export class TokenAuditRun {
 
   /** Begins the next request. */
   advance(): void {
+    const { spacing = 0n } = this.#plan;
+    // The pause comes before connecting, because servers close idle connections.
+    if (this.#requests === 0 || spacing === 0n) this.#connect();
+    else this.#release = this.#env.timers.after(durNs(spacing), () => this.#connect());
+  }
+
+  #connect(): void {
     const { url, maxDelay } = this.#plan;
     this.#transport.connect(url, timeoutFor(maxDelay), (connection) => {
       if (!('failure' in connection)) this.#aim(connection);
@@ -120,9 +141,11 @@ export class TokenAuditRun {
       connection.close();
       return;
     }
-    const request = requestOf(this.#plan.binding, this.#requests);
+    const { binding, hash, policy } = this.#plan;
+    const request = { ...requestOf(binding, this.#requests, hash), policy };
+    const samples = this.#series.find(({ isComplete }) => !isComplete)?.samples ?? [];
     const bytes = encodeTimeStampRequest(request);
-    const wait = waitBeforeRequest(this.#plan, this.#series[0]?.samples ?? [], this.#env.clockReading().best);
+    const wait = waitBeforeRequest(this.#plan, samples, this.#env.clockReading().best);
     const cancelTimer = this.#env.timers.after(durNs(wait), () => {
       this.#requests += 1;
       const sent = this.#env.clockReading();
@@ -175,20 +198,31 @@ export class TokenAuditRun {
 
   #add({ unitKey, token }: CheckedToken, sample: AuditSample): void {
     let series = this.#series.find((known) => known.unitKey === unitKey);
-    if (series === undefined) this.#series.push((series = { unitKey, samples: [], tokens: [] }));
+    if (series === undefined)
+      this.#series.push((series = { unitKey, samples: [], tokens: [], isComplete: false }));
     series.samples.push(sample);
     series.tokens.push(token);
-    this.#series.sort((a, b) => b.samples.length - a.samples.length);
     const facts = this.#factsOf(series);
-    const bytes = series.tokens.reduce((sum, { length }) => sum + length, 0);
-    if (isSettled(this.#plan, series.samples, this.#plan.judge(facts))) this.#end(facts, null);
+    const judgement = this.#plan.judge(facts);
+    const isFull =
+      series.tokens.reduce((sum, { length }) => sum + length, MAX_TOKEN_BYTES) > MAX_EVIDENCE_BYTES;
+    series.isComplete = isSettled(this.#plan, series.samples, judgement);
+    this.#series.sort(
+      (a, b) => Number(this.#isWanted(b)) - Number(this.#isWanted(a)) || b.samples.length - a.samples.length,
+    );
+    // A wrong clock goes on record, whichever unit has it.
+    if (judgement.verdict === 'fail' || (series.isComplete && this.#isWanted(series))) this.#end(facts, null);
     else if (
       this.#requests < this.#plan.maxTokens &&
-      bytes + MAX_TOKEN_BYTES <= MAX_EVIDENCE_BYTES &&
+      !isFull &&
       this.#clock.mono - this.#first.mono < MAX_DURATION
     )
       this.advance();
     else this.#end(this.#factsOf(this.#series[0] ?? series), null);
+  }
+
+  #isWanted({ unitKey }: Series): boolean {
+    return this.#plan.wanted?.some((key) => equalBytes(key, unitKey)) ?? true;
   }
 
   /** Tokens that pass already are kept when a later request fails, unless that shows that the TSA cannot be trusted. */
@@ -205,7 +239,12 @@ export class TokenAuditRun {
 
   #end(facts: MeasurementFacts | null, problem: TsaProblem | null): void {
     this.cancel();
-    this.#done({ facts, requests: this.#requests, problem });
+    this.#done({
+      facts,
+      requests: this.#requests,
+      signers: this.#series.map(({ unitKey }) => unitKey),
+      problem,
+    });
   }
 
   #factsOf({ unitKey, samples, tokens }: Series): MeasurementFacts {
@@ -263,11 +302,7 @@ function checkResponse(
 ): CheckedToken | Rejection {
   const response = readTimeStampResponse(bytes);
   if (response === null) return badResponse('not a time-stamp response');
-  if (response.status === 'rejected') {
-    // The TSA's own text may name it, so the record gets only the failure bits.
-    const detail = response.reasons.filter((reason) => !reason.startsWith('"')).join(', ');
-    return { failure: 'TSA_REJECTED', detail, cause: response.reasons.join(', ') };
-  }
+  if (response.status === 'rejected') return rejectionProblem(response.reasons);
   const token = withoutCertificates(response.token);
   if (token !== null && token.length > MAX_TOKEN_BYTES) return badResponse('the token is too large');
   const stamp = token === null ? null : readStamp(token);
@@ -278,6 +313,7 @@ function checkResponse(
   const unitKey = keys.find((key) => isStampSignedBy(stamp, key, verifier));
   if (unitKey === undefined)
     return { failure: 'TSA_WRONG_SIGNER', detail: 'no unit in force signed it', rejected: token };
+  if (stamp.defect !== null) return badResponse(stamp.defect);
   if (answersRequest(stamp, request)) return { token, stamp, unitKey };
   return stamp.nonce === null && answersRequest({ ...stamp, nonce: request.nonce }, request)
     ? badResponse('the token has no nonce')

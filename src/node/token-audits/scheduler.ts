@@ -9,13 +9,15 @@ import type { Device, MeasurementFacts, TokenDevice } from '../../authority/mode
 import { isRestricting } from '../../authority/token-audits/evidence.js';
 import { maxTokensFor } from '../../authority/token-audits/policy.js';
 import { judgeTokens } from '../../authority/token-audits/verdict.js';
+import { equalBytes } from '../../base/bytes.js';
 import { safeText } from '../../base/safe-text.js';
 import { clamp, durNs, MINUTE, NS_PER_MS, NS_PER_S, type ClockReading } from '../../time/types.js';
 import type { NodeContext } from '../components.js';
 import { measuringRefusal } from '../health/impairments.js';
-import { TokenAuditRun, type TokenAuditResult } from './measurement.js';
+import { MAX_DURATION, TokenAuditRun, type TokenAuditResult } from './measurement.js';
 import { auditorsInOrder, dueIn, turnLength, turnsToWait } from './schedule.js';
-import type { TsaProblem, TsaTransport } from './transport.js';
+import { requestProfile, type TsaProblem, type TsaTransport } from './transport.js';
+import { ROUNDS_VERSION, UnitRotation, type Round } from './unit-rotation.js';
 
 /** Audits that one node runs at once. Most of them aim at the same instant, and each response delays the others a little. */
 const MAX_RUNNING = 32;
@@ -33,6 +35,8 @@ interface NextAudit {
   /** It is planned anew when this value changes: the last audit, the URL or the interval. */
   readonly key: string;
   due: bigint;
+  /** Set if this node goes on with its own round, and so waits for no turn. */
+  round: Round | null;
   /** Not null from its first request until its proposal is answered. */
   cancel: (() => void) | null;
 }
@@ -43,6 +47,9 @@ export class TokenAuditScheduler {
   readonly #next = new Map<string, NextAudit>();
   /** The last failure that was logged for each device, so that a TSA that stays down is logged once. */
   readonly #logged = new Map<string, string>();
+  readonly #rotations = new Map<string, UnitRotation>();
+  /** By device, the rest of this node's round, and the seed of the audit that must be on record first. */
+  readonly #rounds = new Map<string, Round & { readonly after: Uint8Array }>();
   #scanned = 0n;
   #scanAt = 0n;
   /** Since when this node can audit. Without it, all nodes would begin at once after an outage. */
@@ -60,6 +67,20 @@ export class TokenAuditScheduler {
         ? event.audit.facts.tokenAudit !== undefined
         : 'device' in event && event.device.tokenAudit !== undefined;
     if (isConcerned) this.#scanAt = this.#scanned + MIN_SCAN_PAUSE;
+    if (event.kind !== 'measured') return;
+    const { device, facts, judgement } = event.audit;
+    const key = facts.tokenAudit?.unitKey;
+    if (key !== undefined) this.#rotationOf(device).answered(key, this.#node.env.mono(), judgement.verdict);
+  }
+
+  #rotationOf(device: string): UnitRotation {
+    const rotation = this.#rotations.get(device) ?? new UnitRotation();
+    this.#rotations.set(device, rotation);
+    return rotation;
+  }
+
+  #spacingOf({ tokenAudit }: AuditedDevice): bigint {
+    return this.#transport.profileFor?.(tokenAudit.url)?.spacing ?? 0n;
   }
 
   advance(): void {
@@ -96,7 +117,7 @@ export class TokenAuditScheduler {
     const waiting = planned.filter(({ next }) => next.cancel === null && next.due < this.#scanAt);
     // The longest overdue come first, so that TSAs that hang cannot keep the others waiting for ever.
     for (const { device, next } of waiting.sort((a, b) => Number(a.next.due - b.next.due))) {
-      const wait = next.due > reading.mono ? 0n : this.#waitForTurn(device, reading);
+      const wait = next.due > reading.mono || next.round !== null ? 0n : this.#waitForTurn(device, reading);
       if (wait === null) continue;
       const begins = (next.due > ableSince ? next.due : ableSince) + wait;
       if (begins > reading.mono) this.#scanAt = clamp(begins, 0n, this.#scanAt);
@@ -124,13 +145,19 @@ export class TokenAuditScheduler {
     if (known?.key === key) return known;
     this.#forget(device.id);
     const last = authority.audit(device.id, device.lastSequence);
-    const next = { key, due: mono + (last === undefined ? 0n : dueIn(last, interval, best)), cancel: null };
+    const own = this.#rounds.get(device.id);
+    this.#rounds.delete(device.id);
+    const round =
+      own !== undefined && equalBytes(own.after, last?.facts.seed ?? new Uint8Array(0)) ? own : null;
+    const pause = last === undefined || round !== null ? 0n : dueIn(last, interval, best);
+    const spacing = last === undefined ? 0n : this.#spacingOf(device);
+    const next = { key, due: mono + (pause > spacing ? pause : spacing), round, cancel: null };
     this.#next.set(device.id, next);
     return next;
   }
 
   /** How long after the audit is due this node begins; null if it is not among the auditors. */
-  #waitForTurn(device: Device, { mono }: ClockReading): bigint | null {
+  #waitForTurn(device: AuditedDevice, { mono }: ClockReading): bigint | null {
     const { options, clusterTime, components } = this.#node;
     const { authority } = components();
     const auditors = authority.membership().current.members.filter(({ kind }) => kind === 'full');
@@ -144,26 +171,39 @@ export class TokenAuditScheduler {
     const serving = clusterTime.serving(mono);
     const turns = turnsToWait(options.node, order, lastSite, (node) => serving.includes(node));
     const { interval } = authority.policyFor(device);
-    return turns === null ? null : BigInt(turns) * turnLength(interval, auditors.length);
+    // A second node must not ask during the pauses of the first.
+    const spacing = this.#spacingOf(device);
+    const turn = turnLength(interval, auditors.length) + (spacing === 0n ? 0n : MAX_DURATION + spacing);
+    return turns === null ? null : BigInt(turns) * turn;
   }
 
   #begin(device: AuditedDevice, next: NextAudit, checkpoint: Uint8Array): void {
     const { env, options, run, components } = this.#node;
     const { authority } = components();
-    const { url, session, keys } = device.tokenAudit;
+    const { url, session } = device.tokenAudit;
+    const keys = device.tokenAudit.keys.filter((key) => !authority.isKeyRetired(key));
     const policy = authority.policyFor(device);
     const criteria = { policy, taaStop: authority.policy().taaStop, barred: null };
     const last = authority.audit(device.id, device.lastSequence);
+    const version = authority.stateMachineVersion();
+    const rotation = this.#rotationOf(device.id);
+    const units = { keys: version < ROUNDS_VERSION ? [] : keys, interval: policy.interval };
+    const round = next.round ?? rotation.begin(units, maxTokensFor(authority.policy(), device), env.mono());
+    const isSpaced = this.#spacingOf(device) > 0n;
+    next.round = null;
     const plan = {
+      ...requestProfile(this.#transport, url, version),
       url,
       binding: {
         ...{ cluster: options.genesis.clusterId, node: options.node, run, device: device.id, session },
         ...{ request: device.lastSequence, seed: env.random(16), checkpoint },
       },
-      keys: keys.filter((key) => !authority.isKeyRetired(key)),
+      keys,
+      wanted: round.wanted,
+      isFrugal: round.isShared || isSpaced,
       limit: policy.limit,
       maxDelay: policy.maxDelay,
-      maxTokens: maxTokensFor(authority.policy(), device),
+      maxTokens: round.budget,
       // A failed audit stops at its first token, so its interval says too little about where to aim.
       expected:
         last?.facts.tokenAudit?.unitKey === undefined || last.judgement.verdict === 'fail'
@@ -174,6 +214,11 @@ export class TokenAuditScheduler {
     const audit = new TokenAuditRun(env, this.#transport, plan, (result) => {
       // If nothing comes to the log, this node still spends its budget only once in an interval.
       next.due = env.mono() + policy.interval;
+      const hasPassed = result.facts !== null && plan.judge(result.facts).verdict === 'pass';
+      const rest = rotation.advance(units, round, result, env.mono());
+      // With pauses, a second audit would run into the next node's turn. The units then take turns from round to round.
+      if (hasPassed && rest !== null && !isSpaced)
+        this.#rounds.set(device.id, { ...rest, after: plan.binding.seed });
       this.#measured(device, next, result);
     });
     next.cancel = () => {

@@ -1,7 +1,9 @@
 /** How a node reaches a TSA. The host implements it with HTTP (src/host/tsa/client.ts), the simulator without sockets. */
 
+import type { TokenHash } from '../../base/crypto.js';
 import type { DurNs } from '../../time/types.js';
 import type { TsaFailure } from '../../verify/token/audit.js';
+import { failureBitsOf, TOKEN_RULES_VERSION } from '../../verify/token/response.js';
 
 export interface TsaProblem {
   readonly failure: TsaFailure;
@@ -18,7 +20,35 @@ export interface TsaConnection {
   close(): void;
 }
 
+/** What a TSA demands of the requests to it. */
+export interface RequestProfile {
+  /** The hash function of the imprint; SHA-256 by default. */
+  readonly hash?: TokenHash | undefined;
+  /** The OID of the TSA's policy. */
+  readonly policy?: string | undefined;
+  /** The least time from a response to the next request, in ns. */
+  readonly spacing?: bigint | undefined;
+}
+
 export interface TsaTransport {
+  profileFor?(url: string): RequestProfile | undefined;
   /** `done` runs once, later. @param timeout for connecting, and again for the exchange */
   connect(url: string, timeout: DurNs, done: (result: TsaConnection | TsaProblem) => void): void;
 }
+
+/** The configured profile, as far as apply accepts its tokens at this state machine version. */
+export const requestProfile = (transport: TsaTransport, url: string, version: number): RequestProfile => ({
+  ...transport.profileFor?.(url),
+  ...(version < TOKEN_RULES_VERSION && { hash: 'sha256' }),
+});
+
+const remedies: Readonly<Record<string, string>> = {
+  badAlg: `; set "hash" for this URL in tsaAccess, which needs state machine version ${TOKEN_RULES_VERSION}`,
+  unacceptedPolicy: '; set "policy" for this URL in tsaAccess',
+};
+
+export const rejectionProblem = (reasons: readonly string[]): TsaProblem => ({
+  failure: 'TSA_REJECTED',
+  detail: failureBitsOf(reasons),
+  cause: reasons.join(', ').slice(0, 300) + reasons.map((reason) => remedies[reason] ?? '').join(''),
+});

@@ -10,7 +10,7 @@ import { equalBytes } from '../../base/bytes.js';
 import { posixSeconds, type PosixSeconds } from '../../base/calendar.js';
 import { encode, type CborLimits } from '../../base/cbor.js';
 import { asBytes, decodeMap, orNull, type CborReader } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
+import { tokenDigest } from '../../base/crypto.js';
 import { DAY_S } from '../../time/types.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';
 import { readCheckpoint, type Checkpoint } from '../log/checkpoint.js';
@@ -33,7 +33,7 @@ const MAX_TOKEN_BYTES = 1 << 16;
 const LIMITS: CborLimits = { maxBytes: 1 << 22, maxDepth: 7 };
 
 export interface StampedCheckpoint {
-  /** The signed note. Its SHA-256 is the token's imprint. */
+  /** The signed note. Its hash is the token's imprint. */
   readonly checkpoint: Uint8Array;
   readonly token: Uint8Array;
 }
@@ -93,7 +93,7 @@ export function verifyAnchor(anchor: StampedCheckpoint, roots: readonly Uint8Arr
   const [token, tree] = [readOutsideToken(anchor.token), readCheckpoint(anchor.checkpoint)?.checkpoint];
   if (typeof token === 'string') return token;
   if (tree === undefined || tree.size === 0) return 'it names no checkpoint';
-  if (token.hash !== 'sha256' || !equalBytes(token.digest, sha256(anchor.checkpoint)))
+  if (!equalBytes(token.digest, tokenDigest(token.hash, anchor.checkpoint)))
     return 'its imprint is not that of its checkpoint';
   const issuer = verifyOutsideToken(token, roots);
   return typeof issuer === 'string' ? issuer : { tree, time: token.seconds, signer: issuer.name };

@@ -9,9 +9,9 @@
 import { NS_PER_S } from '../../time/types.js';
 import { bytesOf, concat, hexOf } from '../../base/bytes.js';
 import { encode } from '../../base/cbor.js';
-import { sha256, type SignatureVerifier } from '../../base/crypto.js';
+import { tokenDigest, type SignatureVerifier, type TokenHash } from '../../base/crypto.js';
 import type { TimeStampRequest } from './request.js';
-import { answersRequest, isStampSignedBy, readStamp, type Stamp } from './response.js';
+import { acceptedHash, answersRequest, isStampSignedBy, readStamp, type Stamp } from './response.js';
 
 /** Why a TSA gave no usable token. These are error reasons, see docs/reference/error-reasons.md. */
 export const tsaFailures = [
@@ -61,11 +61,15 @@ export interface TokenBinding {
 const domain = bytesOf('taa token audit v1\0');
 
 /** @param number of the request within its audit, from 0 to 255. It is the last byte of the nonce */
-export function requestOf(binding: TokenBinding, number: number): TimeStampRequest {
+export function requestOf(
+  binding: TokenBinding,
+  number: number,
+  hash: TokenHash = 'sha256',
+): TimeStampRequest {
   const { cluster, node, run, device, session, request, seed, checkpoint } = binding;
   const bound = encode({ cluster, node, run, device, session, request, seed, checkpoint, number });
-  const digest = sha256(concat([domain, bound]));
-  return { digest, nonce: (BigInt(`0x${hexOf(digest.subarray(0, 7))}`) << 8n) | BigInt(number) };
+  const digest = tokenDigest(hash, concat([domain, bound]));
+  return { hash, digest, nonce: (BigInt(`0x${hexOf(digest.subarray(0, 7))}`) << 8n) | BigInt(number) };
 }
 
 interface TsaReadings {
@@ -98,6 +102,7 @@ export interface TokenMeasurement extends Pick<TokenBinding, 'run' | 'device' | 
  * Checks signature, imprint, nonce and time of each token. Whether `unitKey` is registered and the checkpoint is recent is for the caller
  * to check. Never throws.
  * @param node the node that claims to have measured
+ * @param version as for `acceptedHash`
  * @returns what is wrong, as a clause; or null
  */
 export function tokenFault(
@@ -105,6 +110,7 @@ export function tokenFault(
   node: string,
   measured: TokenMeasurement,
   verifier: SignatureVerifier,
+  version?: number,
 ): string | null {
   const { seed, samples, taiMinusUtc } = measured;
   const { checkpoint, requests, tokens, unitKey, failure } = measured.tokenAudit;
@@ -117,8 +123,10 @@ export function tokenFault(
     const stamp = readStamp(token);
     if (stamp === null || !isStampSignedBy(stamp, unitKey, verifier))
       return `token ${i + 1} is not signed by the stated unit`;
+    const hash = acceptedHash(stamp, version);
+    if (hash === null) return `token ${i + 1} is malformed`;
     const number = Number((stamp.nonce ?? 0n) & 0xffn);
-    const request = requestOf({ ...measured, cluster, node, seed, checkpoint }, number);
+    const request = requestOf({ ...measured, cluster, node, seed, checkpoint }, number, hash);
     if (number <= previous || number >= requests || !answersRequest(stamp, request))
       return `token ${i + 1} was not requested for this audit`;
     previous = number;

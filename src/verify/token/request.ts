@@ -8,6 +8,8 @@ export interface TimeStampRequest {
   /** The function that made `digest`; SHA-256 by default. */
   readonly hash?: TokenHash;
   readonly digest: Uint8Array;
+  /** The OID of the policy under which the TSA shall issue the token; by default the TSA chooses. */
+  readonly policy?: string | undefined;
   /** A positive number that the token must repeat. */
   readonly nonce: bigint;
   /** Asks the TSA to put its certificate into the token. */
@@ -15,8 +17,14 @@ export interface TimeStampRequest {
 }
 
 export function encodeTimeStampRequest(request: TimeStampRequest): Uint8Array {
-  const { hash = 'sha256', digest, nonce, wantsCertificate } = request;
+  const { hash = 'sha256', digest, policy, nonce, wantsCertificate } = request;
   // The NULL parameter is optional, but OpenSSL sends it, so every TSA accepts it.
   const imprint = sequence(sequence(oid(oids[hash]), derNull()), octetString(digest));
-  return sequence(integer(1), imprint, integer(nonce), ...(wantsCertificate === true ? [boolean(true)] : []));
+  return sequence(
+    integer(1),
+    imprint,
+    ...(policy === undefined ? [] : [oid(policy)]),
+    integer(nonce),
+    ...(wantsCertificate === true ? [boolean(true)] : []),
+  );
 }

@@ -3,33 +3,27 @@
  * `isStampSignedBy`, so what they accept may change only with a new version, and they use no leap-second table.
  */
 
-import { daysFromCivil } from '../../time/utc-label.js';
-import { NS_PER_S } from '../../time/types.js';
 import { berReader, intoBer } from '../../base/ber.js';
-import { equalBytes, hexOf } from '../../base/bytes.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
-import { context, DerError, explicit, sequence, Tag, type DerReader } from '../../base/der.js';
+import { equalBytes } from '../../base/bytes.js';
+import type { SignatureVerifier, TokenHash } from '../../base/crypto.js';
+import { context, explicit, sequence, Tag } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
 import { readSigner, type TimeStampToken } from '../time-stamp-token.js';
-import { isSignedWith } from './algorithms.js';
+import { isSignedWith, tokenHashes } from './algorithms.js';
 import { readContentInfo, reasonsIn } from './envelope.js';
 import type { TimeStampRequest } from './request.js';
+import { parseTstInfo, unlessMalformed, type TstInfo } from './tst-info.js';
 
 export type TimeStampResponse =
   | { readonly status: 'granted'; readonly token: Uint8Array }
   /** `reasons` are the names of the failure bits, then the TSA's own text in quotes. Nothing of it is signed. */
   | { readonly status: 'rejected'; readonly reasons: readonly string[] };
 
-const GRANTED_WITH_MODIFICATIONS = 1;
+/** The reasons of a rejection as they go on record: without the TSA's own text, which may name it. */
+export const failureBitsOf = (reasons: readonly string[]): string =>
+  reasons.filter((reason) => !reason.startsWith('"')).join(', ');
 
-function unlessMalformed<T>(read: () => T): T | null {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof DerError) return null;
-    throw error;
-  }
-}
+const GRANTED_WITH_MODIFICATIONS = 1;
 
 /** @param bytes DER or BER @returns null for anything but a TimeStampResp; never throws */
 export const readTimeStampResponse = (bytes: Uint8Array): TimeStampResponse | null =>
@@ -55,15 +49,7 @@ export const withoutCertificates = (token: Uint8Array): Uint8Array | null =>
   });
 
 /** What a token says about the request that it answers, and about the TSA's clock. */
-export interface Stamp {
-  /** The imprint: the OID of its hash function, and its value. */
-  readonly hashOid: string;
-  readonly digest: Uint8Array;
-  readonly nonce: bigint | null;
-  /** `genTime` in POSIX nanoseconds. 23:59:60 counts as the second after 23:59:59. */
-  readonly posixNs: bigint;
-  /** The value of the last digit of `genTime`, in ns. The stated accuracy is left out: it is the claim under audit. */
-  readonly resolution: bigint;
+export interface Stamp extends TstInfo {
   readonly signer: TimeStampToken['signer'];
 }
 
@@ -75,41 +61,20 @@ export const readStamp = (token: Uint8Array): Stamp | null =>
     outer.end();
     if ('fault' in envelope) return null;
     const signer = readSigner(envelope);
-    return 'fault' in signer ? null : { ...readTstInfo(intoBer(berReader(envelope.content))), signer };
+    return 'fault' in signer ? null : { ...parseTstInfo(envelope.content), signer };
   });
 
-function readTstInfo(info: DerReader): Omit<Stamp, 'signer'> {
-  info.element(Tag.integer);
-  info.element(Tag.oid);
-  const imprint = intoBer(info);
-  const [hashOid, digest] = [intoBer(imprint).oid(), imprint.octets()];
-  info.element(Tag.integer);
-  const time = readGenTime(info.element(Tag.generalizedTime).content);
-  info.optional(Tag.sequence);
-  info.optional(Tag.boolean);
-  const nonce = info.optional(Tag.integer)?.content;
-  return {
-    ...time,
-    hashOid,
-    digest,
-    // Read as unsigned, because some TSAs pad integers with zeros or drop the sign byte.
-    nonce: nonce === undefined || nonce.length > 64 ? null : BigInt(`0x0${hexOf(nonce)}`),
-  };
-}
+/** From this state machine version on, apply refuses a token with a defect, and accepts imprints of all judged hash functions. */
+export const TOKEN_RULES_VERSION = 8;
 
-const GEN_TIME =
-  /^(\d{4})(0[1-9]|1[0-2])(0[1-9]|[12]\d|3[01])([01]\d|2[0-3])([0-5]\d)([0-5]\d|60)(?:\.(\d{1,9})\d{0,21})?Z$/;
-
-function readGenTime(content: Uint8Array): Pick<Stamp, 'posixNs' | 'resolution'> {
-  const match = GEN_TIME.exec(String.fromCharCode(...content.subarray(0, 64)));
-  if (match === null) throw new DerError('genTime is no instant of UTC');
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = match.slice(1, 7).map(Number);
-  const fraction = match[7] ?? '';
-  const seconds = daysFromCivil(year, month, day) * 86_400 + hour * 3_600 + minute * 60 + second;
-  return {
-    posixNs: BigInt(seconds) * NS_PER_S + BigInt(fraction.padEnd(9, '0')),
-    resolution: NS_PER_S / 10n ** BigInt(fraction.length),
-  };
+/**
+ * The hash function of the request that this token must answer; null if the token is not accepted.
+ * @param version of the state machine; without it, the token must suit every version
+ */
+export function acceptedHash({ hashOid, defect }: Stamp, version?: number): TokenHash | null {
+  if (version !== undefined && version < TOKEN_RULES_VERSION) return 'sha256';
+  if (defect !== null) return null;
+  return version === undefined ? 'sha256' : (tokenHashes[hashOid] ?? 'sha256');
 }
 
 export const answersRequest = ({ hashOid, digest, nonce }: Stamp, request: TimeStampRequest): boolean =>

@@ -1,6 +1,6 @@
 """A measurement rests on what the device signed, and repeats the state before it (whole-log.md, "Measurements")."""
 
-from hashlib import sha256
+from hashlib import new as new_hash, sha256
 
 import cbor
 from errors import require
@@ -68,11 +68,13 @@ class Measurements:
         if samples:
             self._require_unit(audit["unitKey"], device)
         previous = -1
-        for token, sample in zip(map(read_token, audit["tokens"]), samples):
+        for data, sample in zip(audit["tokens"], samples):
+            token = read_token(data, any_day=self.cluster.version < 8)
             require(token.is_signed_by(audit["unitKey"]), "a token is not signed with the unit's key")
             number = (token.nonce or 0) % 256
-            imprint = self._imprint(record, number)
-            require(previous < number < audit["requests"] and token.imprint == ("sha256", imprint) and
+            hash_name = self.cluster.version >= 8 and token.imprint[0] or "sha256"
+            imprint = self._imprint(record, number, hash_name)
+            require(previous < number < audit["requests"] and token.imprint == (hash_name, imprint) and
                     token.nonce == int.from_bytes(imprint[:7] + bytes([number]), "big"),
                     "a token answers another request")
             previous = number
@@ -87,10 +89,10 @@ class Measurements:
             require(any(unit.key == key for unit in readable_certificates(cbor.decode(body)["certificates"])),
                     "unitKey is not the key of one of the device's units")
 
-    def _imprint(self, record: Map, number: int) -> bytes:
+    def _imprint(self, record: Map, number: int, hash_name: str) -> bytes:
         request = {name: record[name] for name in ("node", "run", "device", "session", "request", "seed")} | {
             "cluster": self.cluster.genesis.cluster, "checkpoint": record["tokenAudit"]["checkpoint"], "number": number}
-        return sha256(b"taa token audit v1\0" + cbor.encode(request)).digest()
+        return new_hash(hash_name, b"taa token audit v1\0" + cbor.encode(request)).digest()
 
 
 def _probe_nonce(record: Map, number: int) -> bytes:

@@ -175,3 +175,38 @@ test('mistakes in tsaAccess are named, without repeating a password', (t) => {
     /sent unencrypted/,
   );
 });
+
+test('an API key goes to exactly its URL, and a malformed header file is named without its secret', async (t) => {
+  const directory = directoryFor(t);
+  const { origin, requests } = await httpServer(t, () => [200, {}, 'token']);
+  const access = accessIn(directory, [{ url: `${origin}/tsa`, headerFile: 'headers' }]);
+  for (const [text, warning] of [
+    ['s3cret', /one HTTP header on each line/],
+    ['Host: s3cret', /must not set the header Host/],
+  ] as const) {
+    writeFileSync(join(directory, 'headers'), text);
+    t.regex(tsaAccessWarnings(access).join(), warning);
+    t.notRegex(tsaAccessWarnings(access).join(), /s3cret/);
+  }
+  writeFileSync(join(directory, 'headers'), '\ufeffX-API-Key:  s3:cret \r\n\r\nX-Tenant: 7\r\n');
+  for (const path of ['/tsa', '/other']) await outcomeOf(new TsaClient(access, {}), origin + path);
+  t.deepEqual(
+    requests.map(({ headers }) => [headers['x-api-key'], headers['x-tenant']]),
+    [
+      ['s3:cret', '7'],
+      [undefined, undefined],
+    ],
+  );
+});
+
+test('hash, policy and spacing are read for one URL, and wrong values are refused', (t) => {
+  const url = 'https://tsa.example/';
+  const client = new TsaClient(
+    accessIn('.', [{ url, hash: 'SHA-512', policy: '2.999.1', spacingSeconds: 15 }]),
+    {},
+  );
+  t.deepEqual(client.profileFor(url), { hash: 'sha512', policy: '2.999.1', spacing: 15_000_000_000n });
+  t.is(client.profileFor(`${url}other`), undefined);
+  for (const [key, value] of Object.entries({ hash: 'sha1', policy: 'baseline', spacingSeconds: 31 }))
+    t.throws(() => accessIn('.', [{ url, [key]: value }]), { message: new RegExp(key) });
+});

@@ -1,6 +1,7 @@
 import test from 'ava';
 import { auditorsInOrder, turnsToWait } from '../../../../src/node/token-audits/schedule.js';
 import { durNs } from '../../../../src/time/types.js';
+import { equalBytes } from '../../../../src/base/bytes.js';
 import type { CborMap } from '../../../../src/base/cbor.js';
 import { S, SmallCluster } from '../../../support/node/small-cluster.js';
 import { makeGenesis } from '../../../support/simulation/genesis.js';
@@ -34,15 +35,16 @@ test('silent nodes are not waited for, but the last site always gives the others
 
 const INTERVAL = 4n * S;
 
-function audited() {
-  const profile = { offsetMs: 10, driftPpm: 0, decimals: 0, latencyMs: 2, units: 1 };
+function audited({ version = 7, units = 1, decimals = 0, interval = INTERVAL, configured = {} } = {}) {
+  const profile = { offsetMs: 10, driftPpm: 0, decimals, latencyMs: 2, units };
   /** The nodes that cannot reach the TSA hear nothing from it, not even a refusal. */
   const hanging = new Set<string>();
-  const cluster = new SmallCluster(1, {}, makeGenesis(3, 'reference', 7));
+  const cluster = new SmallCluster(1, {}, makeGenesis(3, 'reference', version));
   const tsa = new SimulatedTokenTsa(cluster.scheduler, new Prng(1), profile, () => cluster.reference.now());
   for (const node of cluster.nodes) {
     cluster.kill(node);
     node.tsa = (life) => ({
+      profileFor: () => configured,
       connect: (...call) => {
         if (!hanging.has(node.id)) tsa.transportFor(node.id, life, () => 0n).connect(...call);
       },
@@ -50,14 +52,14 @@ function audited() {
     cluster.boot(node);
   }
   cluster.begin();
-  for (const order of tsa.registration({ interval: durNs(INTERVAL) }))
+  for (const order of tsa.registration({ interval: durNs(interval) }))
     cluster.leader?.core?.submitSigned(order, () => undefined);
   const certificates = (count: number): readonly CborMap[] => {
     const device = () => cluster.leader?.core?.authority.device(tsa.device);
     const last = (device()?.lastSequence ?? 0) + count;
     const isIssued = () =>
       cluster.leader?.core?.authority.audit(tsa.device, last)?.outcome?.kind === 'certified';
-    cluster.until(isIssued, BigInt(count) * 3n * INTERVAL, 'the TSA is certified');
+    cluster.until(isIssued, BigInt(count) * 3n * interval, 'the TSA is certified');
     return cluster.records('certificate').slice(-count);
   };
   return { cluster, tsa, hanging, certificates };
@@ -119,4 +121,74 @@ test('a wrong signer that is seen just before the quorum is lost is recorded whe
     .records('measurement')
     .map((record) => (record.get('judgement') as CborMap).get('reason'));
   t.is(reasons.filter((reason) => reason === 'TSA_WRONG_SIGNER').length, 1);
+});
+
+/** For each audit, its verdict or reason, and the number of the unit that it measured. */
+const outcomesOf = ({ cluster, tsa }: ReturnType<typeof audited>): readonly string[] =>
+  cluster.records('measurement').map((record) => {
+    const { reason, verdict } = Object.fromEntries(record.get('judgement') as CborMap) as Record<
+      'reason' | 'verdict',
+      string
+    >;
+    const key = (record.get('tokenAudit') as CborMap).get('unitKey') as Uint8Array | undefined;
+    return key === undefined
+      ? reason
+      : `${reason || verdict} ${tsa.keys.findIndex((one) => equalBytes(one, key))}`;
+  });
+
+for (const [units, decimals, balancing] of [
+  [2, 0, 'in turn'],
+  [2, 0, 'at random'],
+  [3, 3, 'at random'],
+] as const)
+  test(`each of ${units} units that answer ${balancing} passes nearly every round, within one budget`, (t) => {
+    const stage = audited({ version: 8, units, decimals, interval: 24n * S });
+    const prng = new Prng(7);
+    if (balancing === 'at random') stage.tsa.balancer = () => prng.between(0, units - 1);
+    stage.cluster.run(4n * 24n * S);
+    const outcomes = outcomesOf(stage);
+    for (let unit = 0; unit < units; unit++)
+      t.true(outcomes.filter((outcome) => outcome === `pass ${unit}`).length >= 3, outcomes.join());
+    t.true(stage.tsa.requests <= 40, `${stage.tsa.requests} tokens`);
+  });
+
+test('a unit with a wrong clock fails every round, although another unit behind the URL is right', (t) => {
+  const stage = audited({ version: 8, units: 2, decimals: 3 });
+  stage.tsa.balancer = () => {
+    const unit = stage.tsa.requests % 3 === 0 ? 1 : 0;
+    stage.tsa.stepped = BigInt(unit) * 5n * S;
+    return unit;
+  };
+  stage.cluster.run(5n * INTERVAL);
+  t.regex(outcomesOf(stage).join(), /^pass 0(,fail 1){3,}$/);
+});
+
+test('a registered unit that never answers soon costs no tokens', (t) => {
+  const { cluster, tsa, certificates } = audited({ version: 8, units: 2, decimals: 3 });
+  tsa.balancer = () => 0;
+  cluster.run(12n * INTERVAL);
+  certificates(1);
+  const before = tsa.requests;
+  certificates(3);
+  t.is(tsa.requests - before, 3);
+});
+
+const demands = { hash: 'sha512', policy: '2.999.1', spacing: 15n * S } as const;
+
+test('a TSA that demands SHA-512, a policy and 15 s between requests is certified without a rejection', (t) => {
+  const stage = audited({ version: 8, interval: 20n * S, configured: demands });
+  stage.tsa.demands = demands;
+  stage.certificates(2);
+  t.deepEqual(outcomesOf(stage), ['pass 0', 'pass 0']);
+});
+
+test('at version 7 nodes keep to SHA-256, and the log names the setting and the version that help', (t) => {
+  const stage = audited({ configured: demands });
+  stage.tsa.demands = demands;
+  stage.cluster.run(INTERVAL);
+  t.deepEqual(outcomesOf(stage), ['TSA_REJECTED']);
+  t.regex(
+    stage.cluster.notices.join(),
+    /badAlg.*set "hash" for this URL in tsaAccess, which needs state machine version 8/,
+  );
 });

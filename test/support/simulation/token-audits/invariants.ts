@@ -64,6 +64,7 @@ export class TokenInvariants {
   readonly #scheduler: Scheduler;
   readonly #tsa: SimulatedTokenTsa;
   #last: { readonly sequence: number; readonly node: string; readonly at: number } | null = null;
+  #tokensOfRound = 0;
   readonly #certified = new Set<number>();
   /** The recorded passes, with the true time of their last token. */
   readonly #passes: { readonly sequence: number; readonly at: number }[] = [];
@@ -98,7 +99,7 @@ export class TokenInvariants {
 
   /**
    * NoLeaseByToken. WithinBudget. FailureIsNamed: an outcome names only what the TSA did. SitesAlternate: a node, each of which has a site of
-   * its own, follows itself only after the others had a turn.
+   * its own, follows itself only after the others had a turn, or to measure another unit within the same budget.
    */
   #measured({ sequence, node, facts, policy, judgement }: Audit): void {
     const { failure, requests = Infinity } = facts.tokenAudit ?? {};
@@ -106,10 +107,13 @@ export class TokenInvariants {
     this.#last = { sequence, node, at };
     truthBehind(this.#tsa, node, facts);
     demand(policy.lease === 0n, 'NoLeaseByToken', () => `audit ${sequence} has a lease`);
+    const followsItself =
+      last?.node === node && facts.request === last.sequence && at - last.at < TAKE_OVER_AFTER;
+    this.#tokensOfRound = requests + (followsItself ? this.#tokensOfRound : 0);
     demand(
-      requests <= tokenPolicyOf({}).maxTokens,
+      this.#tokensOfRound <= tokenPolicyOf({}).maxTokens,
       'WithinBudget',
-      () => `audit ${sequence} took ${requests} tokens`,
+      () => `the round of audit ${sequence} took ${this.#tokensOfRound} tokens`,
     );
     demand(
       failure === undefined ||
@@ -118,7 +122,7 @@ export class TokenInvariants {
       () => `audit ${sequence} says ${judgement.reason}, and the TSA was ${[...this.#tsa.shown].join(', ')}`,
     );
     demand(
-      last?.node !== node || facts.request !== last.sequence || at - last.at >= TAKE_OVER_AFTER,
+      !followsItself || this.#tsa.keys.length > 1,
       'SitesAlternate',
       () => `${node} made audits ${sequence - 1} and ${sequence} without waiting for another site`,
     );

@@ -11,7 +11,11 @@ import { oids } from '../../../../src/base/oids.js';
 import { rejection } from '../../../../src/lab/rfc3161/responder.js';
 import { encodeGenTime, signToken } from '../../../../src/lab/rfc3161/token.js';
 import type { SignedCommandSubmission } from '../../../../src/node/node-api.js';
-import type { TsaProblem, TsaTransport } from '../../../../src/node/token-audits/transport.js';
+import type {
+  RequestProfile,
+  TsaProblem,
+  TsaTransport,
+} from '../../../../src/node/token-audits/transport.js';
 import { NS_PER_S } from '../../../../src/time/types.js';
 import { encodeUnits } from '../../../../src/verify/moment/units.js';
 import { simulatedSign } from '../environment/signatures.js';
@@ -82,6 +86,11 @@ export class SimulatedTokenTsa {
   /** Added to its clock. */
   stepped = 0n;
   requests = 0;
+  /** Which unit answers the next request. */
+  balancer = (): number => this.requests % this.#profile.units;
+  /** It rejects requests that do not follow this. */
+  demands: RequestProfile = {};
+  #lastRequestAt = -Infinity;
   readonly #scheduler: Scheduler;
   readonly #prng: Prng;
   readonly #profile: TokenTsaProfile;
@@ -194,15 +203,28 @@ export class SimulatedTokenTsa {
     return WORLD_START_TAI + BigInt(Math.floor(elapsed)) + this.stepped;
   }
 
+  #refusal(imprint: Uint8Array, policy: string | undefined) {
+    const { hash = 'sha256', spacing = 0n } = this.demands;
+    const pause = this.#scheduler.now - this.#lastRequestAt;
+    this.#lastRequestAt = this.#scheduler.now;
+    if (DerReader.whole(imprint, Tag.sequence).into(Tag.sequence).oid() !== oids[hash]) return 'badAlg';
+    if (policy !== this.demands.policy) return 'unacceptedPolicy';
+    return pause < spacing ? 'badRequest' : null;
+  }
+
   #respond(bytes: Uint8Array, fault: TsaFault | null, token: IssuedToken): Uint8Array {
     if (fault === 'rejecting') return rejection('timeNotAvailable', 'The clock is not synchronised.');
     if (fault === 'replaying' && this.#lastResponse !== null) return this.#lastResponse;
     const request = DerReader.whole(bytes, Tag.sequence);
     request.integer();
-    const [imprint, nonce] = [request.element(Tag.sequence).bytes, request.integer()];
+    const imprint = request.element(Tag.sequence).bytes;
+    const [policy, nonce] = [request.nextTag === Tag.oid ? request.oid() : undefined, request.integer()];
+    const refusal = this.#refusal(imprint, policy);
+    if (refusal !== null) return rejection(refusal, 'See our terms.');
+    const unit = this.balancer();
     const genTime = encodeGenTime(this.#clock() - 37n * NS_PER_S, this.#profile.decimals);
     const info = sequence(integer(1), oid('2.999'), imprint, integer(this.requests), genTime, integer(nonce));
-    const key = keyOf(fault === 'otherKey' ? -1 : this.requests % this.#profile.units);
+    const key = keyOf(fault === 'otherKey' ? -1 : unit);
     const signed = signToken(info, {
       hash: { name: 'sha256', oid: oids.sha256 },
       signerId: sequence(NAME, integer(1)),
