@@ -32,6 +32,8 @@ export interface AuditComponents {
   readonly link: NodeLink;
   readonly evidence: PassEvidence;
   readonly effects: Effects;
+  /** False while the audited clock is distributed time, and that is known so badly that an audit could fail. */
+  readonly isClockSettled: (now: MonoNs) => boolean;
 }
 
 /** Identifies the cluster and the run in each signed statement. */
@@ -65,10 +67,10 @@ export class AuditExchange {
   }
 
   requestIfDue({ policy }: LiveSession, now: MonoNs): void {
-    const { interlock, ports, link } = this.#components;
+    const { interlock, ports, link, isClockSettled } = this.#components;
     if (!this.#schedule.due(now) || interlock.stop !== null) return;
     // A clock without a reading cannot answer a probe.
-    if (ports.ownClock() === null) return;
+    if (ports.ownClock() === null || !isClockSettled(now)) return;
     const audit = this.#schedule.begin(interlock.epoch, policy, now);
     link.send({ kind: 'auditRequest', request: audit.request });
   }

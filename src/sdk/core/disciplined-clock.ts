@@ -3,13 +3,14 @@
  * Invariants: while time is served, it never goes back; and the served interval contains the true time whenever the intervals of
  * the exchanges do.
  *
- * Corrections are slewed: the served time runs within 5 % of true speed. Only a correction forward by more than 128 ms is a
- * step. During a correction the served time may lie outside of the proven interval, which is then widened to include it.
+ * Corrections are slewed: the served time runs within 5 % of true speed. Only a correction forward by more than 128 ms, or by
+ * half of the policy's limit, is a step. During a correction the served time may lie outside of the proven interval, which is then
+ * widened to include it.
  *
  * There is one exception. If exchanges contradict each other, or were forgotten after a clock jump, and the served time is more
  * than 128 ms ahead, the clock is set anew: slewing back the error of a node that was 10 s ahead would take minutes. Until it has
  * new exchanges it is `unsynchronised`, and the interlock stays closed until another audit is passed, so that no token is issued
- * between the two times.
+ * between the two times. The same happens if the served time is proven to be ahead by more than half of the policy's limit.
  */
 
 import { builtinLeapTable, nextLeap, taiMinusUtcAt, type LeapTable } from '../../time/leap-table.js';
@@ -57,6 +58,11 @@ const LARGEST_SLEW: DurNs = durNs(128n * NS_PER_MS);
 export const HOLDOVER_AFTER: DurNs = durNs(15n * NS_PER_S);
 /** No time is served before this many exchanges, because the first may have been exceptionally slow. */
 export const EXCHANGES_NEEDED = 3;
+/**
+ * After so many round trips in a row that leave the interval wide, the path itself is slow. An audit over it is as wide, so it cannot fail
+ * by mistake, and its verdict tells people what is wrong.
+ */
+const MAX_WIDE_ROUND_TRIPS = 8;
 
 interface LeapKnowledge {
   readonly leap: LeapState;
@@ -76,10 +82,27 @@ export class DisciplinedClock {
   /** The correction in progress: served time − best estimate, as of `since`. */
   #residual: { readonly since: MonoNs; readonly amount: bigint } | null = null;
   #lastServed: TaiNs | null = null;
+  /** Half of the policy's limit; null until that is known. */
+  #tolerance: bigint | null = null;
+  /** Whether the time has been settled since the clock was last set. Until then none is served. */
+  #isAcquired = false;
+  /** The round trips since the interval was last narrow, and when the newest one ended. */
+  #wide: { readonly count: number; readonly endedAt: MonoNs } | null = null;
 
   constructor(ratePpb?: number, table: LeapTable = builtinLeapTable) {
     this.#bound = new TimeBound(ratePpb);
     this.#table = table;
+  }
+
+  /** @param limit how far the policy lets the TSA's clock be from UTC(NICT) */
+  setLimit(limit: DurNs): void {
+    this.#tolerance = limit / 2n;
+  }
+
+  /** Whether the time is known well enough for an audit, or as well as the path to the node allows. */
+  isSettled(mono: MonoNs): boolean {
+    if (this.#exchanges < EXCHANGES_NEEDED) return false;
+    return this.#isNarrow(mono) || (this.#wide?.count ?? 0) >= MAX_WIDE_ROUND_TRIPS;
   }
 
   /** Adds the answer to a time query. It is ignored if the node's clock is in a state in which it serves no time. */
@@ -99,8 +122,11 @@ export class DisciplinedClock {
     const target = this.#bound.best(arrived);
     if (target === null) return result;
     const served = before ?? this.#lastServed;
-    if (this.#exchanges === 1 && served !== null && served - target > LARGEST_SLEW) this.#startAnew();
+    if (this.#exchanges === 1) this.#isAcquired = false;
+    if (served !== null && this.#isTooFarAhead(served, target, arrived)) this.#startAnew();
     else if (before !== null) this.#correct(arrived, before - target);
+    this.#countRoundTrip(sent, arrived);
+    this.#isAcquired ||= this.isSettled(arrived);
     return result;
   }
 
@@ -117,6 +143,9 @@ export class DisciplinedClock {
     }
     if (this.#exchanges < EXCHANGES_NEEDED) {
       return { state: 'unsynchronised', reason: 'too few exchanges since start or since nodes disagreed' };
+    }
+    if (!this.#isAcquired) {
+      return { state: 'unsynchronised', reason: 'the answers of the node took too long to give the time' };
     }
     this.#lastServed = best;
     const { leap, taiMinusUtc, tableAgrees, doubtfulFrom } = this.#leap;
@@ -144,14 +173,36 @@ export class DisciplinedClock {
     return this.#lastServed !== null && served < this.#lastServed ? this.#lastServed : served;
   }
 
-  /** Only called at the first of several exchanges, when no time is served. */
+  #isNarrow(mono: MonoNs): boolean {
+    const [bound, served, tolerance] = [this.#bound.at(mono), this.#served(mono), this.#tolerance];
+    if (bound === null || served === null) return false;
+    return tolerance === null || (served - bound.earliest < tolerance && bound.latest - served < tolerance);
+  }
+
+  /** Queries that were held up together count once. */
+  #countRoundTrip(sent: MonoNs, arrived: MonoNs): void {
+    if (this.#exchanges === 1 || this.#isNarrow(arrived)) this.#wide = null;
+    else if (this.#wide === null || sent >= this.#wide.endedAt)
+      this.#wide = { count: (this.#wide?.count ?? 0) + 1, endedAt: arrived };
+  }
+
+  #isTooFarAhead(served: TaiNs, target: TaiNs, mono: MonoNs): boolean {
+    if (!this.#isAcquired && served - target > LARGEST_SLEW) return true;
+    const bound = this.#bound.at(mono);
+    return bound !== null && this.#tolerance !== null && served - bound.latest > this.#tolerance;
+  }
+
+  /** No time is served until further exchanges have come, so the interlock closes before the time goes back. */
   #startAnew(): void {
+    this.#exchanges = 1;
+    this.#isAcquired = false;
     this.#residual = null;
     this.#lastServed = null;
   }
 
   #correct(at: MonoNs, amount: bigint): void {
-    this.#residual = amount + LARGEST_SLEW < 0n ? null : { since: at, amount };
+    const isStep = -amount > LARGEST_SLEW || -amount > (this.#tolerance ?? LARGEST_SLEW);
+    this.#residual = isStep ? null : { since: at, amount };
   }
 
   #remaining(mono: MonoNs): bigint {

@@ -96,7 +96,8 @@ export class ClientSession {
     const evidence = new PassEvidence(ports, interlock, effects);
     this.#evidence = evidence;
     const components = { ports, course: schedule, interlock, stops, endpoints, link, evidence, effects };
-    this.#audits = new AuditExchange({ cluster, run }, components);
+    const isClockSettled = (now: MonoNs): boolean => settings.hasOwnClock || clock.isSettled(now);
+    this.#audits = new AuditExchange({ cluster, run }, { ...components, isClockSettled });
     this.#ownClock = new OwnClockCheck(ports.ownClock, clock, interlock, schedule);
     this.#lastStatus = interlock.status(clocks);
   }
@@ -393,6 +394,7 @@ export class ClientSession {
 
   #onTimeResponse(session: LiveSession, message: Received<'time'>, now: MonoNs): void {
     const { node, policy, queries, watch } = session;
+    this.#clock.setLimit(policy.limit);
     const answer = queries.answered(message, now);
     if (answer === null) return;
     this.#endpoints.measured(node, answer.roundTrip);

@@ -75,7 +75,11 @@ export class TimeQueries {
     const sent = this.#open.get(nonce);
     if (sent === undefined) return null;
     this.#open.delete(nonce);
-    return { result: this.#clock.add(sent, now, message), roundTrip: durNs(now - sent) };
+    const result = this.#clock.add(sent, now, message);
+    const soon = monoNs(now + BURST_SPACING);
+    if (result === 'agrees' && this.areAnswered && !this.#clock.isSettled(now) && soon < this.#next)
+      this.#next = soon;
+    return { result, roundTrip: durNs(now - sent) };
   }
 
   /** A query has been open for too long. */

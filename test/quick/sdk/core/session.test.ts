@@ -1,6 +1,7 @@
 /** The client's life with a scripted cluster, told in virtual time: its start, its end, and any order of faults. */
 
 import test from 'ava';
+import type { ClientEvent } from '../../../../src/sdk/core/events.js';
 import { durNs } from '../../../../src/time/types.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { gaps, rarelyAudited, scene } from '../../../support/sdk/scene.js';
@@ -240,4 +241,53 @@ test('a node that is no member any more is left, and not dialled again', (t) => 
   t.deepEqual(new Set(cluster.measuredBy.slice(before)), new Set(['n3']));
   t.is(cluster.node('n1').heard.filter(({ kind }) => kind === 'hello').length, 1);
   t.is(tsa.state, 'open');
+});
+
+for (const direction of ['queries', 'answers'] as const)
+  test(`no wrong time is served or audited after the first ${direction} were held for 2.5 s`, (t) => {
+    const cluster = new VirtualCluster(['n1']);
+    cluster.policy = rarelyAudited;
+    const [tsa, node, { scheduler }] = [new VirtualTsa(cluster), cluster.node('n1'), cluster];
+    const hold = (isHeld: boolean, deliver: () => void): void => {
+      if (isHeld && scheduler.now < 2_500n * MS) scheduler.after(2_500n * MS - scheduler.now, deliver);
+      else deliver();
+    };
+    const [receive, handle] = [node.receive.bind(node), tsa.handle.bind(tsa)];
+    const isAnswer = (event: ClientEvent): boolean => event.kind === 'received' && event.message.kind === 'time';
+    if (direction === 'answers') tsa.handle = (event) => hold(isAnswer(event), () => handle(event));
+    else node.receive = (link, message) => hold(message.kind === 'timeQuery', () => receive(link, message));
+    for (let step = 0; step < 450; step++) {
+      run(cluster, 10n * MS);
+      t.true(Math.abs(Number(tsa.servedError)) < 10n * MS);
+    }
+    t.is(tsa.state, 'open');
+  });
+
+test('a clock that drifted ahead without nodes is set back while closed, and audited only afterwards', (t) => {
+  const cluster = new VirtualCluster(['n1']);
+  cluster.policy = { ...cluster.policy, limit: durNs(50n * MS) };
+  const [tsa, node] = [new VirtualTsa(cluster), cluster.node('n1')];
+  run(cluster, 2n * S);
+  node.kill();
+  run(cluster, 200n * S);
+  node.clockError = -100n * MS;
+  node.state = 'up';
+  const audited: number[] = [];
+  tsa.before = (event) => {
+    if (event.kind === 'received' && event.message.kind === 'probe')
+      audited.push(Math.abs(Number((tsa.servedError ?? S) - node.clockError)));
+  };
+  run(cluster, 40n * S);
+  t.is(tsa.state, 'open');
+  t.true(audited.length > 0 && Math.max(...audited) < 5n * MS);
+});
+
+test('a TSA whose path is always too slow for its limit is audited all the same', (t) => {
+  const cluster = new VirtualCluster(['n1']);
+  cluster.policy = rarelyAudited;
+  cluster.node('n1').latency = 300n * MS;
+  const tsa = new VirtualTsa(cluster);
+  run(cluster, 15n * S);
+  t.not(tsa.servedError, null);
+  t.is(cluster.sequence, 1);
 });
