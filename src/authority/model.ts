@@ -3,6 +3,7 @@
  * depends on a node's own view or configuration.
  */
 
+import type { UnitReport } from '../verify/device-reports.js';
 import type { DrillDays } from '../register/drills.js';
 import type { PersonRole } from '../verify/members/person-orders.js';
 import type { ClockState, DurNs, LeapState, PeerVerdict, ReferenceAnomaly, TaiNs } from '../time/types.js';
@@ -255,6 +256,16 @@ export interface TokenDevice {
   readonly lastWrongSigner?: number | undefined;
 }
 
+/** A device's newest report of one kind. */
+export interface LastReport {
+  /** The date that the device gave it, in TAI ns. */
+  readonly at: bigint;
+  readonly leaf: LeafIndex;
+  /** The hour of cluster time in which it was recorded, and how many of its kind were recorded in that hour. */
+  readonly hour: number;
+  readonly count: number;
+}
+
 export interface Device {
   /** Opaque id that leaves use; the name stays in a detached body. */
   readonly id: string;
@@ -268,6 +279,9 @@ export interface Device {
   /** Set while the device has not been released since the last recovery (from version 7 on). */
   readonly held?: true | undefined;
   readonly lastSequence: number;
+  /** From version 8 on: what the device has reported last (./audits/device-reports.ts). */
+  readonly tokenFault?: LastReport | undefined;
+  readonly unitReport?: (LastReport & UnitReport) | undefined;
   /** Undefined while the standing has its initial values. */
   readonly standing?: DeviceStanding | undefined;
   /** From version 7 on: present if the device is audited by token. */

@@ -20,6 +20,8 @@ export const refusalReasons = {
   SEAL_OUTDATED: 'The node signed this too many entries ago; it has to sign it anew.',
   NOT_SIGNED_BY_DEVICE:
     'The device did not sign this, for this very audit or order, with a key that it may use.',
+  DEVICE_REPORT_NOT_ALLOWED:
+    'The report of the device is not newer than its last one, is dated ahead, or exceeds the number allowed in an hour.',
   WRONG_AUDIT_METHOD:
     'This does not apply to how the device is audited: by token at a URL, or through the SDK or agent.',
   URL_NOT_ALLOWED: 'The URL is no http or https URL, or it contains a user name, a password or a fragment.',

@@ -34,7 +34,9 @@ import { waitForPermission } from './permission-wait.js';
 import { fetchReport, type Report } from './reports.js';
 import { TICK_MS, everyTick } from './ticks.js';
 import { parseHostPort } from '../wire/host-port.js';
-import type { SessionRequest } from '../wire/messages.js';
+import { checkFault, parseUnits, type UnitFiles } from './units.js';
+import type { SignerProblem, TokenFault } from '../verify/device-reports.js';
+import type { DeviceStateMessage, SessionRequest } from '../wire/messages.js';
 import { NS_PER_MS, durNs, DAY_MS, type DurNs } from '../time/types.js';
 import { Connections } from './connections.js';
 import { ClientStore } from './store/client-store.js';
@@ -60,6 +62,7 @@ export class TsaClient {
   #ticks = 0;
   /** The last error since the interlock was open: usually the reason why it is closed. */
   #lastError: ErrorNotification | null = null;
+  #deviceState: DeviceStateMessage | null = null;
   #closed = false;
   readonly #ended = new AbortController();
   /** Reports are fetched one at a time, because two requests may write the same file. */
@@ -137,6 +140,30 @@ export class TsaClient {
   /** How far the policy lets the TSA's clock be from UTC(NICT), in nanoseconds; null until the time has been learned. */
   limit(): DurNs | null {
     return this.#session.limit;
+  }
+
+  /** The registered units and the reports on record, as a node stated them last; null until one has. */
+  deviceState(): DeviceStateMessage | null {
+    return this.#deviceState;
+  }
+
+  /**
+   * States the certificates with which this TSA signs tokens, or soon will. Those that are not registered are announced to the TAA, four at
+   * a time, for people to approve. Each call replaces the previous one.
+   * @param signerProblem tells the TAA that tokens are being signed with such a certificate already
+   * @throws SdkError OPTIONS_INVALID
+   */
+  announceUnits(units: UnitFiles, signerProblem: SignerProblem | null = null): void {
+    this.#handle({ kind: 'announce', certificates: parseUnits(units), signerProblem });
+  }
+
+  /**
+   * Reports that tokens were issued with a wrong time, which puts them in doubt. The fault is on record once `lastFault` of `deviceState`
+   * has reached its `at`. It is not stored: until then, report it again after a restart.
+   * @throws SdkError OPTIONS_INVALID
+   */
+  reportTokenFault(fault: TokenFault): void {
+    this.#handle({ kind: 'tokenFault', fault: checkFault(fault) });
   }
 
   /** The nodes that this client connects to: the configured and the learnt ones, without those that were removed from the cluster. */
@@ -336,6 +363,10 @@ export class TsaClient {
         break;
       case 'stop':
         this.#listeners.emit('stop', notification.stop);
+        break;
+      case 'deviceState':
+        this.#deviceState = notification;
+        this.#listeners.emit('deviceState', notification);
         break;
       case 'connection':
         this.#connections.session = notification.connection;

@@ -1,6 +1,7 @@
 /** The listeners that a program has added to its client. */
 
 import { EventEmitter } from 'node:events';
+import type { DeviceStateMessage } from '../wire/messages.js';
 import type { Connection, VerdictEvent, VerifiedCertificate } from './core/events.js';
 import type { InterlockStatus, Stop } from './core/interlock.js';
 import type { SdkError } from './errors.js';
@@ -27,6 +28,8 @@ export interface TsaClientEvents {
   notice: [notice: Notice];
   /** The interlock opened, closed or is closed for another reason; or the connection changed. */
   state: [state: ClientState];
+  /** A node has said which units are registered, and which reports are on record: in each session, and at each change. */
+  deviceState: [state: DeviceStateMessage];
   /** Something went wrong; the client carries on by itself. Not thrown if there is no listener. */
   error: [error: SdkError];
 }

@@ -186,7 +186,7 @@ export const isSignedByOneOf = (
 ): boolean =>
   keys.some((key) => algorithms.some((algorithm) => verifier.verify(algorithm, key, statement, signature)));
 
-function readStatement<T>(statement: Uint8Array, read: (reader: CborReader) => T): T | null {
+export function readStatement<T>(statement: Uint8Array, read: (reader: CborReader) => T): T | null {
   const parsed = parse(() =>
     decodeMap(statement, 'statement', (reader) => {
       if (reader.uint('v') !== 1) throw new CborError('outOfRange', 'statement.v', 'version 1 is expected');

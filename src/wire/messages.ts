@@ -4,6 +4,7 @@
  */
 
 import type { ClockState, DurNs, LeapState, TaiNs } from '../time/types.js';
+import type { SignedDeviceReport } from '../verify/device-reports.js';
 
 export interface InstantMessage {
   readonly earliest: TaiNs;
@@ -45,6 +46,8 @@ export type SessionRequest =
       readonly stopReport?: StopReport | undefined;
       /** The client takes `policyChanged`, `members` and `rootDistrusted`. Undefined: it does not. */
       readonly follows?: boolean | undefined;
+      /** The client takes `deviceState`. */
+      readonly deviceState?: boolean | undefined;
     }
   | { readonly kind: 'timeQuery'; readonly nonce: Uint8Array }
   | { readonly kind: 'auditRequest'; readonly request: number }
@@ -67,6 +70,7 @@ export type SessionRequest =
       readonly statement: Uint8Array;
       readonly signature: Uint8Array;
     }
+  | ({ readonly kind: 'deviceReport' } & SignedDeviceReport)
   | { readonly kind: 'fetchOutcome'; readonly request: number }
   | {
       readonly kind: 'noticeAcknowledgement';
@@ -88,6 +92,19 @@ export interface MembersMessage {
   readonly history: Uint8Array;
   /** Unsigned hints. */
   readonly addresses: readonly NodeAddress[];
+}
+
+/** What the cluster has on record about the tokens of the device's TSA. Certificates are in DER. */
+export interface DeviceStateMessage {
+  readonly kind: 'deviceState';
+  readonly registered: readonly Uint8Array[];
+  readonly announced: readonly Uint8Array[];
+  /** Empty if the device's last report named none. */
+  readonly signerProblem: string;
+  /** The date of the last fault that the device reported; 0 if there is none. */
+  readonly lastFault: TaiNs;
+  /** False before state machine version 8. */
+  readonly takesReports: boolean;
 }
 
 export interface StopOrderMessage {
@@ -152,6 +169,7 @@ export type SessionResponse =
   | TimeMessage
   | { readonly kind: 'policyChanged'; readonly policy: AuditPolicyMessage }
   | MembersMessage
+  | DeviceStateMessage
   /** The proof that an order has distrusted a root of the genesis. */
   | { readonly kind: 'rootDistrusted'; readonly proof: Uint8Array }
   | { readonly kind: 'probe'; readonly request: number; readonly nonce: Uint8Array }

@@ -102,20 +102,35 @@ function tokenIn(tstInfo: Uint8Array): Token {
   return { kind: 'token', serial, genTime, from, to: from + BigInt(10 ** (9 - fraction.length)) };
 }
 
+export type TokenTime = Pick<Token, 'from' | 'to'>;
+
+/** The TSA's clock − UTC(NICT) lies in [low, high). Nanoseconds. */
+export interface OffsetBounds {
+  readonly low: bigint;
+  readonly high: bigint;
+}
+
 /**
- * By how much the TSA's clock was at least wrong, if that is beyond the limit of its policy: positive if it was ahead. The accuracy that
- * the token states does not count, because it is the claim under audit.
+ * The accuracy that the token states does not count, because it is the claim under audit.
  * @param before the status when the request was sent to the TSA
  * @param after the status when the response had arrived
- * @returns nanoseconds; null if the token's time is possible
  */
-export function contradiction({ from, to }: Token, before: Open, after: Open): bigint | null {
+export function offsetBounds({ from, to }: TokenTime, before: Open, after: Open): OffsetBounds {
   // Across a leap second the two offsets differ, and the token may have been made under either.
   const offsets = [before.time.taiMinusUtc, after.time.taiMinusUtc];
   const earliest = before.time.earliest - BigInt(Math.max(...offsets)) * NS_PER_S;
   const latest = after.time.latest - BigInt(Math.min(...offsets)) * NS_PER_S;
-  if (from - latest >= after.limit) return from - latest;
-  return earliest - to >= after.limit ? to - earliest : null;
+  return { low: from - latest, high: to - earliest };
+}
+
+/**
+ * By how much the TSA's clock was at least wrong, if that is beyond the limit of its policy: positive if it was ahead.
+ * @returns nanoseconds; null if the token's time is possible
+ */
+export function contradiction(token: TokenTime, before: Open, after: Open): bigint | null {
+  const { low, high } = offsetBounds(token, before, after);
+  if (low >= after.limit) return low;
+  return high + after.limit <= 0n ? high : null;
 }
 
 /** A TimeStampResp that rejects, with one bit of PKIFailureInfo (RFC 3161 §2.4.2). */

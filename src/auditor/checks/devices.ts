@@ -8,7 +8,13 @@ import { equalBytes } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, parse } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
-import { isMeasurementSigned, isNoticeSigned, isStopSigned } from '../../verify/device-statements.js';
+import { decodeDeviceReport, encodeDeviceReport } from '../../verify/device-reports.js';
+import {
+  isMeasurementSigned,
+  isNoticeSigned,
+  isSignedByOneOf,
+  isStopSigned,
+} from '../../verify/device-statements.js';
 import type { Genesis } from '../../verify/genesis.js';
 
 interface Key {
@@ -63,6 +69,9 @@ export class DevicesInLog {
           return this.#acknowledgement(reader);
         case 'noticeAcknowledgement':
           return this.#noticeAcknowledgement(reader);
+        case 'tokenFault':
+        case 'unitReport':
+          return this.#report(type, record, reader);
         default:
           return null;
       }
@@ -115,6 +124,18 @@ export class DevicesInLog {
     return isNoticeSigned(this.clusterId, said, this.#keysOf(device), nodeVerifier)
       ? null
       : `${device} did not sign that it got notice ${said.notice}, as ${reader.text('node')} says`;
+  }
+
+  #report(type: string, record: CborMap, reader: CborReader): string | null {
+    const [device, statement] = [reader.text('device'), reader.bytes('statement')];
+    const signed = decodeDeviceReport(this.clusterId, device, statement);
+    const names = ['from', 'until', 'offset', 'details', 'signerProblem'];
+    const recorded = Object.fromEntries(names.map((name) => [name, record.get(name)]));
+    return signed?.report === type &&
+      equalBytes(encodeDeviceReport(this.clusterId, device, { ...signed, ...recorded }), statement) &&
+      isSignedByOneOf(this.#keysOf(device), statement, reader.bytes('signature'), nodeVerifier)
+      ? null
+      : `${device} did not sign the ${type} that ${reader.text('node')} recorded`;
   }
 
   #keysOf(device: string): readonly Uint8Array[] {

@@ -23,6 +23,7 @@ import {
   type DeviceState,
   type SessionState,
 } from '../state.js';
+import { readDeviceReports } from './device-reports.js';
 import { factsBody, readFacts } from './measurement-facts.js';
 import { readTokenDevice, readTokenFacts } from '../token-audits/encoding.js';
 import { isWhole, SUMMARIES_VERSION, type AuditSummary } from './summary.js';
@@ -39,6 +40,8 @@ function deviceBody({ device, sessions, recent }: DeviceState): CborObject {
     policy: policyBody(policy),
     stop: stop === null ? null : { ...stop },
     held,
+    tokenFault: device.tokenFault && { ...device.tokenFault },
+    unitReport: device.unitReport && { ...device.unitReport },
     lastSequence,
     standing: standing && { ...standing },
     tokenAudit: device.tokenAudit && { ...device.tokenAudit },
@@ -111,6 +114,7 @@ export function readDevice(reader: CborReader, id: string, version: number): Dev
     credentials: reader.maps('credentials', readCredential, MAX_CREDENTIALS),
     policy: reader.map('policy', readAuditOverrides),
     stop: orNull(reader, 'stop', readStop),
+    ...readDeviceReports(reader),
     ...(reader.optionalBool('held') === true ? { held: true } : {}),
     lastSequence: reader.uint('lastSequence'),
     ...(reader.has('tokenAudit') && { tokenAudit: reader.map('tokenAudit', readTokenDevice) }),

@@ -75,6 +75,14 @@ const readers: {
     statement: reader.bytes('statement', { max: MAX_CLIENT_STATEMENT }),
     signature: reader.bytes('signature', { max: 1024 }),
   }),
+  deviceReport: (reader) => ({
+    kind: 'deviceReport',
+    device: readDevice(reader),
+    statement: reader.bytes('statement', { max: MAX_CLIENT_STATEMENT }),
+    signature: reader.bytes('signature', { max: 1024 }),
+    salt: reader.bytes('salt', { max: 16 }),
+    body: reader.bytes('body', { max: 65_536 }),
+  }),
   clockTransition: (reader) => ({
     kind: 'clockTransition',
     from: reader.oneOf('from', clockStates),

@@ -1,6 +1,7 @@
 /** Routes each kind of command to the function that applies it. */
 
 import { applyConfirm, applyIssue, applyMeasure, applyVoid } from '../audits/apply.js';
+import { applyDeviceReport } from '../audits/device-reports.js';
 import { backupMade } from '../members/backups.js';
 import { acknowledgeStop, closeSession, openSession } from '../audits/sessions.js';
 import type { Command } from './commands.js';
@@ -52,6 +53,8 @@ export function dispatch(context: ApplyContext, command: Command): CommandOutcom
       return closeSession(context, command);
     case 'stopAcknowledged':
       return acknowledgeStop(context, command);
+    case 'deviceReport':
+      return applyDeviceReport(context, command);
     case 'clockTransition':
       return clockTransition(context, command);
     case 'clockComparison':

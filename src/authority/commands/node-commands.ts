@@ -1,6 +1,7 @@
 /** Node commands: the commands that a node proposes in its own name, and their limits. See ./encode.ts and ./decode.ts. */
 
 import type { ClockState, DurNs, LeapState, PeerVerdict, TaiNs } from '../../time/types.js';
+import type { SignedDeviceReport } from '../../verify/device-reports.js';
 import type { Month } from '../../time/month.js';
 import type { BackupMade } from '../members/backups.js';
 import type { MeasurementFacts } from '../model.js';
@@ -139,6 +140,7 @@ export type NodeCommand =
   | { readonly kind: 'nodeStopping'; readonly run: Uint8Array }
   /** Once a day: what is installed and configured at this node. */
   | { readonly kind: 'nodeReport'; readonly report: NodeReport }
+  | ({ readonly kind: 'deviceReport'; readonly device: string } & SignedDeviceReport)
   | ({ readonly kind: 'backupMade' } & BackupMade)
   | ({ readonly kind: 'ntpKeyIssued' } & NtpKeyIssue)
   | ({ readonly kind: 'anchor' } & AnchorAttempt)
@@ -246,6 +248,7 @@ export const nodeCommandKinds = [
   'ntpKeyIssued',
   'ntpServed',
   'anchor',
+  'deviceReport',
 ] as const satisfies readonly NodeCommandKind[];
 
 /** The first state machine version of each kind that version 5 does not know. */
@@ -262,6 +265,7 @@ export const nodeCommandSince: Partial<Record<NodeCommandKind, number>> = {
   ntpKeyIssued: 7,
   ntpServed: 7,
   anchor: 7,
+  deviceReport: 8,
 };
 
 export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;

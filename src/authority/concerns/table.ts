@@ -43,6 +43,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   keyCompromised: ['keyCompromised', 'doubt'],
   rootDistrusted: ['keyCompromised'],
   clockTransition: ['doubt'],
+  tokenFault: ['doubt'],
   serviceSuspended: ['emergency', 'interruption'],
   serviceTerminated: ['termination'],
   serviceResumed: ['interruption', 'termination'],
@@ -75,6 +76,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   certificate: NOBODY,
   voided: NOBODY,
   stopAcknowledgement: NOBODY,
+  unitReport: NOBODY,
   sessionOpened: NOBODY,
   sessionClosed: NOBODY,
 

@@ -1,5 +1,6 @@
 /** The records of audited devices: their registration, keys, sessions and stops. */
 
+import { signerProblems } from '../../verify/device-reports.js';
 import { auditOverrides } from './audits.js';
 import {
   access,
@@ -30,6 +31,7 @@ const service = optional(
   6,
 );
 const recovery = optional(uint('The leaf of the `recovery`, if the stop is a hold after it.'), 7);
+const signedReport = { ...acknowledgement, statement: bytes('The report, exactly as the device signed it.') };
 
 export const deviceRecords = {
   registration: evidence(5, 'A device was registered; names and contacts are in the detached body.', {
@@ -114,6 +116,19 @@ export const deviceRecords = {
     device,
     order: uint('The leaf of the `stopOrder`.'),
     ...acknowledgement,
+  }),
+  tokenFault: evidence(8, 'A device reported that its TSA wrote wrong times into tokens.', {
+    device,
+    from: int64('The earliest time that a token concerned can claim, in TAI ns.'),
+    until: int64('The latest such time, in TAI ns.'),
+    offset: int64('The least error that the device found, in ns; positive if the TSA was ahead.'),
+    ...signedReport,
+  }),
+  unitReport: evidence(8, 'A device reported which of its time-stamping units are not registered.', {
+    device,
+    details: optional(bytes('The salted hash of the certificates that it announces, a detached body.')),
+    signerProblem: optional(oneOf(signerProblems, 'Present while its TSA signs with such a certificate.')),
+    ...signedReport,
   }),
   sessionOpened: access(5, 'A device opened a session with a node.', {
     device,

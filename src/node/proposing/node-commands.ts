@@ -20,6 +20,7 @@ import type { NtpKeyIssue, NtpSummary } from '../../authority/ntp.js';
 import { needsNodeSignature } from '../../authority/commands/node-signature.js';
 import type { SignedCommandSubmission } from '../node-api.js';
 import { type ClockReading, type DurNs, durNs, NS_PER_S } from '../../time/types.js';
+import type { SignedDeviceReport } from '../../verify/device-reports.js';
 import type { SignedNotice } from '../../verify/device-statements.js';
 import type { ClockChange } from '../cluster-time/clock-monitor.js';
 import type { CommandResult, Proposals } from './proposals.js';
@@ -147,6 +148,11 @@ export class NodeCommands {
     done: Done,
   ): void {
     this.#propose({ kind: 'stopAcknowledged', device, order, statement, signature }, RECORD_TIMEOUT, done);
+  }
+
+  /** Needs state machine version 8. */
+  deviceReport(device: string, { statement, signature, salt, body }: SignedDeviceReport, done: Done): void {
+    this.#propose({ kind: 'deviceReport', device, statement, signature, salt, body }, COMMAND_TIMEOUT, done);
   }
 
   noticesSent(results: readonly NoticeSent[], done: Done): void {

@@ -30,6 +30,7 @@ import { ClientMeasurement, type MeasuringNode } from './client-measurement.js';
 import { ClusterUpdates } from './cluster-updates.js';
 import type { Environment } from '../environment.js';
 import type { SessionNotices } from './session-notices.js';
+import type { SessionReports } from './session-reports.js';
 import type { Observer, SessionCaller } from '../node-api.js';
 import { withoutVerdict, type Outcomes } from './outcomes.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
@@ -73,6 +74,7 @@ export interface SessionNode extends MeasuringNode {
   distrustProofs(): readonly Uint8Array[];
   /** Creates the notice delivery for a client that accepts notices. */
   notices(device: string, spki: Uint8Array, send: (message: SessionResponse) => void): SessionNotices;
+  reports(device: string, send: (message: SessionResponse) => void): SessionReports;
 }
 
 type Hello = Extract<SessionRequest, { kind: 'hello' }>;
@@ -97,6 +99,8 @@ export class AuditSession {
   #lastRequest = 0;
   /** Null while the client takes no notices. */
   #notices: SessionNotices | null = null;
+  /** Null for a client that does not take the state of its device. */
+  #reports: SessionReports | null = null;
   #follows = false;
   /** Null before Welcome, and for a client that does not follow the cluster. */
   #updates: ClusterUpdates | null = null;
@@ -170,6 +174,9 @@ export class AuditSession {
       case 'stopAcknowledgement':
         this.#stopAcknowledged(message.order, message.statement, message.signature);
         break;
+      case 'deviceReport':
+        this.#reports?.received(message);
+        break;
       case 'fetchOutcome':
         this.#outcomeAsked(message.request);
         break;
@@ -232,6 +239,8 @@ export class AuditSession {
     this.#session = session;
     this.#stopReport = stopReport;
     this.#follows = hello.follows === true;
+    if (hello.deviceState === true)
+      this.#reports = this.#node.reports(this.#deviceId, (message) => this.#write(message));
     if (notices === true)
       this.#notices = this.#node.notices(this.#deviceId, this.#caller.spki, (message) =>
         this.#write(message),
@@ -336,6 +345,7 @@ export class AuditSession {
   }
 
   #sendUpdates(): void {
+    this.#reports?.update();
     if (this.#updates === null) return;
     const { authority } = this.#node;
     const device = authority.device(this.#deviceId);

@@ -16,6 +16,7 @@ import { measuringRefusal } from '../health/impairments.js';
 import { RecoveryGate } from '../recovery/gate.js';
 import { ReportedStops, type ReportedStop } from '../recovery/reported-stops.js';
 import { SessionNotices } from './session-notices.js';
+import { SessionReports } from './session-reports.js';
 import type { SessionCaller, SessionPeer } from '../node-api.js';
 import type { NodeContext } from '../components.js';
 
@@ -151,6 +152,8 @@ export class Sessions {
           { env, cluster: options.genesis.clusterId, authority, noticeRenderer, nodeCommands },
           ...client,
         ),
+      reports: (...client) =>
+        new SessionReports({ env, cluster: options.genesis.clusterId, authority, nodeCommands }, ...client),
       recovery: new RecoveryGate({ authority, holds, ledger, caughtUp, reported: this.#reported }),
       arrivals: this.#admissionQueue,
       lastAudits: this.#lastAudits,

@@ -253,6 +253,8 @@ export function clientToProto(view: ClientView): Client {
       compromised: compromised === true,
     })),
     units: device.standing?.units ?? new Uint8Array(0),
+    announcedUnits: device.unitReport?.details ?? new Uint8Array(0),
+    signerProblem: device.unitReport?.signerProblem ?? '',
     ownPolicy: Object.keys(device.policy),
     failed: lastResults?.failed ?? false,
     held,

@@ -2,7 +2,13 @@
 
 import type { DurNs, TaiNs } from '../../time/types.js';
 import type { ClockConfirmation } from '../../verify/certificate/confirmation.js';
-import type { OutcomeMessage, SessionRequest, SessionResponse } from '../../wire/messages.js';
+import type { SignerProblem, TokenFault } from '../../verify/device-reports.js';
+import type {
+  DeviceStateMessage,
+  OutcomeMessage,
+  SessionRequest,
+  SessionResponse,
+} from '../../wire/messages.js';
 import type { InterlockStatus, LocalClocks, Stop } from './interlock.js';
 
 /** A reading of the clock from which this TSA takes the time of its tokens. */
@@ -108,6 +114,13 @@ export type ClientEvent =
   | { readonly kind: 'storeUser'; readonly other: string | null }
   /** The nodes to connect to from now on, in their order of preference; never empty. */
   | { readonly kind: 'nodesChanged'; readonly nodes: readonly string[] }
+  /** Replaces what the program has stated about its units. Certificates are in DER. */
+  | {
+      readonly kind: 'announce';
+      readonly certificates: readonly Uint8Array[];
+      readonly signerProblem: SignerProblem | null;
+    }
+  | { readonly kind: 'tokenFault'; readonly fault: TokenFault }
   | { readonly kind: 'close' };
 
 /** The outcome of one audit. */
@@ -124,6 +137,7 @@ export type ClientNotification =
   | { readonly kind: 'stop'; readonly stop: Stop | null }
   | { readonly kind: 'connection'; readonly connection: Connection }
   | { readonly kind: 'interlock'; readonly status: InterlockStatus }
+  | DeviceStateMessage
   | ErrorNotification;
 
 export interface ErrorNotification {

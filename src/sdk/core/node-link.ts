@@ -238,6 +238,7 @@ export class NodeLink {
       patience,
       stopReport: { stop: stop() },
       follows: true,
+      deviceState: true,
     });
     this.#effects.notify({ kind: 'connection', connection: { kind: 'connecting', node } });
   }

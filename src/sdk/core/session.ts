@@ -5,6 +5,7 @@
  * - ./node-link.ts: which node the client is connected to
  * - ./audit-exchange.ts: the messages of an audit; ./pass-evidence.ts: the receipt of a pass
  * - ./own-clock-check.ts: the TSA's clock between two audits
+ * - ./device-reports.ts: what the TSA reports about its tokens and units
  * - ./stop-orders.ts: stop orders; ./interlock.ts: whether the TSA may issue
  *
  * Invariants: T2 is read before anything else is done with a probe, T3 right before the reply is sent. A stop order closes the interlock
@@ -15,6 +16,7 @@ import { type DurNs, type MonoNs, clockReason } from '../../time/types.js';
 import type { SessionResponse } from '../../wire/messages.js';
 import { AuditSchedule } from './audit-schedule.js';
 import { AuditExchange } from './audit-exchange.js';
+import { DeviceReports } from './device-reports.js';
 import type { DisciplinedClock } from './disciplined-clock.js';
 import { Effects } from './effects.js';
 import { Endpoints } from './endpoints.js';
@@ -67,6 +69,7 @@ export class ClientSession {
   readonly #audits: AuditExchange;
   readonly #evidence: PassEvidence;
   readonly #ownClock: OwnClockCheck;
+  readonly #reports: DeviceReports;
   #closed = false;
   #lastStatus: InterlockStatus;
 
@@ -93,6 +96,7 @@ export class ClientSession {
     const run = ports.random(16);
     const link = new NodeLink({ run, software, cadence, stop: () => interlock.stop }, endpoints, effects);
     this.#link = link;
+    this.#reports = new DeviceReports(cluster, ports, link);
     const evidence = new PassEvidence(ports, interlock, effects);
     this.#evidence = evidence;
     const components = { ports, course: schedule, interlock, stops, endpoints, link, evidence, effects };
@@ -215,6 +219,12 @@ export class ClientSession {
         if (event.other !== null) this.#effects.error('STORE_IN_USE', storeInUse(event.other), true);
         this.#link.setOwnsStore(event.other === null);
         break;
+      case 'announce':
+        this.#reports.announce(event.certificates, event.signerProblem);
+        break;
+      case 'tokenFault':
+        this.#reports.addFault(event.fault);
+        break;
       case 'close':
         this.#interlock.finish();
         this.#link.hangUp();
@@ -260,6 +270,9 @@ export class ClientSession {
       queries.asked(nonce, this.#ports.clocks().after);
       this.#link.send({ kind: 'timeQuery', nonce });
     }
+    const time = this.#clock.proven(now);
+    // Signing would delay the answer to a probe.
+    if (time !== null && !this.#schedule.isMeasured) this.#reports.sendIfDue(session, time.earliest, now);
     this.#audits.askAgainIfDue(session, now);
     this.#audits.requestIfDue(session, now);
   }
@@ -335,6 +348,10 @@ export class ClientSession {
         this.#schedule.replan(message.policy, now);
         // The answer to this query compares the TSA's clock with the new limit.
         session.queries.replan(this.#schedule.interval(message.policy), now);
+        break;
+      case 'deviceState':
+        this.#reports.recorded(session, message);
+        this.#effects.notify(message);
         break;
       case 'rootDistrusted': // verified by ./directory.ts
       case 'members': // verified by ./directory.ts, and comes back as `nodesChanged`

@@ -10,7 +10,7 @@ import { sha256 } from '../../base/crypto.js';
 
 /** Maximum units of one device at a time: those in use, those about to be, and a few that have expired. */
 export const MAX_UNITS = 32;
-const MAX_CERTIFICATE_BYTES = 8_192;
+export const MAX_CERTIFICATE_BYTES = 8_192;
 const LIMITS = { maxBytes: 1 << 19, maxDepth: 2 };
 
 /** DER certificates, as registered. */

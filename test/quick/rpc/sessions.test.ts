@@ -18,6 +18,7 @@ const hello = {
   software: 'test 1.0',
   notices: true,
   follows: true,
+  deviceState: true,
   patience: durNs(10_000_000_000n),
 } as const;
 const nonce = new Uint8Array(16).fill(5);

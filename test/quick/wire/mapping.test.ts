@@ -76,6 +76,7 @@ const requests = (random: Random): readonly SessionRequest[] => [
     software: text(random),
     notices: random.below(2) === 1,
     follows: random.below(2) === 1,
+    deviceState: random.below(2) === 1,
     patience: durNs(BigInt(1 + random.below(1_000_000))),
     ...random.pick([
       {},
@@ -106,6 +107,13 @@ const requests = (random: Random): readonly SessionRequest[] => [
   },
   { kind: 'fetchOutcome', request: 7 },
   {
+    kind: 'deviceReport',
+    statement: random.bytes(9),
+    signature: random.bytes(70),
+    salt: random.bytes(16),
+    body: random.bytes(9),
+  },
+  {
     kind: 'noticeAcknowledgement',
     notice: count(random),
     statement: random.bytes(9),
@@ -130,6 +138,14 @@ const responses = (random: Random): readonly SessionResponse[] => [
     stop: random.pick([null, { order: count(random), reason: text(random) }]),
     lastSequence: count(random),
     ...random.pick([{}, { released: { order: count(random) } }]),
+  },
+  {
+    kind: 'deviceState',
+    registered: [random.bytes(9)],
+    announced: [],
+    signerProblem: 'expired',
+    lastFault: taiNs(span(random)),
+    takesReports: true,
   },
   timeMessage(random),
   {

@@ -75,6 +75,9 @@ class Devices:
                 self._count_restriction(record, True)
             case "measurement":
                 self._follow_measurement(record)
+            case "tokenFault" | "unitReport":
+                names = ("device", "from", "until", "offset", "details", "signerProblem")
+                self._require_acknowledged(record, {"report": leaf.type} | {name: record.get(name) for name in names})
             case "stopAcknowledgement":
                 self._require_acknowledged(record, {"order": record["order"]})
             case "noticeAcknowledgement":

@@ -210,6 +210,7 @@ export class RealCluster {
           this.acknowledged.push({ order: message.order, signed });
           break;
         }
+        case 'deviceReport':
         case 'noticeAcknowledgement':
           break;
       }

@@ -252,6 +252,7 @@ export class VirtualNode {
       case 'stopAcknowledgement':
         this.#cluster.acknowledged.push(message.order);
         break;
+      case 'deviceReport':
       case 'noticeAcknowledgement':
         break;
     }

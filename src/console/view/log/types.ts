@@ -27,6 +27,8 @@ export const inJapanese: Readonly<Record<string, readonly [name: string, says: s
   noticeOrder: ['通知の指示', '加入者への通知が指示されました。'],
   noticeText: ['通知の文面', '通知の文面が置き換えられました。'],
   noticesSent: ['通知の送達', '通知が加入者の連絡先に届いたか、受け取りを拒否されました。'],
+  tokenFault: ['トークンの時刻の誤り', '機器が、TSA のトークンの時刻に誤りがあったと報告しました。'],
+  unitReport: ['ユニットの届け出', '機器が、未登録のタイムスタンプユニットの状況を報告しました。'],
   noticeAcknowledgement: ['通知の確認', '機器が、通知の受領を署名付きで確認しました。'],
   notice: ['通知', '加入者に知らせるべきことが生じました。'],
   issuerRenewed: ['発行用証明書の更新', 'ノードの発行用証明書が更新されました。'],

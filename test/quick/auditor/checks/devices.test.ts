@@ -5,6 +5,7 @@ import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
 import { decode, encode, type CborMap, type CborObject } from '../../../../src/base/cbor.js';
 import { generateKey, softwareSigner } from '../../../../src/pki/signer.js';
 import { stopStatement } from '../../../../src/sdk/core/statements.js';
+import { encodeDeviceReport } from '../../../../src/verify/device-reports.js';
 import { clusterId, factsOf, runOf, sessionId, signedFacts } from '../../../support/authority/cluster.js';
 import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
 
@@ -110,4 +111,27 @@ test('a notice that its device did not acknowledge is found', (t) => {
   t.deepEqual(findings(forged('noticeAcknowledgement', { signature: another })), [
     `${device} did not sign that it got notice ${notice}, as n1 says`,
   ]);
+});
+
+test('a fault that its device did not report like this is found', (t) => {
+  const { cluster, device, key, order, findings, forged, last } = audited();
+  for (const { id } of cluster.genesis.members)
+    cluster.propose(id, { kind: 'nodeStarted', run: runOf(id), version: '1', supports: 8 });
+  for (const version of [6, 7, 8]) order({ command: 'raiseVersion', version });
+  const at = last('versionRaised').record.get('time') as bigint;
+  const statement = encodeDeviceReport(clusterId, device, {
+    report: 'tokenFault',
+    at,
+    from: at - 9n,
+    until: at,
+    offset: 7n,
+  });
+  const [signature, none] = [key.signNow(statement), new Uint8Array(0)];
+  t.true(
+    cluster.propose('n1', { kind: 'deviceReport', device, statement, signature, salt: none, body: none })
+      .accepted,
+  );
+  t.deepEqual(findings(), []);
+  for (const fields of [{ signature: key.signNow(none) }, { from: at - 10n }])
+    t.is(findings(forged('tokenFault', fields))[0], `${device} did not sign the tokenFault that n1 recorded`);
 });

@@ -100,6 +100,7 @@ function liveSession(
     certified: () => true,
     recovery: { judge: (_device, _report, done) => done(null) },
     notices: unused,
+    reports: unused,
     members: () => members,
     distrustProofs: () => [],
   };

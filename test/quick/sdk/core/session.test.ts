@@ -38,7 +38,7 @@ test('the clock was corrected in the middle of its first audit, whose readings t
     const { cluster } = scene();
     cluster.policy = rarelyAudited;
     for (const node of cluster.nodes.values()) node.latency = latency;
-    run(cluster, 20n * S);
+    run(cluster, 40n * S);
     const { heard } = cluster.node('n1');
     const requested = heard.findIndex(({ kind }) => kind === 'auditRequest');
     const signed = heard.findIndex(({ kind }) => kind === 'signedReadings');
@@ -253,7 +253,8 @@ for (const direction of ['queries', 'answers'] as const)
       else deliver();
     };
     const [receive, handle] = [node.receive.bind(node), tsa.handle.bind(tsa)];
-    const isAnswer = (event: ClientEvent): boolean => event.kind === 'received' && event.message.kind === 'time';
+    const isAnswer = (event: ClientEvent): boolean =>
+      event.kind === 'received' && event.message.kind === 'time';
     if (direction === 'answers') tsa.handle = (event) => hold(isAnswer(event), () => handle(event));
     else node.receive = (link, message) => hold(message.kind === 'timeQuery', () => receive(link, message));
     for (let step = 0; step < 450; step++) {

@@ -101,6 +101,14 @@ export interface Client {
    */
   'lastAuditTaiNs'?: (number | string | Long);
   /**
+   * The salted hash of the certificates that it has announced as units, for GetBody; empty if there are none.
+   */
+  'announcedUnits'?: (Buffer | Uint8Array | string);
+  /**
+   * `unregistered` or `expired` while it reports that its TSA signs with such a certificate; otherwise empty.
+   */
+  'signerProblem'?: (string);
+  /**
    * Present if the device is audited by its time-stamp tokens. It then has no keys, no session and no interlock.
    */
   'tokenAudit'?: (_taa_v1_TokenAudit | null);
@@ -199,6 +207,14 @@ export interface Client__Output {
    * Cluster time of the measurement of its last audit, whatever the verdict. Unit: TAI ns; 0 if there was none.
    */
   'lastAuditTaiNs': (string);
+  /**
+   * The salted hash of the certificates that it has announced as units, for GetBody; empty if there are none.
+   */
+  'announcedUnits': (Buffer);
+  /**
+   * `unregistered` or `expired` while it reports that its TSA signs with such a certificate; otherwise empty.
+   */
+  'signerProblem': (string);
   /**
    * Present if the device is audited by its time-stamp tokens. It then has no keys, no session and no interlock.
    */

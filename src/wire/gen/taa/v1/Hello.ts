@@ -30,6 +30,10 @@ export interface Hello {
    * The client follows the cluster: it takes `policy_changed`, `members` and `root_distrusted`.
    */
   'follows'?: (boolean);
+  /**
+   * The client takes `device_state`.
+   */
+  'deviceState'?: (boolean);
 }
 
 export interface Hello__Output {
@@ -59,4 +63,8 @@ export interface Hello__Output {
    * The client follows the cluster: it takes `policy_changed`, `members` and `root_distrusted`.
    */
   'follows': (boolean);
+  /**
+   * The client takes `device_state`.
+   */
+  'deviceState': (boolean);
 }

@@ -8,6 +8,7 @@ import type { SignedReadings as _taa_v1_SignedReadings, SignedReadings__Output a
 import type { StopAcknowledgement as _taa_v1_StopAcknowledgement, StopAcknowledgement__Output as _taa_v1_StopAcknowledgement__Output } from '../../taa/v1/StopAcknowledgement.js';
 import type { FetchOutcome as _taa_v1_FetchOutcome, FetchOutcome__Output as _taa_v1_FetchOutcome__Output } from '../../taa/v1/FetchOutcome.js';
 import type { NoticeAcknowledgement as _taa_v1_NoticeAcknowledgement, NoticeAcknowledgement__Output as _taa_v1_NoticeAcknowledgement__Output } from '../../taa/v1/NoticeAcknowledgement.js';
+import type { DeviceReport as _taa_v1_DeviceReport, DeviceReport__Output as _taa_v1_DeviceReport__Output } from '../../taa/v1/DeviceReport.js';
 
 export interface SessionRequest {
   /**
@@ -42,7 +43,11 @@ export interface SessionRequest {
    * Confirms that a notice, and all before it, has arrived.
    */
   'noticeAcknowledgement'?: (_taa_v1_NoticeAcknowledgement | null);
-  'message'?: "hello"|"timeQuery"|"auditRequest"|"probeReply"|"signedReadings"|"stopAcknowledgement"|"fetchOutcome"|"noticeAcknowledgement";
+  /**
+   * Reports on the TSA's tokens. Send it only after a `device_state` with `takes_reports`, and again until one shows it.
+   */
+  'deviceReport'?: (_taa_v1_DeviceReport | null);
+  'message'?: "hello"|"timeQuery"|"auditRequest"|"probeReply"|"signedReadings"|"stopAcknowledgement"|"fetchOutcome"|"noticeAcknowledgement"|"deviceReport";
 }
 
 export interface SessionRequest__Output {
@@ -78,5 +83,9 @@ export interface SessionRequest__Output {
    * Confirms that a notice, and all before it, has arrived.
    */
   'noticeAcknowledgement'?: (_taa_v1_NoticeAcknowledgement__Output | null);
-  'message'?: "hello"|"timeQuery"|"auditRequest"|"probeReply"|"signedReadings"|"stopAcknowledgement"|"fetchOutcome"|"noticeAcknowledgement";
+  /**
+   * Reports on the TSA's tokens. Send it only after a `device_state` with `takes_reports`, and again until one shows it.
+   */
+  'deviceReport'?: (_taa_v1_DeviceReport__Output | null);
+  'message'?: "hello"|"timeQuery"|"auditRequest"|"probeReply"|"signedReadings"|"stopAcknowledgement"|"fetchOutcome"|"noticeAcknowledgement"|"deviceReport";
 }

@@ -14,6 +14,7 @@ import type { InLine as _taa_v1_InLine, InLine__Output as _taa_v1_InLine__Output
 import type { PolicyChanged as _taa_v1_PolicyChanged, PolicyChanged__Output as _taa_v1_PolicyChanged__Output } from '../../taa/v1/PolicyChanged.js';
 import type { Members as _taa_v1_Members, Members__Output as _taa_v1_Members__Output } from '../../taa/v1/Members.js';
 import type { RootDistrusted as _taa_v1_RootDistrusted, RootDistrusted__Output as _taa_v1_RootDistrusted__Output } from '../../taa/v1/RootDistrusted.js';
+import type { DeviceState as _taa_v1_DeviceState, DeviceState__Output as _taa_v1_DeviceState__Output } from '../../taa/v1/DeviceState.js';
 
 /**
  * A client must ignore a message that it does not know: later nodes may send others.
@@ -75,7 +76,11 @@ export interface SessionResponse {
    * Comes in each session for each root that an order has distrusted. Sent only if Hello says that the client follows the cluster.
    */
   'rootDistrusted'?: (_taa_v1_RootDistrusted | null);
-  'message'?: "welcome"|"time"|"probe"|"readingsRequest"|"outcome"|"stopOrder"|"stopRelease"|"goingAway"|"otherProgram"|"notice"|"inLine"|"policyChanged"|"members"|"rootDistrusted";
+  /**
+   * Follows `welcome`, and comes again when it changes. Sent only if Hello asks for it.
+   */
+  'deviceState'?: (_taa_v1_DeviceState | null);
+  'message'?: "welcome"|"time"|"probe"|"readingsRequest"|"outcome"|"stopOrder"|"stopRelease"|"goingAway"|"otherProgram"|"notice"|"inLine"|"policyChanged"|"members"|"rootDistrusted"|"deviceState";
 }
 
 /**
@@ -138,5 +143,9 @@ export interface SessionResponse__Output {
    * Comes in each session for each root that an order has distrusted. Sent only if Hello says that the client follows the cluster.
    */
   'rootDistrusted'?: (_taa_v1_RootDistrusted__Output | null);
-  'message'?: "welcome"|"time"|"probe"|"readingsRequest"|"outcome"|"stopOrder"|"stopRelease"|"goingAway"|"otherProgram"|"notice"|"inLine"|"policyChanged"|"members"|"rootDistrusted";
+  /**
+   * Follows `welcome`, and comes again when it changes. Sent only if Hello asks for it.
+   */
+  'deviceState'?: (_taa_v1_DeviceState__Output | null);
+  'message'?: "welcome"|"time"|"probe"|"readingsRequest"|"outcome"|"stopOrder"|"stopRelease"|"goingAway"|"otherProgram"|"notice"|"inLine"|"policyChanged"|"members"|"rootDistrusted"|"deviceState";
 }

@@ -1,0 +1,81 @@
+/**
+ * Proposes the reports of a session's device, and tells the device what is on record about its units and reports. That message is also the
+ * only acknowledgement of a report.
+ */
+
+import type { Authority } from '../../authority/api.js';
+import { checkDeviceReport } from '../../authority/audits/device-reports.js';
+import { hexOf } from '../../base/bytes.js';
+import { taiNs } from '../../time/types.js';
+import type { SignedDeviceReport } from '../../verify/device-reports.js';
+import { decodeUnits, type Units } from '../../verify/moment/units.js';
+import type { SessionResponse } from '../../wire/messages.js';
+import type { Environment } from '../environment.js';
+import type { NodeCommands } from '../proposing/node-commands.js';
+
+export interface ReportsNode {
+  readonly env: Pick<Environment, 'clockReading' | 'storage' | 'verifier'>;
+  readonly cluster: string;
+  readonly authority: Pick<Authority, 'device' | 'stateMachineVersion'>;
+  readonly nodeCommands: Pick<NodeCommands, 'deviceReport'>;
+}
+
+export class SessionReports {
+  readonly #node: ReportsNode;
+  readonly #device: string;
+  readonly #send: (message: SessionResponse) => void;
+  /** Identifies the state that was sent last. */
+  #sentKey = '';
+  #isReading = false;
+  #isProposing = false;
+
+  constructor(node: ReportsNode, device: string, send: (message: SessionResponse) => void) {
+    this.#node = node;
+    this.#device = device;
+    this.#send = send;
+  }
+
+  /** Sends the state if it has changed. If a body cannot be read yet, the next call tries again. */
+  update(): void {
+    const device = this.#node.authority.device(this.#device);
+    if (device === undefined || this.#isReading) return;
+    const { unitReport, tokenFault } = device;
+    const units = device.standing?.units ?? null;
+    const takesReports = this.#takesReports;
+    const key = [units && hexOf(units), unitReport?.leaf, tokenFault?.leaf, takesReports].join();
+    if (key === this.#sentKey) return;
+    this.#isReading = true;
+    this.#readUnits(units, (registered) =>
+      this.#readUnits(unitReport?.details ?? null, (announced) => {
+        this.#isReading = false;
+        if (registered === null || announced === null) return;
+        this.#sentKey = key;
+        const [signerProblem, lastFault] = [unitReport?.signerProblem ?? '', taiNs(tokenFault?.at ?? 0n)];
+        this.#send({ kind: 'deviceState', registered, announced, signerProblem, lastFault, takesReports });
+        this.update();
+      }),
+    );
+  }
+
+  received(report: SignedDeviceReport): void {
+    const { env, cluster, authority, nodeCommands } = this.#node;
+    const device = authority.device(this.#device);
+    if (device === undefined || this.#isProposing || !this.#takesReports) return;
+    const checked = checkDeviceReport(cluster, device, report, env.clockReading().earliest, env.verifier);
+    if (typeof checked === 'string') return;
+    this.#isProposing = true;
+    nodeCommands.deviceReport(device.id, report, () => (this.#isProposing = false));
+  }
+
+  get #takesReports(): boolean {
+    return this.#node.authority.stateMachineVersion() >= 8;
+  }
+
+  #readUnits(hash: Uint8Array | null, done: (units: Units | null) => void): void {
+    if (hash === null) done([]);
+    else
+      this.#node.env.storage.ledger.readBody(hash, (_error, body) =>
+        done(body ? decodeUnits(body.bytes) : null),
+      );
+  }
+}

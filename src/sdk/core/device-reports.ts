@@ -1,0 +1,88 @@
+/**
+ * Reports faults of tokens and unregistered units to the TAA. It compares what the program has stated with what the node says is on record,
+ * and sends the difference until there is none. So a lost message, a change of node or a cluster that is not upgraded yet only delay it.
+ */
+
+import { concat, equalBytes } from '../../base/bytes.js';
+import { sha256 } from '../../base/crypto.js';
+import { NS_PER_S, type MonoNs, type TaiNs } from '../../time/types.js';
+import { MAX_ANNOUNCED_UNITS, encodeDeviceReport } from '../../verify/device-reports.js';
+import type { DeviceReport, SignerProblem, TokenFault } from '../../verify/device-reports.js';
+import { encodeUnits, type Units } from '../../verify/moment/units.js';
+import type { DeviceStateMessage } from '../../wire/messages.js';
+import type { ClientPorts } from './events.js';
+import type { LiveSession, NodeLink } from './node-link.js';
+
+const RETRY = 5n * NS_PER_S;
+const EMPTY: Uint8Array = new Uint8Array(0);
+
+export const includesUnit = (units: Units, der: Uint8Array): boolean =>
+  units.some((unit) => equalBytes(unit, der));
+
+export class DeviceReports {
+  readonly #cluster: string;
+  readonly #ports: Pick<ClientPorts, 'random' | 'sign'>;
+  readonly #link: Pick<NodeLink, 'send'>;
+  /** `link` is the session that sent it. The node of another one may be of a release that ends the session at a report. */
+  #recorded: (DeviceStateMessage & { readonly link: number }) | null = null;
+  /** Null until the program has stated its units: the report of an earlier run stands. */
+  #units: { readonly certificates: Units; readonly signerProblem: SignerProblem | null } | null = null;
+  /** Oldest first. */
+  #faults: readonly TokenFault[] = [];
+  #sentAt: MonoNs | null = null;
+
+  constructor(cluster: string, ports: Pick<ClientPorts, 'random' | 'sign'>, link: Pick<NodeLink, 'send'>) {
+    this.#cluster = cluster;
+    this.#ports = ports;
+    this.#link = link;
+  }
+
+  announce(certificates: Units, signerProblem: SignerProblem | null): void {
+    this.#units = { certificates, signerProblem };
+  }
+
+  addFault(fault: TokenFault): void {
+    this.#faults = [...this.#faults, fault];
+  }
+
+  recorded({ id: link }: LiveSession, state: DeviceStateMessage): void {
+    this.#recorded = { ...state, link };
+    this.#sentAt = null;
+  }
+
+  /** @param time the earliest that it can be now */
+  sendIfDue({ id, device }: LiveSession, time: TaiNs, now: MonoNs): void {
+    const recorded = this.#recorded;
+    if (recorded?.link !== id || !recorded.takesReports) return;
+    if (this.#sentAt !== null && now - this.#sentAt < RETRY) return;
+    const send = (report: DeviceReport, salt = EMPTY, body = EMPTY): void => {
+      const statement = encodeDeviceReport(this.#cluster, device, report);
+      this.#link.send({
+        kind: 'deviceReport',
+        statement,
+        signature: this.#ports.sign(statement),
+        salt,
+        body,
+      });
+      this.#sentAt = now;
+    };
+    this.#faults = this.#faults.filter(({ at }) => at > recorded.lastFault);
+    const [fault] = this.#faults;
+    if (fault !== undefined) send({ report: 'tokenFault', ...fault });
+    if (this.#units === null) return;
+    const signerProblem = this.#units.signerProblem ?? undefined;
+    const announced = this.#units.certificates
+      .filter((der, i, all) => !includesUnit([...recorded.registered, ...all.slice(0, i)], der))
+      .slice(0, MAX_ANNOUNCED_UNITS);
+    const isOnRecord =
+      announced.length === recorded.announced.length &&
+      announced.every((der) => includesUnit(recorded.announced, der));
+    if (isOnRecord && (signerProblem ?? '') === recorded.signerProblem) return;
+    const report = { report: 'unitReport', at: time, signerProblem } as const;
+    if (announced.length === 0) send(report);
+    else {
+      const [salt, body] = [this.#ports.random(16), encodeUnits(announced)];
+      send({ ...report, details: sha256(concat([salt, body])) }, salt, body);
+    }
+  }
+}

@@ -1,0 +1,55 @@
+// Original file: proto/taa/v1/time.proto
+
+import type { Long } from '@grpc/proto-loader';
+
+/**
+ * What the cluster has on record about the tokens of the device's TSA. Nothing of it is signed.
+ */
+export interface DeviceState {
+  /**
+   * The certificates of the registered time-stamping units, in DER.
+   */
+  'registered'?: (Buffer | Uint8Array | string)[];
+  /**
+   * The certificates that the device announced in its last report.
+   */
+  'announced'?: (Buffer | Uint8Array | string)[];
+  /**
+   * `signerProblem` of that report; empty if it had none.
+   */
+  'signerProblem'?: (string);
+  /**
+   * `at` of the last fault that the device reported. Unit: TAI ns; 0 if there is none.
+   */
+  'lastFaultTaiNs'?: (number | string | Long);
+  /**
+   * The cluster records reports, as it does from state machine version 8 on.
+   */
+  'takesReports'?: (boolean);
+}
+
+/**
+ * What the cluster has on record about the tokens of the device's TSA. Nothing of it is signed.
+ */
+export interface DeviceState__Output {
+  /**
+   * The certificates of the registered time-stamping units, in DER.
+   */
+  'registered': (Buffer)[];
+  /**
+   * The certificates that the device announced in its last report.
+   */
+  'announced': (Buffer)[];
+  /**
+   * `signerProblem` of that report; empty if it had none.
+   */
+  'signerProblem': (string);
+  /**
+   * `at` of the last fault that the device reported. Unit: TAI ns; 0 if there is none.
+   */
+  'lastFaultTaiNs': (string);
+  /**
+   * The cluster records reports, as it does from state machine version 8 on.
+   */
+  'takesReports': (boolean);
+}
