@@ -3,6 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ExportSource } from './export/write.js';
 import { hexOf } from '../base/bytes.js';
+import { conditionFactsIn } from '../operator/devices/condition.js';
 import { type ClusterFacts, factsOf } from '../compliance/core/cluster-facts.js';
 import { type FindRecords, gather } from '../compliance/gather.js';
 import type { Connection } from '../operator/connection.js';
@@ -77,15 +78,12 @@ async function fetchFacts(connection: Connection): Promise<ClusterFacts> {
       ...(policy.anchors.length > 0 && { anchors: policy.anchors }),
     },
     people: people.value.people,
-    devices: clients.value.clients.map(({ device, subscriber, stopped, held, tokenAudit, policy: own }) => ({
-      id: device,
-      subscriber,
-      stopped,
-      held,
-      limit: BigInt(own?.limitNs ?? 0),
-      lease: BigInt(own?.leaseNs ?? 0),
-      interval: BigInt(own?.intervalNs ?? 0),
-      byToken: tokenAudit != null,
+    devices: clients.value.clients.map((client) => ({
+      ...conditionFactsIn(client),
+      id: client.device,
+      subscriber: client.subscriber,
+      limit: BigInt(client.policy?.limitNs ?? 0),
+      lease: BigInt(client.policy?.leaseNs ?? 0),
     })),
     subscribers: subscribers.value.subscribers.map(({ subscriber, details, settledBefore }) => ({
       id: subscriber,

@@ -3,6 +3,7 @@
  * and convert.
  */
 
+import type { LastResults } from '../authority/audits/device-condition.js';
 import type { Authority } from '../authority/api.js';
 import type { AuditPolicy, ClusterPolicy, Device } from '../authority/model.js';
 import type { SubscriberState } from '../authority/subscribers/subscribers.js';
@@ -149,14 +150,6 @@ export interface ClientView {
   readonly held?: boolean;
   /** Undefined if the device has not tried to connect to this node since a recovery. */
   readonly reportedStop?: ReportedStop | undefined;
-}
-
-/** A summary of the few recent audits of a device that the cluster remembers. */
-export interface LastResults {
-  /** The newest certified audit, and the cluster time of its measurement. */
-  readonly certified: { readonly sequence: number; readonly at: bigint; readonly lease: bigint } | null;
-  /** Whether a later audit failed. */
-  readonly failed: boolean;
 }
 
 export interface AdminBackend {

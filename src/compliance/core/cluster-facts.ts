@@ -3,6 +3,7 @@
  * a running cluster give the same table.
  */
 
+import { conditionFactsOf, type ConditionFacts } from '../../authority/audits/device-condition.js';
 import type { Authority } from '../../authority/api.js';
 import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
 import { hexOf } from '../../base/bytes.js';
@@ -54,18 +55,12 @@ export interface PersonFacts {
   readonly subscriber: string;
 }
 
-export interface DeviceFacts {
+export interface DeviceFacts extends ConditionFacts {
   readonly id: string;
   readonly subscriber: string;
-  readonly stopped: boolean;
-  /** True from a recovery until people release the device. */
-  readonly held: boolean;
   /** The limit and lease of the device's audit policy. Unit: ns. */
   readonly limit: bigint;
   readonly lease: bigint;
-  readonly interval: bigint;
-  /** It is audited by its time-stamp tokens, and so has no interlock and no lease. */
-  readonly byToken: boolean;
 }
 
 export interface SubscriberFacts {
@@ -117,16 +112,13 @@ export function factsOf(
       .people()
       .map(({ name, role, suspended, subscriber = '' }) => ({ name, role, suspended, subscriber })),
     devices: authority.devices().map((device) => {
-      const { limit, lease, interval } = authority.policyFor(device);
+      const { limit, lease } = authority.policyFor(device);
       return {
+        ...conditionFactsOf(authority, device),
         id: device.id,
         subscriber: device.subscriber,
-        stopped: device.stop !== null,
-        held: device.held !== undefined,
         limit,
         lease,
-        interval,
-        byToken: device.tokenAudit !== undefined,
       };
     }),
     subscribers: [...authority.subscribers()].map(([id, { details, contacts }]) => ({

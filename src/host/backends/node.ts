@@ -23,7 +23,7 @@ import { recoverabilityWarnings } from '../monitors/recoverability.js';
 import { expiryWarnings, type CertificateExpiry } from '../keys/certificate-expiry.js';
 import { clockStatus } from '../timekeeping/status.js';
 import type { Delivery } from '../delivery/index.js';
-import { lastResultsOf } from '../metrics/device-counts.js';
+import { lastResultsOf } from '../../authority/audits/device-condition.js';
 import type { DiskMonitor } from '../monitors/disk-space.js';
 import { SubscriberIndex } from './subscriber-index.js';
 import { LabAppendBatcher } from './lab-appends.js';

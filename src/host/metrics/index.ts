@@ -194,7 +194,7 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
     ['outcome'],
   ],
   taa_audit_devices: [
-    'TSAs by state: certified (the lease runs), expired, failed, stopped, or new (never audited).',
+    'TSAs by state: certified (a current certificate), expired, failed (a wrong clock or signer), stopped, or new (never audited).',
     ({ devices }) => Object.entries(devices.states).map(([state, count]) => [{ state }, count] as const),
     ['state'],
   ],

@@ -2,7 +2,8 @@
 
 import test from 'ava';
 import { countDevices } from '../../../src/host/metrics/device-counts.js';
-import { S } from '../../support/authority/cluster.js';
+import { durNs } from '../../../src/time/types.js';
+import { factsOf, S } from '../../support/authority/cluster.js';
 import { TokenAuditedDevice } from '../../support/authority/token-device.js';
 import { Story } from '../../support/compliance/story.js';
 
@@ -32,5 +33,26 @@ test('a TSA without interlock is never shown as stoppable, and counts as accurat
   t.deepEqual(await colours(), ['green', 'red', 1]);
   t.regex(await story.faults('O1.1'), /amber: the last audit got no usable token/);
   tsa.fail('TSA_WRONG_SIGNER');
-  t.is(await story.colour('TIS-7.7.2-01', 'etsi-319-421'), 'red');
+  t.deepEqual(await colours(), ['red', 'red', 0]);
+  t.is(countDevices(cluster.authority, cluster.now).states.failed, 1);
+});
+
+test('a clock that is audited without a lease counts as certified in the metric and the table, for three intervals', async (t) => {
+  const story = new Story();
+  const { cluster } = story;
+  const device = cluster.device('clock');
+  story.order({ command: 'setDevicePolicy', device, policy: { lease: durNs(0n) } });
+  cluster.measure('n1', factsOf(device, 'clock', 0, 0n));
+  cluster.confirm(cluster.audit(device, 1));
+  cluster.issue(cluster.audit(device, 1));
+  const after = async (seconds: bigint) => {
+    cluster.now += seconds * S;
+    story.passDays(0);
+    return [
+      await story.colour('TIS-7.7.2-01', 'etsi-319-421'),
+      countDevices(cluster.authority, cluster.now).states.certified,
+    ];
+  };
+  t.deepEqual(await after(170n), ['green', 1]);
+  t.deepEqual(await after(20n), ['red', 0]);
 });

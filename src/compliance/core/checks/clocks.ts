@@ -1,5 +1,7 @@
 /** Compliance checks on the TAA's own clocks and on the audited clocks. */
 
+import { conditionOf, isCertified } from '../../../authority/audits/device-condition.js';
+import { taiFromDate } from '../../../time/leap-table.js';
 import { NS_PER_S, HOUR_S, DAY_S } from '../../../time/types.js';
 import { MAX_INTERVALS_APART } from '../../../verify/moment/clock.js';
 import type { DeviceFacts } from '../cluster-facts.js';
@@ -278,17 +280,9 @@ function stopsAcknowledged({ past, now }: CheckContext, devices: readonly Device
   ];
 }
 
-function verdictOf({ fields }: PastRecord): string {
-  return fields('measurement').judgement.verdict;
-}
-
 /** Allows one extra second, because both times were rounded to the second. */
-function isRecentFor(
-  { byToken, interval, lease }: DeviceFacts,
-  record: PastRecord | undefined,
-  now: number,
-): boolean {
-  const longest = byToken ? MAX_INTERVALS_APART * interval : lease;
+function isRecentFor({ interval, lease }: DeviceFacts, record: PastRecord | undefined, now: number): boolean {
+  const longest = lease === 0n ? MAX_INTERVALS_APART * interval : lease;
   return record !== undefined && now - record.time <= Number(longest / NS_PER_S) + 1;
 }
 
@@ -301,28 +295,33 @@ export const devicesWithinLimit = withDevices(({ facts, past, now }) => {
   const certificateOf = past.newestOfEach('certificate', facts.devices.length);
   const measurementOf = past.newestOfEach('measurement', facts.devices.length);
   return facts.devices.map((device) => {
-    const { id, stopped, limit, byToken } = device;
+    const { id, stopped, limit, lease } = device;
     const [record, measured] = [certificateOf(id), measurementOf(id)];
     const more = { records: [record], remedy: [`taactl client history ${id}`] };
     if (stopped) return amber(`${id} is ordered to stop`, `${id} は停止指示中です`, more);
-    const hasFailed = measured !== undefined && verdictOf(measured) === 'fail';
-    if (hasFailed)
+    const tai = taiFromDate(now * 1_000);
+    const condition = conditionOf(device, tai);
+    if (condition === 'failed')
       return red(`${id} failed its last audit`, `${id} は直近の監査に不合格でした`, {
         ...more,
         records: [measured],
       });
-    if (tsaFailureOf(measured) === 'TSA_WRONG_SIGNER')
+    if (condition === 'wrongSigner')
       return red(`${id} signed with an unregistered key`, `${id} は未登録の鍵で署名しました`, {
         ...more,
         records: [measured],
       });
-    if (byToken && !isRecentFor(device, record, now))
+    if (condition === 'held')
+      return amber(`${id} is held after a recovery`, `${id} は復旧後の保留中です`, more);
+    if (condition === 'suspended' || condition === 'compromised')
+      return red(`${id} has no key in use`, `${id} には使用できる鍵がありません`, more);
+    if (lease === 0n && !isCertified(device, tai))
       return red(
         `${id} has had no certificate for three intervals`,
         `${id} には監査間隔の 3 倍以内の証明書がありません`,
         more,
       );
-    return !isRecentFor(device, record, now)
+    return !isCertified(device, tai)
       ? red(`${id} has no certificate whose lease runs`, `${id} には発行許可期間内の証明書がありません`, more)
       : green(
           `${id} is certified within ±${millisecondsOf(limit)}`,

@@ -1,0 +1,108 @@
+/** The present condition of an audited device. Metrics, the console, `taactl client list` and the compliance table all take it from here. */
+
+import { MAX_INTERVALS_APART } from '../../verify/moment/clock.js';
+import type { Authority } from '../api.js';
+import type { Device, Judgement } from '../model.js';
+import type { DeviceCondition } from './conditions.js';
+
+/** A summary of the few recent audits of a device that the cluster remembers. */
+export interface LastResults {
+  /** The newest certified audit, and the cluster time of its measurement. */
+  readonly certified: { readonly sequence: number; readonly at: bigint; readonly lease: bigint } | null;
+  /** Whether a later audit failed. */
+  readonly failed: boolean;
+}
+
+/** What the condition follows from. A client fills it from a node's answer. Times are TAI ns. */
+export interface ConditionFacts extends LastResults {
+  readonly keys: readonly { readonly suspended: boolean; readonly compromised?: boolean | undefined }[];
+  readonly held: boolean;
+  readonly stopped: boolean;
+  readonly byToken: boolean;
+  readonly interval: bigint;
+  readonly lastSequence: number;
+  readonly lastVerdict: Judgement['verdict'] | null;
+  readonly lastReason: string;
+  /** Null if there was no audit, or the node is too old to tell. */
+  readonly lastAuditAt: bigint | null;
+}
+
+/** A device is silent once this many audits in a row are missing, and its lease has ended. */
+const MISSED_AUDITS = 3n;
+
+/** @param isCurrent false if the facts come from nodes that may have missed newer audits */
+export function conditionOf(facts: ConditionFacts, now: bigint, isCurrent = true): DeviceCondition {
+  const { keys, byToken } = facts;
+  // This comes first, because lifting a stop or a hold would not bring such a device back.
+  if (keys.length > 0 && keys.every(({ compromised }) => compromised)) return 'compromised';
+  if (facts.held) return 'held';
+  if (facts.stopped) return 'stopped';
+  if (!byToken && keys.every(({ suspended }) => suspended)) return 'suspended';
+  if (facts.lastSequence === 0) return 'new';
+  if (facts.failed || facts.lastVerdict === 'fail') return 'failed';
+  const condition = byToken ? conditionByToken(facts, now) : conditionByLease(facts, now);
+  return !isCurrent && ['silent', 'expired', 'uncertified'].includes(condition) ? 'outdated' : condition;
+}
+
+function conditionByLease(
+  { certified, lastAuditAt, lastVerdict, interval }: ConditionFacts,
+  now: bigint,
+): DeviceCondition {
+  if (certified !== null && certified.lease > 0n && now <= certified.at + certified.lease) return 'certified';
+  if (lastAuditAt !== null && now - lastAuditAt > MISSED_AUDITS * interval) return 'silent';
+  if (certified?.lease === 0n && now - certified.at <= MISSED_AUDITS * interval) return 'audited';
+  return certified === null && lastVerdict === 'pass' ? 'unknown' : 'expired';
+}
+
+/** Without a lease, a certificate counts for as long as the next one could still vouch for the time between. */
+function conditionByToken(facts: ConditionFacts, now: bigint): DeviceCondition {
+  if (facts.lastReason === 'TSA_WRONG_SIGNER') return 'wrongSigner';
+  if (facts.lastReason.startsWith('TSA_')) return 'noToken';
+  // The first audit may have passed and still be waiting for its certificate.
+  const isFirstPass = facts.lastSequence === 1 && facts.lastVerdict === 'pass';
+  const passed = (isFirstPass ? facts.lastAuditAt : facts.certified?.at) ?? 0n;
+  return now - passed <= MAX_INTERVALS_APART * facts.interval ? 'withoutInterlock' : 'uncertified';
+}
+
+/** Whether a current certificate vouches for the device's clock. An audit that got no token does not end one. */
+export function isCertified(facts: ConditionFacts, now: bigint): boolean {
+  const condition = conditionOf(facts, now);
+  if (condition === 'noToken') return isCertified({ ...facts, lastReason: '' }, now);
+  return ['certified', 'audited', 'withoutInterlock'].includes(condition);
+}
+
+export function conditionFactsOf(
+  authority: Pick<Authority, 'audit' | 'policyFor'>,
+  device: Device,
+): ConditionFacts {
+  const last = authority.audit(device.id, device.lastSequence);
+  return {
+    ...lastResultsOf(authority, device),
+    keys: device.credentials.map(({ suspended, compromised }) => ({ suspended, compromised })),
+    held: device.held !== undefined,
+    stopped: device.stop !== null,
+    byToken: device.tokenAudit !== undefined,
+    interval: authority.policyFor(device).interval,
+    lastSequence: device.lastSequence,
+    lastVerdict: last?.judgement.verdict ?? null,
+    lastReason: last?.judgement.reason ?? '',
+    lastAuditAt: last === undefined ? null : last.deadline - last.policy.voidAfter,
+  };
+}
+
+export function lastResultsOf(
+  authority: Pick<Authority, 'audit'>,
+  { id, lastSequence }: Device,
+): LastResults {
+  let failed = false;
+  for (let sequence = lastSequence; sequence > 0; sequence--) {
+    const audit = authority.audit(id, sequence);
+    // The audits that the cluster remembers span more than one lease, so older ones do not matter.
+    if (audit === undefined) break;
+    const { outcome, deadline, policy } = audit;
+    if (outcome?.kind === 'certified')
+      return { certified: { sequence, at: deadline - policy.voidAfter, lease: policy.lease }, failed };
+    failed ||= outcome?.kind === 'failed';
+  }
+  return { certified: null, failed };
+}
