@@ -1,0 +1,141 @@
+/** Runs one world, and compares the answer about each of its tokens with the truth. */
+
+import { describeSeed } from './description.js';
+import {
+  assertionsOf,
+  fetchFiles,
+  isFinalYes,
+  judge,
+  omissions,
+  summarise,
+  type Files,
+  type Judgement,
+} from './evidence.js';
+import type { Token } from './facts.js';
+import { history } from './history.js';
+import type { LogCopy } from './log-copy.js';
+import { Oracle } from './oracle.js';
+import { count, type Property, type Summary } from './summary.js';
+import { formatInstant } from './timeline.js';
+import { World } from './world.js';
+
+export interface Observer {
+  readonly print?: (line: string) => void;
+  /** Receives the first token of the world with each answer and reasons. */
+  readonly sample?: (token: Uint8Array, files: Files, judged: Judgement) => Promise<void>;
+}
+
+/** Adds the world of this seed to the summary. */
+export async function checkWorld(seed: number, summary: Summary, observer: Observer = {}): Promise<void> {
+  const description = describeSeed(seed);
+  const { method, hosts, hasLeapSecond, changes, faults } = description;
+  observer.print?.(JSON.stringify(description));
+  summary.worlds += 1;
+  for (const name of [method, ...changes, ...faults]) count(summary.variations, name);
+  if (hosts > 1) count(summary.variations, 'pair');
+  if (hasLeapSecond) count(summary.variations, 'leapSecond');
+  const world = new World(description, observer.print);
+  const check = new WorldCheck(world, summary, observer);
+  try {
+    await check.run(world.time.run(history(world)));
+  } catch (error) {
+    check.violate('the world runs', error instanceof Error ? (error.stack ?? error.message) : String(error));
+  }
+}
+
+class WorldCheck {
+  readonly #world: World;
+  readonly #summary: Summary;
+  readonly #observer: Observer;
+  readonly #oracle: Oracle;
+  readonly #violated = new Set<Property>();
+  readonly #seen = new Set<string>();
+
+  constructor(world: World, summary: Summary, observer: Observer) {
+    this.#world = world;
+    this.#summary = summary;
+    this.#observer = observer;
+    this.#oracle = new Oracle(world.facts, world.description.limit, world.description.method !== 'byToken');
+  }
+
+  async run(log: LogCopy): Promise<void> {
+    const { facts, prng, devices } = this.#world;
+    for (const { at } of this.#oracle.groundlessFailures())
+      this.violate('no false No', `an audit failed at ${formatInstant(at)}, although no clock was disturbed`);
+    for (const token of facts.tokens) {
+      // A token does not say which host of a pair made it.
+      const device = prng.pick(devices);
+      const files = await fetchFiles(log, device, token.bytes);
+      const judged = judge(files, token.bytes);
+      const answer = summarise(judged);
+      this.#observer.print?.(`${describe(token)}: ${answer}`);
+      this.#summary.tokens += 1;
+      count(this.#summary.answers, judged.ok ? judged.answer : 'refused');
+      this.#checkTruth(token, judged);
+      this.#checkUseful(token, judged);
+      const isNew = !this.#seen.has(answer);
+      this.#seen.add(answer);
+      if (isNew) await this.#observer.sample?.(token.bytes, files, judged);
+      if (!isFinalYes(judged) && (isNew || prng.chance(0.05)))
+        await this.#checkChoices(log, token, device, files, answer);
+    }
+  }
+
+  /** The summary gets the first violation of each property. */
+  violate(property: Property, detail: string): void {
+    this.#observer.print?.(`VIOLATION of "${property}": ${detail}`);
+    if (!this.#violated.has(property))
+      this.#summary.violations.push({ seed: this.#world.description.seed, property, detail });
+    this.#violated.add(property);
+  }
+
+  #checkTruth(token: Token, judged: Judgement): void {
+    const violate = (property: Property, why: string): void =>
+      this.violate(property, `${describe(token)} gets "${summarise(judged)}", but ${why}`);
+    if (!judged.ok || judged.answer === 'altered') violate('no false No', 'token and evidence are genuine');
+    else if (isFinalYes(judged)) {
+      const objection = this.#oracle.objectionToYes(token);
+      if (objection?.exception === null) violate('no false Yes', objection.fault);
+      else if (objection !== null) count(this.#summary.exceptions, objection.exception);
+    } else if (judged.answer === 'no') {
+      const truths: readonly string[] = this.#oracle.prohibitions(token, judged.device);
+      const untrue = assertionsOf(judged).find((assertion) => !truths.includes(assertion));
+      const allowed = this.#world.devices.find(
+        (device) => this.#oracle.prohibitions(token, device).length === 0,
+      );
+      if (untrue !== undefined) violate('no false No', `"${untrue}" is not true of its whole moment`);
+      else if (allowed !== undefined) violate('no false No', `${allowed} was allowed to issue it`);
+    }
+  }
+
+  #checkUseful(token: Token, judged: Judgement): void {
+    if (!this.#oracle.isUndisturbed(token)) return;
+    const answers =
+      this.#world.description.faults.length === 0
+        ? this.#summary.withoutFaults
+        : this.#summary.awayFromFaults;
+    count(answers, isFinalYes(judged) ? 'yes' : summarise(judged));
+    if (judged.ok && ['no', 'inDoubt', 'provisional'].includes(judged.answer))
+      this.violate('useful', `${describe(token)} gets "${summarise(judged)}", but no fault concerns it`);
+  }
+
+  async #checkChoices(
+    log: LogCopy,
+    token: Token,
+    named: string,
+    files: Files,
+    answer: string,
+  ): Promise<void> {
+    const attempt = (choice: string, chosen: Files): void => {
+      this.#summary.choices += 1;
+      if (isFinalYes(judge(chosen, token.bytes)))
+        this.violate('no choice', `${describe(token)} gets "${answer}", but a final Yes ${choice}`);
+    };
+    for (const [what, rest] of omissions(files)) attempt(`without ${what}`, rest);
+    for (const { device } of log.devices)
+      if (device !== named) attempt(`if ${device} is named`, await fetchFiles(log, device, token.bytes));
+  }
+}
+
+const describe = ({ madeAt, claimed, unit, device, maker }: Token): string =>
+  `the token made at ${formatInstant(madeAt)} (${maker}, ${device}, ${unit.name}) for ${formatInstant(claimed.from)}–${formatInstant(claimed.to)}`;

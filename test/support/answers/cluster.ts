@@ -1,0 +1,318 @@
+/**
+ * The TAA of a world: two whole nodes with real keys, on simulated disks and a simulated network. Their clocks read the true time
+ * directly, because the clock has worlds of its own.
+ */
+
+import type { DetachedBody } from '../../../src/audit/types.js';
+import type { Authority, AuthorityEvent } from '../../../src/authority/api.js';
+import { statementCodec } from '../../../src/authority/audits/statements.js';
+import { bootstrapAuthority } from '../../../src/authority/authority.js';
+import type { MeasurementFacts } from '../../../src/authority/model.js';
+import { statementOf, type Order } from '../../../src/authority/orders/index.js';
+import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { cachingVerifier } from '../../../src/base/signature-cache.js';
+import { inLeapGuard } from '../../../src/clock/core/leap/leap-policy.js';
+import { recoveryEntries } from '../../../src/node/membership/recovery-entries.js';
+import type { SignedCommandSubmission } from '../../../src/node/node-api.js';
+import { NodeCore } from '../../../src/node/node.js';
+import type { CommandResult } from '../../../src/node/proposing/proposals.js';
+import type { TsaTransport } from '../../../src/node/token-audits/transport.js';
+import type { SynchronousSigner } from '../../../src/pki/signer.js';
+import { toApplicableEntry } from '../../../src/raft/configuration.js';
+import { incarnationOf } from '../../../src/raft/membership.js';
+import type { Entry } from '../../../src/raft/types.js';
+import { nextLeap, taiMinusUtcAt } from '../../../src/time/leap-table.js';
+import { durNs, NS_PER_MS, taiNs, type ClockReading } from '../../../src/time/types.js';
+import { trustOfGenesis } from '../../../src/verify/certificate/bundle.js';
+import type { Genesis } from '../../../src/verify/genesis.js';
+import {
+  encodeRecovery,
+  encodeRecoveryOrder,
+  RECOVERY_VALID_FOR,
+  recoveryToBeSigned,
+} from '../../../src/verify/members/recovery.js';
+import { directoryOf } from '../authority/cluster.js';
+import { SimulatedDisk } from '../simulation/environment/disk.js';
+import { SimulatedNetwork } from '../simulation/environment/network.js';
+import type { Prng } from '../simulation/prng.js';
+import { newLife, type Life } from '../simulation/scheduler.js';
+import { MS, S } from '../simulation/units.js';
+import { clusterId, signGenesis } from '../verify/genesis-fixture.js';
+import { MembersFixture } from '../verify/membership-fixture.js';
+import { copyOfLog, type LogCopy } from './log-copy.js';
+import type { Story, Timeline } from './timeline.js';
+
+const keys = new MembersFixture();
+const genesis: Genesis = {
+  ...keys.genesis,
+  members: keys.genesis.members.slice(0, 2),
+  stateMachineVersion: SUPPORTED_VERSION,
+};
+export const genesisFile = signGenesis(genesis, keys.base.admin);
+export const trust = trustOfGenesis(genesis);
+export const verifier = cachingVerifier(nodeVerifier);
+
+/** Few heartbeats, because they are most of an idle node's work. */
+const TIMING = {
+  heartbeat: durNs(600n * NS_PER_MS),
+  electionMin: durNs(1800n * NS_PER_MS),
+  electionMax: durNs(3000n * NS_PER_MS),
+};
+const NO_BODY = { body: new Uint8Array(0), bodySalt: new Uint8Array(0) };
+const ignore = (): void => undefined;
+
+export interface Node {
+  readonly id: string;
+  readonly core: NodeCore;
+  readonly life: Life;
+  readonly disk: SimulatedDisk;
+  isReady: boolean;
+  /** What a thief adds to its clock. */
+  clockError: number;
+}
+
+export interface ClusterSurroundings {
+  readonly transportFor: (life: Life) => TsaTransport;
+  /** Called once for each event of the state machine. */
+  readonly applied: (event: AuthorityEvent) => void;
+  /** Decides what a node proposes in place of what it measured; null drops the measurement. */
+  readonly measured: (node: Node, facts: MeasurementFacts) => MeasurementFacts | null;
+}
+
+export interface OrderOptions {
+  readonly detached?: Pick<SignedCommandSubmission, 'body' | 'bodySalt'>;
+  /** Runs at the instant at which the order takes effect. */
+  readonly accepted?: () => void;
+}
+
+export class Cluster {
+  /** The first is `n1`, which also survives a recovery. */
+  nodes: readonly [Node, ...Node[]];
+  network: SimulatedNetwork;
+  readonly #time: Timeline;
+  readonly #prng: Prng;
+  readonly #surroundings: ClusterSurroundings;
+
+  constructor(time: Timeline, prng: Prng, surroundings: ClusterSurroundings) {
+    this.#time = time;
+    this.#prng = prng;
+    this.#surroundings = surroundings;
+    this.network = new SimulatedNetwork(time.scheduler, prng.fork());
+    this.nodes = [this.#boot('n1'), this.#boot('n2')];
+  }
+
+  get authority(): Authority {
+    return this.nodes[0].core.authority;
+  }
+
+  get hasQuorum(): boolean {
+    return this.nodes.every(({ isReady, core }) => isReady && core.certified());
+  }
+
+  sign(order: Order, detached: OrderOptions['detached'] = NO_BODY): SignedCommandSubmission {
+    const expires = this.#time.tai(this.#time.now + 3600 * S);
+    const statement = statementOf({ cluster: clusterId, nonce: this.#prng.bytes(16), expires, order });
+    return { ...keys.sign(statement), ...detached };
+  }
+
+  /** Gives an order of the administrator, and repeats it until it is decided. @returns whether it was accepted */
+  *tryOrder(order: Order, { detached, accepted }: OrderOptions = {}): Story<boolean> {
+    const command = this.sign(order, detached);
+    const result = yield* this.#commit((core, done) =>
+      core.submitSigned(command, (answer) => {
+        if (answer.status === 'accepted') accepted?.();
+        done(answer);
+      }),
+    );
+    this.#time.trace(
+      `${order.command}: ${result.status === 'refused' ? `${result.reason} ${result.detail}` : 'accepted'}`,
+    );
+    return result.status === 'accepted';
+  }
+
+  *order(order: Order, options?: OrderOptions): Story {
+    if (!(yield* this.tryOrder(order, options))) throw new Error(`${order.command} was refused`);
+  }
+
+  /** The published log with a fresh list of doubts, as a running node serves it. */
+  *copyLog(): Story<LogCopy> {
+    yield* this.#commit((core, done) => core.nodeCommands.doubtRoot(done));
+    const { core, disk, life } = this.nodes[0];
+    const { size } = core.ledger;
+    core.publication.wanted();
+    yield* this.#time.expect('the log is published', () => core.publication.publishedSize >= size);
+    const { note, size: published } = core.publication.newest() ?? { note: new Uint8Array(0), size: 0 };
+    const leaves: Uint8Array[] = [];
+    while (leaves.length < published)
+      leaves.push(
+        ...(yield* read<Uint8Array>((done) =>
+          core.ledger.leaves(leaves.length, Math.min(256, published - leaves.length), done),
+        )),
+      );
+    const bodies = yield* read<DetachedBody>((done) =>
+      disk.ledger(life).readBodies(new Uint8Array(0), Infinity, done),
+    );
+    return copyOfLog({ leaves, note, bodies, authority: core.authority, genesis, genesisFile });
+  }
+
+  backUp(): readonly Entry[] {
+    const { disk, core } = this.nodes[0];
+    return disk.durableEntries.slice(0, core.raft.status().appliedIndex);
+  }
+
+  loseEverySite(): void {
+    for (const node of this.nodes) {
+      node.isReady = node.life.alive = false;
+      for (const task of node.life.atDeath) task();
+    }
+  }
+
+  /** Restores `n1` from the backup, and adds a second member. The devices stay held. */
+  *recover(backup: readonly Entry[]): Story {
+    const disk = this.#newDisk();
+    const { hardState, entries } = this.#recoveryEntries(backup);
+    yield* read((done) => disk.log(newLife()).persist({ hardState, entries: [...backup, ...entries] }, done));
+    this.network = new SimulatedNetwork(this.#time.scheduler, this.#prng.fork());
+    this.nodes = [this.#boot('n1', disk, backup.length)];
+    const hasMembers = (count: number) => (): boolean => {
+      const view = this.hasQuorum ? this.authority.membership() : null;
+      return view?.current.members.length === count && view.attested;
+    };
+    yield* this.#time.expect('the survivor goes on alone', hasMembers(1));
+    yield* this.order({ command: 'addNode', member: keys.n4 });
+    this.nodes = [...this.nodes, this.#boot('n4')];
+    yield* this.#time.expect('a second member joins', hasMembers(2));
+  }
+
+  #recoveryEntries(backup: readonly Entry[]) {
+    const { authority, leaves } = bootstrapAuthority(genesis, { verifier, statements: statementCodec });
+    let size = leaves.length;
+    for (const entry of backup.flatMap((one) => toApplicableEntry(one) ?? []))
+      size += authority.apply(entry, size).leaves.length;
+    const { index: lastIndex, term: lastTerm, time: lastTime } = backup.at(-1) as Entry;
+    const [now, incarnation] = [this.#time.tai(), directoryOf('n1')];
+    const statement = encodeRecoveryOrder(
+      { cluster: clusterId, nonce: this.#prng.bytes(16), expires: taiNs(now + RECOVERY_VALID_FOR) },
+      { command: 'recoverCluster', node: 'n1', incarnation, lastIndex, lastTerm, reason: 'fire' },
+    );
+    const signatures = ['n1', 'n2'].map((node) => ({
+      node,
+      signature: logKeyOf(node).signNow(recoveryToBeSigned(statement)),
+    }));
+    const made = recoveryEntries(
+      {
+        authority,
+        size,
+        lastIndex,
+        lastTerm,
+        lastTime,
+        hardState: { term: lastTerm, vote: null, commit: lastIndex },
+      },
+      encodeRecovery({ order: keys.sign(statement), signatures }),
+      { node: 'n1', incarnation: incarnationOf(incarnation) },
+      genesis,
+      { nonce: this.#prng.bytes(16), now, verifier },
+    );
+    if (!made.ok) throw new Error(`${made.reason}: ${made.detail}`);
+    return made;
+  }
+
+  *#commit(submit: (core: NodeCore, done: (result: CommandResult) => void) => void): Story<CommandResult> {
+    for (;;) {
+      yield* this.#time.expect('the cluster has a quorum', () => this.hasQuorum);
+      const { core, life } = this.nodes[0];
+      const results: CommandResult[] = [];
+      submit(core, (result) => results.push(result));
+      yield () => results.length > 0 || !life.alive;
+      if (results[0]?.status === 'accepted' || results[0]?.status === 'refused') return results[0];
+    }
+  }
+
+  #newDisk(): SimulatedDisk {
+    return new SimulatedDisk(this.#time.scheduler, this.#prng.fork(), {
+      ...{ persistBegun: ignore, logDurable: ignore, persisted: ignore },
+      ...{ witnessSaved: ignore, imageWritten: ignore, wroteAfterFailure: ignore },
+    });
+  }
+
+  /** @param replayed the number of entries that an earlier process has applied already */
+  #boot(id: string, disk = this.#newDisk(), replayed = 0): Node {
+    const [time, life, prng] = [this.#time, newLife(), this.#prng.fork()];
+    const { transportFor, applied, measured } = this.#surroundings;
+    const core: NodeCore = new NodeCore({
+      environment: {
+        mono: () => time.mono(),
+        random: (length) => prng.bytes(length),
+        timers: time.scheduler.timersFor(life, 1),
+        transport: { ...this.network.attach(id, life), incarnationOf: directoryOf },
+        storage: {
+          log: disk.log(life),
+          ledger: disk.ledger(life),
+          witness: disk.witnessStore(life),
+          spool: disk.spoolStore(life),
+        },
+        signer: {
+          issue: (message, done) => issuingKeyOf(id).sign(message, done),
+          cosign: (message, done) => logKeyOf(id).sign(message, done),
+          signCommand: (message, done) => logKeyOf(id).sign(message, done),
+        },
+        tsa: transportFor(life),
+        verifier,
+        ...{ requestPeerRounds: ignore, releaseClock: ignore, releasesOnRecord: ignore },
+        clockReading: () => readClock(time, node.clockError),
+        logger: { notify: ({ code }) => time.trace(`${id} logs ${code}`) },
+      },
+      ...{ genesis, node: id, incarnation: directoryOf(id), timing: TIMING, seed: prng.uint32() },
+      version: 'simulated',
+      statements: statementCodec,
+      hooks: {
+        event: (event, { index }) => {
+          if (id === 'n1' && index > replayed) applied(event);
+        },
+        fatal: (error) => {
+          throw error;
+        },
+      },
+    });
+    const node: Node = { id, core, life, disk, isReady: false, clockError: 0 };
+    core.start(() => {
+      node.isReady = true;
+      const propose = core.nodeCommands.measure.bind(core.nodeCommands);
+      core.nodeCommands.measure = (facts, done) => {
+        const proposed = measured(node, facts);
+        if (proposed === null) done({ status: 'refused', reason: 'DROPPED', detail: '' });
+        else propose(proposed, done);
+      };
+    });
+    return node;
+  }
+}
+
+const logKeyOf = (node: string): SynchronousSigner => keys.log.get(node) as SynchronousSigner;
+export const issuingKeyOf = (node: string): SynchronousSigner => keys.issuing.get(node) as SynchronousSigner;
+
+function readClock(time: Timeline, error: number): ClockReading {
+  const best = time.tai(time.now + error);
+  const announced = time.now < time.leapAt && nextLeap(time.leapTable, best) !== null ? 'announced' : 'none';
+  return {
+    ...{ earliest: taiNs(best - NS_PER_MS), best, latest: taiNs(best + NS_PER_MS), mono: time.mono() },
+    ...{ state: 'synchronised', epoch: 1, samples: 1, rhoPpb: 15_000, unmonitored: false, anomaly: 'none' },
+    taiMinusUtc: taiMinusUtcAt(best, time.leapTable),
+    leap: time.leapAt < Infinity && inLeapGuard(time.leapTable, best) !== null ? 'inProgress' : announced,
+    peers: 'agree',
+    peerRounds: Math.floor(time.now / (10 * MS)),
+  };
+}
+
+function* read<T>(
+  call: (done: (error: Error | null, items?: readonly T[]) => void) => void,
+): Story<readonly T[]> {
+  const results: (readonly T[])[] = [];
+  call((error, items = []) => {
+    if (error !== null) throw error;
+    results.push(items);
+  });
+  yield () => results.length > 0;
+  return results.flat();
+}

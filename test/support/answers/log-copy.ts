@@ -1,0 +1,54 @@
+/** A node's log in memory, with the interface through which `taactl` reads a copied data directory. */
+
+import type { DetachedBody } from '../../../src/audit/types.js';
+import type { StoredLog } from '../../../src/auditor/offline/log.js';
+import type { Authority } from '../../../src/authority/api.js';
+import { equalBytes } from '../../../src/base/bytes.js';
+import { encodeMembershipSteps } from '../../../src/verify/members/membership-chain.js';
+import { RpcError } from '../../../src/wire/rpc-error.js';
+import { NaiveTree } from '../audit/naive-tree.js';
+
+export type LogCopy = StoredLog;
+
+interface Contents extends Pick<StoredLog, 'genesis' | 'genesisFile'> {
+  readonly leaves: readonly Uint8Array[];
+  /** The checkpoint over all leaves. */
+  readonly note: Uint8Array;
+  readonly bodies: readonly DetachedBody[];
+  readonly authority: Authority;
+}
+
+export function copyOfLog({ leaves, note, bodies, authority, genesis, genesisFile }: Contents): LogCopy {
+  const size = leaves.length;
+  const tree = new NaiveTree();
+  for (const leaf of leaves) tree.push(leaf);
+  const steps = authority.membershipSteps(size);
+  const members = steps.length === 0 ? new Uint8Array(0) : encodeMembershipSteps(steps);
+  return {
+    ...{ authority, genesis, genesisFile, published: size },
+    devices: authority.devices().map(({ id, identity, tokenAudit, standing }) => ({
+      device: id,
+      identity,
+      byToken: tokenAudit !== undefined,
+      units: standing?.units ?? null,
+    })),
+    size: () => Promise.resolve(size),
+    page: (start, count) => Promise.resolve(leaves.slice(start, start + count)),
+    leaves: async function* (start, end) {
+      for (let index = start; index < end; index++) yield { index, leaf: leaves[index] as Uint8Array };
+    },
+    checkpoint: (least) =>
+      (least ?? 0) <= size
+        ? Promise.resolve({ note, size, members })
+        : Promise.reject(new RpcError('NOT_YET_PUBLISHED')),
+    inclusionProof: (index, of) =>
+      Promise.resolve({ leaf: leaves[index] as Uint8Array, path: tree.path(index, 0, of) }),
+    consistencyProof: (first, second) => Promise.resolve(tree.proof(first, second)),
+    body: (hash) => {
+      const found = bodies.find((body) => equalBytes(body.hash, hash));
+      return found === undefined
+        ? Promise.reject(new RpcError('NOT_FOUND'))
+        : Promise.resolve({ salt: found.salt, body: found.bytes });
+    },
+  };
+}

@@ -1,0 +1,123 @@
+/** Decides from the facts of a world whether an answer about a token is true. It imports nothing from the verifier. */
+
+import { MS } from '../simulation/units.js';
+import { contains, overlap, type Fact, type Facts, type Period, type Token } from './facts.js';
+
+/** The cases in which a final Yes may be wrong (docs/guides/audit/trust.md). */
+export const exceptions = ['unreportedTheft', 'unprovedError', 'pastGate', 'unrecordedFailure'] as const;
+export type Exception = (typeof exceptions)[number];
+
+/** What can forbid a device to issue a token. Each reason of a No asserts one of these. */
+export type Prohibition =
+  | 'stopped'
+  | 'awaitsAudit'
+  | 'keyRevoked'
+  | 'failed'
+  | 'noLease'
+  | 'unregistered'
+  | 'expired';
+
+/** A fact is noted when a node applies it, which is a few messages away from the time on its record. */
+const TOLERANCE = 15 * MS;
+
+export class Oracle {
+  readonly #facts: Facts;
+  readonly #limit: number;
+  readonly #hasInterlock: boolean;
+
+  constructor(facts: Facts, limit: number, hasInterlock: boolean) {
+    this.#facts = facts;
+    this.#limit = limit;
+    this.#hasInterlock = hasInterlock;
+  }
+
+  /** Why the token deserves no Yes, and the exception that covers a Yes nevertheless. Null if it deserves one. */
+  objectionToYes(token: Token): { readonly fault: string; readonly exception: Exception | null } | null {
+    const { written, madeAt, maker, theft } = token;
+    const byTheft =
+      theft &&
+      ({ none: 'unreportedTheft', lost: 'unrecordedFailure', recorded: null } as const)[theft.report];
+    if (maker === 'thief') return { fault: 'a thief made it', exception: byTheft };
+    const error = Math.max(written.from - madeAt, madeAt - written.to);
+    // The report of a device's or a node's key says nothing of honest audits after the theft, whose time a fast clock may have written.
+    const claimsTheft = theft !== null && written.from < (token.fault?.to ?? Infinity);
+    if (error > this.#limit)
+      return { fault: 'its time is wrong', exception: claimsTheft ? byTheft : this.#excuseError(token) };
+    const around = { from: madeAt - TOLERANCE, to: madeAt + TOLERANCE };
+    const [recorded] = this.#throughout(around, token.device, token, false);
+    const [ordered] = this.#throughout(around, token.device, token, true);
+    if (ordered === undefined) return null;
+    const excuse = recorded === undefined ? 'unrecordedFailure' : maker === 'pastGate' ? 'pastGate' : byTheft;
+    return { fault: `issuing was forbidden (${ordered})`, exception: excuse };
+  }
+
+  /** What forbade the device to issue the token during the whole moment that it claims. */
+  prohibitions(token: Token, device: string): readonly Prohibition[] {
+    const { from, to } = token.claimed;
+    return [-TOLERANCE, 0, TOLERANCE].flatMap((shift) =>
+      this.#throughout({ from: from + shift, to: to + shift }, device, token, false),
+    );
+  }
+
+  /** Whether an honest TSA made the token, far from any fault. */
+  isUndisturbed({ maker, madeAt }: Token): boolean {
+    return maker === 'tsa' && !this.#facts.disturbances.some((period) => contains(period, madeAt));
+  }
+
+  /** Failed audits of clocks that nothing had disturbed. Each makes a No that blames the TSA for a fault of the product. */
+  groundlessFailures(): readonly Fact[] {
+    const { events, failureCauses } = this.#facts;
+    const longestAudit = 8000 * MS;
+    return events.filter(
+      ({ kind, at }) =>
+        kind === 'failed' &&
+        !failureCauses.some((cause) => overlap(cause, { from: at - longestAudit, to: at })),
+    );
+  }
+
+  /** A clock that drifts on after the last proof has a larger error than was proved. */
+  #excuseError({ maker, fault, madeAt, written }: Token): Exception | null {
+    if (maker === 'pastGate') return 'pastGate';
+    // Without a fault of the world, only a clock that repeats 23:59:59 may be wrong.
+    if (fault === null) return this.#facts.isRepeatedSecond(written.from) ? 'unprovedError' : null;
+    const proofs = fault.proofs.filter(({ error }) => Math.abs(error) >= Math.abs(fault.errorAt(madeAt)));
+    if (proofs.length === 0) return 'unprovedError';
+    return proofs.some(({ isRecorded }) => isRecorded) ? null : 'unrecordedFailure';
+  }
+
+  #throughout(period: Period, device: string, token: Token, withLost: boolean): readonly Prohibition[] {
+    const events = this.#facts.events.filter((fact) => fact.device === device);
+    const instants = [
+      period.from,
+      period.to,
+      ...events.map(({ at }) => at).filter((at) => contains(period, at)),
+    ];
+    return instants
+      .map((instant) =>
+        this.#after(
+          events.filter(({ at, lostAt = Infinity }) => at <= instant && (withLost || instant < lostAt)),
+          instant,
+          token,
+        ),
+      )
+      .reduce((common, next) => common.filter((one) => next.includes(one)));
+  }
+
+  #after(events: readonly Fact[], instant: number, { unit, written }: Token): readonly Prohibition[] {
+    const last = (kind: Fact['kind']): number => events.findLastIndex((fact) => fact.kind === kind);
+    const registered =
+      events.findLast((fact) => fact.kind === 'units')?.units.filter(({ key }) => key === unit.key) ?? [];
+    const certificates = registered.includes(unit) ? [unit] : registered;
+    const holds: Record<Prohibition, boolean> = {
+      stopped: last('stopped') > last('released'),
+      awaitsAudit: last('stopped') > last('certified') || last('released') > last('certified'),
+      keyRevoked: last('keyRevoked') >= 0,
+      failed: last('failed') > last('certified'),
+      noLease:
+        this.#hasInterlock && !events.some((fact) => fact.kind === 'certified' && fact.leaseEnd >= instant),
+      unregistered: registered.length === 0,
+      expired: registered.length > 0 && certificates.every(({ expiresAt }) => written.from >= expiresAt),
+    };
+    return (Object.keys(holds) as Prohibition[]).filter((name) => holds[name]);
+  }
+}
