@@ -72,7 +72,7 @@ clock:
     - { name: host, chronyd: { address: 127.0.0.1:323, references: [PPS0, 192.0.2.123] } }
   # Least rate error that is assumed of the oscillator, in parts per billion. It must cover "maxslewrate" in chrony.conf.
   #rhoFloorPpb: 15000
-  # leap-seconds.list of this node; by default the one that the program was built with. A new file is read within seconds.
+  # The leap-seconds.list for a first start, until the node has the approved one from the log; by default the built-in one.
   #leapSeconds: leap-seconds.list
   # Command port and configuration of the chronyd that disciplines the host's clock. taad must be able to read the file.
   #hostClock: { chronyd: 127.0.0.1:323, configuration: /etc/chrony/chrony.conf }

@@ -111,7 +111,7 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: 'The leap-seconds.list of {{ $labels.instance }} ends in {{ $value }} days. Install and approve a new one.'
+          summary: 'The leap-seconds.list of {{ $labels.instance }} ends in {{ $value }} days. Approve a new one.'
           runbook: docs/guides/troubleshooting.md#the-clock
 
       # For a day, because what happened once is not over.

@@ -412,7 +412,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: taa, instance: tokyo, severity: warning }
             exp_annotations:
-              summary: 'The leap-seconds.list of tokyo ends in 59 days. Install and approve a new one.'
+              summary: 'The leap-seconds.list of tokyo ends in 59 days. Approve a new one.'
               runbook: docs/guides/troubleshooting.md#the-clock
       - alertname: TaaCertificateEnds
         eval_time: 80m

@@ -239,7 +239,7 @@ const configKeys = {
       '`15000`',
     ],
     'clock.leapSeconds': [
-      'The file `leap-seconds.list`. A new file is loaded within seconds.',
+      'The `leap-seconds.list` for a first start, until the node has the approved one from the log.',
       'the built-in list',
     ],
     'clock.hostClock.chronyd': [

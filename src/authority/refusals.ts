@@ -66,6 +66,8 @@ export const refusalReasons = {
   POLICY_NOT_ALLOWED: 'The policy as a whole cannot be used.',
   POLICY_CHANGED: 'The policy was changed since the signer saw it; look again and sign anew.',
   LEAP_TABLE_INVALID: 'The file is no leap-seconds.list whose check word fits; fetch it again from IERS.',
+  LEAP_MONTHS_INVALID:
+    'An entry for several months covers 1 to 120 of them, and says that none has a leap second.',
   LEAP_TABLE_OLDER: 'A newer leap-seconds.list is approved already.',
   IMPORT_INVALID: 'The file cannot be used; fetch it again from where it is published.',
   MEMBER_UNKNOWN: 'No member of the cluster has this name.',

@@ -54,8 +54,8 @@ export const MAX_DENIALS = 512;
 /** The most orders that may wait for approval: in total, and per person. */
 export const MAX_WAITING = 64;
 export const MAX_WAITING_EACH = 16;
-/** The number of operators' leap-second entries that are kept; the newest midnights win. */
-export const MAX_LEAP_ENTRIES = 64;
+/** Operators' leap-second entries: one for each month from 1970 to 2099. */
+export const MAX_LEAP_ENTRIES = 1_560;
 
 export interface SessionState {
   readonly id: Uint8Array;

@@ -12,7 +12,7 @@ import { openCredentials } from './keys/credentials.js';
 import { credentialsFingerprint } from './keys/credentials-renewal.js';
 import { readGenesis, requireConfigFitsGenesis } from './config/genesis-file.js';
 import type { LastExitFile } from './process/last-exit.js';
-import { extendForLaboratory, readLeapList } from './timekeeping/leap-list.js';
+import { extendForLaboratory, readLeapList, readLeapListCopy } from './timekeeping/leap-list.js';
 import { probeListeners } from './config/port-check.js';
 import { hasRunBefore, openStore } from './node-store.js';
 
@@ -31,9 +31,10 @@ export async function bootstrapNode({ config, logger, lastEnd }: BootstrapOption
   // Fingerprint the credential files before reading them, so that no later change is missed.
   const contents = await credentialsFingerprint(config);
   const { keys, tls } = openCredentials(config, genesis);
-  const listed = readLeapList(config.clock.leapSeconds);
-  const leapList = genesis.lab ? extendForLaboratory(listed) : listed;
+  const configuredList = readLeapList(config.clock.leapSeconds);
   const store = await openStore(config, verified, genesisBytes, logger);
+  const lastList = readLeapListCopy(store.directory.clock) ?? configuredList;
+  const leapList = genesis.lab ? extendForLaboratory(lastList) : lastList;
   const howItEnded = lastEnd.begin();
   if (howItEnded !== null)
     logger.notify({ severity: 'info', code: 'LAST_END', message: `the last process ended ${howItEnded}` });

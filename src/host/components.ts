@@ -5,7 +5,6 @@ import { readPassphrase } from '../pki/key-store.js';
 import type { TlsMaterial } from '../pki/tls.js';
 import { promisifyCall, historyDirectoryOf } from '../store/index.js';
 import { indexedLog } from '../report/indexed.js';
-import { leapTableDaysLeft } from '../time/leap-table.js';
 import { memberOf, type Member } from '../verify/members/membership.js';
 import type { NodeCore } from '../node/node.js';
 import type { AlarmAges } from './metrics/alarm-ages.js';
@@ -19,7 +18,7 @@ import { CredentialsRenewal } from './keys/credentials-renewal.js';
 import { countDevices } from './metrics/device-counts.js';
 import { DiskMonitor, diskSpace } from './monitors/disk-space.js';
 import { NodeBackendAdapter } from './backends/node.js';
-import { LeapListFile } from './timekeeping/leap-list.js';
+import { LeapList, readApprovedList } from './timekeeping/leap-list.js';
 import { coreSnapshot } from './metrics/index.js';
 import { MonthlyReports } from './reporting/monthly-reports.js';
 import { NtpService } from './ntp/service.js';
@@ -56,8 +55,16 @@ export function openComponents(
   const records = closers.add(new ClockRecorder(core, hostEnvironment.clock, config.clock, logger, earlier));
   const counts = new ClockEventCounts(hostEnvironment.clock, earlier);
   const leap = closers.add(
-    new LeapListFile(config.clock.leapSeconds, hostEnvironment.leapList, core, hostEnvironment.clock, logger),
+    new LeapList({
+      initial: hostEnvironment.leapList,
+      isLaboratory: hostEnvironment.genesis.lab,
+      clockDirectory: hostEnvironment.store.directory.clock,
+      clock: hostEnvironment.clock,
+      readApproved: (table) => readApprovedList(core, table),
+      logger,
+    }),
   );
+  core.useLeapList(leap);
   hostEnvironment.usedLeapList = () => leap.list;
   const delivery = closers.add(startNoticeDelivery(core, config.notices, logger));
   const roots = closers.add(new TrustedRoots(core, logger));
@@ -191,7 +198,7 @@ export function renderMetrics(
       status: served.clockStatus,
       counts: counts.counts,
       limits: { alarm, stop },
-      leapTableDaysLeft: leapTableDaysLeft(leap.list, reading.best),
+      leapTableDaysLeft: leap.daysLeft(reading.best),
       leapTableApproved: isLeapListApproved(leap.list, core.authority.leap()),
       hostOffsetNs: host.offset()?.offsetNs ?? null,
       hostFindings: host.findings.map(({ code }) => code),

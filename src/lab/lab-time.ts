@@ -11,7 +11,7 @@ import { makeDirectory, writeFileAtomically } from '../files/atomic-file.js';
 import {
   builtinLeapTable,
   nextLeap,
-  NTP_TO_POSIX_S,
+  leapListOf,
   parseLeapTable,
   posixNsFromTai,
   taiMinusUtcAt,
@@ -27,17 +27,6 @@ import type { ReferenceServer } from './reference-server.js';
 const SOURCE = 'the laboratory';
 /** The expiry of the laboratory's own leap-second lists, in 2096, as nobody else announces leap seconds here. POSIX seconds. */
 const NEVER = 4_000_000_000n;
-
-/** Formats a table as an IERS leap-seconds.list, without the comments. */
-export function leapListOf({ updatedPosix, expiresPosix, entries, hash }: LeapTable): Uint8Array {
-  const lines = [
-    `#$\t${updatedPosix + NTP_TO_POSIX_S}`,
-    `#@\t${expiresPosix + NTP_TO_POSIX_S}`,
-    ...entries.map(({ posixSeconds, taiMinusUtc }) => `${posixSeconds + NTP_TO_POSIX_S}\t${taiMinusUtc}`),
-    `#h\t${hash.replace(/.{8}(?=.)/g, '$& ')}`,
-  ];
-  return bytesOf(`${lines.join('\n')}\n`);
-}
 
 /** Adds a leap second at the first month end that is after both `earliest` and the table's last entry. */
 export function withNextLeap(table: LeapTable, earliest: TaiNs): LeapTable {

@@ -2,9 +2,8 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { detailsOf, signAndSubmit } from '../operator/submit-order.js';
-import type { LeapTable } from '../time/leap-table.js';
+import { leapListOf, type LeapTable } from '../time/leap-table.js';
 import { NS_PER_S, type TaiNs } from '../time/types.js';
-import { leapListOf } from './lab-time.js';
 import type { Laboratory } from './laboratory.js';
 import { listOf, type LabMessage } from './messages.js';
 import { allRunning, heldClocks, type LabObservation } from './observation.js';

@@ -21,7 +21,7 @@ import type { ClockChange } from './cluster-time/clock-monitor.js';
 import { ClockGossip } from './cluster-time/clock-gossip.js';
 import { ClusterTime } from './cluster-time/cluster-time.js';
 import { CATCHING_UP, NodeCondition } from './health/condition.js';
-import { LeapTableMonitor } from './cluster-time/leap-table-monitor.js';
+import { LeapTableMonitor, type LeapListHolder } from './cluster-time/leap-table-monitor.js';
 import type { Denial } from './sessions/denials.js';
 import type { MembershipReconciler } from './membership/reconciler.js';
 import type { NodeCoreOptions, SessionCaller, SessionPeer, SignedCommandSubmission } from './node-api.js';
@@ -318,8 +318,8 @@ export class NodeCore {
     this.#periodicTasks.clockChanged(change);
   }
 
-  /** Sets the check word of the leap-second list that the clock uses. The host calls it at start and at every change. */
-  useLeapTable(hash: string): void {
-    this.#node.leapMonitor.use(hash);
+  /** Called once by a host whose clock knows leap seconds. */
+  useLeapList(holder: LeapListHolder): void {
+    this.#node.leapMonitor.use(holder);
   }
 }

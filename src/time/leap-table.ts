@@ -184,6 +184,17 @@ export function parseLeapTable(text: string, source: string, rules: FileRules = 
   return table;
 }
 
+/** Formats a table as an IERS leap-seconds.list, without the comments. */
+export function leapListOf({ updatedPosix, expiresPosix, entries, hash }: LeapTable): Uint8Array {
+  const lines = [
+    `#$\t${updatedPosix + NTP_TO_POSIX_S}`,
+    `#@\t${expiresPosix + NTP_TO_POSIX_S}`,
+    ...entries.map(({ posixSeconds, taiMinusUtc }) => `${posixSeconds + NTP_TO_POSIX_S}\t${taiMinusUtc}`),
+    `#h\t${hash.replace(/.{8}(?=.)/g, '$& ')}`,
+  ];
+  return Uint8Array.from(`${lines.join('\n')}\n`, (char) => char.charCodeAt(0));
+}
+
 /**
  * Index of the entry in force at `tai`. Before the first entry (1972) there was no whole-second UTC; the first
  * entry is used there, because no audited instant is that old.
@@ -230,11 +241,6 @@ export function posixNsFromTai(tai: TaiNs, table: LeapTable): bigint {
 /** The TAI instant at which the table stops saying anything about new leap seconds. */
 export function leapTableExpiry(table: LeapTable): TaiNs {
   return taiFromPosixNs(table.expiresPosix * NS_PER_S, table);
-}
-
-/** Whether the table can no longer exclude an unknown leap second at `tai`. */
-export function leapTableExpired(table: LeapTable, tai: TaiNs): boolean {
-  return tai >= leapTableExpiry(table);
 }
 
 /** Whole days until the table expires, rounded down; negative afterwards. */

@@ -106,7 +106,7 @@ export const reasons = {
   LEAP_TABLE_NOT_APPROVED: call('UNAVAILABLE', 'retry', {
     meaning: "This node's leap-second table is not the approved one; it neither measures nor issues.",
     remedy:
-      'Connect to another node; install the approved leap-seconds.list here, or approve this one (taactl clock leap).',
+      'Connect to another node; this one takes the approved list from the log once it has caught up (taactl clock leap).',
   }),
   ISSUING_CERTIFICATE_EXPIRED: call('UNAVAILABLE', 'retry', {
     meaning:

@@ -3,6 +3,7 @@
  * and later corrections. It orders the records by when things happened, and judges nothing.
  */
 
+import { posixLabel } from '../../base/calendar.js';
 import { firstAt, timeAt } from '../evidence/receipt.js';
 import { decideLeap, indicatorVotes, listVotes, operatorVotes } from '../../time/leap-votes.js';
 import type { LogReader } from '../../operator/log-reader.js';
@@ -207,7 +208,7 @@ function leapFact(base: ClockFact, view: RecordView): LeapFact {
         phase: 'entered',
         midnight: taiFromPosixNs(integer(view['midnight']) * NS_PER_S, builtinLeapTable),
         change,
-        says: textOf(view['reference']),
+        says: `${textOf(view['reference'])}${view['lastMidnight'] === undefined ? '' : `, for each month until ${posixLabel(Number(integer(view['lastMidnight']))).slice(0, 10)}`}`,
       };
     default:
       return {

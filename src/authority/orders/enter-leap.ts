@@ -1,14 +1,19 @@
 import { CborError } from '../../base/cbor.js';
+import { monthEndsBetween } from '../../time/leap-renewal.js';
 import { civilFromDays } from '../../time/utc-label.js';
-import { orderFormat, text, type Field } from '../../verify/order-fields.js';
+import { optional, orderFormat, text, type Field } from '../../verify/order-fields.js';
 import type { LeapEntry } from '../model.js';
-import { accept } from '../refusals.js';
-import { MAX_LEAP_ENTRIES } from '../state.js';
+import { accept, refuse } from '../refusals.js';
 import { orderKind } from './kind.js';
 import { SECONDS_PER_DAY } from '../../time/types.js';
 
 /** Year 2100, POSIX seconds. */
 const MAX_MIDNIGHT = 4_102_444_800n;
+
+/** Before version 8, the state keeps only the entries about the latest midnights. */
+const ENTRIES_BEFORE_8 = 64;
+/** The most months that one order covers. */
+export const MAX_ENTERED_MONTHS = 120;
 
 /** The 00:00:00 UTC that begins the next month, POSIX seconds. */
 const midnight: Field<bigint> = {
@@ -33,35 +38,52 @@ const change: Field<-1 | 0 | 1> = {
   write: (value) => value,
 };
 
-/** What was announced about the end of one month. A later entry about the same midnight replaces an earlier one. */
+/** What was announced about the end of one month, or of several. A later entry about the same midnight replaces an earlier one. */
 export const enterLeap = orderKind(
-  orderFormat('enterLeap', {
-    midnight,
-    change,
-    /** Where that was announced: bulletin or gazette with its number. */
-    reference: text({ min: 1, max: 256 }),
-  }),
+  orderFormat<'enterLeap', Omit<LeapEntry, 'leaf'> & { readonly lastMidnight?: bigint | undefined }>(
+    'enterLeap',
+    {
+      midnight,
+      change,
+      /** Where that was announced: bulletin or gazette with its number. */
+      reference: text({ min: 1, max: 256 }),
+      lastMidnight: optional(midnight),
+    },
+  ),
   {
     notes: {
       midnight: 'POSIX seconds of the 00:00:00 UTC after it',
       change: '1: 23:59:60 is inserted, −1: 23:59:59 is left out, 0: neither',
+      lastMidnight: 'optional, version 8: the last midnight of a run of months without a leap second',
     },
+    requiredVersion: ({ lastMidnight }) => (lastMidnight === undefined ? 0 : 8),
     roles: ['admin', 'operator'],
     approval: 'permits',
     record: 'leapEntry',
-    recordFields: (order) => ({ midnight: order.midnight, change: order.change, reference: order.reference }),
+    recordFields: (order) => ({
+      midnight: order.midnight,
+      change: order.change,
+      reference: order.reference,
+      lastMidnight: order.lastMidnight,
+    }),
     apply: (context, order, { record }) => {
+      const midnights = monthEndsBetween(order.midnight, order.lastMidnight ?? order.midnight);
+      const isValidRun = order.change === 0 && midnights.length > 0 && midnights.length <= MAX_ENTERED_MONTHS;
+      if (order.lastMidnight !== undefined && !isValidRun) return refuse('LEAP_MONTHS_INVALID');
       const leaf = record();
       const { table, entries } = context.state.leap;
-      const others = entries.filter((entry) => entry.midnight !== order.midnight);
-      const entry: LeapEntry = {
-        midnight: order.midnight,
+      const others = entries.filter((entry) => !midnights.includes(entry.midnight));
+      const added = midnights.map((each): LeapEntry => ({
+        midnight: each,
         change: order.change,
         reference: order.reference,
         leaf,
+      }));
+      const sorted = [...others, ...added].sort((a, b) => (a.midnight < b.midnight ? -1 : 1));
+      context.state.leap = {
+        table,
+        entries: context.state.version < 8 ? sorted.slice(-ENTRIES_BEFORE_8) : sorted,
       };
-      const kept = [...others, entry].sort((a, b) => (a.midnight < b.midnight ? -1 : 1));
-      context.state.leap = { table, entries: kept.slice(-MAX_LEAP_ENTRIES) };
       context.events.push({ kind: 'leapChanged' });
       return accept(leaf);
     },

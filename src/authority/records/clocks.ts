@@ -87,6 +87,10 @@ export const clockRecords = {
     midnight: int64('The 00:00:00 UTC that ends the month, in POSIX seconds.'),
     change,
     reference: text('The announcement on which the entry rests.'),
+    lastMidnight: optional(
+      int64('The entry also holds for every later month up to this midnight, in POSIX seconds.'),
+      8,
+    ),
   }),
   leapCheck: evidence(
     5,
@@ -99,7 +103,9 @@ export const clockRecords = {
       indicator: text('What the leap indicator of the reference says about it.'),
       operator: text('What the `leapEntry` of an operator says about it.'),
       table: text('The `hash` of the table that the node uses.'),
-      daysLeft: int('The days until that table expires; negative afterwards.'),
+      daysLeft: int(
+        'The days until that table expires, or the entries that continue it end; negative afterwards.',
+      ),
       approved: nullable(bool('Whether that table is the approved one; null if none was approved.')),
       clock,
     },

@@ -1,17 +1,34 @@
 /**
- * Reads the node's leap-seconds.list at the start and whenever it changes, and passes it to the clock together with the operators' entries.
- * The core decides by the list's hash whether it is the approved one.
- *
- * If the file becomes unusable while the node runs, the last good list stays in use, and an alarm is raised.
+ * Gives the clock the approved leap-seconds.list and the operators' entries, both from the log. The clock starts before the log can be
+ * read, so the node keeps a copy of the list in its data directory. The configured file serves only until there is such a copy.
  */
 
-import { statSync } from 'node:fs';
-import { fileKinds, NamedFileError, readNamedFile } from '../../files/named-file.js';
-import type { ApprovedLeap } from '../../authority/model.js';
+import { join } from 'node:path';
+import { latin1 } from '../../authority/file-rules.js';
+import type { ApprovedLeap, ApprovedLeapTable } from '../../authority/model.js';
+import { commonOf } from '../../authority/records/index.js';
+import type { DetachedBody } from '../../audit/types.js';
+import { coveredDaysLeft } from '../../clock/core/leap/leap-policy.js';
 import type { ClockService, LeapKnowledge } from '../../clock/index.js';
-import { LeapTableError, builtinLeapTable, parseLeapTable, type LeapTable } from '../../time/leap-table.js';
-import type { NodeCore } from '../../node/node.js';
+import { writeFileAtomically } from '../../files/atomic-file.js';
+import { fileKinds, NamedFileError, readNamedFile } from '../../files/named-file.js';
+import type { LeapListHolder } from '../../node/cluster-time/leap-table-monitor.js';
 import type { Logger } from '../../node/environment.js';
+import type { NodeCore } from '../../node/node.js';
+import { messageOf } from '../../store/errors.js';
+import { promisifyCall } from '../../store/index.js';
+import { deriveLeapList } from '../../time/leap-renewal.js';
+import {
+  LeapTableError,
+  builtinLeapTable,
+  leapListOf,
+  parseLeapTable,
+  taiFromDate,
+  taiMinusUtcAt,
+  type LeapTable,
+} from '../../time/leap-table.js';
+import type { LeapState, TaiNs } from '../../time/types.js';
+import { recordOf } from '../../verify/log/audit-records.js';
 import { ConfigError } from '../config/section.js';
 
 const POLL_MS = 2_000;
@@ -38,74 +55,128 @@ export function readLeapList(file: string | null): LeapTable {
 export const extendForLaboratory = (list: LeapTable): LeapTable =>
   list.hash === builtinLeapTable.hash ? { ...list, expiresPosix: 4_000_000_000n } : list;
 
-const knowledgeOf = (list: LeapTable, { entries }: ApprovedLeap): LeapKnowledge => ({
-  list,
-  entries: entries.map(({ midnight, change }) => ({ midnightPosix: midnight, change })),
-});
+const copyPath = (clockDirectory: string): string => join(clockDirectory, 'leap-seconds.list');
 
-export class LeapListFile {
-  readonly #file: string | null;
-  readonly #core: NodeCore;
-  readonly #clock: ClockService;
-  readonly #logger: Logger;
-  readonly #timer: NodeJS.Timeout;
-  #list: LeapTable;
-  /** The file's stamp when it was last read here. Initially empty, because the file may have changed since the clock was started. */
-  #stamp = '';
-  #approved: ApprovedLeap | null = null;
-
-  /** @param list as read when the clock was started */
-  constructor(file: string | null, list: LeapTable, core: NodeCore, clock: ClockService, logger: Logger) {
-    this.#file = file;
-    this.#list = list;
-    this.#core = core;
-    this.#clock = clock;
-    this.#logger = logger;
-    this.#poll();
-    this.#timer = setInterval(() => this.#poll(), POLL_MS);
-    this.#timer.unref();
-  }
-
-  get list(): LeapTable {
-    return this.#list;
-  }
-
-  close(): void {
-    clearInterval(this.#timer);
-  }
-
-  #poll(): void {
-    const approved = this.#core.authority.leap();
-    const changed = this.#readAgain();
-    if (!changed && approved === this.#approved) return;
-    this.#approved = approved;
-    this.#core.useLeapTable(this.#list.hash);
-    this.#clock.setLeap(knowledgeOf(this.#list, approved));
-  }
-
-  #readAgain(): boolean {
-    const stamp = stampOf(this.#file);
-    if (stamp === this.#stamp) return false;
-    this.#stamp = stamp;
-    try {
-      const read = readLeapList(this.#file);
-      if (read.hash !== this.#list.hash) this.#list = read;
-      return true;
-    } catch (error) {
-      const message = `${(error as Error).message}; the list that was read before stays in use`;
-      this.#logger.notify({ severity: 'alarm', code: 'LEAP_TABLE_UNREADABLE', message });
-      return false;
-    }
+/** The list that was approved when the node last ran. Null if the copy is missing or damaged: the log supplies it again. */
+export function readLeapListCopy(clockDirectory: string): LeapTable | null {
+  try {
+    return readLeapList(copyPath(clockDirectory));
+  } catch (error) {
+    if (error instanceof ConfigError) return null;
+    throw error;
   }
 }
 
-/** Changes whenever the file does. */
-function stampOf(file: string | null): string {
-  if (file === null) return '';
-  try {
-    const { mtimeNs, size, ino } = statSync(file, { bigint: true });
-    return `${mtimeNs}/${size}/${ino}`;
-  } catch {
-    return 'missing';
+/** Reads the file that was approved. @throws while the ledger lacks it */
+export async function readApprovedList(
+  core: NodeCore,
+  { leaf, source }: ApprovedLeapTable,
+): Promise<LeapTable> {
+  const record = recordOf(await promisifyCall<Uint8Array>((done) => core.ledger.leaf(leaf, done)));
+  const { ledger } = core.options.environment.storage;
+  const { details = new Uint8Array() } = commonOf(record);
+  const body = await promisifyCall<DetachedBody | null>((done) => ledger.readBody(details, done));
+  return parseLeapTable(latin1(body?.bytes ?? new Uint8Array()), source);
+}
+
+const REMEDY =
+  'approve the current leap-seconds.list (taactl clock leap approve), or enter what was announced (taactl clock leap enter)';
+
+const alarms: Partial<Record<LeapState, string>> = {
+  infoStale: `it is uncertain whether this month ends with a leap second, so nothing will be issued in its last hour; ${REMEDY}`,
+  doubtful: `nothing is issued, because it is uncertain whether the month ends or ended with a leap second; ${REMEDY}`,
+};
+
+export interface LeapListOptions {
+  /** The list with which the clock was started. */
+  readonly initial: LeapTable;
+  readonly isLaboratory: boolean;
+  readonly clockDirectory: string;
+  readonly clock: Pick<ClockService, 'setLeap' | 'reading'>;
+  readonly readApproved: (table: ApprovedLeapTable) => Promise<LeapTable>;
+  readonly logger: Logger;
+}
+
+export class LeapList implements LeapListHolder {
+  readonly #options: LeapListOptions;
+  readonly #timer = setInterval(() => this.poll(), POLL_MS).unref();
+  #knowledge: LeapKnowledge;
+  #approved: ApprovedLeap | null = null;
+  #alarm: string | undefined;
+  /** Writes of the copy, one at a time. */
+  #pending: Promise<void> = Promise.resolve();
+
+  constructor(options: LeapListOptions) {
+    this.#options = options;
+    this.#knowledge = { list: options.initial, entries: [] };
+  }
+
+  get list(): LeapTable {
+    return this.#knowledge.list;
+  }
+
+  daysLeft(now: TaiNs): number {
+    return coveredDaysLeft(this.#knowledge, now);
+  }
+
+  follow(approved: ApprovedLeap): void {
+    if (approved === this.#approved) return;
+    this.#approved = approved;
+    const { table } = approved;
+    this.#use((table === null ? this.#beforeFirstApproval() : deriveLeapList(this.list, table)) ?? this.list);
+    this.#readIfLacking();
+  }
+
+  poll(): void {
+    this.#readIfLacking();
+    if (this.#approved === null) return;
+    const { clock, logger } = this.#options;
+    const alarm = alarms[clock.reading().leap];
+    if (alarm === this.#alarm) return;
+    this.#alarm = alarm;
+    const message = alarm ?? 'it is known again whether this month ends with a leap second';
+    logger.notify({ severity: alarm === undefined ? 'info' : 'alarm', code: 'LEAP_TABLE_STALE', message });
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    await this.#pending;
+  }
+
+  /** The built-in list, unless the configured one shows that it misses a past leap second. Then the node must wait for an approval. */
+  #beforeFirstApproval(): LeapTable | null {
+    const now = taiFromDate(Date.now());
+    return taiMinusUtcAt(now, this.list) === taiMinusUtcAt(now, builtinLeapTable) ? builtinLeapTable : null;
+  }
+
+  #use(list: LeapTable): void {
+    const { clock, clockDirectory, isLaboratory, logger } = this.#options;
+    this.#knowledge = {
+      list: isLaboratory ? extendForLaboratory(list) : list,
+      entries: (this.#approved?.entries ?? []).map(({ midnight, change }) => ({
+        midnightPosix: midnight,
+        change,
+      })),
+    };
+    clock.setLeap(this.#knowledge);
+    if (list.hash !== this.#approved?.table?.hash) return;
+    this.#pending = this.#pending
+      .then(() => writeFileAtomically(copyPath(clockDirectory), leapListOf(list)))
+      .catch((error: unknown) => {
+        const message = `the approved leap-seconds.list is in use, but cannot be stored for the next start: ${messageOf(error)}`;
+        logger.notify({ severity: 'warning', code: 'CLOCK_MEMORY', message });
+      });
+  }
+
+  #readIfLacking(): void {
+    const table = this.#approved?.table ?? null;
+    if (table === null || table.hash === this.list.hash) return;
+    this.#options.readApproved(table).then(
+      (list) => {
+        if (list.hash === this.#approved?.table?.hash) this.#use(list);
+      },
+      // The ledger is still being fetched. The core has raised an alarm, and the next poll tries again.
+      () => undefined,
+    );
   }
 }

@@ -27,6 +27,8 @@ const loggedAnomalies: Partial<
   peerSocketFailed: { severity: 'warning', code: 'CLOCK_PEERS' },
   sourceRoleChanged: { severity: 'info', code: 'CLOCK_SOURCE' },
   highWaterAhead: { severity: 'alarm', code: 'CLOCK_STATE' },
+  leapTableExpiring: { severity: 'warning', code: 'LEAP_TABLE_STALE' },
+  leapTableExpired: { severity: 'warning', code: 'LEAP_TABLE_STALE' },
   leapContradiction: { severity: 'alarm', code: 'LEAP_TABLE_STALE' },
 };
 

@@ -108,6 +108,7 @@ function leapMessage(
     approvedHash: approved.table?.hash ?? '',
     approvedSource: approved.table?.source ?? '',
     approved: isLeapListApproved(list, approved),
+    followsLog: true,
     announcements: approved.entries.map(({ midnight, change, reference, leaf }) => ({
       midnightPosixS: String(midnight),
       change,

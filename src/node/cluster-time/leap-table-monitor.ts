@@ -1,9 +1,10 @@
 /**
- * Compares the leap-second table of this node's clock with the approved one. While they differ, the node neither measures nor issues. The
+ * Keeps the leap-second table of this node's clock at the approved one. While they differ, the node neither measures nor issues. The
  * beginning and the end of a difference are each logged once.
  */
 
 import type { Authority } from '../../authority/api.js';
+import type { ApprovedLeap } from '../../authority/model.js';
 import { builtinLeapTable } from '../../time/leap-table.js';
 import type { Refusal } from '../../wire/messages.js';
 import type { Logger } from '../environment.js';
@@ -14,27 +15,40 @@ export const LEAP_TABLE_NOT_APPROVED: Refusal = {
   detail: 'the leap-second table of this node is not the approved one',
 };
 
+/** The host's leap-second list. */
+export interface LeapListHolder {
+  /** The list that the clock uses. */
+  readonly list: { readonly hash: string };
+  /** Switches the clock to the approved list: at once if possible, so that an approval interrupts no audit. */
+  follow(approved: ApprovedLeap): void;
+}
+
 export class LeapTableMonitor {
   readonly #logger: Logger;
-  /** Check word of the table in use. Null in the simulator, whose clocks know no leap seconds. */
-  #inUse: string | null = null;
+  /** Null in the simulator, whose clocks know no leap seconds. */
+  #holder: LeapListHolder | null = null;
+  /** While the log is replayed, its approvals may be older than the list in use, and must not take a leap second away from the clock. */
+  #hasCaughtUp = false;
   #isReported = false;
 
   constructor(logger: Logger) {
     this.#logger = logger;
   }
 
-  use(hash: string): void {
-    this.#inUse = hash;
+  use(holder: LeapListHolder): void {
+    this.#holder = holder;
   }
 
   /** Before the first approval the approved table is the one that the program was built with. */
   differs(authority: Authority): boolean {
-    const approved = authority.leap().table?.hash ?? builtinLeapTable.hash;
-    return this.#inUse !== null && this.#inUse !== approved;
+    if (this.#holder === null) return false;
+    if (this.#hasCaughtUp) this.#holder.follow(authority.leap());
+    return this.#holder.list.hash !== (authority.leap().table?.hash ?? builtinLeapTable.hash);
   }
 
+  /** To be called only once the node has caught up. */
   check(authority: Authority, nodeCommands: NodeCommands): void {
+    this.#hasCaughtUp = true;
     const differs = this.differs(authority);
     if (differs === this.#isReported) return;
     this.#isReported = differs;
@@ -45,9 +59,9 @@ export class LeapTableMonitor {
     }
     const approved = authority.leap().table;
     const message =
-      `this node's leap-seconds.list has the check word ${this.#inUse ?? ''}, approved is ` +
+      `this node's leap-seconds.list has the check word ${this.#holder?.list.hash ?? ''}, approved is ` +
       `${approved === null ? 'none but the built-in one' : `${approved.hash} (${approved.source})`}; ` +
-      'it neither measures nor issues: install the approved list here, or approve this one';
+      `it neither measures nor issues until ${approved === null ? 'a current list is approved (taactl clock leap approve)' : 'it has read the approved list from the log'}`;
     this.#logger.notify({ severity: 'alarm', code: LEAP_TABLE_NOT_APPROVED.reason, message });
     nodeCommands.clockAnomaly('leapTableNotApproved', '', message);
   }

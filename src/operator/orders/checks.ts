@@ -9,7 +9,7 @@ import { requireHarmless, requireHarmlessFor } from './policy-gaps.js';
 import type { ClusterAccess } from '../connection.js';
 import { checkMembershipOrder } from './membership-checks.js';
 import { fetchLeapStatus } from '../clocks.js';
-import { checkLeapAnnouncement, leapChanges, checkLeapListApproval } from './leap-checks.js';
+import { checkLeapEntry, checkLeapListApproval } from './leap-checks.js';
 import { parseLeapTable } from '../../time/leap-table.js';
 
 /**
@@ -44,11 +44,7 @@ export async function consequencesOf(
       await requireHarmlessFor(connected, null, order.policy);
       return [];
     case 'enterLeap':
-      return checkLeapAnnouncement(
-        order.midnight,
-        leapChanges[order.change],
-        await fetchLeapStatus(connected),
-      );
+      return checkLeapEntry(order, await fetchLeapStatus(connected));
     case 'approveLeapTable': {
       if (file === null) return [];
       const { hash } = parseLeapTable(Buffer.from(file).toString('latin1'), order.source);

@@ -1,6 +1,8 @@
 /** What an order about leap seconds would do to the clocks of the nodes. */
 
 import { posixLabel } from '../../base/calendar.js';
+import { monthEndsBetween } from '../../time/leap-renewal.js';
+import type { LeapChange } from '../../time/leap-votes.js';
 import { usageError } from '../errors.js';
 import type { NodeLeap } from '../clocks.js';
 
@@ -8,7 +10,7 @@ export const day = (posix: string | undefined): string =>
   posix === undefined || posix === '0' ? '-' : posixLabel(Number(posix)).slice(0, 10);
 
 /**
- * Lists the nodes that an approval would stop: a node with a different list stops measuring and issuing at once.
+ * Lists the nodes that an approval would stop: those with an older program, which does not take the list from the log.
  * @param mayStopAll true if the operator accepts that all nodes stop
  * @throws CliError usage if no node has the list, because an older list cannot be approved again
  */
@@ -17,7 +19,9 @@ export function checkLeapListApproval(
   nodes: readonly NodeLeap[],
   mayStopAll = false,
 ): readonly (readonly [string, string])[] {
-  const others = nodes.filter(({ tableHash }) => tableHash !== approved).map(({ node }) => node);
+  const others = nodes
+    .filter(({ tableHash, followsLog }) => !followsLog && tableHash !== approved)
+    .map(({ node }) => node);
   if (others.length === 0) return [];
   if (others.length === nodes.length && !mayStopAll) {
     throw usageError(
@@ -34,7 +38,7 @@ export function checkLeapListApproval(
 
 export const changes = { insert: 1, remove: -1, none: 0 } as const;
 /** The name of each change, by its number in an order. */
-export const leapChanges = { 1: 'insert', [-1]: 'remove', 0: 'none' } as const;
+const leapChanges = { 1: 'insert', [-1]: 'remove', 0: 'none' } as const;
 
 /**
  * Compares an announcement with the nodes' lists that cover the same midnight, and returns the consequences.
@@ -65,4 +69,28 @@ export function checkLeapAnnouncement(
   }
   const isLater = covering.some(({ midnightPosixS }) => BigInt(midnightPosixS) !== midnight);
   return isLater ? [['list', `it covers that month too; if it says something else, ${follows}`]] : [];
+}
+
+/** The consequences of an entry for one month or for several. */
+export function checkLeapEntry(
+  {
+    midnight,
+    lastMidnight = midnight,
+    change,
+  }: { readonly midnight: bigint; readonly lastMidnight?: bigint | undefined; readonly change: LeapChange },
+  nodes: readonly NodeLeap[],
+): readonly (readonly [string, string])[] {
+  const midnights = monthEndsBetween(midnight, lastMidnight);
+  const consequences = new Map(
+    midnights.flatMap((each) => checkLeapAnnouncement(each, leapChanges[change], nodes)),
+  );
+  const withdrawn = (nodes[0]?.announcements ?? [])
+    .filter(
+      (entry) =>
+        entry.change !== 0 && entry.change !== change && midnights.includes(BigInt(entry.midnightPosixS)),
+    )
+    .map(({ midnightPosixS }) => day(midnightPosixS));
+  if (withdrawn.length > 0)
+    consequences.set('WITHDRAWN', `the leap second that was entered before ${withdrawn.join(', ')}`);
+  return [...consequences];
 }

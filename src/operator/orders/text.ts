@@ -62,7 +62,7 @@ function numberText(value: number | bigint, path: readonly string[]): string {
   if (days.includes(name) && entryFields.includes(path[1] ?? '')) return dayText(Number(value));
   if (lengths.includes(name)) return formatSpan(BigInt(value));
   if (instants.includes(name)) return utc(taiNs(BigInt(value)));
-  return name === 'midnight' ? posixLabel(Number(value)) : String(value);
+  return name === 'midnight' || name === 'lastMidnight' ? posixLabel(Number(value)) : String(value);
 }
 
 /** Keys are shown by their SHA-256, as in `taactl person list` and `client show`. */

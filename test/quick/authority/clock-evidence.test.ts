@@ -68,7 +68,7 @@ test('what is refused: no list, a damaged one, an older one, a list without its 
 });
 
 test('entries about one midnight: the last one counts, all stay on record, and only ends of months can be named', (t) => {
-  const cluster = new Cluster();
+  const cluster = bornAt(7);
   const enter = (midnight: bigint, change: -1 | 0 | 1) =>
     cluster.order('olga', { command: 'enterLeap', midnight, change, reference: 'Bulletin C' });
   t.true(enter(JULY_2027, 1).accepted);
@@ -91,6 +91,30 @@ test('entries about one midnight: the last one counts, all stay on record, and o
     t.true(enter(days, 0).accepted, `${1970n + month}`);
   }
   t.is(cluster.authority.leap().entries.length, 64);
+});
+
+test('from version 8 one entry covers up to 120 months without a leap second, and no month is forgotten', (t) => {
+  const posix = (month: string): bigint => BigInt(Date.parse(month)) / 1000n;
+  const enter = (cluster: Cluster, first: string, last: string, change: 0 | 1 = 0) =>
+    cluster.order('olga', {
+      command: 'enterLeap',
+      midnight: posix(first),
+      lastMidnight: posix(last),
+      change,
+      reference: 'CGPM',
+    });
+  t.false(enter(bornAt(7), '2028-01', '2028-02').accepted);
+  const cluster = bornAt(8);
+  for (const refused of [
+    enter(cluster, '2028-01', '2038-01'),
+    enter(cluster, '2028-01', '2027-12'),
+    enter(cluster, '2028-01', '2028-02', 1),
+  ])
+    t.is(refused.reason, 'LEAP_MONTHS_INVALID');
+  t.true(enter(cluster, '2028-01', '2037-12').accepted);
+  t.true(enter(cluster, '2037-01', '2046-12').accepted);
+  const { entries } = restoreAuthority(cluster.authority.snapshot(), cluster.genesis, deps).leap();
+  t.deepEqual([entries.length, entries[0]?.midnight], [19 * 12, posix('2028-01')]);
 });
 
 test('a check says whether the node’s list is the approved one', (t) => {

@@ -1,7 +1,8 @@
 /** A laboratory says only what it has seen. A real one never fails here, so these sights are made by hand. */
 
 import test from 'ava';
-import { leapListOf, withNextLeap } from '../../../src/lab/lab-time.js';
+import { withNextLeap } from '../../../src/lab/lab-time.js';
+import { leapListOf } from '../../../src/time/leap-table.js';
 import type { LeapPassage } from '../../../src/lab/leap-passage.js';
 import type {
   NodeAnswer,

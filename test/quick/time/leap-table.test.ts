@@ -5,7 +5,6 @@ import {
   LeapTableError,
   builtinLeapTable,
   leapTableDaysLeft,
-  leapTableExpired,
   leapTableExpiry,
   nextLeap,
   parseLeapTable,
@@ -96,8 +95,6 @@ test('damage is refused with a reason', (t) => {
 
 test('expiry and the next leap second', (t) => {
   const at = (label: string, table = builtinLeapTable) => parseUtc(label, table) ?? taiNs(0n);
-  t.false(leapTableExpired(builtinLeapTable, at('2027-06-27T23:59:59Z')));
-  t.true(leapTableExpired(builtinLeapTable, at('2027-06-28T00:00:00Z')));
   t.is(leapTableDaysLeft(builtinLeapTable, at('2027-06-27T00:00:00Z')), 1);
   t.is(leapTableDaysLeft(builtinLeapTable, at('2027-06-28T00:00:01Z')), -1);
   t.is(nextLeap(builtinLeapTable, at('2026-11-24T00:00:00Z')), null);

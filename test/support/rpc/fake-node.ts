@@ -300,6 +300,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
             operator: 'insert',
             decision: 'insert',
             tableHash: 'ab'.repeat(20),
+            followsLog: false,
             tableSource: '/etc/taa/leap-seconds.list',
             tableExpiresPosixS: '1814140800',
             tableDaysLeft: '-2',

@@ -1,6 +1,8 @@
 /** `taactl clock leap`: what is known of the next possible leap second; approving a list, entering an announcement. */
 
 import { fileKinds, readNamedFile } from '../../../../src/files/named-file.js';
+import { MAX_ENTERED_MONTHS } from '../../../../src/authority/orders/enter-leap.js';
+import { monthEndsBetween } from '../../../../src/time/leap-renewal.js';
 import { parseLeapTable } from '../../../../src/time/leap-table.js';
 import type { FileRules } from '../../../../src/time/transfer-text.js';
 import { daysFromCivil } from '../../../../src/time/utc-label.js';
@@ -13,12 +15,12 @@ import { submitOrder } from '../../order/submit.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command, type Command, withDryRun } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { fetchLeapStatus, type ClockAnswer } from '../../../../src/operator/clocks.js';
+import { fetchLeapStatus, type ClockAnswer, type NodeLeap } from '../../../../src/operator/clocks.js';
 import {
   day,
   checkLeapListApproval,
   changes,
-  checkLeapAnnouncement,
+  checkLeapEntry,
 } from '../../../../src/operator/orders/leap-checks.js';
 import { flag, requiredString } from '../../../shared/options.js';
 
@@ -80,11 +82,11 @@ function leapTable(answers: readonly ClockAnswer[]): string {
     known === null || known.approvedHash === ''
       ? 'no list is approved yet: each node uses the one that its program was built with\n'
       : `approved list: ${known.approvedHash.slice(0, 8)} (${known.approvedSource})\n`;
-  const entries = known?.announcements ?? [];
+  const entries = runsOf(known?.announcements ?? []);
   if (entries.length === 0) return `${nodes}\n${approved}`;
   return `${nodes}\n${approved}\n${renderTable(
     [
-      { title: 'entered for', value: ({ midnightPosixS }) => `before ${day(midnightPosixS)}` },
+      { title: 'entered for', value: ({ midnightPosixS, last }) => describeMidnights(midnightPosixS, last) },
       {
         title: 'change',
         value: ({ change }) =>
@@ -97,16 +99,32 @@ function leapTable(answers: readonly ClockAnswer[]): string {
   )}`;
 }
 
+type Announcement = NodeLeap['announcements'][number];
+
+/** Joins the consecutive months of one order. */
+function runsOf(entries: readonly Announcement[]): readonly (Announcement & { last: string })[] {
+  const runs: (Announcement & { last: string })[] = [];
+  for (const entry of entries) {
+    const run = runs.at(-1);
+    if (run?.leafIndex === entry.leafIndex) run.last = entry.midnightPosixS;
+    else runs.push({ ...entry, last: entry.midnightPosixS });
+  }
+  return runs;
+}
+
+const describeMidnights = (first: string, last: string): string =>
+  `before ${day(first)}${last === first ? '' : `, and each month until ${day(last)}`}`;
+
 const approve = command(
   'approve',
-  'approve a leap-seconds.list: nodes that use another one stop issuing',
+  'approve a leap-seconds.list, which every node then takes from the log',
   (sub) =>
     withDryRun(sub)
       .option('file', requiredString('the list as published by IERS'))
       .option('source', requiredString('e.g. "IERS Bulletin C 73"'))
       .option(
         'stop-all',
-        flag('approve it even if no node has it yet: nothing is issued until it is installed'),
+        flag('approve it even if all nodes run an older program, and stop until the file is installed'),
       ),
   async (flags, session) => {
     const bytes = new Uint8Array(readNamedFile(flags.file, fileKinds.leapSeconds));
@@ -146,6 +164,10 @@ const enter = command(
   (sub) =>
     withDryRun(sub)
       .option('month', requiredString('month at whose end it is, e.g. 2027-06'))
+      .option('until', {
+        type: 'string',
+        describe: 'with --change none: the last of several months, e.g. 2036-12',
+      })
       .option('change', {
         choices: Object.keys(changes) as (keyof typeof changes)[],
         demandOption: true,
@@ -153,25 +175,38 @@ const enter = command(
       })
       .option('reference', requiredString('where it was announced, e.g. "IERS Bulletin C 73"')),
   async (flags, session) => {
-    const midnight = endOfMonth(flags.month);
-    await submitOrder(
-      flags,
-      session,
-      { command: 'enterLeap', midnight, change: changes[flags.change], reference: flags.reference },
-      null,
-      async (connected) => [
-        ['midnight', `before ${day(midnight.toString())}`],
-        ...checkLeapAnnouncement(midnight, flags.change, await fetchLeapStatus(connected)),
-      ],
-    );
+    const midnight = endOfMonth('--month', flags.month);
+    const until = flags.until === undefined ? undefined : endOfMonth('--until', flags.until);
+    if (until !== undefined) requireValidRun(midnight, until, flags.change);
+    const order = {
+      command: 'enterLeap',
+      midnight,
+      lastMidnight: until,
+      change: changes[flags.change],
+      reference: flags.reference,
+    } as const;
+    await submitOrder(flags, session, order, null, async (connected) => [
+      ['midnight', describeMidnights(String(midnight), String(until ?? midnight))],
+      ...checkLeapEntry(order, await fetchLeapStatus(connected)),
+    ]);
   },
 );
 
+function requireValidRun(first: bigint, last: bigint, change: keyof typeof changes): void {
+  if (change !== 'none')
+    throw usageError('--until needs --change none; enter a leap second for its own month');
+  if (last < first) throw usageError('--until is before --month');
+  if (monthEndsBetween(first, last).length > MAX_ENTERED_MONTHS)
+    throw usageError(
+      `--until: one entry covers at most ${MAX_ENTERED_MONTHS} months; enter the rest separately`,
+    );
+}
+
 /** 00:00:00 UTC of the first of the month after. @throws CliError usage */
-function endOfMonth(month: string): bigint {
+function endOfMonth(option: string, month: string): bigint {
   const [, year, number] = /^(\d{4})-(0[1-9]|1[0-2])$/.exec(month) ?? [];
   if (year === undefined || number === undefined) {
-    throw usageError(`--month: ${JSON.stringify(month)} is not a month; write e.g. 2027-06`);
+    throw usageError(`${option}: ${JSON.stringify(month)} is not a month; write e.g. 2027-06`);
   }
   const [nextYear, next] = number === '12' ? [Number(year) + 1, 1] : [Number(year), Number(number) + 1];
   return BigInt(daysFromCivil(nextYear, next, 1)) * 86_400n;

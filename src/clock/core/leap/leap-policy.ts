@@ -6,7 +6,14 @@
  */
 
 import type { IndicatorVote, LeapChange, ListVote, OperatorVote } from '../../../time/leap-votes.js';
-import { NTP_TO_POSIX_S, withLeap, type LeapTable } from '../../../time/leap-table.js';
+import { leapCoverageEnd } from '../../../time/leap-renewal.js';
+import {
+  leapTableDaysLeft,
+  NTP_TO_POSIX_S,
+  posixNsFromTai,
+  withLeap,
+  type LeapTable,
+} from '../../../time/leap-table.js';
 import { NS_PER_S, type TaiNs, SECONDS_PER_DAY } from '../../../time/types.js';
 import { civilFromDays, nextMonthPosix } from '../../../time/utc-label.js';
 import { tuning } from '../profile.js';
@@ -36,6 +43,13 @@ export function mergeEarlierEntries(
 ): LeapKnowledge {
   const stand = earlier.filter(({ midnightPosix }) => operatorVote(entries, midnightPosix) === 'silent');
   return { list, entries: [...stand, ...entries] };
+}
+
+/** Whole days for which the list, and the entries that continue it, still say whether a leap second comes; negative afterwards. */
+export function coveredDaysLeft({ list, entries }: LeapKnowledge, tai: TaiNs): number {
+  const midnights = entries.map(({ midnightPosix }) => midnightPosix);
+  const expiresPosix = leapCoverageEnd(list.expiresPosix, midnights, posixNsFromTai(tai, list) / NS_PER_S);
+  return leapTableDaysLeft({ ...list, expiresPosix }, tai);
 }
 
 export function listVote(list: LeapTable, midnightPosix: bigint): ListVote {

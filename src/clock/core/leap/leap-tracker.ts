@@ -6,18 +6,12 @@
  * that the table was right, or when a new table, an operator's entry or a release settles the doubt.
  */
 
-import {
-  leapTableDaysLeft,
-  leapTableExpired,
-  nextLeap,
-  taiMinusUtcAt,
-  taiMinusUtcAtPosix,
-  type LeapTable,
-} from '../../../time/leap-table.js';
+import { nextLeap, taiMinusUtcAt, taiMinusUtcAtPosix, type LeapTable } from '../../../time/leap-table.js';
 import { NS_PER_S, taiNs, type LeapState, type TaiNs, DAY } from '../../../time/types.js';
 import { daysFromCivil, utcParts } from '../../../time/utc-label.js';
 import type { EventTime, LeapEvent, LeapPhase } from '../events.js';
 import {
+  coveredDaysLeft,
   effectiveTable,
   inLeapGuard,
   indicatorVote,
@@ -120,7 +114,10 @@ export class LeapTracker {
 
   /** Takes a newly approved list or new entries, which may settle a doubt. */
   learn(knowledge: LeapKnowledge): void {
-    this.#knowledge = mergeEarlierEntries(knowledge, this.#knowledge.entries);
+    const { list, entries } = this.#knowledge;
+    this.#knowledge = mergeEarlierEntries(knowledge, entries);
+    // Repeat the daily check, so that the log shows the renewal today.
+    if (list.hash !== knowledge.list.hash || entries.length !== this.entries.length) this.#day = null;
     this.#table = effectiveTable(this.#knowledge);
     this.#expiryReported = false;
     this.#warnedDays = null;
@@ -288,16 +285,15 @@ export class LeapTracker {
 
   #reportExpiry(tai: TaiNs, findings: LeapFinding[]): void {
     const { list } = this.#knowledge;
-    const remedy =
-      'install the current leap-seconds.list on every node and approve it (taactl clock leap approve)';
-    if (leapTableExpired(list, tai)) {
+    const remedy = 'approve the current leap-seconds.list (taactl clock leap approve)';
+    const left = coveredDaysLeft(this.#knowledge, tai);
+    if (left < 0) {
       if (this.#expiryReported) return;
       this.#expiryReported = true;
       const detail = `the leap table (${list.source}) has expired; ${remedy}`;
       findings.push({ kind: 'anomaly', code: 'leapTableExpired', source: null, detail });
       return;
     }
-    const left = leapTableDaysLeft(list, tai);
     // Once a week, and every day of the last week.
     if (left > tuning.leapWarningDays) return;
     if (this.#warnedDays !== null && left > 7 && this.#warnedDays - left < 7) return;
@@ -339,7 +335,7 @@ export class LeapTracker {
       change: decision.kind === 'decided' ? decision.change : 0,
       votes,
       tableHash: this.#knowledge.list.hash,
-      daysLeft: leapTableDaysLeft(this.#knowledge.list, tai),
+      daysLeft: coveredDaysLeft(this.#knowledge, tai),
     };
   }
 

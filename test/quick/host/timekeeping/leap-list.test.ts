@@ -1,63 +1,119 @@
-/** The node's own leap-seconds.list: read at start, read again when it changes, kept when it becomes unreadable. */
+/** The node's leap-seconds.list follows the log, and survives a restart. */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import test from 'ava';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import test, { type ExecutionContext } from 'ava';
 import type { ApprovedLeap } from '../../../../src/authority/model.js';
-import type { ClockService, LeapKnowledge } from '../../../../src/clock/index.js';
-import type { NodeCore } from '../../../../src/node/node.js';
 import { leapRefusal } from '../../../../src/node/sessions/admission.js';
 import { ConfigError } from '../../../../src/host/config/section.js';
-import { LeapListFile, readLeapList } from '../../../../src/host/timekeeping/leap-list.js';
-import { builtinLeapTable } from '../../../../src/time/leap-table.js';
+import { LeapList, readLeapList, readLeapListCopy } from '../../../../src/host/timekeeping/leap-list.js';
+import { monthEndsBetween } from '../../../../src/time/leap-renewal.js';
+import {
+  builtinLeapTable,
+  taiFromDate,
+  withExpiry,
+  withLeap,
+  type LeapTable,
+} from '../../../../src/time/leap-table.js';
 import { monoNs, taiNs, type ClockReading, type LeapState } from '../../../../src/time/types.js';
-import { withInsertion } from '../../../support/authority/clock-evidence-story.js';
-import { leapSecondsList } from '../../../support/time/transfer-files.js';
+import { directoryFor } from '../../../support/directory-for.js';
 
-async function until(what: string, condition: () => boolean): Promise<void> {
-  for (let i = 0; i < 300; i++) {
-    if (condition()) return;
-    await sleep(100);
-  }
-  throw new Error(`not within 30 s: ${what}`);
+const posix = (day: string): bigint => BigInt(Date.parse(day)) / 1000n;
+const redated = withExpiry(
+  { ...builtinLeapTable, updatedPosix: posix('2027-01-06') },
+  posix('2027-12-28'),
+  'C 73',
+);
+const oneMore = withLeap(redated, posix('2028-01-01'), 36, posix('2028-06-28'), 'C 74');
+const twoMore = withLeap(oneMore, posix('2029-01-01'), 37, posix('2029-06-28'), 'C 76');
+
+function approvalOf({
+  hash,
+  updatedPosix: updated,
+  expiresPosix: expires,
+  entries,
+  source,
+}: LeapTable): ApprovedLeap {
+  const taiMinusUtc = entries.at(-1)?.taiMinusUtc ?? 0;
+  return { table: { hash, updated, expires, taiMinusUtc, source, leaf: 1 }, entries: [] };
 }
 
-test('a changed file and a changed approval reach clock and core; an unreadable file changes nothing but an alarm', async (t) => {
-  const directory = mkdtempSync(join(tmpdir(), 'leap-list-'));
-  const file = join(directory, 'leap-seconds.list');
-  writeFileSync(file, leapSecondsList(builtinLeapTable));
-  let approved: ApprovedLeap = { table: null, entries: [] };
-  const used: string[] = [];
-  const known: LeapKnowledge[] = [];
-  const alarms: string[] = [];
-  const core = {
-    authority: { leap: () => approved },
-    useLeapTable: (hash: string) => used.push(hash),
-  } as unknown as NodeCore;
-  const clock = { setLeap: (leap: LeapKnowledge) => known.push(leap) } as unknown as ClockService;
-  const logger = { notify: ({ code }: { readonly code: string }) => alarms.push(code) };
-  const atStart = readLeapList(file);
-  writeFileSync(file, leapSecondsList(withInsertion));
-  const list = new LeapListFile(file, atStart, core, clock, logger);
-  t.teardown(() => {
-    list.close();
-    rmSync(directory, { recursive: true });
+function nodeWith(t: ExecutionContext, initial = builtinLeapTable) {
+  const clockDirectory = directoryFor(t, 'leap-list-');
+  const world = {
+    inClock: initial,
+    inLedger: null as LeapTable | null,
+    leap: 'none' as LeapState,
+    journal: [] as string[],
+  };
+  const list = new LeapList({
+    initial,
+    isLaboratory: false,
+    clockDirectory,
+    clock: { setLeap: (leap) => (world.inClock = leap.list), reading: () => reading(world.leap, 0n) },
+    readApproved: () =>
+      world.inLedger === null
+        ? Promise.reject(new Error('not fetched yet'))
+        : Promise.resolve(world.inLedger),
+    logger: { notify: ({ severity, code }) => world.journal.push(`${severity} ${code}`) },
   });
-  t.deepEqual(used, [withInsertion.hash], 'changed while the node started');
-  writeFileSync(file, leapSecondsList(builtinLeapTable));
-  await until('the former list', () => list.list.hash === builtinLeapTable.hash);
-  writeFileSync(file, leapSecondsList(withInsertion));
-  await until('the new list', () => list.list.hash === withInsertion.hash);
-  t.is(used.at(-1), withInsertion.hash);
-  t.is(known.at(-1)?.list.entries.at(-1)?.taiMinusUtc, 38);
-  approved = { table: null, entries: [{ midnight: 1_817_078_400n, change: -1, reference: 'C', leaf: 4 }] };
-  await until('the entry', () => known.at(-1)?.entries.length === 1);
-  writeFileSync(file, 'no list');
-  await until('the alarm', () => alarms.length > 0);
-  t.deepEqual(alarms, ['LEAP_TABLE_UNREADABLE']);
-  t.is(list.list.hash, withInsertion.hash);
+  t.teardown(() => list.close());
+  return { list, world, clockDirectory };
+}
+
+test('each next bulletin reaches the clock at once, and the last one is there at the next start', async (t) => {
+  const { list, world, clockDirectory } = nodeWith(t);
+  t.is(readLeapListCopy(clockDirectory), null);
+  for (const table of [redated, oneMore, twoMore]) {
+    list.follow(approvalOf(table));
+    t.deepEqual(world.inClock, table);
+  }
+  await list.close();
+  t.is(readLeapListCopy(clockDirectory)?.hash, twoMore.hash);
+});
+
+test('a node that missed two leap seconds reads the list once its ledger has it', async (t) => {
+  const { list, world } = nodeWith(t);
+  list.follow(approvalOf(twoMore));
+  await nextTurn();
+  t.is(world.inClock, builtinLeapTable);
+  world.inLedger = twoMore;
+  list.poll();
+  await nextTurn();
+  t.is(world.inClock, twoMore);
+});
+
+test('a configured list that is not approved yet gives way to the built-in one, unless that misses a past leap second', (t) => {
+  const withPastLeap = withLeap(builtinLeapTable, posix('2020-01-01'), 38, posix('2027-12-28'), 'C');
+  for (const [configured, expected] of [
+    [redated, builtinLeapTable],
+    [withPastLeap, withPastLeap],
+  ]) {
+    const { list } = nodeWith(t, configured);
+    list.follow({ table: null, entries: [] });
+    t.is(list.list.hash, expected?.hash ?? '');
+  }
+});
+
+test('an uncertain month and the pause at its end each raise one alarm, which a new list clears', (t) => {
+  const { list, world } = nodeWith(t);
+  list.follow({ table: null, entries: [] });
+  for (world.leap of ['none', 'infoStale', 'infoStale', 'doubtful', 'doubtful', 'none'] as const) list.poll();
+  t.deepEqual(world.journal, ['alarm LEAP_TABLE_STALE', 'alarm LEAP_TABLE_STALE', 'info LEAP_TABLE_STALE']);
+});
+
+test('entries postpone the end of a list as far as they leave no coming month out', (t) => {
+  const { list } = nodeWith(t);
+  const daysLeft = (today: string, first: string): number => {
+    const entries = monthEndsBetween(posix(first), posix('2028-04-01')).map(
+      (midnight) => ({ midnight, change: 0, reference: 'CGPM', leaf: 2 }) as const,
+    );
+    list.follow({ ...approvalOf(redated), entries });
+    return list.daysLeft(taiFromDate(Date.parse(today)));
+  };
+  t.is(daysLeft('2027-12-01', '2028-01-01'), 122);
+  t.is(daysLeft('2027-12-01', '2028-02-01'), 27);
+  t.is(daysLeft('2028-01-31', '2028-02-01'), 61);
+  t.is(daysLeft('2028-04-03', '2028-02-01'), -2);
 });
 
 test('at start a file that cannot be used is an error that names it', (t) => {

@@ -3,11 +3,18 @@
 import test from 'ava';
 import { concat } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
+import { LeapList, readApprovedList } from '../../../../src/host/timekeeping/leap-list.js';
+import type { LeapListHolder } from '../../../../src/node/cluster-time/leap-table-monitor.js';
+import type { NodeCore } from '../../../../src/node/node.js';
+import { builtinLeapTable } from '../../../../src/time/leap-table.js';
+import { directoryFor } from '../../../support/directory-for.js';
 import { withInsertion } from '../../../support/authority/clock-evidence-story.js';
 import { leapSecondsList } from '../../../support/time/transfer-files.js';
 import { text } from '../../../support/verify/random.js';
 import { S, SmallCluster, type SmallNode } from '../../../support/node/small-cluster.js';
 import { tsaOf } from '../../../support/node/small-tsa.js';
+
+const fixedList = (hash: string): LeapListHolder => ({ list: { hash }, follow: () => undefined });
 
 function approve(cluster: SmallCluster): void {
   const [body, bodySalt] = [text(leapSecondsList(withInsertion)), new Uint8Array(16).fill(3)];
@@ -25,7 +32,7 @@ test('another list than the approved one: no measurement, no certificate; once i
   const other = cluster.nodes.find((node) => node !== cluster.leader) as SmallNode;
   const of = (type: string) => cluster.records(type).filter((record) => record.get('node') === other.id);
 
-  other.core?.useLeapTable(withInsertion.hash);
+  other.core?.useLeapList(fixedList(withInsertion.hash));
   const tsa = tsaOf(cluster, other);
   tsa.start();
   cluster.run(20n * S);
@@ -45,7 +52,7 @@ test('another list than the approved one: no measurement, no certificate; once i
   t.regex(told.at(-1) ?? '', /is the approved one now$/);
 
   // What is measured already is not issued either when the list goes wrong in between.
-  other.core?.useLeapTable('0 0 0 0 0');
+  other.core?.useLeapList(fixedList('0 0 0 0 0'));
   cluster.run(S);
   const before = of('certificate').length;
   cluster.run(20n * S);
@@ -62,10 +69,38 @@ test('a list that was approved while a node was down raises no alarm there when 
   cluster.kill(away);
   approve(cluster);
   cluster.boot(away);
-  away.core?.useLeapTable(withInsertion.hash);
+  away.core?.useLeapList(fixedList(withInsertion.hash));
   cluster.run(5n * S);
   t.deepEqual(
     cluster.notices.filter((notice) => notice.includes('LEAP_TABLE_NOT_APPROVED')),
     [],
   );
+});
+
+test('every node switches to an approved list without being impaired for a single step', async (t) => {
+  const cluster = new SmallCluster(7);
+  const cores = cluster.nodes.map(({ core }) => core as NodeCore);
+  const lists = cores.map((core) => {
+    const { clockReading: reading, logger } = core.options.environment;
+    const list = new LeapList({
+      initial: builtinLeapTable,
+      isLaboratory: false,
+      clockDirectory: directoryFor(t, 'leap-list-'),
+      clock: { reading, setLeap: () => undefined },
+      readApproved: (table) => readApprovedList(core, table),
+      logger,
+    });
+    core.useLeapList(list);
+    return list;
+  });
+  cluster.begin();
+  cluster.until(() => cores.every((core) => core.impairments().length === 0), 60n * S, 'healthy nodes');
+  const impairments: string[] = [];
+  for (const core of cores) core.onGrowth(() => impairments.push(...core.impairments()));
+  approve(cluster);
+  cluster.run(S);
+  await Promise.all(lists.map((list) => list.close()));
+  t.deepEqual(impairments, []);
+  for (const { list } of lists)
+    t.deepEqual([list.hash, list.entries], [withInsertion.hash, withInsertion.entries]);
 });

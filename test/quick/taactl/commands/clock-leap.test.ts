@@ -3,7 +3,11 @@
 import test from 'ava';
 import { CliError } from '../../../../src/operator/errors.js';
 import type { NodeLeap } from '../../../../src/operator/clocks.js';
-import { checkLeapAnnouncement, checkLeapListApproval } from '../../../../src/operator/orders/leap-checks.js';
+import {
+  checkLeapAnnouncement,
+  checkLeapEntry,
+  checkLeapListApproval,
+} from '../../../../src/operator/orders/leap-checks.js';
 
 const posix = (day: string): bigint => BigInt(Date.parse(`${day}T00:00:00Z`)) / 1000n;
 
@@ -22,6 +26,7 @@ const node: NodeLeap = {
   approvedHash: 'a9',
   approvedSource: 'IERS Bulletin C 72',
   approved: true,
+  followsLog: false,
   announcements: [],
 };
 
@@ -60,4 +65,22 @@ test('approving a list before it was installed anywhere stopped every node', (t)
   });
   t.regex(checkLeapListApproval('b0', nodes, true).join(), /NOT ISSUING/);
   t.deepEqual(checkLeapListApproval('b0', []), [], 'nobody answers: no reason against an order');
+});
+
+test('an approval stops no node that takes the list from the log', (t) => {
+  const current = { ...node, node: 'osaka', followsLog: true };
+  t.deepEqual(checkLeapListApproval('b0', [current]), []);
+  t.regex(checkLeapListApproval('b0', [current, node]).join(), /NOT ISSUING,tokyo, from/);
+});
+
+test('an entry for several months names a leap second that it withdraws', (t) => {
+  const announcements = [
+    { midnightPosixS: String(posix('2029-01-01')), change: 1, reference: 'C', leafIndex: '7' },
+  ];
+  const upTo = (last: string): string =>
+    checkLeapEntry({ midnight: posix('2028-01-01'), lastMidnight: posix(last), change: 0 }, [
+      { ...node, announcements },
+    ]).join();
+  t.is(upTo('2028-12-01'), '');
+  t.regex(upTo('2029-01-01'), /WITHDRAWN.*2029-01-01/);
 });

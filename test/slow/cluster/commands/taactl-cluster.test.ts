@@ -202,12 +202,23 @@ test.serial(
     };
     const [january, december] = [1_767_225_600n, 1_796_083_200n]; // of 2026
     const old = withLeap(builtinLeapTable, january, 38, december, 'a list that has ended');
-    t.is((await approve(old)).code, 2, 'no node has it');
-    const ended = await approve(old, '--stop-all');
+    const ended = await approve(old, '--dry-run');
     t.regex(ended.out, /2026-12-01: it HAS ENDED/, ended.err);
-    const approved = await approve(builtinLeapTable);
+    // Two leap seconds at once cannot be derived from the earlier list, so the nodes must read the file from the log.
+    const [in2090, in2091, in2096] = [3_786_912_000n, 3_818_448_000n, 4_000_000_000n];
+    const current = withLeap(withLeap(builtinLeapTable, in2090, 38, in2096, ''), in2091, 39, in2096, '');
+    const approved = await approve(current);
     t.is(approved.code, 0, approved.err);
-    const entry = ['--month', '2027-06', '--change', 'none', '--reference', 'IERS Bulletin C 73'];
+    const entry = [
+      '--month',
+      '2080-06',
+      '--until',
+      '2089-06',
+      '--change',
+      'none',
+      '--reference',
+      'IERS Bulletin C 73',
+    ];
     t.is((await asAdmin('clock', 'leap', 'enter', ...entry)).code, 0);
     const shown = await settled(
       () => asAdmin('clock', 'leap', '-o', 'json'),
@@ -218,7 +229,7 @@ test.serial(
       t.like(node.leap, {
         approved: true,
         approvedSource: 'IERS Bulletin C 72',
-        tableHash: builtinLeapTable.hash,
+        tableHash: current.hash,
       });
     }
     const { own, nict } = commonViewPair();

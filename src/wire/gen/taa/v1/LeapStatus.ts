@@ -59,6 +59,10 @@ export interface LeapStatus {
    * What operators entered, by month.
    */
   'announcements'?: (_taa_v1_LeapAnnouncement)[];
+  /**
+   * Whether the node takes an approved list from the log. Older programs need it installed as a file.
+   */
+  'followsLog'?: (boolean);
 }
 
 /**
@@ -117,4 +121,8 @@ export interface LeapStatus__Output {
    * What operators entered, by month.
    */
   'announcements': (_taa_v1_LeapAnnouncement__Output)[];
+  /**
+   * Whether the node takes an approved list from the log. Older programs need it installed as a file.
+   */
+  'followsLog': (boolean);
 }
