@@ -24,6 +24,14 @@ export interface LedgerSnapshot {
   readonly tail: readonly Uint8Array[];
   /** Snapshot of the replicated state machine, opaque to the ledger. */
   readonly state: Uint8Array;
+  /** Set by `loadImage` if later entries were applied too. It is stored on its own (`LedgerWrites.lastApplied`). */
+  readonly lastApplied?: AppliedPosition;
+}
+
+/** Identifies an applied, and therefore committed, Raft entry. */
+export interface AppliedPosition {
+  readonly index: number;
+  readonly term: number;
 }
 
 export interface LedgerWrites {
@@ -39,6 +47,8 @@ export interface LedgerWrites {
   /** The checkpoints were published long ago: none of them is redundant, however quickly they are written. */
   readonly oldCheckpoints?: true;
   readonly image?: LedgerSnapshot;
+  /** How far a start may replay the log without asking a leader. */
+  readonly lastApplied?: AppliedPosition;
   readonly origin?: LedgerOrigin;
   /** The newest snapshot that this node can prove to a node that was left behind (./kept-snapshot.ts). */
   readonly kept?: Uint8Array;

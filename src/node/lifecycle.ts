@@ -5,6 +5,8 @@
 
 import { decodeKeptSnapshot } from '../audit/kept-snapshot.js';
 import type { LedgerOrigin } from '../audit/storage.js';
+import type { Authority } from '../authority/api.js';
+import { restoreAuthority } from '../authority/authority.js';
 import { INSTALLING, SHUTTING_DOWN, SUSPECT } from './health/condition.js';
 import { TICK, type SuspectLog } from './environment.js';
 import type { LogRepairDeps } from './catch-up/log-repair.js';
@@ -16,6 +18,7 @@ import {
   type NodeContext,
   type ComponentCallbacks,
 } from './components.js';
+import { loadReplayedSnapshot } from './replay.js';
 import type { Sessions } from './sessions/sessions.js';
 import type { TrackedStorage } from './tracked-storage.js';
 import type { ProvenSnapshot } from './catch-up/snapshot-pull.js';
@@ -72,10 +75,13 @@ export class Lifecycle {
   /** Loads the ledger snapshot and starts consensus; `ready` runs when this node takes part. */
   start(ready: () => void): void {
     const { ledger } = this.#storage;
+    const { genesis, statements } = this.#node.options;
+    const restore = (state: Uint8Array): Authority =>
+      restoreAuthority(state, genesis, { verifier: this.#node.env.verifier, statements });
     this.#isStarting = true;
     ledger.loadOrigin((noOrigin, origin = null) => {
       ledger.loadKept((noKept, kept = null) => {
-        ledger.loadImage((noImage, image = null) => {
+        loadReplayedSnapshot(this.#storage, restore, (noImage, image = null) => {
           const error = noImage ?? noOrigin ?? noKept;
           const repair = this.#repair(origin);
           if (error !== null) this.fail(error);

@@ -1,8 +1,9 @@
 /**
  * Applies committed entries to the state machine and appends their records to the tree. Everything here is a function of the log, so a
- * crash costs only the replay from the last ledger snapshot that reached the disk.
+ * crash costs only the replay from the last ledger snapshot that reached the disk (./replay.ts). A snapshot rewrites the whole state, so
+ * it is written only when that replay would take long, and after a digest, an erasure, a new version or a stop.
  *
- * Only this file appends to the ledger and writes the ledger's database.
+ * While the node runs, only this file appends to the ledger and writes the ledger's database.
  */
 
 import type { Applied, Authority, AuthorityEvent } from '../authority/api.js';
@@ -15,14 +16,19 @@ import { readStateDigestRecord } from '../verify/log/audit-records.js';
 import { encodeKeptSnapshot, type RecordedState } from '../audit/kept-snapshot.js';
 import { type DurNs, type MonoNs, type Timers, NS_PER_S, clamp, durNs } from '../time/types.js';
 
-/** A ledger snapshot is due after this many entries, or after a second, whichever comes first. */
-const ENTRIES_PER_SNAPSHOT = 4096;
-const SNAPSHOT_INTERVAL = NS_PER_S;
+/** A ledger snapshot is due after this many entries or records. Records of audits cost the most: these take about two seconds to replay. */
+export const MAX_REPLAY = 6144;
+const MIN_SNAPSHOT_INTERVAL = NS_PER_S;
 /** Writing snapshots may take at most a twentieth of the time and, to limit disk wear, a megabyte a second. */
 const SNAPSHOT_COST_FACTOR = 20n;
 const SNAPSHOT_NS_PER_BYTE = 1_000n;
 /** One slow write must not delay the next snapshot, and with it the trimming of the log, for long. */
 const MAX_SNAPSHOT_INTERVAL = 60n * NS_PER_S;
+
+/** How often the position of the last applied entry is stored. */
+const POSITION_INTERVAL = NS_PER_S;
+
+const NO_WRITES: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
 
 /** The ledger is made durable this often: a log is trimmed no further than a majority of ledgers is synced. */
 export const LEDGER_SYNC_INTERVAL = durNs(10n * NS_PER_S);
@@ -56,7 +62,10 @@ export class Replica {
   #appliedTerm: number | null = null;
   #bodies: DetachedBody[] = [];
   #checkpoints: { size: number; note: Uint8Array }[] = [];
-  #snapshotIndex: number;
+  /** The entry, tree size and state machine version of the last ledger snapshot. */
+  #snapshot: { readonly index: number; readonly size: number; readonly version: number };
+  #positionIndex = 0;
+  #positionDue = 0n;
   /** When the next snapshot may be written; null while one is being written. */
   #snapshotDue: bigint | null;
   readonly #syncInterval: DurNs;
@@ -65,7 +74,8 @@ export class Replica {
   #keptIndex: number;
   #toKeep: { readonly index: number; readonly encoded: Uint8Array } | null = null;
   #keptSynced: number;
-  /** Starts at 0, so that the first tick syncs whatever a crash may have left unsynced. */
+  /** Initially true, so that the first tick syncs whatever a crash may have left unsynced. */
+  #hasUnsyncedWrites = true;
   #syncedIndex = 0;
   #syncDue = 0n;
 
@@ -86,8 +96,12 @@ export class Replica {
     this.#timers = timers;
     this.#appliedIndex = from.appliedIndex;
     this.#appliedTime = from.appliedTime;
-    this.#snapshotIndex = from.appliedIndex;
-    this.#snapshotDue = mono() + SNAPSHOT_INTERVAL;
+    this.#snapshot = {
+      index: from.appliedIndex,
+      size: ledger.size,
+      version: authority.stateMachineVersion(),
+    };
+    this.#snapshotDue = mono() + MIN_SNAPSHOT_INTERVAL;
     this.#keptIndex = from.keptIndex;
     this.#keptSynced = from.keptIndex;
     this.#syncInterval = syncInterval;
@@ -143,15 +157,13 @@ export class Replica {
   /** Deletes bodies. A snapshot is written first, so that the ledger holds the record that says why they are missing. */
   erase(erased: readonly Uint8Array[]): void {
     this.#write(true);
-    this.#store.write({ bundles: [], tiles: [], bodies: [], checkpoints: [], erased }, (error) => {
-      if (error !== null) this.#listener.fatal(error);
-    });
+    this.#submit({ ...NO_WRITES, erased });
   }
 
-  /** Called periodically: writes a snapshot even if no more entries arrive, and syncs. */
+  /** Called periodically: writes what is due even if no more entries arrive, and syncs. */
   tick(): void {
-    const hasChanges = this.#appliedIndex > this.#snapshotIndex || this.#toKeep !== null;
-    if (hasChanges && this.#mayWriteSnapshot()) this.#write(true);
+    if ((this.#isSnapshotDue() || this.#toKeep !== null) && this.#mayWriteSnapshot()) this.#write(true);
+    this.#writePosition();
     this.#sync();
   }
 
@@ -164,11 +176,11 @@ export class Replica {
 
   /** Writes are ordered, so after a sync everything up to the last snapshot is durable. */
   #sync(): void {
-    const covered = this.#snapshotIndex;
+    const covered = this.#snapshot.index;
     const kept = this.#keptIndex;
-    const hasChanges = covered > this.#syncedIndex || kept > this.#keptSynced;
-    if (this.#syncing || !hasChanges || this.#mono() < this.#syncDue) return;
+    if (this.#syncing || !this.#hasUnsyncedWrites || this.#mono() < this.#syncDue) return;
     this.#syncing = true;
+    this.#hasUnsyncedWrites = false;
     this.#store.sync((error) => {
       this.#syncing = false;
       this.#syncDue = this.#mono() + this.#syncInterval;
@@ -215,7 +227,10 @@ export class Replica {
   }
 
   #isSnapshotDue(): boolean {
-    return this.#appliedIndex - this.#snapshotIndex >= ENTRIES_PER_SNAPSHOT && this.#mayWriteSnapshot();
+    const { index, size, version } = this.#snapshot;
+    const replay = Math.max(this.#appliedIndex - index, this.#ledger.size - size);
+    // Readers of a directory need a first snapshot, and the store and older programs go by its version.
+    return replay >= (index === 0 ? 1 : MAX_REPLAY) || version !== this.#authority.stateMachineVersion();
   }
 
   #mayWriteSnapshot(): boolean {
@@ -226,7 +241,7 @@ export class Replica {
   #writeSoon(): void {
     this.#cancelWrite ??= this.#timers.after(durNs(0n), () => {
       this.#cancelWrite = null;
-      this.#write(this.#isSnapshotDue());
+      this.#write(this.#isSnapshotDue() && this.#mayWriteSnapshot());
     });
   }
 
@@ -239,26 +254,44 @@ export class Replica {
     this.#bodies = [];
     this.#checkpoints = [];
     const writes = { ...parts, bodies, checkpoints };
-    const done = (error: Error | null): void => {
-      if (error === null) this.#ledger.written(parts);
-      else this.#listener.fatal(error);
-    };
+    const done = (): void => this.#ledger.written(parts);
     if (withSnapshot) this.#writeSnapshot(writes, done);
-    else this.#store.write(writes, done);
+    else this.#submit(writes, done);
   }
 
-  #writeSnapshot(writes: LedgerWrites, done: (error: Error | null) => void): void {
+  #writePosition(): void {
+    const [index, term] = [this.#appliedIndex, this.#appliedTerm];
+    const isStored = index <= Math.max(this.#positionIndex, this.#snapshot.index);
+    if (term === null || isStored || this.#mono() < this.#positionDue) return;
+    this.#positionIndex = index;
+    this.#positionDue = this.#mono() + POSITION_INTERVAL;
+    this.#submit({ ...NO_WRITES, lastApplied: { index, term } });
+  }
+
+  #submit(writes: LedgerWrites, done?: () => void): void {
+    this.#hasUnsyncedWrites = true;
+    this.#store.write(writes, (error) => {
+      if (error === null) done?.();
+      else this.#listener.fatal(error);
+    });
+  }
+
+  #writeSnapshot(writes: LedgerWrites, done: () => void): void {
     const begun = this.#mono();
     this.#snapshotDue = null;
-    this.#snapshotIndex = this.#appliedIndex;
+    this.#snapshot = {
+      index: this.#appliedIndex,
+      size: this.#ledger.size,
+      version: this.#authority.stateMachineVersion(),
+    };
     const image = this.#ledger.image(this.#appliedIndex, this.#appliedTime, this.#authority.snapshot());
-    this.#store.write({ ...writes, ...this.#takeKept(), image }, (error) => {
+    this.#submit({ ...writes, ...this.#takeKept(), image }, () => {
       const now = this.#mono();
       const byCost = (now - begun) * SNAPSHOT_COST_FACTOR;
       const byBytes = BigInt(image.state.length) * SNAPSHOT_NS_PER_BYTE;
       const rest = byCost > byBytes ? byCost : byBytes;
-      this.#snapshotDue = now + clamp(rest, SNAPSHOT_INTERVAL, MAX_SNAPSHOT_INTERVAL);
-      done(error);
+      this.#snapshotDue = now + clamp(rest, MIN_SNAPSHOT_INTERVAL, MAX_SNAPSHOT_INTERVAL);
+      done();
     });
   }
 

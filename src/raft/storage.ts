@@ -60,7 +60,7 @@ export interface StoredLog {
 }
 
 export interface RaftLogStore {
-  /** Called once, before anything else. Fails if a record is damaged or missing (never silently shortens the log). */
+  /** Called before anything else. Fails if a record is damaged or missing (never silently shortens the log). */
   load(done: (error: Error | null, stored?: StoredLog) => void): void;
   /** `done` runs when it is on disk. At most one call is outstanding; the driver gathers the rest. */
   persist(batch: LogBatch, done: (error: Error | null) => void): void;

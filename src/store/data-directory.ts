@@ -293,7 +293,7 @@ async function openComponents(
       // The index is opened first, so that beside a running node the tree is newer and holds everything that the snapshot refers to.
       const index = await openOwned(indexLocation);
       const tree = await openOwned(treeLocation);
-      return openLedgerStore({ tree, index }, guard, () => raiseVersion(layout));
+      return openLedgerStore({ tree, index }, guard, () => raiseVersion(layout), { mergesTables: !readOnly });
     };
     const open = async (): Promise<OpenLedger> => {
       await requireOpenable(layout.ledger, identity.engine);

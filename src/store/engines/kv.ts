@@ -43,6 +43,14 @@ export interface IterateOptions extends KeyRange {
  */
 export const ALL_KEYS: Required<KeyRange> = { gte: Uint8Array.of(0), lt: Uint8Array.of(0xff) };
 
+/** A range below every key. When LevelDB compacts it, it only writes its memtable to a table. */
+export const NO_KEYS: Required<KeyRange> = { gte: Uint8Array.of(0), lt: Uint8Array.of(0) };
+
+export interface TableStatistics {
+  readonly count: number;
+  readonly bytes: number;
+}
+
 /** Return false to stop. Called synchronously; may throw, which ends the iteration with that error. */
 export type KeyValueVisitor = (key: Uint8Array, value: Uint8Array) => boolean;
 
@@ -68,6 +76,8 @@ export interface Engine {
   iterate(options: IterateOptions, visit: KeyValueVisitor): Promise<void>;
   clear(range: KeyRange): Promise<void>;
   compact(range: Required<KeyRange>): Promise<void>;
+  /** Absent or undefined if the engine does not tell. */
+  tables?(): Promise<TableStatistics | undefined>;
   /** Prevents the files written so far from being reused. Absent if the engine never reuses files. */
   retire?(): void;
   /** Absent if the engine cannot detect a loss. */
@@ -86,7 +96,7 @@ export interface OpenOptions {
 
 export interface KeyValueStore extends Pick<
   Engine,
-  'batch' | 'flush' | 'get' | 'iterate' | 'compact' | 'retire'
+  'batch' | 'flush' | 'get' | 'iterate' | 'compact' | 'retire' | 'tables'
 > {
   readonly engine: EngineName;
   /** What the engine knows to have lost; null: nothing. */
@@ -231,6 +241,10 @@ class GuardedStore implements KeyValueStore {
 
   compact(range: Required<KeyRange>): Promise<void> {
     return this.#write('a compaction', () => this.#engine.compact(range));
+  }
+
+  tables(): Promise<TableStatistics | undefined> {
+    return this.#read('counting tables', async () => this.#engine.tables?.());
   }
 
   retire(): void {

@@ -3,17 +3,20 @@
  * LevelDB has no read-only mode: opening for inspection works on a private copy, so that the evidence stays as it was found.
  */
 
-import { cp, link, readdir, rm } from 'node:fs/promises';
+import { cp, link, open, opendir, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
+import { syncDirectory } from '../../files/atomic-file.js';
 import { bufferOf, rangeOf, toBinding } from './binding.js';
 import { linkable } from '../ledger/database-copy.js';
-import { messageOf, StoreError } from '../errors.js';
-import type { Engine, IterateOptions, KeyValueVisitor } from './kv.js';
+import { codeOf, messageOf, StoreError } from '../errors.js';
+import { ALL_KEYS, type Engine, type IterateOptions, type KeyValueVisitor } from './kv.js';
 import { OPEN_TABLES, WRITE_BUFFER_BYTES } from './rocksdb.js';
 import { openScratch, type Scratch } from '../scratch.js';
 
 type Handle = ClassicLevel<Buffer, Buffer>;
+
+const LEVELS = [0, 1, 2, 3, 4, 5, 6];
 
 /** Entries fetched by one call of an iterator. */
 const ITERATOR_ENTRIES = 1000;
@@ -57,13 +60,18 @@ export function levelEngine(location: string, copy: PrivateCopy = 'elsewhere'): 
       if (!readOnly) await removeLeftCopies(location);
     },
     batch: (operations, sync) => db().batch(operations.map(toBinding), { sync }),
-    // A synced write syncs only the current write-ahead file, not one that was rotated a moment ago. Compacting any
-    // range first moves the memtable, and with it all write-ahead files, into synced tables.
     flush: async (marker) => {
-      await db().compactRange(bufferOf(marker.key), bufferOf(marker.key));
-      // The compaction does not report a failure, but the next write does.
+      await syncWriteAheadFiles(location);
+      // This write also reports a compaction that has failed in the background.
       await db().batch([toBinding(marker)], { sync: true });
     },
+    tables: async () => ({
+      count: LEVELS.reduce(
+        (sum, level) => sum + Number(db().getProperty(`leveldb.num-files-at-level${level}`)),
+        0,
+      ),
+      bytes: await db().approximateSize(bufferOf(ALL_KEYS.gte), bufferOf(ALL_KEYS.lt)),
+    }),
     get: (key) => db().get(bufferOf(key)),
     iterate: (options, visit) => iterate(db(), options, visit),
     clear: (range) => db().clear(rangeOf(range)),
@@ -73,6 +81,24 @@ export function levelEngine(location: string, copy: PrivateCopy = 'elsewhere'): 
       privateCopy?.remove();
     },
   };
+}
+
+/**
+ * A synced write syncs only the current write-ahead file: neither one that was rotated a moment ago, nor the directory. LevelDB's only other
+ * means is a compaction, which makes a table each time. It passes every write to the system at once, so the files can be synced from here.
+ */
+async function syncWriteAheadFiles(location: string): Promise<void> {
+  for await (const { name } of await opendir(location, { bufferSize: 1024 })) {
+    if (!name.endsWith('.log')) continue;
+    try {
+      const file = await open(join(location, name), 'r+');
+      await file.datasync().finally(() => file.close());
+    } catch (error) {
+      // LevelDB deletes the file only when its contents are in a synced table.
+      if (codeOf(error) !== 'ENOENT') throw error;
+    }
+  }
+  await syncDirectory(location);
 }
 
 async function iterate(db: Handle, options: IterateOptions, visit: KeyValueVisitor): Promise<void> {

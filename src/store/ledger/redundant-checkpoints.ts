@@ -17,15 +17,14 @@ interface Published {
 }
 
 export class RedundantCheckpoints {
-  /** From the smallest to the largest. */
-  #recent: readonly Published[] = [];
+  #recent: Published[] = [];
 
   /** @param at milliseconds on any monotonic clock */
   add(size: TreeSize, note: Uint8Array, at: number): void {
     const checkpoint = readCheckpoint(note)?.checkpoint;
     if (checkpoint === undefined) return;
     const group = `${Math.floor(at / SPAN_MS)} ${checkpoint.membership?.version ?? 0}`;
-    this.#recent = [...this.#recent, { size, group }].sort((a, b) => a.size - b.size);
+    this.#recent.push({ size, group });
   }
 
   /**
@@ -33,7 +32,7 @@ export class RedundantCheckpoints {
    * @param durable the number of leaves that survive a crash: what a node could prove before a crash, it must be able to prove after it
    */
   take(durable: TreeSize): readonly TreeSize[] {
-    const settled = this.#recent.filter(({ size }) => size <= durable);
+    const settled = this.#recent.filter(({ size }) => size <= durable).sort((a, b) => a.size - b.size);
     const newest = settled.at(-1);
     this.#recent = this.#recent.filter((one) => one === newest || one.size > durable);
     return settled.filter(({ group }, at) => settled[at + 1]?.group === group).map(({ size }) => size);

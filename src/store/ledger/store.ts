@@ -19,12 +19,15 @@ import {
   checkpointKey,
   decodeBody,
   decodeImage,
+  decodeLastApplied,
   decodeOrigin,
   decodeTile,
   encodeImage,
+  encodeLastApplied,
   IMAGE_KEY,
   indexOperations,
   KEPT_KEY,
+  LAST_APPLIED_KEY,
   LEDGER_PREFIXES,
   markerKey,
   decodeSealedValue,
@@ -38,6 +41,7 @@ import {
 } from './values.js';
 import { deliver } from '../promisify.js';
 import { RedundantCheckpoints } from './redundant-checkpoints.js';
+import { mergeSmallTables } from './table-merge.js';
 import { WriteNumbers } from './write-numbers.js';
 
 export interface OpenLedger extends LedgerStore {
@@ -64,6 +68,7 @@ export async function openLedgerStore(
   databases: LedgerDatabases,
   guard: LedgerGuard,
   raiseFormat: (() => Promise<void>) | null = null,
+  { mergesTables = false }: { readonly mergesTables?: boolean } = {},
 ): Promise<OpenLedger> {
   const writes = await WriteNumbers.of(databases.index);
   const image = await usableImage(databases, writes);
@@ -74,7 +79,9 @@ export async function openLedgerStore(
       `the ledger is at entry ${appliedIndex} of the log, but ${ledgerIndex} was durable`,
     );
   }
-  return new Ledger(databases, guard, image, writes, raiseFormat);
+  const ledger = new Ledger(databases, guard, image, writes, raiseFormat);
+  if (mergesTables) ledger.startTableMerge();
+  return ledger;
 }
 
 type EncodedImage = Pick<LedgerSnapshot, 'appliedIndex' | 'size'> & {
@@ -105,6 +112,9 @@ class Ledger implements OpenLedger {
   readonly #writes: WriteNumbers;
   /** The newest image; null before the first. */
   #image: EncodedImage | null;
+  #isImageSynced = false;
+  /** The position of the sync marker: beside the bundle that was written last, so that it makes no tables overlap. */
+  #markerPosition: number;
   /** Whether the tree may hold unsynced writes. Initially true, because an earlier process may have left some. */
   #treeUnsynced = true;
   readonly #compression: Compression;
@@ -125,11 +135,12 @@ class Ledger implements OpenLedger {
     this.#index = index;
     this.#guard = guard;
     this.#image = image === null ? null : encodedImage(image);
+    this.#markerPosition = Math.floor((image?.size ?? 0) / TILE_WIDTH);
   }
 
   readonly loadImage: LedgerStore['loadImage'] = (done) =>
     deliver(
-      this.#serialise(() => Promise.resolve(this.#decodedImage())),
+      this.#serialise(() => this.#imageWithLastApplied()),
       done,
     );
 
@@ -187,6 +198,29 @@ class Ledger implements OpenLedger {
     return (await mapLedgerErrors(this.#tree.get(bundleKey(index)))) ?? null;
   }
 
+  startTableMerge(): void {
+    // The merge ends with an error when the ledger is closed. A failed write is reported by the node's next one.
+    mergeSmallTables({
+      tree: this.#tree,
+      index: this.#index,
+      bundles: () => Math.floor((this.#image?.size ?? 0) / TILE_WIDTH),
+      exclusively: (work) => this.#serialise(work),
+    }).catch(() => undefined);
+  }
+
+  async #imageWithLastApplied(): Promise<LedgerSnapshot | null> {
+    const image = this.#decodedImage();
+    if (image === null) return null;
+    // If the position is damaged, the node learns from a leader what is committed, and overwrites it.
+    const lastApplied = await this.#get(
+      this.#index,
+      LAST_APPLIED_KEY,
+      'last applied entry',
+      decodeLastApplied,
+    ).catch(() => null);
+    return lastApplied !== null && lastApplied.index > image.appliedIndex ? { ...image, lastApplied } : image;
+  }
+
   #decodedImage(): LedgerSnapshot | null {
     return this.#image === null ? null : decodeImage(this.#image.encoded);
   }
@@ -199,6 +233,7 @@ class Ledger implements OpenLedger {
     const index = indexOperations(writes);
     if (tree.length > 0) {
       this.#treeUnsynced = true;
+      this.#markerPosition = writes.bundles.at(-1)?.index ?? this.#markerPosition;
       await this.#tree.batch(tree, false);
     }
     let image: EncodedImage | null = null;
@@ -207,7 +242,13 @@ class Ledger implements OpenLedger {
       index.push(await sealedImage(IMAGE_KEY, image));
     }
     if (index.length > 0) await this.#index.batch(await this.#withWriteNumber(index), false);
-    if (image !== null) this.#image = image;
+    if (image !== null) {
+      this.#image = image;
+      this.#isImageSynced = false;
+    }
+    // This write needs no number, because the next one makes up for its loss.
+    if (writes.lastApplied !== undefined)
+      await this.#index.batch([putSealed(LAST_APPLIED_KEY, encodeLastApplied(writes.lastApplied))], false);
     if (writes.erased !== undefined) await this.#erase(writes.erased.map((hash) => bodyKey(hash)));
     if (writes.oldCheckpoints === true) return;
     for (const { size, note } of writes.checkpoints) this.#checkpoints.add(size, note, performance.now());
@@ -243,16 +284,16 @@ class Ledger implements OpenLedger {
   async #sync(): Promise<void> {
     const image = this.#image;
     if (this.#treeUnsynced) {
-      const end = Math.floor((image?.size ?? 0) / TILE_WIDTH);
-      await this.#tree.flush(putSealed(markerKey(end), new Uint8Array()));
+      await this.#tree.flush(putSealed(markerKey(this.#markerPosition), new Uint8Array()));
       this.#treeUnsynced = false;
     }
-    if (image !== null) {
+    if (image !== null && !this.#isImageSynced) {
       const synced = await sealedImage(SYNCED_IMAGE_KEY, image);
       const spare = this.#checkpoints
         .take(image.size)
         .map((size): Operation => ({ type: 'del', key: checkpointKey(size) }));
       await this.#index.batch(await this.#withWriteNumber([synced, ...spare]), false);
+      this.#isImageSynced = true;
     }
     await this.#index.flush(this.#writes.syncMarker());
     if (image !== null && image.appliedIndex > this.#guard.state.ledgerIndex) {

@@ -7,6 +7,7 @@
  *            'C' tree size u64         → signed note
  *            'I', 'J'                  → image (CBOR): the newest, and the one that was synced last   'N' → incarnation
  *            'F'                       → origin (CBOR)    'P' → the snapshot kept for others, as src/node encodes it
+ *            'L'                       → the last applied entry (CBOR)    'M' → how far ./table-merge.ts has come
  *            'W' number u64            → the oldest number that is kept (./write-numbers.ts)
  *            'S'                       → written by `sync`: the number of the last write
  *
@@ -15,7 +16,13 @@
  * stands apart for the same reason. Every value is sealed (../sealed-value.ts); bundles may be compressed (./full-bundle.ts).
  */
 
-import type { FillPosition, LedgerSnapshot, LedgerOrigin, LedgerWrites } from '../../audit/storage.js';
+import type {
+  AppliedPosition,
+  FillPosition,
+  LedgerSnapshot,
+  LedgerOrigin,
+  LedgerWrites,
+} from '../../audit/storage.js';
 import { TILE_WIDTH } from '../../audit/tiles.js';
 import type { DetachedBody } from '../../audit/types.js';
 import { encode } from '../../base/cbor.js';
@@ -32,6 +39,8 @@ const SALT = 16;
 export const LEDGER_PREFIXES = { body: 0x44, checkpoint: 0x43 } as const;
 export const IMAGE_KEY = Uint8Array.of(0x49);
 export const SYNCED_IMAGE_KEY = Uint8Array.of(0x4a);
+export const LAST_APPLIED_KEY = Uint8Array.of(0x4c);
+export const MERGE_KEY = Uint8Array.of(0x4d);
 export const SYNC_KEY = Uint8Array.of(0x53);
 export const ORIGIN_KEY = Uint8Array.of(0x46);
 export const KEPT_KEY = Uint8Array.of(0x50);
@@ -195,6 +204,15 @@ function decodeRecord<T>(bytes: Uint8Array, name: string, read: (reader: CborRea
     throw new LedgerDamagedError(`the ledger's ${name} cannot be read: ${messageOf(error)}`, error);
   }
 }
+
+export const encodeLastApplied = ({ index, term }: AppliedPosition): Uint8Array =>
+  encode({ v: 1, index, term });
+
+export const decodeLastApplied = (bytes: Uint8Array): AppliedPosition =>
+  decodeRecord(bytes, 'last applied entry', (reader) => ({
+    index: reader.uint('index'),
+    term: reader.uint('term'),
+  }));
 
 export function encodeOrigin(origin: LedgerOrigin): Uint8Array {
   const { appliedIndex, appliedTerm, time, size, present, next } = origin;

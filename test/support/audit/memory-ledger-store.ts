@@ -144,6 +144,9 @@ export function applyWrites(contents: LedgerContents, writes: LedgerWrites): voi
   for (const hash of writes.erased ?? []) contents.bodies.delete(hexOf(hash));
   for (const { size, note } of writes.checkpoints) contents.checkpoints.set(size, note);
   if (writes.image !== undefined) contents.image = writes.image;
+  const { lastApplied } = writes;
+  if (contents.image !== null && lastApplied !== undefined && lastApplied.index > contents.image.appliedIndex)
+    contents.image = { ...contents.image, lastApplied };
   if (writes.origin !== undefined) contents.origin = writes.origin;
   if (writes.kept !== undefined) contents.kept = writes.kept;
 }

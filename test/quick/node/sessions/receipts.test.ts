@@ -16,6 +16,7 @@ import { parseCertificate } from '../../../../src/base/x509.js';
 import { assembleSignedData, signedAttributes } from '../../../../src/verify/certificate/cms.js';
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
 import { genesisFixture } from '../../../support/verify/genesis-fixture.js';
+import { encode } from '../../../../src/base/cbor.js';
 
 /** @param outcome of the audit that is asked for */
 function logOf(outcome: AuditOutcome | null): LogBackend {
@@ -60,14 +61,23 @@ test('a receipt names the certificate under which its audit was signed, whatever
     authorities: [],
     signature: signature ?? new Uint8Array(0),
   });
+  const record = encode({
+    v: 1,
+    type: 'certificate',
+    device: 'd-1',
+    sequence: 1,
+    node: 'n1',
+    measurement: 1,
+    der: certificate,
+  });
   const ledger = {
-    leaf: (_index: number, done: (error: null, leaf: Uint8Array) => void) => done(null, Uint8Array.of(7)),
+    leaf: (_index: number, done: (error: null, leaf: Uint8Array) => void) => done(null, record),
     inclusionProof: (_index: number, _size: number, done: (error: null, path: Uint8Array[]) => void) =>
       done(null, []),
   } as unknown as Ledger;
   const newest = () => ({ size: 9, note: Uint8Array.of(8) });
   const outcome: AuditOutcome = { kind: 'certified', leaf: 2 };
-  const audit = { node: 'n1', leaf: 1, outcome, certificate, policyVersion: 1 } as unknown as Audit;
+  const audit = { node: 'n1', leaf: 1, outcome, policyVersion: 1 } as unknown as Audit;
   const renewed = { id: 'n1', issuingCertificate: Uint8Array.of(2) };
   for (const members of [[renewed], []]) {
     const authority = {
