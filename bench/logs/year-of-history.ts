@@ -49,7 +49,7 @@ function passed(device: string, sequence: number, leaf: number, when: bigint): r
   const offset = BigInt(Math.round(2e7 * Math.sin(sequence / 26_000) + 5e6 * Math.sin(sequence)));
   const [low, high] = [durNs(offset - 8n * NS_PER_MS), durNs(offset + 8n * NS_PER_MS)];
   const row = {
-    ...{ device, sequence, leaf, node: 'n1', recorded: at, taiMinusUtc: 37, policyVersion: 1 },
+    ...{ device, sequence, leaf, node: 'n1', recorded: at, taiMinusUtc: 37, unitKey: '', policyVersion: 1 },
     ...({ found: { earliest: at, latest: at, low, high }, verdict: 'pass', reason: '', end: null } as const),
     ...{ limit: durNs(500n * NS_PER_MS), interval: durNs(MINUTE), lease: durNs(3n * MINUTE) },
     certificateLife: durNs(MINUTE),

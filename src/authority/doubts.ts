@@ -12,6 +12,8 @@ import { sha256 } from '../base/crypto.js';
 import { NS_PER_S, taiNs, type TaiNs, DAY } from '../time/types.js';
 import { recordOf } from '../verify/log/audit-records.js';
 import {
+  areComplete,
+  WRONG_TIME_VERSION,
   DOUBTS_VERSION,
   doubtsAfter,
   isSameDoubt,
@@ -20,6 +22,10 @@ import {
 } from '../verify/doubts/causes.js';
 import { doubtBody, isWithdrawn, readDoubt, type Doubt } from '../verify/doubts/doubt.js';
 import { DoubtTree, encodeDoubtLists, MAX_DOUBTS } from '../verify/doubts/lists.js';
+import { isOfSameClock, MAX_PROPOSED_EACH } from '../verify/doubts/caps.js';
+import { writtenTimesAfter } from '../verify/doubts/written-times.js';
+import { openIncident } from './entries/register.js';
+import type { DeviceState } from './state.js';
 import { notifyDoubtChange } from './concerns/doubt-notices.js';
 import { memberInForce } from './members/members.js';
 import { accept, type CommandOutcome } from './refusals.js';
@@ -46,25 +52,49 @@ export interface DoubtState extends KnownDoubts {
 export const initialDoubts: DoubtState = { ...NO_DOUBTS, lastRoot: null };
 
 /** Earlier versions did not keep the causes of doubts in the state, so those doubts are unknown until an order enters them. */
-export function beginDoubts({ state }: ApplyContext, raised: LeafIndex): void {
+export function beginDoubts(context: ApplyContext, raised: LeafIndex): void {
+  const { state } = context;
   if (state.version === DOUBTS_VERSION) state.doubts = { ...initialDoubts, unknownUntil: raised };
+  if (state.version !== WRONG_TIME_VERSION) return;
+  const awaitsReview = state.recoveries.at(-1)?.isConfirmed === false ? true : undefined;
+  state.doubts = { ...state.doubts, awaitsReview, lastRoot: null };
+  recordRoot(context);
+}
+
+/** Puts in doubt the times that a wrong clock wrote. Call it for each audit by token, in the entry that recorded it. */
+export function doubtWrittenTimes(context: ApplyContext, entry: DeviceState, measurement: LeafIndex): void {
+  if (context.state.version < WRONG_TIME_VERSION) return;
+  const record = recordOf(context.leaves.at(measurement - context.nextLeaf) as Uint8Array) ?? new Map();
+  const { unitClocks = [] } = entry.device;
+  const { clocks, records } = writtenTimesAfter(unitClocks, measurement, record, context.genesis);
+  if (clocks !== unitClocks) entry.device = { ...entry.device, unitClocks: clocks };
+  for (const fields of records)
+    updateDoubts(
+      context,
+      context.record('wrongTime', fields),
+      fields.ongoing && fields.doubt !== measurement,
+    );
 }
 
 /**
  * Updates the doubts from this entry's records, starting at leaf `first`. Call it after making records that can cause or change a doubt.
+ * @param isInterim the period will change again, so subscribers are not told of this change
  */
-export function updateDoubts(context: ApplyContext, first: LeafIndex): void {
+export function updateDoubts(context: ApplyContext, first: LeafIndex, isInterim = false): void {
   const { state } = context;
   if (state.version < DOUBTS_VERSION) return;
   const before = state.doubts;
   const after = context.leaves
     .slice(first - context.nextLeaf)
     .reduce<KnownDoubts>(
-      (known, leaf, i) => doubtsAfter(known, first + i, recordOf(leaf) ?? new Map()),
+      (known, leaf, i) => doubtsAfter(known, first + i, recordOf(leaf) ?? new Map(), state.version),
       before,
     );
   if (after === before) return;
-  state.doubts = { doubts: after.doubts, unknownUntil: after.unknownUntil, lastRoot: null };
+  const isOnlyProposed = after.proposed !== before.proposed && after.doubts === before.doubts;
+  state.doubts = { ...after, lastRoot: isOnlyProposed ? before.lastRoot : null };
+  askForDecision(context, first, before.proposed ?? []);
+  if (isOnlyProposed) return;
   // Doubts are replaced and never modified, so comparing by identity finds those that changed.
   const unchanged = new Set(before.doubts);
   for (const doubt of after.doubts.filter((one) => !unchanged.has(one)))
@@ -73,11 +103,31 @@ export function updateDoubts(context: ApplyContext, first: LeafIndex): void {
       first,
       doubt,
       before.doubts.find((one) => isSameDoubt(one, doubt)),
+      isInterim,
     );
   recordRoot(context);
 }
 
-function notifyDoubt(context: ApplyContext, leaf: LeafIndex, doubt: Doubt, was: Doubt | undefined): void {
+/** Opens an incident with the first proposed doubt about a clock. */
+function askForDecision(context: ApplyContext, leaf: LeafIndex, earlier: readonly Doubt[]): void {
+  const { doubts, devices } = context.state;
+  const newest = doubts.proposed?.at(-1);
+  if (newest === undefined || earlier.some((other) => isOfSameClock(other, newest))) return;
+  const subscribers = newest.devices.flatMap((id) => devices.get(id)?.device.subscriber ?? []);
+  openIncident(context, { cause: 'doubtProposed', leaf, subscribers });
+}
+
+/** The doubts in the lists and the proposed ones that have this number. */
+export const doubtsNumbered = ({ state: { doubts } }: ApplyContext, id: number): readonly Doubt[] =>
+  [...doubts.doubts, ...(doubts.proposed ?? [])].filter((doubt) => doubt.id === id);
+
+function notifyDoubt(
+  context: ApplyContext,
+  leaf: LeafIndex,
+  doubt: Doubt,
+  was: Doubt | undefined,
+  isInterim: boolean,
+): void {
   const { id, cause, since, until } = doubt;
   const gained = doubt.devices.filter((device) => was?.devices.includes(device) !== true);
   const isRaised = was === undefined || gained.length > 0;
@@ -94,6 +144,7 @@ function notifyDoubt(context: ApplyContext, leaf: LeafIndex, doubt: Doubt, was: 
     since,
     until,
     was: isRaised ? undefined : was,
+    isInterim: isInterim && !isRaised,
   });
 }
 
@@ -118,12 +169,18 @@ export function recordDailyDoubtRoot(context: ApplyContext, before: bigint): voi
 
 function recordRoot(context: ApplyContext): LeafIndex {
   const { state } = context;
-  const { lastRoot, unknownUntil } = state.doubts;
+  const { lastRoot, awaitsReview } = state.doubts;
   const ids = deviceIds(context);
   const devices = digestOfDevices(ids);
   const { root, size, lists } =
     lastRoot !== null && equalBytes(lastRoot.devices, devices) ? lastRoot : buildTree(context, ids, devices);
-  const leaf = context.record('doubtRoot', { root, size, complete: unknownUntil === null, lists });
+  const leaf = context.record('doubtRoot', {
+    root,
+    size,
+    complete: areComplete(state.doubts),
+    awaitsReview,
+    lists,
+  });
   state.doubts = { ...state.doubts, lastRoot: { root, size, lists, devices, leaf, time: context.time } };
   return leaf;
 }
@@ -131,7 +188,8 @@ function recordRoot(context: ApplyContext): LeafIndex {
 function buildTree(context: ApplyContext, ids: readonly string[], devices: Uint8Array): RecordedTree {
   // Subscribers know neither the entry nor the ids of all devices, and the record reveals only hashes of them.
   const seed = sha256(concat([context.digest, devices])).slice(0, 16);
-  const lists = { seed, devices: ids, doubts: context.state.doubts.doubts };
+  const guarded = context.state.version >= WRONG_TIME_VERSION ? true : undefined;
+  const lists = { seed, devices: ids, doubts: context.state.doubts.doubts, guarded };
   const body = context.detached(encodeDoubtLists(lists));
   context.bodies.push(body);
   const { root, size } = new DoubtTree(lists);
@@ -145,12 +203,20 @@ export const digestOfDevices = (ids: readonly string[]): Uint8Array => sha256(by
 // ---- in a snapshot of the state ------------------------------------------------------------------------------------
 
 /** Undefined while the doubt state is empty, as it always is before version 7. */
-export const doubtStateBody = ({ doubts, unknownUntil, lastRoot }: DoubtState): CborObject | undefined =>
+export const doubtStateBody = ({
+  doubts,
+  unknownUntil,
+  proposed,
+  awaitsReview,
+  lastRoot,
+}: DoubtState): CborObject | undefined =>
   doubts.length === 0 && unknownUntil === null && lastRoot === null
     ? undefined
     : {
         doubts: doubts.map(doubtBody),
         unknownUntil: unknownUntil ?? undefined,
+        proposed: proposed?.map(doubtBody),
+        awaitsReview,
         lastRoot: lastRoot === null ? undefined : { ...lastRoot },
       };
 
@@ -158,6 +224,10 @@ export const doubtStateBody = ({ doubts, unknownUntil, lastRoot }: DoubtState): 
 export const readDoubtState = (reader: CborReader): DoubtState => ({
   doubts: reader.maps('doubts', readDoubt, MAX_DOUBTS),
   unknownUntil: reader.optionalUint('unknownUntil') ?? null,
+  ...(reader.has('proposed') && {
+    proposed: reader.maps('proposed', readDoubt, MAX_PROPOSED_EACH * MAX_DOUBTS),
+  }),
+  ...(reader.optionalBool('awaitsReview') === true && { awaitsReview: true }),
   lastRoot:
     reader.optionalMap('lastRoot', (last) => ({
       root: last.bytes('root', { length: 32 }),

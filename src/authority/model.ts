@@ -9,6 +9,7 @@ import type { PersonRole } from '../verify/members/person-orders.js';
 import type { ClockState, DurNs, LeapState, PeerVerdict, ReferenceAnomaly, TaiNs } from '../time/types.js';
 import type { ConfirmedBy } from '../verify/certificate/confirmation.js';
 import type { LeafIndex } from '../audit/types.js';
+import type { UnitClock } from '../verify/doubts/written-times.js';
 import type { TokenFacts } from '../verify/token/audit.js';
 import type { RecordedDeviceHistory } from '../verify/log/audit-records.js';
 
@@ -278,6 +279,8 @@ export interface Device {
   readonly stop: Stop | null;
   /** Set while the device has not been released since the last recovery (from version 7 on). */
   readonly held?: true | undefined;
+  /** Only for a device that is audited by token (from version 8 on). */
+  readonly unitClocks?: readonly UnitClock[];
   readonly lastSequence: number;
   /** From version 8 on: what the device has reported last (./audits/device-reports.ts). */
   readonly tokenFault?: LastReport | undefined;

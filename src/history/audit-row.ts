@@ -4,6 +4,8 @@
  */
 
 import { durNs, taiNs, type DurNs, type TaiInterval, type TaiNs } from '../time/types.js';
+import { hexOf } from '../base/bytes.js';
+import { sha256 } from '../base/crypto.js';
 import { CborError, type CborMap } from '../base/cbor.js';
 import { asOneOf } from '../base/cbor-reader.js';
 import { verdicts, type StatementVerdict } from '../verify/certificate/statement-facts.js';
@@ -49,6 +51,8 @@ export interface AuditRow {
   /** How long its certificate counts as evidence. */
   readonly certificateLife: DurNs;
   readonly policyVersion: number;
+  /** For an audit by token, the SHA-256 of the key that signed its tokens, in hexadecimal; otherwise empty. */
+  readonly unitKey: string;
   /** Null while a pass awaits its certificate, and always for any other verdict. */
   readonly end: AuditEnd | null;
 }
@@ -101,7 +105,7 @@ const nameOf = ({ device, sequence }: { readonly device: string; readonly sequen
 /** The record fields that `factIn` reads. */
 export const auditKeys = [
   ...['type', 'time', 'node', 'device', 'sequence', 'reason', 'samples', 'taaLow', 'taaHigh'],
-  ...['taiMinusUtc', 'judgement', 'policy', 'policyVersion'],
+  ...['taiMinusUtc', 'judgement', 'policy', 'policyVersion', 'tokenAudit'],
 ] as const;
 
 /** The record types that `factIn` handles. */
@@ -133,6 +137,7 @@ function endIn(leaf: number, type: 'certificate' | 'voided', record: CborMap): A
 
 function rowIn(leaf: number, reader: StrictRecord<'measurement'>): AuditRow {
   const { judgement, policy } = reader;
+  const unitKey = reader.tokenAudit?.unitKey;
   return {
     device: reader.device,
     sequence: reader.sequence,
@@ -148,6 +153,7 @@ function rowIn(leaf: number, reader: StrictRecord<'measurement'>): AuditRow {
     lease: durNs(policy.lease),
     certificateLife: durNs(policy.certificateLife),
     policyVersion: reader.policyVersion,
+    unitKey: unitKey === undefined ? '' : hexOf(sha256(unitKey)),
     end: null,
   };
 }
@@ -178,8 +184,12 @@ function readSample([t1, t2, t3, t4]: readonly bigint[]): AuditSample {
 export function doubtsOfAudit(
   doubts: readonly Doubt[],
   device: string,
-  { node, found, end }: Pick<AuditRow, 'node' | 'found' | 'end'>,
+  { node, found, end, lease, unitKey }: Pick<AuditRow, 'node' | 'found' | 'end' | 'lease' | 'unitKey'>,
 ): readonly Doubt[] {
-  if (end?.kind !== 'certified' || found === null) return [];
-  return doubtsAbout(doubts, { device, certificates: [{ node, measured: found }] });
+  if (end?.kind !== 'certified' || found === null || doubts.length === 0) return [];
+  // A node with an older program states no key, but an audit by token never has a lease.
+  const byToken = unitKey !== '' || lease === 0n;
+  const unit =
+    unitKey === '' ? undefined : Uint8Array.from(unitKey.match(/../g) ?? [], (byte) => parseInt(byte, 16));
+  return doubtsAbout(doubts, { device, certificates: [{ node, measured: found, byToken, unitKey: unit }] });
 }

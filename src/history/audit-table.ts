@@ -20,6 +20,7 @@ export interface AuditTerms extends Pick<
   | 'lease'
   | 'certificateLife'
   | 'policyVersion'
+  | 'unitKey'
 > {
   /** Whether the measurement had at least one exchange. */
   readonly hasFound: boolean;
@@ -101,6 +102,7 @@ export class AuditTables {
     const hasFound = row.found !== null;
     const terms = {
       ...{ node, taiMinusUtc, verdict, reason, limit, interval, lease, certificateLife, policyVersion },
+      unitKey: row.unitKey,
       hasFound,
     };
     return this.#terms.of(Object.values(terms).join(' '), terms);
@@ -193,6 +195,7 @@ function rowsIn(table: IntegerTable, device: string, { terms }: SharedAuditValue
       lease: common.lease,
       certificateLife: common.certificateLife,
       policyVersion: common.policyVersion,
+      unitKey: common.unitKey,
       end: null,
     });
   }

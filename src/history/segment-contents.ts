@@ -19,7 +19,7 @@ export interface SegmentContents extends SharedAuditValues {
   readonly devices: readonly string[];
 }
 
-const VERSION = 5;
+const VERSION = 6;
 /** Occurs in no device id. The ids are joined into one string, because a query decodes those of hundreds of segments. */
 const SEPARATOR = '\n';
 
@@ -60,5 +60,6 @@ const readTerms = (reader: CborReader): AuditTerms => ({
   lease: durNs(reader.int64('lease')),
   certificateLife: durNs(reader.int64('certificateLife')),
   policyVersion: reader.uint('policyVersion'),
+  unitKey: reader.text('unitKey'),
   hasFound: reader.bool('hasFound'),
 });

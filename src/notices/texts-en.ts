@@ -183,7 +183,8 @@ Reason: {reason}
 Reported: {at}
 
 The key can never be used again. If it is one of yours, please make a new one and have its certificate registered.
-Certificates that rest on this key are in doubt from the time at which somebody else may have had it.`,
+Certificates that rest on this key are in doubt from the time at which somebody else may have had it.
+If it is the key of a time-stamping unit, all its time-stamps are in doubt, whatever their dates.`,
   ),
   rootDistrusted: template(
     'A root CA of the time authority is no longer trusted',
@@ -214,8 +215,8 @@ Reason: {reason}
 The device can be audited with this key again.`,
   ),
   doubtRaised: template(
-    'Certificates are in doubt',
-    `We can no longer vouch for the certificates and time-stamps described below (doubt {doubt}).
+    'Certificates or time-stamps are in doubt',
+    `We can no longer vouch for the certificates or time-stamps described below (doubt {doubt}).
 Cause: {cause}
 Device: {device}
 Node of the time authority: {node}
@@ -238,7 +239,7 @@ Please fetch your evidence again with taactl cert get. Monthly reports will be c
   ),
   doubtWithdrawn: template(
     'A doubt was withdrawn',
-    `Doubt {doubt} was withdrawn. It no longer applies to the certificates described below.
+    `Doubt {doubt} was withdrawn. It no longer applies to the evidence described below.
 Cause: {cause}
 Device: {device}
 Node of the time authority: {node}

@@ -35,14 +35,21 @@ export async function fetchDoubtsFile(connection: Connection, device: string): P
 export interface ListedDoubts {
   /** Includes corrected and withdrawn doubts. A subscriber gets only those that concern its devices. */
   readonly doubts: readonly Doubt[];
-  /** False: earlier doubts are unknown until `taactl doubt enter` has entered them. */
+  /** False: earlier doubts are unknown until `taactl doubt enter` has entered them, or a recovery awaits its review. */
   readonly complete: boolean;
 }
 
+export interface DoubtsOfNode extends ListedDoubts {
+  readonly proposed: readonly Doubt[];
+  readonly awaitsReview: boolean;
+}
+
 /** The doubts in the state of a node, without proof. Null while the state machine version is below 7. @throws RpcError */
-export async function listDoubts(connection: Connection): Promise<ListedDoubts | null> {
+export async function listDoubts(connection: Connection): Promise<DoubtsOfNode | null> {
   const listed = (await nullIfUnimplemented(connection.call('ListDoubts', {})))?.value;
-  return listed?.kept === true ? { doubts: listed.doubts.map(doubtOf), complete: listed.complete } : null;
+  if (listed?.kept !== true) return null;
+  const { doubts, proposed, complete, awaitsReview } = listed;
+  return { doubts: doubts.map(doubtOf), proposed: proposed.map(doubtOf), complete, awaitsReview };
 }
 
 /** A node whose program lacks the call cannot be part of a cluster at version 7. */

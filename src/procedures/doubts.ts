@@ -1,6 +1,7 @@
 /** Lists the doubts of a running cluster, and builds the orders that correct, withdraw or enter them. */
 
 import { isSameDoubt } from '../verify/doubts/causes.js';
+import { AWAITS_REVIEW } from '../wire/doubts.js';
 import { type Doubt, doubtBody } from '../verify/doubts/doubt.js';
 import type { ClusterAccess, Connection } from '../operator/connection.js';
 import { type CliError, usageError, notFoundError } from '../operator/errors.js';
@@ -36,43 +37,62 @@ export interface DoubtListing {
   readonly doubts: readonly Doubt[];
   /** Doubts that the log shows but that no doubts file holds yet. */
   readonly missing: readonly Doubt[];
+  /** Doubts beyond a cap, which wait for a decision. They are among `doubts`. */
+  readonly proposed: readonly Doubt[];
   /** Why verifiers do not get all doubts; null if they do. */
   readonly note: string | null;
 }
 
-/** Staff read the log, which also shows the doubts of earlier versions. Subscribers can query only the doubts in the state. */
+/**
+ * Staff read the log, which also shows the doubts of earlier versions. Subscribers can query only the doubts in the state.
+ * @param wanted if the state has the doubt with this number, the log is not read
+ */
 export async function fetchDoubtListing(
   { connection }: ClusterAccess,
   onScan: () => void,
+  wanted?: number,
 ): Promise<DoubtListing> {
-  if (connection.isOfSubscriber) {
-    const listed = await listDoubts(connection);
+  if (!connection.isOfSubscriber) await connection.askNewest();
+  const {
+    doubts = [],
+    proposed = [],
+    complete = false,
+    awaitsReview = false,
+  } = (await listDoubts(connection)) ?? {};
+  const inState = [...doubts, ...proposed];
+  if (connection.isOfSubscriber || inState.some(({ id }) => id === wanted)) {
     const note = 'There may be earlier doubts that the TAA has not entered yet. Ask its operator.';
-    return { doubts: listed?.doubts ?? [], missing: [], note: listed?.complete === true ? null : note };
+    return { doubts: inState, missing: [], proposed, note: complete ? null : note };
   }
   const { found } = await fetchDoubtsInLog(connection, onScan);
   const [known, missing] = [found.recorded, found.missing()];
-  const isComplete = known?.unknownUntil === null && missing.length === 0;
-  return {
-    doubts: found.doubts(),
-    missing,
-    note: isComplete ? null : known === null ? DOUBTS_NOT_KEPT : UNKNOWN_DOUBTS,
-  };
+  const listing = { doubts: [...found.doubts(), ...proposed], missing, proposed };
+  if (known === null) return { ...listing, note: DOUBTS_NOT_KEPT };
+  if (known.unknownUntil !== null || missing.length > 0) return { ...listing, note: UNKNOWN_DOUBTS };
+  return { ...listing, note: awaitsReview ? AWAITS_REVIEW : null };
 }
 
-export const doubtStateOf = (doubt: Doubt, { missing }: DoubtListing): string =>
-  missing.some((other) => isSameDoubt(other, doubt)) ? 'not entered' : (doubt.amendment?.kind ?? 'in force');
+export function doubtStateOf(doubt: Doubt, { missing, proposed }: DoubtListing): string {
+  if (proposed.includes(doubt)) return 'proposed';
+  return missing.some((other) => isSameDoubt(other, doubt))
+    ? 'not entered'
+    : (doubt.amendment?.kind ?? 'in force');
+}
 
 export const unknownDoubt = (id: number): CliError =>
   notFoundError(`there is no doubt ${id}; taactl doubt list shows the numbers`);
 
 /** Looks up the doubt that an order will change, so that an order with a wrong number never waits for approval. */
-async function doubtInState({ connection }: ClusterAccess, id: number): Promise<Doubt> {
+async function doubtInState(
+  { connection }: ClusterAccess,
+  id: number,
+): Promise<Doubt & { readonly isProposed: boolean }> {
   await connection.askNewest();
   await requireVersion(connection, { command: 'withdrawDoubt', doubt: id, reason: '' });
   const listed = await listDoubts(connection);
-  const doubt = listed?.doubts.find((one) => one.id === id);
-  if (doubt !== undefined) return doubt;
+  const proposed = listed?.proposed.find((one) => one.id === id);
+  const doubt = proposed ?? listed?.doubts.find((one) => one.id === id);
+  if (doubt !== undefined) return { ...doubt, isProposed: proposed !== undefined };
   if (listed?.complete === true) throw unknownDoubt(id);
   throw notFoundError(
     `the cluster does not keep doubt ${id}; if taactl doubt list shows it as not entered, run taactl doubt enter first`,
@@ -94,8 +114,25 @@ export async function prepareCorrection(
   const { since = doubt.since, until = doubt.until } = change;
   if (since !== null && since > until)
     throw usageError(`the period would end before it begins: ${periodText({ since, until }, leap)}`);
-  if (since === doubt.since && until === doubt.until && doubt.amendment?.kind !== 'withdrawn')
+  if (
+    since === doubt.since &&
+    until === doubt.until &&
+    !doubt.isProposed &&
+    doubt.amendment?.kind !== 'withdrawn'
+  )
     throw usageError(`doubt ${id} has this period already; give another --since or --until`);
+  return { command: 'correctDoubt', doubt: id, since, until, reason };
+}
+
+/** Confirming is a correction that keeps the period. @throws CliError if there is no such doubt, or it needs no confirmation */
+export async function prepareConfirmation(
+  connected: ClusterAccess,
+  id: number,
+  reason: string,
+): Promise<Order> {
+  const { since, until, amendment, isProposed } = await doubtInState(connected, id);
+  if (!isProposed && amendment !== null)
+    throw usageError(`people have already decided on doubt ${id}; change it with taactl doubt correct`);
   return { command: 'correctDoubt', doubt: id, since, until, reason };
 }
 

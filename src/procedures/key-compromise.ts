@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CertificatesOfDevice } from '../auditor/evidence/certificates-in-doubt.js';
+import type { CertificatesInDoubt } from '../auditor/evidence/certificates-in-doubt.js';
 import type { Order } from '../authority/orders/index.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
 import type { CommittedOrder, Details } from '../operator/submit-order.js';
@@ -47,12 +47,12 @@ export interface ReportPlan {
 
 /**
  * Finds the key and its holders, and plans the orders that end its use. Nothing is signed yet.
- * @param given a file, or the beginning of the key's SHA-256
+ * @param given the key, a file, or the beginning of the key's SHA-256
  * @throws CliError, RpcError
  */
 export async function planReport(
   connected: ClusterAccess,
-  given: string,
+  given: string | GivenKey,
   since: TaiNs | null,
   reason: string,
 ): Promise<ReportPlan> {
@@ -60,7 +60,7 @@ export async function planReport(
   // Cluster time stands still between two entries, and this computer's clock may be behind.
   if (since !== null && since > now && since > taiFromDate(Date.now()))
     throw usageError('--since is in the future');
-  const key = await resolveKey(connected, given);
+  const key = typeof given === 'string' ? await resolveKey(connected, given) : given;
   const holders = await holdersOf(connected, key.spki);
   const keepsDoubts = version >= DOUBTS_VERSION;
   const uses = keepsDoubts ? await usesOf(connected, key.spki, holders) : undefined;
@@ -299,7 +299,7 @@ export async function prepareRevocationRequest(
 
 export interface KeyFindings {
   readonly doubts: readonly Doubt[];
-  readonly certificates: readonly CertificatesOfDevice[] | null;
+  readonly certificates: CertificatesInDoubt | null;
   /** What keeps verifiers from learning of these doubts, with the remedy; null if nothing does. */
   readonly unpublished: string | null;
 }

@@ -257,6 +257,14 @@ export const incidentCauses = {
   emergencyStop: { en: 'The service was stopped without notice', ja: '予告なしの緊急停止' },
   clockOutOfTolerance: { en: 'A clock left its stated accuracy', ja: '時計の精度逸脱' },
   recovery: { en: 'Records were lost, and the cluster was recovered', ja: '記録の消失とクラスタの復旧' },
+  reportsNotKept: {
+    en: 'There is no room to keep the files of reports',
+    ja: '報告書ファイルの保管上限への到達',
+  },
+  doubtProposed: {
+    en: 'A doubt exceeds a cap, and people must decide on it',
+    ja: '上限を超えた疑義の判断待ち',
+  },
 } as const;
 
 export type IncidentCause = keyof typeof incidentCauses;

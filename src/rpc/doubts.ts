@@ -1,6 +1,7 @@
 /** What LogService and SubscriberService answer about doubts. */
 
-import type { KnownDoubts } from '../verify/doubts/causes.js';
+import { areComplete, type KnownDoubts } from '../verify/doubts/causes.js';
+import type { Doubt } from '../verify/doubts/doubt.js';
 import { doubtToProto } from '../wire/doubts.js';
 import type { ListDoubtsResponse } from '../wire/gen/taa/v1/ListDoubtsResponse.js';
 
@@ -18,9 +19,16 @@ export function listDoubts(
   isOwn: (device: string) => boolean = () => true,
 ): ListDoubtsResponse {
   const known = source.known();
-  const doubts = (known?.doubts ?? []).flatMap((doubt) => {
-    const devices = doubt.devices.filter(isOwn);
-    return doubt.devices.length > 0 && devices.length === 0 ? [] : [doubtToProto({ ...doubt, devices })];
-  });
-  return { doubts, kept: known !== null, complete: known?.unknownUntil === null };
+  const visible = (doubts: readonly Doubt[] = []) =>
+    doubts.flatMap((doubt) => {
+      const devices = doubt.devices.filter(isOwn);
+      return doubt.devices.length > 0 && devices.length === 0 ? [] : [doubtToProto({ ...doubt, devices })];
+    });
+  return {
+    doubts: visible(known?.doubts),
+    proposed: visible(known?.proposed),
+    awaitsReview: known?.awaitsReview === true,
+    kept: known !== null,
+    complete: known !== null && areComplete(known),
+  };
 }

@@ -1,7 +1,13 @@
 /** Converts doubts to and from the messages of proto/taa/v1/doubt.proto. */
 
 import { taiNs } from '../time/types.js';
-import { doubtCauses, type Doubt, type DoubtPeriod } from '../verify/doubts/doubt.js';
+import {
+  fromStored,
+  storedCauseOf,
+  storedCauses,
+  type Doubt,
+  type DoubtPeriod,
+} from '../verify/doubts/doubt.js';
 import type { Doubt as DoubtMessage, Doubt__Output } from './gen/taa/v1/Doubt.js';
 import type { DoubtPeriod as PeriodMessage, DoubtPeriod__Output } from './gen/taa/v1/DoubtPeriod.js';
 import { MalformedMessage } from './malformed.js';
@@ -13,7 +19,7 @@ const periodToProto = ({ since, until }: DoubtPeriod): PeriodMessage => ({
 
 export const doubtToProto = ({ amendment, ...doubt }: Doubt): DoubtMessage => ({
   id: doubt.id,
-  cause: doubt.cause,
+  cause: storedCauseOf(doubt),
   devices: [...doubt.devices],
   node: doubt.node ?? '',
   keySha256: doubt.key ?? new Uint8Array(0),
@@ -35,9 +41,9 @@ function periodOf(period: DoubtPeriod__Output | null): DoubtPeriod {
 
 /** @throws MalformedMessage, also for a cause that only a newer program knows: leaving it out would hide a doubt */
 export function doubtOf({ amendment, ...message }: Doubt__Output): Doubt {
-  const cause = doubtCauses.find((known) => known === message.cause);
+  const cause = storedCauses.find((known) => known === message.cause);
   if (cause === undefined) throw new MalformedMessage('cause', 'it is not known; use a newer program');
-  return {
+  return fromStored({
     id: Number(message.id),
     cause,
     devices: message.devices,
@@ -51,5 +57,12 @@ export function doubtOf({ amendment, ...message }: Doubt__Output): Doubt {
       leaf: Number(amendment.leafIndex),
       original: periodOf(amendment.original),
     },
-  };
+  });
 }
+
+/** Nodes and `taactl` give the same advice. */
+export const AWAITS_REVIEW =
+  'The recovery may have lost doubts, so verifiers answer "provisional" at best. Run taactl recovery review, and confirm it with taactl recovery release.';
+
+export const proposedDoubtsText = (count: number): string =>
+  `Proposed doubts: ${count}. They exceed a cap, and verifiers ignore them until you decide. Run taactl doubt list, then taactl doubt confirm or withdraw.`;

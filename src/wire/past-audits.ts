@@ -32,6 +32,7 @@ export interface PastAuditMessage {
   readonly lease: DurNs;
   readonly certificateLife: DurNs;
   readonly policyVersion: number;
+  readonly unitKey: string;
   readonly recorded: TaiNs;
   readonly taiMinusUtc: number;
   readonly end: EndMessage | null;
@@ -118,7 +119,7 @@ function writeAudit(writer: MessageWriter, audit: PastAuditMessage, policyFields
     writer.integer(1, end.leaf).long(2, end.recorded);
     writer.text(3, end.kind === 'voided' ? end.reason : '').end(part);
   }
-  writer.end(whole);
+  writer.text(15, audit.unitKey).end(whole);
 }
 
 /** The ZigZag encoding of an sint32. */
@@ -152,6 +153,7 @@ function auditOf(audit: PastAudit__Output): PastAuditMessage {
     policyVersion: countOf('policy_version', audit.policyVersion),
     recorded: instantOf('recorded_tai_ns', audit.recordedTaiNs),
     taiMinusUtc: audit.taiMinusUtcS,
+    unitKey: audit.unitKey,
     end: end && endOf(end),
   };
 }

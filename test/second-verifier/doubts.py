@@ -68,17 +68,22 @@ def read_doubts(genesis: Genesis, data: bytes) -> Doubts:
                   common["doubts"] + own["doubts"])
 
 
-def applies(doubt: dict, certificates: list[tuple[str, int, int, bool]], moment: int) -> bool:
-    """`certificates`: of each on which the answer rests the node, `earliest`, `latest`, and whether it is by token."""
+def applies(doubt: dict, certificates: list[tuple[str, int, int, bytes | bool | None]], moment: int | tuple[int, int],
+            token_key: bytes | None = None) -> bool:
+    """`certificates`: of each on which the answer rests the node, `earliest`, `latest`, and for an audit by token the
+    hash of its unit's key (True if that is not known). `token_key`: the hash of the key that signed the token."""
     def overlaps(earliest: int, latest: int) -> bool:
         return doubt.get("since", latest) <= latest and earliest <= doubt["until"]
 
     if doubt.get("amendment", {}).get("kind") == "withdrawn":
         return False
+    has_moment = overlaps(*moment) if isinstance(moment, tuple) else overlaps(moment, moment)
+    if doubt["cause"] == "unitKey" and "key" not in doubt:  # the times that a wrong clock wrote
+        return has_moment
     if doubt["cause"] == "unitKey":
-        return overlaps(moment, moment) or any(
-            by_token and overlaps(earliest, latest) for _, earliest, latest, by_token in certificates)
-    return (doubt["cause"] == "recovery" and overlaps(moment, moment)) or any(
+        return (has_moment if token_key is None else token_key == doubt["key"]) or any(
+            unit in (True, doubt["key"]) and overlaps(earliest, latest) for _, earliest, latest, unit in certificates)
+    return (doubt["cause"] == "recovery" and has_moment) or any(
         doubt.get("node", node) == node and overlaps(earliest, latest) for node, earliest, latest, _ in certificates)
 
 

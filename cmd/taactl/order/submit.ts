@@ -40,7 +40,7 @@ export async function submitOrder(
     const committed = await signAndSubmit(connection, credentials.person, order, body);
     const waiting = noteWaiting(committed, session);
     const results = waiting === null ? await fetchResults(connected, committed.leaf) : {};
-    const device = committed.device ?? ('device' in order ? order.device : null);
+    const device = committed.device ?? ('device' in order ? (order.device ?? null) : null);
     const document = {
       command: order.command,
       device,
@@ -81,6 +81,6 @@ export async function checkBeforeProposing(
 
 /** The same order with the device's id in place of a name or prefix. */
 async function withDeviceId(connected: ClusterAccess, order: Order): Promise<Order> {
-  if (!('device' in order) || isDeviceId(order.device)) return order;
+  if (!('device' in order) || order.device === undefined || isDeviceId(order.device)) return order;
   return { ...order, device: (await lookUpDevice(connected, order.device)).device };
 }

@@ -8,8 +8,13 @@ import { digestOfDevices } from '../../authority/doubts.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { orNull } from '../../base/cbor-reader.js';
-import { enteredDoubtsOf, isSameDoubt, type KnownDoubts } from '../../verify/doubts/causes.js';
-import type { Doubt } from '../../verify/doubts/doubt.js';
+import {
+  enteredDoubtsOf,
+  isSameDoubt,
+  WRONG_TIME_VERSION,
+  type KnownDoubts,
+} from '../../verify/doubts/causes.js';
+import { covers, type Doubt } from '../../verify/doubts/doubt.js';
 import { DoubtsInLog } from '../../verify/doubts/doubts-in-log.js';
 import {
   decodeDoubtLists,
@@ -18,8 +23,14 @@ import {
   readDoubtRootRecord,
   type DoubtRootRecord,
 } from '../../verify/doubts/lists.js';
+import {
+  writtenTimesAfter,
+  type ClusterOrigin,
+  type UnitClock,
+  type WrittenTimes,
+} from '../../verify/doubts/written-times.js';
 import type { Genesis } from '../../verify/genesis.js';
-import { commonOf } from '../../authority/records/index.js';
+import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
 export interface LeafFault {
   readonly leaf: LeafIndex;
@@ -32,6 +43,7 @@ interface ExpectedTree {
   readonly record: DoubtRootRecord;
   readonly doubts: KnownDoubts['doubts'];
   readonly devices: Uint8Array;
+  readonly guarded: true | undefined;
 }
 
 export class DoubtChecks {
@@ -42,8 +54,15 @@ export class DoubtChecks {
   private readonly trees = new Map<string, ExpectedTree>();
   private readonly units = new Map<string, Uint8Array>();
   private readonly entered: (readonly [leaf: LeafIndex, doubt: Doubt])[] = [];
+  private readonly origin: ClusterOrigin;
+  /** By device. */
+  private readonly clocks = new Map<string, readonly UnitClock[]>();
+  /** The `wrongTime` records that the last measurement requires, and that have not come yet. */
+  private due: WrittenTimes[] = [];
+  private dueInEntry: unknown = null;
 
-  constructor({ members }: Pick<Genesis, 'members'>) {
+  constructor({ members, createdAt, taiMinusUtc }: Pick<Genesis, 'members'> & ClusterOrigin) {
+    this.origin = { createdAt, taiMinusUtc };
     this.found = new DoubtsInLog(members);
   }
 
@@ -59,7 +78,29 @@ export class DoubtChecks {
     if (type === 'units' && details !== undefined) this.units.set(hexOf(details), details);
     if (type === 'doubtsEntered')
       this.entered.push(...enteredDoubtsOf(record).map((doubt) => [leaf, doubt] as const));
-    return type === 'doubtRoot' ? this.#root(leaf, readDoubtRootRecord(bytes)) : null;
+    const fault = this.#writtenTimes(leaf, record, type, device ?? '');
+    return (type === 'doubtRoot' ? this.#root(leaf, readDoubtRootRecord(bytes)) : null) ?? fault;
+  }
+
+  #writtenTimes(leaf: LeafIndex, record: CborMap, type: string | undefined, device: string): string | null {
+    if (type === 'wrongTime') {
+      const [expected, stated] = [this.due.shift(), fieldsOf(type, record)];
+      const isExpected =
+        expected !== undefined &&
+        (Object.keys(expected) as (keyof WrittenTimes)[]).every((key) => stated[key] === expected[key]);
+      return isExpected ? null : 'these wrong times do not follow from the audits of the device';
+    }
+    const [omitted] =
+      this.due.length > 0 && record.get('index') !== this.dueInEntry ? this.due.splice(0) : [];
+    if (type === 'measurement' && record.has('tokenAudit') && this.found.version >= WRONG_TIME_VERSION) {
+      const { clocks, records } = writtenTimesAfter(this.clocks.get(device) ?? [], leaf, record, this.origin);
+      this.clocks.set(device, clocks);
+      this.due = [...records];
+      this.dueInEntry = record.get('index');
+    }
+    return omitted === undefined
+      ? null
+      : `the wrong times of the failed audit at leaf ${omitted.doubt} should have been recorded before this record`;
   }
 
   #root(leaf: LeafIndex, record: DoubtRootRecord | null): string | null {
@@ -68,10 +109,13 @@ export class DoubtChecks {
       return 'the root of the doubts cannot be read, or precedes version 7';
     if (record.complete && known.unknownUntil !== null)
       return 'the root of the doubts claims to be complete, but no order has entered the earlier doubts';
+    if (record.complete && known.awaitsReview === true)
+      return 'the root of the doubts claims to be complete, but no order has confirmed the review of the recovery';
+    const guarded = this.found.version >= WRONG_TIME_VERSION ? true : undefined;
     const devices = (this.devicesDigest ??= digestOfDevices([...this.devices].sort()));
     const same = this.trees.get(hexOf(record.lists));
     if (same === undefined) {
-      this.trees.set(hexOf(record.lists), { leaf, record, doubts: known.doubts, devices });
+      this.trees.set(hexOf(record.lists), { leaf, record, doubts: known.doubts, devices, guarded });
       return null;
     }
     const isUnchanged = same.doubts === known.doubts && equalBytes(same.devices, devices);
@@ -90,7 +134,7 @@ export class DoubtChecks {
     const isRight =
       lists !== null &&
       equalBytes(digestOfDevices(lists.devices), expected.devices) &&
-      equalBytes(encodeDoubtLists({ ...lists, doubts: expected.doubts }), body) &&
+      equalBytes(encodeDoubtLists({ ...lists, doubts: expected.doubts, guarded: expected.guarded }), body) &&
       isRootOf(expected.record, new DoubtTree(lists));
     const detail = 'the root of the doubts is not that of the doubts and devices in the log';
     return isRight ? null : { leaf: expected.leaf, detail };
@@ -134,10 +178,6 @@ export class DoubtChecks {
 
 const isRootOf = (record: DoubtRootRecord, { root, size }: Pick<DoubtTree, 'root' | 'size'>): boolean =>
   record.size === size && equalBytes(record.root, root);
-
-const covers = (doubt: Doubt, cause: Doubt): boolean =>
-  doubt.until >= cause.until &&
-  (doubt.since === null || (cause.since !== null && doubt.since <= cause.since));
 
 const isCauseOf = (entered: Doubt, cause: Doubt): boolean =>
   isSameDoubt(entered, cause) &&

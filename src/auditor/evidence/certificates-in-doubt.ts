@@ -2,8 +2,10 @@
 
 import type { Connection } from '../../operator/connection.js';
 import { LogReader } from '../../operator/log-reader.js';
+import { doubtsOfAudit } from '../../history/audit-row.js';
+import { HOUR, taiNs, type TaiNs } from '../../time/types.js';
 import { DATING_TOLERANCE } from '../../verify/certificate/dating.js';
-import { concernsDevice, doubtsAbout, isWithdrawn, type Doubt } from '../../verify/doubts/doubt.js';
+import { concernsDevice, isWithdrawn, type Doubt } from '../../verify/doubts/doubt.js';
 import { RpcError } from '../../wire/rpc-error.js';
 
 export interface CertificatesOfDevice {
@@ -12,44 +14,66 @@ export interface CertificatesOfDevice {
   readonly audits: readonly number[];
 }
 
+export interface CertificatesInDoubt {
+  /** One entry for each device that has such certificates. */
+  readonly devices: readonly CertificatesOfDevice[];
+  /** Null if the list is complete. Otherwise audits before this time were not read. */
+  readonly listedSince: TaiNs | null;
+}
+
+/** A doubt without a beginning may concern every audit of ten years. Reading this many takes a second or two. */
+const MAX_AUDITS_READ = 50_000;
+
 /**
  * @param devices ids; null for all
- * @returns one entry for each device that has such certificates; null if no node has its index ready
+ * @returns null if no node has its index ready
  */
 export async function certificatesInDoubt(
   connection: Connection,
   doubts: readonly Doubt[],
   devices: readonly string[] | null = null,
-): Promise<readonly CertificatesOfDevice[] | null> {
-  const log = new LogReader(connection);
-  const found: CertificatesOfDevice[] = [];
+  budget = MAX_AUDITS_READ,
+): Promise<CertificatesInDoubt | null> {
   try {
     const ids =
       devices ??
       (await connection.call('ListClients', { device: '' })).value.clients.map(({ device }) => device);
-    for (const device of ids) {
-      const audits = new Set<number>();
-      for (const doubt of doubts.filter((one) => concernsDevice(one, device) && !isWithdrawn(one)))
-        for (const sequence of await auditsUnder(log, device, doubt)) audits.add(sequence);
-      if (audits.size > 0) found.push({ device, audits: [...audits].sort((a, b) => a - b) });
-    }
+    return await newestCertificatesInDoubt(new LogReader(connection), doubts, ids, budget);
   } catch (error) {
     if (error instanceof RpcError) return null;
     throw error;
   }
-  return found;
 }
 
-async function auditsUnder(log: LogReader, device: string, doubt: Doubt): Promise<readonly number[]> {
-  // Nodes select audits by the midpoint of the measurement, but any overlap with the doubt counts. So a wider period is fetched.
-  const from = doubt.since === null ? 0n : doubt.since - DATING_TOLERANCE;
-  const period = { from: from > 0n ? from : 0n, to: doubt.until + DATING_TOLERANCE };
-  const audits = await log.audits({ device, period, failed: false });
-  return audits.flatMap(({ sequence, node, found, end }) =>
-    end?.kind === 'certified' &&
-    found !== null &&
-    doubtsAbout([doubt], { device, certificates: [{ node, measured: found }] }).length > 0
-      ? [sequence]
-      : [],
-  );
+/** Reads each doubt's period backwards in growing steps, and stops after the step that exceeds `budget` audits. */
+export async function newestCertificatesInDoubt(
+  log: Pick<LogReader, 'audits'>,
+  doubts: readonly Doubt[],
+  devices: readonly string[],
+  budget: number,
+): Promise<CertificatesInDoubt> {
+  const found = new Map(devices.map((device) => [device, new Set<number>()]));
+  let listedSince: TaiNs | null = null;
+  for (const doubt of doubts.filter((one) => !isWithdrawn(one) && one.cause !== 'wrongTime')) {
+    // Nodes select audits by the midpoint of the measurement, but any overlap with the doubt counts. So a wider period is fetched.
+    const first =
+      doubt.since === null || doubt.since < DATING_TOLERANCE ? 0n : doubt.since - DATING_TOLERANCE;
+    let [to, read] = [doubt.until + DATING_TOLERANCE, 0];
+    for (let step: bigint = HOUR; to > first && read <= budget; step *= 2n) {
+      const period = { from: to - step > first ? to - step : first, to };
+      for (const device of devices.filter((id) => concernsDevice(doubt, id))) {
+        const audits = await log.audits({ device, period, failed: false });
+        read += audits.length;
+        for (const audit of audits)
+          if (doubtsOfAudit([doubt], device, audit).length > 0) found.get(device)?.add(audit.sequence);
+      }
+      to = period.from;
+    }
+    if (to > first && to > (listedSince ?? 0n)) listedSince = taiNs(to);
+  }
+  const listed = Array.from(found, ([device, audits]) => ({
+    device,
+    audits: [...audits].sort((a, b) => a - b),
+  }));
+  return { devices: listed.filter(({ audits }) => audits.length > 0), listedSince };
 }

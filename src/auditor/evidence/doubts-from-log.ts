@@ -134,7 +134,7 @@ async function indexedRecords(
   return pages.flat().sort((a, b) => a.index - b.index);
 }
 
-async function bodyOf(log: Pick<Log, 'body'>, hash: Uint8Array): Promise<Uint8Array> {
+export async function bodyOf(log: Pick<Log, 'body'>, hash: Uint8Array): Promise<Uint8Array> {
   const { salt, body } = await log.body(hash);
   if (equalBytes(sha256(concat([salt, body])), hash)) return body;
   throw new ProofError(`the detached body ${hexOf(hash)} does not have this hash; use another node or copy`);

@@ -1,5 +1,7 @@
 /** The audit log in a copied data directory, read like that of a running node: evidence may be needed when no node runs any more. */
 
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { Ledger } from '../../audit/ledger.js';
 import type { LedgerSnapshot } from '../../audit/storage.js';
 import type { DetachedBody } from '../../audit/types.js';
@@ -50,6 +52,9 @@ interface CopiedLog extends StoredLog {
   /** The state at the end of the log. */
   readonly authority: Authority;
 }
+
+export const isStoredLog = (path: string): boolean =>
+  isArchive(path) || isBackup(path) || existsSync(join(path, 'VERSION'));
 
 /** Opens a copied data directory, a backup or an archive, and writes nothing into it. @throws StoreError, CliError */
 export async function withDirectoryLog<T>(path: string, work: (log: StoredLog) => Promise<T>): Promise<T> {

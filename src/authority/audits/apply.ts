@@ -11,6 +11,7 @@ import { isMeasurementSigned } from '../../verify/device-statements.js';
 import type { Member } from '../../verify/members/membership.js';
 import { leafHash } from '../../verify/log/merkle.js';
 import { confirmedBy } from './issuance.js';
+import { doubtWrittenTimes } from '../doubts.js';
 import { memberInForce } from '../members/members.js';
 import { isKeyRetired } from '../members/retired-keys.js';
 import type { Audit, AuditOutcome, Device, Judgement, MeasurementFacts, PolicyTerms } from '../model.js';
@@ -121,6 +122,7 @@ function acceptAudit(context: ApplyContext, entry: DeviceState, audit: Audit): C
   context.events.push({ kind: 'measured', audit });
   if (audit.judgement.verdict === 'fail' || audit.facts.tokenAudit?.failure !== undefined)
     deviceFailed(context, audit);
+  if (audit.facts.tokenAudit !== undefined) doubtWrittenTimes(context, entry, audit.leaf);
   return accept(audit.leaf);
 }
 

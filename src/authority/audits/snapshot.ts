@@ -1,5 +1,6 @@
 /** Encodes and decodes devices and their audits, which make up nearly all of a snapshot. */
 
+import { readUnitClocks, unitClocksBody } from '../token-audits/unit-clocks.js';
 import { durNs, taiNs, type DurNs } from '../../time/types.js';
 import { encodeOnce, type CborInput, type CborObject, type EncodedCbor } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
@@ -42,6 +43,7 @@ function deviceBody({ device, sessions, recent }: DeviceState): CborObject {
     held,
     tokenFault: device.tokenFault && { ...device.tokenFault },
     unitReport: device.unitReport && { ...device.unitReport },
+    unitClocks: unitClocksBody(device.unitClocks),
     lastSequence,
     standing: standing && { ...standing },
     tokenAudit: device.tokenAudit && { ...device.tokenAudit },
@@ -116,6 +118,7 @@ export function readDevice(reader: CborReader, id: string, version: number): Dev
     stop: orNull(reader, 'stop', readStop),
     ...readDeviceReports(reader),
     ...(reader.optionalBool('held') === true ? { held: true } : {}),
+    ...readUnitClocks(reader),
     lastSequence: reader.uint('lastSequence'),
     ...(reader.has('tokenAudit') && { tokenAudit: reader.map('tokenAudit', readTokenDevice) }),
     standing: reader.optionalMap('standing', readStanding),

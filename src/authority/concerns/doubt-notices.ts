@@ -23,6 +23,8 @@ export interface DoubtChange extends Period {
   readonly node?: string | undefined;
   /** The period before a correction. */
   readonly was?: Period | undefined;
+  /** A further change will follow, so only the reports are marked. */
+  readonly isInterim?: boolean;
 }
 
 const kinds = { raised: 'doubtRaised', corrected: 'doubtCorrected', withdrawn: 'doubtWithdrawn' } as const;
@@ -38,7 +40,7 @@ export function notifyDoubtChange(context: ApplyContext, leaf: LeafIndex, doubt:
     if (change === 'raised' && cause === 'unitKey')
       notify(context, { kind: 'keyCompromised', leaf, subscribers, facts: { device, key: cause, since } });
     const facts = { doubt: doubt.doubt, cause, device, node, since, until };
-    notify(context, { kind: kinds[change], leaf, subscribers, facts });
+    if (doubt.isInterim !== true) notify(context, { kind: kinds[change], leaf, subscribers, facts });
     for (const period of [doubt, was])
       markReportsAffectedSince(context, leaf, subscribers, period.since ?? 0n);
   }

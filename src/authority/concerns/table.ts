@@ -15,7 +15,7 @@ interface ConcernInfo {
 /** Stored reports contain these keys, so they must never be renamed. */
 export const concerns = {
   keyCompromised: { title: { en: 'Key reported as stolen', ja: '鍵の危殆化' } },
-  doubt: { title: { en: 'Certificates in doubt', ja: '時刻差証明書の疑義' } },
+  doubt: { title: { en: 'Doubt', ja: '疑義' } },
   recordsLost: { title: { en: 'Records lost', ja: '記録の消失' } },
   emergency: { title: { en: 'Emergency interruption', ja: '緊急停止' } },
   hold: { title: { en: 'Held after a recovery', ja: '復旧後の保留' } },
@@ -38,7 +38,7 @@ const NOBODY: readonly ConcernKind[] = [];
 export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKind[] } = {
   stopOrder: ['stop', 'hold'],
   stopRelease: ['stop', 'hold'],
-  holdRelease: ['hold'],
+  holdRelease: ['hold', 'doubt'],
   credential: ['keySuspended', 'keyCompromised', 'doubt'],
   keyCompromised: ['keyCompromised', 'doubt'],
   rootDistrusted: ['keyCompromised'],
@@ -53,6 +53,8 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   entryChanged: ['incident'],
   entryClosed: ['incident'],
   recovery: ['recordsLost', 'doubt'],
+  wrongTime: ['doubt'],
+  doubtAdded: ['doubt'],
   doubtCorrected: ['doubt'],
   doubtWithdrawn: ['doubt'],
   doubtsEntered: ['doubt'],

@@ -1,10 +1,10 @@
 import { orderFormat, orNull, reason, uint } from '../../verify/order-fields.js';
-import { updateDoubts } from '../doubts.js';
+import { doubtsNumbered, updateDoubts } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import { instant } from './fields.js';
 import { orderKind } from './kind.js';
 
-/** Replaces the period of a doubt, and puts a withdrawn doubt in force again. Verifiers go on showing the period that was first reported. */
+/** Replaces the period of a doubt, and puts a withdrawn or proposed one in force. Verifiers still show the period that was first reported. */
 export const correctDoubt = orderKind(
   orderFormat('correctDoubt', { doubt: uint(), since: orNull(instant), until: instant, reason }),
   {
@@ -20,7 +20,7 @@ export const correctDoubt = orderKind(
       reason: order.reason,
     }),
     apply: (context, { doubt, since, until }, { record }) => {
-      const known = context.state.doubts.doubts.filter(({ id }) => id === doubt);
+      const known = doubtsNumbered(context, doubt);
       if (known.length === 0) return refuse('DOUBT_UNKNOWN');
       if (since !== null && since > until)
         return refuse('DOUBT_NOT_ALLOWED', 'the period ends before it begins');

@@ -1,4 +1,4 @@
-import { countOf } from '../../verify/doubts/causes.js';
+import { countOf } from '../../verify/doubts/caps.js';
 import { doubtBody, readDoubt, type Doubt } from '../../verify/doubts/doubt.js';
 import { MAX_DOUBTS } from '../../verify/doubts/lists.js';
 import { orderFormat, orNull, uint, type Field } from '../../verify/order-fields.js';

@@ -20,6 +20,7 @@ import { refusalOfKey } from '../members/retired-keys.js';
 import { OLDEST_VERSION, SUPPORTED_VERSION } from '../state.js';
 import type { ApplyContext } from '../apply-context.js';
 import { addCredential } from './add-credential.js';
+import { addDoubt } from './add-doubt.js';
 import { addNode } from './add-node.js';
 import { approveLeapTable } from './approve-leap-table.js';
 import { approveOrder } from './approve-order.js';
@@ -128,6 +129,7 @@ const kinds = {
   distrustRoot,
   recordCeremony,
   setPersonTlsKey,
+  addDoubt,
 };
 
 type Values = { [N in keyof typeof kinds]: (typeof kinds)[N] extends OrderKind<N, infer V> ? V : never };

@@ -1,6 +1,7 @@
 import { asText } from '../../base/cbor-reader.js';
 import { orderFormat, reason, type Field } from '../../verify/order-fields.js';
 import { MAX_PEOPLE, type People } from '../../verify/members/people.js';
+import { updateDoubts } from '../doubts.js';
 import { endHold } from '../recovery/hold.js';
 import { accept, refuse } from '../refusals.js';
 import { instant } from './fields.js';
@@ -25,7 +26,8 @@ export const activeStaff = (
 
 /**
  * Ends the hold that a recovery put on these devices. The signers also confirm who belongs to the staff, because suspensions of people
- * may be among the lost records.
+ * may be among the lost records. From version 8 on, the first such order also confirms that lost doubts were entered again, and may name
+ * no device.
  */
 export const releaseHeld = orderKind(
   orderFormat('releaseHeld', {
@@ -55,13 +57,14 @@ export const releaseHeld = orderKind(
         const entry = devices.get(id);
         return entry?.device.held === true ? [entry] : [];
       });
-      if (held.length === 0) return refuse('NOT_HELD');
+      if (held.length === 0 && context.state.doubts.awaitsReview !== true) return refuse('NOT_HELD');
       const leaf = record();
       context.state.recoveries = recoveries.with(-1, { ...recovery, isConfirmed: true });
       const released: string[] = [];
       for (const entry of held)
         if (endHold(context, entry, leaf, order.reason)) released.push(entry.device.id);
       notifyHoldRelease(context, leaf, released);
+      updateDoubts(context, leaf);
       return accept(leaf);
     },
   },

@@ -1,6 +1,6 @@
 import { isWithdrawn } from '../../verify/doubts/doubt.js';
 import { orderFormat, reason, uint } from '../../verify/order-fields.js';
-import { updateDoubts } from '../doubts.js';
+import { doubtsNumbered, updateDoubts } from '../doubts.js';
 import { accept, refuse } from '../refusals.js';
 import { orderKind } from './kind.js';
 
@@ -13,7 +13,7 @@ export const withdrawDoubt = orderKind(orderFormat('withdrawDoubt', { doubt: uin
   record: 'doubtWithdrawn',
   recordFields: (order) => ({ doubt: order.doubt, reason: order.reason }),
   apply: (context, { doubt }, { record }) => {
-    const known = context.state.doubts.doubts.filter(({ id }) => id === doubt);
+    const known = doubtsNumbered(context, doubt);
     if (known.length === 0) return refuse('DOUBT_UNKNOWN');
     if (known.every(isWithdrawn)) return refuse('DOUBT_NOT_ALLOWED', `doubt ${doubt} is already withdrawn`);
     const leaf = record();

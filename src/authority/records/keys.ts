@@ -1,6 +1,6 @@
 /** The records of replaced and compromised keys, and of the doubts that they cast on certificates. */
 
-import { evidence, ordered, reason, spki } from './declaration.js';
+import { device, evidence, ordered, reason, spki } from './declaration.js';
 import { array, bool, bytes, int64, map, oneOf, optional, text, uint } from './fields.js';
 
 const doubt = uint('The id of the doubt, which is the leaf of the record that caused it.');
@@ -51,6 +51,27 @@ export const keyRecords = {
     key: bytes('The SHA-256 hash of the public key.'),
     why: oneOf(['compromised', 'replaced'], 'Why the key was retired.'),
   }),
+  wrongTime: evidence(
+    8,
+    'The times that a TSA’s clock may have written during a run of failed audits by token.',
+    {
+      device,
+      doubt: uint('The id of the doubt, which is the leaf of the first failed audit of the run.'),
+      since: int64('The earliest time that the clock may have written, in TAI ns.'),
+      until: int64('The latest time that the clock may have written, in TAI ns.'),
+      failingSince: int64('From when the clock may have been wrong, in TAI ns.'),
+      failingUntil: int64('Until when the clock may have been wrong, in TAI ns.'),
+      ongoing: bool(
+        'True while the run lasts. Both ends then lie ahead, and a later record replaces this one.',
+      ),
+    },
+  ),
+  doubtAdded: ordered(8, 'People added a doubt about a clock; the signed order.', {
+    device: optional(text('The device whose clock wrote wrong times.')),
+    faulty: optional(text('The node whose clock was faulty.')),
+    ...period,
+    reason,
+  }),
   doubtCorrected: ordered(7, 'The period of a doubt was corrected; the signed order.', {
     doubt,
     ...period,
@@ -83,6 +104,10 @@ export const keyRecords = {
     root: bytes('The root hash of the Merkle tree of the lists.'),
     size: uint('The number of lists in that tree.'),
     complete: bool('False while the log may show doubts that the lists lack.'),
+    awaitsReview: optional(
+      bool('True from a recovery until its review is confirmed; `complete` is then false.'),
+      8,
+    ),
     lists: bytes('The salted hash of the detached body from which the tree follows.'),
   }),
 };

@@ -132,6 +132,10 @@ export const subscriberRecords = {
       says: bytes('The SHA-256 hash of the `content` of the report.'),
       size: uint('The number of leaves from which the report was derived.'),
       document: bytes('The salted hash under which nodes keep the file.'),
+      unregistered: optional(
+        bool('True if there was no room for its file, so that nodes do not keep it.'),
+        8,
+      ),
       replaces: optional(uint('The leaf of the report that this one corrects.')),
     },
   ),

@@ -10,7 +10,7 @@ import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import { currentMembership, knownMember } from '../members/members.js';
 import { notify } from './outbox.js';
 import { MAX_DOCUMENTS } from '../entries/register-state.js';
-import { registerDocument } from '../entries/register.js';
+import { openIncident, registerDocument } from '../entries/register.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import type { State } from '../state.js';
 import type { NodeCommand } from '../commands/node-commands.js';
@@ -93,9 +93,11 @@ export function applyReport(context: ApplyContext, command: Of<'report'>): Comma
   if (before !== undefined && !mayFollow(before, context, says)) return refuse('REPORT_MADE');
   if (number !== (before?.number ?? 0) + 1) return refuse('REPORT_MADE');
   if (size > context.nextLeaf || size <= (before?.leaf ?? 0)) return refuse('REPORT_OUTDATED');
+  const isKept = state.register.documents.size < MAX_DOCUMENTS - RESERVED_FOR_UPLOADS;
   const leaf = context.record('report', {
     ...{ subscriber, month: formatMonth(month), number, hash, says, size, document },
     replaces: before?.leaf,
+    unregistered: isKept || state.version < 8 ? undefined : true,
   });
   // If no other node could confirm the report, its own record counts as the confirmation.
   const confirmed = confirmersFor(context, context.node).length === 0 ? leaf : null;
@@ -105,12 +107,17 @@ export function applyReport(context: ApplyContext, command: Of<'report'>): Comma
     disputed: null,
   };
   state.reports.made.set(reportKey(command), report);
-  if (state.register.documents.size < MAX_DOCUMENTS - RESERVED_FOR_UPLOADS)
-    registerDocument(context, { hash: document, leaf });
+  if (isKept) registerDocument(context, { hash: document, leaf });
+  // One incident a month is enough, however many subscribers get a report.
+  else if (state.version >= 8 && isFirstOfItsMonth(state.reports, report))
+    openIncident(context, { cause: 'reportsNotKept', leaf });
   forgetOld(state.reports, time);
   if (confirmed !== null) notifyReportMade(context, report, leaf);
   return accept(leaf);
 }
+
+const isFirstOfItsMonth = ({ made }: ReportsState, report: ReportOnRecord): boolean =>
+  [...made.values()].every((other) => other === report || other.month !== report.month);
 
 /** A confirmed report can be replaced only by one with different content. A disputed report is made again, but by another node. */
 const mayFollow = (before: ReportOnRecord, { node }: ApplyContext, says: Uint8Array): boolean =>

@@ -18,7 +18,9 @@ export interface StaffOverviewFacts {
   /** The open incidents; null if the node cannot list them. */
   readonly incidents: Matters | null;
   /** Those in force. */
-  readonly doubts: Matters & { readonly known: 'all' | 'notKept' | 'notEntered' };
+  readonly doubts: Matters & {
+    readonly known: 'all' | 'notKept' | 'notEntered' | 'notReviewed' | 'proposed';
+  };
   /** The last day's clock disruptions, oldest first; null if the node cannot list them. */
   readonly disruptions: readonly Disruption[] | null;
 }

@@ -2,7 +2,7 @@
 
 import { clockFactsOf } from '../../auditor/clock-charts/history.js';
 import type { Connection } from '../../operator/connection.js';
-import { listDoubts } from '../../operator/doubts.js';
+import { listDoubts, type DoubtsOfNode } from '../../operator/doubts.js';
 import { LogReader } from '../../operator/log-reader.js';
 import { isWithdrawn } from '../../verify/doubts/doubt.js';
 import type { RegisterEntry__Output } from '../../wire/gen/taa/v1/RegisterEntry.js';
@@ -90,7 +90,7 @@ async function readStaffFacts(
         .slice(-MOST_NAMED)
         .reverse()
         .map((doubt) => matterOfDoubt(doubt, names)),
-      known: doubts === null ? 'notKept' : doubts.complete ? 'all' : 'notEntered',
+      known: completenessOf(doubts),
     },
     disruptions: await disruptionsOf(connection, now, logSize).catch(nullIfUnable),
   };
@@ -154,4 +154,10 @@ async function disruptionsOf(
 function nullIfUnable(error: unknown): null {
   if (error instanceof RpcError && ['METHOD_UNKNOWN', 'CATCHING_UP'].includes(error.reason)) return null;
   throw error;
+}
+
+function completenessOf(doubts: DoubtsOfNode | null): StaffOverviewFacts['doubts']['known'] {
+  if (doubts === null) return 'notKept';
+  if (!doubts.complete) return doubts.awaitsReview ? 'notReviewed' : 'notEntered';
+  return doubts.proposed.length > 0 ? 'proposed' : 'all';
 }

@@ -8,6 +8,7 @@ import type { DoubtsBackend } from '../../rpc/doubts.js';
 import { DOUBTS_VERSION, type KnownDoubts } from '../../verify/doubts/causes.js';
 import { doubtsFileOf } from '../../verify/doubts/file.js';
 import { decodeDoubtLists, DoubtTree } from '../../verify/doubts/lists.js';
+import { AWAITS_REVIEW, proposedDoubtsText } from '../../wire/doubts.js';
 import { RpcError } from '../../wire/rpc-error.js';
 
 /** The ledger is written in the background, so a body can be missing for a moment after its record was published. */
@@ -58,9 +59,14 @@ export class NodeDoubtsBackend implements DoubtsBackend {
 
   /** For `taactl status`. An order that waited for approval prints nothing when it takes effect, so this is where operators learn of it. */
   get warnings(): readonly string[] {
-    return this.known()?.unknownUntil == null
-      ? []
-      : ['Earlier doubts are unknown, so verifiers answer "provisional" at best. Run taactl doubt enter.'];
+    const { unknownUntil = null, awaitsReview, proposed = [] } = this.known() ?? {};
+    return [
+      ...(unknownUntil === null
+        ? []
+        : ['Earlier doubts are unknown, so verifiers answer "provisional" at best. Run taactl doubt enter.']),
+      ...(awaitsReview === true ? [AWAITS_REVIEW] : []),
+      ...(proposed.length === 0 ? [] : [proposedDoubtsText(proposed.length)]),
+    ];
   }
 
   async file(device: string, isForStaff: boolean, signal: AbortSignal): Promise<Uint8Array> {

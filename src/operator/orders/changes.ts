@@ -53,6 +53,7 @@ export async function changesOf(connection: Connection, order: Order): Promise<r
       const { stateMachineVersion } = (await connection.call('GetStatus', {})).value;
       return [{ what: 'state machine', from: String(stateMachineVersion), to: String(order.version) }];
     }
+    case 'addDoubt':
     case 'correctDoubt':
     case 'withdrawDoubt':
     case 'enterDoubts':

@@ -6,7 +6,7 @@ import { approvedLeapTable } from '../approved-leap-table.js';
 import type { Connection } from '../connection.js';
 import type { LeapTable } from '../../time/leap-table.js';
 import { formatUtc } from '../../time/utc-label.js';
-import { isWithdrawn, type Doubt, type DoubtPeriod } from '../../verify/doubts/doubt.js';
+import { amendmentKindOf, isWithdrawn, type Doubt, type DoubtPeriod } from '../../verify/doubts/doubt.js';
 import type { OrderChange } from './changes.js';
 
 export const periodText = ({ since, until }: DoubtPeriod, leap: LeapTable): string =>
@@ -16,15 +16,25 @@ export const periodText = ({ since, until }: DoubtPeriod, leap: LeapTable): stri
 export function doubtSentence(doubt: Doubt, leap: LeapTable): string {
   const { cause, node, reported, amendment } = doubt;
   const said = `${doubtCauseTitles[cause].en}${node === null ? '' : ` (${node})`}: ${periodText(doubt, leap)}, reported at ${formatUtc(reported, leap)}`;
-  return amendment === null ? said : `${said}; ${amendment.kind} at ${formatUtc(amendment.time, leap)}`;
+  return amendment === null
+    ? said
+    : `${said}; ${amendmentKindOf(doubt)} at ${formatUtc(amendment.time, leap)}`;
 }
 
 /** What an order about doubts would change, shown to its signer. */
 export async function doubtChanges(
   connection: Connection,
-  order: Order<'correctDoubt' | 'withdrawDoubt' | 'enterDoubts'>,
+  order: Order<'addDoubt' | 'correctDoubt' | 'withdrawDoubt' | 'enterDoubts'>,
 ): Promise<readonly OrderChange[]> {
   const leap = await approvedLeapTable(connection);
+  if (order.command === 'addDoubt')
+    return [
+      {
+        what: `doubt about the clock of ${order.device ?? order.node}`,
+        from: null,
+        to: periodText(order, leap),
+      },
+    ];
   if (order.command === 'enterDoubts')
     return order.doubts.map((doubt) => ({
       what: `doubt ${doubt.id}`,
@@ -32,10 +42,13 @@ export async function doubtChanges(
       to: doubtSentence(doubt, leap),
     }));
   const { listDoubts } = await import('../doubts.js');
-  const known = (await listDoubts(connection))?.doubts.filter(({ id }) => id === order.doubt) ?? [];
+  const { doubts = [], proposed = [] } = (await listDoubts(connection)) ?? {};
+  const known = [...doubts, ...proposed].filter(({ id }) => id === order.doubt);
   return known.map((doubt) => ({
     what: `doubt ${doubt.id} (${doubt.cause})`,
-    from: isWithdrawn(doubt) ? 'withdrawn' : periodText(doubt, leap),
+    from: isWithdrawn(doubt)
+      ? 'withdrawn'
+      : `${proposed.includes(doubt) ? 'proposed ' : ''}${periodText(doubt, leap)}`,
     to: order.command === 'withdrawDoubt' ? 'withdrawn' : periodText(order, leap),
   }));
 }

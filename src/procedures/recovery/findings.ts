@@ -11,13 +11,15 @@ import { LogReader } from '../../operator/log-reader.js';
 import { EVERYBODY } from '../../register/entry.js';
 import { taiNs, type TaiNs, NS_PER_S } from '../../time/types.js';
 import { recordOf } from '../../verify/log/audit-records.js';
-import type { Genesis } from '../../verify/genesis.js';
 import type { People } from '../../verify/members/people.js';
 import { decodeRecoveryOrder, orderedAt } from '../../verify/members/recovery.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusResponse.js';
 import { fetchRecord } from '../../operator/orders/proposal.js';
 import { fetchEntries } from '../../operator/register/entries.js';
+import { listDoubts } from '../../operator/doubts.js';
+import { readKeptFiles, type KeptEvidence, type KeptFiles } from './kept-files.js';
+import { isEnterable, planReentries, type Reentry } from './reentry.js';
 import { lostReceipts, type LostAudits } from './receipts.js';
 import { CliError, exitCodes } from '../../operator/errors.js';
 import { fingerprintOf } from '../../operator/answers.js';
@@ -74,20 +76,20 @@ export interface RecoveryFindings {
   readonly devices: readonly DeviceFindings[];
   /** Devices that lost receipts name, and whose registration is lost. */
   readonly unknownDevices: readonly string[];
+  /** Reports of stolen keys and wrong clocks that the kept files hold and the cluster lacks. */
+  readonly lostReports: readonly Reentry[];
+  readonly lostRestrictions: KeptEvidence['restrictions'];
+  readonly unusedFiles: KeptEvidence['unused'];
+  /** No answer is final until the review is confirmed, even if no device is held. */
+  readonly awaitsReview: boolean;
   /** A short hash of the active people and keys, which must be quoted to release a device. */
   readonly confirmation: string;
-}
-
-/** Receipts that TSAs have kept, and the genesis by which they are verified. */
-export interface KeptReceipts {
-  readonly paths: readonly string[];
-  readonly genesis: Genesis;
 }
 
 /** @throws CliError if the cluster was never recovered */
 export async function collectFindings(
   connection: Connection,
-  receipts: KeptReceipts | null,
+  kept: KeptFiles | null,
 ): Promise<RecoveryFindings> {
   await connection.askNewest();
   const log = new LogReader(connection);
@@ -109,10 +111,16 @@ export async function collectFindings(
       'the cluster has never been recovered, so no device is held',
     );
   const { status, clients, reports, silentNodes } = await queryNodes(connection);
+  const evidence = await readKeptFiles(log, kept);
+  const lostReports = await planReentries(connection, evidence, clients, status.stateMachineVersion);
   const lost =
-    receipts === null
+    kept === null
       ? new Map<string, LostAudits>()
-      : await lostReceipts(log, receipts, { first: first.leaf, newest: recovery.leaf });
+      : await lostReceipts(
+          log,
+          { ...kept, paths: evidence.receipts },
+          { first: first.leaf, newest: recovery.leaf },
+        );
   const waiting = await waitingReleases(connection);
   const people = (await fetchPeople(connection)).filter(({ suspended }) => !suspended);
   const devices = clients
@@ -137,6 +145,7 @@ export async function collectFindings(
     ...devices.map(
       ({ device, keys, lostAudits }) => `${device} ${keys.join()} ${lostAudits?.restrictions ?? 0}`,
     ),
+    ...lostReports.filter(isEnterable).map(({ description }) => description),
   ];
   return {
     recovery,
@@ -150,6 +159,10 @@ export async function collectFindings(
     people,
     devices,
     unknownDevices: [...lost.keys()].filter((id) => clients.every(({ device }) => device !== id)),
+    lostReports,
+    lostRestrictions: evidence.restrictions,
+    unusedFiles: evidence.unused,
+    awaitsReview: (await listDoubts(connection))?.awaitsReview === true,
     confirmation: hexOf(sha256(bytesOf(confirmed.join('\n'))))
       .slice(0, 8)
       .replace(/^..../, '$&-'),

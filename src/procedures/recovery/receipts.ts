@@ -3,8 +3,6 @@
  * refused keys of its device, so a receipt shows that some of those are lost, though not which.
  */
 
-import { readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
 import { pastRecords } from '../../auditor/evidence/history-queries.js';
 import { equalBytes } from '../../base/bytes.js';
 import { orNull } from '../../base/cbor-reader.js';
@@ -16,7 +14,7 @@ import { trustOfGenesis, verifyCertificateBundle } from '../../verify/certificat
 import { decodeReceipt, type ReceiptBundle } from '../../verify/log/receipt.js';
 import { readRestrictionNumber } from '../../verify/moment/restriction.js';
 import { readFileOf } from '../../operator/trust.js';
-import type { KeptReceipts } from './findings.js';
+import type { KeptFiles } from './kept-files.js';
 import { CliError, exitCodes, usageError } from '../../operator/errors.js';
 
 /** The certified audits of one device that have a receipt and are not in the log. */
@@ -43,18 +41,16 @@ interface LostAudit {
  */
 export async function lostReceipts(
   log: LogReader,
-  { paths, genesis }: KeptReceipts,
+  { paths, genesis }: KeptFiles,
   recoveries: { readonly first: number; readonly newest: number },
 ): Promise<ReadonlyMap<string, LostAudits>> {
   const [trust, size] = [trustOfGenesis(genesis), await log.size()];
   const byDevice = new Map<string, Map<string, LostAudit>>();
-  for (const file of paths.flatMap(filesAt)) {
+  for (const file of paths) {
     const bytes = readFileOf('--receipts', file);
     const receipt = orNull(() => decodeReceipt(bytes));
     if (receipt === null)
-      throw usageError(
-        `--receipts: ${file} is no receipt; name files that end in .receipt, or the store of a TSA`,
-      );
+      throw usageError(`--receipts: ${file} is no receipt; remove it, or use another copy`);
     if (await isInLog(log, size, receipt, recoveries.first)) continue;
     const verified = verifyCertificateBundle(null, bytes, trust, nodeVerifier);
     if (!verified.ok)
@@ -84,17 +80,6 @@ export async function lostReceipts(
     });
   }
   return found;
-}
-
-function filesAt(path: string): readonly string[] {
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
-  // macOS puts a file that begins with "._" beside each one that it copies to a foreign disk.
-  const names = readdirSync(path, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    /(?:^|[\\/])[^.\\/][^\\/]*\.receipt$/i.test(name),
-  );
-  if (names.length === 0)
-    throw usageError(`--receipts: there is no file that ends in .receipt below ${path}`);
-  return names.map((name) => join(path, name));
 }
 
 async function isInLog(

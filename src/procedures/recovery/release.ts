@@ -11,6 +11,7 @@ import { signAndSubmit } from '../../operator/submit-order.js';
 import { EVERYBODY } from '../../register/entry.js';
 import { readFileOf } from '../../operator/trust.js';
 import { type DeviceFindings, type RecoveryFindings, lostPeriod, reasonToStopAgain } from './findings.js';
+import { isEnterable } from './reentry.js';
 import type { ClusterAccess } from '../../operator/connection.js';
 import { usageError, CliError, exitCodes } from '../../operator/errors.js';
 import { sendDocuments, textsDocument } from '../../operator/register/entry-documents.js';
@@ -35,12 +36,22 @@ export function readListedDevices(file: string, { devices }: RecoveryFindings): 
   }
 }
 
-/** @param named the devices that the person named one by one; null: all */
+/**
+ * @param named the devices that the person named one by one; null: all
+ * @throws CliError if a lost report has not been entered again
+ */
 export function planRelease(
   findings: RecoveryFindings,
   named: readonly DeviceFindings[] | null,
   reason: string,
 ): ReleasePlan {
+  const lost = findings.lostReports.find(isEnterable);
+  if (lost !== undefined)
+    throw new CliError(
+      exitCodes.notFullyChecked,
+      'NOT_CONFIRMED',
+      `a lost report is not in force again (${lost.description}); run taactl recovery reenter with the same --receipts first. No device was released`,
+    );
   const meant = [...new Set(named ?? findings.devices.filter(({ isHeld }) => isHeld))];
   const judged = meant.map((one) => ({ one, why: obstacleOf(one, findings, named !== null) }));
   const released = judged.flatMap(({ one, why }) => (why === null ? [one] : []));
@@ -69,11 +80,13 @@ function obstacleOf(one: DeviceFindings, { recovery }: RecoveryFindings, isNamed
 }
 
 function holdReleases(
-  { recovery, people }: RecoveryFindings,
+  { recovery, people, devices, awaitsReview }: RecoveryFindings,
   released: readonly DeviceFindings[],
   reason: string,
 ): Order[] {
-  return Array.from({ length: Math.ceil(released.length / MAX_RELEASED) }, (_, i) => ({
+  // The first order confirms the review, so it is needed even without a device.
+  const least = awaitsReview && devices.every(({ waitingRelease }) => waitingRelease === null) ? 1 : 0;
+  return Array.from({ length: Math.max(least, Math.ceil(released.length / MAX_RELEASED)) }, (_, i) => ({
     command: 'releaseHeld',
     recoveredAt: recovery.at,
     devices: released.slice(i * MAX_RELEASED, (i + 1) * MAX_RELEASED).map(({ device }) => device),

@@ -1,6 +1,13 @@
 /** Accumulates one device's monthly results from its audits, which arrive in sequence order. */
 
-import { type AuditRow, instantOf, reasonOf, resultOf, type AuditResult } from '../../history/audit-row.js';
+import {
+  type AuditRow,
+  doubtsOfAudit,
+  instantOf,
+  reasonOf,
+  resultOf,
+  type AuditResult,
+} from '../../history/audit-row.js';
 import { durNs, taiNs, type TaiNs, DAY, type DurNs } from '../../time/types.js';
 import { doubtsAbout, type Doubt } from '../../verify/doubts/doubt.js';
 import type { DeviceOnRecord } from './devices-on-record.js';
@@ -69,6 +76,13 @@ type OpenFailure = Omit<{ -readonly [K in keyof Failure]: Failure[K] }, 'offset'
   readonly extents: Extents;
 };
 
+interface MonthRules {
+  readonly version: ReportVersion;
+  readonly doubts: readonly Doubt[];
+  /** False for a log before state machine version 8, whose reports count all certificates of a device with a stolen unit as in doubt. */
+  readonly sparesOtherUnits: boolean;
+}
+
 export class DeviceMonth {
   hasDoubtfulCertificates = false;
   readonly #device: DeviceOnRecord;
@@ -86,16 +100,18 @@ export class DeviceMonth {
   readonly #certified: Span[] = [];
   readonly #version: ReportVersion;
   readonly #doubts: readonly Doubt[];
+  readonly #sparesOtherUnits: boolean;
 
   /** @param standards all the standards that ever applied to the device */
   constructor(
     device: DeviceOnRecord,
     period: Span,
     standards: readonly Standard[],
-    { version, doubts }: { readonly version: ReportVersion; readonly doubts: readonly Doubt[] },
+    { version, doubts, sparesOtherUnits }: MonthRules,
   ) {
     this.#version = version;
     this.#doubts = doubts;
+    this.#sparesOtherUnits = sparesOtherUnits;
     this.#device = device;
     this.#period = period;
     this.#standards = standards;
@@ -116,9 +132,13 @@ export class DeviceMonth {
     else this.#fail(row, at, result);
   }
 
-  #isInDoubt({ device, node, found, recorded }: AuditRow): boolean {
+  #isInDoubt(row: AuditRow): boolean {
+    const { device, node, found, recorded } = row;
+    if (this.#sparesOtherUnits) return doubtsOfAudit(this.#doubts, device, row).length > 0;
     const measured = found ?? { earliest: recorded, latest: recorded };
-    return doubtsAbout(this.#doubts, { device, certificates: [{ node, measured }] }).length > 0;
+    return (
+      doubtsAbout(this.#doubts, { device, certificates: [{ node, measured, byToken: true }] }).length > 0
+    );
   }
 
   /** Adds a certificate's validity span. A stop ends it early, because only a new audit lets the device resume. */

@@ -3,6 +3,7 @@
 import type { AuditRow } from '../../history/audit-row.js';
 import type { Concern } from '../../history/concerns/concern.js';
 import { durNs, taiNs, type DurNs } from '../../time/types.js';
+import { areComplete, WRONG_TIME_VERSION } from '../../verify/doubts/causes.js';
 import type { ReportContext } from './report-context.js';
 import { DeviceMonth } from './device-month.js';
 import type { DeviceOnRecord } from './devices-on-record.js';
@@ -55,10 +56,11 @@ export class MonthlyReportBuilder {
       version === 1
         ? []
         : context.concerns.doubts.list.filter(({ until }) => until >= this.window.from - MAX_RECORDING_DELAY);
+    const sparesOtherUnits = context.concerns.doubts.log.version >= WRONG_TIME_VERSION;
     this.#devices = new Map(
       known.map(({ device, standards }) => [
         device.device,
-        [device, new DeviceMonth(device, period, standards, { version, doubts })],
+        [device, new DeviceMonth(device, period, standards, { version, doubts, sparesOtherUnits })],
       ]),
     );
     this.concerns =
@@ -88,7 +90,8 @@ export class MonthlyReportBuilder {
   ): MonthlyReport {
     const context = this.#context;
     const earlier = context.earlier(this.#subscriber);
-    const doubtsComplete = this.#version > 1 && context.concerns.doubts.log.recorded?.unknownUntil === null;
+    const { recorded } = context.concerns.doubts.log;
+    const doubtsComplete = this.#version > 1 && recorded !== null && areComplete(recorded);
     return {
       version: this.#version,
       cluster: context.cluster,

@@ -23,6 +23,8 @@ import type { Language } from '../../base/language.js';
 
 /** The most devices with their own section. If there are more, only those with failures, gaps or stops get one. */
 const MAX_DETAILED = 60;
+/** The summary names this many devices that have a standard of their own. */
+const MAX_OWN_STANDARDS = 3;
 
 export interface RenderContext {
   readonly report: MonthlyReport;
@@ -95,7 +97,7 @@ function summary(shown: RenderContext): readonly Block[] {
         [words.period, periodText(report, 'utc', words)],
         ['', `${words.inJst}: ${periodText(report, 'jst', words)}`],
         ...(leap === 0 ? [] : [['', words.leapSecond(leap > 0)] as const]),
-        ...standardRows(content.standards, words.standard, shown),
+        ...summaryStandards(shown),
         [words.anomalies, words.anomaliesOf(content.anomalies)],
         [words.audits, words.auditsOf(countText(all), countText(sum(({ audits }) => audits.certified)))],
         ...(inDoubt === 0n ? [] : [[words.inDoubt, words.inDoubtOf(countText(inDoubt))] as const]),
@@ -105,6 +107,33 @@ function summary(shown: RenderContext): readonly Block[] {
         ],
       ],
     },
+  ];
+}
+
+/** States only standards by which this subscriber's devices were audited. */
+function summaryStandards(shown: RenderContext): ReturnType<typeof standardRows> {
+  const {
+    words,
+    report: { content },
+  } = shown;
+  const ofDevices = content.devices.map(({ standards }) =>
+    standardRows(standards.length === 0 ? content.standards : standards, words.standard, shown),
+  );
+  const [first = []] = ofDevices;
+  if (ofDevices.every((rows) => rows.join() === first.join())) return first;
+  const own = content.devices.filter(({ standards }) => standards.length > 0);
+  return [
+    ...own
+      .slice(0, MAX_OWN_STANDARDS)
+      .flatMap(({ device, standards }) =>
+        standardRows(standards, words.standardOf(nameOf(shown.names, device)), shown),
+      ),
+    ...(own.length > MAX_OWN_STANDARDS
+      ? [['', words.moreStandards(countText(own.length - MAX_OWN_STANDARDS))] as const]
+      : []),
+    ...(own.length < content.devices.length
+      ? standardRows(content.standards, words.standardOfOthers, shown)
+      : []),
   ];
 }
 

@@ -2,7 +2,7 @@
 
 import type { LeapTable } from '../../time/leap-table.js';
 import { taiNs } from '../../time/types.js';
-import { isWithdrawn, type Doubt } from '../doubts/doubt.js';
+import { amendmentKindOf, isWithdrawn, type Doubt } from '../doubts/doubt.js';
 import { countsRestrictions } from '../moment/facts.js';
 import type { JudgedMoment } from '../moment/index.js';
 import { settlesAt } from '../moment/issuing.js';
@@ -30,6 +30,11 @@ export function doubtReason({ cause, node, reported, since, until }: Doubt, leap
         `node ${node} reported on ${on.en} that its clock was faulty, which concerns its certificates from ${from.en} to ${to.en}`,
         `ノード ${node} が ${on.ja}に自身の時計の異常を報告しました（対象は ${from.ja}から ${to.ja}までの証明書）`,
       );
+    case 'wrongTime':
+      return bilingual(
+        `the TSA's clock was found to be wrong on ${on.en}, and may have written the times from ${from.en} to ${to.en} into tokens that it made at other times`,
+        `TSA の時計の誤りが ${on.ja}に判明しました（${from.ja}から ${to.ja}までの時刻が、別の時点に作られたトークンに書かれたおそれがあります）`,
+      );
     case 'recovery':
       return bilingual(
         `the cluster was recovered on ${on.en}, and its records from ${from.en} to ${to.en} are lost`,
@@ -53,6 +58,14 @@ export function doubtSentences(doubt: Doubt, leapTable: LeapTable): Bilingual {
         `この疑義は、TAA が ${on.ja}に撤回しました（記録 ${amendment.leaf}）。`,
       ),
     );
+  if (amendmentKindOf(doubt) === 'confirmed')
+    return joinSentences(
+      first,
+      bilingual(
+        `The TAA confirmed this doubt on ${on.en} (record ${amendment.leaf}).`,
+        `この疑義は、TAA が ${on.ja}に確定しました（記録 ${amendment.leaf}）。`,
+      ),
+    );
   const { since, until } = amendment.original;
   const from = since === null ? bilingual('an unknown time', '不明な時点') : wholeSecond(since, leapTable);
   const to = wholeSecond(until, leapTable);
@@ -69,6 +82,16 @@ const onlyInLog = bilingual(
   'This was read from the log. The files do not show it until the TAA is at state machine version 7 and has entered its earlier doubts (taactl doubt enter), so tell whoever gets them.',
   'これはログから読み取ったものです。TAA が状態機械の版 7 になり、以前の疑義を登録する（taactl doubt enter）までは、ファイルに反映されません。ファイルを渡す相手に必ず伝えてください。',
 );
+
+const stolenSigner: Line = {
+  field: 'stolen key',
+  label: bilingual('Stolen key', '盗まれた鍵'),
+  tone: 'bad',
+  text: bilingual(
+    'This key signed the token. A thief can write any date, so all its tokens are in doubt. A time-stamp of another TSA over this token, made before the theft, can still prove its age.',
+    'このトークンは、その鍵で署名されています。鍵を盗んだ者は任意の日時を書けるため、この鍵のトークンはすべて疑義の対象です。盗難より前に別の TSA がこのトークンに付けたタイムスタンプがあれば、その時点で存在していたことは証明できます。',
+  ),
+};
 
 export function doubtLines({ doubts, knownAt, leapTable }: Judged): readonly Line[] {
   const date = wholeSecond(doubts.asOf ?? knownAt, leapTable);
@@ -91,6 +114,7 @@ export function doubtLines({ doubts, knownAt, leapTable }: Judged): readonly Lin
       tone: 'bad',
       text: joinSentences(doubtSentences(doubt, leapTable), unproven.includes(doubt) ? onlyInLog : null),
     })),
+    ...(doubts.isSignerStolen === true ? [stolenSigner] : []),
     ...lifted.map((doubt) => ({
       field: 'former doubt',
       label: bilingual('Former doubt', '解消された疑義'),
@@ -143,8 +167,13 @@ function missingSettlement(judged: JudgedMoment): Bilingual {
   );
 }
 
-function missingDoubts({ doubts: { state, asOf }, leapTable, device }: Judged): Bilingual {
+function missingDoubts({ doubts: { state, asOf, awaitsReview }, leapTable, device }: Judged): Bilingual {
   const command = `taactl cert get ${device} --doubts-only --out NAME`;
+  if (awaitsReview === true)
+    return bilingual(
+      'Doubts are unknown: the TAA has lost records, and has not yet confirmed which reports were among them. Fetch the doubts file again after its review.',
+      '疑義の有無は不明です。TAA の記録が失われ、そこに含まれていた報告の確認がまだ終わっていません。確認の完了後に、疑義ファイルを取得し直してください。',
+    );
   if (state === 'unknown')
     return bilingual(
       'Doubts are unknown: the TAA has not yet entered those from before state machine version 7. Ask it to do so, and fetch the doubts file again.',

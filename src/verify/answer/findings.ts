@@ -6,7 +6,15 @@ import type { TaiNs } from '../../time/types.js';
 import type { BundleTrust } from '../certificate/bundle.js';
 import type { TimeAuditStatement } from '../certificate/statement.js';
 import { isSameDoubt } from '../doubts/causes.js';
-import { doubtsAbout, isWithdrawn, liftedDoubtsAbout, type Doubt, type DoubtQuery } from '../doubts/doubt.js';
+import {
+  covers,
+  doubtsAbout,
+  isAboutKey,
+  isWithdrawn,
+  liftedDoubtsAbout,
+  type Doubt,
+  type DoubtQuery,
+} from '../doubts/doubt.js';
 import { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../doubts/file.js';
 
 export interface Findings {
@@ -17,7 +25,7 @@ export interface Findings {
     | 'missing'
     /** The file is older than the moment, or than a compromise or recovery that the evidence shows. */
     | 'outdated'
-    /** The cluster has not yet entered its doubts from before state machine version 7. */
+    /** The cluster has not yet entered its doubts from before state machine version 7, or not yet reviewed a recovery. */
     | 'unknown';
   /** The date of the file; null without one. */
   readonly asOf: TaiNs | null;
@@ -27,6 +35,10 @@ export interface Findings {
   readonly unproven: readonly Doubt[];
   /** Doubts that applied until people withdrew them or corrected their period. */
   readonly lifted: readonly Doubt[];
+  /** Present if the key that signed the token was reported stolen. */
+  readonly isSignerStolen?: true;
+  /** Present if the state is `unknown` because of a recovery. */
+  readonly awaitsReview?: true;
 }
 
 export interface OtherDeviceRefusal {
@@ -78,8 +90,7 @@ function replaces(known: Doubt, other: Doubt): boolean {
   if (known.cause !== other.cause || known.node !== other.node) return false;
   const isSame =
     known.key !== null && other.key !== null ? equalBytes(known.key, other.key) : known.id === other.id;
-  const beginsEarlier = known.since === null || (other.since !== null && known.since <= other.since);
-  return isSame && (known.amendment !== null || (beginsEarlier && known.until >= other.until));
+  return isSame && (known.amendment !== null || covers(known, other));
 }
 
 /** What a doubts file must be newer than. */
@@ -105,12 +116,16 @@ export function findingsOf(
   const proven = file?.doubts ?? [];
   const further = inLog.filter((doubt) => !proven.some((one) => isSameDoubt(one, doubt)));
   const unproven = doubtsAbout(further, query);
+  const standing = [...doubtsAbout(proven, query), ...unproven];
+  const { tokenKey } = query;
   return {
     state: file === null ? 'missing' : stateOf(file, bound),
     asOf: file?.asOf ?? null,
-    standing: [...doubtsAbout(proven, query), ...unproven],
+    standing,
     unproven,
     lifted: liftedDoubtsAbout(proven, query),
+    ...(tokenKey && standing.some((doubt) => isAboutKey(doubt, tokenKey)) && { isSignerStolen: true }),
+    ...(file?.awaitsReview && { awaitsReview: true }),
   };
 }
 
@@ -131,6 +146,7 @@ export const certificateOf = ({
   node: auditor.node,
   measured: measuredAt,
   byToken: tokenAudit !== undefined,
+  unitKey: tokenAudit?.unit,
 });
 
 /** @param recoveries the number of recoveries that the certificate's receipt shows */

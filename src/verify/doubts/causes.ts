@@ -8,23 +8,38 @@ import { isMap, orNull, readMap } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
 import { clamp, NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
 import { integerOf } from '../log/audit-records.js';
-import { readDoubt, type Amendment, type Doubt, type DoubtPeriod } from './doubt.js';
+import {
+  countOf,
+  hasRoomFor,
+  isOfSameClock,
+  MAX_CLOCK_DOUBTS_EACH,
+  MAX_PROPOSED_EACH,
+  MAX_WRONG_TIME_LENGTH,
+} from './caps.js';
+import { covers, spanning, readDoubt, type Amendment, type Doubt, type DoubtPeriod } from './doubt.js';
 import { MAX_DOUBTS } from './lists.js';
 
 /** The first state machine version that keeps doubts. */
 export const DOUBTS_VERSION = 7;
+/** The first version with `wrongTime` doubts, proposed doubts, and lists that wait for the review of a recovery. */
+export const WRONG_TIME_VERSION = 8;
 
 /** How long a clock fault may go unnoticed. With the slowest profile, this covers two samples of the reference. */
 export const CLOCK_FAULT_PERIOD = 600n * NS_PER_S;
-/** Further faults of a node lengthen its last doubt, so that one stolen node cannot use up `MAX_DOUBTS`. */
-export const MAX_CLOCK_DOUBTS_EACH = 512;
 
 export interface KnownDoubts {
   /** In the order of their ids. */
   readonly doubts: readonly Doubt[];
   /** Leaf index of the newest record up to which causes of doubt may be missing here; null if none is missing. */
   readonly unknownUntil: number | null;
+  /** Doubts beyond a cap, which wait for people's decision. One may have the id of a doubt in force, and would then lengthen it. */
+  readonly proposed?: readonly Doubt[] | undefined;
+  /** A recovery may have lost doubts, and people have not confirmed its review yet. */
+  readonly awaitsReview?: true | undefined;
 }
+
+export const areComplete = ({ unknownUntil, awaitsReview }: KnownDoubts): boolean =>
+  unknownUntil === null && awaitsReview !== true;
 
 export const NO_DOUBTS: KnownDoubts = { doubts: [], unknownUntil: null };
 
@@ -40,8 +55,16 @@ export interface KeyUses {
   readonly partial?: true | undefined;
 }
 
-/** The doubts after one more record. Returns `known` itself if the record changes nothing. Never throws. */
-export function doubtsAfter(known: KnownDoubts, leaf: number, record: CborMap): KnownDoubts {
+/**
+ * The doubts after one more record. Returns `known` itself if the record changes nothing. Never throws.
+ * @param version of the state machine that wrote the record
+ */
+export function doubtsAfter(
+  known: KnownDoubts,
+  leaf: number,
+  record: CborMap,
+  version = DOUBTS_VERSION,
+): KnownDoubts {
   const time = instantIn(record, 'time') ?? taiNs(0n);
   const head = { id: leaf, devices: [], node: null, key: null, reported: time, amendment: null };
   switch (record.get('type')) {
@@ -52,11 +75,21 @@ export function doubtsAfter(known: KnownDoubts, leaf: number, record: CborMap): 
       return record.get('unattributed') === true ? { ...next, unknownUntil: leaf } : next;
     }
     case 'clockTransition':
-      return isClockFault(record) ? afterClockFault(known, leaf, record, head) : known;
+      return isClockFault(record) ? afterClockFault(known, record, head, version) : known;
+    case 'wrongTime':
+    case 'tokenFault':
+      return afterWrongTime(known, record, head);
     case 'recovery': {
       const until = later(time, instantIn(record, 'at') ?? time);
-      return withDoubts(known, leaf, [{ ...head, cause: 'recovery', since: time, until, reported: until }]);
+      const next = withDoubts(known, leaf, [
+        { ...head, cause: 'recovery', since: time, until, reported: until },
+      ]);
+      return version < WRONG_TIME_VERSION ? next : { ...next, awaitsReview: true };
     }
+    case 'holdRelease':
+      return known.awaitsReview === true ? { ...known, awaitsReview: undefined } : known;
+    case 'doubtAdded':
+      return withDoubts(known, leaf, [addedDoubtOf(record, head)]);
     case 'doubtCorrected': {
       const period = { since: instantIn(record, 'since'), until: instantIn(record, 'until') ?? time };
       return amendDoubt(known, record.get('doubt'), { kind: 'corrected', time, leaf }, period);
@@ -145,7 +178,7 @@ export function isClockFault(record: CborMap): boolean {
   return (to === 'disrupted' || to === 'quarantined') && (reason !== undefined || isServing(from));
 }
 
-function afterClockFault(known: KnownDoubts, leaf: number, record: CborMap, head: Head): KnownDoubts {
+function afterClockFault(known: KnownDoubts, record: CborMap, head: Head, version: number): KnownDoubts {
   const node = record.get('node');
   const period = faultPeriod(record, head.reported);
   if (typeof node !== 'string' || node === '' || period === null) return known;
@@ -154,10 +187,13 @@ function afterClockFault(known: KnownDoubts, leaf: number, record: CborMap, head
   if (last !== undefined && last.amendment === null) {
     // The same fault goes on: the node has certified nothing since it reported it.
     if (!isServing(record.get('from')) && last.until >= period.since) return known;
-    if (own.length >= MAX_CLOCK_DOUBTS_EACH)
+    if (version < WRONG_TIME_VERSION && own.length >= MAX_CLOCK_DOUBTS_EACH)
       return last.until >= period.until ? known : replaceDoubt(known, last, { ...last, until: period.until });
   }
-  return withDoubts(known, leaf, [{ ...head, ...period, cause: 'clockFault', node }]);
+  const doubt: Doubt = { ...head, ...period, cause: 'clockFault', node };
+  return version < WRONG_TIME_VERSION || hasRoomFor(known.doubts, doubt)
+    ? withDoubts(known, doubt.id, [doubt])
+    : withProposal(known, doubt);
 }
 
 /**
@@ -180,8 +216,60 @@ function faultPeriod(
   };
 }
 
+/** A `tokenFault` record states its period once. A run of failed audits restates it in each of its `wrongTime` records. */
+function afterWrongTime(known: KnownDoubts, record: CborMap, head: Head): KnownDoubts {
+  const [device, run] = [record.get('device'), record.get('doubt')];
+  const [since, until] = [
+    instantIn(record, 'since') ?? instantIn(record, 'from'),
+    instantIn(record, 'until'),
+  ];
+  if (typeof device !== 'string' || since === null || until === null) return known;
+  const id = typeof run === 'number' ? run : head.id;
+  const doubt: Doubt = { ...head, id, cause: 'wrongTime', devices: [device], since, until };
+  // No answer is yes while a clock fails its audits, so that time does not count against the cap.
+  const within = (key: string): bigint => clamp(instantIn(record, key) ?? since, since, until);
+  const isTooLong = until - since - (within('failingUntil') - within('failingSince')) > MAX_WRONG_TIME_LENGTH;
+  const existing = known.doubts.find((other) => isSameDoubt(other, doubt));
+  if (existing === undefined) {
+    if (!hasRoomFor(known.doubts, doubt)) return withProposal(known, doubt);
+    if (!isTooLong) return withDoubts(known, head.id, [doubt]);
+    const lastPart = { ...doubt, since: taiNs(until - MAX_WRONG_TIME_LENGTH) };
+    return withProposal(withDoubts(known, head.id, [lastPart]), doubt);
+  }
+  // What people have decided stands, and they are asked again only about further time.
+  if (existing.amendment !== null)
+    return covers(spanning(existing, existing.amendment.original), doubt)
+      ? known
+      : withProposal(known, doubt);
+  return isTooLong
+    ? withProposal(known, doubt)
+    : replaceDoubt(known, existing, { ...existing, since, until });
+}
+
+function withProposal(known: KnownDoubts, doubt: Doubt): KnownDoubts {
+  const { proposed = [] } = known;
+  const own = proposed.filter((other) => isOfSameClock(other, doubt));
+  const overflow = own[MAX_PROPOSED_EACH - 1];
+  const existing = own.find(({ id }) => id === doubt.id) ?? overflow;
+  if (existing === undefined) return { ...known, proposed: [...proposed, doubt] };
+  const { since, until } = existing === overflow ? spanning(existing, doubt) : doubt;
+  return {
+    ...known,
+    proposed: proposed.map((other) => (other === existing ? { ...other, since, until } : other)),
+  };
+}
+
 // ---- orders about doubts -------------------------------------------------------------------------------------------
 
+function addedDoubtOf(record: CborMap, head: Head): Doubt {
+  const [device, node] = [record.get('device'), record.get('faulty')];
+  const period = { since: instantIn(record, 'since'), until: instantIn(record, 'until') ?? head.reported };
+  return typeof device === 'string'
+    ? { ...head, ...period, cause: 'wrongTime', devices: [device] }
+    : { ...head, ...period, cause: 'clockFault', node: typeof node === 'string' ? node : null };
+}
+
+/** An order about a proposed doubt decides it: the doubt enters the lists, corrected or withdrawn. */
 function amendDoubt(
   known: KnownDoubts,
   id: CborValue | undefined,
@@ -192,7 +280,12 @@ function amendDoubt(
     const original = doubt.amendment?.original ?? { since: doubt.since, until: doubt.until };
     return { ...doubt, ...period, amendment: { ...amendment, original } };
   };
-  return { ...known, doubts: known.doubts.map((doubt) => (doubt.id === id ? amend(doubt) : doubt)) };
+  const next = withDoubts(known, amendment.leaf, known.proposed?.filter((doubt) => doubt.id === id) ?? []);
+  return {
+    ...next,
+    doubts: next.doubts.map((doubt) => (doubt.id === id ? amend(doubt) : doubt)),
+    ...(known.proposed && { proposed: known.proposed.filter((doubt) => doubt.id !== id) }),
+  };
 }
 
 /** The doubts that a `doubtsEntered` record lists. */
@@ -226,10 +319,6 @@ export function withDoubts(known: KnownDoubts, leaf: number, added: readonly Dou
   }, known);
 }
 
-/** The count that `MAX_DOUBTS` limits: each doubt counts once per device, and at least once. */
-export const countOf = (doubts: readonly Doubt[]): number =>
-  doubts.reduce((sum, { devices }) => sum + Math.max(1, devices.length), 0);
-
 const replaceDoubt = (known: KnownDoubts, old: Doubt, doubt: Doubt): KnownDoubts => ({
   ...known,
   doubts: known.doubts.map((other) => (other === old ? doubt : other)),
@@ -242,10 +331,10 @@ export function instantIn(map: CborMap | null, key: string): TaiNs | null {
   return value === null ? null : taiNs(value);
 }
 
-function mapIn(map: CborMap, key: string): CborMap | null {
+export function mapIn(map: CborMap, key: string): CborMap | null {
   const value = map.get(key);
   return value !== undefined && isMap(value) ? value : null;
 }
 
-const listOf = (value: CborValue | undefined): readonly CborValue[] =>
+export const listOf = (value: CborValue | undefined): readonly CborValue[] =>
   Array.isArray(value) ? (value as readonly CborValue[]) : [];

@@ -8,7 +8,7 @@ import { asText, type CborReader } from '../../base/cbor-reader.js';
 import { taiNs, type TaiInterval, type TaiNs } from '../../time/types.js';
 
 /** The names are stored in records and files, so none is renamed or reused. Stops and entries of the register cause no doubt. */
-export const doubtCauses = [
+export const storedCauses = [
   /** The key with which a device signs its clock readings was reported as compromised. */
   'deviceKey',
   /** The key of a time-stamping unit was reported as compromised. */
@@ -20,7 +20,22 @@ export const doubtCauses = [
   /** The cluster was recovered, and whatever it recorded after the last surviving record is lost. */
   'recovery',
 ] as const;
-export type DoubtCause = (typeof doubtCauses)[number];
+type StoredCause = (typeof storedCauses)[number];
+
+/** `wrongTime`: an audit by token or a probe proved that a TSA's clock was wrong. The period holds the times that this clock wrote. */
+export type DoubtCause = StoredCause | 'wrongTime';
+
+/**
+ * `wrongTime` is stored as `unitKey` without a key. Older verifiers then doubt the moments of its period and accept the others, whereas a
+ * new name would make them refuse the whole file.
+ */
+export const storedCauseOf = ({ cause }: Pick<Doubt, 'cause'>): StoredCause =>
+  cause === 'wrongTime' ? 'unitKey' : cause;
+
+export const fromStored = (doubt: Doubt): Doubt =>
+  doubt.cause === 'unitKey' && doubt.key === null && doubt.devices.length > 0
+    ? { ...doubt, cause: 'wrongTime' }
+    : doubt;
 
 /** Both ends belong to the period. */
 export interface DoubtPeriod {
@@ -43,7 +58,7 @@ export interface Doubt extends DoubtPeriod {
   /** Leaf index of the record that caused it. Orders name a doubt by this number. */
   readonly id: number;
   readonly cause: DoubtCause;
-  /** For `deviceKey` and `unitKey`, the devices that used the key, sorted. Empty for the other causes, which concern every device. */
+  /** The devices that used the stolen key or wrote the wrong times, sorted. Empty for the other causes, which concern every device. */
   readonly devices: readonly string[];
   /** For `nodeKey` and `clockFault`, the node whose certificates are in doubt. */
   readonly node: string | null;
@@ -63,6 +78,8 @@ export interface DoubtQuery {
     readonly node: string;
     readonly measured: TaiInterval;
     readonly byToken?: boolean;
+    /** For an audit by token: SHA-256 of the key that signed its tokens. Without it, any stolen unit of the device may have. */
+    readonly unitKey?: Uint8Array | undefined;
   }[];
   readonly moment?: TaiInterval | undefined;
   /** If the moment is that of a time-stamp token: SHA-256 of the DER SubjectPublicKeyInfo that signed it. */
@@ -84,6 +101,16 @@ export const liftedDoubtsAbout = (doubts: readonly Doubt[], query: DoubtQuery): 
 
 export const isWithdrawn = ({ amendment }: Doubt): boolean => amendment?.kind === 'withdrawn';
 
+/** A correction that keeps the period confirms the doubt. */
+export const amendmentKindOf = ({
+  amendment,
+  since,
+  until,
+}: Doubt): Amendment['kind'] | 'confirmed' | undefined =>
+  amendment?.kind === 'corrected' && amendment.original.since === since && amendment.original.until === until
+    ? 'confirmed'
+    : amendment?.kind;
+
 /** Whether a doubt can apply to evidence of this device. */
 export const concernsDevice = ({ devices }: Doubt, device: string): boolean =>
   devices.length === 0 || devices.includes(device);
@@ -93,30 +120,45 @@ function applies(doubt: Doubt, { device, certificates, moment, tokenKey }: Doubt
   const hasCertificate = certificates.some(
     ({ node, measured }) => (doubt.node === null || doubt.node === node) && overlaps(doubt, measured),
   );
+  const hasMoment = moment !== undefined && overlaps(doubt, moment);
   switch (doubt.cause) {
     case 'deviceKey':
     case 'nodeKey':
     case 'clockFault':
       return hasCertificate;
     case 'unitKey': {
-      if (moment === undefined) return hasCertificate;
-      // Only an audit by token rests on a unit's key. Otherwise the time of the token counts, and not that of the audits around it.
-      if (certificates.some(({ byToken, measured }) => byToken === true && overlaps(doubt, measured)))
-        return true;
-      // Reporting the key does not stop a thief from signing tokens with it, so for those tokens the period never ends.
-      const isStolen = tokenKey !== undefined && doubt.key !== null && equalBytes(tokenKey, doubt.key);
-      return isStolen ? hasBegun(doubt, moment) : overlaps(doubt, moment);
+      const isOfAudit = certificates.some(
+        ({ byToken, unitKey, measured }) =>
+          byToken === true &&
+          (unitKey === undefined || isAboutKey(doubt, unitKey)) &&
+          overlaps(doubt, measured),
+      );
+      // A thief chooses `genTime`, so the period does not matter for the tokens of the stolen key (RFC 3161 §4).
+      return isOfAudit || (tokenKey === undefined ? hasMoment : isAboutKey(doubt, tokenKey));
     }
+    case 'wrongTime':
+      return hasMoment;
     case 'recovery':
-      return hasCertificate || (moment !== undefined && overlaps(doubt, moment));
+      return hasCertificate || hasMoment;
   }
 }
 
-const hasBegun = ({ since }: DoubtPeriod, { latest }: TaiInterval): boolean =>
-  since === null || since <= latest;
+/** @param key SHA-256 of a DER SubjectPublicKeyInfo */
+export const isAboutKey = (doubt: Doubt, key: Uint8Array): boolean =>
+  doubt.key !== null && equalBytes(doubt.key, key);
 
-const overlaps = (period: DoubtPeriod, time: TaiInterval): boolean =>
-  hasBegun(period, time) && time.earliest <= period.until;
+const overlaps = ({ since, until }: DoubtPeriod, time: TaiInterval): boolean =>
+  (since === null || since <= time.latest) && time.earliest <= until;
+
+export const covers = (outer: DoubtPeriod, inner: DoubtPeriod): boolean =>
+  outer.until >= inner.until &&
+  (outer.since === null || (inner.since !== null && outer.since <= inner.since));
+
+/** The shortest period that covers both. */
+export const spanning = (a: DoubtPeriod, b: DoubtPeriod): DoubtPeriod => ({
+  since: a.since === null || b.since === null ? null : a.since < b.since ? a.since : b.since,
+  until: a.until > b.until ? a.until : b.until,
+});
 
 // ---- as CBOR: the same in the state, in orders and in the doubts file -----------------------------------------------
 
@@ -127,7 +169,7 @@ const periodBody = ({ since, until }: DoubtPeriod) => ({ since: since ?? undefin
 
 export const doubtBody = (doubt: Doubt) => ({
   id: doubt.id,
-  cause: doubt.cause,
+  cause: storedCauseOf(doubt),
   devices: doubt.devices.length === 0 ? undefined : doubt.devices,
   node: doubt.node ?? undefined,
   key: doubt.key ?? undefined,
@@ -145,21 +187,26 @@ const readPeriod = (reader: CborReader): DoubtPeriod => ({
 });
 
 /** An unknown cause or key is an error: a verifier that skipped it could say yes to what is in doubt. @throws CborError */
-export const readDoubt = (reader: CborReader): Doubt => ({
-  id: reader.uint('id'),
-  cause: reader.oneOf('cause', doubtCauses),
-  devices: reader.has('devices')
-    ? reader.array('devices', (value, path) => asText(value, { min: 1, max: 64 }, path), MAX_DEVICES_OF_DOUBT)
-    : [],
-  node: reader.optionalText('node', { min: 1, max: 64 }) ?? null,
-  key: reader.optionalBytes('key', { length: 32 }) ?? null,
-  ...readPeriod(reader),
-  reported: taiNs(reader.int64('reported')),
-  amendment:
-    reader.optionalMap('amendment', (amendment) => ({
-      kind: amendment.oneOf('kind', ['corrected', 'withdrawn']),
-      time: taiNs(amendment.int64('time')),
-      leaf: amendment.uint('leaf'),
-      original: amendment.map('original', readPeriod),
-    })) ?? null,
-});
+export const readDoubt = (reader: CborReader): Doubt =>
+  fromStored({
+    id: reader.uint('id'),
+    cause: reader.oneOf('cause', storedCauses),
+    devices: reader.has('devices')
+      ? reader.array(
+          'devices',
+          (value, path) => asText(value, { min: 1, max: 64 }, path),
+          MAX_DEVICES_OF_DOUBT,
+        )
+      : [],
+    node: reader.optionalText('node', { min: 1, max: 64 }) ?? null,
+    key: reader.optionalBytes('key', { length: 32 }) ?? null,
+    ...readPeriod(reader),
+    reported: taiNs(reader.int64('reported')),
+    amendment:
+      reader.optionalMap('amendment', (amendment) => ({
+        kind: amendment.oneOf('kind', ['corrected', 'withdrawn']),
+        time: taiNs(amendment.int64('time')),
+        leaf: amendment.uint('leaf'),
+        original: amendment.map('original', readPeriod),
+      })) ?? null,
+  });

@@ -17,6 +17,7 @@ import {
   isSameDoubt,
   NO_DOUBTS,
   withDoubts,
+  WRONG_TIME_VERSION,
   type KnownDoubts,
 } from './causes.js';
 import type { Doubt } from './doubt.js';
@@ -31,6 +32,10 @@ export const doubtRecordTypes = [
   ...keyRecordTypes,
   'clockTransition',
   'recovery',
+  'holdRelease',
+  'wrongTime',
+  'tokenFault',
+  'doubtAdded',
   'doubtCorrected',
   'doubtWithdrawn',
   'doubtsEntered',
@@ -42,7 +47,9 @@ const isRead = new Set<unknown>(doubtRecordTypes);
 export class DoubtsInLog {
   /** Pass it the bodies that `unreadUnits` lists. Otherwise only those doubts about units are found that the state has. */
   readonly keys: KeyHistory;
-  private keepsDoubts = false;
+  /** Of the state machine, at the last record. */
+  version = 0;
+  private hasUnreviewedRecovery = false;
   private inState = NO_DOUBTS;
   /** Doubts from records before version 7, except for `keyCompromised` records. */
   private earlier = NO_DOUBTS;
@@ -63,16 +70,18 @@ export class DoubtsInLog {
     this.keys.inspect(leaf, record);
     this.#dateRecoveries(instantIn(record, 'time') ?? taiNs(0n));
     if (type === 'keyCompromised') this.reports.push([leaf, record]);
-    if (this.keepsDoubts) this.inState = doubtsAfter(this.inState, leaf, record);
-    else if (type === 'genesis' || type === 'versionRaised') this.#takeVersion(leaf, record);
-    else if (type === 'keyCompromised') this.#dateDeviceKey(record);
+    if (type === 'genesis' || type === 'versionRaised') this.#takeVersion(leaf, record);
+    else if (this.version >= DOUBTS_VERSION) {
+      if (type === 'recovery' || type === 'holdRelease') this.hasUnreviewedRecovery = type === 'recovery';
+      this.inState = doubtsAfter(this.inState, leaf, record, this.version);
+    } else if (type === 'keyCompromised') this.#dateDeviceKey(record);
     else if (type === 'recovery') this.#takeRecovery(leaf, record);
     else this.earlier = doubtsAfter(this.earlier, leaf, record);
   }
 
   /** The doubts in the replicated state; null before version 7. */
   get recorded(): KnownDoubts | null {
-    return this.keepsDoubts ? this.inState : null;
+    return this.version >= DOUBTS_VERSION ? this.inState : null;
   }
 
   /** The doubts that records cause but the state may not have derived itself, before any amendment by an order. */
@@ -107,8 +116,10 @@ export class DoubtsInLog {
   #takeVersion(leaf: number, record: CborMap): void {
     const isGenesis = record.get('type') === 'genesis';
     const version = record.get(isGenesis ? 'stateMachineVersion' : 'version');
-    this.keepsDoubts = typeof version === 'number' && version >= DOUBTS_VERSION;
-    if (this.keepsDoubts && !isGenesis) this.inState = { doubts: [], unknownUntil: leaf };
+    this.version = typeof version === 'number' ? version : 0;
+    if (version === DOUBTS_VERSION && !isGenesis) this.inState = { doubts: [], unknownUntil: leaf };
+    if (version === WRONG_TIME_VERSION && this.hasUnreviewedRecovery)
+      this.inState = { ...this.inState, awaitsReview: true };
   }
 
   /** Before version 7 the record that refuses a device's key has no `since`, so it is taken from the following report of that key. */

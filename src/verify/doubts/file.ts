@@ -104,6 +104,8 @@ export interface VerifiedDoubts {
   readonly asOf: TaiNs;
   /** False: earlier doubts are unknown. Those in the file hold, but an empty result of `doubtsAbout` shows nothing. */
   readonly complete: boolean;
+  /** Present if the file is incomplete because a recovery may have lost doubts, and its review is not confirmed yet. */
+  readonly awaitsReview?: true;
   /** Leaf index of the record. */
   readonly leaf: number;
   /** The recoveries before its checkpoint, oldest first. Leaf indexes can be compared only between files with the same ones. */
@@ -157,6 +159,7 @@ export function verifyDoubts(
     doubts: [...common.doubts, ...own.doubts].sort((a, b) => a.id - b.id),
     asOf: dateOf(root, proven.lines),
     complete: root.complete,
+    ...(root.awaitsReview && { awaitsReview: true }),
     leaf: record.index,
     recoveries: proven.recoveries,
   };

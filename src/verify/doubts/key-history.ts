@@ -82,6 +82,16 @@ export class KeyHistory {
     this.unitKeys.set(hexOf(hash), keys);
   }
 
+  /** The ids of all nodes that were ever members. */
+  nodes(): readonly string[] {
+    return this.issuers.map(({ holder }) => holder);
+  }
+
+  /** The keys of all nodes, and of the units whose lists `learnUnits` has been given. */
+  keys(): readonly Uint8Array[] {
+    return [...this.issuers.map(({ what }) => what), ...[...this.unitKeys.values()].flat()];
+  }
+
   /** How the key had been used before this leaf. */
   usesOf(spki: Uint8Array, before = Infinity): KeyUses {
     const isSameKey = (key: Uint8Array): boolean => equalBytes(key, spki);

@@ -12,7 +12,7 @@ import { taiNs, type TaiNs } from '../../time/types.js';
 import { integerOf, recordOf } from '../log/audit-records.js';
 import { HASH_BYTES, leafHash, nodeHash } from '../log/merkle.js';
 import type { ProvenLeaf } from '../log/receipt.js';
-import { doubtBody, readDoubt, type Doubt } from './doubt.js';
+import { doubtBody, isWithdrawn, readDoubt, type Doubt } from './doubt.js';
 
 /** The limit per cluster, including withdrawn doubts. A doubt counts once per device, which bounds the lists at about 3 MB. */
 export const MAX_DOUBTS = 16_384;
@@ -26,10 +26,12 @@ export interface DoubtLists {
   /** Ids of the registered devices, sorted. */
   readonly devices: readonly string[];
   readonly doubts: readonly Doubt[];
+  /** From state machine version 8 on, the lists hold the entries of `backdatingGuardOf`. */
+  readonly guarded?: boolean | undefined;
 }
 
-export const encodeDoubtLists = ({ seed, devices, doubts }: DoubtLists): Uint8Array =>
-  encode({ v: 1, seed, devices, doubts: doubts.map(doubtBody) });
+export const encodeDoubtLists = ({ seed, devices, doubts, guarded }: DoubtLists): Uint8Array =>
+  encode({ v: 1, seed, devices, doubts: doubts.map(doubtBody), guarded });
 
 /** @throws CborError */
 export const decodeDoubtLists = (bytes: Uint8Array): DoubtLists =>
@@ -42,10 +44,26 @@ export const decodeDoubtLists = (bytes: Uint8Array): DoubtLists =>
         seed: reader.bytes('seed', { length: SALT_BYTES }),
         devices: reader.array('devices', (value, path) => asText(value, { min: 1, max: 64 }, path), 1 << 16),
         doubts: reader.maps('doubts', readDoubt, MAX_DOUBTS),
+        guarded: reader.optionalBool('guarded'),
       };
     },
     LIMITS,
   );
+
+/** 2000-01-01T00:00:00Z, which is before any audit. */
+const BEFORE_ALL_AUDITS = taiNs(946_684_832_000_000_000n);
+
+/**
+ * Older verifiers doubt the tokens of a stolen unit only from `since` on, although the thief chooses their dates. A second entry without a
+ * beginning makes them doubt all of these tokens. Its period is over before any audit, so it applies to nothing else.
+ */
+const backdatingGuardOf = (doubt: Doubt): readonly Doubt[] =>
+  doubt.cause === 'unitKey' && doubt.since !== null && !isWithdrawn(doubt)
+    ? [{ ...doubt, since: null, until: BEFORE_ALL_AUDITS, amendment: null }]
+    : [];
+
+const withoutGuards = (doubts: readonly Doubt[]): readonly Doubt[] =>
+  doubts.filter(({ id, until }, i) => until !== BEFORE_ALL_AUDITS || id !== doubts[i - 1]?.id);
 
 /** One leaf of the tree. */
 export interface DoubtList {
@@ -63,7 +81,7 @@ export const decodeDoubtList = (bytes: Uint8Array): DoubtList =>
       reader.bytes('salt', { length: SALT_BYTES });
       return {
         device: reader.optionalText('device', { min: 1, max: 64 }) ?? null,
-        doubts: reader.maps('doubts', readDoubt, MAX_DOUBTS),
+        doubts: withoutGuards(reader.maps('doubts', readDoubt, 2 * MAX_DOUBTS)),
       };
     },
     LIMITS,
@@ -76,7 +94,7 @@ export class DoubtTree {
   readonly #levels: (readonly Uint8Array[])[] = [];
   readonly #devices: readonly string[];
 
-  constructor({ seed, devices, doubts }: DoubtLists) {
+  constructor({ seed, devices, doubts, guarded = false }: DoubtLists) {
     const own = new Map<string | null, Doubt[]>([null, ...devices].map((device) => [device, []]));
     for (const doubt of doubts) {
       if (doubt.devices.length === 0) own.get(null)?.push(doubt);
@@ -88,7 +106,9 @@ export class DoubtTree {
       encode({
         salt: sha256(concat([seed, bytesOf(device ?? '')])).slice(0, SALT_BYTES),
         device: device ?? undefined,
-        doubts: list.map(doubtBody),
+        doubts: (guarded ? list.flatMap((doubt) => [doubt, ...backdatingGuardOf(doubt)]) : list).map(
+          doubtBody,
+        ),
       }),
     );
     for (let level = this.#leaves.map(leafHash); ; level = parentsOf(level)) {
@@ -140,6 +160,8 @@ export interface DoubtRootRecord {
   readonly size: number;
   /** False while the log may hold causes of doubt that are not in the lists. */
   readonly complete: boolean;
+  /** The lists are incomplete because the review of a recovery is not confirmed. */
+  readonly awaitsReview: boolean;
   /** SHA-256(salt ‖ body) of the `DoubtLists`. */
   readonly lists: Uint8Array;
 }
@@ -151,7 +173,10 @@ export function readDoubtRootRecord(leaf: Uint8Array): DoubtRootRecord | null {
   const [root, size, complete, lists] = ['root', 'size', 'complete', 'lists'].map((key) => record.get(key));
   const time = integerOf(record.get('time'));
   if (time === null || typeof size !== 'number' || typeof complete !== 'boolean') return null;
-  return isHash(root) && isHash(lists) ? { time: taiNs(time), root, size, complete, lists } : null;
+  const awaitsReview = record.get('awaitsReview') === true;
+  return isHash(root) && isHash(lists)
+    ? { time: taiNs(time), root, size, complete, awaitsReview, lists }
+    : null;
 }
 
 const isHash = (value: unknown): value is Uint8Array =>

@@ -7,7 +7,8 @@ import type { CborMap } from '../../../src/base/cbor.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { taiNs, type ClockState } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
-import { MAX_CLOCK_DOUBTS_EACH, type KeyUses } from '../../../src/verify/doubts/causes.js';
+import { MAX_CLOCK_DOUBTS_EACH } from '../../../src/verify/doubts/caps.js';
+import type { KeyUses } from '../../../src/verify/doubts/causes.js';
 import type { Doubt } from '../../../src/verify/doubts/doubt.js';
 import { DoubtsInLog } from '../../../src/verify/doubts/doubts-in-log.js';
 import {

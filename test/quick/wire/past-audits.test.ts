@@ -30,6 +30,7 @@ const certified: PastAuditMessage = {
   limit: durNs(500_000_000n),
   interval: durNs(60_000_000_000n),
   lease: durNs(0n),
+  unitKey: 'ab'.repeat(32),
   certificateLife: durNs(86_400_000_000_000n),
   policyVersion: 3,
   recorded: taiNs(at + 7n),

@@ -30,7 +30,7 @@ import { utc } from '../../../../src/operator/time-text.js';
 import { flag } from '../../../shared/options.js';
 
 const DOUBTS_UNKNOWN =
-  'Not all doubts are known, so a certificate without a mark may be in doubt, too. The cluster knows them from state machine version 7 on, once earlier ones are entered (taactl doubt enter).';
+  'Not all doubts are known, so a certificate without a mark may be in doubt, too. The cluster knows them from state machine version 7 on, once earlier ones are entered (taactl doubt enter) and any recovery is reviewed.';
 
 interface Audit extends AuditRow {
   /** The doubts in force that concern this audit's certificate. */
@@ -114,13 +114,18 @@ async function fetchAudits(
 async function fromDirectory(path: string, session: Session, query: PastAuditQuery): Promise<DeviceHistory> {
   const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
   const { pastAudits } = await import('../../../../src/auditor/evidence/history-queries.js');
-  const { DOUBTS_VERSION } = await import('../../../../src/verify/doubts/causes.js');
+  const { areComplete, DOUBTS_VERSION } = await import('../../../../src/verify/doubts/causes.js');
   return withDirectoryLog(path, async (log) => {
     const { device, byToken } = selectDevice(log.devices, query.device);
     const rows = await pastAudits(log, { ...query, device }, () => warnOfLogScan(session));
-    const { doubts, unknownUntil } = log.authority.doubts();
+    const known = log.authority.doubts();
     const isKept = log.authority.stateMachineVersion() >= DOUBTS_VERSION;
-    return { device, byToken, rows, known: isKept ? { doubts, complete: unknownUntil === null } : null };
+    return {
+      device,
+      byToken,
+      rows,
+      known: isKept ? { doubts: known.doubts, complete: areComplete(known) } : null,
+    };
   });
 }
 

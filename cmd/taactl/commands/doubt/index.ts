@@ -1,11 +1,11 @@
-/** `taactl doubt`: what puts certificates and moments in doubt, and the orders that correct, withdraw or enter it. */
+/** `taactl doubt`: what puts certificates and moments in doubt, and the orders that add, confirm, correct, withdraw or enter it. */
 
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
 import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
-import { certificatesTable, doubtJson, parsePeriodBound } from './text.js';
+import { certificatesJson, scopeFields, certificatesTable, doubtJson, parsePeriodBound } from './text.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
@@ -13,16 +13,18 @@ import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { doubtSentence, periodText } from '../../../../src/operator/orders/doubt-changes.js';
-import { optionalString, requiredString } from '../../../shared/options.js';
+import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { nameOf } from '../../../../src/operator/device-lookup.js';
 import {
   fetchDoubtListing,
   doubtStateOf,
   unknownDoubt,
+  prepareConfirmation,
   prepareCorrection,
   prepareWithdrawal,
   prepareEntering,
 } from '../../../../src/procedures/doubts.js';
+import { proposedDoubtsText } from '../../../../src/wire/doubts.js';
 import { warnOfLogScan } from '../audit/index.js';
 
 const doubtNumber = requiredString('its number in taactl doubt list');
@@ -45,7 +47,7 @@ async function fetchSubjectNamer({ connection }: ClusterAccess): Promise<(doubt:
 
 const list = command(
   'list',
-  'list what puts certificates in doubt: stolen keys, clock faults and recoveries',
+  'list what puts certificates and tokens in doubt: stolen keys, wrong clocks and recoveries',
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -74,6 +76,9 @@ const list = command(
         [
           doubts.length === 0 ? 'No doubt is known.\n' : table(),
           ...(note === null ? [] : [`${note}\n`]),
+          ...(listed.proposed.length === 0 || connected.connection.isOfSubscriber
+            ? []
+            : [`${proposedDoubtsText(listed.proposed.length)}\n`]),
         ].join('\n'),
       );
     }),
@@ -82,11 +87,14 @@ const list = command(
 const show = command(
   'show <number>',
   'show a doubt and the certificates to which it applies',
-  (sub) => sub.positional('number', doubtNumber),
+  (sub) =>
+    sub
+      .positional('number', doubtNumber)
+      .option('all', flag('list all certificates of a long period, which may take hours')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const id = numberOf(flags.number);
-      const listed = await fetchDoubtListing(connected, () => warnOfLogScan(session));
+      const listed = await fetchDoubtListing(connected, () => warnOfLogScan(session), id);
       const doubts = listed.doubts.filter((doubt) => doubt.id === id);
       const [doubt] = doubts;
       if (doubt === undefined) throw unknownDoubt(id);
@@ -94,20 +102,27 @@ const show = command(
         await import('../../../../src/auditor/evidence/certificates-in-doubt.js');
       const { connection } = connected;
       // Subscribers can list audits only for 92 days at a time; their monthly reports count the certificates in doubt.
-      const certificates = connection.isOfSubscriber ? null : await certificatesInDoubt(connection, doubts);
+      const inForce = doubts.filter((each) => !listed.proposed.includes(each));
+      const found = connection.isOfSubscriber
+        ? null
+        : await certificatesInDoubt(connection, inForce, null, flags.all ? Infinity : undefined);
+      const certificates = found?.devices ?? null;
       const subjectOf = await fetchSubjectNamer(connected);
       const leap = await approvedLeapTable(connected.connection);
       const { amendment } = doubt;
       const document = {
         ...doubtJson(doubt, leap),
         state: doubtStateOf(doubt, listed),
-        certificatesInDoubt: certificates?.map((each) => ({ ...each })) ?? null,
+        ...certificatesJson(found, leap),
       };
       print(session, flags, document, () =>
         [
           renderFields([
-            ...doubts.map((each) => [`doubt ${id}`, doubtSentence(each, leap)] as const),
-            ['concerns', doubts.map(subjectOf).join(', ')],
+            ...doubts.map(
+              (each) =>
+                [inForce.includes(each) ? `doubt ${id}` : 'proposed', doubtSentence(each, leap)] as const,
+            ),
+            ['concerns', [...new Set(doubts.map(subjectOf))].join(', ')],
             ['state', document.state],
             ...(amendment === null
               ? []
@@ -117,11 +132,54 @@ const show = command(
               [id, ...(amendment === null ? [] : [amendment.leaf])].map((leaf) => `leaf ${leaf}`).join(', '),
             ],
             ...(certificates?.length === 0 ? [['in doubt', 'no certificate'] as const] : []),
+            ...scopeFields(inForce, found, leap),
           ]),
           ...(certificates === null || certificates.length === 0 ? [] : [certificatesTable(certificates)]),
         ].join('\n'),
       );
     }),
+);
+
+const add = command(
+  'add',
+  'order a doubt about a clock that was found to be wrong by other means',
+  (sub) =>
+    withDryRun(sub)
+      .option('device', optionalString('the TSA whose clock wrote the times of the period into wrong tokens'))
+      .option('faulty-node', optionalString('the node whose certificates of the period are in doubt'))
+      .option('since', requiredString('beginning of the period'))
+      .option('until', requiredString('end of the period'))
+      .option('reason', reason),
+  (flags, session) => {
+    if ((flags.device === undefined) === (flags.faultyNode === undefined))
+      throw usageError('give either --device or --faulty-node');
+    return submitOrder(flags, session, async ({ connection }): Promise<Order> => {
+      const leap = await approvedLeapTable(connection);
+      const [since, until] = [
+        parsePeriodBound('--since', flags.since, leap),
+        parsePeriodBound('--until', flags.until, leap),
+      ];
+      if (since > until) throw usageError('--until is before --since');
+      return {
+        command: 'addDoubt',
+        device: flags.device,
+        node: flags.faultyNode,
+        since,
+        until,
+        reason: flags.reason,
+      };
+    });
+  },
+);
+
+const confirm = command(
+  'confirm <number>',
+  'order that a doubt is right as it stands; a proposed one is put in force',
+  (sub) => withDryRun(sub).positional('number', doubtNumber).option('reason', reason),
+  (flags, session) => {
+    const id = numberOf(flags.number);
+    return submitOrder(flags, session, (connected) => prepareConfirmation(connected, id, flags.reason));
+  },
 );
 
 const correct = command(
@@ -192,7 +250,7 @@ const enter = command(
 
 export const doubtCommands = group(
   'doubt',
-  'what puts certificates in doubt',
-  'list, show, correct, withdraw, enter',
-  [list, show, correct, withdraw, enter],
+  'what puts certificates and tokens in doubt',
+  'list, show, add, confirm, correct, withdraw, enter',
+  [list, show, add, confirm, correct, withdraw, enter],
 );

@@ -1,12 +1,15 @@
 /** Parses and prints doubts for `taactl doubt`, `key compromise` and `register incident`. */
 
-import type { CertificatesOfDevice } from '../../../../src/auditor/evidence/certificates-in-doubt.js';
+import type {
+  CertificatesInDoubt,
+  CertificatesOfDevice,
+} from '../../../../src/auditor/evidence/certificates-in-doubt.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { readInstant } from '../../../../src/files/written-instant.js';
 import type { LeapTable } from '../../../../src/time/leap-table.js';
 import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
-import type { Doubt, DoubtPeriod } from '../../../../src/verify/doubts/doubt.js';
+import { isWithdrawn, type Doubt, type DoubtPeriod } from '../../../../src/verify/doubts/doubt.js';
 import { parseArgument } from '../../cli/durations.js';
 import { renderTable } from '../../../shared/output/table.js';
 
@@ -37,6 +40,34 @@ export const doubtJson = ({ amendment, ...doubt }: Doubt, leap: LeapTable) => ({
     original: periodJson(amendment.original, leap),
   },
 });
+
+export const certificatesJson = (found: CertificatesInDoubt | null, leap: LeapTable) => ({
+  certificatesInDoubt: found?.devices.map((each) => ({ ...each })) ?? null,
+  certificatesListedSince: found?.listedSince == null ? null : formatUtc(found.listedSince, leap),
+});
+
+/** What the table of certificates leaves out: tokens, and audits that were not read. */
+export function scopeFields(
+  doubts: readonly Doubt[],
+  found: CertificatesInDoubt | null,
+  leap: LeapTable,
+): readonly (readonly [string, string])[] {
+  const causes = new Set(doubts.filter((doubt) => !isWithdrawn(doubt)).map(({ cause }) => cause));
+  const fields: [string, string][] = [];
+  if (causes.has('unitKey'))
+    fields.push([
+      'tokens',
+      'Every token of the stolen key is in doubt, whatever its date, because a thief can write any date.',
+    ]);
+  if (causes.has('wrongTime'))
+    fields.push(['tokens', 'Every token of the device that claims a time in the period is in doubt.']);
+  if (found?.listedSince != null)
+    fields.push([
+      'NOT LISTED',
+      `Audits before ${formatUtc(found.listedSince, leap)} were not read. taactl doubt show NUMBER --all lists them too.`,
+    ]);
+  return fields;
+}
 
 export const certificatesTable = (certificates: readonly CertificatesOfDevice[]): string =>
   renderTable<CertificatesOfDevice>(

@@ -7,7 +7,13 @@ import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.
 import type { LeapTable } from '../../../../src/time/leap-table.js';
 import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
-import { certificatesTable, doubtJson, parsePeriodBound } from '../doubt/text.js';
+import {
+  certificatesJson,
+  scopeFields,
+  certificatesTable,
+  doubtJson,
+  parsePeriodBound,
+} from '../doubt/text.js';
 import { distrustRootCommand } from './distrust-root.js';
 import { findLaggingNodes } from '../../order/late-nodes.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
@@ -104,7 +110,8 @@ function printResult(
   flags: GlobalFlags,
   { key, since, leap, done, late, found, untold, files }: CompromiseResult,
 ): void {
-  const doubtful = found?.certificates ?? null;
+  const listed = found?.certificates ?? null;
+  const doubtful = listed?.devices ?? null;
   // Reporting a key again, with one signature, does not change the period of the existing doubt.
   const other = found?.doubts.find(
     (doubt) => doubt.since !== since && done.some(({ committed }) => committed === null),
@@ -119,7 +126,7 @@ function printResult(
       waits: committed !== null && committed.waiting !== null,
     })),
     notAppliedYet: late,
-    certificatesInDoubt: doubtful === null ? null : doubtful.map((each) => ({ ...each })),
+    ...certificatesJson(listed, leap),
     doubts: found?.doubts.map((doubt) => doubtJson(doubt, leap)) ?? null,
     subscribersNotToldOf: untold,
     revocationRequest: files,
@@ -166,6 +173,7 @@ function printResult(
               ? 'no certificate'
               : 'the certificates below',
         ],
+        ...scopeFields(found?.doubts ?? [], listed, leap),
       ]),
       ...(doubtful === null || doubtful.length === 0 ? [] : [certificatesTable(doubtful)]),
     ].join('\n'),

@@ -1,4 +1,4 @@
-/** `taactl recovery review` and `release`: bring a recovered cluster, which holds every device, back into service. */
+/** `taactl recovery review`, `reenter` and `release`: bring a recovered cluster, which holds every device, back into service. */
 
 import { selectDevice } from '../../../../src/operator/device-lookup.js';
 import { command, reason, withDryRun } from '../../cli/options.js';
@@ -12,20 +12,21 @@ import {
   type Session,
 } from '../../cli/settings.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
-import type { RecoveryFindings, KeptReceipts } from '../../../../src/procedures/recovery/findings.js';
+import type { RecoveryFindings } from '../../../../src/procedures/recovery/findings.js';
+import type { KeptFiles } from '../../../../src/procedures/recovery/kept-files.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
 import type { ReleasePlan } from '../../../../src/procedures/recovery/release.js';
 import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
 
 const receipts = optionalStrings(
-  'receipts that TSAs have kept, or directories with them; those that the log has lost are shown',
+  'what was kept of the lost period: receipts, doubts files, archives, backups, or directories with them',
 );
 
 function keptReceipts(
   flags: GlobalFlags & { readonly receipts?: readonly string[] | undefined },
   session: Session,
-): KeptReceipts | null {
+): KeptFiles | null {
   if (flags.receipts === undefined) return null;
   const { genesis } = readGenesisFile(
     requireSetting(resolveFlags(flags, session), 'genesis', 'receipts are verified by it'),
@@ -69,7 +70,8 @@ export const reviewCommand = command(
       const refreshFindings = (): Promise<RecoveryFindings> => collectFindings(connected.connection, kept);
       const findings = await refreshFindings();
       const isAdmin = connected.credentials.identity.role === 'admin';
-      const isOpen = findings.devices.some(({ isHeld, lostStop }) => isHeld || lostStop !== null);
+      const isOpen =
+        findings.awaitsReview || findings.devices.some(({ isHeld, lostStop }) => isHeld || lostStop !== null);
       const isTerminal =
         session.stdout.isTTY === true && process.stdin.isTTY && !['json', 'yaml'].includes(flags.output);
       if (flags.ask ?? (isTerminal && isAdmin && isOpen)) {
@@ -88,9 +90,29 @@ export const reviewCommand = command(
     }),
 );
 
+export const reenterCommand = command(
+  'reenter',
+  'enter the lost reports of stolen keys and wrong clocks again, as taactl recovery review lists them',
+  (sub) => sub.option('receipts', { ...receipts, demandOption: true }),
+  (flags, session) =>
+    withConnection(flags, session, async (connected) => {
+      const { collectFindings } = await import('../../../../src/procedures/recovery/findings.js');
+      const { isEnterable, reenter } = await import('../../../../src/procedures/recovery/reentry.js');
+      const { lostReportsJson, reenteredText } = await import('./text.js');
+      const findings = await collectFindings(connected.connection, keptReceipts(flags, session));
+      const { lostReports, unusedFiles } = findings;
+      const waiting = await reenter(connected, lostReports);
+      if (waiting.length > 0) session.exitCode = exitCodes.waiting;
+      else if (!lostReports.every(isEnterable)) session.exitCode = exitCodes.notFullyChecked;
+      print(session, flags, { lostReports: lostReportsJson(lostReports), unusedFiles, waiting }, () =>
+        reenteredText(findings, waiting),
+      );
+    }),
+);
+
 export const releaseCommand = command(
   'release [devices..]',
-  'end the hold that a recovery put on devices; a device that is stopped stays stopped',
+  'confirm the review, and end the hold that a recovery put on devices; a device that is stopped stays stopped',
   (sub) =>
     withDryRun(sub)
       .positional('devices', optionalStrings('names or ids of the devices'))

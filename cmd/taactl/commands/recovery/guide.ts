@@ -22,8 +22,8 @@ import {
   planRelease,
   type ReleasePlan,
 } from '../../../../src/procedures/recovery/release.js';
-
-const REENTRY_REASON = 'entered again after the recovery';
+import { REENTRY_REASON } from '../../../../src/procedures/recovery/lost-reports.js';
+import { isEnterable, reenter } from '../../../../src/procedures/recovery/reentry.js';
 
 const notConfirmed = (what: string): CliError =>
   new CliError(exitCodes.notFullyChecked, 'NOT_CONFIRMED', `${what}; no device was released`);
@@ -50,6 +50,7 @@ export class RecoveryGuide {
       this.#print(
         `${summaryText(findings)}\nWhatever was stopped, suspended, reported or rejected ${lostPeriod(findings)} is lost.\nAsk your colleagues and the subscribers before you answer.\n`,
       );
+      await this.#reenterReports(findings);
       await this.#reviewPeople(findings);
       await this.#reviewStops(findings);
       const now = await this.#refresh();
@@ -61,6 +62,19 @@ export class RecoveryGuide {
     } finally {
       this.#lines.close();
     }
+  }
+
+  async #reenterReports({ lostReports }: RecoveryFindings): Promise<void> {
+    if (!lostReports.some(isEnterable)) return;
+    if (!(await this.#askYesNo('\nEnter the lost reports above again?')))
+      throw notConfirmed('the lost reports were not entered');
+    const waiting = await reenter(this.#connected, lostReports);
+    if (waiting.length > 0)
+      throw new CliError(
+        exitCodes.waiting,
+        'NOT_CONFIRMED',
+        'some of them wait for approval (taactl approval list); run this command again afterwards',
+      );
   }
 
   async #reviewPeople(findings: RecoveryFindings): Promise<void> {

@@ -13,7 +13,7 @@ import {
   decodeRecoveryOrder,
   type Recovery,
 } from '../../../../src/verify/members/recovery.js';
-import { releaseCommand, reviewCommand } from './commands.js';
+import { reenterCommand, releaseCommand, reviewCommand } from './commands.js';
 import { replaceFile } from '../../../shared/output/output.js';
 import { print, requireSetting, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
@@ -142,6 +142,6 @@ function printRecovery(session: Session, flags: GlobalFlags, file: string): void
 export const recoveryCommands = group(
   'recovery',
   'continuing after the majority was lost for good',
-  'order, sign, withdraw, show, review, release',
-  [order, sign, withdraw, show, reviewCommand, releaseCommand],
+  'order, sign, withdraw, show, review, reenter, release',
+  [order, sign, withdraw, show, reviewCommand, reenterCommand, releaseCommand],
 );

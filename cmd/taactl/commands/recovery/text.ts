@@ -9,6 +9,7 @@ import {
   lostPeriod,
   reasonToStopAgain,
 } from '../../../../src/procedures/recovery/findings.js';
+import { isEnterable, type Reentry } from '../../../../src/procedures/recovery/reentry.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { fingerprintOf } from '../../../../src/operator/answers.js';
 import type { ReleaseResult } from '../../../../src/procedures/recovery/release.js';
@@ -16,9 +17,39 @@ import type { ReleaseResult } from '../../../../src/procedures/recovery/release.
 /** A prefix of the fingerprint, which `taactl key compromise` accepts. */
 const short = (fingerprint: string): string => fingerprint.slice(0, 16);
 
-export function findingsJson({ recovery, people, devices, ...rest }: RecoveryFindings): Json {
+export const lostReportsJson = (reports: readonly Reentry[]): Json =>
+  reports.map((report) => ({ description: report.description, enterable: isEnterable(report) }));
+
+/** The JSON has all lines. */
+const MAX_LINES = 20;
+
+const limited = (label: string, lines: readonly string[]): (readonly [string, string])[] => [
+  ...lines.slice(0, MAX_LINES).map((line) => [label, line] as const),
+  ...(lines.length > MAX_LINES
+    ? [[label, `${lines.length - MAX_LINES} more; --output json lists all`] as const]
+    : []),
+];
+
+const unusedFields = ({ unusedFiles }: RecoveryFindings) =>
+  limited(
+    'not used',
+    unusedFiles.map(({ file, why }) => `${file}: ${why}`),
+  );
+
+export const reenteredText = (findings: RecoveryFindings, waiting: readonly string[]): string =>
+  renderFields([
+    ...(findings.lostReports.length === 0 ? [['lost reports', 'none in these files'] as const] : []),
+    ...findings.lostReports.map(
+      (report) => [isEnterable(report) ? 'ordered' : 'NOT ENTERED', report.description] as const,
+    ),
+    ...waiting.map((leaf) => ['waits for approval', `taactl approval show ${leaf}`] as const),
+    ...unusedFields(findings),
+  ]);
+
+export function findingsJson({ recovery, people, devices, lostReports, ...rest }: RecoveryFindings): Json {
   return {
     ...rest,
+    lostReports: lostReportsJson(lostReports),
     recovery: { ...recovery, lostFrom: utc(recovery.lostFrom), at: utc(recovery.at) },
     people: people.map(({ name, role, spki }) => ({ name, role, keySha256: fingerprintOf(spki) })),
     devices: devices.map(
@@ -47,6 +78,15 @@ export function summaryText(findings: RecoveryFindings): string {
         ? 'may repeat those of the lost records, because the state machine was older than version 7'
         : `go on at ${recovery.firstAudit}`,
     ],
+    ...(findings.awaitsReview
+      ? [['answers', 'provisional at best, until the first release confirms this review'] as const]
+      : []),
+    ...findings.lostReports.map(({ description }) => ['LOST REPORT', description] as const),
+    ...limited(
+      'lost record',
+      findings.lostRestrictions.map(({ file, leaf, type }) => `${type}, leaf ${leaf} of ${file}`),
+    ),
+    ...unusedFields(findings),
     ...warningsOf(findings).map((warning) => ['WARNING', warning] as const),
   ]);
 }
@@ -139,13 +179,16 @@ export function stepsText(findings: RecoveryFindings, receipts: readonly string[
     'Release the devices, by name, with --list FILE or with --all. The code confirms the people and keys above:',
     `     taactl recovery release --all --confirm ${confirmation} --reason 'staff, keys and stops were checked'${kept}`,
   ];
+  const hasLostReports = findings.lostReports.some(isEnterable);
+  const isOpen = findings.awaitsReview || devices.some(({ isHeld }) => isHeld);
   const steps = [
+    ...(hasLostReports ? [['Enter the lost reports again:', `     taactl recovery reenter${kept}`]] : []),
     ...(stops.length === 0 ? [] : [['Enter the stops again that TSAs report:', ...stops]]),
     [
       'Ask your colleagues what else was restricted in the lost period, and enter it again with taactl person suspend,',
       '   key compromise, client suspend-key, client stop or service suspend. Then run this command again.',
     ],
-    ...(devices.some(({ isHeld }) => isHeld) ? [release] : []),
+    ...(isOpen && !hasLostReports ? [release] : []),
   ];
   return steps.map((lines, i) => `${i + 1}. ${lines.join('\n')}\n`).join('');
 }

@@ -4,7 +4,7 @@ import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.
 import { taiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import { searchResultTable, recordJson, warnOfLogScan, decodeLeaf } from '../audit/index.js';
-import { certificatesTable, doubtJson } from '../doubt/text.js';
+import { certificatesJson, scopeFields, certificatesTable, doubtJson } from '../doubt/text.js';
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
@@ -20,12 +20,16 @@ export const incidentCommand = command(
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { investigateIncident, MAX_PER_TYPE } = await import('../../../../src/procedures/incident.js');
-      const { entry, cause, doubts, doubtful, period, timeline } = await investigateIncident(
-        connected,
-        flags.number,
-        () => warnOfLogScan(session),
-      );
+      const {
+        entry,
+        cause,
+        doubts,
+        doubtful: listed,
+        period,
+        timeline,
+      } = await investigateIncident(connected, flags.number, () => warnOfLogScan(session));
       const [records, cut] = [timeline.records.map(decodeLeaf), timeline.cut];
+      const doubtful = listed?.devices ?? null;
       const leap = await approvedLeapTable(connected.connection);
       const timeText = (time: bigint | null): string | null =>
         time === null ? null : formatUtc(taiNs(time), leap);
@@ -35,7 +39,7 @@ export const incidentCommand = command(
         incident: entry.number,
         cause: cause?.name ?? null,
         measured: { since, until },
-        certificatesInDoubt: doubtful?.map((each) => ({ ...each })) ?? null,
+        ...certificatesJson(listed, leap),
         doubts: doubts.map((doubt) => doubtJson(doubt, leap)),
         timeline: records.map(recordJson),
         cutShort: cut,
@@ -60,6 +64,7 @@ export const incidentCommand = command(
             ['stage', entry.closed === null ? entry.stage : `closed ${timeText(entry.closed) ?? ''}`],
             ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
             ['in doubt', inDoubt],
+            ...scopeFields(doubts, listed, leap),
             ...(cut.length === 0
               ? []
               : [

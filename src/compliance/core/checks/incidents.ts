@@ -172,7 +172,7 @@ const noneHeld: Check = ({ facts, past }) => {
 };
 
 /** While doubts are unknown, evidence that rests on a stolen key or a faulty clock cannot be answered with "in doubt". */
-const doubtsKnown = sinceVersion6(({ facts, past }) => {
+const doubtsEntered = sinceVersion6(({ facts, past }) => {
   if (facts.version < DOUBTS_VERSION) {
     const cause = past.newest({ type: 'keyCompromised' }) ?? past.newest({ type: 'recovery' });
     if (cause === undefined) return [];
@@ -186,6 +186,17 @@ const doubtsKnown = sinceVersion6(({ facts, past }) => {
   }
   const root = past.newest({ type: 'doubtRoot' });
   if (root?.fields('doubtRoot').complete !== false) return [];
+  if (root.fields('doubtRoot').awaitsReview === true)
+    return [
+      amber(
+        'the recovery may have lost doubts, and its review is not confirmed',
+        '復旧で疑義が失われたおそれがあり、その確認が完了していません',
+        {
+          records: [root],
+          remedy: ['taactl recovery review'],
+        },
+      ),
+    ];
   return [
     amber(
       `it is unknown which certificates from before version ${DOUBTS_VERSION} are in doubt`,
@@ -231,6 +242,12 @@ const clockFaultsExplained = openIncidentsCheck(
   'a clock left its stated accuracy',
   '時計の精度逸脱',
 );
+const proposalsDecided = openIncidentsCheck(
+  'doubtProposed',
+  'a doubt beyond a cap was proposed',
+  '上限を超えた疑義',
+);
+const doubtsKnown = sinceVersion6((context) => [...doubtsEntered(context), ...proposalsDecided(context)]);
 
 export const incidentChecks = {
   compromisesHandled,

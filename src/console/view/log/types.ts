@@ -55,6 +55,8 @@ export const inJapanese: Readonly<Record<string, readonly [name: string, says: s
   clockTransition: ['時計の状態', 'ノードの時計の状態が変わりました。'],
   clockRelease: ['時計の解除', '運用者が、ノードの時計の停止を解除しました。'],
   clockAnomaly: ['時計の異常', '時計またはその時刻源に異常がありました。'],
+  wrongTime: ['誤った時刻', '監査に不合格の間に TSA の時計が書いたおそれのある時刻の範囲です。'],
+  doubtAdded: ['疑義の追加', '時計に関する疑義が、指示により追加されました。'],
   doubtCorrected: ['疑義の訂正', '疑義の対象期間が訂正されました。'],
   doubtWithdrawn: ['疑義の撤回', '疑義が撤回されました。'],
   doubtsEntered: ['過去の疑義の登録', 'ログに原因が記録されている過去の疑義が登録されました。'],

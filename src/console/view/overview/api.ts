@@ -42,7 +42,17 @@ export type Concern =
   | { readonly kind: 'matter'; readonly matter: Matter }
   | { readonly kind: 'incidents' | 'doubts'; readonly count: number; readonly newest: readonly Matter[] }
   /** Information that the node could not provide. */
-  | { readonly kind: 'untold'; readonly what: 'own' | 'incidents' | 'disruptions' | 'notKept' | 'notEntered' }
+  | {
+      readonly kind: 'untold';
+      readonly what:
+        | 'own'
+        | 'incidents'
+        | 'disruptions'
+        | 'notKept'
+        | 'notEntered'
+        | 'notReviewed'
+        | 'proposed';
+    }
   | {
       readonly kind: 'devices';
       readonly state: AlertState;

@@ -13,14 +13,14 @@ export const messages = bilingual({
     verdicts: {
       well: 'All is well: the service runs, and survives the loss of any one site.',
       attention: 'The service runs, and something needs a person.',
-      doubts: 'The service runs, but some earlier certificates are in doubt.',
+      doubts: 'The service runs, but some earlier evidence is in doubt.',
       fragile: 'The service runs, but one more loss stops it.',
       interrupted: 'The service is interrupted by order.',
       noTime: 'No certificates: no node that answers can vouch for the time.',
       noMajority: 'No certificates: the nodes that answer have no leader.',
       ownWell: 'All is well: nothing about your TSAs needs you.',
       ownAttention: 'Something concerns your TSAs: see below.',
-      ownDoubts: 'Some of your certificates are in doubt.',
+      ownDoubts: 'Some of your evidence is in doubt.',
       ownUnknown: 'It cannot be told now whether all is well.',
     },
     issuing: 'TSAs that may issue',
@@ -110,9 +110,7 @@ export const messages = bilingual({
       ],
     ],
     doubts: (count: number): ConcernText => [
-      count === 1
-        ? 'One doubt about certificates is in force'
-        : `${count} doubts about certificates are in force`,
+      count === 1 ? 'One doubt is in force' : `${count} doubts are in force`,
       ['A doubt stays until it is withdrawn. All of them: ', code('taactl doubt list')],
     ],
     untold: {
@@ -136,6 +134,14 @@ export const messages = bilingual({
         'The log may hold causes of doubt that are not entered yet',
         ['Enter them from the log: ', code('taactl doubt enter')],
       ] as ConcernText,
+      notReviewed: [
+        'The recovery may have lost doubts, so no answer is final',
+        ['Enter them again, and confirm: ', code('taactl recovery review')],
+      ] as ConcernText,
+      proposed: [
+        'A doubt exceeds a cap, and is not in force until people decide',
+        ['Confirm or withdraw it: ', code('taactl doubt list')],
+      ] as ConcernText,
     },
     interrupted: (reason: Child): ConcernText => [
       ['Service is interrupted: ', reason],
@@ -152,14 +158,14 @@ export const messages = bilingual({
     verdicts: {
       well: 'すべて正常です。どの拠点を 1 つ失っても、サービスは続きます。',
       attention: 'サービスは稼働中ですが、対応が必要な項目があります。',
-      doubts: 'サービスは稼働中ですが、過去の証明書の一部に疑義があります。',
+      doubts: 'サービスは稼働中ですが、過去の証拠の一部に疑義があります。',
       fragile: 'サービスは稼働中ですが、あと 1 拠点を失うと停止します。',
       interrupted: '指示により、サービスを休止しています。',
       noTime: '証明書を発行できません。時刻を保証できるノードが応答していません。',
       noMajority: '証明書を発行できません。応答したノードにはリーダーがいません。',
       ownWell: 'すべて正常です。お客様の TSA に必要な対応はありません。',
       ownAttention: 'お客様の TSA について、ご確認いただきたい事項があります。',
-      ownDoubts: 'お客様の証明書の一部に疑義があります。',
+      ownDoubts: 'お客様の証拠の一部に疑義があります。',
       ownUnknown: '現在、問題がないかどうかを確認できません。',
     },
     issuing: '発行できる TSA',
@@ -247,7 +253,7 @@ export const messages = bilingual({
       ['対応を記録し、終息したものは完了にしてください：', code('taactl register list --kind incident')],
     ],
     doubts: (count) => [
-      `証明書に ${count} 件の疑義があります`,
+      `${count} 件の疑義があります`,
       ['疑義は、撤回されるまで残ります。一覧：', code('taactl doubt list')],
     ],
     untold: {
@@ -267,6 +273,14 @@ export const messages = bilingual({
       notEntered: [
         '未登録の疑義がログに残っている可能性があります',
         ['ログから登録してください：', code('taactl doubt enter')],
+      ],
+      notReviewed: [
+        '復旧で疑義が失われたおそれがあるため、回答は確定しません',
+        ['登録し直してから、確認を完了してください：', code('taactl recovery review')],
+      ],
+      proposed: [
+        '上限を超えた疑義があります。判断されるまで有効になりません',
+        ['確定するか撤回してください：', code('taactl doubt list')],
       ],
     },
     interrupted: (reason) => [

@@ -13,7 +13,7 @@ export interface Doubt {
    */
   'id'?: (number | string | Long);
   /**
-   * deviceKey, unitKey, nodeKey, clockFault or recovery.
+   * deviceKey, unitKey, nodeKey, clockFault or recovery. unitKey without `key_sha256` stands for wrongTime, as in a doubts file.
    */
   'cause'?: (string);
   /**
@@ -51,7 +51,7 @@ export interface Doubt__Output {
    */
   'id': (string);
   /**
-   * deviceKey, unitKey, nodeKey, clockFault or recovery.
+   * deviceKey, unitKey, nodeKey, clockFault or recovery. unitKey without `key_sha256` stands for wrongTime, as in a doubts file.
    */
   'cause': (string);
   /**

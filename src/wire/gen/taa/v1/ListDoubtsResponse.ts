@@ -12,9 +12,17 @@ export interface ListDoubtsResponse {
    */
   'kept'?: (boolean);
   /**
-   * No doubt is missing. False until the doubts from before version 7 have been entered (taactl doubt enter).
+   * No doubt is missing. False until the doubts from before version 7 have been entered (taactl doubt enter), and while `awaits_review`.
    */
   'complete'?: (boolean);
+  /**
+   * Doubts beyond a cap. They apply to nothing until people confirm them (taactl doubt confirm).
+   */
+  'proposed'?: (_taa_v1_Doubt)[];
+  /**
+   * A recovery may have lost doubts, and its review is not confirmed yet (taactl recovery review).
+   */
+  'awaitsReview'?: (boolean);
 }
 
 export interface ListDoubtsResponse__Output {
@@ -27,7 +35,15 @@ export interface ListDoubtsResponse__Output {
    */
   'kept': (boolean);
   /**
-   * No doubt is missing. False until the doubts from before version 7 have been entered (taactl doubt enter).
+   * No doubt is missing. False until the doubts from before version 7 have been entered (taactl doubt enter), and while `awaits_review`.
    */
   'complete': (boolean);
+  /**
+   * Doubts beyond a cap. They apply to nothing until people confirm them (taactl doubt confirm).
+   */
+  'proposed': (_taa_v1_Doubt__Output)[];
+  /**
+   * A recovery may have lost doubts, and its review is not confirmed yet (taactl recovery review).
+   */
+  'awaitsReview': (boolean);
 }

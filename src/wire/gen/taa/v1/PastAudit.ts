@@ -65,6 +65,10 @@ export interface PastAudit {
    * What became of a pass; absent while it waits for its certificate, and for any other verdict.
    */
   'end'?: (_taa_v1_AuditEnd | null);
+  /**
+   * For an audit by token, the SHA-256 of the key that signed its tokens, in hexadecimal; otherwise empty.
+   */
+  'unitKey'?: (string);
 }
 
 /**
@@ -127,4 +131,8 @@ export interface PastAudit__Output {
    * What became of a pass; absent while it waits for its certificate, and for any other verdict.
    */
   'end': (_taa_v1_AuditEnd__Output | null);
+  /**
+   * For an audit by token, the SHA-256 of the key that signed its tokens, in hexadecimal; otherwise empty.
+   */
+  'unitKey': (string);
 }

@@ -1,0 +1,94 @@
+/** Decides which reports of stolen keys and wrong clocks a recovery has lost, by comparing the cluster with evidence of the lost period. */
+
+import type { Order } from '../../authority/orders/index.js';
+import { hexOf } from '../../base/bytes.js';
+import type { TaiNs } from '../../time/types.js';
+import { isOfSameClock } from '../../verify/doubts/caps.js';
+import { covers, isAboutKey, isWithdrawn, spanning, type Doubt } from '../../verify/doubts/doubt.js';
+
+export const REENTRY_REASON = 'entered again after the recovery';
+
+export interface KeyReport {
+  /** SHA-256 of the DER SubjectPublicKeyInfo. */
+  readonly key: Uint8Array;
+  readonly since: TaiNs | null;
+}
+
+export interface Reports {
+  readonly doubts: readonly Doubt[];
+  /** Some stolen keys, such as those of people, cause no doubt. */
+  readonly keys: readonly KeyReport[];
+}
+
+export type LostReport =
+  | ({ readonly kind: 'key' } & KeyReport)
+  | { readonly kind: 'doubt'; readonly order: Order<'addDoubt' | 'correctDoubt'> };
+
+/**
+ * Only restrictions are proposed. A lost withdrawal is left to people, because a later lost order may have undone it.
+ * @param lost from verified evidence of the lost period
+ * @param known what the recovered cluster has
+ */
+export const lostReports = (lost: Reports, known: Reports): readonly LostReport[] => [
+  ...lostKeys(lost, known).map((report) => ({ kind: 'key', ...report }) as const),
+  ...widestOfEach(lost.doubts).flatMap((doubt) => {
+    const order = orderToRestore(doubt, known.doubts);
+    return order === null ? [] : [{ kind: 'doubt', order } as const];
+  }),
+];
+
+const keysIn = ({ doubts, keys }: Reports): readonly KeyReport[] => [
+  ...keys,
+  ...doubts.flatMap(({ key, since }) => (key === null ? [] : [{ key, since }])),
+];
+
+/** Each key once, with its earliest `since`. */
+function lostKeys(lost: Reports, known: Reports): readonly KeyReport[] {
+  const latestFirst = keysIn(lost).toSorted((a, b) => Number((b.since ?? 0n) - (a.since ?? 0n)));
+  const byKey = new Map(latestFirst.map((report) => [hexOf(report.key), report]));
+  for (const { key } of keysIn(known)) byKey.delete(hexOf(key));
+  return [...byKey.values()];
+}
+
+/** Ids are reused after a recovery, but not with the same time. */
+const identityOf = ({ id, cause, reported }: Doubt): string => `${id} ${cause} ${reported}`;
+const changedAt = ({ amendment, reported }: Doubt): TaiNs => amendment?.time ?? reported;
+
+/** Several files may hold the same doubt at different stages. */
+function widestOfEach(doubts: readonly Doubt[]): readonly Doubt[] {
+  const widest = new Map<string, Doubt>();
+  for (const doubt of doubts
+    .filter((one) => !isWithdrawn(one))
+    .sort((a, b) => Number(changedAt(a) - changedAt(b))))
+    widest.set(identityOf(doubt), { ...doubt, ...spanning(doubt, widest.get(identityOf(doubt)) ?? doubt) });
+  return [...widest.values()];
+}
+
+function orderToRestore(lost: Doubt, known: readonly Doubt[]): Order<'addDoubt' | 'correctDoubt'> | null {
+  const { cause, key, node, devices, since, until } = lost;
+  const same = known.find((doubt) =>
+    key === null ? identityOf(doubt) === identityOf(lost) : doubt.cause === cause && isAboutKey(doubt, key),
+  );
+  if (same !== undefined) {
+    const isDecidedSince = same.amendment !== null && changedAt(same) >= changedAt(lost);
+    if (isDecidedSince || (!isWithdrawn(same) && covers(same, lost))) return null;
+  }
+  if (cause !== 'wrongTime' && cause !== 'clockFault')
+    return same === undefined
+      ? null
+      : { command: 'correctDoubt', doubt: same.id, ...spanning(same, lost), reason: REENTRY_REASON };
+  const isRestored = known.some(
+    (doubt) =>
+      doubt !== same && isOfSameClock(doubt, lost) && covers(doubt.amendment?.original ?? doubt, lost),
+  );
+  return isRestored
+    ? null
+    : {
+        command: 'addDoubt',
+        device: devices[0],
+        node: node ?? undefined,
+        since,
+        until,
+        reason: REENTRY_REASON,
+      };
+}

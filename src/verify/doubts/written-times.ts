@@ -1,0 +1,214 @@
+/**
+ * Finds the times that a TSA's clock wrote while it failed its audits by token. Such a TSA has no interlock and goes on issuing, and its
+ * tokens claim times for which other audits vouch:
+ *
+ *   true time        ─ pass ── pass ── pass ── fail ── fail ── pass ──
+ *   may be wrong                         [──────────────────────]
+ *   written (behind)    [──────────────────────]
+ *
+ * The error is the signed `genTime` minus cluster time, so a node cannot aim a doubt at older tokens by misstating its own readings.
+ * A TSA with an interlock needs no such doubt, because it compares its clock with distributed time before each token.
+ *
+ * The state machine runs this on its `measurement` records from version 8 on, and auditors run it again on the log.
+ */
+
+import { equalBytes } from '../../base/bytes.js';
+import type { CborMap } from '../../base/cbor.js';
+import { sha256 } from '../../base/crypto.js';
+import { clamp, DAY, HOUR, NS_PER_S } from '../../time/types.js';
+import type { Genesis } from '../genesis.js';
+import { integerOf, measurementIn } from '../log/audit-records.js';
+import { MAX_UNITS } from '../moment/units.js';
+import { MAX_WRONG_TIME_LENGTH } from './caps.js';
+import { instantIn, listOf, mapIn } from './causes.js';
+
+/** An audit binds a checkpoint of this or the previous minute of cluster time, so its tokens are not older than this. */
+const MAX_RECORDING_DELAY = 120n * NS_PER_S;
+/** A unit that is in use is expected to be audited within this many intervals. */
+const EXPECTED_INTERVALS = 3n;
+/** Errors that differ by more than this get a doubt each, which spares the good time between the two periods. */
+const MAX_ERROR_SPREAD = HOUR;
+/** Each change of a doubt rebuilds the tree of lists, so the doubt of a lasting failure is lengthened in advance, by at most this. */
+const MAX_ADVANCE = 3n * HOUR;
+
+/** TAI ns. */
+interface Period {
+  readonly since: bigint;
+  readonly until: bigint;
+}
+
+/** Consecutive failed audits of one unit. Its period is the one last recorded. */
+interface FailureRun extends Period {
+  /** The leaf of the first failed audit, which is the id of the doubt. */
+  readonly doubt: number;
+  /** The clock may have been wrong from this time on. */
+  readonly began: bigint;
+  /** The bounds of `genTime` − true time over all audits of the run. */
+  readonly low: bigint;
+  readonly high: bigint;
+}
+
+/** What audits have shown about the clock of one time-stamping unit. Units behind one URL may have a clock each. */
+export interface UnitClock {
+  /** SHA-256 of the unit's key. */
+  readonly unit: Uint8Array;
+  /** The number of the last audit that found it right or wrong, and a time that is not later than that audit. */
+  readonly sequence: number;
+  readonly audited: bigint;
+  readonly run?: FailureRun | undefined;
+}
+
+/** The fields of a `wrongTime` record. */
+export interface WrittenTimes extends Period {
+  readonly device: string;
+  readonly doubt: number;
+  readonly failingSince: bigint;
+  readonly failingUntil: bigint;
+  readonly ongoing: boolean;
+}
+
+/** An audit by token that found the clock right or wrong. */
+interface ClockFinding extends Omit<UnitClock, 'run'>, Pick<FailureRun, 'low' | 'high'> {
+  readonly device: string;
+  readonly isWrong: boolean;
+  readonly begunAfter: number;
+  /** Cluster time of its record. */
+  readonly time: bigint;
+  readonly interval: bigint;
+}
+
+export type ClusterOrigin = Pick<Genesis, 'createdAt' | 'taiMinusUtc'>;
+
+/**
+ * Never throws.
+ * @param clocks those of the measurement's device before it
+ * @returns the clocks afterwards, and the `wrongTime` records that must follow the measurement
+ */
+export function writtenTimesAfter(
+  clocks: readonly UnitClock[],
+  leaf: number,
+  measurement: CborMap,
+  origin: ClusterOrigin,
+): { readonly clocks: readonly UnitClock[]; readonly records: readonly WrittenTimes[] } {
+  const finding = findingIn(measurement, origin);
+  if (finding === null) return { clocks, records: [] };
+  const { unit, sequence, audited, time, interval, isWrong } = finding;
+  const isAudited = (clock: UnitClock): boolean => equalBytes(clock.unit, unit);
+  // A unit that was taken out of service never passes again, so the passes of the others end its run.
+  const retiredBefore = time - EXPECTED_INTERVALS * interval * BigInt(clocks.length);
+  const records: WrittenTimes[] = [];
+  const remaining = clocks.map((clock): UnitClock => {
+    const { run } = clock;
+    if (run === undefined) return clock;
+    const hasEnded = isAudited(clock)
+      ? !isWrong || max(run.high, finding.high) - min(run.low, finding.low) > MAX_ERROR_SPREAD
+      : !isWrong && clock.audited < retiredBefore;
+    if (!hasEnded) return clock;
+    records.push(writtenUntil(run, finding, time, false));
+    return { ...clock, run: undefined };
+  });
+  const run = isWrong ? continueRun(remaining.find(isAudited), finding, leaf, records) : undefined;
+  const others = remaining.filter(
+    (clock) =>
+      !isAudited(clock) && (clock.run !== undefined || clock.audited > min(retiredBefore, time - DAY)),
+  );
+  return { clocks: [...others, { unit, sequence, audited, run }].slice(-MAX_UNITS), records };
+}
+
+/** Begins or continues a run, and adds to `records` unless the recorded period already reaches to the next audit. */
+function continueRun(
+  clock: UnitClock | undefined,
+  finding: ClockFinding,
+  leaf: number,
+  records: WrittenTimes[],
+): FailureRun {
+  const { time, interval, low, high } = finding;
+  const earlier = clock?.run;
+  const run =
+    earlier === undefined
+      ? { doubt: leaf, began: beginningOf(clock, finding), low, high }
+      : { ...earlier, low: min(earlier.low, low), high: max(earlier.high, high) };
+  const needed = writtenUntil(run, finding, time + interval, true);
+  if (earlier !== undefined && earlier.since <= needed.since && needed.until <= earlier.until)
+    return { ...earlier, ...run };
+  const advance = max(EXPECTED_INTERVALS * interval, min(time - run.began, MAX_ADVANCE));
+  // A clock that keeps falling behind would otherwise move the beginning at every audit.
+  const drift = earlier === undefined ? 0n : run.high - run.low;
+  const record = writtenUntil({ ...run, low: run.low - drift }, finding, time + advance, true);
+  records.push(record);
+  return { ...run, since: record.since, until: record.until };
+}
+
+function beginningOf(
+  clock: UnitClock | undefined,
+  { audited, interval, begunAfter, high }: ClockFinding,
+): bigint {
+  const estimate = audited - EXPECTED_INTERVALS * interval;
+  // A clock that is ahead at its first audit may already have written every time up to its reading.
+  if (clock === undefined) return estimate - (high > 0n && high <= MAX_WRONG_TIME_LENGTH ? high : 0n);
+  // A failure that was recorded late may have been measured before the last pass.
+  return begunAfter < clock.sequence ? min(clock.audited, estimate) : clock.audited;
+}
+
+/** A `genTime` may be centuries away, and instants are stored as positive 64-bit integers. */
+const storable = (time: bigint): bigint => clamp(time, 1n, 1n << 62n);
+
+const writtenUntil = (
+  { doubt, began, low, high }: Omit<FailureRun, keyof Period>,
+  { device }: ClockFinding,
+  end: bigint,
+  ongoing: boolean,
+): WrittenTimes => ({
+  device,
+  doubt,
+  since: storable(began + low),
+  until: storable(end + high),
+  failingSince: began,
+  failingUntil: end,
+  ongoing,
+});
+
+function findingIn(record: CborMap, origin: ClusterOrigin): ClockFinding | null {
+  const measured = measurementIn(record);
+  if (measured?.tokenAudit?.unitKey == null || measured.time === null) return null;
+  const { device, sequence, time, judgement } = measured;
+  const { unitKey, interval, begunAfter } = measured.tokenAudit;
+  // A stopped device does not pass, but gets this reason only if its clock is inside the limit.
+  if (judgement.verdict === 'inconclusive' && mapIn(record, 'judgement')?.get('reason') !== 'CLIENT_STOPPED')
+    return null;
+  const shift = misstatedLeapSeconds(record, time, origin) * NS_PER_S;
+  const samples = listOf(record.get('samples')).map((sample) => {
+    const [t1 = 0n, t2 = 0n, t3 = 0n] = listOf(sample).map((instant) => integerOf(instant) ?? 0n);
+    // The node's own reading can only narrow what cluster time allows. It could as well have withheld the audit.
+    const sent = clamp(t1 - (instantIn(record, 'taaHigh') ?? 0n), time - MAX_RECORDING_DELAY, time);
+    const error = max(t3 - shift - sent, sent - (t2 - shift));
+    return { sent, error, low: storable(t3 - shift) - time, high: storable(t2 - shift) - sent };
+  });
+  // If the clock was stepped during the audit, only some of its tokens are wrong.
+  const [worst] = samples.sort((a, b) => Number(b.error - a.error));
+  if (worst === undefined) return null;
+  // The limit covers the uncertainty of cluster time, and the drift between two audits.
+  const limit = instantIn(mapIn(record, 'policy'), 'limit') ?? 0n;
+  return {
+    ...{ device, sequence, time, interval, begunAfter },
+    unit: sha256(unitKey),
+    isWrong: judgement.verdict === 'fail',
+    audited: worst.sent,
+    low: worst.low - limit,
+    high: worst.high + limit,
+  };
+}
+
+/** The node converts `genTime` to TAI. This is the part of its TAI − UTC that two leap seconds a year cannot explain. */
+function misstatedLeapSeconds(
+  record: CborMap,
+  time: bigint,
+  { createdAt, taiMinusUtc }: ClusterOrigin,
+): bigint {
+  const stated = (integerOf(record.get('taiMinusUtc')) ?? 0n) - BigInt(taiMinusUtc);
+  const possible = 2n + max(0n, time - createdAt) / (182n * DAY);
+  return stated - clamp(stated, -possible, possible);
+}
+
+const min = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+const max = (a: bigint, b: bigint): bigint => (a > b ? a : b);
