@@ -9,7 +9,7 @@ import type { PosixSeconds } from '../base/calendar.js';
 import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../time/types.js';
 import { recordOf } from '../verify/log/audit-records.js';
-import type { Checkpoint } from '../verify/log/checkpoint.js';
+import { readCheckpoint, type Checkpoint } from '../verify/log/checkpoint.js';
 import { inclusionRoot, leafHash } from '../verify/log/merkle.js';
 import type { ProvenLeaf } from '../verify/log/receipt.js';
 import {
@@ -43,8 +43,8 @@ export interface AnchorReport {
   /** In the order of the log, without gaps from leaf 0. */
   readonly coverage: readonly Coverage[];
   readonly unverified: readonly (AnchorRecord & { readonly reason: string })[];
-  /** Genuine time-stamps of a tree that this log does not begin with. */
-  readonly contradicted: readonly Anchor[];
+  /** Anchors of a tree that this log does not begin with, whoever time-stamped it. */
+  readonly contradicted: readonly (AnchorRecord & { readonly tree: Tree })[];
 }
 
 /** Null for a leaf of any other type. */
@@ -84,20 +84,22 @@ export async function surveyAnchors(
   roots: readonly Uint8Array[],
 ): Promise<AnchorReport> {
   const whole = { origin: '', ...head };
-  const [valid, contradicted] = [new Array<Anchor>(), new Array<Anchor>()];
+  const valid: Anchor[] = [];
+  const contradicted: AnchorReport['contradicted'][number][] = [];
   const unverified: AnchorReport['unverified'][number][] = [];
   for (const index of leaves) {
     const record = readAnchorRecord(index, (await fetchProvenLeaf(log, index, whole)).leaf);
     if (record === null) continue;
     const verified = verifyAnchor(record, roots);
-    if (typeof verified === 'string') unverified.push({ ...record, reason: verified });
-    else {
-      // A genuine time-stamp cannot cover its own record, so one of a larger tree comes from another log.
-      const { tree } = verified;
-      const isOwn =
-        tree.size <= index && endsTree(await fetchProvenLeaf(log, tree.size - 1, whole), head.size, tree);
-      (isOwn ? valid : contradicted).push({ ...record, ...verified });
-    }
+    const tree = readCheckpoint(record.checkpoint)?.checkpoint;
+    // A checkpoint cannot cover its own record, so one of a larger tree comes from another log.
+    const isForeign =
+      tree !== undefined &&
+      tree.size > 0 &&
+      (tree.size > index || !endsTree(await fetchProvenLeaf(log, tree.size - 1, whole), head.size, tree));
+    if (isForeign) contradicted.push({ ...record, tree });
+    else if (typeof verified === 'string') unverified.push({ ...record, reason: verified });
+    else valid.push({ ...record, ...verified });
   }
   const coverage: Coverage[] = [];
   for (const anchor of valid.sort((a, b) => a.time - b.time)) {

@@ -14,6 +14,7 @@ export const anchorFailures = [
   'WRONG_SIGNATURE',
   'CERTIFICATE_NOT_VALID',
   'AUDITED_HERE',
+  'DATED_AHEAD',
 ] as const;
 export type AnchorFailure = (typeof anchorFailures)[number];
 

@@ -63,6 +63,14 @@ export const nextAttemptAt = ({ attempted, isFailing }: AnchorService): bigint =
 
 export const isOverdue = ({ since, attempted }: AnchorService): boolean => attempted - since >= 2n * DAY;
 
+/**
+ * Such a token proves nothing until its date has come. There is no lower limit, because a false reference may once have moved cluster time
+ * years ahead. The hour of tolerance also covers TAI − UTC.
+ * @param recorded cluster time, which is 0 until a leader knows the time
+ */
+export const isAnchorDatedAhead = (genTimeNs: bigint, recorded: bigint): boolean =>
+  recorded > 0n && genTimeNs > recorded + HOUR;
+
 /** A repeated token for the same note would be as good as a new one, so the nonce need not be random. */
 export function anchorRequest(note: Uint8Array, hash: TokenHash = 'sha256'): TimeStampRequest {
   const digest = tokenDigest(hash, note);
@@ -76,7 +84,7 @@ export function applyAnchor(context: ApplyContext, attempt: AnchorAttempt): Comm
     return refuse('POLICY_CHANGED', 'the policy does not name this service');
   const size = publishedSize(checkpoint, (at) => policyAt(state.members, at), deps.verifier);
   if (size === null || size > nextLeaf || size < state.minuteSizes[0]) return refuse('CHECKPOINT_NOT_RECENT');
-  const judged = judgeResponse(state, attempt, deps.verifier);
+  const judged = judgeResponse(context, attempt, deps.verifier);
   const isFailing = typeof judged === 'string';
   const known = state.anchors.find(({ url }) => url === service);
   const isRepeated = known !== undefined && time < known.attempted + REPEATED_WITHIN;
@@ -106,7 +114,7 @@ function rejectionDetail({ version }: State, { response }: AnchorAttempt): strin
 
 /** @returns the token, or why there is no valid one */
 function judgeResponse(
-  state: State,
+  { state, time }: ApplyContext,
   { service, checkpoint, response, failure }: AnchorAttempt,
   verifier: SignatureVerifier,
 ): Uint8Array | AnchorFailure {
@@ -127,6 +135,7 @@ function judgeResponse(
   const seconds = Number(stamp.posixNs / NS_PER_S);
   if (!signers.some(({ notBefore, notAfter }) => notBefore <= seconds && seconds <= notAfter))
     return 'CERTIFICATE_NOT_VALID';
+  if (state.version >= 8 && isAnchorDatedAhead(stamp.posixNs, time)) return 'DATED_AHEAD';
   return isAuditedHere(state, service, signer.spki) ? 'AUDITED_HERE' : read.token;
 }
 

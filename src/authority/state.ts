@@ -230,7 +230,10 @@ export const auditKey = (device: string, sequence: number): string => `${device}
 
 export const nonceKey = (nonce: Uint8Array): string => hexOf(nonce);
 
-export const policyFor = (policy: ClusterPolicy, device: Device): AuditPolicy =>
+export const policyFor = (
+  policy: ClusterPolicy,
+  device: Pick<Device, 'policy'> & { readonly tokenAudit?: unknown },
+): AuditPolicy =>
   device.tokenAudit === undefined
     ? { ...policy.audit, ...device.policy }
     : // No interlock could honour a lease, so none is given.

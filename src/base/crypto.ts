@@ -30,6 +30,12 @@ export type TokenHash = 'sha256' | 'sha384' | 'sha512';
 export const tokenDigest = (name: TokenHash, data: Uint8Array): Uint8Array =>
   new Uint8Array(Buffer.from(hash(name, data, 'hex'), 'hex'));
 
+/** Hash functions in the evidence records of other programs. They are computed to find damage, and nothing is proven with them. */
+export type ForeignHash = 'sha1' | 'sha224' | 'ripemd160' | 'sha3-256' | 'sha3-384' | 'sha3-512';
+
+export const recordDigest = (name: TokenHash | ForeignHash, data: Uint8Array): Uint8Array =>
+  new Uint8Array(hash(name, data, 'buffer'));
+
 const tokenCurves: readonly (string | undefined)[] = ['prime256v1', 'secp384r1', 'secp521r1'];
 
 /**

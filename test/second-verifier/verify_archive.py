@@ -37,6 +37,19 @@ def verify(archive: Archive, genesis: Genesis, files_only: bool, roots: list[Cer
     return Log(archive, genesis, checkpoint, roots).verify(files_only) if checkpoint else {}
 
 
+def omitted_checks(archive: Archive, totals: dict) -> list[str]:
+    """What the verdict says nothing about."""
+    omitted = {
+        "the signatures and rules of the records": "measurements" not in totals,
+        "the tokens of the anchors": archive.has("anchors") and "anchors" not in totals,
+        "whether certificates of outside services were revoked": "anchors" in totals,
+        "the time-stamps and hash trees of the evidence records":
+            any(archive.has(f"exports/{name}/evidence.ers") for name in archive.names_in("exports")),
+        "the rules under 'What only taactl checks' in docs/whole-log.md": True,
+    }
+    return [check for check, applies in omitted.items() if applies]
+
+
 def genesis_file(name: str) -> Genesis:
     try:
         return read_genesis(Path(name).read_bytes())
@@ -72,6 +85,7 @@ def main(arguments: list[str]) -> int:
         parser.error(f"{error.filename} cannot be read: {error.strerror}")
     archive = given.archive
     print(json.dumps({"verdict": archive.verdict, "filesOnly": given.files_only, **totals,
+                      "notChecked": omitted_checks(archive, totals),
                       "findings": list(archive.findings.values())}))
     return EXIT_STATUS[archive.verdict]
 

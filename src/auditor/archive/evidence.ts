@@ -13,7 +13,7 @@ import {
   type EvidenceRecord,
   type Renewal,
 } from '../../verify/renewal/evidence-record.js';
-import { readOutsideToken, verifyOutsideToken } from '../../verify/renewal/outside-token.js';
+import { readOutsideToken, verifyOutsideToken, type Refusal } from '../../verify/renewal/outside-token.js';
 import { toDer } from '../../verify/renewal/to-der.js';
 import { coverageOf, verifyEvidenceRecord, type VerifiedRecord } from '../../verify/renewal/verify-record.js';
 import { encodeTimeStampRequest } from '../../verify/token/request.js';
@@ -28,8 +28,8 @@ const MAX_CLOCK_DIFFERENCE_S = 3_600;
 export interface ProtectedData {
   /** The name of the evidence record in findings. */
   readonly file: string;
-  /** Without chains if there is none yet; a text says why it cannot be read. */
-  readonly record: EvidenceRecord | string;
+  /** Without chains if there is none yet; a refusal says why it cannot be read. */
+  readonly record: EvidenceRecord | Refusal;
   /** The data objects by name. The record must cover all required ones. */
   readonly required: ReadonlyMap<string, DataObject>;
   readonly erasable: ReadonlyMap<string, DataObject>;
@@ -43,7 +43,7 @@ export interface EvidenceTrust {
 
 export interface JudgedRecord {
   readonly file: string;
-  /** Null if there is no record, or if it is invalid. */
+  /** Null if there is no record, or if it proves nothing. */
   readonly verified: VerifiedRecord | null;
   readonly findings: readonly AuditFinding[];
 }
@@ -56,18 +56,24 @@ export const nextRenewalOf = (
 ): PosixSeconds | null =>
   records.length === 0 ? null : Math.min(...records.map(({ verified }) => verified.due));
 
+function findingOf(file: string, { cause, reason }: Refusal): AuditFinding {
+  if (cause === 'damaged') return damage('evidenceInvalid', file, reason);
+  return gap(cause === 'untrusted' ? 'timeStampUntrusted' : 'evidenceUnsupported', file, reason);
+}
+
 export function judgeEvidenceRecord(data: ProtectedData, trust: EvidenceTrust): JudgedRecord {
   const { file, record } = data;
-  const invalid = (detail: string): JudgedRecord => ({
+  const invalid = (reason: string, cause: Refusal['cause'] = 'damaged'): JudgedRecord => ({
     file,
     verified: null,
-    findings: [damage('evidenceInvalid', file, detail)],
+    findings: [findingOf(file, { cause, reason })],
   });
-  if (typeof record === 'string')
-    return invalid(`it cannot be read as an evidence record (RFC 4998): ${record}`);
+  if ('cause' in record)
+    return invalid(`it cannot be read as an evidence record (RFC 4998): ${record.reason}`, record.cause);
   if (record.chains.length === 0) return { file, verified: null, findings: [] };
-  const verified = verifyEvidenceRecord(record, trust.roots);
-  if (typeof verified === 'string') return invalid(verified);
+  const { verified, refusals } = verifyEvidenceRecord(record, trust.roots);
+  const damaged = refusals.find(({ cause }) => cause === 'damaged');
+  if (damaged !== undefined) return invalid(damaged.reason);
   const covers = coverageOf(record);
   const uncovered = (objects: ProtectedData['required']): readonly string[] =>
     [...objects].flatMap(([name, object]) => (covers(object) ? [] : [name]));
@@ -79,7 +85,12 @@ export function judgeEvidenceRecord(data: ProtectedData, trust: EvidenceTrust): 
   const unprotected = uncovered(data.erasable).map((name) =>
     gap('notCovered', name, `${file} does not cover it, so it was missing when that record was made`),
   );
-  return { file, verified, findings: [...unprotected, ...remarksOn(file, verified, trust)] };
+  const remarks = verified === null ? [] : remarksOn(file, verified, trust);
+  return {
+    file,
+    verified,
+    findings: [...refusals.map((each) => findingOf(file, each)), ...unprotected, ...remarks],
+  };
 }
 
 function remarksOn(
@@ -128,20 +139,25 @@ export interface RenewedRecord {
   readonly verified: VerifiedRecord;
 }
 
-export const refusedRenewal = ({ where, detail }: AuditFinding): CliError =>
+export const refusedRenewal = ({ where, detail, isGap }: AuditFinding): CliError =>
   new CliError(
-    exitCodes.verificationFailed,
+    isGap ? exitCodes.notFullyChecked : exitCodes.verificationFailed,
     'NOT_RENEWED',
     `nothing was renewed, because of ${where}: ${detail}. taactl archive verify lists all findings`,
   );
 
-/** A new time-stamp must not vouch for a record that is invalid already. @throws CliError */
+/**
+ * A new time-stamp must not vouch for a record that is damaged or untrusted. Aged algorithms are no obstacle: they are why one renews.
+ * @throws CliError
+ */
 export function requireRenewable(data: ProtectedData, options: RenewalOptions): Renewal {
   const { file, record } = data;
-  const invalid = judgeEvidenceRecord(data, options).findings.find(({ isGap }) => !isGap);
-  if (invalid !== undefined) throw refusedRenewal(invalid);
-  if (typeof record === 'string') throw new Error('invariant: an unreadable record has a finding');
-  const current = record.chains.at(-1)?.hash;
+  const obstacle = judgeEvidenceRecord(data, options).findings.find(
+    ({ isGap, code }) => !isGap || code === 'timeStampUntrusted' || 'cause' in record,
+  );
+  if (obstacle !== undefined) throw refusedRenewal(obstacle);
+  if ('cause' in record) throw new Error('invariant: an unreadable record has a finding');
+  const current = recordHashes.find((accepted) => accepted === record.chains.at(-1)?.hash);
   const hash = options.hash ?? current ?? DEFAULT_HASH;
   if (current !== undefined && recordHashes.indexOf(hash) < recordHashes.indexOf(current))
     throw usageError(
@@ -174,14 +190,14 @@ export async function renewEvidenceRecord(
     throw refused('it is for another imprint than the request');
   if (token.nonce !== nonce) throw refused('it has another nonce than the request');
   const issuer = verifyOutsideToken(token, options.roots);
-  if (typeof issuer === 'string') throw refused(issuer);
+  if ('cause' in issuer) throw refused(issuer.reason);
   if (Math.abs(token.seconds - options.now) > MAX_CLOCK_DIFFERENCE_S)
     throw refused(
       `it is dated ${posixLabel(token.seconds)}, but this machine's clock reads ${posixLabel(options.now)}`,
     );
   const record = renewal.complete(der);
-  const verified = verifyEvidenceRecord(record, options.roots);
-  if (typeof verified === 'string') throw refused(verified);
+  const { verified, refusals } = verifyEvidenceRecord(record, options.roots);
+  if (verified === null) throw refused(refusals.map(({ reason }) => reason).join('; '));
   return { file, kind, record, verified };
 }
 

@@ -4,14 +4,21 @@
  */
 
 import { createHash } from 'node:crypto';
+import { join } from 'node:path';
 import { encodeBundle } from '../../audit/tiles.js';
 import { concat, equalBytes } from '../../base/bytes.js';
-import { tokenDigest, type TokenHash } from '../../base/crypto.js';
+import { recordDigest } from '../../base/crypto.js';
 import { checksumOf, CHECKSUMS, exportPath, UNFINISHED } from '../../store/archive/layout.js';
 import type { Archive } from '../../store/archive/reader.js';
-import { isContentOf, saltedPath } from '../../store/backup/files.js';
+import { isContentOf, listDirectory, saltedPath } from '../../store/backup/files.js';
 import type { VerifiedGenesis } from '../../verify/genesis.js';
-import { readEvidenceRecord, EMPTY_RECORD, type DataObject } from '../../verify/renewal/evidence-record.js';
+import {
+  readEvidenceRecord,
+  EMPTY_RECORD,
+  type DataObject,
+  type RecordHash,
+} from '../../verify/renewal/evidence-record.js';
+import { refusal } from '../../verify/renewal/outside-token.js';
 import { damage, gap, type AuditFinding } from '../audit-report.js';
 import type { ProgressCallback } from '../progress.js';
 import type { ProtectedData } from './evidence.js';
@@ -38,7 +45,7 @@ export interface InspectionOptions {
   /** If null, the archive's own genesis is used, which proves only that the archive is consistent in itself. */
   readonly trusted: VerifiedGenesis | null;
   /** An algorithm with which to hash the data, besides those of the evidence records. */
-  readonly hash?: TokenHash | undefined;
+  readonly hash?: RecordHash | undefined;
   readonly progress?: ProgressCallback;
 }
 
@@ -106,7 +113,7 @@ async function inspectLog(
     readExport(archive, each),
   );
   const hashes = records.flatMap(({ record }) =>
-    typeof record === 'string' ? [] : record.chains.map((chain) => chain.hash),
+    'cause' in record ? [] : record.chains.map((chain) => chain.hash),
   );
   const entries = new EntriesHasher(
     new Set([...hashes, ...(hash === undefined ? [] : [hash])]),
@@ -123,6 +130,7 @@ async function inspectLog(
   const bodies = await inspectBodies(archive, faults.length === 0 ? survey.bodies : new Map(), findings);
   if (faults.length > 0 || 'problem' in own) return null;
   inspectExtracts(archive, survey.extracts(head.size), findings);
+  await inspectStrayAnchors(archive, survey, head.size, findings);
 
   const exports = records.map((each): InspectedExport => {
     const { size, note, members } = each.head;
@@ -154,6 +162,20 @@ function inspectExtracts(
   }
 }
 
+async function inspectStrayAnchors(
+  { path }: Archive,
+  survey: LogSurvey,
+  size: number,
+  findings: Findings,
+): Promise<void> {
+  const recorded = new Set(survey.anchors.map(({ leaf }) => leaf));
+  for (const name of await listDirectory(join(path, 'anchors'))) {
+    const leaf = Number(/^(0|[1-9]\d*)\.(?:checkpoint|tst)$/.exec(name)?.[1]);
+    if (leaf < size && !recorded.has(leaf))
+      findings.addFault({ file: `anchors/${name}`, problem: 'names a record that is not an anchor' });
+  }
+}
+
 async function exportedHeads(
   archive: Archive,
   { genesis }: VerifiedGenesis,
@@ -177,13 +199,17 @@ function readExport(archive: Archive, head: ArchiveHead) {
   const file = exportPath(head.size, 'evidence.ers');
   if (!archive.hasEvidenceRecord(head.size)) return { head, file, record: EMPTY_RECORD };
   const bytes = archive.read(file);
-  return { head, file, record: typeof bytes === 'string' ? `it ${bytes}` : readEvidenceRecord(bytes) };
+  return {
+    head,
+    file,
+    record: typeof bytes === 'string' ? refusal('damaged', `it ${bytes}`) : readEvidenceRecord(bytes),
+  };
 }
 
 /** A data object that is read when it is needed, and hashed once with each algorithm. */
 export function bytesObject(read: () => Uint8Array): DataObject {
-  const digests: Partial<Record<TokenHash, Uint8Array>> = {};
-  return (hash) => (digests[hash] ??= tokenDigest(hash, read()));
+  const digests: Partial<Record<RecordHash, Uint8Array>> = {};
+  return (hash) => (digests[hash] ??= recordDigest(hash, read()));
 }
 
 /** @param named the bodies that must be there, with the leaf that names each @returns those of them that are sound */
@@ -212,11 +238,11 @@ async function inspectBodies(archive: Archive, named: ReadonlyMap<string, number
 
 /** Hashes the concatenation of all bundles, and keeps the digests of its prefixes at the sizes of the exports. */
 class EntriesHasher {
-  readonly #running: ReadonlyMap<TokenHash, ReturnType<typeof createHash>>;
+  readonly #running: ReadonlyMap<RecordHash, ReturnType<typeof createHash>>;
   readonly #sizes: readonly number[];
   readonly #digests = new Map<string, Uint8Array>();
 
-  constructor(hashes: ReadonlySet<TokenHash>, sizes: readonly number[]) {
+  constructor(hashes: ReadonlySet<RecordHash>, sizes: readonly number[]) {
     this.#running = new Map([...hashes].map((hash) => [hash, createHash(hash)]));
     this.#sizes = sizes;
   }

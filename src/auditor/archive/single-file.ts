@@ -60,7 +60,7 @@ export function verifySingleFile(data: ProtectedData, trust: EvidenceTrust): Jud
 export function renewSingleFile(data: ProtectedData, options: RenewalOptions): Promise<RenewedRecord> {
   const { file, record, required } = data;
   const renewal = requireRenewable(data, options);
-  const covered = typeof record === 'string' ? 0 : (record.chains.at(-1)?.stamps[0]?.lists[0]?.length ?? 0);
+  const covered = 'cause' in record ? 0 : (record.chains.at(-1)?.stamps[0]?.lists[0]?.length ?? 0);
   // A hash-tree renewal protects only the files that it is given.
   if (renewal.kind === 'hashTree' && covered === 2 && required.size === 1)
     throw usageError(`${file} covers a second file, which would lose its protection; name it with --token`);

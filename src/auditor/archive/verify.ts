@@ -59,16 +59,26 @@ export async function verifyArchive(path: string, options: ArchiveOptions): Prom
         earlier: [...options.audit.earlier, ...exported],
       });
   const anchored = audit === null || audit.verdict === 'damaged' ? [] : audit.records.anchors;
-  const anchors =
-    anchored.length > 0 && options.roots !== null
-      ? await surveyAnchors(reader, head, anchored, options.roots)
-      : null;
+  // An anchor's checkpoint is compared with the log even if no root certifies its token.
+  const surveyed = await surveyAnchors(reader, head, anchored, options.roots ?? []);
+  const anchors = anchored.length > 0 && options.roots !== null ? surveyed : null;
   const evidence = exports.map((each) => ({ ...judgeEvidenceRecord(each, options), size: each.head.size }));
   const findings = [
     ...ofFiles,
     ...(audit?.findings.filter((finding) => !isAboutBodyFile(finding)) ?? []),
-    ...(anchors?.contradicted ?? []).map(({ leaf }) => damage('leafRefused', `leaf ${leaf}`, REWRITTEN)),
+    ...surveyed.contradicted.map(({ leaf }) => damage('leafRefused', `leaf ${leaf}`, REWRITTEN)),
     ...evidence.flatMap((each) => each.findings),
   ];
   return { verdict: verdictOf(findings), findings, head, audit, anchors, evidence };
+}
+
+/** What the verdict says nothing about. */
+export function omittedChecks({ audit, anchors, evidence }: ArchiveReport): readonly string[] {
+  const hasOutsideTokens = anchors !== null || evidence.some(({ verified }) => verified !== null);
+  return [
+    audit === null && 'the signatures and rules of the records',
+    anchors === null && (audit?.records.anchors.length ?? 0) > 0 && 'the tokens of the anchors',
+    hasOutsideTokens && 'whether certificates of outside services were revoked',
+    "the state and the register's documents, which only a backup has",
+  ].filter((check) => check !== false);
 }

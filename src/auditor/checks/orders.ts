@@ -59,6 +59,11 @@ export class OrdersInLog {
     this.policy = policyOfGenesis(policy, lab);
   }
 
+  /** The cluster's policy after the leaves inspected so far. */
+  get policyInForce(): ClusterPolicy {
+    return this.policy;
+  }
+
   /**
    * @param people as they were before this record
    * @returns what is wrong with the record, or null

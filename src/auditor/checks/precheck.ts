@@ -18,6 +18,7 @@ import { certificateIn, recordOf } from '../../verify/log/audit-records.js';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
 import { tokenFault, type TokenMeasurement } from '../../verify/token/audit.js';
 import type { DeviceKeys } from './devices.js';
+import { certifiedTermsOf, type CertifiedTerms } from './judgements.js';
 import type { VerifiedTokens } from './token-audits.js';
 
 /** At most one field is present. */
@@ -31,6 +32,7 @@ export interface Precheck {
 /** A certificate that verifies under the trust anchors of the genesis. */
 export interface VerifiedCertificate {
   readonly claims: MeasurementClaims;
+  readonly terms: CertifiedTerms;
   readonly signer: Certificate;
 }
 
@@ -73,7 +75,11 @@ function prepareCertificate(der: Uint8Array, trust: PrecheckTrust): SignatureChe
   const read = verifyExceptSignature(der, trust, nodeVerifier);
   if (read === null) return null;
   const { data } = read;
-  const certificate = { claims: claimsOf(read.statement), signer: data.signer };
+  const certificate = {
+    claims: claimsOf(read.statement),
+    terms: certifiedTermsOf(read.statement),
+    signer: data.signer,
+  };
   return () => (isSignatureValid(data, nodeVerifier) ? { certificate } : null);
 }
 

@@ -2,6 +2,7 @@
  * The checks of a whole log beyond its hashes, made leaf by leaf in order:
  * - the log begins with the initial record of the trusted genesis, and every record can be read;
  * - every certificate verifies and belongs to an earlier measurement, whose readings the device signed;
+ * - every verdict follows from its readings and the policy in force;
  * - every order is signed by an authorised person;
  * - each device's audits are numbered 1…n, with a gap only at a recovery;
  * - each passed audit is either certified or voided by its deadline.
@@ -14,6 +15,7 @@ import type { LeafIndex } from '../../audit/types.js';
 import { taiNs, type TaiNs } from '../../time/types.js';
 import { bootstrapAuthority } from '../../authority/authority.js';
 import { statementCodec } from '../../authority/audits/statements.js';
+import { publishedSize } from '../../authority/token-audits/evidence.js';
 import {
   certificateIn,
   measurementIn,
@@ -23,7 +25,12 @@ import {
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { isMap, orNull } from '../../base/cbor-reader.js';
 import { decode, type CborMap, type CborValue } from '../../base/cbor.js';
-import { claimsOf, matchesMeasurement, type MeasurementClaims } from '../../verify/certificate/claims.js';
+import {
+  claimsOf,
+  matchesMeasurement,
+  sameSubject,
+  type MeasurementClaims,
+} from '../../verify/certificate/claims.js';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { DATING_TOLERANCE } from '../../verify/certificate/dating.js';
@@ -34,6 +41,7 @@ import { verifyStatement, type StatementRefusal } from '../../verify/certificate
 import { DevicesInLog } from './devices.js';
 import { DoubtChecks, type LeafFault } from './doubts.js';
 import { IssuersInLog } from './issuers.js';
+import { certifiedTermsOf, JudgementsInLog } from './judgements.js';
 import { MembersInLog } from './members.js';
 import { StandingsInLog } from './standings.js';
 import { OrdersInLog } from './orders.js';
@@ -103,6 +111,7 @@ export class RecordChecks {
   private readonly tokenAudits: TokenAuditsInLog;
   private readonly register = new RegisterInLog();
   private readonly issuers = new IssuersInLog();
+  private readonly judgements = new JudgementsInLog();
   private readonly alarming: AlarmingRecord[] = [];
   private readonly anchors: LeafIndex[] = [];
   /** False once a leaf is missing. That leaf may have held a key, order or measurement on which later records depend. */
@@ -182,6 +191,7 @@ export class RecordChecks {
     this.#note(index, type, map);
     for (const field of bodyFields) this.#noteBody(index, map.get(field));
     this.#followErasures(type, map);
+    const misplaced = this.hasAllLeaves ? this.#misplaced(index, type, map) : null;
     const overdue = this.hasAllLeaves ? this.#overdue(map) : null;
     const signed = this.hasAllLeaves ? this.#checkAuthorisation(index, type, map, known) : null;
     const doubted = this.hasAllLeaves ? this.doubts.inspect(index, leaf, map) : null;
@@ -189,7 +199,17 @@ export class RecordChecks {
       type === 'measurement'
         ? this.#measurement(index, hash ?? leafHash(leaf), map)
         : this.#checkOther(index, type, map, known);
-    return audited ?? signed ?? doubted ?? overdue;
+    return audited ?? signed ?? doubted ?? overdue ?? misplaced;
+  }
+
+  #misplaced(leaf: LeafIndex, type: string, map: CborMap): string | null {
+    if (leaf > 0 && type === 'genesis') return 'only the first record may be a genesis';
+    const { index, time } = commonOf(map);
+    if (index === undefined || time === undefined) return 'it has no index or no time';
+    // The genesis is dated by whoever wrote it, not by the cluster.
+    return leaf > 1 && (index < this.entry.index || time < this.entry.time)
+      ? 'its index or time is before that of the previous record'
+      : null;
   }
 
   /** Reports an audit that has no outcome although its deadline has passed. */
@@ -217,6 +237,7 @@ export class RecordChecks {
     const standing = this.standings.inspect(type, map);
     const recovery = this.recoveries.inspect(index, type, map);
     const tokens = this.tokenAudits.inspect(index, type, map, this.members, known?.tokens);
+    const judged = this.judgements.inspect(index, type, map, this.orders.policyInForce);
     this.issuers.inspect(type, map);
     return (
       this.orders.inspect(index, type, map, this.members.people) ??
@@ -224,7 +245,8 @@ export class RecordChecks {
       this.register.inspect(index, type, map) ??
       tokens ??
       recovery ??
-      standing
+      standing ??
+      judged
     );
   }
 
@@ -248,9 +270,21 @@ export class RecordChecks {
         return this.#certificate(index, map, known?.certificate);
       case 'voided':
         return this.#voided(map);
+      case 'anchor':
+        return this.hasAllLeaves ? this.#anchor(index, map) : null;
       default:
         return this.#membersChanged(index, type, map);
     }
+  }
+
+  /** ../anchors.ts verifies the token, and compares the root with the log. */
+  #anchor(index: LeafIndex, map: CborMap): string | null {
+    const { checkpoint, token, size } = fieldsOf('anchor', map);
+    if (checkpoint === undefined || token === undefined) return 'the anchor cannot be read';
+    const published = publishedSize(checkpoint, (at) => this.policyAt(at), nodeVerifier);
+    return published === size && size <= index
+      ? null
+      : 'the anchor is not of a published checkpoint of its size';
   }
 
   #membersChanged(index: LeafIndex, type: string, map: CborMap): string | null {
@@ -322,11 +356,13 @@ export class RecordChecks {
     }
     const verified = known ?? verifyCertificate(record.der, this.genesis);
     if ('code' in verified) return `the certificate does not verify: ${verified.code}: ${verified.message}`;
-    const { claims, signer } = verified;
+    const { claims, terms, signer } = verified;
     const fault = measured === undefined ? null : contradiction(claims, measured);
     if (fault !== null) return fault;
+    if (!sameSubject(record, claims)) return 'the certificate is of another audit than its record says';
     const signed = this.hasAllLeaves
-      ? this.issuers.faultOf(claims.node, signer, this.members.membership, this.genesis.trustAnchors)
+      ? (this.issuers.faultOf(claims.node, signer, this.members.membership, this.genesis.trustAnchors) ??
+        this.judgements.certify(record.measurement, claims.node, terms, this.members.membership))
       : null;
     if (signed !== null) return signed;
     this.#checkDating(index, claims, measured?.record.time ?? null);
@@ -368,7 +404,13 @@ function verifyCertificate(
   { clusterId, trustAnchors }: Genesis,
 ): VerifiedCertificate | StatementRefusal {
   const verified = verifyStatement(der, { trustAnchors, clusterId }, nodeVerifier);
-  return verified.ok ? { claims: claimsOf(verified.statement), signer: verified.signer } : verified;
+  return verified.ok
+    ? {
+        claims: claimsOf(verified.statement),
+        terms: certifiedTermsOf(verified.statement),
+        signer: verified.signer,
+      }
+    : verified;
 }
 
 /** How a certificate differs from the measurement that it is about, or null. */

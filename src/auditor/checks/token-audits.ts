@@ -1,6 +1,6 @@
 /**
  * Checks the audits by token in a log, as apply did (src/authority/token-audits/evidence.ts): the tokens are signed by a unit that was
- * registered and not compromised, they answer requests for this very audit and a recent checkpoint, and they give the recorded interval.
+ * registered and not compromised, they answer requests for this very audit and a recent checkpoint. ./judgements.ts checks the verdict.
  */
 
 import type { LeafIndex } from '../../audit/types.js';
@@ -14,12 +14,11 @@ import {
   TOKEN_AUDITS_VERSION,
   type MinuteSizes,
 } from '../../authority/token-audits/policy.js';
-import { judgeTokens } from '../../authority/token-audits/verdict.js';
 import { hexOf } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import { CborReader, orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
-import { DAY, durNs, MINUTE } from '../../time/types.js';
+import { MINUTE } from '../../time/types.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { decodeUnits } from '../../verify/moment/units.js';
 import { readUnitCertificate } from '../../verify/time-stamp-token.js';
@@ -134,11 +133,7 @@ export class TokenAuditsInLog {
       ? null
       : tokenFault(this.clusterId, node, { ...facts, tokenAudit }, nodeVerifier, this.version);
     if (fault !== null) return `${device} did not sign what ${node} says it measured: ${fault}`;
-    return (
-      this.#signer(leaf, tokenAudit.unitKey, units) ??
-      judgementFault(facts, record) ??
-      orderFault(facts, record, previous)
-    );
+    return this.#signer(leaf, tokenAudit.unitKey, units) ?? orderFault(facts, record, previous);
   }
 
   #signer(leaf: LeafIndex, key: Uint8Array | undefined, units: Uint8Array | undefined): string | null {
@@ -170,19 +165,4 @@ function orderFault(
   return restricts && restriction !== undefined
     ? null
     : 'the audit was overtaken by another, but is not a failure that counts as a restriction';
-}
-
-/** An inconclusive audit claims nothing, and may have reasons that its record does not show. */
-function judgementFault(facts: MeasurementFacts, record: CborMap): string | null {
-  const { judgement, policy } = fieldsOf('measurement', record);
-  if (policy?.lease !== 0n) return 'an audit by token states a lease';
-  if (judgement?.verdict === 'inconclusive') return null;
-  const { verdict, low, high } = judgeTokens(facts, {
-    policy: { limit: durNs(policy.limit ?? 0n), maxDelay: durNs(policy.maxDelay ?? 0n) },
-    taaStop: durNs(DAY),
-    barred: null,
-  });
-  return verdict === judgement?.verdict && low === judgement.low && high === judgement.high
-    ? null
-    : 'the judgement does not follow from the tokens';
 }

@@ -93,10 +93,10 @@ export function verifyAnchor(anchor: StampedCheckpoint, roots: readonly Uint8Arr
   const [token, tree] = [readOutsideToken(anchor.token), readCheckpoint(anchor.checkpoint)?.checkpoint];
   if (typeof token === 'string') return token;
   if (tree === undefined || tree.size === 0) return 'it names no checkpoint';
-  if (!equalBytes(token.digest, tokenDigest(token.hash, anchor.checkpoint)))
+  if (token.hash === null || !equalBytes(token.digest, tokenDigest(token.hash, anchor.checkpoint)))
     return 'its imprint is not that of its checkpoint';
   const issuer = verifyOutsideToken(token, roots);
-  return typeof issuer === 'string' ? issuer : { tree, time: token.seconds, signer: issuer.name };
+  return 'cause' in issuer ? issuer.reason : { tree, time: token.seconds, signer: issuer.name };
 }
 
 export interface AuditAnchor extends Pick<AnchoredTree, 'time' | 'signer'> {

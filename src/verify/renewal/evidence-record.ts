@@ -7,7 +7,7 @@
  */
 
 import { concat, equalBytes } from '../../base/bytes.js';
-import { tokenDigest, type TokenHash } from '../../base/crypto.js';
+import { recordDigest, type ForeignHash, type TokenHash } from '../../base/crypto.js';
 import {
   context,
   DerError,
@@ -21,10 +21,23 @@ import {
 } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
 import { tokenHashes } from '../token/algorithms.js';
-import { listOf, readOutsideToken, type OutsideToken } from './outside-token.js';
+import { listOf, readOutsideToken, refusal, type OutsideToken, type Refusal } from './outside-token.js';
 import { compareBytes, toDer } from './to-der.js';
 
+export type RecordHash = TokenHash | ForeignHash;
+
+const foreignHashIds: Readonly<Record<ForeignHash, string>> = {
+  sha1: '1.3.14.3.2.26',
+  sha224: '2.16.840.1.101.3.4.2.4',
+  ripemd160: '1.3.36.3.2.1',
+  'sha3-256': '2.16.840.1.101.3.4.2.8',
+  'sha3-384': '2.16.840.1.101.3.4.2.9',
+  'sha3-512': '2.16.840.1.101.3.4.2.10',
+};
+const hashIds: Readonly<Record<RecordHash, string>> = { ...oids, ...foreignHashIds };
+
 export interface ArchiveTimeStamp {
+  readonly hash: RecordHash;
   readonly der: Uint8Array;
   /** The contents of the AlgorithmIdentifier of its hash algorithm. */
   readonly algorithm: Uint8Array;
@@ -35,7 +48,7 @@ export interface ArchiveTimeStamp {
 }
 
 export interface TimeStampChain {
-  readonly hash: TokenHash;
+  readonly hash: RecordHash;
   /** At least one. */
   readonly stamps: readonly ArchiveTimeStamp[];
 }
@@ -50,7 +63,7 @@ export interface EvidenceRecord {
 export const EMPTY_RECORD: EvidenceRecord = { chains: [], cryptoInfos: new Uint8Array(0) };
 
 /** Returns the hash of one data object under any algorithm of the record. */
-export type DataObject = (hash: TokenHash) => Uint8Array;
+export type DataObject = (hash: RecordHash) => Uint8Array;
 
 /** Weakest first. */
 export const recordHashes = ['sha256', 'sha384', 'sha512'] as const satisfies readonly TokenHash[];
@@ -64,35 +77,51 @@ const encodeChains = (chains: readonly TimeStampChain[]): Uint8Array =>
   sequenceOf(chains.map(({ stamps }) => sequenceOf(stamps.map(({ der }) => der))));
 
 export function encodeEvidenceRecord({ chains, cryptoInfos }: EvidenceRecord): Uint8Array {
-  const algorithms = [...new Set(chains.map(({ hash }) => hash))].map((hash) => sequence(oid(oids[hash])));
+  const algorithms = [...new Set(chains.map(({ hash }) => hash))].map((hash) => sequence(oid(hashIds[hash])));
   return sequence(integer(1), sequenceOf(algorithms), cryptoInfos, encodeChains(chains));
 }
 
-/** @param bytes DER or BER @returns the record, or a clause that says why it cannot be read; never throws */
-export function readEvidenceRecord(bytes: Uint8Array): EvidenceRecord | string {
+/** The record may be sound, but this program cannot verify it. */
+class UnsupportedError extends Error {}
+
+/** @param bytes DER or BER @returns the record, or why it cannot be read; never throws */
+export function readEvidenceRecord(bytes: Uint8Array): EvidenceRecord | Refusal {
+  if (/^\s*<[?\w]/.test(new TextDecoder().decode(bytes.subarray(0, 64))))
+    return refusal('unsupported', 'it is XML, and records of RFC 6283 are not read');
   try {
     const record = DerReader.whole(toDer(bytes), Tag.sequence);
-    if (record.count() !== 1) throw new DerError('its version is not 1');
+    if (record.count() !== 1) throw new UnsupportedError('its version is not 1');
     record.element(Tag.sequence);
     const cryptoInfos = record.optional(context(0, true))?.bytes ?? new Uint8Array(0);
-    if (record.nextTag === context(1, true)) throw new DerError('it is about encrypted data');
+    if (record.nextTag === context(1, true)) throw new UnsupportedError('it is about encrypted data');
     const list = record.into(Tag.sequence);
     record.end();
     const chains = listOf(list, () => readChain(list.into(Tag.sequence)));
     if (chains.length === 0) throw new DerError('it has no time-stamp');
     return { chains, cryptoInfos };
   } catch (error) {
-    if (error instanceof DerError) return error.message;
+    if (error instanceof UnsupportedError) return refusal('unsupported', error.message);
+    if (error instanceof DerError) return refusal('damaged', error.message);
     throw error;
   }
 }
 
 function readChain(chain: DerReader): TimeStampChain {
   const stamps = listOf(chain, () => readArchiveTimeStamp(chain.element(Tag.sequence).bytes));
-  const hash = stamps[0]?.token.hash;
-  if (hash === undefined || stamps.some(({ token }) => token.hash !== hash))
-    throw new DerError('a chain is empty, or has more than one hash algorithm');
+  const hash = stamps[0]?.hash;
+  if (hash === undefined) throw new DerError('a chain is empty');
+  if (stamps.some((stamp) => stamp.hash !== hash))
+    throw new UnsupportedError('a chain has more than one hash algorithm');
   return { hash, stamps };
+}
+
+/** @param algorithm the contents of an AlgorithmIdentifier */
+function readHash(algorithm: Uint8Array): RecordHash {
+  const id = new DerReader(algorithm).oid();
+  const hash =
+    tokenHashes[id] ?? (Object.keys(foreignHashIds) as ForeignHash[]).find((name) => hashIds[name] === id);
+  if (hash === undefined) throw new UnsupportedError(`the hash algorithm ${id} is not known`);
+  return hash;
 }
 
 function readArchiveTimeStamp(der: Uint8Array): ArchiveTimeStamp {
@@ -104,40 +133,57 @@ function readArchiveTimeStamp(der: Uint8Array): ArchiveTimeStamp {
   stamp.end();
   const token = readOutsideToken(tokenDer);
   if (typeof token === 'string') throw new DerError(token);
-  if (algorithm !== undefined && tokenHashes[new DerReader(algorithm).oid()] !== token.hash)
-    throw new DerError('a hash tree has another algorithm than its time-stamp');
+  const hash = readHash(token.algorithm);
+  if (algorithm !== undefined && readHash(algorithm) !== hash)
+    throw new UnsupportedError('a hash tree has another algorithm than its time-stamp');
   const readList = (list: DerReader): readonly Uint8Array[] => listOf(list, () => list.octets());
   const lists = tree === undefined ? [[token.digest]] : listOf(tree, () => readList(tree.into(Tag.sequence)));
   // With values of other lengths, one concatenation could be split into different lists.
   if (lists.some((list) => list.some(({ length }) => length !== token.digest.length)))
     throw new DerError('a hash tree holds a value of the wrong length');
-  return { der, algorithm: algorithm ?? token.algorithm, lists, token, tokenDer };
+  return { hash, der, algorithm: algorithm ?? token.algorithm, lists, token, tokenDer };
 }
 
 // ---- hashing (RFC 4998 §4.3, §5.2) ---------------------------------------------------------------------------------
 
 /** A single value is not hashed again. */
-function combine(hash: TokenHash, values: readonly Uint8Array[]): Uint8Array {
+function combine(hash: RecordHash, values: readonly Uint8Array[]): Uint8Array {
   const [first] = values;
   if (first !== undefined && values.length === 1) return first;
-  return tokenDigest(hash, concat([...values].sort(compareBytes)));
+  return recordDigest(hash, concat([...values].sort(compareBytes)));
 }
 
-/** Whether the hash tree leads to the imprint of the token. */
-export function isTreeStamped({ lists: [first = [], ...above], token }: ArchiveTimeStamp): boolean {
-  const root = above.reduce((node, list) => combine(token.hash, [node, ...list]), combine(token.hash, first));
-  return equalBytes(root, token.digest);
+/**
+ * Whether the hash tree leads to the imprint of the token. Programs differ in whether they hash a single value again, sort a list, and
+ * repeat the result of a list in the next one. Under each reading the imprint depends on every value of the first list, so all are sound.
+ */
+export function isTreeStamped({ hash, lists: [first = [], ...above], token }: ArchiveTimeStamp): boolean {
+  const readings: readonly ((values: readonly Uint8Array[]) => Uint8Array)[] = [
+    (values) => combine(hash, values),
+    (values) => recordDigest(hash, concat([...values].sort(compareBytes))),
+    (values) => recordDigest(hash, concat(values)),
+  ];
+  return readings.some((nodeOf) =>
+    [false, true].some((isRepeated) => {
+      const parent = (node: Uint8Array, list: readonly Uint8Array[]): Uint8Array =>
+        nodeOf(isRepeated && list.some((value) => equalBytes(value, node)) ? list : [node, ...list]);
+      return equalBytes(above.reduce(parent, nodeOf(first)), token.digest);
+    }),
+  );
 }
 
-/** Returns the function that gives the value by which a chain protects a data object. */
+/** Returns the function that gives the values by which a chain may protect a data object. New records get the first. */
 export function leafHasher(
-  hash: TokenHash,
+  hash: RecordHash,
   earlier: readonly TimeStampChain[],
-): (object: DataObject) => Uint8Array {
-  if (earlier.length === 0) return (object) => object(hash);
-  const chains = tokenDigest(hash, encodeChains(earlier));
-  // The text of §5.2 puts the object's hash first, and its figure sorts the two. Other implementations follow the text.
-  return (object) => tokenDigest(hash, concat([object(hash), chains]));
+): (object: DataObject) => readonly [Uint8Array, ...Uint8Array[]] {
+  if (earlier.length === 0) return (object) => [object(hash)];
+  const chains = recordDigest(hash, encodeChains(earlier));
+  // The text of §5.2 puts the object's hash first, and its figure sorts the two. Both have been implemented.
+  return (object) => [
+    recordDigest(hash, concat([object(hash), chains])),
+    combine(hash, [object(hash), chains]),
+  ];
 }
 
 // ---- renewal -------------------------------------------------------------------------------------------------------
@@ -164,8 +210,8 @@ export function planRenewal(
   // RFC 4998 requires only the last token of the chain, but BouncyCastle looks for all of them.
   const values =
     continued.length === 0
-      ? objects.map(leafHasher(hash, earlier))
-      : continued.map(({ tokenDer }) => tokenDigest(hash, tokenDer));
+      ? objects.map(leafHasher(hash, earlier)).map(([value]) => value)
+      : continued.map(({ tokenDer }) => recordDigest(hash, tokenDer));
   const list = sequenceOf([...values].sort(compareBytes).map(octetString));
   const tree = values.length === 1 ? [] : [encode(context(2, true), list)];
   // Services write the identifier with or without a NULL parameter, and BouncyCastle requires the same bytes throughout a chain.

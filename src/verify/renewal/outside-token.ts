@@ -3,8 +3,7 @@
  * choose their own algorithms and certificate profiles, which src/base/x509.ts would refuse. Revocation is not checked.
  */
 
-import { berReader, intoBer } from '../../base/ber.js';
-import { equalBytes, hexOf } from '../../base/bytes.js';
+import { equalBytes } from '../../base/bytes.js';
 import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
 import type { TokenHash } from '../../base/crypto.js';
 import { context, DerError, DerReader, Tag } from '../../base/der.js';
@@ -17,12 +16,13 @@ import {
   type TimeStampToken,
   type UnitCertificate,
 } from '../time-stamp-token.js';
-import { isSignedWith, schemeOf, tokenHashes } from '../token/algorithms.js';
+import { isSignedWith, schemeOf, tokenHashes, unjudgedKey } from '../token/algorithms.js';
 import { openEnvelope } from '../token/envelope.js';
+import { readTstInfo } from '../token/tst-info.js';
 
 export interface OutsideToken extends TimeStampToken {
-  /** The hash algorithm and the value of the message imprint. */
-  readonly hash: TokenHash;
+  /** The hash algorithm of the message imprint, or null if it is not accepted; and its value. */
+  readonly hash: TokenHash | null;
   readonly digest: Uint8Array;
   /** The contents of the imprint's AlgorithmIdentifier, as the service wrote them. */
   readonly algorithm: Uint8Array;
@@ -35,23 +35,8 @@ export function readOutsideToken(bytes: Uint8Array): OutsideToken | string {
   if ('fault' in token) return token.en;
   if ('fault' in envelope) return envelope.en;
   try {
-    const info = intoBer(berReader(envelope.content));
-    info.element(Tag.integer);
-    info.element(Tag.oid);
-    const imprint = intoBer(info);
-    const [algorithm, digest] = [imprint.element(Tag.sequence).content, imprint.octets()];
-    for (const tag of [Tag.integer, Tag.generalizedTime, Tag.sequence, Tag.boolean]) info.optional(tag);
-    const nonce = info.optional(Tag.integer)?.content.subarray(0, 64);
-    const id = berReader(algorithm).oid();
-    const hash = tokenHashes[id];
-    if (hash === undefined) return `its imprint has the hash algorithm ${id}, which is not accepted`;
-    return {
-      ...token,
-      hash,
-      digest,
-      algorithm,
-      nonce: nonce === undefined ? null : BigInt(`0x0${hexOf(nonce)}`),
-    };
+    const { algorithm, hashOid, digest, nonce } = readTstInfo(envelope.content);
+    return { ...token, hash: tokenHashes[hashOid] ?? null, digest, algorithm, nonce };
   } catch (error) {
     if (error instanceof DerError) return `the time-stamp token is malformed (${error.message})`;
     throw error;
@@ -65,64 +50,87 @@ export interface TokenIssuer {
   readonly expires: PosixSeconds;
 }
 
+export interface Refusal {
+  /** Only `damaged` shows that something was changed. `untrusted` is about certificates, and `unsupported` about algorithms and formats. */
+  readonly cause: 'damaged' | 'untrusted' | 'unsupported';
+  /** A clause. */
+  readonly reason: string;
+}
+
+export const refusal = (cause: Refusal['cause'], reason: string): Refusal => ({ cause, reason });
+const untrusted = (reason: string): Refusal => refusal('untrusted', reason);
+const signedWith = (what: string, algorithm: string): Refusal =>
+  refusal('unsupported', `${what} is signed with ${algorithm}, which is not accepted`);
+
 /** Each of these may cost a signature check. Real tokens carry up to about ten. */
 const MAX_CARRIED = 32;
 const MAX_PATH = 8;
 
 /**
  * @param roots DER certificates that are trusted; null checks only the signature, with the certificate that the token carries
- * @returns who issued it, or a clause that says why it is refused; never throws
+ * @returns who issued it, or why it is refused; never throws
  */
 export function verifyOutsideToken(
   token: TimeStampToken,
   roots: readonly Uint8Array[] | null,
-): TokenIssuer | string {
+): TokenIssuer | Refusal {
   const anchors = (roots ?? []).flatMap((der) => readForeign(der) ?? []);
   const carried = token.signer.certificates.slice(0, MAX_CARRIED).flatMap((der) => readForeign(der) ?? []);
   const signer = [...anchors, ...carried].find((certificate) => isTokenOf(token, certificate));
   if (signer === undefined) return unsigned(token, anchors);
   if (!signer.purposes.includes(oids.timeStamping))
-    return "its signer's certificate is not for time-stamping";
+    return untrusted("its signer's certificate is not for time-stamping");
   const path = roots === null ? [signer] : pathFrom(signer, anchors, carried, token.seconds);
-  if (path === null) return `its signer "${signer.name}" is not certified by any of the given roots`;
+  if ('cause' in path) return path;
   for (const { name, notBefore, notAfter, unknownCritical } of path) {
-    if (token.seconds > notAfter) return `the certificate "${name}" had expired on ${posixLabel(notAfter)}`;
-    if (token.seconds < notBefore)
-      return `the certificate "${name}" was not valid before ${posixLabel(notBefore)}`;
+    const which = `the certificate "${name}"`;
+    if (token.seconds > notAfter) return untrusted(`${which} had expired on ${posixLabel(notAfter)}`);
+    if (token.seconds < notBefore) return untrusted(`${which} was not valid before ${posixLabel(notBefore)}`);
     if (unknownCritical !== null)
-      return `the certificate "${name}" has the critical extension ${unknownCritical}, which is not understood`;
+      return refusal(
+        'unsupported',
+        `${which} has the critical extension ${unknownCritical}, which is not understood`,
+      );
   }
   return { name: signer.name, expires: Math.min(...path.map(({ notAfter }) => notAfter)) };
 }
 
-function unsigned(token: TimeStampToken, anchors: readonly UnitCertificate[]): string {
+function unsigned(token: TimeStampToken, anchors: readonly UnitCertificate[]): Refusal {
   const found = checkSignature(token, anchors);
-  if (typeof found === 'object') return `it is signed with ${found.notJudged}, which is not accepted`;
+  if (typeof found === 'object') return signedWith('it', found.notJudged);
   return found === 'wrong'
-    ? 'its signature is wrong'
-    : "its signer's certificate is neither in the token nor among the given roots, or cannot be read";
+    ? refusal('damaged', 'its signature is wrong')
+    : untrusted(
+        "its signer's certificate is neither in the token nor among the given roots, or cannot be read",
+      );
 }
 
-/** From the signer up to a root; null if there is no such path. */
+/** From the signer up to a root. */
 function pathFrom(
   signer: ForeignCertificate,
   anchors: readonly ForeignCertificate[],
   carried: readonly ForeignCertificate[],
   at: PosixSeconds,
-): readonly ForeignCertificate[] | null {
+): readonly ForeignCertificate[] | Refusal {
   const path = [signer];
   for (let last = signer; !anchors.some(({ der }) => equalBytes(der, last.der));) {
     const child = last;
-    const issuers = [...anchors, ...carried].filter(
+    const named = [...anchors, ...carried].filter(
       (each) =>
         !path.includes(each) &&
         each.authoritiesBelow >= path.length - 1 &&
-        equalBytes(each.subject, child.issuer) &&
-        child.isSignedBy(each.spki),
+        equalBytes(each.subject, child.issuer),
     );
+    const issuers = named.filter(({ spki }) => child.isSignedBy(spki));
     // An authority may have renewed its certificate for the same key.
     const issuer = issuers.find(({ notBefore, notAfter }) => notBefore <= at && at <= notAfter) ?? issuers[0];
-    if (issuer === undefined || path.length === MAX_PATH) return null;
+    if (issuer === undefined || path.length === MAX_PATH) {
+      const [algorithm] = named.flatMap(({ spki }) => child.unjudgedScheme ?? unjudgedKey(spki) ?? []);
+      if (algorithm !== undefined) return signedWith(`the certificate "${child.name}"`, algorithm);
+      return untrusted(
+        `its signer "${signer.name}" is not certified by any of the given roots; the certificate of "${child.issuerName}" is needed`,
+      );
+    }
     path.push((last = issuer));
   }
   return path;
@@ -130,6 +138,9 @@ function pathFrom(
 
 interface ForeignCertificate extends UnitCertificate {
   readonly name: string;
+  readonly issuerName: string;
+  /** The name of its signature algorithm, if that is not accepted. */
+  readonly unjudgedScheme: string | null;
   readonly isSignedBy: (spki: Uint8Array) => boolean;
   /** How many authorities may stand between it and the signer; −1 if it may not issue certificates. */
   readonly authoritiesBelow: number;
@@ -161,6 +172,8 @@ function readForeign(der: Uint8Array): ForeignCertificate | null {
     return {
       ...unit,
       name: commonName(unit.subject),
+      issuerName: commonName(unit.issuer),
+      unjudgedScheme: 'notJudged' in scheme ? scheme.notJudged : null,
       isSignedBy: (spki) => !('notJudged' in scheme) && isSignedWith(scheme, spki, signed.bytes, signature),
       authoritiesBelow: authoritiesBelow(extensions),
       purposes: purposes === undefined ? [] : listOf(purposes, () => purposes.oid()),

@@ -12,7 +12,9 @@ import { DAY, MINUTE, NS_PER_S } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { leafHash } from '../../../src/verify/log/merkle.js';
 import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
+import { keyedCluster } from '../../support/authority/keyed-cluster.js';
 import { TokenAuditedDevice } from '../../support/authority/token-device.js';
+import { Story } from '../../support/compliance/story.js';
 
 const service = 'https://outside.example/';
 const outside = createUnit('Outside', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 });
@@ -44,11 +46,15 @@ function survey(leaves: Leaves, roots = [outside.root]) {
   return surveyAnchors(log, { size: leaves.length, root: rootOf(leaves) }, anchors, roots);
 }
 
-function anchoredCluster() {
-  const { keyed, cluster, unit: audited } = new TokenAuditedDevice();
+function anchoredCluster(version = 7) {
+  const { keyed, cluster, unit: audited } = new TokenAuditedDevice(keyedCluster(version));
   keyed.order({ command: 'setClusterPolicy', basedOn: 1, change: { audit: {}, anchors: [service] } });
-  const respond = (note: Uint8Array, unit = outside) =>
-    answerTimeStampRequest(encodeTimeStampRequest(anchorRequest(note)), unit, cluster.now - 37n * NS_PER_S);
+  const respond = (note: Uint8Array, unit = outside, ahead = 0n) =>
+    answerTimeStampRequest(
+      encodeTimeStampRequest(anchorRequest(note)),
+      unit,
+      cluster.now + ahead - 37n * NS_PER_S,
+    );
   /** Lets time pass, and proposes what `answer` makes of the newest checkpoint. */
   const attempt = (after: bigint, answer: (note: Uint8Array) => Uint8Array = respond, url = service) => {
     cluster.now += after;
@@ -98,6 +104,27 @@ test('another imprint, an expired certificate, a broken signature, garbage and a
     attempt(DAY, (note) => respond(note, audited)),
     'AUDITED_HERE',
   );
+});
+
+test('an anchor that is dated in the future is refused from version 8 on, and never turns row T4 green', async (t) => {
+  const outcomes = [
+    [7, 'anchor', /amber: .* in the future/],
+    [8, 'DATED_AHEAD', /amber: .* no checkpoint within two days/],
+  ] as const;
+  for (const [version, outcome, finding] of outcomes) {
+    const { attempt, respond, cluster } = anchoredCluster(version);
+    const story = Object.assign(new Story(version, false), { cluster });
+    t.is(
+      attempt(0n, (note) => respond(note, outside, 400n * DAY)),
+      outcome,
+    );
+    t.regex(await story.faults('T4'), finding);
+    t.is(
+      attempt(DAY, (note) => respond(note, outside, 59n * MINUTE)),
+      'anchor',
+    );
+    t.notRegex(await story.faults('T4'), /outside\.example/);
+  }
 });
 
 test('a failing service is asked hourly, and is overdue from two days after its last token until the next', (t) => {

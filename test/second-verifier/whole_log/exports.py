@@ -1,7 +1,7 @@
 """The files that repeat what the log says: anchors, registrations and the checkpoints of exports."""
 
 import re
-from hashlib import sha256
+from hashlib import sha256, sha384, sha512
 
 from genesis import Genesis
 from whole_log.archive import Archive
@@ -43,3 +43,11 @@ class Exports:
             checkpoint = self.archive.published_checkpoint(path, genesis)
             if checkpoint and (checkpoint.size != int(name) or self.tree.root_at(int(name)) not in (None, checkpoint.root)):
                 self.archive.report("fileDamaged", path, f"it is not a checkpoint of the first {name} leaves of this log")
+            if path not in self.archive.findings:
+                self._check_evidence_record(f"exports/{name}/evidence.ers", self.archive.peek(path))
+
+    def _check_evidence_record(self, path: str, note: bytes) -> None:
+        """Finds the record of another export or archive. Verifying it takes a program for RFC 4998."""
+        record = self.archive.read(path) or b""
+        if not any(algorithm(note).digest() in record for algorithm in (sha256, sha384, sha512)):
+            self.archive.report("evidenceInvalid", path, "it does not hold the hash of the checkpoint of its export")

@@ -52,5 +52,5 @@ export const recordJson = (file: string, { provenSince, due, last, stamps }: Ver
   timeStamps: stamps.map(({ time, hash, name }) => ({ time: posixLabel(time), hash, signer: name })),
 });
 
-export const recordText = (file: string, { provenSince, last, stamps }: VerifiedRecord): string =>
-  `${file} proves that the data existed at ${posixLabel(provenSince)}. Time-stamp ${stamps.length} is the last: ${last.hash}, by "${last.name}", certified until ${dayLabel(last.expires)}`;
+export const recordText = (file: string, { provenSince, last }: VerifiedRecord): string =>
+  `${file} proves that the data existed at ${posixLabel(provenSince)}. Time-stamp ${last.number} is the last: ${last.hash}, by "${last.name}", certified until ${dayLabel(last.expires)}`;

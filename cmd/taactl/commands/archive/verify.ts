@@ -8,7 +8,7 @@ import {
   type ProtectedData,
 } from '../../../../src/auditor/archive/evidence.js';
 import { readSingleFile, verifySingleFile } from '../../../../src/auditor/archive/single-file.js';
-import { verifyArchive, type ArchiveReport } from '../../../../src/auditor/archive/verify.js';
+import { omittedChecks, verifyArchive, type ArchiveReport } from '../../../../src/auditor/archive/verify.js';
 import { verdictOf, type AuditFinding, type AuditReport } from '../../../../src/auditor/audit-report.js';
 import { throttleProgress } from '../../../../src/auditor/progress.js';
 import { hexOf } from '../../../../src/base/bytes.js';
@@ -109,11 +109,13 @@ async function ofArchive(
   });
   const { head, audit } = report;
   const anchors = audit && describeAnchors(audit, report.anchors, trust.roots);
+  const notChecked = omittedChecks(report);
   const document = {
     confidential: true,
     trustedGenesis: trusted && hexOf(trusted.hash),
     size: head && String(head.size),
     root: head && hexOf(head.root),
+    notChecked,
     ...anchors?.document,
   };
   const fields: Fields = [
@@ -122,6 +124,7 @@ async function ofArchive(
     ...(audit === null ? unauditedFields(head) : []),
     ...(anchors?.rows ?? []),
     ...unstampedFields(report),
+    ['not checked', notChecked.join('; ')],
   ];
   return { ...report, document, fields };
 }
@@ -132,7 +135,8 @@ const unauditedFields = (head: ArchiveReport['head']): Fields => [
 ];
 
 function unstampedFields({ head, evidence }: ArchiveReport): Fields {
-  const covered = evidence.findLast(({ verified }) => verified !== null)?.size ?? 0;
+  const covered =
+    evidence.findLast(({ verified, findings }) => verified !== null || findings.length > 0)?.size ?? 0;
   if (head === null || covered === head.size) return [];
   return [['not time-stamped', `records ${covered} to ${head.size - 1}; run taactl archive renew`]];
 }

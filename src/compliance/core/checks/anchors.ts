@@ -1,6 +1,8 @@
 /** The compliance check of the outside time-stamps on checkpoints. It has no roots, so it shows only what the cluster has accepted. */
 
-import { DAY_S } from '../../../time/types.js';
+import { isAnchorDatedAhead } from '../../../authority/anchors.js';
+import { DAY_S, NS_PER_S } from '../../../time/types.js';
+import { readStamp } from '../../../verify/token/response.js';
 import { amber, dateOf, green, policyChange, policyRecord, type Check } from '../finding.js';
 
 /** Enough for more than two days of the most services that a policy can name. */
@@ -20,6 +22,17 @@ export const anchoredOutside: Check = (context) =>
         `${url} は 2 日以内にチェックポイントへタイムスタンプを付与していません`,
         { records: [last ?? policyRecord(context)], remedy: [policyChange(context)] },
       );
+    // Before version 8, the state machine accepts a token of any date.
+    const { token, time } = last.fields('anchor');
+    const genTimeNs = readStamp(token)?.posixNs ?? 0n;
+    if (isAnchorDatedAhead(genTimeNs, time)) {
+      const claimed = dateOf(Number(genTimeNs / NS_PER_S));
+      return amber(
+        `${url} dated its last time-stamp in the future, on ${claimed}`,
+        `${url} の最新のタイムスタンプは、未来の日時（${claimed}）になっています`,
+        { records: [last], remedy: [policyChange(context)] },
+      );
+    }
     const date = dateOf(last.time);
     return green(
       `${url} time-stamped the checkpoint on ${date}`,

@@ -99,6 +99,25 @@ test('an archive of another cluster, or with a forged record under a valid check
   t.like(await verified(path), { code: 4, findings: [{ code: 'genesisMismatch' }] });
 });
 
+test('archive verify requires the archive to contain the tree of --checkpoint', async (t) => {
+  const log = new ArchivedLog().audit(1);
+  const directory = directoryFor(t);
+  const save = async (name: string): Promise<readonly string[]> => {
+    writeFileSync(join(directory, name), (await log.source()).newest.note);
+    return ['--checkpoint', join(directory, name)];
+  };
+  const earlier = await save('earlier');
+  const rollBack = log.tsa.backup();
+  log.audit(1);
+  const lost = await save('lost');
+  rollBack();
+  const path = await log.growTo(40).exported(t);
+  log.growTo(50);
+  t.like(await verified(path, ...earlier), { code: 0 });
+  t.like(await verified(path, ...lost), { code: 4, findings: [{ where: lost[1] }] });
+  t.like(await verified(path, ...(await save('later'))), { code: 6, findings: [{ code: 'beyondLog' }] });
+});
+
 test('an export that fails at any call never looks complete, keeps the earlier one readable, and continues', async (t) => {
   const log = new ArchivedLog().audit(1).growTo(270);
   const path = await log.exported(t);

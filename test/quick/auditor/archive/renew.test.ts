@@ -134,7 +134,7 @@ const unitFor = (from: number, to: number) =>
 const [early, late] = [unitFor(0, 400), unitFor(300, 9_000)];
 const roots = [early.root, late.root];
 
-const dataWith = (record: EvidenceRecord | string): ProtectedData => ({
+const dataWith = (record: ProtectedData['record']): ProtectedData => ({
   file: 'case.ers',
   record,
   required: new Map([['case', bytesObject(() => bytesOf('evidence'))]]),
@@ -226,10 +226,10 @@ test('a record from which a time-stamp or a chain was taken, or in which one was
   t.regex(faultOf([renewal]), /does not cover case/);
   t.regex(faultOf([{ ...old, stamps: [one] }, renewal]), /does not cover case/);
   t.regex(faultOf([{ ...old, stamps: [foreign, two] }]), /time-stamp 2 does not cover the one before/);
-  t.regex(faultOf([renewal, old]), /dated earlier/);
+  t.regex(faultOf([renewal, old]), /does not cover case/);
   const bytes = encodeEvidenceRecord(record);
   for (let length = 0; length < bytes.length; length += 97)
-    t.is(typeof readEvidenceRecord(bytes.subarray(0, length)), 'string');
+    t.like(readEvidenceRecord(bytes.subarray(0, length)), { cause: 'damaged' });
 });
 
 test('an entry of the register that several archives share is due with the earliest of them', (t) => {

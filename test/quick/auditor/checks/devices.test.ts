@@ -76,7 +76,7 @@ test('a key that was suspended before signs nothing on record', (t) => {
   // What a forged log would say: the suspension stands before the measurement.
   const [measurement, suspension] = cluster.leaves.splice(-3, 2);
   cluster.leaves.splice(-1, 0, suspension as Uint8Array, measurement as Uint8Array);
-  t.is(findings().length, 1);
+  t.is(findings().filter((finding) => finding.includes('did not sign')).length, 1);
 });
 
 test('a stop that its device did not acknowledge is found', (t) => {

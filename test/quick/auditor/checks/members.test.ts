@@ -28,10 +28,12 @@ test('one change follows another only when that was attested: else new cosigners
   attest(['n1', 'n2', 'n3']);
   order({ command: 'addNode', member: fixture.n5 });
   cluster.configure(['n1', 'n2', 'n3', 'n4', 'n5']);
-  const other = encode({ v: 1, type: 'nodeStopping' });
+  const other = (leaf: Uint8Array) => encode(new Map(decode(leaf) as CborMap).set('type', 'nodeStopping'));
   const findingsWithout = (type: string): readonly string[] => {
     const checks = new RecordChecks(genesis);
-    return cluster.leaves.flatMap((leaf, i) => checks.inspect(i, typeOf(leaf) === type ? other : leaf) ?? []);
+    return cluster.leaves.flatMap(
+      (leaf, i) => checks.inspect(i, typeOf(leaf) === type ? other(leaf) : leaf) ?? [],
+    );
   };
   t.deepEqual(findingsWithout('none'), []);
   t.deepEqual(findingsWithout('membershipAttested'), [

@@ -11,6 +11,7 @@ import { orderNames, recordTypeOf } from '../../../../src/authority/orders/index
 import { hexOf } from '../../../../src/base/bytes.js';
 import { decode, encode, type CborMap, type CborValue } from '../../../../src/base/cbor.js';
 import { findPackageRoot } from '../../../../src/files/package-root.js';
+import { startTimeStampServer } from '../../../../src/lab/rfc3161/server.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
 import { encodePem } from '../../../../src/pki/pem.js';
 import { spkiOf } from '../../../../src/pki/signer.js';
@@ -25,6 +26,7 @@ import {
 } from '../../../support/archive/archived-log.js';
 import { eventfulLog, outsideUnit } from '../../../support/archive/eventful-log.js';
 import { bornAt, clusterId, S } from '../../../support/authority/cluster.js';
+import { taactl } from '../../../support/taactl/run.js';
 import { DAY } from '../../../support/verify/audited-device.js';
 import { fixture } from '../../../support/verify/fixtures.js';
 import { hasPython, SecondVerifier, withoutPython } from '../../../support/verify/second-verifier.js';
@@ -169,6 +171,37 @@ withPython(
   },
 );
 
+withPython(
+  `both verifiers name swapped evidence records, and say what they left out${withoutPython}`,
+  async (t) => {
+    const server = await startTimeStampServer();
+    t.teardown(() => server.close());
+    const log = new ArchivedLog().growTo(10);
+    const path = await log.exported(t);
+    const roots = rootsBeside(path, server.unit.root);
+    for (const size of [10, 20]) {
+      await exportArchive(path, await log.growTo(size).source());
+      await taactl(['archive', 'renew', path, '--tsa', server.url, ...roots]);
+    }
+    t.like(await python(path), {
+      code: 0,
+      notChecked: ['the time-stamps and hash trees of the evidence records'],
+    });
+    t.like(await verified(path, ...roots), {
+      code: 0,
+      notChecked: ['whether certificates of outside services were revoked'],
+    });
+    const records = ['exports/10/evidence.ers', 'exports/20/evidence.ers'];
+    damages(path, records)
+      .find(({ what }) => what.endsWith('swapped'))
+      ?.plant();
+    rmSync(join(path, 'SHA256SUMS'));
+    await exportArchive(path, await log.source());
+    for (const found of [await python(path), await verified(path, ...roots)])
+      t.like(found, { code: 4, findings: records.map((where) => ({ code: 'evidenceInvalid', where })) });
+  },
+);
+
 type Change = (value: CborValue | undefined) => CborValue;
 const flipped: Change = (value) =>
   (value as Uint8Array).map((byte, at, { length }) => (at === length - 1 ? byte ^ 1 : byte));
@@ -192,9 +225,9 @@ function changed(value: CborValue | undefined, [key, ...rest]: readonly string[]
 
 /**
  * Which record is changed (its type, and its position among those), the path of the field, and what the Python verifier says first. `taactl`
- * refuses the same record, except where `onlyPython` is set: docs/reference/whole-log.md lists those rules.
+ * refuses the same record.
  */
-type Forgery = readonly [type: string, nth: number, field: string, Change, says: RegExp, onlyPython?: true];
+type Forgery = readonly [type: string, nth: number, field: string, Change, says: RegExp];
 const forgeries: readonly Forgery[] = [
   ['genesis', 0, 'genesis', flipped, /trusted genesis/],
   ['registration', 0, 'signature', flipped, /not signed with the key/],
@@ -210,8 +243,8 @@ const forgeries: readonly Forgery[] = [
   ['measurement', -1, 'clientSignature', flipped, /no valid key/],
   ['measurement', -1, 'samples.0.1', plus(1n), /other readings/],
   ['measurement', -1, 'seed', flipped, /probes of another audit/],
-  ['measurement', -1, 'policy.limit', plus(1n), /policy is not the one in force/, true],
-  ['measurement', 1, 'judgement.verdict', to('inconclusive'), /verdict of its judgement/, true],
+  ['measurement', -1, 'policy.limit', plus(1n), /policy is not the one in force/],
+  ['measurement', 1, 'judgement.verdict', to('inconclusive'), /verdict of its judgement/],
   ['measurement', 3, 'tokenAudit.tokens.1', flipped, /not signed with the unit's key/],
   ['measurement', 3, 'seed', flipped, /another request/],
   ['measurement', 3, 'samples.0.2', plus(-1n), /not the time in its token/],
@@ -220,7 +253,10 @@ const forgeries: readonly Forgery[] = [
   ['measurement', 5, 'restriction', plus(1n), /number as a restriction/],
   ['certificate', -1, 'der', flipped, /signature is wrong/],
   ['certificate', -1, 'measurement', to(1), /no passed audit/],
-  ['certificate', -1, 'time', plus(-S), /before that of the previous/, true],
+  ['certificate', -1, 'time', plus(-S), /before that of the previous/],
+  ['measurement', 1, 'judgement.low', plus(1n), /low of its judgement/],
+  ['confirmation', -1, 'sequence', plus(1n), /no passed audit/],
+  ['anchor', -1, 'size', plus(-1n), /not one of this log/],
   ['voided', 0, 'sequence', plus(1n), /no passed audit/],
 ];
 
@@ -240,12 +276,12 @@ withPython(`both verifiers refuse forged records under a valid checkpoint${witho
     await exportArchive(path, await log.source());
     return path;
   };
-  for (const [type, nth, field, change, says, onlyPython] of forgeries) {
+  for (const [type, nth, field, change, says] of forgeries) {
     const [at, what] = [leafOf(type, nth), `${field} of ${type} ${nth}`];
     const found = await python(await forge(at, field, change));
     t.like(found, { code: 4, findings: [{ where: `leaf ${at}` }] }, what);
     t.regex(found.findings[0]?.detail ?? '', says, what);
-    if (onlyPython === undefined) t.true(namedIn(await verified(path)).includes(`leaf ${at}`), what);
+    t.true(namedIn(await verified(path)).includes(`leaf ${at}`), what);
   }
 
   const outcome = await python(await forge(leafOf('voided', 0), 'type', to('labItem')));
@@ -254,7 +290,7 @@ withPython(`both verifiers refuse forged records under a valid checkpoint${witho
   t.like(approval.findings, [{ where: `leaf ${leafOf('stopRelease', 0)}` }]);
   // No rule but the anchor's notices this change.
   const rewritten = await forge(leafOf('confirmation', 0), 'rnd', flipped);
-  for (const found of [await python(rewritten), await verified(rewritten, ...rootsBeside(rewritten))])
+  for (const found of [await python(rewritten), await verified(rewritten)])
     t.deepEqual(namedIn(found), [0, 1].map((nth) => `leaf ${leafOf('anchor', nth)}`).sort());
 });
 
