@@ -17,6 +17,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   policy: async () => (await import('./commands/policy/index.js')).policyCommands,
   person: async () => (await import('./commands/person/index.js')).personCommands,
   key: async () => (await import('./commands/key/index.js')).keyCommands,
+  expiry: async () => (await import('./commands/expiry/index.js')).expiryCommands,
   ceremony: async () => (await import('./commands/ceremony/index.js')).ceremonyCommands,
   doubt: async () => (await import('./commands/doubt/index.js')).doubtCommands,
   approval: async () => (await import('./commands/approval/index.js')).approvalCommands,

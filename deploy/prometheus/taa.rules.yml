@@ -206,6 +206,20 @@ groups:
         annotations:
           summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value }} days. Renew it now.'
           runbook: docs/guides/troubleshooting.md#alarms
+      - alert: TaaExpiryDue
+        expr: max by (job, kind) (taa_expiry_entries{urgency="soon"}) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: 'Entries of the kind {{ $labels.kind }} end or fill up soon. taactl expiry says what to do.'
+          runbook: docs/guides/troubleshooting.md#alarms
+      - alert: TaaExpiryUrgent
+        expr: max by (job, kind) (taa_expiry_entries{urgency=~"urgent|over"}) > 0
+        for: 1h
+        labels: { severity: critical }
+        annotations:
+          summary: 'Entries of the kind {{ $labels.kind }} are at or near their end. Run taactl expiry now.'
+          runbook: docs/guides/troubleshooting.md#alarms
       - alert: TaaDiskNearlyFull
         expr: taa_storage_data_directory_free_bytes < 4 * 2^30 or taa_storage_data_directory_free_bytes < 0.1 * taa_storage_data_directory_size_bytes
         for: 5m

@@ -131,6 +131,8 @@ tests:
       - { alertname: TaaAnchorOverdue, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaCertificateEnds, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaCertificateEndsSoon, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaExpiryDue, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaExpiryUrgent, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaDiskNearlyFull, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaOrderWaits, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNoticeWaits, eval_time: 2h, exp_alerts: [] }
@@ -138,6 +140,35 @@ tests:
       - { alertname: TaaNoticeRefused, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaCriteriaNotMet, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaEntryDue, eval_time: 2h, exp_alerts: [] }
+
+  - name: certificates of people end soon, and a cap is reached
+    interval: 1m
+    input_series:
+      - series: 'taa_expiry_entries{job="taa",instance="tokyo",kind="person",urgency="soon"}'
+        values: '3x90'
+      - series: 'taa_expiry_entries{job="taa",instance="osaka",kind="person",urgency="soon"}'
+        values: '3x90'
+      - series: 'taa_expiry_entries{job="taa",instance="tokyo",kind="tsa",urgency="ok"}'
+        values: '9x90'
+      - series: 'taa_expiry_entries{job="taa",instance="tokyo",kind="tsa",urgency="urgent"}'
+        values: '0x90'
+      - series: 'taa_expiry_entries{job="taa",instance="tokyo",kind="cap",urgency="over"}'
+        values: '1x90'
+    alert_rule_test:
+      - alertname: TaaExpiryDue
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: taa, kind: person, severity: warning }
+            exp_annotations:
+              summary: 'Entries of the kind person end or fill up soon. taactl expiry says what to do.'
+              runbook: docs/guides/troubleshooting.md#alarms
+      - alertname: TaaExpiryUrgent
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { job: taa, kind: cap, severity: critical }
+            exp_annotations:
+              summary: 'Entries of the kind cap are at or near their end. Run taactl expiry now.'
+              runbook: docs/guides/troubleshooting.md#alarms
 
   - name: Prometheus was given no node
     interval: 1m

@@ -9,6 +9,7 @@ import { queryChronyd } from '../clock/chronyd/query.js';
 import { shortAddress } from '../clock/core/packets/chronyd-packets.js';
 import { fileKinds, readNamedText } from '../files/named-file.js';
 import { listDirectory } from '../sdk/store/certificate-store.js';
+import { ALARM_DAYS, expiryWarning } from '../verify/certificate-expiry.js';
 import { checkOptions } from '../sdk/options.js';
 import { addressText, type HostPort } from '../wire/host-port.js';
 import { hostOf, isLoopback, portOf } from './address.js';
@@ -45,6 +46,13 @@ export function checkOwnFiles(config: AgentConfig): Finding {
       if (section?.tls) readKeyPair(section.tls);
       if (typeof section?.ca === 'string') readCertificates(section.ca);
     }
+    const warning = expiryWarning(credential.daysLeft());
+    if (warning !== null)
+      return finding(
+        credential.daysLeft() < ALARM_DAYS ? 'problem' : 'note',
+        'CERTIFICATE_ENDS',
+        `the certificate of ${credential.identity} ${warning}. Ask the operator of the TAA to renew it; the running agent then fetches it`,
+      );
     return finding(
       'ok',
       'CREDENTIAL',

@@ -8,6 +8,7 @@ import { type ClusterFacts, factsOf } from '../compliance/core/cluster-facts.js'
 import { type FindRecords, gather } from '../compliance/gather.js';
 import type { Connection } from '../operator/connection.js';
 import { fetchSalted } from '../operator/documents.js';
+import { fetchExpiries } from '../operator/renewal/list.js';
 import { LogReader } from '../operator/log-reader.js';
 import { drillDaysIn } from '../register/drills.js';
 import { RpcError } from '../wire/rpc-error.js';
@@ -91,6 +92,7 @@ async function fetchFacts(connection: Connection): Promise<ClusterFacts> {
       contacts: settledBefore.map(Number),
     })),
     entries,
+    expiries: await fetchExpiries(connection),
   };
 }
 

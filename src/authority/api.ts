@@ -13,6 +13,7 @@ import type { Mailbox, SubscriberState } from './subscribers/subscribers.js';
 import type { TaiInterval, TaiNs } from '../time/types.js';
 import type { CheckpointPolicy } from '../verify/log/checkpoint-policy.js';
 import type { MembershipStep } from '../verify/members/membership-chain.js';
+import type { ExpiryView } from './expiry/view.js';
 import type { FormerMember, Member, Membership } from '../verify/members/membership.js';
 import type { RecoveryView } from './recovery/history.js';
 import type { RegisterState } from './entries/register-state.js';
@@ -245,6 +246,8 @@ export interface Authority {
   distrustedRoots(): readonly DistrustedRoot[];
   /** The separate TLS keys of people, also those that are not in force. */
   tlsKeys(): readonly PersonTlsKey[];
+  /** What ends or fills up, and the certificates on record. */
+  expiry(): ExpiryView;
   /** The hexadecimal SHA-256 of each retired key whose destruction this node has not yet reported. */
   keysToDestroy(node: string): readonly string[];
   membership(): MembershipView;

@@ -37,6 +37,7 @@ import { applyConfiguration } from './members/member-changes.js';
 import type { DistrustedRoot } from './members/distrusted-roots.js';
 import type { PersonTlsKey } from './members/tls-keys.js';
 import { isKeyRetired } from './members/retired-keys.js';
+import { ExpiryView } from './expiry/view.js';
 import {
   currentOrFormerMember,
   knownMember,
@@ -400,6 +401,10 @@ class StateMachine implements Authority {
 
   tlsKeys(): readonly PersonTlsKey[] {
     return this.#state.tlsKeys;
+  }
+
+  expiry(): ExpiryView {
+    return new ExpiryView({ state: this.#state, genesis: this.#genesis, deps: this.#deps });
   }
 
   keysToDestroy(node: string): readonly string[] {

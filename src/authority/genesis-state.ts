@@ -54,6 +54,7 @@ export function initialState(genesis: Genesis): { readonly state: State; readonl
     spentKeys: new Map(),
     distrustedRoots: [],
     tlsKeys: [],
+    certificates: new Map(),
     doubts: initialDoubts,
     backups: new Map(),
     interruptions: [],

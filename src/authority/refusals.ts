@@ -120,6 +120,8 @@ export const refusalReasons = {
     'Fewer people could approve the order than must, for nobody votes on an order about themselves; appoint somebody first.',
   ORDER_OVERTAKEN:
     'What the order would remove came into force after the order was given; look again and order anew.',
+  CERTIFICATE_NOT_ALLOWED:
+    'The certificate is not from a trusted root, not for a key in use, or would shorten a life.',
   ENTRY_NOT_ALLOWED: 'The entry of the register cannot be as it was ordered.',
   ENTRY_UNKNOWN: 'No such entry stands in the register, or not any more; the log still has it.',
   ENTRY_CLOSED: 'The entry is closed; open another one that belongs to it.',

@@ -20,6 +20,7 @@ import { initialMembers } from './members/members.js';
 import { clockReleases, type ApprovedLeap, type LeapEntry } from './model.js';
 import { outboxBody, readOutbox } from './subscribers/outbox-snapshot.js';
 import { emptyOutbox } from './subscribers/outbox.js';
+import { certificatesBody, readCertificates } from './expiry/state.js';
 import { initialPeople } from './members/people.js';
 import { encodePolicy, readClusterPolicy } from './policy.js';
 import { readRecoveries, recoveriesBody } from './recovery/history.js';
@@ -101,6 +102,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     spentKeys: retiredKeysBody(state.spentKeys),
     distrustedRoots: distrustedRootsBody(state.distrustedRoots),
     tlsKeys: tlsKeysBody(state.tlsKeys),
+    certificates: certificatesBody(state.certificates),
     doubts: doubtStateBody(state.doubts),
     backups: backupsBody(state.backups),
     recoveries: recoveriesBody(state.recoveries),
@@ -207,6 +209,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
     reports: reader.optionalMap('reports', readReports) ?? initialReports(),
     distrustedRoots: readDistrustedRoots(reader, version),
     tlsKeys: readTlsKeys(reader, version),
+    certificates: readCertificates(reader, version),
     spentKeys: reader.has('spentKeys')
       ? readRetiredKeys(reader.value('spentKeys'))
       : new Map<string, never>(),

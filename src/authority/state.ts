@@ -16,6 +16,7 @@ import type { Outbox } from './subscribers/outbox.js';
 import type { PeopleState } from './members/people.js';
 import type { Recovery } from './recovery/history.js';
 import type { CommandOutcome } from './refusals.js';
+import type { CertificatesState } from './expiry/state.js';
 import type { RegisterState } from './entries/register-state.js';
 import type { ReportsState } from './subscribers/reports.js';
 import type { DistrustedRoot } from './members/distrusted-roots.js';
@@ -153,6 +154,7 @@ export interface State {
   distrustedRoots: readonly DistrustedRoot[];
   /** Of people who sign with a card, in the order in which they were set. */
   tlsKeys: readonly PersonTlsKey[];
+  readonly certificates: CertificatesState;
   doubts: DoubtState;
   readonly backups: Backups;
   /** The planned, active and final interruptions of the service, in the order in which they last changed. */

@@ -15,6 +15,9 @@ import { certificateExpiries, type CertificateExpiry } from './keys/certificate-
 import { ClockRecorder } from './timekeeping/records.js';
 import { ComplianceMonitor, createComplianceReader } from './monitors/compliance.js';
 import { CredentialsRenewal } from './keys/credentials-renewal.js';
+import { NodeExpiryBackend } from './backends/expiry.js';
+import { startExpiryLog } from './monitors/expiry.js';
+import { warningsOf } from '../authority/expiry/texts.js';
 import { countDevices } from './metrics/device-counts.js';
 import { DiskMonitor, diskSpace } from './monitors/disk-space.js';
 import { NodeBackendAdapter } from './backends/node.js';
@@ -124,6 +127,17 @@ export function openComponents(
         logger,
       }),
     );
+  const expiry: NodeExpiryBackend = closers.add(
+    new NodeExpiryBackend({
+      core,
+      dataDirectory: config.dataDirectory,
+      credentials: renewal,
+      body: (hash) => served.backend.log.body(hash),
+      leapList: () => leap.list,
+      logger,
+    }),
+  );
+  closers.add(startExpiryLog(() => expiry.list(), logger));
   const served = closers.add(
     new NodeBackendAdapter(core, hostEnvironment.clock, {
       genesisFile: hostEnvironment.genesisBytes,
@@ -132,6 +146,7 @@ export function openComponents(
       reportIssuer: config.notices.issuer,
       leapList: () => leap.list,
       certificateEnds: expiries,
+      expiry,
       roots,
       disk,
       peers: hostEnvironment.peerWatch,
@@ -156,7 +171,8 @@ export function openComponents(
   const staff = new StaffReminders(config.notices, logger);
   const compliance = closers.add(
     new ComplianceMonitor(createComplianceReader(core, history), logger, async (made) => {
-      if (core.raft.status().role === 'leader') await staff.remind(made);
+      if (core.raft.status().role === 'leader')
+        await staff.remind(made, warningsOf(expiry.list(), Date.now() / 1000));
     }),
   );
   return {
@@ -189,6 +205,7 @@ export function renderMetrics(
     engine: hostEnvironment.store.identity.engine,
     impairments: served.impairments(),
     certificates: ends(),
+    expiries: served.backend.expiry.list(),
     alarmAges: alarms.ages,
     space: disk.space,
     devices: countDevices(core.authority, now),

@@ -197,6 +197,21 @@ If the TLS certificate of one of your devices or people comes from this root, pl
 The current SDK and taa-agent verify this order and remember it. SDKs of earlier releases cannot: they go on trusting this root, so that its holder could pose as one of our nodes and send them false time. Please update them.
 Audit certificates that were issued before stay valid.`,
   ),
+  certificateEnds: template(
+    'The certificate of a device is due for renewal',
+    `The certificate with which {device} connects to us is due for renewal.
+Valid until: {until}
+
+After that time the device cannot be audited. We renew the certificate, and a running agent or SDK fetches it by itself.
+Please ask us for the file if the device is switched off, runs an earlier release, or that time has passed.`,
+  ),
+  unitCertificateEnds: template(
+    'The certificate of a time-stamping unit is due for renewal',
+    `The certificate of a time-stamping unit of {device} is due for renewal.
+Valid until: {until}
+
+Please send us the next certificate before the unit uses it. We can confirm time-stamps only from registered units.`,
+  ),
   keySuspended: template(
     'A key of a device was suspended',
     `A key of {device} was suspended.

@@ -34,6 +34,8 @@ const byKind: { readonly [K in NoticeKind]: readonly Variable<K>[] } = {
   reportMade: ['month', 'correction'],
   keyCompromised: ['device', 'node', 'key', 'since', 'reason'],
   rootDistrusted: ['root', 'reason'],
+  certificateEnds: ['device', 'until'],
+  unitCertificateEnds: ['device', 'until'],
   keySuspended: ['device', 'reason'],
   keyRestored: ['device', 'reason'],
   doubtRaised: ['doubt', 'cause', 'device', 'node', 'period', 'reason'],

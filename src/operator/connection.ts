@@ -81,7 +81,11 @@ export class Connection {
   readonly cluster: string;
   readonly isOfSubscriber: boolean;
   readonly isReadOnly: boolean;
-  readonly nodes: readonly Node[];
+  readonly #options: ConnectionOptions;
+  #nodes: readonly Node[];
+  /** Also those with an earlier certificate, whose streams may still run. */
+  readonly #opened: Node[] = [];
+  #hasAnswered = false;
   readonly #signal: AbortSignal | undefined;
   #callOrder: readonly Node[];
 
@@ -90,7 +94,30 @@ export class Connection {
     this.isOfSubscriber = options.isOfSubscriber ?? false;
     this.isReadOnly = options.isReadOnly ?? false;
     this.#signal = options.signal;
-    this.nodes = options.endpoints.map((endpoint) => {
+    this.#options = options;
+    this.#nodes = this.#open(options);
+    this.#callOrder = this.#nodes;
+  }
+
+  get nodes(): readonly Node[] {
+    return this.#nodes;
+  }
+
+  /** Whether `call` has had an answer, so that the first node in the call order is known to be reachable. */
+  get hasAnswered(): boolean {
+    return this.#hasAnswered;
+  }
+
+  /** Later calls present this certificate. */
+  renew(tls: TlsMaterial): void {
+    const first = this.#callOrder[0]?.endpoint.node ?? '';
+    this.#nodes = this.#open({ ...this.#options, tls });
+    this.#callOrder = this.#nodes;
+    this.preferNode(first);
+  }
+
+  #open(options: ConnectionOptions): readonly Node[] {
+    const nodes = options.endpoints.map((endpoint): Node => {
       const anyNode = { clusterId: options.cluster, role: 'node' as const };
       const server = endpoint.node === '' ? anyNode : { ...anyNode, name: endpoint.node };
       const credentials: ChannelCredentials = clientCredentials(options.tls, server);
@@ -105,7 +132,8 @@ export class Connection {
         own: this.isOfSubscriber ? [open('taa.v1.SubscriberService'), open('taa.v1.ReportService')] : null,
       };
     });
-    this.#callOrder = this.nodes;
+    this.#opened.push(...nodes);
+    return nodes;
   }
 
   /** The nodes in the order in which calls try them. */
@@ -129,7 +157,8 @@ export class Connection {
       try {
         const value = await unary(node, method, request, deadlineMs, this.#signal);
         // Try this node first from now on; otherwise every page of a log would wait for the deadline of a dead node.
-        this.#callOrder = [node, ...this.#callOrder.filter((other) => other !== node)];
+        this.#callOrder = this.#callOrder.toSorted((a, b) => Number(b === node) - Number(a === node));
+        this.#hasAnswered = true;
         return { value, node: node.endpoint.node };
       } catch (error) {
         const failed = RpcError.from(error);
@@ -187,7 +216,7 @@ export class Connection {
   }
 
   close(): void {
-    for (const { admin, log, lab, own } of this.nodes)
+    for (const { admin, log, lab, own } of this.#opened)
       for (const client of [admin, log, lab, ...(own ?? [])]) client.close();
   }
 }

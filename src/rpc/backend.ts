@@ -17,6 +17,7 @@ import type { ReplicationProgress } from '../node/catch-up/documents.js';
 import type { DocumentPiece } from '../node/environment.js';
 import type { SessionPeer, SignedCommandSubmission } from '../node/node-api.js';
 import type { People } from '../verify/members/people.js';
+import type { Expiry } from '../authority/expiry/expiry.js';
 import type { RecordedReport } from '../verify/report-receipt.js';
 import type { ClockReading } from '../time/types.js';
 import type { GetClockResponse__Output } from '../wire/gen/taa/v1/GetClockResponse.js';
@@ -203,6 +204,21 @@ export interface RegisterBackend {
   write(hash: Uint8Array, piece: DocumentPiece): Promise<ReplicationProgress & { readonly have: number }>;
 }
 
+/** What ends or fills up, and the renewal of certificates, which are in DER. */
+export interface ExpiryBackend {
+  list(): readonly Expiry[];
+  /** Called for each admitted call. */
+  presented(identity: string, certificate: Uint8Array): void;
+  /** Records what has been presented, and takes up this node's own renewal. Never rejects. */
+  refresh(): Promise<void>;
+  /** @param time POSIX seconds */
+  endingBefore(time: number): Promise<Uint8Array[]>;
+  /** Resolves with the reason for a refusal, which is empty if the certificate is on record. */
+  upload(certificate: Uint8Array): Promise<string>;
+  /** Empty if none is on record for the caller's name and key. */
+  newest(caller: Caller): Promise<Uint8Array>;
+}
+
 export interface LabBackend {
   /** Calls `done` once, after commit and apply on this node, with the first record's leaf index or the reason for refusal. */
   append(
@@ -222,6 +238,7 @@ export interface NodeBackend {
   readonly doubts: DoubtsBackend;
   readonly admin: AdminBackend;
   readonly register: RegisterBackend;
+  readonly expiry: ExpiryBackend;
   /** Null unless the genesis says that this cluster is a laboratory. */
   readonly lab: LabBackend | null;
   /**

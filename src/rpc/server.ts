@@ -23,6 +23,7 @@ import { SeenCertificates } from './seen-certificates.js';
 import type { NodeBackend } from './backend.js';
 import { AuthInterceptor, type CallObserver } from './authorize.js';
 import { failureStatus, requireReadable, withTolerantDecoder, type Unreadable } from './handlers.js';
+import { expiryHandlers } from './services/expiry.js';
 import { Health } from './services/health.js';
 import { startOperationsListener, type MetricsPage, type OperationsListener } from './http.js';
 import { labHandlers } from './services/lab-service.js';
@@ -169,7 +170,10 @@ function createListener(
   certificates: SeenCertificates,
 ): Listener {
   const { backend, clusterId, calls, tls } = options;
-  const onAdmitted = (identity: string, der: Uint8Array): void => certificates.note(identity, der);
+  const onAdmitted = (identity: string, der: Uint8Array): void => {
+    certificates.note(identity, der);
+    backend.expiry.presented(identity, der);
+  };
   const auth = new AuthInterceptor({ listener: name, clusterId, backend, limits, calls, onAdmitted });
   const health = new Health(served[name], () => options.unready().length === 0);
   // Each open call can hold an incomplete message of the maximum size, so the laboratory's higher limit applies only in a laboratory.
@@ -215,7 +219,10 @@ function createListener(
       break;
     }
     case 'administration':
-      add('taa.v1.AdminService', adminHandlers(backend, auth, certificates));
+      add('taa.v1.AdminService', {
+        ...adminHandlers(backend, auth, certificates),
+        ...expiryHandlers(backend, auth),
+      });
       add('taa.v1.LogService', { ...logHandlers(backend, auth), ...historyHandlers(backend, auth) });
       add('taa.v1.LabService', labHandlers(backend.lab, auth));
       break;

@@ -26,6 +26,7 @@ import { ClientSession } from './core/session.js';
 import { OwnClock } from './own-clock.js';
 import { SdkError, sdkErrorCode } from './errors.js';
 import { monotonicNow, readLocalClocks } from './local-clocks.js';
+import { CertificateRenewal } from './renewal.js';
 import { Listeners, type ClientState, type Listener, type TsaClientEvents } from './listeners.js';
 import { MissedCertificates } from './store/missed-certificates.js';
 import { NewestCertificate } from './store/newest-certificate.js';
@@ -54,6 +55,7 @@ export class TsaClient {
   readonly #store: ClientStore;
   readonly #missed: MissedCertificates;
   readonly #newest: NewestCertificate;
+  readonly #renewal: CertificateRenewal;
   readonly #listeners = new Listeners();
   readonly #emitError = (error: SdkError): void => this.#listeners.emit('error', error);
   readonly #timers: NodeJS.Timeout[] = [];
@@ -87,6 +89,7 @@ export class TsaClient {
       directoryChanged: () => this.#store.saveDirectory(),
       rootDistrusted: this.#warnOfOwnRoot,
     });
+    this.#renewal = new CertificateRenewal(options, this.#directory, this.#connections, this.#emitError);
     this.#newest = new NewestCertificate(this.#store.certificates, options.trust, this.#emitError);
     this.#missed = new MissedCertificates({
       store: this.#store.certificates,
@@ -245,6 +248,7 @@ export class TsaClient {
     for (const timer of this.#timers) clearInterval(timer);
     this.#stopTicks();
     this.#connections.stop();
+    await this.#renewal.close();
     await this.#store.close();
     this.#connections.close();
     await this.#lastReport;
@@ -370,6 +374,7 @@ export class TsaClient {
         break;
       case 'connection':
         this.#connections.session = notification.connection;
+        if (notification.connection.kind === 'connected') this.#renewal.start();
         this.#listeners.emit('state', this.state());
         break;
       case 'interlock':

@@ -5,6 +5,7 @@ import type { ClientEvent, Connection } from './core/events.js';
 import type { NoticeMessage, SessionRequest, MembersMessage } from '../wire/messages.js';
 import type { Directory } from './core/directory.js';
 import { NodePool, FIRST_SURVEY_MS } from './node-pool.js';
+import { durNs } from '../time/types.js';
 import type { SessionStream, NodeChannel } from './node-channel.js';
 import type { CheckedOptions } from './options.js';
 import { SdkError } from './errors.js';
@@ -109,6 +110,28 @@ export class Connections {
     if (node === null || this.#stopped)
       throw new SdkError('UNREACHABLE', 'there is no session', { retryable: true });
     return this.#nodes.channelTo(node).receipt(device, sequence);
+  }
+
+  /** Null without a session, which only the holder of the store's lock has. */
+  async fetchOwnCertificate(): Promise<Uint8Array | null> {
+    const node = this.#sessionNode;
+    return node === null || this.#stopped ? null : this.#nodes.channelTo(node).ownCertificate();
+  }
+
+  /** Replaces all connections, because a node ends one when the certificate of its handshake expires. The lease runs on meanwhile. */
+  reconnect(): void {
+    if (this.#stopped) return;
+    const links = [...this.#streams.keys()];
+    for (const link of links) this.hangUp(link);
+    this.#nodes.closeAllBut([]);
+    const failure = {
+      code: 'SESSION_ENDED',
+      message: 'the certificate was renewed',
+      retryable: true,
+      cause: undefined,
+      retryAfter: durNs(0n),
+    };
+    for (const link of links) this.#listener.handle({ kind: 'linkLost', link, failure });
   }
 
   /** One call for each node that may have a report. The session's node is first, because it may have the report before the others. */

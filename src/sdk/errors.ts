@@ -15,7 +15,7 @@ const ownRemedies = {
   NOT_ENROLLED:
     'Name the directory in which the request was made, and enrol there with the file from the operator of the TAA (docs/guides/tsa/joining.md).',
   CERTIFICATE_ENDS:
-    'Make a new key, have the operator of the TAA issue a certificate for it and register it, and restart with both before that day.',
+    'Ask the operator of the TAA to renew it. A running TSA fetches the new certificate by itself, unless the old one has expired.',
   ROOT_DISTRUSTED:
     "Tell the operator of the TAA. If the certificate is this TSA's, have a new one issued under another root, and restart with it.",
   STORE_UNUSABLE:

@@ -164,6 +164,23 @@ export class NodeChannel {
     });
   }
 
+  /** The TSA's newest certificate on record; null if the node gives no answer, as one of an earlier release. */
+  ownCertificate(): Promise<Uint8Array | null> {
+    const { path, requestSerialize, responseDeserialize } =
+      serviceDefinition('taa.v1.LogService').GetOwnCertificate;
+    const options = { deadline: Date.now() + QUERY_DEADLINE_MS };
+    return new Promise((resolve) => {
+      this.#client.makeUnaryRequest(
+        path,
+        requestSerialize,
+        responseDeserialize,
+        {},
+        options,
+        (_error, answer) => resolve(answer === undefined ? null : new Uint8Array(answer.certificate)),
+      );
+    });
+  }
+
   /** One part of a monthly report. @throws RpcError */
   reportPart(request: GetReportRequest): Promise<GetReportResponse__Output> {
     const { path, requestSerialize, responseDeserialize } =

@@ -1,5 +1,7 @@
 /** The options of `connect`. Whatever can be checked without a network is checked before the first connection. */
 
+import { join } from 'node:path';
+import { RENEWED_CERTIFICATE } from '../files/renewed-certificate.js';
 import { type DurNs, type TaiNs, NS_PER_MS, durNs } from '../time/types.js';
 import { equalBytes } from '../base/bytes.js';
 import { trustOfGenesis, type BundleTrust } from '../verify/certificate/bundle.js';
@@ -116,7 +118,7 @@ export function checkOptions(options: ConnectOptions): CheckedOptions {
     discover,
     genesis,
     trust,
-    credential: openCredential(options.tls, cluster, genesis.trustAnchors),
+    credential: openCredential(options.tls, cluster, genesis.trustAnchors, join(store, RENEWED_CERTIFICATE)),
     store,
     clock: clock ?? null,
     auditEvery: auditEveryNs === undefined ? null : durNs(auditEveryNs),

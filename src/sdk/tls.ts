@@ -9,10 +9,12 @@ import { credentials, type ChannelCredentials, type ClientOptions } from '@grpc/
 import { ownChain } from '../files/certificate-chain.js';
 import { nodeVerifier, type SignatureAlgorithm } from '../base/crypto.js';
 import { equalBytes } from '../base/bytes.js';
+import { posixLabel } from '../base/calendar.js';
+import { withRenewal } from '../files/renewed-certificate.js';
 import { daysLeft } from '../verify/certificate-expiry.js';
 import { peerOf, serverRefusal, tlsContextProfile } from '../verify/peer.js';
 import { isIssuedUnder } from '../verify/roots.js';
-import { keyAlgorithm } from '../base/x509.js';
+import { keyAlgorithm, parseCertificate } from '../base/x509.js';
 import { SdkError } from './errors.js';
 
 export interface TlsOptions {
@@ -32,6 +34,8 @@ export interface Credential {
   readonly identity: string;
   /** Whole days until the TSA's certificate expires; negative afterwards. */
   readonly daysLeft: () => number;
+  /** New connections present this certificate, which is for the same name and key. */
+  readonly renew: (certificate: Uint8Array) => void;
   /** ECDSA gives a DER Ecdsa-Sig-Value. */
   readonly sign: (message: Uint8Array) => Uint8Array;
 }
@@ -50,9 +54,10 @@ export function openCredential(
   options: TlsOptions,
   cluster: string,
   roots: readonly Uint8Array[],
+  renewedFile?: string,
 ): Credential {
   try {
-    return open(options, cluster, roots);
+    return open(options, cluster, roots, renewedFile);
   } catch (cause) {
     if (cause instanceof SdkError) throw cause;
     throw invalid(cause instanceof Error ? cause.message : String(cause), cause);
@@ -63,40 +68,50 @@ function open(
   { cert, key, passphrase }: TlsOptions,
   cluster: string,
   roots: readonly Uint8Array[],
+  renewedFile?: string,
 ): Credential {
   const privateKey = parsePrivateKey(key, passphrase);
   const spki = spkiOf(privateKey);
   const found = parseCertificates(cert);
   // CAs send the chain in any order. If no certificate matches the key, the first one is used for the error message.
-  const chain = ownChain(found, spki) ?? found;
+  const configured = ownChain(found, spki) ?? found;
+  const chain = renewedFile === undefined ? configured : withRenewal(configured, renewedFile, roots);
   const { uri, identity, certificate } = peerOf(chain[0] as Uint8Array, 'client');
   if (identity.clusterId !== cluster || identity.role !== 'client') {
     throw invalid(`the certificate is of ${uri}, expected taa://${cluster}/client/<name>`);
   }
   if (!equalBytes(spki, certificate.spki)) throw invalid('the key is not the one of the certificate');
-  const left = (): number => daysLeft(certificate.notAfter, Math.floor(Date.now() / 1000));
+  let { notAfter } = certificate;
+  const left = (): number => daysLeft(notAfter, Math.floor(Date.now() / 1000));
   if (left() < 0) {
     throw invalid(
-      "the certificate has expired, or this machine's clock is wrong; the operator of the TAA issues a new one",
+      `the certificate has expired, or this machine's clock is wrong; it ended on ${posixLabel(notAfter)}, so ask the operator of the TAA for the renewed one`,
     );
   }
   const digest = digests[keyAlgorithm(certificate.spki)];
   if (digest === undefined) throw invalid('a key of this kind cannot be used for TLS');
-  const context = createSecureContext({
-    ...tlsContextProfile,
-    secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
-    cert: chain.map((der) => pemOf(der)).join(''),
-    // An unencrypted key is passed as given, which saves encoding it again.
-    key: passphrase === undefined ? key : privateKey.export({ type: 'pkcs8', format: 'pem' }),
-    ca: roots.map((der) => pemOf(der)),
-  });
-  return {
-    context,
+  const contextFor = (presented: readonly Uint8Array[]): SecureContext =>
+    createSecureContext({
+      ...tlsContextProfile,
+      secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
+      cert: presented.map((der) => pemOf(der)).join(''),
+      // An unencrypted key is passed as given, which saves encoding it again.
+      key: passphrase === undefined ? key : privateKey.export({ type: 'pkcs8', format: 'pem' }),
+      ca: roots.map((der) => pemOf(der)),
+    });
+  const credential = {
+    context: contextFor(chain),
     chain,
     identity: uri,
     daysLeft: left,
-    sign: (message) => new Uint8Array(sign(digest, message, privateKey)),
+    renew: (der: Uint8Array): void => {
+      credential.context = contextFor([der]);
+      credential.chain = [der];
+      notAfter = parseCertificate(der).notAfter;
+    },
+    sign: (message: Uint8Array) => new Uint8Array(sign(digest, message, privateKey)),
   };
+  return credential;
 }
 
 /** @throws SdkError CREDENTIAL_INVALID */

@@ -111,7 +111,7 @@ export const reasons = {
   ISSUING_CERTIFICATE_EXPIRED: call('UNAVAILABLE', 'retry', {
     meaning:
       'The certificate with which this node signs has expired, or will expire before an audit started now is completed.',
-    remedy: 'Connect to another node; renew the certificate of this one (taactl node renew-issuing).',
+    remedy: 'Connect to another node; renew the certificate of this one (taactl expiry).',
   }),
   SIGNER_UNAVAILABLE: call('UNAVAILABLE', 'retry', {
     meaning: 'A signing key of this node is on a PKCS#11 token that is absent, late or faulty.',
@@ -158,7 +158,7 @@ export const reasons = {
   }),
   CERTIFICATE_EXPIRED: call('UNAUTHENTICATED', 'final', {
     meaning: "The caller's certificate has expired since the connection was opened.",
-    remedy: 'Have a new one issued (taactl ca issue), and connect with it.',
+    remedy: 'Have it renewed (taactl ca renew), and connect with the new one.',
   }),
   WRONG_CLUSTER: call('PERMISSION_DENIED', 'final', {
     meaning: 'The caller belongs to another cluster, or to one with the same name but another genesis.',

@@ -97,6 +97,9 @@ function asRecord(value: unknown): Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>) : {};
 }
 
+const NODE_CERTIFICATE_EXPIRED =
+  "No connection established: the node's TLS certificate has expired, unless this machine's clock is wrong. Its operator renews it with taactl ca renew";
+
 function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, code: number): RpcError {
   const details = sentDetails(fields['metadata']);
   if (details?.domain === errorDomain && isErrorReason(details.reason)) {
@@ -110,6 +113,9 @@ function fromGrpc(caught: unknown, fields: Readonly<Record<string, unknown>>, co
   // grpc-js appends this heading even if there is no note.
   const text = detailText.replace(/\. Resolution note: *$/, '');
   const reason = reasonOfStatus(code, text);
+  // OpenSSL's words do not say whose certificate is meant. A caller is never told about its own in a handshake.
+  if (reason === 'UNREACHABLE' && text.includes('certificate has expired'))
+    return new RpcError(reason, NODE_CERTIFICATE_EXPIRED, { cause: caught });
   return new RpcError(reason, text === '' ? undefined : text, { cause: caught });
 }
 

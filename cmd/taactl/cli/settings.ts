@@ -11,6 +11,7 @@ import { readYaml, YamlError } from '../../../src/files/yaml-text.js';
 import type { Connection, Endpoint, ClusterAccess } from '../../../src/operator/connection.js';
 import type { Credentials } from '../../../src/operator/credentials.js';
 import { hostPortFault, parseHostPort } from '../../../src/wire/host-port.js';
+import { HOUR_MS } from '../../../src/time/types.js';
 import { ANY_NODE, discoverEndpoints } from './endpoints.js';
 import {
   outputFormats,
@@ -290,9 +291,13 @@ export async function withConnection<T>(
   };
   const { notEncrypted, readCredentials } = await import('../../../src/operator/credentials.js');
   const { Connection: Connecting } = await import('../../../src/operator/connection.js');
+  const { OwnCertificate } = await import('../../../src/operator/renewal/own-certificate.js');
   const { watching } = session;
-  const credentials = watching?.credentials ?? readCredentials(files);
-  if (watching !== undefined) watching.credentials = credentials;
+  const configured = watching?.credentials ?? readCredentials(files);
+  if (watching !== undefined) watching.credentials = configured;
+  const own = new OwnCertificate(configured, session.environment, warnerOf(session));
+  own.requireUnexpired(files.cert);
+  const { credentials } = own;
   const isOfSubscriber = credentials.identity.role === 'subscriber';
   if (isOfSubscriber) requireForSubscribers(flags._ ?? []);
   const opened: Connection[] = [];
@@ -301,7 +306,7 @@ export async function withConnection<T>(
     const connection = new Connecting({
       cluster,
       endpoints: to,
-      tls: credentials.tls,
+      tls: own.credentials.tls,
       isOfSubscriber,
       isReadOnly: flags.dryRun === true,
       signal: watching?.signal,
@@ -309,6 +314,7 @@ export async function withConnection<T>(
     opened.push(connection);
     return connection;
   };
+  let renewalTimer: NodeJS.Timeout | undefined;
   try {
     const learnt = endpoints.some(({ node }) => node === ANY_NODE)
       ? await discoverEndpoints(connect, endpoints, watching?.learnt)
@@ -317,8 +323,13 @@ export async function withConnection<T>(
     const connection = connect(learnt ?? endpoints);
     if (!credentials.isKeyEncrypted && !(await connection.call('GetStatus', {})).value.laboratory)
       throw new CliError(exitCodes.usage, 'KEY_NOT_ENCRYPTED', notEncrypted(files.key));
-    return await work({ connection, credentials, only: (endpoint) => connect([endpoint]) });
+    // The console runs for months.
+    renewalTimer = setInterval(() => void own.refresh(connection), HOUR_MS);
+    const result = await work({ connection, credentials, only: (endpoint) => connect([endpoint]) });
+    if (flags.dryRun !== true) await own.refresh(connection);
+    return result;
   } finally {
+    clearInterval(renewalTimer);
     for (const each of opened) each.close();
   }
 }

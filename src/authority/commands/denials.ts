@@ -7,6 +7,7 @@ import { accept, type CommandOutcome } from '../refusals.js';
 import { recordExpiredNotices } from '../subscribers/expired-notices.js';
 import { expireNotices } from '../subscribers/outbox.js';
 import { forgetExpired } from '../approval/signed-orders.js';
+import { notifyOfExpiries } from '../expiry/notices.js';
 import { MAX_DENIALS } from '../state.js';
 import type { NodeCommand } from './node-commands.js';
 import type { ApplyContext } from '../apply-context.js';
@@ -54,6 +55,7 @@ export function runMinutelyTasks(context: ApplyContext): void {
   }
   state.denials.clear();
   recordDailyDoubtRoot(context, state.minute * MINUTE);
+  notifyOfExpiries(context, state.minute * MINUTE);
   state.minute = minute;
   forgetExpired(state.statements, time);
   if (state.people.waiting.size > 0) expireWaitingOrders(context);

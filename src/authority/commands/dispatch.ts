@@ -23,6 +23,7 @@ import {
   nodeStopping,
 } from '../members/nodes.js';
 import { applyRecovery } from '../members/recoveries.js';
+import { applyTlsCertificate, applyUnitValidity } from '../expiry/commands.js';
 import { applyNtpKeyIssued, applyNtpServed } from '../ntp.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { applyReport, applyReportDerived } from '../subscribers/reports.js';
@@ -77,6 +78,10 @@ export function dispatch(context: ApplyContext, command: Command): CommandOutcom
       return backupMade(context, command);
     case 'ntpKeyIssued':
       return applyNtpKeyIssued(context, command);
+    case 'tlsCertificate':
+      return applyTlsCertificate(context, command);
+    case 'unitValidity':
+      return applyUnitValidity(context, command);
     case 'ntpServed':
       return applyNtpServed(context, command.summaries);
     case 'anchor':

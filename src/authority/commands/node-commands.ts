@@ -5,6 +5,7 @@ import type { SignedDeviceReport } from '../../verify/device-reports.js';
 import type { Month } from '../../time/month.js';
 import type { BackupMade } from '../members/backups.js';
 import type { MeasurementFacts } from '../model.js';
+import type { TlsCertificateReport, UnitsReport } from '../expiry/commands.js';
 import type { NodeReport } from '../members/node-report.js';
 import type { NtpKeyIssue, NtpSummary } from '../ntp.js';
 import type { AnchorAttempt } from '../anchors.js';
@@ -142,6 +143,8 @@ export type NodeCommand =
   | { readonly kind: 'nodeReport'; readonly report: NodeReport }
   | ({ readonly kind: 'deviceReport'; readonly device: string } & SignedDeviceReport)
   | ({ readonly kind: 'backupMade' } & BackupMade)
+  | ({ readonly kind: 'tlsCertificate' } & TlsCertificateReport)
+  | ({ readonly kind: 'unitValidity' } & UnitsReport)
   | ({ readonly kind: 'ntpKeyIssued' } & NtpKeyIssue)
   | ({ readonly kind: 'anchor' } & AnchorAttempt)
   | { readonly kind: 'ntpServed'; readonly summaries: readonly NtpSummary[] }
@@ -249,6 +252,8 @@ export const nodeCommandKinds = [
   'ntpServed',
   'anchor',
   'deviceReport',
+  'tlsCertificate',
+  'unitValidity',
 ] as const satisfies readonly NodeCommandKind[];
 
 /** The first state machine version of each kind that version 5 does not know. */
@@ -266,6 +271,8 @@ export const nodeCommandSince: Partial<Record<NodeCommandKind, number>> = {
   ntpServed: 7,
   anchor: 7,
   deviceReport: 8,
+  tlsCertificate: 8,
+  unitValidity: 8,
 };
 
 export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;

@@ -115,6 +115,8 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   sitePreference: NOBODY,
   person: NOBODY,
   personTlsKey: NOBODY,
+  tlsCertificate: NOBODY,
+  unitValidity: NOBODY,
   keyDestroyed: NOBODY,
   doubtRoot: NOBODY,
   membershipAttested: NOBODY,

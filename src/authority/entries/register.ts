@@ -22,7 +22,7 @@ import type { State } from '../state.js';
 import type { ApplyContext } from '../apply-context.js';
 
 /** Orders cannot use these last places, so that an incident can always be opened. */
-const RESERVED_FOR_INCIDENTS = 256;
+export const RESERVED_FOR_INCIDENTS = 256;
 /** How long a closed entry stays in the state: long enough for a yearly task to be visible until it is repeated. */
 const CLOSED_ENTRY_RETENTION = 400n * 86_400n * NS_PER_S;
 

@@ -26,6 +26,7 @@ export const deregisterClient = orderKind(orderFormat('deregisterClient', { devi
     const leaf = record();
     devices.delete(known.id);
     identities.delete(known.identity);
+    context.state.certificates.delete(known.id);
     removeSubscriberIfUnused(context.state, known.subscriber);
     context.events.push({ kind: 'deviceRemoved', device: known });
     return accept(leaf);

@@ -28,6 +28,10 @@ const concerns = ({ of, name }: ServiceScope, { id, subscriber }: Device): boole
 const interruptionOf = ({ interruptions }: State, device: Device): Interruption | undefined =>
   interruptions.find(({ scope, hasBegun }) => hasBegun && concerns(scope, device));
 
+/** Whether the service for this device has ended for good. */
+export const isTerminated = ({ interruptions }: State, device: Device): boolean =>
+  interruptions.some(({ scope, isFinal, hasBegun }) => isFinal && hasBegun && concerns(scope, device));
+
 /** The subscribers whose devices are in the scope. */
 export function subscribersIn({ devices }: State, { of, name }: ServiceScope): readonly string[] | 'all' {
   if (of === 'subscriber') return [name];

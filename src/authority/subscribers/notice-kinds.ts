@@ -108,6 +108,9 @@ export interface NoticeFacts {
   };
   /** `root` is the hexadecimal SHA-256 of the key of that root CA. */
   readonly rootDistrusted: { readonly root: string };
+  /** The certificate with which the device connects ends soon, or has ended. */
+  readonly certificateEnds: { readonly device: string; readonly until: TaiNs };
+  readonly unitCertificateEnds: { readonly device: string; readonly until: TaiNs };
   readonly keySuspended: { readonly device: string };
   readonly keyRestored: { readonly device: string };
   readonly doubtRaised: DoubtFacts;
@@ -143,6 +146,8 @@ const sinceVersion7 = [
   'tokensUsable',
 ] as const;
 
+const sinceVersion8 = ['certificateEnds', 'unitCertificateEnds'] as const;
+
 /** Orders name these kinds, so a later state machine version may only append to the list. */
 export const noticeKinds = [
   'termsChanged',
@@ -165,8 +170,9 @@ export const noticeKinds = [
   'reportMade',
   'keyCompromised',
   ...sinceVersion7,
+  ...sinceVersion8,
 ] as const satisfies readonly NoticeKind[];
 
 /** The first version of the state machine that records notices of this kind. */
 export const versionOfNotice = (kind: NoticeKind): number =>
-  sinceVersion7.some((later) => later === kind) ? 7 : 6;
+  sinceVersion8.some((later) => later === kind) ? 8 : sinceVersion7.some((later) => later === kind) ? 7 : 6;

@@ -22,7 +22,7 @@ type Of<K extends NodeCommand['kind']> = Extract<NodeCommand, { kind: K }>;
 export const MONTHS_OPEN = 24;
 
 /** Document slots that reports leave free for people's documents. Unlike those, a report's file can be derived again. */
-const RESERVED_FOR_UPLOADS = 16_384;
+export const RESERVED_FOR_UPLOADS = 16_384;
 
 /** The newest report of one subscriber on one month. */
 export interface ReportOnRecord {

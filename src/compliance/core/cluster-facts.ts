@@ -7,6 +7,7 @@ import { conditionFactsOf, type ConditionFacts } from '../../authority/audits/de
 import type { Authority } from '../../authority/api.js';
 import { DEFAULT_REPORT_DAY, noticePeriods } from '../../authority/policy.js';
 import { hexOf } from '../../base/bytes.js';
+import type { Expiry } from '../../authority/expiry/expiry.js';
 import type { DrillDays } from '../../register/drills.js';
 import type { Day, Entry } from '../../register/entry.js';
 
@@ -38,6 +39,7 @@ export interface ClusterFacts {
   /** The subscribers that have contacts or have acknowledged a notice. */
   readonly subscribers: readonly SubscriberFacts[];
   readonly entries: readonly EntryFacts[];
+  readonly expiries: readonly Expiry[];
 }
 
 export interface MemberFacts {
@@ -126,6 +128,7 @@ export function factsOf(
       details: details === null ? '' : hexOf(details),
       contacts,
     })),
+    expiries: authority.expiry().list(),
     entries: [...entries.values()].map((entry) => ({
       ...entry,
       erased: entry.documents.map((hash) => erased.has(hexOf(hash))),

@@ -5,6 +5,7 @@ import type { ClockLimits } from '../view/clock-state.js';
 import { alertStates, type Device } from '../view/devices.js';
 import type { Matter } from '../view/matters.js';
 import type { Concern, Link, Member, NodeMessage, Overview, Verdict } from '../view/overview/api.js';
+import type { ExpiryWarning } from '../../authority/expiry/texts.js';
 import { clockNowOf } from './clock-state.js';
 import { label } from './instants.js';
 import { nodeNames, servesTime, type SurveyedNode, type Survey } from './survey.js';
@@ -13,6 +14,7 @@ import { nodeNames, servesTime, type SurveyedNode, type Survey } from './survey.
 export interface StaffOverviewFacts {
   readonly limits: ClockLimits | null;
   readonly waitingOrders: number;
+  readonly expiries: readonly ExpiryWarning[];
   /** Those in force. */
   readonly interruptions: readonly { readonly scope: string; readonly reason: string }[];
   /** The open incidents; null if the node cannot list them. */
@@ -67,6 +69,7 @@ export function assess(
     ...(staff === null || staff.waitingOrders === 0
       ? []
       : [{ kind: 'orders', count: staff.waitingOrders } as const]),
+    ...(staff?.expiries ?? []).map(expiryConcern),
     ...('matters' in known ? ownConcerns(known) : recordedConcerns(known)),
   ];
   const byToken = devices.filter((device) => device.byToken).length;
@@ -256,3 +259,17 @@ const deviceConcerns = (devices: readonly Device[]): readonly Concern[] =>
     const first = found.slice(0, MOST_NAMED).map(({ id, name }) => ({ id, name }));
     return found.length === 0 ? [] : [{ kind: 'devices', state, count: found.length, first } as const];
   });
+
+function expiryConcern({ urgency, problem, advice, commands }: ExpiryWarning): Concern {
+  const capitalised = (text: typeof problem) => ({
+    ...text,
+    en: text.en.charAt(0).toUpperCase() + text.en.slice(1),
+  });
+  return {
+    kind: 'expiry',
+    isUrgent: urgency !== 'soon',
+    problem: capitalised(problem),
+    advice: capitalised(advice),
+    commands,
+  };
+}

@@ -9,6 +9,7 @@ import type { RegisterEntry__Output } from '../../wire/gen/taa/v1/RegisterEntry.
 import { RpcError } from '../../wire/rpc-error.js';
 import { jsonHandler, type ConsolePage } from '../route.js';
 import { jumpIn } from '../view/clocks/events.js';
+import { fetchExpiryWarnings } from '../../operator/renewal/list.js';
 import type { Matter } from '../view/matters.js';
 import { overview } from '../view/overview/api.js';
 import {
@@ -82,6 +83,7 @@ async function readStaffFacts(
   return {
     limits,
     waitingOrders: orders?.value.orders.length ?? 0,
+    expiries: await fetchExpiryWarnings(connection),
     interruptions: interruptions?.value.interruptions.filter((each) => each.inForce) ?? [],
     incidents: await incidentsOf(connection, names).catch(nullIfUnable),
     doubts: {

@@ -4,6 +4,7 @@ import type { ClockService, ClockStatus } from '../../clock/index.js';
 import type {
   AdminBackend,
   ClockMessage,
+  ExpiryBackend,
   HistoryBackend,
   LogBackend,
   NodeBackend,
@@ -22,6 +23,7 @@ import type { CommandResult } from '../../node/proposing/proposals.js';
 import { recoverabilityWarnings } from '../monitors/recoverability.js';
 import { expiryWarnings, type CertificateExpiry } from '../keys/certificate-expiry.js';
 import { clockStatus } from '../timekeeping/status.js';
+import { requireUnexpiredIssuer } from './expiry.js';
 import type { Delivery } from '../delivery/index.js';
 import { lastResultsOf } from '../../authority/audits/device-condition.js';
 import type { DiskMonitor } from '../monitors/disk-space.js';
@@ -46,6 +48,7 @@ export interface NodeBackendOptions {
   /** The node's own leap-seconds.list as it is used now. */
   readonly leapList: () => LeapTable;
   readonly certificateEnds: () => readonly CertificateExpiry[];
+  readonly expiry: ExpiryBackend;
   readonly roots: { readonly warnings: readonly string[] };
   readonly disk: DiskMonitor;
   readonly peers: Pick<PeerMonitor, 'warnings'>;
@@ -87,6 +90,7 @@ export class NodeBackendAdapter {
       doubts: this.#doubts,
       admin: this.#admin(),
       register: this.#register,
+      expiry: options.expiry,
       lab: core.options.genesis.lab
         ? new LabAppendBatcher((items, done) => core.nodeCommands.labAppend(items, done))
         : null,
@@ -198,6 +202,7 @@ export class NodeBackendAdapter {
     return {
       status: () => this.#nodeStatus(),
       submit: async (command) => {
+        requireUnexpiredIssuer(command.statement);
         await this.#register.requireDocuments(command.statement);
         return new Promise((resolve, reject) => {
           core.submitSigned(command, (result) => {

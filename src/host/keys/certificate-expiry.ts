@@ -4,22 +4,12 @@
  */
 
 import type { PosixSeconds } from '../../base/calendar.js';
-import { daysLeft, expiryWarning } from '../../verify/certificate-expiry.js';
+import { ALARM_DAYS, daysLeft, expiryWarning, WARNING_DAYS } from '../../verify/certificate-expiry.js';
 import { parseCertificate } from '../../base/x509.js';
 import type { Logger } from '../../node/environment.js';
 import { HOUR_MS, DAY_MS } from '../../time/types.js';
 
-const certificates = {
-  tls: {
-    name: 'TLS',
-    remedy:
-      'put a new one over the same key in its place (taactl ca issue --role node --public-key); the node takes it up without a restart',
-  },
-  issuing: {
-    name: 'issuing',
-    remedy: 'certify its key anew and put that in force (taactl ca renew-issuing, taactl node renew-issuing)',
-  },
-} as const;
+const certificates = { tls: 'TLS', issuing: 'issuing' } as const;
 
 export interface CertificateExpiry {
   readonly node: string;
@@ -49,15 +39,16 @@ export function certificateExpiries(
 /** The most urgent first. */
 const stages = [
   { belowDays: 7, severity: 'alarm', againMs: HOUR_MS },
-  { belowDays: 30, severity: 'alarm', againMs: DAY_MS },
-  { belowDays: 60, severity: 'warning', againMs: DAY_MS },
+  { belowDays: ALARM_DAYS, severity: 'alarm', againMs: DAY_MS },
+  { belowDays: WARNING_DAYS, severity: 'warning', againMs: DAY_MS },
 ] as const;
 
 /** A warning with its remedy; null if the certificate does not expire soon. */
 function warningOf({ node, certificate, daysLeft: left }: CertificateExpiry): string | null {
   const warning = expiryWarning(left);
-  const { name, remedy } = certificates[certificate];
-  return warning === null ? null : `the ${name} certificate of ${node} ${warning}: ${remedy}`;
+  return warning === null
+    ? null
+    : `the ${certificates[certificate]} certificate of ${node} ${warning}; taactl expiry says how to renew it`;
 }
 
 export const expiryWarnings = (expiries: readonly CertificateExpiry[]): readonly string[] =>

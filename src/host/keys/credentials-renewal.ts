@@ -163,7 +163,7 @@ export class CredentialsRenewal {
     logger.notify({
       severity: 'info',
       code: 'CERTIFICATE_RENEWED',
-      message: `${config.node} took up the TLS certificate in ${config.keys.tlsCertificate}, valid until ${until}`,
+      message: `${config.node} took up a new TLS certificate, valid until ${until}`,
     });
   }
 }

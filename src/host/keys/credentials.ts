@@ -13,6 +13,7 @@ import type { TlsMaterial } from '../../pki/tls.js';
 import { checkMemberChain } from '../../rpc/peers/member-certificates.js';
 import { equalBytes } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
+import { RENEWED_CERTIFICATE, withRenewal } from '../../files/renewed-certificate.js';
 import type { Genesis, GenesisMember } from '../../verify/genesis.js';
 import { formatIdentity } from '../../verify/identity.js';
 import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
@@ -73,7 +74,12 @@ export function openCredentials(config: NodeConfig, genesis: Genesis): NodeCrede
   const member = genesis.members.find(({ id }) => id === config.node);
   if (member !== undefined) requireKeysOf(member, keys, directory, hasRun);
   const found = readCertificates(tlsCertificate);
-  const chain = ownChain(found, keys.signer('tls').spki) ?? found;
+  const configured = ownChain(found, keys.signer('tls').spki) ?? found;
+  const chain = withRenewal(
+    configured,
+    join(config.dataDirectory, RENEWED_CERTIFICATE),
+    genesis.trustAnchors,
+  );
   const identity = formatIdentity({ clusterId: genesis.clusterId, role: 'node', name: config.node });
   // Peers know the key of a node that has run before, so it may restart with an expired certificate, and raises an alarm
   // (./certificate-expiry.ts).

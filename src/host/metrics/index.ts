@@ -14,6 +14,8 @@ import type { PeerLaneStatistics } from '../../rpc/peers/peers.js';
 import type { DurNs } from '../../time/types.js';
 import { votersOf } from '../../verify/members/membership.js';
 import type { CertificateExpiry } from '../keys/certificate-expiry.js';
+import type { Expiry } from '../../authority/expiry/expiry.js';
+import { expiryMetrics } from '../monitors/expiry.js';
 import { clockMetrics, type ClockSnapshot } from './clock.js';
 import type { DeviceCounts } from './device-counts.js';
 import type { DiskSpace } from '../monitors/disk-space.js';
@@ -57,6 +59,7 @@ export interface MetricsSnapshot {
   readonly arrivals: AdmissionCounts;
   readonly lanes: readonly PeerLaneStatistics[];
   readonly compliance: Compliance | null;
+  readonly expiries: readonly Expiry[];
   /** Absent without an NTP listener. */
   readonly ntp?: NtpCounts | undefined;
 }
@@ -208,6 +211,7 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
     ({ oldestWaitingNoticeNs }) => seconds(oldestWaitingNoticeNs),
   ],
   ...complianceMetrics,
+  ...expiryMetrics,
   taa_rpc_sessions: ['Open client sessions on this node.', ({ sessions }) => sessions],
   taa_rpc_arriving_sessions: [
     'Clients until the verdict of their first audit (`entering`, at most 16), and those that wait to be let in.',

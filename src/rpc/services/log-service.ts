@@ -24,7 +24,10 @@ const TAIL_BATCH = 256;
 /** Highest level of tiles in a tree of 2^53 leaves. */
 const MAX_LEVEL = 6;
 
-export function logHandlers(backend: Pick<NodeBackend, 'log' | 'admin' | 'doubts'>, auth: AuthInterceptor) {
+export function logHandlers(
+  backend: Pick<NodeBackend, 'log' | 'admin' | 'doubts' | 'expiry'>,
+  auth: AuthInterceptor,
+) {
   const { log } = backend;
   const answers = unary<LogServiceDefinition>(auth, {
     GetCheckpoint: (request, _caller, signal) => handleGetCheckpoint(log, request, signal),
@@ -39,6 +42,8 @@ export function logHandlers(backend: Pick<NodeBackend, 'log' | 'admin' | 'doubts
       const leaves = await log.entries(start, Math.min(request.count, log.size() - start));
       return { start, leaves: limitToResponseSize(leaves), size: log.size() };
     },
+
+    GetOwnCertificate: async (_request, caller) => ({ certificate: await backend.expiry.newest(caller) }),
 
     GetInclusionProof: (request) => handleGetInclusionProof(log, request),
 

@@ -42,6 +42,7 @@ export function subscriberHandlers(backend: NodeBackend, auth: AuthInterceptor, 
       return { cluster, laboratory, node, site, logSize, clusterTimeTaiNs, reportIssuer };
     },
     GetGenesis: () => ({ genesis: admin.genesis(), distrustedRoots: admin.distrustedRoots() }),
+    GetOwnCertificate: async (_request, caller) => ({ certificate: await backend.expiry.newest(caller) }),
     GetClock: () => measuredClock(admin.clock()),
     // Not queued: it may wait for a long time, and costs nothing meanwhile.
     GetCheckpoint: (request, _caller, signal) => handleGetCheckpoint(log, request, signal),

@@ -14,7 +14,7 @@ export const MAX_WRONG_TIME_LENGTH = 12n * HOUR;
 /** Further proposals about one node or device are merged into its last one. */
 export const MAX_PROPOSED_EACH = 8;
 /** The other half is reserved for doubts that people report. */
-const MAX_WITHOUT_ORDER = MAX_DOUBTS / 2;
+export const MAX_WITHOUT_ORDER = MAX_DOUBTS / 2;
 
 const caps: Partial<Record<DoubtCause, number>> = {
   clockFault: MAX_CLOCK_DOUBTS_EACH,

@@ -28,6 +28,7 @@ const names = ['fukuoka', 'osaka', 'tokyo'];
 const inside: StaffOverviewFacts = {
   limits: { alarm: 1e7, stop: 5e7 },
   waitingOrders: 0,
+  expiries: [],
   interruptions: [],
   incidents: { count: 0, newest: [] },
   doubts: { count: 0, newest: [], known: 'all' },

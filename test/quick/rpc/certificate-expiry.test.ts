@@ -30,7 +30,7 @@ test('after the end of its certificate nobody calls any more, and streams end; t
   t.true(nowSeconds() >= notAfter);
   t.is(node.sessions[0]?.closedTimes, 1);
   const refused = await answerOf((done) => time.GetTime({ nonce: Buffer.alloc(16) }, done));
-  t.regex((refused as RpcError).message, /^CERTIFICATE_EXPIRED: .*tsa-1 ended at .*taactl ca issue/);
+  t.regex((refused as RpcError).message, /^CERTIFICATE_EXPIRED: .*tsa-1 ended at .*taactl ca renew/);
   t.is(watched, 1);
   t.true(node.denials.every(({ reason }) => reason === 'CERTIFICATE_EXPIRED'));
   t.deepEqual(

@@ -131,6 +131,7 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
       others: ['d-0', rivalDevice].map((id) => ({ device: id, sequence: 1 })),
     },
     // test/quick/rpc/doubts.test.ts looks at what these two answers hold.
+    GetOwnCertificate: { own: [[{}, '']] },
     GetDoubts: { own: [[{ device }, device]], others: ['d-0', rivalDevice].map((id) => ({ device: id })) },
     ListDoubts: { own: [[{}, '']] },
     GetBody: {
@@ -152,11 +153,11 @@ const decisions: Readonly<Record<string, Readonly<Record<string, Answered | 'ref
   'taa.v1.AdminService': refused(
     'GetStatus SubmitCommand CheckOrder ListClients GetPolicy ListPeople ListWaitingOrders ListSubscribers ListNotices GetNotice',
     'ListInterruptions GetClock GetGenesis ListEntries ListDocuments GetDocument PutDocument TransferLeadership TestMail',
-    'IssueNtpKey ListCertificates',
+    'IssueNtpKey ListCertificates ListExpiries ExportCertificates PutCertificates',
   ),
   'taa.v1.LogService': refused(
     'GetCheckpoint GetEntries ListAudits GetTrend FindEntries GetInclusionProof GetConsistencyProof GetTile GetBody GetReceipt Tail',
-    'GetDoubts ListDoubts',
+    'GetDoubts ListDoubts GetOwnCertificate',
   ),
   'taa.v1.TimeService': refused('GetTime Session'),
   'taa.v1.LabService': refused('Append'),

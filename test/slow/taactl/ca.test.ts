@@ -1,7 +1,7 @@
 /** The certificate authority and the birth of a production cluster, as deploy/new-cluster.sh makes them, and what is refused. */
 
 import { execFileSync } from 'node:child_process';
-import { createPublicKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import {
   copyFileSync,
   existsSync,
@@ -370,8 +370,8 @@ test.serial('a person or a node whose certificate ends gets another one over the
   const ran = runInShell(renewal, directory);
   t.is(ran.code, 0, ran.err);
   for (const [before, after] of [
-    ['people/yamada.crt', 'yamada.crt'],
-    ['nodes/tokyo/tls.crt', 'tokyo.crt'],
+    ['people/yamada.crt', 'admin-yamada.crt'],
+    ['nodes/tokyo/tls.crt', 'node-tokyo.crt'],
   ] as const) {
     const [old, renewed] = [file(before), file('renewed', after)].map(
       (path) => new X509Certificate(readFileSync(path)),
@@ -379,9 +379,8 @@ test.serial('a person or a node whose certificate ends gets another one over the
     t.true(renewed.publicKey.equals(old.publicKey));
     t.is(renewed.subjectAltName, old.subjectAltName);
     t.not(renewed.serialNumber, old.serialNumber);
+    t.true(Date.parse(renewed.validTo) > Date.parse(old.validTo));
   }
-  const issuing = new X509Certificate(readFileSync(file('renewed', 'tokyo-issuing.crt')));
-  t.true(issuing.publicKey.equals(createPublicKey(readFileSync(file('issuing.pub')))));
 });
 
 test.serial(

@@ -4,6 +4,7 @@ import type { ClockService } from '../../../src/clock/index.js';
 import type { NodeCore } from '../../../src/node/node.js';
 import { DiskMonitor } from '../../../src/host/monitors/disk-space.js';
 import { NodeBackendAdapter } from '../../../src/host/backends/node.js';
+import { noExpiries } from '../rpc/no-expiries.js';
 import type { NodeBackend } from '../../../src/rpc/backend.js';
 import { fakeHistory } from '../history/fake-history.js';
 import type { SmallNode } from './small-cluster.js';
@@ -23,6 +24,7 @@ export function doorsOf({ core }: SmallNode): NodeBackend {
     leapList: () => {
       throw new Error('nobody asks');
     },
+    expiry: noExpiries,
     certificateEnds: () => [],
     roots: { warnings: [] },
     disk,

@@ -13,6 +13,8 @@ export const concernsOfNotice: { readonly [K in NoticeKind]: readonly ConcernKin
   keySuspended: ['keySuspended'],
   keyRestored: ['keySuspended'],
   keyCompromised: ['keyCompromised', 'keySuspended', 'incident'],
+  certificateEnds: [],
+  unitCertificateEnds: [],
   rootDistrusted: ['keyCompromised', 'incident'],
   doubtRaised: ['doubt', 'keyCompromised', 'incident'],
   doubtCorrected: ['doubt', 'keyCompromised'],

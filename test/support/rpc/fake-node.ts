@@ -14,6 +14,7 @@ import type { ListenerName } from '../../../src/rpc/access.js';
 import type { Role } from '../../../src/verify/identity.js';
 import type { Audit, AuditPolicy, Device } from '../../../src/authority/model.js';
 import { durNs, monoNs, taiNs } from '../../../src/time/types.js';
+import { noExpiries } from './no-expiries.js';
 import type { ClockReading, ClockState } from '../../../src/time/types.js';
 import { clockStates, instantToProto } from '../../../src/wire/common-mapping.js';
 import { openClient } from '../../../src/wire/clients.js';
@@ -126,6 +127,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
         deliveries: () => Promise.resolve({ latest: [], undelivered: [] }),
       },
       doubts: { known: () => null, file: (id) => Promise.resolve(Buffer.from(`doubts of ${id}`)) },
+      expiry: noExpiries,
       register: {
         entries: () => Promise.resolve([]),
         documents: () => Promise.resolve([]),

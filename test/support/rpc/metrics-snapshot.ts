@@ -156,4 +156,5 @@ export const snapshot: MetricsSnapshot = {
   arrivals: { entering: 0, waiting: 0, turnedAway: 0 },
   lanes: [],
   compliance: null,
+  expiries: [],
 };

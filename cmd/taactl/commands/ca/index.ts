@@ -19,10 +19,12 @@ import {
 import { warnWithoutSpare } from '../../order/approvers.js';
 import type { Json } from '../../../shared/output/output.js';
 import { requireNoGaps } from '../../../../src/operator/orders/policy-gaps.js';
+import { shellQuote } from '../../../../src/pki/foreign-files.js';
+import { RENEWAL_DAYS } from '../../../../src/verify/certificate-expiry.js';
 import { readPolicyFile } from '../policy/index.js';
 import { print, printFields, requireSetting, resolveFlags, type Session } from '../../cli/settings.js';
-import { renderFields } from '../../../shared/output/table.js';
-import { readFileOf } from '../../../../src/operator/trust.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
+import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { command, group } from '../../cli/options.js';
 import { wholeNumber, usageError } from '../../../../src/operator/errors.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
@@ -310,6 +312,70 @@ const genesis = command(
 const countOf = (name: string, given: number | undefined): number | null =>
   given === undefined ? null : wholeNumber(name, given, 1, MAX_VOTERS);
 
+const renew = command(
+  'renew <files..>',
+  'renew certificates of the cluster in --genesis, each for the same name, role and key',
+  (sub) =>
+    sub
+      .positional('files', {
+        ...requiredString('the file of taactl expiry export, or certificates'),
+        array: true,
+      })
+      .option('authority', requiredString('directory of taactl ca init'))
+      .option('authority-passphrase-file', optionalString('passphrase of its key'))
+      .option('authority-key', authorityKeyOption)
+      .option('out', requiredString('directory for the new certificates'))
+      .option('days', {
+        type: 'number',
+        default: RENEWAL_DAYS,
+        describe: 'validity, unless the old one was longer',
+      })
+      .option('until-root-ends', flag('let them end with the root, if that ends sooner'))
+      .option('list', flag('only show what would be renewed'))
+      .option('lab', labFlag),
+  async (flags, session) => {
+    const { openAuthorityDirectory } = await import('../../../../src/operator/issuing.js');
+    const { readHolderCertificates } = await import('../../../../src/operator/renewal/certificates.js');
+    const { planRenewals, signRenewals } = await import('../../../../src/operator/renewal/sign.js');
+    const holders = readHolderCertificates(flags.files);
+    const request = {
+      genesis: readGenesisFile(requireSetting(resolveFlags(flags, session), 'genesis', 'it names the roots'))
+        .genesis,
+      days: wholeNumber('--days', flags.days, 1, 3653),
+      authority: openAuthorityDirectory(
+        flags.authority,
+        await readAuthorityPassphrase(flags),
+        flags.authorityKey,
+      ),
+      untilRootEnds: flags.untilRootEnds,
+      out: flags.out,
+      now: Math.floor(Date.now() / 1000),
+    };
+    const plan = planRenewals(holders, request);
+    if (!flags.list) signRenewals(plan, request);
+    const certificates = plan.map(({ label, key, certificate, notAfter, file }) => ({
+      holder: label,
+      key,
+      oldEnd: posixLabel(certificate.notAfter),
+      newEnd: posixLabel(notAfter),
+      file,
+    }));
+    print(session, flags, { signed: !flags.list, certificates }, () => {
+      const table = renderTable<(typeof certificates)[number]>(
+        [
+          { title: 'holder', value: ({ holder }) => holder },
+          { title: 'key', value: ({ key }) => key.slice(0, 16) },
+          { title: 'old end', value: ({ oldEnd }) => oldEnd.slice(0, 10) },
+          { title: 'new end', value: ({ newEnd }) => newEnd.slice(0, 10) },
+        ],
+        certificates,
+      );
+      const next = `On an administrator's machine: taactl expiry upload ${shellQuote(flags.out)}`;
+      return `${table}\n${flags.list ? 'Nothing was signed.' : next}\n`;
+    });
+  },
+);
+
 const renewIssuing = command(
   'renew-issuing [public-key]',
   'certify the issuing key of a node anew, or a new one that is made here; taactl node renew-issuing puts it in force',
@@ -356,6 +422,6 @@ const NEXT =
 export const caCommands = group(
   'ca',
   'the certificate authority, and the birth of a cluster (offline)',
-  'init, issue, import, renew-issuing, genesis',
-  [init, issue, importKey, renewIssuing, genesis],
+  'init, issue, import, renew, renew-issuing, genesis',
+  [init, issue, importKey, renew, renewIssuing, genesis],
 );

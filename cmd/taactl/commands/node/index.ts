@@ -14,6 +14,8 @@ import {
   type Session,
   warnerOf,
 } from '../../cli/settings.js';
+import { dateFault } from '../../../../src/files/renewed-certificate.js';
+import { usageError } from '../../../../src/operator/errors.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { noteWaiting } from '../../order/waiting.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
@@ -35,6 +37,8 @@ const renewIssuing = command(
   async (flags, session) => {
     const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
     const { certificate, identity } = readCertificateFile(flags.certificate);
+    const fault = dateFault(certificate.der);
+    if (fault !== null) throw usageError(`${flags.certificate} cannot be put in force, because ${fault}`);
     const order = { command: 'renewIssuer', node: identity.name, certificate: certificate.der } as const;
     await submitOrder(flags, session, order, null, [
       ['node', identity.name],

@@ -5,6 +5,8 @@ import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/
 import { jsonOf } from '../../cli/answers.js';
 import type { Connection } from '../../../../src/operator/connection.js';
 import { print, withConnection } from '../../cli/settings.js';
+import { warningLine } from '../../../../src/authority/expiry/texts.js';
+import { fetchExpiryWarnings } from '../../../../src/operator/renewal/list.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import { exitCodes } from '../../../../src/operator/errors.js';
@@ -41,6 +43,7 @@ export const statusCommand = command(
       const answers = await fetchAllStatuses(connection);
       const views = answers.flatMap((answer) => ('value' in answer ? [answer.value] : []));
       const best = bestView(answers);
+      if (best !== undefined) connection.preferNode(best.node);
       const waitingOrders = views.length === 0 ? null : await waitingOrdersOf(connection);
       const document = {
         cluster: connection.cluster,
@@ -52,6 +55,7 @@ export const statusCommand = command(
         publishedSize: best?.publishedSize ?? null,
         clusterTimeTaiNs: best?.clusterTimeTaiNs ?? null,
         waitingOrders,
+        expiry: await expiryLines(connection),
         nodes: answers.map(answerJson),
       };
       print(session, flags, document, () => statusTable(document, answers));
@@ -70,6 +74,12 @@ async function waitingOrdersOf(connection: Connection): Promise<number | null> {
   }
 }
 
+const expiryLines = (connection: Connection): Promise<readonly string[]> =>
+  fetchExpiryWarnings(connection).then(
+    (warnings) => warnings.map(warningLine),
+    (error: unknown) => [`the list of taactl expiry cannot be read: ${RpcError.from(error).reason}`],
+  );
+
 const waitingFields = (count: number): readonly (readonly [string, string])[] =>
   count === 0 ? [] : [['waiting orders', `${count}, for more signatures: taactl approval list`]];
 
@@ -79,6 +89,7 @@ export function statusTable(
     readonly leader: string | null;
     readonly laboratory: boolean | null;
     readonly waitingOrders?: number | null;
+    readonly expiry?: readonly string[];
   },
   answers: readonly StatusAnswer[],
 ): string {
@@ -122,7 +133,11 @@ export function statusTable(
         )
       : [],
   );
-  const below = [...details, ...(best === undefined ? [] : notAsked(best, answers))];
+  const below = [
+    ...details,
+    ...(document.expiry ?? []),
+    ...(best === undefined ? [] : notAsked(best, answers)),
+  ];
   return [head, table, ...(below.length === 0 ? [] : [`${below.join('\n')}\n`])].join('\n');
 }
 

@@ -3,6 +3,7 @@
 import { amber, type Check } from '../finding.js';
 import * as clocks from './clocks.js';
 import * as controls from './controls.js';
+import * as expiry from './expiry.js';
 import * as hosts from './hosts.js';
 import { incidentChecks } from './incidents.js';
 import { keysAccountedFor } from './key-custody.js';
@@ -20,6 +21,7 @@ const alwaysAmber =
 export const checks = {
   ...clocks,
   ...controls,
+  ...expiry,
   ...hosts,
   ...keys,
   keysAccountedFor,

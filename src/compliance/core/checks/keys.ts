@@ -5,6 +5,7 @@ import { dayOf } from '../entry-history.js';
 import { amber, dateOf, finding, green, red, sinceVersion6, YEAR, type CheckContext } from '../finding.js';
 import type { PastRecord } from '../past-records.js';
 import { openingCommands, REPORT_NOW, RESTART } from '../remedies.js';
+import { WARNING_DAYS } from '../../../verify/certificate-expiry.js';
 import { dailyReportCheck, newestReports, withoutSafeguards } from './node-reports.js';
 import { workSince } from './register.js';
 import { DAY_S } from '../../../time/types.js';
@@ -64,26 +65,18 @@ export const keysEncrypted = dailyReportCheck(({ keys: all, safeguards }, contex
   );
 });
 
-/** Matches the node's own expiry warning. */
-const RENEW_BEFORE = 60 * DAY_S;
+const RENEW_BEFORE = WARNING_DAYS * DAY_S;
 /** The longest acceptable TLS key validity. The criteria give no number; an algorithm's evaluation is not trusted for longer. */
 const LONGEST_TLS = 5 * YEAR;
 
 const CA = '--authority CA_DIR --authority-passphrase-file CA_PASSPHRASE_FILE';
 
-const renewal = (key: string, cluster: string, node: string): readonly string[] =>
-  key === 'issuing'
-    ? [
-        `taactl ca renew-issuing ISSUING_PUBLIC_KEY ${CA} --cluster ${cluster} --name ${node} --out renewed`,
-        `taactl node renew-issuing renewed/${node}-issuing.crt`,
-        REPORT_NOW,
-      ]
-    : [
-        `openssl x509 -in TLS_CERTIFICATE -noout -pubkey > ${node}.pub`,
-        `taactl ca issue ${CA} --cluster ${cluster} --role node --name ${node} --public-key ${node}.pub --out renewed`,
-        `sudo install -o taad -g taad -m 0644 renewed/${node}.crt /etc/taad/tls.crt`,
-        REPORT_NOW,
-      ];
+const shorterCertificate = (cluster: string, node: string): readonly string[] => [
+  `openssl x509 -in TLS_CERTIFICATE -noout -pubkey > ${node}.pub`,
+  `taactl ca issue ${CA} --cluster ${cluster} --role node --name ${node} --public-key ${node}.pub --out renewed`,
+  `sudo install -o taad -g taad -m 0644 renewed/${node}.crt /etc/taad/tls.crt`,
+  REPORT_NOW,
+];
 
 export const keysInTime = dailyReportCheck(({ keys }, { now, facts }, node) =>
   keys.flatMap(({ name, algorithm, from = 0, until }) => {
@@ -94,7 +87,7 @@ export const keysInTime = dailyReportCheck(({ keys }, { now, facts }, node) =>
       until < now ? 'red' : isTooLong || until < now + RENEW_BEFORE ? 'amber' : 'green',
       `its ${name} key (${algorithm}) is certified from ${dateOf(from)} until ${dateOf(until)}${en}`,
       `${name} 鍵（${algorithm}）の有効期間は ${dateOf(from)}〜${dateOf(until)} です${ja}`,
-      { remedy: renewal(name, facts.cluster, node) },
+      { remedy: isTooLong ? shorterCertificate(facts.cluster, node) : ['taactl expiry', REPORT_NOW] },
     );
   }),
 );

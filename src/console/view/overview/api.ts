@@ -1,6 +1,7 @@
 import { route, type EmptyQuery } from '../api.js';
 import type { ClockLimits, ClockNow } from '../clock-state.js';
 import type { AlertState } from '../devices.js';
+import type { Bilingual } from '../language.js';
 import type { Matter } from '../matters.js';
 
 export interface Member {
@@ -20,6 +21,14 @@ export interface NodeMessage {
   readonly node: string;
   /** In the node's own words, which include the remedy. */
   readonly says: string;
+}
+
+/** Something ends or fills up. */
+export interface DueExpiry {
+  readonly isUrgent: boolean;
+  readonly problem: Bilingual<string>;
+  readonly advice: Bilingual<string>;
+  readonly commands: readonly string[];
 }
 
 /** Something that needs a person. */
@@ -59,6 +68,7 @@ export type Concern =
       readonly count: number;
       readonly first: readonly { readonly id: string; readonly name: string }[];
     }
+  | ({ readonly kind: 'expiry' } & DueExpiry)
   | { readonly kind: 'interrupted'; readonly reason: string }
   | { readonly kind: 'orders'; readonly count: number };
 

@@ -101,6 +101,7 @@ function concernItem(concern: Concern, language: Language, isOfSubscriber: boole
   const [what, remedy] = concernText(concern, language, isOfSubscriber);
   const isGrave =
     ['noLeader', 'silent', 'impaired'].includes(concern.kind) ||
+    (concern.kind === 'expiry' && concern.isUrgent) ||
     (concern.kind === 'devices' && deviceTones[concern.state] === 'bad');
   return h(
     'li',
@@ -153,6 +154,11 @@ function concernText(
       const [what, remedy] = say.silentNode(untrustedText(concern.node));
       return [what, isOfSubscriber ? say.silentToYou : remedy];
     }
+    case 'expiry':
+      return [
+        untrustedText(concern.problem[language]),
+        [concern.advice[language], concern.commands.map((line) => [say.colon, h('code', {}, line)])],
+      ];
     case 'notAsked':
       return say.notAsked(untrustedText(concern.node));
     case 'cut':

@@ -18,10 +18,10 @@ test('nobody heard of certificates that ended until nothing could be ordered any
   t.deepEqual(told(0), []);
   t.deepEqual(told(670), []);
   t.deepEqual(told(671), [
-    'the TLS certificate of tokyo expires in 59 days: put a new one over the same key in its place (taactl ca issue --role node --public-key); the node takes it up without a restart',
-    'the issuing certificate of tokyo expires in 59 days: certify its key anew and put that in force (taactl ca renew-issuing, taactl node renew-issuing)',
+    'the TLS certificate of tokyo expires in 59 days; taactl expiry says how to renew it',
+    'the issuing certificate of tokyo expires in 59 days; taactl expiry says how to renew it',
   ]);
-  t.regex(told(731).join('\n'), /issuing certificate of tokyo has expired: certify its key anew/);
+  t.regex(told(731).join('\n'), /issuing certificate of tokyo has expired; taactl expiry/);
   t.deepEqual(certificateExpiries('tokyo', [certificate], null, born), [
     { node: 'tokyo', certificate: 'tls', daysLeft: 730 },
   ]);

@@ -94,7 +94,7 @@ test('a new certificate was only taken up by a restart', async (t) => {
   t.is(used.length, 2, 'once each');
   t.regex(
     told.join('\n'),
-    /^info CERTIFICATE_RENEWED tokyo took up .*tls\.crt, valid until 20[^\n]*\n[^\n]*$/,
+    /^info CERTIFICATE_RENEWED tokyo took up a new TLS certificate, valid until 20[^\n]*\n[^\n]*$/,
   );
 });
 

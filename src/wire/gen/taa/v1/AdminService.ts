@@ -4,6 +4,8 @@ import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { CheckOrderRequest as _taa_v1_CheckOrderRequest, CheckOrderRequest__Output as _taa_v1_CheckOrderRequest__Output } from '../../taa/v1/CheckOrderRequest.js';
 import type { CheckOrderResponse as _taa_v1_CheckOrderResponse, CheckOrderResponse__Output as _taa_v1_CheckOrderResponse__Output } from '../../taa/v1/CheckOrderResponse.js';
+import type { ExportCertificatesRequest as _taa_v1_ExportCertificatesRequest, ExportCertificatesRequest__Output as _taa_v1_ExportCertificatesRequest__Output } from '../../taa/v1/ExportCertificatesRequest.js';
+import type { ExportCertificatesResponse as _taa_v1_ExportCertificatesResponse, ExportCertificatesResponse__Output as _taa_v1_ExportCertificatesResponse__Output } from '../../taa/v1/ExportCertificatesResponse.js';
 import type { GetClockRequest as _taa_v1_GetClockRequest, GetClockRequest__Output as _taa_v1_GetClockRequest__Output } from '../../taa/v1/GetClockRequest.js';
 import type { GetClockResponse as _taa_v1_GetClockResponse, GetClockResponse__Output as _taa_v1_GetClockResponse__Output } from '../../taa/v1/GetClockResponse.js';
 import type { GetDocumentRequest as _taa_v1_GetDocumentRequest, GetDocumentRequest__Output as _taa_v1_GetDocumentRequest__Output } from '../../taa/v1/GetDocumentRequest.js';
@@ -26,6 +28,8 @@ import type { ListDocumentsRequest as _taa_v1_ListDocumentsRequest, ListDocument
 import type { ListDocumentsResponse as _taa_v1_ListDocumentsResponse, ListDocumentsResponse__Output as _taa_v1_ListDocumentsResponse__Output } from '../../taa/v1/ListDocumentsResponse.js';
 import type { ListEntriesRequest as _taa_v1_ListEntriesRequest, ListEntriesRequest__Output as _taa_v1_ListEntriesRequest__Output } from '../../taa/v1/ListEntriesRequest.js';
 import type { ListEntriesResponse as _taa_v1_ListEntriesResponse, ListEntriesResponse__Output as _taa_v1_ListEntriesResponse__Output } from '../../taa/v1/ListEntriesResponse.js';
+import type { ListExpiriesRequest as _taa_v1_ListExpiriesRequest, ListExpiriesRequest__Output as _taa_v1_ListExpiriesRequest__Output } from '../../taa/v1/ListExpiriesRequest.js';
+import type { ListExpiriesResponse as _taa_v1_ListExpiriesResponse, ListExpiriesResponse__Output as _taa_v1_ListExpiriesResponse__Output } from '../../taa/v1/ListExpiriesResponse.js';
 import type { ListInterruptionsRequest as _taa_v1_ListInterruptionsRequest, ListInterruptionsRequest__Output as _taa_v1_ListInterruptionsRequest__Output } from '../../taa/v1/ListInterruptionsRequest.js';
 import type { ListInterruptionsResponse as _taa_v1_ListInterruptionsResponse, ListInterruptionsResponse__Output as _taa_v1_ListInterruptionsResponse__Output } from '../../taa/v1/ListInterruptionsResponse.js';
 import type { ListNoticesRequest as _taa_v1_ListNoticesRequest, ListNoticesRequest__Output as _taa_v1_ListNoticesRequest__Output } from '../../taa/v1/ListNoticesRequest.js';
@@ -36,6 +40,8 @@ import type { ListSubscribersRequest as _taa_v1_ListSubscribersRequest, ListSubs
 import type { ListSubscribersResponse as _taa_v1_ListSubscribersResponse, ListSubscribersResponse__Output as _taa_v1_ListSubscribersResponse__Output } from '../../taa/v1/ListSubscribersResponse.js';
 import type { ListWaitingOrdersRequest as _taa_v1_ListWaitingOrdersRequest, ListWaitingOrdersRequest__Output as _taa_v1_ListWaitingOrdersRequest__Output } from '../../taa/v1/ListWaitingOrdersRequest.js';
 import type { ListWaitingOrdersResponse as _taa_v1_ListWaitingOrdersResponse, ListWaitingOrdersResponse__Output as _taa_v1_ListWaitingOrdersResponse__Output } from '../../taa/v1/ListWaitingOrdersResponse.js';
+import type { PutCertificatesRequest as _taa_v1_PutCertificatesRequest, PutCertificatesRequest__Output as _taa_v1_PutCertificatesRequest__Output } from '../../taa/v1/PutCertificatesRequest.js';
+import type { PutCertificatesResponse as _taa_v1_PutCertificatesResponse, PutCertificatesResponse__Output as _taa_v1_PutCertificatesResponse__Output } from '../../taa/v1/PutCertificatesResponse.js';
 import type { PutDocumentRequest as _taa_v1_PutDocumentRequest, PutDocumentRequest__Output as _taa_v1_PutDocumentRequest__Output } from '../../taa/v1/PutDocumentRequest.js';
 import type { PutDocumentResponse as _taa_v1_PutDocumentResponse, PutDocumentResponse__Output as _taa_v1_PutDocumentResponse__Output } from '../../taa/v1/PutDocumentResponse.js';
 import type { SubmitCommandRequest as _taa_v1_SubmitCommandRequest, SubmitCommandRequest__Output as _taa_v1_SubmitCommandRequest__Output } from '../../taa/v1/SubmitCommandRequest.js';
@@ -60,6 +66,21 @@ export interface AdminServiceClient extends grpc.Client {
   checkOrder(argument: _taa_v1_CheckOrderRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
   checkOrder(argument: _taa_v1_CheckOrderRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
   checkOrder(argument: _taa_v1_CheckOrderRequest, callback: grpc.requestCallback<_taa_v1_CheckOrderResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The certificates that the root has to renew.
+   */
+  ExportCertificates(argument: _taa_v1_ExportCertificatesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ExportCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  ExportCertificates(argument: _taa_v1_ExportCertificatesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ExportCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  ExportCertificates(argument: _taa_v1_ExportCertificatesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ExportCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  ExportCertificates(argument: _taa_v1_ExportCertificatesRequest, callback: grpc.requestCallback<_taa_v1_ExportCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The certificates that the root has to renew.
+   */
+  exportCertificates(argument: _taa_v1_ExportCertificatesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ExportCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  exportCertificates(argument: _taa_v1_ExportCertificatesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ExportCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  exportCertificates(argument: _taa_v1_ExportCertificatesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ExportCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  exportCertificates(argument: _taa_v1_ExportCertificatesRequest, callback: grpc.requestCallback<_taa_v1_ExportCertificatesResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * The clock of the called node, with its sources.
@@ -227,6 +248,21 @@ export interface AdminServiceClient extends grpc.Client {
   listEntries(argument: _taa_v1_ListEntriesRequest, callback: grpc.requestCallback<_taa_v1_ListEntriesResponse__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Everything that ends or fills up.
+   */
+  ListExpiries(argument: _taa_v1_ListExpiriesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListExpiriesResponse__Output>): grpc.ClientUnaryCall;
+  ListExpiries(argument: _taa_v1_ListExpiriesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListExpiriesResponse__Output>): grpc.ClientUnaryCall;
+  ListExpiries(argument: _taa_v1_ListExpiriesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListExpiriesResponse__Output>): grpc.ClientUnaryCall;
+  ListExpiries(argument: _taa_v1_ListExpiriesRequest, callback: grpc.requestCallback<_taa_v1_ListExpiriesResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Everything that ends or fills up.
+   */
+  listExpiries(argument: _taa_v1_ListExpiriesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListExpiriesResponse__Output>): grpc.ClientUnaryCall;
+  listExpiries(argument: _taa_v1_ListExpiriesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_ListExpiriesResponse__Output>): grpc.ClientUnaryCall;
+  listExpiries(argument: _taa_v1_ListExpiriesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListExpiriesResponse__Output>): grpc.ClientUnaryCall;
+  listExpiries(argument: _taa_v1_ListExpiriesRequest, callback: grpc.requestCallback<_taa_v1_ListExpiriesResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Interruptions of the service that are planned, in force or final.
    */
   ListInterruptions(argument: _taa_v1_ListInterruptionsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_ListInterruptionsResponse__Output>): grpc.ClientUnaryCall;
@@ -302,6 +338,21 @@ export interface AdminServiceClient extends grpc.Client {
   listWaitingOrders(argument: _taa_v1_ListWaitingOrdersRequest, callback: grpc.requestCallback<_taa_v1_ListWaitingOrdersResponse__Output>): grpc.ClientUnaryCall;
   
   /**
+   * Puts TLS certificates on record for their holders to fetch. Needs state machine version 8.
+   */
+  PutCertificates(argument: _taa_v1_PutCertificatesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_PutCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  PutCertificates(argument: _taa_v1_PutCertificatesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_PutCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  PutCertificates(argument: _taa_v1_PutCertificatesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_PutCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  PutCertificates(argument: _taa_v1_PutCertificatesRequest, callback: grpc.requestCallback<_taa_v1_PutCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * Puts TLS certificates on record for their holders to fetch. Needs state machine version 8.
+   */
+  putCertificates(argument: _taa_v1_PutCertificatesRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_PutCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  putCertificates(argument: _taa_v1_PutCertificatesRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_PutCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  putCertificates(argument: _taa_v1_PutCertificatesRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_PutCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  putCertificates(argument: _taa_v1_PutCertificatesRequest, callback: grpc.requestCallback<_taa_v1_PutCertificatesResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
    * Stores the next part of a document. With the last one, the answer waits a few seconds for other nodes to take the document, too.
    */
   PutDocument(argument: _taa_v1_PutDocumentRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_PutDocumentResponse__Output>): grpc.ClientUnaryCall;
@@ -370,6 +421,11 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   CheckOrder: grpc.handleUnaryCall<_taa_v1_CheckOrderRequest__Output, _taa_v1_CheckOrderResponse>;
   
   /**
+   * The certificates that the root has to renew.
+   */
+  ExportCertificates: grpc.handleUnaryCall<_taa_v1_ExportCertificatesRequest__Output, _taa_v1_ExportCertificatesResponse>;
+  
+  /**
    * The clock of the called node, with its sources.
    */
   GetClock: grpc.handleUnaryCall<_taa_v1_GetClockRequest__Output, _taa_v1_GetClockResponse>;
@@ -425,6 +481,11 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   ListEntries: grpc.handleUnaryCall<_taa_v1_ListEntriesRequest__Output, _taa_v1_ListEntriesResponse>;
   
   /**
+   * Everything that ends or fills up.
+   */
+  ListExpiries: grpc.handleUnaryCall<_taa_v1_ListExpiriesRequest__Output, _taa_v1_ListExpiriesResponse>;
+  
+  /**
    * Interruptions of the service that are planned, in force or final.
    */
   ListInterruptions: grpc.handleUnaryCall<_taa_v1_ListInterruptionsRequest__Output, _taa_v1_ListInterruptionsResponse>;
@@ -450,6 +511,11 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
   ListWaitingOrders: grpc.handleUnaryCall<_taa_v1_ListWaitingOrdersRequest__Output, _taa_v1_ListWaitingOrdersResponse>;
   
   /**
+   * Puts TLS certificates on record for their holders to fetch. Needs state machine version 8.
+   */
+  PutCertificates: grpc.handleUnaryCall<_taa_v1_PutCertificatesRequest__Output, _taa_v1_PutCertificatesResponse>;
+  
+  /**
    * Stores the next part of a document. With the last one, the answer waits a few seconds for other nodes to take the document, too.
    */
   PutDocument: grpc.handleUnaryCall<_taa_v1_PutDocumentRequest__Output, _taa_v1_PutDocumentResponse>;
@@ -473,6 +539,7 @@ export interface AdminServiceHandlers extends grpc.UntypedServiceImplementation 
 
 export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   CheckOrder: MethodDefinition<_taa_v1_CheckOrderRequest, _taa_v1_CheckOrderResponse, _taa_v1_CheckOrderRequest__Output, _taa_v1_CheckOrderResponse__Output>
+  ExportCertificates: MethodDefinition<_taa_v1_ExportCertificatesRequest, _taa_v1_ExportCertificatesResponse, _taa_v1_ExportCertificatesRequest__Output, _taa_v1_ExportCertificatesResponse__Output>
   GetClock: MethodDefinition<_taa_v1_GetClockRequest, _taa_v1_GetClockResponse, _taa_v1_GetClockRequest__Output, _taa_v1_GetClockResponse__Output>
   GetDocument: MethodDefinition<_taa_v1_GetDocumentRequest, _taa_v1_GetDocumentResponse, _taa_v1_GetDocumentRequest__Output, _taa_v1_GetDocumentResponse__Output>
   GetGenesis: MethodDefinition<_taa_v1_GetGenesisRequest, _taa_v1_GetGenesisResponse, _taa_v1_GetGenesisRequest__Output, _taa_v1_GetGenesisResponse__Output>
@@ -484,11 +551,13 @@ export interface AdminServiceDefinition extends grpc.ServiceDefinition {
   ListClients: MethodDefinition<_taa_v1_ListClientsRequest, _taa_v1_ListClientsResponse, _taa_v1_ListClientsRequest__Output, _taa_v1_ListClientsResponse__Output>
   ListDocuments: MethodDefinition<_taa_v1_ListDocumentsRequest, _taa_v1_ListDocumentsResponse, _taa_v1_ListDocumentsRequest__Output, _taa_v1_ListDocumentsResponse__Output>
   ListEntries: MethodDefinition<_taa_v1_ListEntriesRequest, _taa_v1_ListEntriesResponse, _taa_v1_ListEntriesRequest__Output, _taa_v1_ListEntriesResponse__Output>
+  ListExpiries: MethodDefinition<_taa_v1_ListExpiriesRequest, _taa_v1_ListExpiriesResponse, _taa_v1_ListExpiriesRequest__Output, _taa_v1_ListExpiriesResponse__Output>
   ListInterruptions: MethodDefinition<_taa_v1_ListInterruptionsRequest, _taa_v1_ListInterruptionsResponse, _taa_v1_ListInterruptionsRequest__Output, _taa_v1_ListInterruptionsResponse__Output>
   ListNotices: MethodDefinition<_taa_v1_ListNoticesRequest, _taa_v1_ListNoticesResponse, _taa_v1_ListNoticesRequest__Output, _taa_v1_ListNoticesResponse__Output>
   ListPeople: MethodDefinition<_taa_v1_ListPeopleRequest, _taa_v1_ListPeopleResponse, _taa_v1_ListPeopleRequest__Output, _taa_v1_ListPeopleResponse__Output>
   ListSubscribers: MethodDefinition<_taa_v1_ListSubscribersRequest, _taa_v1_ListSubscribersResponse, _taa_v1_ListSubscribersRequest__Output, _taa_v1_ListSubscribersResponse__Output>
   ListWaitingOrders: MethodDefinition<_taa_v1_ListWaitingOrdersRequest, _taa_v1_ListWaitingOrdersResponse, _taa_v1_ListWaitingOrdersRequest__Output, _taa_v1_ListWaitingOrdersResponse__Output>
+  PutCertificates: MethodDefinition<_taa_v1_PutCertificatesRequest, _taa_v1_PutCertificatesResponse, _taa_v1_PutCertificatesRequest__Output, _taa_v1_PutCertificatesResponse__Output>
   PutDocument: MethodDefinition<_taa_v1_PutDocumentRequest, _taa_v1_PutDocumentResponse, _taa_v1_PutDocumentRequest__Output, _taa_v1_PutDocumentResponse__Output>
   SubmitCommand: MethodDefinition<_taa_v1_SubmitCommandRequest, _taa_v1_SubmitCommandResponse, _taa_v1_SubmitCommandRequest__Output, _taa_v1_SubmitCommandResponse__Output>
   TestMail: MethodDefinition<_taa_v1_TestMailRequest, _taa_v1_TestMailResponse, _taa_v1_TestMailRequest__Output, _taa_v1_TestMailResponse__Output>

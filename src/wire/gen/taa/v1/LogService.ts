@@ -16,6 +16,8 @@ import type { GetEntriesRequest as _taa_v1_GetEntriesRequest, GetEntriesRequest_
 import type { GetEntriesResponse as _taa_v1_GetEntriesResponse, GetEntriesResponse__Output as _taa_v1_GetEntriesResponse__Output } from '../../taa/v1/GetEntriesResponse.js';
 import type { GetInclusionProofRequest as _taa_v1_GetInclusionProofRequest, GetInclusionProofRequest__Output as _taa_v1_GetInclusionProofRequest__Output } from '../../taa/v1/GetInclusionProofRequest.js';
 import type { GetInclusionProofResponse as _taa_v1_GetInclusionProofResponse, GetInclusionProofResponse__Output as _taa_v1_GetInclusionProofResponse__Output } from '../../taa/v1/GetInclusionProofResponse.js';
+import type { GetOwnCertificateRequest as _taa_v1_GetOwnCertificateRequest, GetOwnCertificateRequest__Output as _taa_v1_GetOwnCertificateRequest__Output } from '../../taa/v1/GetOwnCertificateRequest.js';
+import type { GetOwnCertificateResponse as _taa_v1_GetOwnCertificateResponse, GetOwnCertificateResponse__Output as _taa_v1_GetOwnCertificateResponse__Output } from '../../taa/v1/GetOwnCertificateResponse.js';
 import type { GetReceiptRequest as _taa_v1_GetReceiptRequest, GetReceiptRequest__Output as _taa_v1_GetReceiptRequest__Output } from '../../taa/v1/GetReceiptRequest.js';
 import type { GetReceiptResponse as _taa_v1_GetReceiptResponse, GetReceiptResponse__Output as _taa_v1_GetReceiptResponse__Output } from '../../taa/v1/GetReceiptResponse.js';
 import type { GetTileRequest as _taa_v1_GetTileRequest, GetTileRequest__Output as _taa_v1_GetTileRequest__Output } from '../../taa/v1/GetTileRequest.js';
@@ -138,6 +140,21 @@ export interface LogServiceClient extends grpc.Client {
   getInclusionProof(argument: _taa_v1_GetInclusionProofRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetInclusionProofResponse__Output>): grpc.ClientUnaryCall;
   getInclusionProof(argument: _taa_v1_GetInclusionProofRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetInclusionProofResponse__Output>): grpc.ClientUnaryCall;
   getInclusionProof(argument: _taa_v1_GetInclusionProofRequest, callback: grpc.requestCallback<_taa_v1_GetInclusionProofResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The caller's newest TLS certificate.
+   */
+  GetOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  GetOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  GetOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  GetOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The caller's newest TLS certificate.
+   */
+  getOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  getOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  getOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  getOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * The receipt bundle of a certificate, with proofs for the newest published checkpoint.
@@ -268,6 +285,11 @@ export interface LogServiceHandlers extends grpc.UntypedServiceImplementation {
   GetInclusionProof: grpc.handleUnaryCall<_taa_v1_GetInclusionProofRequest__Output, _taa_v1_GetInclusionProofResponse>;
   
   /**
+   * The caller's newest TLS certificate.
+   */
+  GetOwnCertificate: grpc.handleUnaryCall<_taa_v1_GetOwnCertificateRequest__Output, _taa_v1_GetOwnCertificateResponse>;
+  
+  /**
    * The receipt bundle of a certificate, with proofs for the newest published checkpoint.
    */
   GetReceipt: grpc.handleUnaryCall<_taa_v1_GetReceiptRequest__Output, _taa_v1_GetReceiptResponse>;
@@ -308,6 +330,7 @@ export interface LogServiceDefinition extends grpc.ServiceDefinition {
   GetDoubts: MethodDefinition<_taa_v1_GetDoubtsRequest, _taa_v1_GetDoubtsResponse, _taa_v1_GetDoubtsRequest__Output, _taa_v1_GetDoubtsResponse__Output>
   GetEntries: MethodDefinition<_taa_v1_GetEntriesRequest, _taa_v1_GetEntriesResponse, _taa_v1_GetEntriesRequest__Output, _taa_v1_GetEntriesResponse__Output>
   GetInclusionProof: MethodDefinition<_taa_v1_GetInclusionProofRequest, _taa_v1_GetInclusionProofResponse, _taa_v1_GetInclusionProofRequest__Output, _taa_v1_GetInclusionProofResponse__Output>
+  GetOwnCertificate: MethodDefinition<_taa_v1_GetOwnCertificateRequest, _taa_v1_GetOwnCertificateResponse, _taa_v1_GetOwnCertificateRequest__Output, _taa_v1_GetOwnCertificateResponse__Output>
   GetReceipt: MethodDefinition<_taa_v1_GetReceiptRequest, _taa_v1_GetReceiptResponse, _taa_v1_GetReceiptRequest__Output, _taa_v1_GetReceiptResponse__Output>
   GetTile: MethodDefinition<_taa_v1_GetTileRequest, _taa_v1_GetTileResponse, _taa_v1_GetTileRequest__Output, _taa_v1_GetTileResponse__Output>
   GetTrend: MethodDefinition<_taa_v1_GetTrendRequest, _taa_v1_GetTrendResponse, _taa_v1_GetTrendRequest__Output, _taa_v1_GetTrendResponse__Output>

@@ -20,6 +20,8 @@ import type { GetInclusionProofRequest as _taa_v1_GetInclusionProofRequest, GetI
 import type { GetInclusionProofResponse as _taa_v1_GetInclusionProofResponse, GetInclusionProofResponse__Output as _taa_v1_GetInclusionProofResponse__Output } from '../../taa/v1/GetInclusionProofResponse.js';
 import type { GetNoticeRequest as _taa_v1_GetNoticeRequest, GetNoticeRequest__Output as _taa_v1_GetNoticeRequest__Output } from '../../taa/v1/GetNoticeRequest.js';
 import type { GetNoticeResponse as _taa_v1_GetNoticeResponse, GetNoticeResponse__Output as _taa_v1_GetNoticeResponse__Output } from '../../taa/v1/GetNoticeResponse.js';
+import type { GetOwnCertificateRequest as _taa_v1_GetOwnCertificateRequest, GetOwnCertificateRequest__Output as _taa_v1_GetOwnCertificateRequest__Output } from '../../taa/v1/GetOwnCertificateRequest.js';
+import type { GetOwnCertificateResponse as _taa_v1_GetOwnCertificateResponse, GetOwnCertificateResponse__Output as _taa_v1_GetOwnCertificateResponse__Output } from '../../taa/v1/GetOwnCertificateResponse.js';
 import type { GetReceiptRequest as _taa_v1_GetReceiptRequest, GetReceiptRequest__Output as _taa_v1_GetReceiptRequest__Output } from '../../taa/v1/GetReceiptRequest.js';
 import type { GetReceiptResponse as _taa_v1_GetReceiptResponse, GetReceiptResponse__Output as _taa_v1_GetReceiptResponse__Output } from '../../taa/v1/GetReceiptResponse.js';
 import type { GetStatusRequest as _taa_v1_GetStatusRequest, GetStatusRequest__Output as _taa_v1_GetStatusRequest__Output } from '../../taa/v1/GetStatusRequest.js';
@@ -178,6 +180,21 @@ export interface SubscriberServiceClient extends grpc.Client {
   getNotice(argument: _taa_v1_GetNoticeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetNoticeResponse__Output>): grpc.ClientUnaryCall;
   getNotice(argument: _taa_v1_GetNoticeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetNoticeResponse__Output>): grpc.ClientUnaryCall;
   getNotice(argument: _taa_v1_GetNoticeRequest, callback: grpc.requestCallback<_taa_v1_GetNoticeResponse__Output>): grpc.ClientUnaryCall;
+  
+  /**
+   * The caller's newest TLS certificate.
+   */
+  GetOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  GetOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  GetOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  GetOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  /**
+   * The caller's newest TLS certificate.
+   */
+  getOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  getOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  getOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
+  getOwnCertificate(argument: _taa_v1_GetOwnCertificateRequest, callback: grpc.requestCallback<_taa_v1_GetOwnCertificateResponse__Output>): grpc.ClientUnaryCall;
   
   /**
    * The receipt bundle of one of a device's last certificates.
@@ -381,6 +398,11 @@ export interface SubscriberServiceHandlers extends grpc.UntypedServiceImplementa
   GetNotice: grpc.handleUnaryCall<_taa_v1_GetNoticeRequest__Output, _taa_v1_GetNoticeResponse>;
   
   /**
+   * The caller's newest TLS certificate.
+   */
+  GetOwnCertificate: grpc.handleUnaryCall<_taa_v1_GetOwnCertificateRequest__Output, _taa_v1_GetOwnCertificateResponse>;
+  
+  /**
    * The receipt bundle of one of a device's last certificates.
    */
   GetReceipt: grpc.handleUnaryCall<_taa_v1_GetReceiptRequest__Output, _taa_v1_GetReceiptResponse>;
@@ -443,6 +465,7 @@ export interface SubscriberServiceDefinition extends grpc.ServiceDefinition {
   GetGenesis: MethodDefinition<_taa_v1_GetGenesisRequest, _taa_v1_GetGenesisResponse, _taa_v1_GetGenesisRequest__Output, _taa_v1_GetGenesisResponse__Output>
   GetInclusionProof: MethodDefinition<_taa_v1_GetInclusionProofRequest, _taa_v1_GetInclusionProofResponse, _taa_v1_GetInclusionProofRequest__Output, _taa_v1_GetInclusionProofResponse__Output>
   GetNotice: MethodDefinition<_taa_v1_GetNoticeRequest, _taa_v1_GetNoticeResponse, _taa_v1_GetNoticeRequest__Output, _taa_v1_GetNoticeResponse__Output>
+  GetOwnCertificate: MethodDefinition<_taa_v1_GetOwnCertificateRequest, _taa_v1_GetOwnCertificateResponse, _taa_v1_GetOwnCertificateRequest__Output, _taa_v1_GetOwnCertificateResponse__Output>
   GetReceipt: MethodDefinition<_taa_v1_GetReceiptRequest, _taa_v1_GetReceiptResponse, _taa_v1_GetReceiptRequest__Output, _taa_v1_GetReceiptResponse__Output>
   GetStatus: MethodDefinition<_taa_v1_GetStatusRequest, _taa_v1_GetStatusResponse, _taa_v1_GetStatusRequest__Output, _taa_v1_GetStatusResponse__Output>
   GetTrend: MethodDefinition<_taa_v1_GetTrendRequest, _taa_v1_GetTrendResponse, _taa_v1_GetTrendRequest__Output, _taa_v1_GetTrendResponse__Output>

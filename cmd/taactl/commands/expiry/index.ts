@@ -1,0 +1,163 @@
+/** `taactl expiry`: everything that ends or fills up, and the cluster's two steps of the yearly renewal. */
+
+import { urgencyOf, type Expiry } from '../../../../src/authority/expiry/expiry.js';
+import { dateOf, warningLine, warningsOf } from '../../../../src/authority/expiry/texts.js';
+import { hexOf } from '../../../../src/base/bytes.js';
+import { posixLabel } from '../../../../src/base/calendar.js';
+import { subjectOf } from '../../../../src/files/certificate-chain.js';
+import { exitCodes } from '../../../../src/operator/errors.js';
+import { refuseExisting, writeTogether } from '../../../../src/operator/new-files.js';
+import { fetchFreshExpiries } from '../../../../src/operator/renewal/list.js';
+import { shellQuote } from '../../../../src/pki/foreign-files.js';
+import { encodePem } from '../../../../src/pki/pem.js';
+import { daysLeft } from '../../../../src/verify/certificate-expiry.js';
+import { flag, requiredString } from '../../../shared/options.js';
+import { renderFields, renderTable } from '../../../shared/output/table.js';
+import { command, type Command } from '../../cli/options.js';
+import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
+
+function entryJson(entry: Expiry, now: number) {
+  const { kind, name, device, source, key, used, limit } = entry;
+  const until = source === 'none' ? 0 : entry.until;
+  const label = (time: number): string | null => (time === 0 ? null : posixLabel(time));
+  const isCount = kind === 'cap' || kind === 'approvers';
+  const isSuperseded = entry.hasSuccessor && until < now;
+  return {
+    kind,
+    name,
+    device: device || null,
+    state: source === 'none' ? 'unknown' : isSuperseded ? 'superseded' : urgencyOf(entry, now),
+    until: label(until),
+    daysLeft: until === 0 ? null : daysLeft(until, now),
+    renewedUntil: label(entry.renewedUntil),
+    key: hexOf(key) || null,
+    keySince: label(entry.keySince),
+    used: isCount ? used : null,
+    limit: isCount ? limit : null,
+  };
+}
+
+const day = (label: string | null): string => label?.slice(0, 10) ?? '-';
+
+async function list(flags: GlobalFlags, session: Session): Promise<void> {
+  const expiries = await withConnection(flags, session, ({ connection }) => fetchFreshExpiries(connection));
+  const now = Date.now() / 1000;
+  const entries = expiries.map((entry) => entryJson(entry, now));
+  const warnings = warningsOf(expiries, now).map(warningLine);
+  print(session, flags, { entries, warnings }, () => {
+    const table = renderTable<(typeof entries)[number]>(
+      [
+        { title: 'kind', value: ({ kind }) => kind },
+        { title: 'name', value: ({ name }) => name },
+        {
+          title: 'ends or used',
+          value: ({ until, used, limit }) => (used === null ? day(until) : `${used} of ${limit}`),
+        },
+        { title: 'days', value: (entry) => String(entry.daysLeft ?? '-'), right: true },
+        { title: 'key since', detail: true, value: ({ keySince }) => day(keySince) },
+        {
+          title: 'state',
+          value: ({ state, renewedUntil }) =>
+            renewedUntil === null ? state : `${state}, renewal not fetched`,
+        },
+      ],
+      entries,
+    );
+    return warnings.length === 0 ? table : `${table}\n${warnings.join('\n')}\n`;
+  });
+}
+
+const exportCommand = command(
+  'export',
+  'write the certificates that end before next year’s visit to the root into one file',
+  (sub) =>
+    sub
+      .option('out', requiredString('new file for the certificates, which are not secret'))
+      .option('all', flag('also those that last longer, to move to another root')),
+  async (flags, session) => {
+    refuseExisting([flags.out]);
+    const { exportCertificates } = await import('../../../../src/operator/renewal/transfer.js');
+    const { holders, root, missing } = await withConnection(flags, session, ({ connection }) =>
+      exportCertificates(connection, flags.all),
+    );
+    const blocks = holders.map(
+      ({ label, certificate }) =>
+        `${label}, until ${dateOf(certificate.notAfter)}\n${encodePem('CERTIFICATE', certificate.der)}`,
+    );
+    const file = holders.length === 0 ? null : flags.out;
+    if (file !== null) writeTogether([{ file, contents: blocks.join('') }]);
+    const subject = root === undefined ? null : subjectOf(root.der);
+    const authority = `--authority CA_DIR --authority-passphrase-file CA_PASSPHRASE_FILE${subject === null ? ' --until-root-ends' : ''}`;
+    const next = `taactl ca renew ${shellQuote(flags.out)} --genesis GENESIS_FILE ${authority} --out renewed`;
+    print(
+      session,
+      flags,
+      { file, certificates: holders.map(({ label }) => label), root: subject, missing },
+      () => {
+        const fields = renderFields([
+          [
+            'certificates',
+            file === null
+              ? 'none ends before next year’s visit, so no file was written'
+              : `${holders.length} in ${file}`,
+          ],
+          ...(missing.length === 0
+            ? []
+            : [
+                [
+                  'not on record',
+                  `${missing.join(', ')}; upload their present certificates, and export again`,
+                ] as const,
+              ]),
+          ...(file === null || flags.all
+            ? []
+            : [['root', subject ?? 'none lasts long enough; plan a new cluster'] as const]),
+        ]);
+        return file === null ? fields : `${fields}\nOn the machine of the root: ${next}\n`;
+      },
+    );
+  },
+);
+
+const upload = command(
+  'upload <files..>',
+  'put renewed certificates on record for their holders to fetch, and order the issuing certificates',
+  (sub) =>
+    sub.positional('files', {
+      ...requiredString('the directory of taactl ca renew, or certificates'),
+      array: true,
+    }),
+  async (flags, session) => {
+    const { readHolderCertificates } = await import('../../../../src/operator/renewal/certificates.js');
+    const { uploadCertificates } = await import('../../../../src/operator/renewal/transfer.js');
+    const holders = readHolderCertificates(flags.files);
+    const results = await withConnection(flags, session, (connected) =>
+      uploadCertificates(connected, holders),
+    );
+    const open = results.filter(({ outcome }) => outcome !== 'accepted');
+    if (open.length > 0)
+      session.exitCode = open.some(({ outcome }) => outcome === 'refused')
+        ? exitCodes.failed
+        : exitCodes.waiting;
+    print(session, flags, { results: results.map((result) => ({ ...result })) }, () =>
+      [
+        `${results.length - open.length} of ${results.length} certificates are on record\n`,
+        ...open.map(
+          ({ holder, outcome, detail }) =>
+            `${holder} ${outcome === 'waiting' ? 'waits for approval' : 'was refused'}: ${detail}\n`,
+        ),
+      ].join(''),
+    );
+  },
+);
+
+export const expiryCommands: Command = (cli, session) =>
+  command<GlobalFlags>(
+    'expiry',
+    'list everything that ends or fills up, and renew certificates',
+    (sub) => {
+      for (const subcommand of [exportCommand, upload]) subcommand(sub, session);
+      return sub;
+    },
+    list,
+  )(cli, session);

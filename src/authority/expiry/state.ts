@@ -1,0 +1,90 @@
+/** What the state keeps about the certificates of people, nodes and TSAs, from version 8 on: dates and hashes, never a certificate. */
+
+import type { PosixSeconds } from '../../base/calendar.js';
+import type { CborObject } from '../../base/cbor.js';
+import type { CborReader } from '../../base/cbor-reader.js';
+import { readMapOf } from '../snapshot-readers.js';
+
+export const RENEWAL_VERSION = 8;
+
+/** The newest TLS certificate of one key. */
+export interface TlsCertificate {
+  /** SHA-256 of the DER SubjectPublicKeyInfo. */
+  readonly key: Uint8Array;
+  /** The salted hash of the detached body that holds the certificate. */
+  readonly body: Uint8Array;
+  /** The position of its issuer among the roots of the genesis. */
+  readonly root: number;
+  readonly notBefore: PosixSeconds;
+  readonly notAfter: PosixSeconds;
+  /** The end of the certificate that the holder presents. It lies before `notAfter` until the holder has fetched the newest. */
+  readonly inUseUntil: PosixSeconds;
+  /** False while the holder has never connected. It is then taken to have the first certificate that was uploaded. */
+  readonly wasPresented: boolean;
+  /** The start of the key's oldest certificate on record. */
+  readonly keySince: PosixSeconds;
+  readonly leaf: number;
+}
+
+/** When the certificates of a device's time-stamping units end. */
+export interface UnitValidity {
+  /** The hash of the list from which the dates were read. They count only while that list is registered. */
+  readonly list: Uint8Array;
+  /** For each key, the end of its last certificate. */
+  readonly keys: readonly { readonly notAfter: PosixSeconds }[];
+  readonly leaf: number;
+}
+
+export interface HolderCertificates {
+  readonly tls: readonly TlsCertificate[];
+  readonly units?: UnitValidity | undefined;
+  /** When the device's subscriber was last told that one of them ends. */
+  readonly notifiedAt?: PosixSeconds | undefined;
+}
+
+/** By `Holder.id`. */
+export type CertificatesState = Map<string, HolderCertificates>;
+
+export function updateHolder(
+  state: CertificatesState,
+  id: string,
+  change: Partial<HolderCertificates>,
+): void {
+  state.set(id, { tls: [], ...state.get(id), ...change });
+}
+
+/** Undefined while nothing is on record, as always before version 8. */
+export function certificatesBody(state: CertificatesState): Map<string, CborObject> | undefined {
+  if (state.size === 0) return undefined;
+  const bodyOf = ({ tls, units, notifiedAt }: HolderCertificates): CborObject => ({
+    tls: tls.map((certificate) => ({ ...certificate })),
+    units: units && { ...units },
+    notifiedAt,
+  });
+  return new Map(Array.from(state, ([id, holder]) => [id, bodyOf(holder)]));
+}
+
+export const readCertificates = (reader: CborReader, version: number): CertificatesState =>
+  version >= RENEWAL_VERSION && reader.has('certificates')
+    ? readMapOf(reader, 'certificates', readHolder)
+    : new Map<string, never>();
+
+const readHolder = (reader: CborReader): HolderCertificates => ({
+  tls: reader.maps('tls', (tls) => ({
+    key: tls.bytes('key', { length: 32 }),
+    body: tls.bytes('body', { length: 32 }),
+    root: tls.uint('root'),
+    notBefore: tls.int('notBefore'),
+    notAfter: tls.int('notAfter'),
+    inUseUntil: tls.int('inUseUntil'),
+    wasPresented: tls.bool('wasPresented'),
+    keySince: tls.int('keySince'),
+    leaf: tls.uint('leaf'),
+  })),
+  units: reader.optionalMap('units', (units) => ({
+    list: units.bytes('list', { length: 32 }),
+    keys: units.maps('keys', (key) => ({ notAfter: key.int('notAfter') })),
+    leaf: units.uint('leaf'),
+  })),
+  notifiedAt: reader.has('notifiedAt') ? reader.int('notifiedAt') : undefined,
+});

@@ -1,0 +1,47 @@
+/** The certificate that a node, a person or a TSA has fetched into its state directory. The configured file is never changed. */
+
+import { X509Certificate } from 'node:crypto';
+import { dirname } from 'node:path';
+import { nodeVerifier } from '../base/crypto.js';
+import { isRenewalOf } from '../verify/certificate-expiry.js';
+import { posixLabel } from '../base/calendar.js';
+import { makeDirectory, writeFileAtomically } from './atomic-file.js';
+import { tryParseCertificate } from './certificate-chain.js';
+import { fileKinds, readNamedFile } from './named-file.js';
+
+/** Its name in a node's data directory and in the store of a TSA. */
+export const RENEWED_CERTIFICATE = 'tls-renewed.crt';
+
+type Chain = readonly Uint8Array[];
+
+/** Whether this DER certificate renews the first one of the chain, by this host's clock. */
+export function renews(der: Uint8Array, chain: Chain, roots: Chain): boolean {
+  const [candidate, present] = [der, ...chain.slice(0, 1)].map(tryParseCertificate);
+  if (candidate == null || present == null) return false;
+  return isRenewalOf(candidate, present, roots, Date.now() / 1000, nodeVerifier);
+}
+
+/** The chain to present. A file that is missing, damaged or for another key is ignored, because it can be fetched again. */
+export function withRenewal(configured: Chain, file: string, roots: Chain): Chain {
+  try {
+    const der = new Uint8Array(new X509Certificate(readNamedFile(file, fileKinds.pem)).raw);
+    return renews(der, configured, roots) ? [der] : configured;
+  } catch {
+    return configured;
+  }
+}
+
+export async function storeRenewal(file: string, der: Uint8Array): Promise<void> {
+  await makeDirectory(dirname(file));
+  await writeFileAtomically(file, Buffer.from(new X509Certificate(der).toString()), 0o644);
+}
+
+/** Why a certificate is not valid by this host's clock; null if it is, or if it cannot be read. */
+export function dateFault(der: Uint8Array): string | null {
+  const { notBefore = 0, notAfter = Infinity } = tryParseCertificate(der) ?? {};
+  const now = Date.now() / 1000;
+  if (notAfter < now) return `it expired on ${posixLabel(notAfter)}`;
+  return now < notBefore
+    ? `it is not valid before ${posixLabel(notBefore)}; check the clock of the root's machine`
+    : null;
+}

@@ -1,0 +1,32 @@
+/** Brings the list of what ends or fills up into a node's log and metrics. */
+
+import { expiryKinds, urgencies, urgencyOf, type Expiry } from '../../authority/expiry/expiry.js';
+import { warningLine, warningsOf } from '../../authority/expiry/texts.js';
+import type { Logger } from '../../node/environment.js';
+import type { PulledMetrics, Sample } from '../metrics/pulled-metric.js';
+import { DailyJob } from '../reporting/daily-job.js';
+
+export const startExpiryLog = (list: () => readonly Expiry[], logger: Logger): DailyJob =>
+  new DailyJob(() => {
+    for (const warning of warningsOf(list(), Date.now() / 1000)) {
+      const severity = warning.urgency === 'soon' ? 'warning' : 'alarm';
+      logger.notify({ severity, code: 'EXPIRY_DUE', message: warningLine(warning) });
+    }
+    return Promise.resolve(true);
+  });
+
+export const expiryMetrics: PulledMetrics<{ readonly expiries: readonly Expiry[] }> = {
+  taa_expiry_entries: [
+    'Entries of taactl expiry by kind and urgency: ok, soon (60 days, or 80 % of a cap), urgent (30 days, or 95 %) and over.',
+    ({ expiries }) =>
+      expiryKinds.flatMap((kind) => {
+        const now = Date.now() / 1000;
+        const found = expiries.filter((entry) => entry.kind === kind).map((entry) => urgencyOf(entry, now));
+        return urgencies.map((urgency): Sample => [
+          { kind, urgency },
+          found.filter((each) => each === urgency).length,
+        ]);
+      }),
+    ['kind', 'urgency'],
+  ],
+};
