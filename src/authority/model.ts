@@ -10,6 +10,8 @@ import type { ClockState, DurNs, LeapState, PeerVerdict, ReferenceAnomaly, TaiNs
 import type { ConfirmedBy } from '../verify/certificate/confirmation.js';
 import type { LeafIndex } from '../audit/types.js';
 import type { UnitClock } from '../verify/doubts/written-times.js';
+import type { DeviceLeases } from './audits/leases.js';
+import type { DeviceUnits } from './units.js';
 import type { TokenFacts } from '../verify/token/audit.js';
 import type { RecordedDeviceHistory } from '../verify/log/audit-records.js';
 
@@ -287,6 +289,9 @@ export interface Device {
   readonly unitReport?: (LastReport & UnitReport) | undefined;
   /** Undefined while the standing has its initial values. */
   readonly standing?: DeviceStanding | undefined;
+  /** Both from version 8 on. */
+  readonly units?: DeviceUnits | undefined;
+  readonly leases?: DeviceLeases | undefined;
   /** From version 7 on: present if the device is audited by token. */
   readonly tokenAudit?: TokenDevice | undefined;
 }

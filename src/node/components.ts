@@ -50,6 +50,7 @@ import type { SupervisedSigner } from './signing/supervised-signer.js';
 import type { Spool } from './proposing/spool.js';
 import { NodeCommands } from './proposing/node-commands.js';
 import { TokenAuditScheduler } from './token-audits/scheduler.js';
+import { EarlierUnits } from './proposing/earlier-units.js';
 import { Anchoring } from './anchoring.js';
 
 /** The context that outlives the components, because it belongs to the node and not to one of its states. */
@@ -109,6 +110,7 @@ export class Components {
   readonly members: MembershipReconciler;
   readonly holds: Holds;
   readonly #tokenAudits: TokenAuditScheduler | null;
+  readonly #earlierUnits: EarlierUnits;
   readonly #anchoring: Anchoring | null;
   readonly erasures = new Erasures();
 
@@ -156,6 +158,7 @@ export class Components {
     this.members = this.#createMembers();
     this.holds = new Holds(authority, this.ledger);
     this.#tokenAudits = env.tsa === undefined ? null : new TokenAuditScheduler(node, env.tsa);
+    this.#earlierUnits = new EarlierUnits(node);
     this.#anchoring = env.tsa === undefined ? null : new Anchoring(node, env.tsa);
     node.documents?.restored();
   }
@@ -167,6 +170,7 @@ export class Components {
     this.members.advance();
     this.holds.advance();
     this.#tokenAudits?.advance();
+    this.#earlierUnits.advance();
     this.#anchoring?.advance();
   }
 

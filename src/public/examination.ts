@@ -18,7 +18,7 @@ import {
 import { judgeCertificate, type JudgedCertificate } from '../verify/answer/certificate.js';
 import { parseTypedMoment } from '../verify/answer/leap-seconds.js';
 import type { Refusal } from '../verify/answer/refusal-messages.js';
-import { isBracket, isSignedData, looksLikeToken } from '../verify/file-kinds.js';
+import { isBracket, isSignedData, isSupplement, looksLikeToken } from '../verify/file-kinds.js';
 import { decodeSignedGenesis, GenesisError, verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
 import { isDoubtsFile, judgeMoment, type Asked, type JudgedMoment } from '../verify/moment/index.js';
 import { decodeReceipt } from '../verify/log/receipt.js';
@@ -34,6 +34,7 @@ export type FileKind =
   | 'genesis'
   | 'receipt'
   | 'bracket'
+  | 'supplement'
   | 'doubts'
   | 'anchors'
   | 'roots'
@@ -91,6 +92,7 @@ export function recognise(file: Uint8Array): GivenFile {
   if (isStatusFile(file)) return { kind: 'status', bytes: file };
   const bytes = withoutArmour(file);
   if (isBracket(bytes)) return { kind: 'bracket', bytes };
+  if (isSupplement(bytes)) return { kind: 'supplement', bytes };
   if (orNull(() => decodeReceipt(bytes)) !== null) return { kind: 'receipt', bytes };
   if (isDoubtsFile(bytes)) return { kind: 'doubts', bytes };
   if (readAnchorsFile(bytes) !== null) return { kind: 'anchors', bytes };
@@ -126,7 +128,7 @@ const filesOf = ({ files }: VerifyRequest, ...kinds: readonly FileKind[]): reado
 /** Never throws, whatever the files hold. */
 export function examine(request: VerifyRequest): VerifyOutcome {
   const count = (...kinds: readonly FileKind[]): number => filesOf(request, ...kinds).length;
-  const audits = count('receipt', 'bracket', 'certificate');
+  const audits = count('receipt', 'bracket', 'supplement', 'certificate');
   // An unrecognised file may be the one that the visitor meant, and a yes for the other files would seem to apply to it.
   if (count('unknown', 'tooLarge', 'unreadable') > 0) return lacking('knownFiles');
   if (audits + count('status') === 0) return lacking('evidence');
@@ -177,7 +179,7 @@ function examineAudits(request: VerifyRequest, trusted: TrustedGenesis): VerifyO
   if (asked !== null && 'is' in asked) return asked;
   const [certificate = null] = filesOf(request, 'certificate');
   const receipts = filesOf(request, 'receipt');
-  const evidence = filesOf(request, 'receipt', 'bracket');
+  const evidence = filesOf(request, 'receipt', 'bracket', 'supplement');
   const doubts = filesOf(request, 'doubts');
   const trust = trustOfGenesis(trusted.genesis);
   const isOne = evidence.length <= 1 && evidence.length === receipts.length;

@@ -7,6 +7,7 @@ export const kindWords: Readonly<Record<FileKind, Bilingual>> = {
   genesis: bilingual('Genesis', 'ジェネシス'),
   receipt: bilingual('Receipt', '受領証'),
   bracket: bilingual('Bracket', 'ブラケット'),
+  supplement: bilingual('Supplement', '補足ファイル'),
   doubts: bilingual('Doubts file', '疑義ファイル'),
   anchors: bilingual('Anchors file', 'アンカーファイル'),
   roots: bilingual('Root certificates', 'ルート証明書'),

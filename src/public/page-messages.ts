@@ -9,8 +9,8 @@ export const verifyWords = {
     'このページはネットワークなしで動作します。ファイルがこの端末の外に送られることはありません。',
   ),
   drop: bilingual(
-    'Drop a receipt or bracket here, with its doubts file, the genesis and perhaps a time-stamp token.',
-    '受領証またはブラケットと、疑義ファイル、ジェネシスをここにドロップしてください。タイムスタンプトークンも追加できます。',
+    'Drop a receipt or bracket here, with all files that came with it, the genesis and perhaps a time-stamp token.',
+    '受領証またはブラケットと、一緒に受け取ったすべてのファイル、ジェネシスをここにドロップしてください。タイムスタンプトークンも追加できます。',
   ),
   choose: bilingual('Choose files', 'ファイルを選択'),
   remove: bilingual('Remove', '外す'),

@@ -5,6 +5,7 @@ import { orNull } from '../base/cbor-reader.js';
 import { oid, Tag } from '../base/der.js';
 import { oids } from '../base/oids.js';
 import { decodeBracket } from './moment/bracket.js';
+import { decodeSupplement } from './moment/supplement.js';
 import { openEnvelope } from './token/envelope.js';
 import { tokenFaults, type TokenFault } from './token/faults.js';
 
@@ -23,6 +24,8 @@ export function isSignedData(bytes: Uint8Array): boolean {
 
 /** Whether the file is a bracket, which answers for a moment and holds no single certificate. */
 export const isBracket = (bytes: Uint8Array): boolean => orNull(() => decodeBracket(bytes)) !== null;
+
+export const isSupplement = (bytes: Uint8Array): boolean => orNull(() => decodeSupplement(bytes)) !== null;
 
 const notMeantAsToken: readonly TokenFault[] = [
   tokenFaults.unknown,

@@ -60,7 +60,9 @@ export {
   type JudgedMoment,
   type MomentRefusal,
   type SignerAnswer,
+  type GroupMember,
 } from './moment/index.js';
+export { decodeSupplement, type Supplement } from './moment/supplement.js';
 export {
   BRACKET_VERSION,
   DOUBTED_BRACKET_VERSION,

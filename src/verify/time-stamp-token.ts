@@ -205,6 +205,9 @@ export function isTokenOf({ signer }: TimeStampToken, unit: UnitCertificate): bo
   );
 }
 
+export const carriedCertificates = ({ signer }: TimeStampToken): readonly UnitCertificate[] =>
+  signer.certificates.slice(0, MAX_CARRIED).flatMap((der) => readUnitCertificate(der) ?? []);
+
 /**
  * What the signature shows by itself, whoever the signer is. It is checked with the certificate that the token names, sought among
  * `units` and among those that the token carries; `noCertificate` if it is in neither.
@@ -215,8 +218,7 @@ export function checkSignature(
 ): 'sound' | 'wrong' | 'noCertificate' | NotJudged {
   const { signer } = token;
   if ('notJudged' in signer.scheme) return signer.scheme;
-  const carried = signer.certificates.slice(0, MAX_CARRIED).flatMap((der) => readUnitCertificate(der) ?? []);
-  const named = [...units, ...carried].filter((one) => isNamed(signer, one));
+  const named = [...units, ...carriedCertificates(token)].filter((one) => isNamed(signer, one));
   const [first] = named;
   if (first === undefined) return 'noCertificate';
   if (named.some((one) => isTokenOf(token, one))) return 'sound';

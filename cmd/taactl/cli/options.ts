@@ -6,6 +6,10 @@ import { requiredString } from '../../shared/options.js';
 
 /** The --reason option of an order. */
 export const reason = requiredString('reason for the audit log, at most 256 bytes');
+/** The same for an order whose record or statement becomes part of receipts and brackets. */
+export const publicReason = requiredString(
+  'reason for the audit log, at most 256 bytes. Holders of evidence will read it, so write nothing confidential',
+);
 
 /** Adds --dry-run. Use it only on commands whose sole effects are `submitOrder` and `sendDocuments`, which both honour it. */
 export const withDryRun = <Flags>(cli: Argv<Flags>) =>

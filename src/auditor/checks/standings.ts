@@ -7,6 +7,8 @@ import { readDeviceHistory, type RecordedDeviceHistory } from '../../verify/log/
 import { equalBytes } from '../../base/bytes.js';
 import type { CborMap } from '../../base/cbor.js';
 import type { Genesis } from '../../verify/genesis.js';
+import { STANDING_VERSION } from '../../authority/audits/leases.js';
+import { LeasesAndGroupsInLog } from './leases-and-groups.js';
 import { commonOf, fieldsOf } from '../../authority/records/index.js';
 
 const initialStanding: RecordedDeviceHistory = { lastFailure: 0, restrictions: 0, units: null };
@@ -15,6 +17,7 @@ const restrictingChanges: ReadonlySet<unknown> = new Set(['suspended', 'compromi
 
 export class StandingsInLog {
   private readonly standings = new Map<string, RecordedDeviceHistory>();
+  private readonly leasesAndGroups = new LeasesAndGroupsInLog();
   private version: number;
 
   constructor({ stateMachineVersion }: Genesis) {
@@ -26,8 +29,13 @@ export class StandingsInLog {
     if (type === 'versionRaised') this.version = fieldsOf(type, record).version ?? this.version;
     const { device } = commonOf(record);
     if (this.version < 6 || device === undefined) return null;
+    const fault = this.version < STANDING_VERSION ? null : this.leasesAndGroups.inspect(type, device, record);
+    return this.#follow(type, device, record) ?? fault;
+  }
+
+  #follow(type: string, device: string, record: CborMap): string | null {
     const standing = this.standings.get(device) ?? initialStanding;
-    if (type === 'measurement') return this.#measured(device, standing, record);
+    if (type === 'measurement' || type === 'standing') return this.#measured(device, standing, record);
     if (type === 'units') {
       this.standings.set(device, { ...standing, units: fieldsOf(type, record).details ?? null });
     }
@@ -57,7 +65,7 @@ export class StandingsInLog {
       return `the measurement is not restriction ${restriction} of ${device}, as it says`;
     return said !== null && isSame(said, standing)
       ? null
-      : `the measurement says otherwise than the log how ${device} stood: failures, restrictions or units`;
+      : `the ${commonOf(record).type} says otherwise than the log how ${device} stood: failures, restrictions or units`;
   }
 }
 

@@ -1,75 +1,70 @@
 /**
- * Builds the bracket around a moment from the log (src/verify/moment/bracket.ts): the last audit that a device passed before the moment,
- * the first one after it, and the records between them. Record times never decrease, so a binary search reads only about twenty leaves and
- * a few pages of a ten-year log.
+ * Builds the bracket around a moment from the log (src/verify/moment/bracket.ts), and its supplement: the last audit that a device passed
+ * before the moment, the first one after it, and the records between them. Record times never decrease, so a binary search reads only about
+ * twenty leaves and a few pages of a ten-year log.
  */
 
-import { NS_PER_S, type TaiInterval } from '../../time/types.js';
-import {
-  readCertificateRecord,
-  readMeasurementRecord,
-  recordOf,
-  type CertificateRecord,
-  type MeasurementRecord,
-} from '../../verify/log/audit-records.js';
+import { hexOf } from '../../base/bytes.js';
+import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
+import type { LogReader } from '../../operator/log-reader.js';
+import type { TaiInterval } from '../../time/types.js';
 import { taiOf, type UtcMoment } from '../../verify/answer/leap-seconds.js';
-import { encodeBracket, MAX_BRACKET_RECORDS } from '../../verify/moment/bracket.js';
-import { readSignedData } from '../../verify/certificate/cms.js';
+import { readMeasurementRecord } from '../../verify/log/audit-records.js';
+import type { ProvenLeaf } from '../../verify/log/receipt.js';
 import { decodeMembershipSteps } from '../../verify/members/membership-chain.js';
+import { encodeBracket, MAX_BRACKET_RECEIPTS, MAX_BRACKET_RECORDS } from '../../verify/moment/bracket.js';
 import { settlesAt } from '../../verify/moment/issuing.js';
 import { readRestriction } from '../../verify/moment/restriction.js';
-import { decodeStatement, type TimeAuditStatement } from '../../verify/certificate/statement.js';
-import type { SaltedUnits } from '../../verify/moment/units.js';
-import { RpcError } from '../../wire/rpc-error.js';
-import type { LogReader } from '../../operator/log-reader.js';
-import { checkpointIn, fetchProvenLeaf } from './leaf-proof.js';
-import { restrictionsAfter, restrictionsBetween, restrictionsUntil } from './late-restrictions.js';
 import {
-  firstAt,
-  nextMeasurement,
-  receiptUnder,
-  witnessedCheckpoint,
-  type CertifiedAudit,
-  type LogSource,
-  type WithLeafIndex,
-} from './receipt.js';
-import { commonOf } from '../../authority/records/index.js';
+  encodeSupplement,
+  MAX_SUPPLEMENT_LISTS,
+  MAX_SUPPLEMENT_RECEIPTS,
+  MAX_SUPPLEMENT_RECORDS,
+} from '../../verify/moment/supplement.js';
+import type { SaltedUnits } from '../../verify/moment/units.js';
+import type { TimeStampToken } from '../../verify/time-stamp-token.js';
+import { isStampSignedBy } from '../../verify/token/response.js';
+import { RpcError } from '../../wire/rpc-error.js';
+import {
+  BracketSearch,
+  standingsFrom,
+  type FoundAudit,
+  type FoundStanding,
+  type SearchedLog,
+} from './bracket-search.js';
+import { restrictionsAfter, restrictionsBetween, restrictionsUntil } from './late-restrictions.js';
+import { checkpointIn, fetchProvenLeaf } from './leaf-proof.js';
+import { firstAt, receiptUnder, witnessedCheckpoint } from './receipt.js';
 
-export type BracketSource = LogSource & Pick<LogReader, 'body'>;
+export type BracketSource = SearchedLog & Pick<LogReader, 'body'>;
 
-/** Leaves per read when searching backwards. */
-const PAGE = 256;
-
-/** A relevant record, and the time from which it was in effect. */
-interface EffectiveRecord {
-  readonly index: number;
-  readonly from: bigint;
+export interface MomentFiles {
+  readonly bracket: Uint8Array;
+  /** Null if the bracket holds everything. */
+  readonly supplement: Uint8Array | null;
 }
 
-/** Audits are certified or voided within minutes. */
-const CERTIFIED_WITHIN = 3_600n * NS_PER_S;
+export interface BracketOptions {
+  /** The token whose moment it is. Of audits by token, those of its unit are then chosen. */
+  readonly token?: TimeStampToken | null;
+  readonly verifier?: SignatureVerifier;
+  /** The number of the device's last audit, if known; the search ends there. */
+  readonly lastSequence?: number;
+}
 
-/**
- * @param lastSequence number of the device's last audit, if known; the search ends there
- * @throws RpcError NOT_FOUND if the device was never audited; ProofError if the node's answer does not verify
- */
-export async function bracketFromLog(
+/** @throws RpcError NOT_FOUND if the log says nothing of the device; ProofError if the node's answer does not verify */
+export async function momentFilesFromLog(
   reader: BracketSource,
   device: string,
   when: TaiInterval | UtcMoment,
-  lastSequence = Infinity,
-): Promise<Uint8Array> {
+  options: BracketOptions = {},
+): Promise<MomentFiles> {
   const size = await reader.size();
-  const found = await locate(reader, device, when, size, lastSequence);
-  const { audits, before, after, inForce, moment } = found;
-  // An audit by token counts from its measurement, whenever its certificate came.
-  const isByToken = before?.measured.tokenAudit != null;
-  const first = isByToken ? before : inForce;
-  const settled = settlesAt(moment, isByToken && after !== null ? statementOf(after).measuredAt : null);
-  const late = first === null ? [] : await laterRecords(reader, first, settled, size);
-  const records = limitRecords(found.failures(), [...found.restrictions(), ...late], moment);
-  const indexes = records.map(({ index }) => index);
-  if (audits.length + records.length === 0)
+  const found = await locate(reader, device, when, size, options);
+  const [main, further] = selectAudits(found);
+  const audits = [...main, ...further].map(({ records }) => records);
+  const indexes = [...new Set([...recordsAround(found), ...(await laterRecords(reader, found, size))])];
+  if (audits.length + indexes.length === 0)
     throw new RpcError('NOT_FOUND', `the log holds no audit of ${device} around that time`);
   const published = await witnessedCheckpoint(
     reader,
@@ -77,38 +72,72 @@ export async function bracketFromLog(
     audits.map(({ measured }) => measured.node),
   );
   const checkpoint = checkpointIn(published.note);
-  const { members } = published;
-  return encodeBracket({
-    checkpoint: published.note,
+  const { note, members } = published;
+  const proof = {
+    checkpoint: note,
     members: members.length === 0 ? undefined : decodeMembershipSteps(members),
-    receipts: await mapSequentially(audits, (audit) => receiptUnder(reader, published, audit)),
-    records: await mapSequentially(indexes, (index) => fetchProvenLeaf(reader, index, checkpoint)),
-    units: await readUnits(reader, before?.measured.standing?.units ?? null),
-  });
+  };
+  const receipts = await mapSequentially(audits, (audit) => receiptUnder(reader, published, audit));
+  const leaves = await mapSequentially(indexes, (index) => fetchProvenLeaf(reader, index, checkpoint));
+  const [records, furtherRecords] = divideRecords(leaves, found.moment);
+  const [units = null, ...lists] = await mapSequentially(unitHashes(found), (hash) =>
+    readUnits(reader, hash),
+  );
+  const rest = {
+    receipts: receipts.slice(main.length),
+    records: furtherRecords,
+    units: lists.filter((list) => list !== null),
+  };
+  return {
+    bracket: encodeBracket({ ...proof, receipts: receipts.slice(0, main.length), records, units }),
+    supplement: Object.values(rest).every(({ length }) => length === 0)
+      ? null
+      : encodeSupplement({ ...proof, ...rest }),
+  };
 }
+
+/** The bracket without its supplement. @throws as `momentFilesFromLog` */
+export const bracketFromLog = async (...query: Parameters<typeof momentFilesFromLog>): Promise<Uint8Array> =>
+  (await momentFilesFromLog(...query)).bracket;
 
 /** The first search may show only that a leap second was announced, and the second that it took place. */
 const MAX_SEARCHES = 3;
 
 /** The TAI − UTC offset of a moment is known only from the audits around it, so the search is repeated if they shift the moment. */
 async function locate(
-  reader: LogSource,
+  reader: SearchedLog,
   device: string,
   when: TaiInterval | UtcMoment,
   size: number,
-  lastSequence: number,
+  { token = null, verifier = nodeVerifier, lastSequence = Infinity }: BracketOptions,
 ): Promise<BracketSearch> {
+  const isSigner = token && signerTest(token, verifier);
   let moment = 'read' in when ? when.read : when;
   for (let search = 1; ; search++) {
-    const found = new BracketSearch(device, moment);
-    const start = await firstAt(reader, moment.earliest, size);
-    await found.readBackwards(reader, start);
-    await found.readForwards(reader, start, size, lastSequence);
-    const stated = 'read' in when ? taiOf(when, found.audits.map(statementOf)) : when;
+    const found = new BracketSearch(device, moment, isSigner);
+    await found.read(reader, await firstAt(reader, moment.earliest, size), size, lastSequence);
+    const stated =
+      'read' in when
+        ? taiOf(
+            when,
+            found.audits.map(({ statement }) => statement),
+          )
+        : when;
     const isSame = stated.earliest === moment.earliest && stated.latest === moment.latest;
     if (isSame || search === MAX_SEARCHES) return found;
     moment = stated;
   }
+}
+
+/** Verifies the signature once for each key. */
+function signerTest(token: TimeStampToken, verifier: SignatureVerifier): (key: Uint8Array) => boolean {
+  const results = new Map<string, boolean>();
+  return (key) => {
+    const name = hexOf(key);
+    const isSigner = results.get(name) ?? isStampSignedBy(token, key, verifier);
+    results.set(name, isSigner);
+    return isSigner;
+  };
 }
 
 /** Sequential, because a node limits the number of concurrent requests. */
@@ -121,151 +150,123 @@ async function mapSequentially<T, U>(
   return made;
 }
 
-/** Collects one device's records around a moment. */
-class BracketSearch {
-  readonly #device: string;
-  readonly moment: TaiInterval;
-  /** Keyed by the leaf of the measurement. */
-  readonly #certificates = new Map<number, WithLeafIndex<CertificateRecord>>();
-  readonly #passes = new Map<number, WithLeafIndex<MeasurementRecord>>();
-  readonly #certified: CertifiedAudit[] = [];
-  readonly #failures: WithLeafIndex<MeasurementRecord>[] = [];
-  readonly #restrictions: EffectiveRecord[] = [];
-  /** The highest and the lowest number of an audit so far. */
-  #newest = 0;
-  #oldest = Infinity;
+const leafOf = (audit: FoundAudit | null): number | undefined => audit?.records.measured.index;
 
-  constructor(device: string, moment: TaiInterval) {
-    this.#device = device;
-    this.moment = moment;
-  }
+/** The leaves of the first and the last audit that matter. Without such an audit, that end is open. */
+const spanOf = ({ nearest, chosen }: BracketSearch): readonly [first: number, last: number] => [
+  Math.min(leafOf(nearest.inForce) ?? -1, leafOf(chosen.before) ?? Infinity),
+  leafOf(chosen.after) ?? Infinity,
+];
 
-  /** The last audit that was passed before the moment. */
-  get before(): CertifiedAudit | null {
-    return this.#last((audit) => earliestOf(audit) <= this.moment.earliest);
-  }
-
-  /** The last audit certified before the moment: the one that gave the permission. */
-  get inForce(): CertifiedAudit | null {
-    return this.#last(({ issued }) => (issued.time ?? 0n) <= this.moment.earliest);
-  }
-
-  get after(): CertifiedAudit | null {
-    return this.#certified.find((audit) => earliestOf(audit) >= this.moment.latest) ?? null;
-  }
-
-  /** The audits that form the bracket, in sequence order and without duplicates. */
-  get audits(): readonly CertifiedAudit[] {
-    const found = [this.inForce, this.before, this.after].filter((audit) => audit !== null);
-    return [...new Set(found)].sort((a, b) => a.measured.sequence - b.measured.sequence);
-  }
-
-  /** Reads until the first audit passed after the moment has its certificate, or no such certificate can follow any more. */
-  async readForwards(reader: LogSource, start: number, size: number, lastSequence: number): Promise<void> {
-    const end = this.moment.latest + CERTIFIED_WITHIN;
-    for await (const { index, leaf } of reader.leaves(start, size)) {
-      if (this.#read(index, leaf) && this.after !== null) return;
-      if (this.#newest >= lastSequence && (commonOf(recordOf(leaf)).time ?? 0n) > end) return;
-    }
-  }
-
-  /** Reads until it finds an audit that was certified before the moment. */
-  async readBackwards(reader: LogSource, start: number): Promise<void> {
-    for (let end = start; end > 0 && this.inForce === null && this.#oldest > 1; end -= PAGE) {
-      const page: { readonly index: number; readonly leaf: Uint8Array }[] = [];
-      for await (const item of reader.leaves(Math.max(0, end - PAGE), end)) page.push(item);
-      for (const { index, leaf } of page.reverse()) if (this.#read(index, leaf)) break;
-    }
-  }
-
-  /** The first failed audit after each of `before` and `inForce`. Later failures restrict nothing further. */
-  failures(): readonly EffectiveRecord[] {
-    const to = this.after?.measured.index ?? Infinity;
-    const first = [this.before, this.inForce].flatMap((audit) => {
-      const from = audit?.measured.index ?? -1;
-      const failed = this.#failures.filter(({ index }) => from < index && index < to);
-      return failed.sort((a, b) => a.index - b.index).slice(0, 1);
-    });
-    return first.map(({ index, time }) => ({ index, from: time ?? 0n }));
-  }
-
-  restrictions(): readonly EffectiveRecord[] {
-    const [from, to] = [this.inForce?.measured.index ?? 0, this.after?.measured.index ?? Infinity];
-    return this.#restrictions.filter(({ index }) => from < index && index < to);
-  }
-
-  #last(matches: (audit: CertifiedAudit) => boolean): CertifiedAudit | null {
-    return this.#certified.findLast(matches) ?? null;
-  }
-
-  /** @returns whether this leaf completes the two records of a certified audit */
-  #read(index: number, leaf: Uint8Array): boolean {
-    const measured = readMeasurementRecord(leaf);
-    const issued = readCertificateRecord(leaf);
-    const restriction = readRestriction(leaf, index);
-    if ((measured ?? issued ?? restriction)?.device !== this.#device) return false;
-    this.#newest = Math.max(this.#newest, measured?.sequence ?? 0);
-    this.#oldest = Math.min(this.#oldest, measured?.sequence ?? Infinity);
-    if (restriction !== null) this.#restrictions.push({ index, from: restriction.from });
-    if (measured?.judgement.verdict === 'fail') this.#failures.push({ ...measured, index });
-    if (measured?.judgement.verdict === 'pass') this.#passes.set(index, { ...measured, index });
-    if (issued !== null) this.#certificates.set(issued.measurement, { ...issued, index });
-    const place = issued?.measurement ?? index;
-    const [pass, certificate] = [this.#passes.get(place), this.#certificates.get(place)];
-    if (pass === undefined || certificate === undefined) return false;
-    this.#certified.push({ measured: pass, issued: certificate });
-    this.#certified.sort((a, b) => a.measured.sequence - b.measured.sequence);
-    return true;
-  }
-}
-
-const statementOf = ({ issued }: CertifiedAudit): TimeAuditStatement =>
-  decodeStatement(readSignedData(issued.der).content);
-
-const earliestOf = (audit: CertifiedAudit): bigint => statementOf(audit).measuredAt.earliest;
-
-/** The first measurement from the time at which the answer is settled, and the restrictions that it counts. */
-async function laterRecords(
-  reader: LogSource,
-  { measured }: CertifiedAudit,
-  settled: bigint,
-  size: number,
-): Promise<readonly EffectiveRecord[]> {
-  const { device, standing, index } = measured;
-  const end = await firstAt(reader, settled, size);
-  if (standing === null)
-    return mapSequentially(await restrictionsUntil(reader, device, index, end), readEffectiveRecord(reader));
-  const from = { index, restrictions: standing.restrictions };
-  const next = await nextMeasurement(reader, device, end, size);
-  if (next?.standing == null)
-    return mapSequentially(await restrictionsAfter(reader, device, from, end), readEffectiveRecord(reader));
-  const to = { index: next.index, restrictions: next.standing.restrictions };
-  const restrictions = await restrictionsBetween(reader, device, from, to);
+/** The audits of the bracket, and the others between them, which go into the supplement. */
+function selectAudits(found: BracketSearch): readonly [readonly FoundAudit[], readonly FoundAudit[]] {
+  const [first, last] = spanOf(found);
+  const { before, after } = found.chosen;
+  const all = found.audits.filter(
+    ({ records: { measured } }) => first <= measured.index && measured.index <= last,
+  );
+  const main = new Set([all[0], before, after].filter((audit) => audit != null));
+  // A free place goes to the audit that extends the lease furthest.
+  const leaseEnd = before === null ? 0n : before.measured.earliest + before.statement.lease;
+  const renewal = all.findLast((audit) => !main.has(audit) && audit.issued <= leaseEnd);
+  if (renewal !== undefined && main.size < MAX_BRACKET_RECEIPTS) main.add(renewal);
   return [
-    ...(await mapSequentially(restrictions, readEffectiveRecord(reader))),
-    { index: next.index, from: 0n },
+    all.filter((audit) => main.has(audit)),
+    all.filter((audit) => !main.has(audit)).slice(0, MAX_SUPPLEMENT_RECEIPTS),
   ];
 }
 
-const readEffectiveRecord =
-  (reader: LogSource) =>
-  async (index: number): Promise<EffectiveRecord> => {
-    for await (const { leaf } of reader.leaves(index, index + 1))
-      return { index, from: readRestriction(leaf, index)?.from ?? 0n };
-    return { index, from: 0n };
-  };
+/** The leaves of the records between those audits that the answer needs. */
+function recordsAround(found: BracketSearch): readonly number[] {
+  const { moment, nearest, chosen } = found;
+  const [first, last] = spanOf(found);
+  const inSpan = (leaves: readonly number[]): readonly number[] =>
+    leaves.filter((leaf) => first < leaf && leaf < last);
+  // Only the first failure after an audit restricts anything.
+  const failed = inSpan(found.failures).toSorted((a, b) => a - b);
+  const failures = [nearest.inForce, nearest.before, chosen.before].map((audit) =>
+    failed.find((leaf) => leaf > (leafOf(audit) ?? -1)),
+  );
+  const standings = found.standings.filter(({ changes }) => changes !== null);
+  const earlier = standings.filter(({ time }) => time <= moment.earliest);
+  const later = standings.filter(({ time }) => time >= moment.latest);
+  const isChange = (standing: FoundStanding): boolean => standing.isChange;
+  const needed = [
+    earlier.findLast(isChange),
+    ...standings.filter(({ time }) => moment.earliest < time && time < moment.latest).filter(isChange),
+    later.find(isChange),
+    // Without an audit on one side, other records show how the device stood there.
+    nearest.inForce === null ? earlier.at(-1) : undefined,
+    ...(nearest.after === null ? [later[0], later.find(({ lapse }) => lapse !== null)] : []),
+  ];
+  const acknowledgements = standings.some(({ group }) => group.length > 0) ? found.acknowledgements : [];
+  const leaves = [
+    ...failures,
+    ...found.restrictions,
+    ...acknowledgements,
+    ...needed.map((standing) => standing?.leaf),
+  ];
+  return inSpan(leaves.filter((leaf) => leaf !== undefined));
+}
 
-/** As many records as fit into a bracket, in log order. Those in effect by the moment take priority over later ones. */
-function limitRecords(
-  failures: readonly EffectiveRecord[],
-  others: readonly EffectiveRecord[],
+/** The leaves of the record that settles the answer, and of the restrictions that it counts. */
+async function laterRecords(
+  reader: SearchedLog,
+  { device, moment, chosen, audits }: BracketSearch,
+  size: number,
+): Promise<readonly number[]> {
+  const { before, after, inForce } = chosen;
+  // An audit by token counts from its measurement, whenever its certificate came.
+  const isByToken = before?.tokenAudit != null;
+  const first = isByToken
+    ? before
+    : (inForce ?? audits.find(({ issued }) => issued <= moment.latest) ?? null);
+  if (first === null) return [];
+  const { standing, index } = first.records.measured;
+  const end = await firstAt(reader, settlesAt(moment, isByToken ? (after?.measured ?? null) : null), size);
+  if (standing === null) return restrictionsUntil(reader, device, index, end);
+  const from = { index, restrictions: standing.restrictions };
+  let settlement: FoundStanding | undefined;
+  for await (const next of standingsFrom(reader, device, end, size)) {
+    // Older verifiers are settled only by a measurement, so one is preferred however late it came.
+    settlement = next.isAudit ? next : (settlement ?? next);
+    if (next.isAudit) break;
+  }
+  if (settlement === undefined) return restrictionsAfter(reader, device, from, end);
+  const to = { index: settlement.leaf, restrictions: settlement.restrictions };
+  return [...(await restrictionsBetween(reader, device, from, to)), settlement.leaf];
+}
+
+/** The records of the bracket and those of the supplement, each in log order. Restrictions after the moment come last if there is no room. */
+function divideRecords(
+  leaves: readonly ProvenLeaf[],
   { latest }: TaiInterval,
-): readonly EffectiveRecord[] {
-  const unique = new Map([...failures, ...others].map((record) => [record.index, record]));
-  const all = [...unique.values()].sort((a, b) => a.index - b.index);
-  const early = all.filter(({ from }) => from <= latest);
-  const late = all.filter(({ from }) => from > latest);
-  return [...early, ...late].slice(0, MAX_BRACKET_RECORDS).sort((a, b) => a.index - b.index);
+): readonly [readonly ProvenLeaf[], readonly ProvenLeaf[]] {
+  const ranked = leaves
+    .map((record) => {
+      const restriction = readRestriction(record.leaf, record.index);
+      const fitsBracket = (restriction ?? readMeasurementRecord(record.leaf)) !== null;
+      return { record, fitsBracket, isLater: restriction !== null && restriction.from > latest };
+    })
+    .sort((a, b) => Number(a.isLater) - Number(b.isLater) || a.record.index - b.record.index);
+  const main = ranked.filter(({ fitsBracket }) => fitsBracket).slice(0, MAX_BRACKET_RECORDS);
+  const further = ranked.filter((one) => !main.includes(one)).slice(0, MAX_SUPPLEMENT_RECORDS);
+  const inOrder = (some: typeof ranked) => some.map(({ record }) => record).sort((a, b) => a.index - b.index);
+  return [inOrder(main), inOrder(further)];
+}
+
+/** The hash of the units that the audit before the moment names, and then those of the other lists that counted during the moment. */
+function unitHashes({ chosen, nearest, standings, moment }: BracketSearch): readonly (Uint8Array | null)[] {
+  const start = standings.findLastIndex(({ time }) => time <= moment.earliest);
+  const during = standings.filter(
+    ({ time, changes }, i) => i >= start && time <= moment.latest && changes !== null,
+  );
+  const ofAudits = [chosen, nearest].map(({ before }) => before?.records.measured.standing);
+  const hashes = [...ofAudits, ...during].map((standing) => standing?.units ?? null);
+  return [...new Map(hashes.map((hash) => [hash && hexOf(hash), hash])).values()].slice(
+    0,
+    1 + MAX_SUPPLEMENT_LISTS,
+  );
 }
 
 /** Null if the device has no units, or if their detached body was erased. */

@@ -130,7 +130,7 @@ export async function timeAt(reader: Pick<LogSource, 'leaves'>, index: number): 
   return 0n;
 }
 
-export async function nextMeasurement(
+async function nextMeasurement(
   reader: LogSource,
   device: string,
   start: number,

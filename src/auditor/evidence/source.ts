@@ -1,7 +1,7 @@
 /** Fetches the evidence of one device from a running cluster or a copied data directory, for `taactl cert get` and the console. */
 
 import { orNull } from '../../base/cbor-reader.js';
-import { nodeVerifier } from '../../base/crypto.js';
+import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
 import type { Connection } from '../../operator/connection.js';
 import { fetchDoubtsFile } from '../../operator/doubts.js';
 import { LogReader } from '../../operator/log-reader.js';
@@ -14,9 +14,16 @@ import { decodeDoubtsFile, verifyDoubts } from '../../verify/doubts/file.js';
 import { readDoubtRootRecord } from '../../verify/doubts/lists.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
-import { judgeMoment, type Asked, type MomentQuery } from '../../verify/moment/index.js';
+import {
+  judgeMoment,
+  readMomentQuery,
+  type Asked,
+  type JudgedMoment,
+  type MomentQuery,
+} from '../../verify/moment/index.js';
+import { decodeSupplement, encodeSupplement, MAX_SUPPLEMENT_LISTS } from '../../verify/moment/supplement.js';
 import { anchorsFileFromLog } from './anchors.js';
-import { bracketFromLog } from './bracket.js';
+import { momentFilesFromLog, type BracketOptions, type MomentFiles } from './bracket.js';
 import type { DirectoryLog } from '../offline/log.js';
 import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
 import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
@@ -36,10 +43,13 @@ function failedCall(error: unknown): FetchedDoubts {
 }
 
 export interface EvidenceSource {
+  readonly device: string;
   /** The registered name of the device. */
   readonly name: string;
   readonly receipt: (sequence: number) => Promise<Uint8Array>;
-  readonly bracket: (when: MomentQuery['when']) => Promise<Uint8Array>;
+  readonly momentFiles: (when: MomentQuery['when'], options?: BracketOptions) => Promise<MomentFiles>;
+  /** The same source for another device; null if the caller may not read its evidence. */
+  readonly ofDevice: (device: string) => Promise<EvidenceSource | null>;
   readonly doubts: () => Promise<FetchedDoubts>;
   /** The anchors file; null if no outside time-stamp under these roots covers an audit of the bracket. */
   readonly anchors: (bracket: Uint8Array, roots: readonly Uint8Array[]) => Promise<Uint8Array | null>;
@@ -62,9 +72,16 @@ export function clusterSource(
     ? new SubscriberLogReader(connection, device)
     : new LogReader(connection);
   return {
+    device,
     name: nameOf(client),
     receipt: (sequence) => receiptOf(reader, device, sequence),
-    bracket: (when) => bracketFromLog(reader, device, when, Number(lastSequence)),
+    momentFiles: (when, options) =>
+      momentFilesFromLog(reader, device, when, { ...options, lastSequence: Number(lastSequence) }),
+    ofDevice: async (id) => {
+      const { value } = await connection.call('ListClients', { device: '' });
+      const other = value.clients.find((one) => one.device === id);
+      return other === undefined ? null : clusterSource(connection, other);
+    },
     doubts: () => fetchDoubtsFile(connection, device).catch(failedCall),
     anchors: (bracket, roots) => anchorsFileFromLog(reader, bracket, roots),
     wholeLog: connection.isOfSubscriber ? null : reader,
@@ -73,12 +90,21 @@ export function clusterSource(
 }
 
 export const directorySource = (
-  log: DirectoryLog & Parameters<typeof doubtsFileFromLog>[0] & { readonly genesisFile: Uint8Array },
+  log: DirectoryLog &
+    Parameters<typeof doubtsFileFromLog>[0] & {
+      readonly genesisFile: Uint8Array;
+      readonly devices?: readonly Device[];
+    },
   client: Device,
 ): EvidenceSource => ({
+  device: client.device,
   name: nameOf(client),
   receipt: (sequence) => receiptFromLog(log, client.device, sequence),
-  bracket: (when) => bracketFromLog(log, client.device, when),
+  momentFiles: (when, options) => momentFilesFromLog(log, client.device, when, options),
+  ofDevice: (device) =>
+    Promise.resolve(
+      directorySource(log, log.devices?.find((one) => one.device === device) ?? { device, identity: device }),
+    ),
   doubts: () => doubtsFileFromLog(log, client.device),
   anchors: (bracket, roots) => anchorsFileFromLog(log, bracket, roots),
   wholeLog: log,
@@ -128,10 +154,16 @@ export function knowsMore(held: Uint8Array, fetched: Uint8Array, genesisFile: Ui
   );
 }
 
-export interface MomentEvidence extends CurrentDoubts {
-  readonly name: string;
-  readonly bracket: Uint8Array;
-  /** The bracket and the doubts file, as `judgeMoment` takes them. */
+export interface DeviceEvidence extends CurrentDoubts, MomentFiles {
+  readonly source: EvidenceSource;
+  /** The answer from these files alone; null if they do not verify. */
+  readonly judged: JudgedMoment | null;
+}
+
+export interface MomentEvidence extends DeviceEvidence {
+  /** For a token, the other devices of the group. */
+  readonly others: readonly DeviceEvidence[];
+  /** The files of all devices, as `judgeMoment` takes them. */
   readonly files: readonly Uint8Array[];
   /** The genesis as the source supplied it. */
   readonly genesisFile: Uint8Array;
@@ -145,28 +177,81 @@ export async function evidenceOfMoment(
   source: EvidenceSource,
   asked: Asked,
   when: MomentQuery['when'],
+  verifier: SignatureVerifier = nodeVerifier,
 ): Promise<MomentEvidence> {
   const genesisFile = await source.genesisFile();
-  const { genesis } = verifyGenesis(genesisFile, nodeVerifier);
-  const plain = await source.bracket(when);
-  // Fetched after the bracket, so that the doubts file covers every compromise that the bracket shows.
-  const { fetched, inLog } = await currentDoubts(source, genesis);
-  const bracket = fetched.ok ? withDoubt(plain, fetched.file, asked, trustOfGenesis(genesis)) : plain;
-  const files = fetched.ok ? [bracket, fetched.file] : [bracket];
-  return { name: source.name, bracket, fetched, inLog, files, genesisFile };
+  const { genesis } = verifyGenesis(genesisFile, verifier);
+  const query = readMomentQuery(asked);
+  const fetch = async (from: EvidenceSource): Promise<DeviceEvidence> => {
+    const files = await from.momentFiles(when, { token: 'ok' in query ? null : query.token, verifier });
+    // Fetched after the bracket, so that the doubts file covers every compromise that the bracket shows.
+    const { fetched, inLog } = await currentDoubts(from, genesis);
+    const judged = judgeMoment(filesOf({ ...files, fetched }), asked, trustOfGenesis(genesis), verifier);
+    const bracket = fetched.ok ? embedDoubts(files.bracket, fetched.file, judged) : files.bracket;
+    return { source: from, ...files, bracket, fetched, inLog, judged: judged.ok ? judged : null };
+  };
+  const own = await fetch(source);
+  const others: DeviceEvidence[] = [];
+  const group = new Set(own.judged?.group.map(({ device }) => device));
+  for (const device of group) {
+    const next = device === source.device ? null : await source.ofDevice(device);
+    if (next === null) continue;
+    const other = await fetch(next);
+    others.push(other);
+    for (const member of other.judged?.group ?? []) group.add(member.device);
+  }
+  const joint =
+    group.size === 0
+      ? null
+      : judgeMoment([own, ...others].flatMap(filesOf), asked, trustOfGenesis(genesis), verifier);
+  const [first = own, ...rest] = [own, ...others].map((one) =>
+    joint?.ok === true && isOverruled(one, joint) ? { ...one, ...withUnitsInSupplement(one) } : one,
+  );
+  return { ...first, others: rest, files: [first, ...rest].flatMap(filesOf), genesisFile };
 }
+
+/** Whether the device alone would get a yes that its group does not get. */
+const isOverruled = ({ source }: DeviceEvidence, { covered, group }: JudgedMoment): boolean =>
+  !covered && group.some(({ device, judged }) => device === source.device && judged?.covered === true);
+
+/** A verifier that knows no groups would say yes to this bracket. Without the units it cannot. */
+function withUnitsInSupplement(files: MomentFiles): MomentFiles {
+  const { units, ...bracket } = decodeBracket(files.bracket);
+  const supplement = files.supplement
+    ? decodeSupplement(files.supplement)
+    : { ...bracket, receipts: [], records: [], units: [] };
+  // A receipt says whose supplement it is.
+  const receipts = supplement.receipts.length > 0 ? supplement.receipts : bracket.receipts.slice(0, 1);
+  const lists = [units ?? [], supplement.units].flat().slice(0, MAX_SUPPLEMENT_LISTS);
+  return {
+    bracket: encodeBracket({ ...bracket, units: null }),
+    supplement: encodeSupplement({ ...supplement, receipts, units: lists }),
+  };
+}
+
+const filesOf = ({
+  bracket,
+  supplement,
+  fetched,
+}: MomentFiles & Pick<CurrentDoubts, 'fetched'>): readonly Uint8Array[] =>
+  [bracket, fetched.ok ? fetched.file : null, supplement].filter((file) => file !== null);
 
 /**
  * Embeds the doubts file in the bracket if a doubt applies to the query. A recipient of the bracket alone then learns of the doubt, and a
  * verifier that does not support doubts refuses the bracket.
  */
-export function withDoubt(
+export const withDoubt = (
   bracket: Uint8Array,
   doubts: Uint8Array,
   asked: Asked,
   trust: BundleTrust,
-): Uint8Array {
-  const judged = judgeMoment([bracket, doubts], asked, trust, nodeVerifier);
-  const applies = judged.ok && judged.doubts.standing.length > 0;
-  return applies ? encodeBracket({ ...decodeBracket(bracket), doubts }) : bracket;
-}
+): Uint8Array => embedDoubts(bracket, doubts, judgeMoment([bracket, doubts], asked, trust, nodeVerifier));
+
+const embedDoubts = (
+  bracket: Uint8Array,
+  doubts: Uint8Array,
+  judged: ReturnType<typeof judgeMoment>,
+): Uint8Array =>
+  judged.ok && judged.doubts.standing.length > 0
+    ? encodeBracket({ ...decodeBracket(bracket), doubts })
+    : bracket;

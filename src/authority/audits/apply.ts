@@ -33,6 +33,8 @@ import {
 } from '../state.js';
 import { restrictionFields, standingFields, withAudit, withRestriction } from './device-standing.js';
 import { contentOf, wasSignerValid, type StatementCodec } from './statements.js';
+import { certificateFields, withCertificate, withRecordedStanding } from './leases.js';
+import { isOfNewUnit, withAuditedUnit } from '../units.js';
 import { factsBody } from './measurement-facts.js';
 import type { NodeCommand } from '../commands/node-commands.js';
 import { deviceFailed, devicePassed } from '../subscribers/alerts.js';
@@ -117,6 +119,8 @@ function applyTokenMeasure(
 function acceptAudit(context: ApplyContext, entry: DeviceState, audit: Audit): CommandOutcome {
   const { state } = context;
   entry.device = withSignerOf(withAudit(state, entry.device, audit), audit);
+  entry.device = withRecordedStanding(context, entry.device);
+  if (audit.judgement.verdict === 'fail') entry.device = withAuditedUnit(entry.device, audit);
   if (audit.outcome === null) addPending(state, audit);
   else rememberFinishedAudit(state, entry, audit);
   context.events.push({ kind: 'measured', audit });
@@ -185,7 +189,8 @@ function recordMeasurement(context: ApplyContext, entry: DeviceState, facts: Mea
     policyVersion: state.policy.version,
     terms: { ...termsOf(state) },
     judgement: judgementBody(judgement),
-    ...standingFields(state, device),
+    ...standingFields(context, device),
+    newUnit: isOfNewUnit(device, facts) ? true : undefined,
     lastWrongSigner: device.tokenAudit?.lastWrongSigner,
     ...(isLateFailure(device, facts, judgement) && restrictionFields(state, device)),
   });
@@ -291,13 +296,17 @@ export function applyIssue(context: ApplyContext, command: Of<'issue'>): Command
   }
   if (!isPending(audit)) return refuse('AUDIT_FINISHED');
   if (audit.stage !== 'confirmed') return refuse('NOT_CONFIRMED');
-  if (!isCertificateOf(context, audit, command.der)) return refuse('CERTIFICATE_WRONG');
+  const entry = context.state.devices.get(audit.device);
+  if (entry === undefined || !isCertificateOf(context, audit, command.der))
+    return refuse('CERTIFICATE_WRONG');
   const leaf = context.record('certificate', {
     device: audit.device,
     sequence: audit.sequence,
     measurement: audit.leaf,
     der: command.der,
+    ...certificateFields(context, entry.device),
   });
+  entry.device = withAuditedUnit(withCertificate(context, entry.device, audit), audit);
   const issued: Audit = {
     ...audit,
     stage: 'issued',

@@ -1,29 +1,70 @@
 /**
  * The standing of a device, which every measurement records from version 6 on: its last failed audit, how often its permission to issue was
  * restricted, and its time-stamping units. Two passed audits with the same standing prove, without any other record, that nothing changed
- * between them (src/verify/moment/index.ts).
+ * between them (src/verify/moment/index.ts). From version 8 on, a `standing` record says the same without an audit.
  */
 
+import { DAY, MINUTE } from '../../time/types.js';
+import { STOPS_SETTLE_AFTER } from '../../verify/moment/restriction.js';
+import type { ApplyContext } from '../apply-context.js';
 import type { Audit, Device, DeviceStanding } from '../model.js';
 import type { RecordFields } from '../records.js';
-import type { State } from '../state.js';
+import type { DeviceState, State } from '../state.js';
+import { lapseField, leasesOf, STANDING_VERSION, withRecordedStanding } from './leases.js';
 
 const initialStanding: DeviceStanding = { lastFailure: 0, restrictions: 0, units: null };
 
 export const standingOf = ({ standing }: Device): DeviceStanding => standing ?? initialStanding;
 
-/** The standing as fields of a measurement record. `restrictions` is always present, which marks records of version 6 and later. */
-export function standingFields(
-  { version }: State,
-  device: Device,
-): Pick<RecordFields<'measurement'>, 'restrictions' | 'lastFailure' | 'units'> {
-  if (version < 6) return {};
+type StandingFields = Omit<RecordFields<'standing'>, 'device' | 'changed'>;
+
+function allStandingFields(context: ApplyContext, device: Device): StandingFields {
   const { restrictions, lastFailure, units } = standingOf(device);
+  const { changes = 0, group = [] } = device.units ?? {};
   return {
     restrictions,
     lastFailure: lastFailure === 0 ? undefined : lastFailure,
     units: units ?? undefined,
+    changes,
+    group: group.length === 0 ? undefined : group,
+    ...lapseField(context, device),
   };
+}
+
+/** The standing as fields of a measurement record. `restrictions` marks records of version 6 and later, and `changes` those of version 8. */
+export function standingFields(context: ApplyContext, device: Device): Partial<StandingFields> {
+  const { version } = context.state;
+  const { restrictions, lastFailure, units, ...further } = allStandingFields(context, device);
+  return version < 6 ? {} : { restrictions, lastFailure, units, ...(version >= STANDING_VERSION && further) };
+}
+
+/** @param isChange whether the device's units or group have just changed */
+export function recordStanding(context: ApplyContext, entry: DeviceState, isChange: boolean): void {
+  const { device } = entry;
+  const changed = isChange ? true : undefined;
+  context.record('standing', { device: device.id, changed, ...allStandingFields(context, device) });
+  entry.device = withRecordedStanding(context, device);
+}
+
+/**
+ * Records the standing of devices that are no longer audited, daily and when their last tokens can be settled. After that only a member of a
+ * group costs a record a day, which shows that it did not make the tokens of the others.
+ */
+export function recordIdleStandings(context: ApplyContext): void {
+  const { state, time } = context;
+  if (state.version < STANDING_VERSION) return;
+  const isDue = ({ device }: DeviceState): boolean => {
+    const { until, recordedAt } = leasesOf(device);
+    // The minute covers the duration of the last audit by token.
+    const settledAt = until === 0n ? 0n : until + STOPS_SETTLE_AFTER + MINUTE;
+    const isDayOld = time >= recordedAt + DAY;
+    return recordedAt < settledAt
+      ? isDayOld || time >= settledAt
+      : isDayOld && (device.units?.group ?? []).length > 0;
+  };
+  // Sorted, because a state restored from a snapshot iterates in a different order.
+  const due = [...state.devices.values()].filter(isDue).sort((a, b) => (a.device.id < b.device.id ? -1 : 1));
+  for (const entry of due) recordStanding(context, entry, false);
 }
 
 /** The field of a restriction's record that numbers the device's restrictions, from 1. */

@@ -28,6 +28,8 @@ import { readDeviceReports } from './device-reports.js';
 import { factsBody, readFacts } from './measurement-facts.js';
 import { readTokenDevice, readTokenFacts } from '../token-audits/encoding.js';
 import { isWhole, SUMMARIES_VERSION, type AuditSummary } from './summary.js';
+import { readLeases } from './leases.js';
+import { deviceUnitsBody, readDeviceUnits } from '../units.js';
 
 export const deviceEncoder = (version: number): ((entry: DeviceState) => CborInput) =>
   version >= SUMMARIES_VERSION ? encodedDevice : deviceBody;
@@ -45,6 +47,8 @@ function deviceBody({ device, sessions, recent }: DeviceState): CborObject {
     unitReport: device.unitReport && { ...device.unitReport },
     unitClocks: unitClocksBody(device.unitClocks),
     lastSequence,
+    units: device.units && deviceUnitsBody(device.units),
+    leases: device.leases && { ...device.leases },
     standing: standing && { ...standing },
     tokenAudit: device.tokenAudit && { ...device.tokenAudit },
     sessions: sessions.map(({ id, node, lastRequest }) => ({ id, node, lastRequest })),
@@ -119,6 +123,8 @@ export function readDevice(reader: CborReader, id: string, version: number): Dev
     ...readDeviceReports(reader),
     ...(reader.optionalBool('held') === true ? { held: true } : {}),
     ...readUnitClocks(reader),
+    ...(reader.has('units') && { units: reader.map('units', readDeviceUnits) }),
+    ...(reader.has('leases') && { leases: reader.map('leases', readLeases) }),
     lastSequence: reader.uint('lastSequence'),
     ...(reader.has('tokenAudit') && { tokenAudit: reader.map('tokenAudit', readTokenDevice) }),
     standing: reader.optionalMap('standing', readStanding),

@@ -7,6 +7,7 @@ import { clockStates, leapStates, peerVerdicts } from '../../time/types.js';
 import { CborError, type CborValue } from '../../base/cbor.js';
 import { asBytes, type CborReader } from '../../base/cbor-reader.js';
 import { MAX_NOTE_BYTES } from '../../verify/log/note.js';
+import { MAX_UNITS_BYTES } from '../../verify/moment/units.js';
 import { MAX_RECOVERY_BYTES } from '../../verify/members/recovery.js';
 import { readBackupMade } from '../members/backups.js';
 import { readFacts } from '../audits/measurement-facts.js';
@@ -207,6 +208,12 @@ const readers: {
   }),
   checkpoint: () => ({ kind: 'checkpoint' }),
   doubtRoot: () => ({ kind: 'doubtRoot' }),
+  enterUnits: (reader) => ({
+    kind: 'enterUnits',
+    device: reader.text('device', { min: 1, max: 64 }),
+    salt: reader.bytes('salt', { length: 16 }),
+    body: reader.bytes('body', { max: MAX_UNITS_BYTES }),
+  }),
   stateDigest: () => ({ kind: 'stateDigest' }),
   labAppend: (reader) => ({ kind: 'labAppend', items: reader.array('items', readLabItem, MAX_LAB_ITEMS) }),
 };

@@ -27,6 +27,7 @@ import { applyTlsCertificate, applyUnitValidity } from '../expiry/commands.js';
 import { applyNtpKeyIssued, applyNtpServed } from '../ntp.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { applyReport, applyReportDerived } from '../subscribers/reports.js';
+import { enterUnits } from '../units.js';
 import { applySigned } from '../approval/signed-orders.js';
 import { acknowledgeNotice, noticesSent } from '../subscribers/subscribers.js';
 import { keyDestroyed } from '../members/retired-keys.js';
@@ -106,6 +107,8 @@ export function dispatch(context: ApplyContext, command: Command): CommandOutcom
       return attestMembership(context, command);
     case 'doubtRoot':
       return renewDoubtRoot(context);
+    case 'enterUnits':
+      return enterUnits(context, command);
     case 'checkpoint':
     case 'stateDigest': // the state was taken before: see authority.ts
       return accept(null);

@@ -181,6 +181,13 @@ export type NodeCommand =
   | { readonly kind: 'stateDigest' }
   /** Records the root of the doubt lists with the present time. */
   | { readonly kind: 'doubtRoot' }
+  /** The detached body of units that were registered before version 8. */
+  | {
+      readonly kind: 'enterUnits';
+      readonly device: string;
+      readonly salt: Uint8Array;
+      readonly body: Uint8Array;
+    }
   /** Laboratories only: each item becomes a record of its own. */
   | { readonly kind: 'labAppend'; readonly items: readonly Uint8Array[] };
 
@@ -254,6 +261,7 @@ export const nodeCommandKinds = [
   'deviceReport',
   'tlsCertificate',
   'unitValidity',
+  'enterUnits',
 ] as const satisfies readonly NodeCommandKind[];
 
 /** The first state machine version of each kind that version 5 does not know. */
@@ -273,6 +281,7 @@ export const nodeCommandSince: Partial<Record<NodeCommandKind, number>> = {
   deviceReport: 8,
   tlsCertificate: 8,
   unitValidity: 8,
+  enterUnits: 8,
 };
 
 export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;

@@ -76,6 +76,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   measurement: NOBODY,
   confirmation: NOBODY,
   certificate: NOBODY,
+  standing: NOBODY,
   voided: NOBODY,
   stopAcknowledgement: NOBODY,
   unitReport: NOBODY,

@@ -19,6 +19,7 @@ export const deregisterClient = orderKind(orderFormat('deregisterClient', { devi
     const known = devices.get(order.device)?.device;
     if (known === undefined) return refuse('DEVICE_UNKNOWN');
     if (known.lastSequence > 0) return refuse('DEVICE_MEASURED');
+    if (known.units?.group !== undefined) return refuse('DEVICE_IN_GROUP');
     // Otherwise the device could be registered again, and would then work without a release.
     if (known.held === true) return refuse('DEVICE_HELD');
     if (known.credentials.some(({ compromised }) => compromised))

@@ -1,4 +1,5 @@
 import { orderFormat, uint } from '../../verify/order-fields.js';
+import { beginLeases } from '../audits/leases.js';
 import { beginDoubts } from '../doubts.js';
 import { newerVersion } from '../errors.js';
 import { viewOf } from '../members/members.js';
@@ -38,6 +39,7 @@ export const raiseVersion = orderKind(orderFormat('raiseVersion', { version: uin
     const leaf = record();
     state.version = version;
     if (version === SUMMARIES_VERSION) state.devices.forEach(summariseAudits);
+    beginLeases(context);
     beginDoubts(context, leaf);
     return accept(leaf);
   },

@@ -3,7 +3,7 @@
 import { referenceAnomalies } from '../../time/types.js';
 import { clockConditions, clockFields, clockState, peerRounds } from './clocks.js';
 import { device, evidence, run, session } from './declaration.js';
-import { array, bytes, int64, map, oneOf, optional, text, uint } from './fields.js';
+import { array, bool, bytes, int64, map, oneOf, optional, text, uint } from './fields.js';
 import { tsaFailures } from '../../verify/token/audit.js';
 
 export const auditPolicy = {
@@ -32,6 +32,17 @@ export const policyTerms = {
 
 const sequence = uint('The number of the device’s audit, from 1. Only a recovery leaves a gap.');
 const audit = { device, sequence, measurement: uint('The leaf of the `measurement`.') };
+
+const lastFailure = uint('The `sequence` of the device’s last failed audit, if there is one.');
+const units = bytes('The `details` of the device’s last `units` record, if it has units.');
+const changes = uint('How often the device’s units or group have changed since version 8.');
+const group = array(
+  text('The other devices with which it shares units, directly or through a third one; sorted.'),
+);
+const lapse = map('Present if the device has an interlock, and held no lease when this was recorded.', {
+  since: int64('No lease lasted beyond this time, in TAI ns; 0 if it never had one.'),
+  certificates: uint('The `number` of its last certificate, or 0.'),
+});
 
 export const auditRecords = {
   measurement: evidence(5, 'A clock was measured: the facts, the policy in force, and the judgement.', {
@@ -74,8 +85,15 @@ export const auditRecords = {
       high: int64('The upper bound of TSA − UTC(NICT), in ns.'),
     }),
     restrictions: optional(uint('The device’s last `restriction` before the audit, or 0.'), 6),
-    lastFailure: optional(uint('The `sequence` of the device’s last failed audit, if there is one.'), 6),
-    units: optional(bytes('The `details` of the device’s last `units` record, if it has units.'), 6),
+    lastFailure: optional(lastFailure, 6),
+    units: optional(units, 6),
+    changes: optional(changes, 8),
+    group: optional(group, 8),
+    lapse: optional(lapse, 8),
+    newUnit: optional(
+      bool('True if no audit of `tokenAudit.unitKey` has failed or was certified since it was registered.'),
+      8,
+    ),
     tokenAudit: optional(
       map('Present if the TSA was audited by its tokens. It then has no interlock, and signs no readings.', {
         checkpoint: bytes('The signed note of the checkpoint that the imprints bind.'),
@@ -118,7 +136,23 @@ export const auditRecords = {
   certificate: evidence(5, 'The certificate over a measurement was issued.', {
     ...audit,
     der: bytes('The certificate, as CMS SignedData in DER.'),
+    number: optional(uint('Counts the device’s certificates since version 8, from 1.'), 8),
+    lapse: optional(lapse, 8),
   }),
+  standing: evidence(
+    8,
+    'The state of a device without an audit: its units or its group changed, or it is not being audited.',
+    {
+      device,
+      changed: optional(bool('True if this record is change number `changes`.')),
+      restrictions: uint('The device’s last `restriction`, or 0.'),
+      lastFailure: optional(lastFailure),
+      units: optional(units),
+      changes,
+      group: optional(group),
+      lapse: optional(lapse),
+    },
+  ),
   voided: evidence(5, 'A measurement was given up before it was certified, and why.', {
     ...audit,
     measuredBy: text('The node that measured.'),

@@ -1,5 +1,6 @@
 /** The evidence of a moment, fetched and judged like `taactl cert get --at`. */
 
+import { freeTextIn } from '../../auditor/evidence/free-text.js';
 import { clusterSource, evidenceOfMoment } from '../../auditor/evidence/source.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { readInstant } from '../../files/written-instant.js';
@@ -26,13 +27,19 @@ export const evidenceRoutes = (genesis: Uint8Array | null, roots: Roots): readon
   jsonHandler(api.evidence, (query, { connection }) => evidenceOf(query, connection, genesis, roots)),
   fileHandler(api.anchorsFile, async (query, { connection }) => {
     const { source, when, fileName } = await readMomentQuery(query, connection);
-    const bytes = roots && (await source.anchors(await source.bracket(when), roots));
+    const bytes = roots && (await source.anchors((await source.momentFiles(when)).bracket, roots));
     if (bytes === null) throw new Refusal('NOT_FOUND', 'no outside time-stamp covers these audits yet');
     return { name: `${fileName}.anchors`, bytes };
   }),
   fileHandler(api.evidenceFile, async (query, { connection }) => {
     const { source, question, when, fileName } = await readMomentQuery(query, connection);
     return { name: `${fileName}.bracket`, bytes: (await evidenceOfMoment(source, question, when)).bracket };
+  }),
+  fileHandler(api.supplementFile, async (query, { connection }) => {
+    const { source, when, fileName } = await readMomentQuery(query, connection);
+    const { supplement } = await source.momentFiles(when);
+    if (supplement === null) throw new Refusal('NOT_FOUND', 'this moment needs no supplement');
+    return { name: `${fileName}.supplement`, bytes: supplement };
   }),
   fileHandler(api.doubtsFile, async (query, { connection }) => {
     const { source, fileName } = await readMomentQuery(query, connection);
@@ -67,7 +74,8 @@ async function evidenceOf(
   roots: Roots,
 ): Promise<api.Evidence> {
   const { source, question, when, label } = await readMomentQuery(query, connection);
-  const { name, bracket, files, fetched, inLog, genesisFile } = await evidenceOfMoment(
+  const { name } = source;
+  const { bracket, supplement, files, fetched, inLog, genesisFile } = await evidenceOfMoment(
     source,
     question,
     when,
@@ -97,6 +105,8 @@ async function evidenceOf(
       text,
       tone: tones[tone],
     })),
+    freeText: [...new Set(files.flatMap(freeTextIn).map(({ text }) => text))],
+    hasSupplement: supplement !== null,
     hasDoubtsFile: fetched.ok,
     hasAnchorsFile: anchors !== null,
     before: judged.before && auditIn(judged.before),

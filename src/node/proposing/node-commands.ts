@@ -327,6 +327,11 @@ export class NodeCommands {
     this.#propose({ kind: 'doubtRoot' }, COMMAND_TIMEOUT, done);
   }
 
+  /** Needs state machine version 8. */
+  enterUnits(device: string, salt: Uint8Array, body: Uint8Array): void {
+    this.#propose({ kind: 'enterUnits', device, salt, body }, COMMAND_TIMEOUT, ignoreResult);
+  }
+
   labAppend(items: readonly Uint8Array[], done: Done): void {
     this.#propose({ kind: 'labAppend', items }, COMMAND_TIMEOUT, done);
   }

@@ -19,13 +19,15 @@ import { commonOf } from '../../authority/records/index.js';
 
 type EvidenceBackend = Pick<NodeBackend, 'log' | 'history'>;
 
-/** The record types that make up receipts and brackets. Each such record is about one device only. */
+/** The record types that make up receipts, brackets and supplements. Each such record is about one device only. */
 const evidenceTypes: readonly unknown[] = [
   'measurement',
   'certificate',
   'voided',
   'stopOrder',
   'stopRelease',
+  'stopAcknowledgement',
+  'standing',
   'credential',
 ];
 

@@ -14,7 +14,7 @@ export type Answer =
   | 'provisional'
   /** A doubt applies: a key was stolen, a clock was faulty, or records were lost. */
   | 'inDoubt'
-  /** The evidence shows the opposite. */
+  /** The evidence shows the opposite for the whole moment. */
   | 'no'
   /** The evidence proves neither yes nor no. */
   | 'notShown'
@@ -25,8 +25,10 @@ export type Answer =
 export type Missing =
   /** The audit after the moment, which would show a failure or a stop since the one before it. */
   | 'nextAudit'
-  /** An audit two days after the moment, which would show a stop that was recorded late. */
+  /** A record of the device from two days after the moment, which would show a stop that was recorded late. */
   | 'settlement'
+  /** Audits or changes of units around the moment, which the bracket has no room for. */
+  | 'supplement'
   /** A current doubts file. */
   | 'doubts';
 
@@ -50,29 +52,15 @@ export interface Judged {
 
 export type PartAnswer = Extract<Answer, 'yes' | 'no' | 'notShown' | 'altered'>;
 
-/** Without its record the time of a failure is unknown, so it may have come after the moment. */
-const failureAnswer = (failure: MomentParts['failure']): PartAnswer =>
-  failure?.time == null ? 'notShown' : 'no';
+export const clockAnswer = ({ clock }: MomentParts): PartAnswer =>
+  clock.vouched ? 'yes' : clock.throughout === true ? 'no' : 'notShown';
 
-export function clockAnswer({ clock, failure }: MomentParts): PartAnswer {
-  if (clock.vouched) return 'yes';
-  return clock.because === 'AUDIT_FAILED' ? failureAnswer(failure) : 'notShown';
-}
+const prohibitions: readonly string[] = ['AUDIT_FAILED', 'LEASE_ENDED', 'RESTRICTED'];
 
 /** For a TSA without interlock, `yes` means only that this part does not speak against the answer. */
-export function issuingAnswer(parts: MomentParts): PartAnswer {
-  const { issuing, failure } = parts;
+export function issuingAnswer({ issuing }: MomentParts): PartAnswer {
   if (issuing.permitted || issuing.because === 'NO_INTERLOCK') return 'yes';
-  if (issuing.because === 'AUDIT_FAILED') return failureAnswer(failure);
-  if (issuing.because === 'LEASE_ENDED') return isUnbroken(parts) ? 'no' : 'notShown';
-  return issuing.because === 'RESTRICTED' ? 'no' : 'notShown';
-}
-
-/** Whether the audit numbers are consecutive, so that no omitted audit could have renewed the lease. */
-function isUnbroken({ inForce, before, after }: MomentParts): boolean {
-  if (inForce === null || after === null) return false;
-  const numbers = new Set([inForce, before ?? inForce, after].map(({ statement }) => statement.sequence));
-  return numbers.size === after.statement.sequence - inForce.statement.sequence + 1;
+  return prohibitions.includes(issuing.because) && issuing.partly !== true ? 'no' : 'notShown';
 }
 
 export function signerAnswer({ signer }: MomentParts): PartAnswer {
@@ -94,8 +82,7 @@ export function conclude(
 ): Pick<Judged, 'answer' | 'covered' | 'withoutInterlock' | 'missing' | 'doubts' | 'knownAt'> {
   const lacking = doubts.state === 'current' ? missing : [...missing, 'doubts' as const];
   const worst = worstOf(parts, doubts);
-  const answer =
-    worst ?? (lacking.length > 0 ? 'provisional' : withoutInterlock ? 'yesWithoutInterlock' : 'yes');
+  const answer = worst ?? coveredAnswer(lacking, withoutInterlock);
   const covered = worst === null;
   const asOf = doubts.asOf ?? signedAt;
   // A "no" rests on the evidence, and an unproven doubt on the log. Both may be newer than the doubts file.
@@ -103,6 +90,10 @@ export function conclude(
   const knownAt = isByFile || asOf > signedAt ? asOf : signedAt;
   return { answer, covered, withoutInterlock, missing: covered ? lacking : [], doubts, knownAt };
 }
+
+/** The answer if nothing speaks against a yes. */
+export const coveredAnswer = (missing: readonly Missing[], withoutInterlock: boolean): Answer =>
+  missing.length > 0 ? 'provisional' : withoutInterlock ? 'yesWithoutInterlock' : 'yes';
 
 function worstOf(parts: readonly PartAnswer[], { standing }: Findings): Answer | null {
   if (parts.includes('altered')) return 'altered';

@@ -126,6 +126,7 @@ export function doubtLines({ doubts, knownAt, leapTable }: Judged): readonly Lin
 export const missingNames: Readonly<Record<Missing, Bilingual>> = {
   nextAudit: bilingual('the next audit', '次の監査'),
   settlement: bilingual('the settlement', '確定のための監査'),
+  supplement: bilingual('the supplement', '補足ファイル'),
   doubts: bilingual('a current list of doubts', '最新の疑義の一覧'),
 };
 
@@ -138,15 +139,21 @@ export const missingLines = (judged: Judged | JudgedMoment): readonly Line[] =>
     text:
       missing === 'doubts' || !('moment' in judged)
         ? missingDoubts(judged)
-        : missing === 'nextAudit'
-          ? missingNextAudit(judged)
-          : missingSettlement(judged),
+        : { nextAudit: missingNextAudit, settlement: missingSettlement, supplement: missingSupplement }[
+            missing
+          ](judged),
   }));
 
 const missingNextAudit = ({ device }: Judged): Bilingual =>
   bilingual(
     `The next audit would show whether an audit failed or the TSA was stopped before the moment. Add its receipt, or fetch a bracket for this moment: taactl cert get ${device} --at TIME --out NAME.`,
     `その時点までに監査の不合格や停止がなかったことは、次の監査で確認できます。その受領証を追加するか、この時点のブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
+  );
+
+const missingSupplement = (): Bilingual =>
+  bilingual(
+    'Around the moment there are further audits that a doubt may concern, or changes of the time-stamping units. Add the file NAME.supplement, which taactl cert get writes beside the bracket.',
+    'その時点の前後に、疑義の対象になりうる別の監査か、タイムスタンプユニットの変更があります。taactl cert get がブラケットと同じ場所に書き出す NAME.supplement を追加してください。',
   );
 
 function missingSettlement(judged: JudgedMoment): Bilingual {
@@ -162,8 +169,8 @@ function missingSettlement(judged: JudgedMoment): Bilingual {
     ? bilingual('stop or failed audit', '停止や不合格')
     : bilingual('stop', '停止');
   return bilingual(
-    `The settlement is an audit after ${until.en}, which shows that no ${late.en} was recorded late. Fetch the bracket after that: taactl cert get ${device} --at TIME --out NAME.`,
-    `後から記録された${late.ja}がないことは、${until.ja}より後の監査で確定します。その後にブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
+    `The settlement is an audit or a daily record of the device after ${until.en}, which shows that no ${late.en} was recorded late. Fetch the bracket after that: taactl cert get ${device} --at TIME --out NAME.`,
+    `後から記録された${late.ja}がないことは、${until.ja}より後の監査、または機器の日次の記録で確定します。その後にブラケットを取得してください（taactl cert get ${device} --at TIME --out NAME）。`,
   );
 }
 

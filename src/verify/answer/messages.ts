@@ -7,6 +7,7 @@ import type { Findings } from './findings.js';
 import { answerOfRefusal, conclude, type Answer, type Judged } from './answer.js';
 import type { JudgedCertificate } from './certificate.js';
 import { doubtLines, doubtReason, missingLines, missingNames } from './findings-messages.js';
+import { groupLines, groupReason } from './group-messages.js';
 import { partsOf, type Part } from './part-messages.js';
 import { refusalReason, type Refusal } from './refusal-messages.js';
 import {
@@ -50,27 +51,38 @@ const withHeadword = (word: Bilingual, { en, ja }: Bilingual): Bilingual =>
 
 /** @param name of the TSA, where the caller knows it from the register */
 export function describeMoment(judged: JudgedMoment, name: string | null = null): AnswerWords {
-  const { answer, moment, signer, leapTable, withoutInterlock } = judged;
-  const parts = partsOf(judged);
-  const covered = withoutInterlock
+  const { moment, signer, leapTable, group } = judged;
+  // In a group, the parts describe one device, and so does what they lack.
+  const own = group.find(({ device }) => device === judged.device)?.judged ?? judged;
+  const [from, to] = [instant(moment.earliest, leapTable), instant(moment.latest, leapTable)];
+  const when =
+    from.en === to.en ? to : bilingual(`Between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
+  const lines = [
+    { field: 'moment', label: bilingual('Moment', '時点'), text: when },
+    ...groupLines(judged, reasonOf),
+    ...missingLines(own),
+    ...doubtLines(own),
+    ...partsOf(own).map((part) => lineOf(part, own)),
+    ...(own.withoutInterlock ? tokenAuditLines(own) : []),
+    ...(signer === null ? [] : [notChecked]),
+  ];
+  return { ...describe(judged, groupReason(judged, reasonOf(own)), name ?? tsaNameIn(judged), []), lines };
+}
+
+/** The reason for the answer of one device, as a clause. */
+function reasonOf(judged: JudgedMoment): Bilingual {
+  const [doubt] = judged.answer === 'inDoubt' ? judged.doubts.standing : [];
+  if (doubt !== undefined) return doubtReason(doubt, judged.leapTable);
+  const parts = judged.covered ? [] : partsOf(judged).filter(({ answer }) => answer === judged.answer);
+  // The signer comes first: this TSA's clock is irrelevant if another TSA signed the token.
+  const decisive = parts.find(({ field }) => field === 'signer') ?? parts[0];
+  if (decisive !== undefined) return decisive.reason;
+  return judged.withoutInterlock
     ? vouchedByTokens(judged)
     : bilingual(
         'the clock was vouched for, and the TSA was permitted to issue',
         '時計は保証され、TSA は発行を許可されていました',
       );
-  // The signer comes first: this TSA's clock is irrelevant if another TSA signed the token.
-  const reason =
-    parts.findLast((part) => part.field === 'signer' && part.answer === answer) ??
-    parts.find((part) => part.answer === answer);
-  const [from, to] = [instant(moment.earliest, leapTable), instant(moment.latest, leapTable)];
-  const when =
-    from.en === to.en ? to : bilingual(`Between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
-  return describe(judged, judged.covered ? covered : (reason?.reason ?? covered), name ?? tsaNameIn(judged), [
-    { field: 'moment', label: bilingual('Moment', '時点'), text: when },
-    ...parts.map((part) => lineOf(part, judged)),
-    ...(withoutInterlock ? tokenAuditLines(judged) : []),
-    ...(signer === null ? [] : [notChecked]),
-  ]);
 }
 
 export function describeCertificate(judged: JudgedCertificate, name: string | null = null): AnswerWords {

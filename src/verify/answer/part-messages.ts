@@ -4,7 +4,7 @@ import { hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import { taiNs } from '../../time/types.js';
 import type { VerifiedBundle } from '../certificate/bundle.js';
-import { MAX_INTERVALS_APART } from '../moment/clock.js';
+import { MAX_INTERVALS_APART } from '../moment/audits.js';
 import { intervalOf, widestLimit } from '../moment/facts.js';
 import type { JudgedMoment, SignerAnswer } from '../moment/index.js';
 import type { Restriction } from '../moment/restriction.js';
@@ -77,6 +77,10 @@ function leaseEndOf(audit: VerifiedBundle | null, { leapTable }: JudgedMoment): 
   return instant(taiNs(audit.statement.measuredAt.earliest + audit.statement.lease), leapTable);
 }
 
+/** Whether the moment ends after the lease of this audit. */
+const outlasts = ({ moment }: JudgedMoment, audit: VerifiedBundle | null): boolean =>
+  audit !== null && moment.latest > audit.statement.measuredAt.earliest + audit.statement.lease;
+
 function validityEndOf(audit: VerifiedBundle | null, { leapTable }: JudgedMoment): Bilingual {
   return audit === null ? bilingual('?', '?') : instant(audit.statement.validity.to.tai, leapTable);
 }
@@ -93,8 +97,8 @@ function describeClock(judged: JudgedMoment): PartMessage {
   const limit = length(widestLimit(before, clock.by === 'bracket' ? after : null));
   if (clock.by === 'lease')
     return because(
-      `the clock was vouched for within ${limit}, because the moment lies in the lease of audit ${first}`,
-      `監査 ${first} のリース期間内であり、時計は ±${limit} の範囲で保証されていました`,
+      `the clock was vouched for within ${limit}, because the moment lies in the lease of audit ${first}${outlasts(judged, before) ? ' and its renewals' : ''}`,
+      `監査 ${first} ${outlasts(judged, before) ? '以降' : ''}のリース期間内であり、時計は ±${limit} の範囲で保証されていました`,
     );
   const moved = bilingual(
     'The URL of the TSA was changed in between, so the audits may have measured different clocks.',
@@ -107,9 +111,22 @@ function describeClock(judged: JudgedMoment): PartMessage {
   return because(
     `the clock was vouched for within ${limit}, because audit ${first} was passed before the moment and audit ${next} after it, and none failed in between`,
     `前の監査 ${first} と後の監査 ${next} に合格し、間に不合格はないため、時計は ±${limit} の範囲で保証されていました`,
-    clock.sameSession ? undefined : judged.withoutInterlock ? moved : restarted,
+    clock.sameSession ? clock.rollOver && rolledOver : judged.withoutInterlock ? moved : restarted,
   );
 }
+
+const rolledOver = bilingual(
+  'The TSA put a new time-stamping unit into service in between, so only one of the two audits measured the unit that signed the token.',
+  'その間に TSA が新しいタイムスタンプユニットの使用を始めたため、トークンに署名したユニットを測定したのは、2 回の監査の一方だけです。',
+);
+
+/** For a reason that would be a no if it held for the whole moment. */
+const notThroughout = ({ reason, remark }: PartMessage): PartMessage =>
+  because(
+    `${reason.en}, but the evidence does not show that this applies to the whole moment`,
+    `${reason.ja}が、それがこの時点の幅全体に当てはまるかは証拠からわかりません`,
+    remark,
+  );
 
 type ClockGap = Extract<JudgedMoment['clock'], { vouched: false }>['because'];
 
@@ -128,7 +145,7 @@ function describeClockGap(gap: ClockGap, judged: JudgedMoment): PartMessage {
         fetchBracket,
       );
     case 'AUDIT_FAILED':
-      return describeFailure(judged);
+      return describeFailure(judged, clockAnswer(judged));
     case 'CERTIFICATE_ENDED':
       return because(
         `the certificate of audit ${first} was valid only until ${end.en}, and audit ${next} came after the moment`,
@@ -164,8 +181,8 @@ function describeClockGap(gap: ClockGap, judged: JudgedMoment): PartMessage {
         `audits ${first} and ${next} did not both measure the time-stamping unit that signed the token, which may have a clock of its own`,
         `監査 ${first} と ${next} の少なくとも一方は、トークンに署名したものとは別のタイムスタンプユニットを測定しており、時計が同じとは限りません`,
         bilingual(
-          'To have a unit measured by every audit, register it as a device of its own, with a URL that reaches only that unit.',
-          'ユニットごとに、そのユニットだけに届く URL で機器を登録すると、毎回の監査がそのユニットを測定します。',
+          'Fetch the evidence with --token after the next audit of that unit. If audits seldom reach it, register it as a device with a URL of its own.',
+          'そのユニットの次の監査の後に、--token を付けて証拠を取得してください。監査がめったに届かないユニットは、専用の URL を持つ機器として登録してください。',
         ),
       );
     case 'AUDITS_TOO_FAR_APART': {
@@ -193,7 +210,10 @@ const noAuditBefore = because(
   fetchBracket,
 );
 
-function describeFailure({ failure, after, leapTable }: JudgedMoment): PartMessage {
+function describeFailure(
+  { failure, after, moment, leapTable }: JudgedMoment,
+  answer: PartAnswer,
+): PartMessage {
   const number = failure?.sequence ?? '?';
   if (failure?.time == null)
     return because(
@@ -211,13 +231,27 @@ function describeFailure({ failure, after, leapTable }: JudgedMoment): PartMessa
         `この不合格は遅れて、${at.ja}に記録されました。`,
       ),
     );
-  return because(`audit ${number} failed at ${at.en}`, `監査 ${number} が ${at.ja}に不合格になりました`);
+  if (failure.time > moment.latest)
+    return because(
+      `audit ${number} failed at ${at.en}, after the moment, and nothing shows when the clock went wrong`,
+      `その時点より後の ${at.ja}に監査 ${number} が不合格になっており、時計がいつずれたかはわかりません`,
+    );
+  const failed = because(
+    `audit ${number} failed at ${at.en}`,
+    `監査 ${number} が ${at.ja}に不合格になりました`,
+  );
+  return answer === 'no' ? failed : notThroughout(failed);
 }
 
 /** Null for a TSA without interlock that nothing forbade to issue: neither yes nor no would be true of it. */
 function describeIssuing(judged: JudgedMoment): PartMessage | null {
   const { issuing, before, after, inForce } = judged;
   const [holder, end] = [numberOf(inForce), leaseEndOf(inForce, judged)];
+  if (issuing.permitted && outlasts(judged, inForce))
+    return because(
+      `audit ${holder} permitted the TSA to issue, and later audits renewed the permission before it ended`,
+      `監査 ${holder} により発行が許可され、その許可は後の監査によって途切れなく更新されていました`,
+    );
   if (issuing.permitted)
     return because(
       `audit ${holder} permitted the TSA to issue until ${end.en}`,
@@ -235,21 +269,25 @@ function describeIssuing(judged: JudgedMoment): PartMessage | null {
         fetchBracket,
       );
     case 'LEASE_ENDED':
+      if (inForce === null)
+        return because(
+          'the last lease of the device had ended before the moment, so the TSA was not permitted to issue',
+          '機器の最後のリースはその時点より前に終了しており、発行は許可されていませんでした',
+        );
       return issuingAnswer(judged) === 'no'
         ? because(
             `the lease of audit ${holder} had ended at ${end.en}, so the TSA was not permitted to issue`,
             `監査 ${holder} のリースは ${end.ja}に終了しており、発行は許可されていませんでした`,
           )
         : because(
-            `the lease of audit ${holder} had ended at ${end.en}, and no audit is given that renewed it`,
-            `監査 ${holder} のリースは ${end.ja}に終了しており、それを更新した監査は指定されていません`,
+            `the lease of audit ${holder} had ended at ${end.en}, and no audit is given that renewed it for the whole moment`,
+            `監査 ${holder} のリースは ${end.ja}に終了しており、この時点の幅全体にわたってそれを更新した監査は指定されていません`,
           );
     case 'AUDIT_FAILED':
-      return describeFailure(judged);
+      return describeFailure(judged, issuingAnswer(judged));
     case 'RESTRICTED':
-      return issuing.restriction === null
-        ? because('the TSA was stopped', 'TSA は停止されていました')
-        : describeRestriction(issuing.restriction, judged);
+      if (issuing.restriction === null) return because('the TSA was stopped', 'TSA は停止されていました');
+      return (issuing.partly ? describeNearbyRestriction : describeRestriction)(issuing.restriction, judged);
     case 'RESTRICTED_BETWEEN':
       return because(
         `before audit ${numberOf(after)} the TSA was stopped or released, or a key of it was refused, and the evidence does not show when`,
@@ -265,7 +303,10 @@ const restrictionKinds: Readonly<Record<Restriction['kind'], Bilingual>> = {
     'a stop had been lifted, and no audit was passed',
     '停止は解除されていましたが、監査に合格していませんでした',
   ),
-  keySuspended: bilingual('the key of the device was suspended', '機器の鍵が停止されていました'),
+  keySuspended: bilingual(
+    'the key of the device was suspended, and no audit was passed',
+    '機器の鍵が停止され、監査に合格していませんでした',
+  ),
   keyCompromised: bilingual(
     'the key of the device was refused as stolen',
     '機器の鍵は盗難のため拒否されていました',
@@ -273,14 +314,43 @@ const restrictionKinds: Readonly<Record<Restriction['kind'], Bilingual>> = {
 };
 
 function describeRestriction(
-  { kind, from, reason, leaf }: Restriction,
+  { kind, from, by = from, reason, leaf }: Restriction,
   { leapTable }: JudgedMoment,
 ): PartMessage {
-  const [what, since] = [restrictionKinds[kind], instant(taiNs(from), leapTable)];
+  const [what, since] = [restrictionKinds[kind], instant(taiNs(by), leapTable)];
   const why = reason === '' ? '' : `: ${bidiIsolate(reason)}`;
   return because(
     `${what.en} since ${since.en} (record ${leaf}${why})`,
     `${since.ja}以降、${what.ja}（記録 ${leaf}${why}）`,
+  );
+}
+
+const restrictionEvents: Readonly<Record<Restriction['kind'], Bilingual>> = {
+  stopped: bilingual('the TSA was stopped', 'TSA が停止されました'),
+  released: bilingual('a stop was lifted', '停止が解除されました'),
+  keySuspended: bilingual('the key of the device was suspended', '機器の鍵が停止されました'),
+  keyCompromised: bilingual(
+    'the key of the device was refused as stolen',
+    '機器の鍵が盗難のため拒否されました',
+  ),
+};
+
+function describeNearbyRestriction(
+  { kind, from, by, leaf }: Restriction,
+  { leapTable }: JudgedMoment,
+): PartMessage {
+  const [what, first, last] = [
+    restrictionEvents[kind],
+    instant(taiNs(from), leapTable),
+    instant(taiNs(by ?? from), leapTable),
+  ];
+  const when =
+    by === undefined
+      ? bilingual(`at ${first.en}`, first.ja)
+      : bilingual(`between ${first.en} and ${last.en}`, `${first.ja}から ${last.ja}の間`);
+  return because(
+    `${what.en} ${when.en} (record ${leaf}), and the moment may lie inside or outside the time in which it was permitted to issue`,
+    `${when.ja}に、${what.ja}（記録 ${leaf}）。この時点が、発行を許可されていた期間に入るかどうかはわかりません`,
   );
 }
 
@@ -290,10 +360,15 @@ function describeSigner(answer: SignerAnswer): PartMessage {
     const words = because(
       `the token was signed by ${name}, a registered time-stamping unit of this device`,
       `この機器に登録されたタイムスタンプユニット ${name} が署名しています`,
-      bilingual(
-        'If the unit serves several devices, the token does not tell whose clock it used. SHA-256 of its certificate:',
-        'ユニットが複数の機器で使われる場合、どの時計を使ったかはトークンからはわかりません。証明書の SHA-256:',
-      ),
+      answer.renewed
+        ? bilingual(
+            'The token names another certificate for the same key, which is not registered and was not checked. SHA-256 of the registered certificate:',
+            'トークンは同じ鍵の別の証明書を指しています。その証明書は未登録で、確認していません。登録された証明書の SHA-256:',
+          )
+        : bilingual(
+            'If the unit serves several devices, the token does not tell whose clock it used. SHA-256 of its certificate:',
+            'ユニットが複数の機器で使われる場合、どの時計を使ったかはトークンからはわかりません。証明書の SHA-256:',
+          ),
     );
     return { ...words, exact: hexOf(sha256(answer.unit.der)) };
   }
@@ -321,8 +396,24 @@ const signerGaps = {
     'receipts do not hold the certificates of the time-stamping units',
     '受領証には、タイムスタンプユニットの証明書が含まれません',
     bilingual(
-      'A bracket does: taactl cert get DEVICE --token FILE --out NAME.',
-      'ブラケットには含まれます（taactl cert get DEVICE --token FILE --out NAME）。',
+      'A bracket and its supplement do: taactl cert get DEVICE --token FILE --out NAME.',
+      'ブラケットと補足ファイルには含まれます（taactl cert get DEVICE --token FILE --out NAME）。',
+    ),
+  ),
+  REGISTRATION_UNCLEAR: because(
+    'the evidence does not show that the signer of the token was a registered time-stamping unit for the whole moment',
+    'トークンの署名者が、この時点の幅全体にわたって登録済みのタイムスタンプユニットだったかは、証拠からわかりません',
+    bilingual(
+      'A unit counts from its record. If NAME.supplement or the next audit is missing, fetch the evidence again.',
+      'ユニットは、登録が記録された時点から有効です。NAME.supplement や次の監査がない場合は、証拠を取得し直してください。',
+    ),
+  ),
+  VALIDITY_UNCLEAR: because(
+    'a registered key signed the token, but its registered certificate was not valid at the time that the token states',
+    'トークンは登録済みの鍵で署名されていますが、登録された証明書は、トークンに記載された時刻に有効ではありません',
+    bilingual(
+      'Either the validity begins or ends within the accuracy of the token, or the token names a renewed certificate that was not registered.',
+      'トークンの精度の範囲内に有効期間の境界があるか、トークンが未登録の更新後の証明書を指しています。',
     ),
   ),
   ANOTHER_SIGNER: because(

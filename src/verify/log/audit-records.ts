@@ -53,6 +53,8 @@ export interface RecordedTokenAudit {
   /** The number of the last audit that the node knew when it began this one. */
   readonly begunAfter: number;
   readonly isWrongSigner: boolean;
+  /** From state machine version 8 on: no earlier audit of this unit has failed or was certified. */
+  readonly isNewUnit: boolean;
 }
 
 /** A record of type `measurement`. */
@@ -118,6 +120,7 @@ function readTokenAudit(record: CborMap): RecordedTokenAudit | null {
     interval: (isMap(policy) ? integerOf(policy.get('interval')) : null) ?? 0n,
     begunAfter: typeof request === 'number' ? request : 0,
     isWrongSigner: audit.get('failure') === 'TSA_WRONG_SIGNER',
+    isNewUnit: record.get('newUnit') === true,
   };
 }
 

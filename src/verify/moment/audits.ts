@@ -1,26 +1,149 @@
-/** Selects the audits that answer for a moment, and finds a failed audit between them. */
+/** Selects the audits that answer for a moment, and finds what lies between them. */
 
+import { equalBytes } from '../../base/bytes.js';
 import type { TaiInterval } from '../../time/types.js';
 import type { MeasurementRecord } from '../log/audit-records.js';
 import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
 
-export interface AuditsAround {
+/** Two audits by token vouch for the time between them only if they are at most this many intervals apart. */
+export const MAX_INTERVALS_APART = 3n;
+
+/** What the selection needs of a certified audit. Whoever fetches evidence selects by the same rules. */
+export type DatedAudit = Pick<PassedAudit, 'sequence' | 'measured' | 'issued' | 'tokenAudit'>;
+
+/** How long after an audit by token the next one may come, in ns. */
+export const reachOf = ({ tokenAudit }: DatedAudit): bigint =>
+  MAX_INTERVALS_APART * (tokenAudit?.interval ?? 0n);
+
+export interface AuditsAround<A = PassedAudit> {
   /** The last passed audit before the moment, and the next one after it. */
-  readonly before: PassedAudit | null;
-  readonly after: PassedAudit | null;
+  readonly before: A | null;
+  readonly after: A | null;
   /** The last audit certified before the moment. It may be older than `before`, and it alone gave permission at that time. */
-  readonly inForce: PassedAudit | null;
+  readonly inForce: A | null;
+  /** The two audits by token measured different units, because the TSA changed `to` the token's unit, or `from` it to a new one. */
+  readonly rollOver?: 'to' | 'from';
 }
 
-export function auditsAround({ passes }: Evidence, { earliest, latest }: TaiInterval): AuditsAround {
+/** @param passes sorted by audit number */
+export function auditsAround<A extends DatedAudit>(
+  passes: readonly A[],
+  { earliest, latest }: TaiInterval,
+): AuditsAround<A> {
   const before = passes.findLast(({ measured }) => measured.earliest <= earliest) ?? null;
-  const isNext = ({ sequence, measured }: PassedAudit): boolean =>
+  const isNext = ({ sequence, measured }: A): boolean =>
     sequence > (before?.sequence ?? 0) && measured.latest >= latest;
   return {
     before,
     after: passes.find(isNext) ?? null,
     inForce: passes.findLast(({ issued }) => issued <= earliest) ?? null,
   };
+}
+
+/**
+ * The pairs of audits by token that can answer for a token, best first. Units behind one URL may have clocks of their own, so both must have
+ * measured the token's unit. A roll-over is the exception: no audit can measure a unit before it is put into service, or after it is retired.
+ * @param isSigner whether a key is the one that signed the token
+ */
+export function auditsOfUnit<A extends DatedAudit>(
+  passes: readonly A[],
+  moment: TaiInterval,
+  isSigner: (key: Uint8Array) => boolean,
+): readonly AuditsAround<A>[] {
+  const withKey = (matches: typeof isSigner): readonly A[] =>
+    passes.filter(({ tokenAudit }) => tokenAudit?.unitKey != null && matches(tokenAudit.unitKey));
+  const ofUnit = withKey(isSigner);
+  const own = auditsAround(ofUnit, moment);
+  const choices = [own];
+  if (own.before === null && ofUnit[0]?.tokenAudit?.isNewUnit === true)
+    choices.push({ ...auditsAround(passes, moment), after: own.after, rollOver: 'to' });
+  const successor = passes.find(
+    (pass) =>
+      pass.tokenAudit?.isNewUnit === true &&
+      !ofUnit.includes(pass) &&
+      pass.measured.earliest > moment.earliest,
+  )?.tokenAudit?.unitKey;
+  if (successor != null) {
+    const { after } = auditsAround(
+      withKey((key) => equalBytes(key, successor)),
+      moment,
+    );
+    choices.push({ ...own, after, rollOver: 'from' });
+  }
+  return choices.filter(
+    ({ before, after }) => before !== null && after !== null && before.sequence < after.sequence,
+  );
+}
+
+/** The passes in the evidence from one to another, both included. Null leaves that end open. */
+export const passesBetween = (
+  { passes }: Evidence,
+  from: PassedAudit | null,
+  to: PassedAudit | null,
+): readonly PassedAudit[] =>
+  passes.filter(
+    ({ sequence }) => (from?.sequence ?? 0) <= sequence && sequence <= (to?.sequence ?? Infinity),
+  );
+
+/** Whether the numbers of these audits, or those of their certificates, show that no certified audit between them is left out. */
+export function isUnbroken(passes: readonly PassedAudit[]): boolean {
+  const areConsecutive = (numbers: readonly number[]): boolean =>
+    Math.max(...numbers) - Math.min(...numbers) < numbers.length;
+  const certificates = passes.flatMap(({ number }) => number ?? []);
+  return (
+    areConsecutive(passes.map(({ sequence }) => sequence)) ||
+    (certificates.length === passes.length && areConsecutive(certificates))
+  );
+}
+
+/** The end of the lease of the first of these audits. Each later one extends it if it was certified before the lease ended. */
+export const leaseEndOf = ([first, ...later]: readonly PassedAudit[]): bigint =>
+  later.reduce(
+    (end, { issued, leaseEnd }) => (issued <= end && leaseEnd > end ? leaseEnd : end),
+    first?.leaseEnd ?? 0n,
+  );
+
+/** Whether a record shows that the lease which covers the moment ran out, without a certificate after those that are given. */
+export function endsInLapse(
+  evidence: Evidence,
+  { before, after }: AuditsAround,
+  { latest }: TaiInterval,
+): boolean {
+  const audits = passesBetween(evidence, before, after).filter((audit) => audit !== after);
+  const last = Math.max(...audits.map(({ number }) => number ?? 0));
+  return evidence.lapses.some(({ since, certificates }) => since >= latest && certificates === last);
+}
+
+/** Whether an audit that came after a failure or a restriction may have been passed before the end of the moment. */
+export function mayHavePassedSince(
+  isLater: (audit: PassedAudit) => boolean,
+  evidence: Evidence,
+  { before, after }: AuditsAround,
+  { earliest, latest }: TaiInterval,
+): boolean {
+  if (evidence.passes.some((audit) => isLater(audit) && audit.measured.earliest <= latest)) return true;
+  if (
+    after === null ||
+    (before === null ? after.number === 1 : isUnbroken(passesBetween(evidence, before, after)))
+  )
+    return false;
+  if ((before ?? after).number !== null) return true;
+  // Without numbered certificates, a bracket may lack the audits inside the moment. An instant has none, nor has a run of failures.
+  return earliest < latest && after.standing?.lastFailure !== after.sequence - 1;
+}
+
+/** Whether this failure came before the moment, and was the last word on the clock until the moment's end. */
+export function isFailedThroughout(
+  { sequence, time }: FailedAudit,
+  evidence: Evidence,
+  around: AuditsAround,
+  moment: TaiInterval,
+): boolean {
+  if (time === null || time > moment.earliest) return false;
+  // A failure that was recorded late may have been measured before passes with lower numbers.
+  const known =
+    evidence.failures.find((failure) => failure.sequence === sequence)?.tokenAudit?.begunAfter ?? sequence;
+  return !mayHavePassedSince((audit) => audit.sequence > known, evidence, around, moment);
 }
 
 /**
@@ -38,13 +161,13 @@ export const mayLieBetween = (
  * omitted is still found, only without its time.
  */
 export function failureBetween(
-  { failures, histories }: Evidence,
+  { failures, standings }: Evidence,
   from: PassedAudit | null,
   to: PassedAudit | null,
 ): FailedAudit | null {
   const [low, high] = [from?.sequence ?? 0, to?.sequence ?? Infinity];
   const recorded = failures.filter((failure) => mayLieBetween(failure, low, high));
-  const named = histories.map(({ lastFailure }) => lastFailure).filter((one) => low < one && one < high);
+  const named = standings.map(({ lastFailure }) => lastFailure).filter((one) => low < one && one < high);
   const first = Math.min(...recorded.map(({ sequence }) => sequence), ...named);
   if (first === Infinity) return null;
   return { sequence: first, time: recorded.find(({ sequence }) => sequence === first)?.time ?? null };

@@ -6,19 +6,20 @@
  * This file is about the format; ./index.ts judges what is in it.
  */
 
-import { encode, type CborLimits } from '../../base/cbor.js';
-import { asBytes, decodeMap, readMap } from '../../base/cbor-reader.js';
+import { encode, type CborLimits, type CborObject } from '../../base/cbor.js';
+import { asBytes, decodeMap, type CborReader } from '../../base/cbor-reader.js';
 import { MAX_DOUBTS_FILE_BYTES } from '../doubts/file.js';
 import { readSteps, stepBody, type MembershipStep } from '../members/membership-chain.js';
 import { MAX_NOTE_BYTES } from '../log/note.js';
 import { provenLeafBody, readProvenLeaf, type ProvenLeaf } from '../log/receipt.js';
-import type { SaltedUnits } from './units.js';
+import { MAX_UNITS_BYTES, type SaltedUnits } from './units.js';
 
 export const BRACKET_VERSION = 1;
 /** A bracket that carries a doubt. Verifiers that know nothing of doubts refuse this version; they would say yes to its audits. */
 export const DOUBTED_BRACKET_VERSION = 2;
 
-export interface Bracket {
+/** Parts of the log about one device, proven under one checkpoint. */
+export interface LogExcerpt {
   /** Signed note. All receipts have the same one. */
   readonly checkpoint: Uint8Array;
   /** The membership changes up to the checkpoint; absent if there were none. */
@@ -27,6 +28,9 @@ export interface Bracket {
   readonly receipts: readonly Uint8Array[];
   /** Further records of the device, oldest first: a failed audit, a stop, a later measurement. */
   readonly records: readonly ProvenLeaf[];
+}
+
+export interface Bracket extends LogExcerpt {
   readonly units: SaltedUnits | null;
   /** The doubts file of the device. It is present only if a doubt applied to the moment when the bracket was made. */
   readonly doubts?: Uint8Array | undefined;
@@ -36,26 +40,40 @@ const LIMITS: CborLimits = { maxBytes: (1 << 22) + MAX_DOUBTS_FILE_BYTES, maxDep
 /** The same limit as for a receipt on its own. */
 const MAX_RECEIPT_BYTES = 1 << 20;
 /** The last audit certified before the moment, the last one measured before it, and the next one. */
-const MAX_BRACKET_RECEIPTS = 3;
+export const MAX_BRACKET_RECEIPTS = 3;
 /** Ample: a stop and its release take two records, and most devices are never stopped. */
 export const MAX_BRACKET_RECORDS = 64;
-const MAX_UNITS_BYTES = 1 << 19;
 
-export const encodeBracket = ({
+export const excerptBody = ({ checkpoint, members, receipts, records }: LogExcerpt): CborObject => ({
   checkpoint,
-  members,
+  members: members?.map(stepBody),
   receipts,
-  records,
-  units,
-  doubts,
-}: Bracket): Uint8Array =>
+  records: records.map(provenLeafBody),
+});
+
+/** @throws CborError */
+export const readExcerpt = (reader: CborReader, maxReceipts: number, maxRecords: number): LogExcerpt => ({
+  checkpoint: reader.bytes('checkpoint', { max: MAX_NOTE_BYTES }),
+  members: reader.has('members') ? readSteps(reader, 'members') : undefined,
+  receipts: reader.array(
+    'receipts',
+    (value, path) => asBytes(value, { min: 1, max: MAX_RECEIPT_BYTES }, path),
+    maxReceipts,
+  ),
+  records: reader.array('records', (value, path) => readProvenLeaf(value, path), maxRecords),
+});
+
+/** @throws CborError */
+export const readSaltedUnits = (reader: CborReader): SaltedUnits => ({
+  salt: reader.bytes('salt', { length: 16 }),
+  body: reader.bytes('body', { max: MAX_UNITS_BYTES }),
+});
+
+export const encodeBracket = ({ units, doubts, ...excerpt }: Bracket): Uint8Array =>
   encode({
     v: doubts === undefined ? BRACKET_VERSION : DOUBTED_BRACKET_VERSION,
     type: 'bracket',
-    checkpoint,
-    members: members?.map(stepBody),
-    receipts,
-    records: records.map(provenLeafBody),
+    ...excerptBody(excerpt),
     units: units === null ? undefined : { salt: units.salt, body: units.body },
     doubts,
   });
@@ -70,20 +88,8 @@ export const decodeBracket = (bytes: Uint8Array): Bracket =>
       reader.version(isDoubted ? DOUBTED_BRACKET_VERSION : BRACKET_VERSION);
       reader.oneOf('type', ['bracket']);
       return {
-        checkpoint: reader.bytes('checkpoint', { max: MAX_NOTE_BYTES }),
-        members: reader.has('members') ? readSteps(reader, 'members') : undefined,
-        receipts: reader.array(
-          'receipts',
-          (value, path) => asBytes(value, { min: 1, max: MAX_RECEIPT_BYTES }, path),
-          MAX_BRACKET_RECEIPTS,
-        ),
-        records: reader.array('records', (value, path) => readProvenLeaf(value, path), MAX_BRACKET_RECORDS),
-        units: reader.has('units')
-          ? readMap(reader.value('units'), 'bracket.units', (units) => ({
-              salt: units.bytes('salt', { length: 16 }),
-              body: units.bytes('body', { max: MAX_UNITS_BYTES }),
-            }))
-          : null,
+        ...readExcerpt(reader, MAX_BRACKET_RECEIPTS, MAX_BRACKET_RECORDS),
+        units: reader.optionalMap('units', readSaltedUnits) ?? null,
         ...(isDoubted ? { doubts: reader.bytes('doubts', { min: 1, max: MAX_DOUBTS_FILE_BYTES }) } : {}),
       };
     },

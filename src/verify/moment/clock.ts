@@ -2,18 +2,29 @@
 
 import type { TaiInterval } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
-import { failureBetween, mayLieBetween, type AuditsAround } from './audits.js';
+import {
+  endsInLapse,
+  failureBetween,
+  isFailedThroughout,
+  leaseEndOf,
+  mayLieBetween,
+  passesBetween,
+  reachOf,
+  type AuditsAround,
+} from './audits.js';
 import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
-
-/** Two audits by token vouch for the time between them only if they are at most this many intervals apart. */
-export const MAX_INTERVALS_APART = 3n;
 
 export type ClockAnswer =
   /**
    * `sameSession` is false if the TSA's program restarted in between, or its URL was changed if it is audited by token. The two audits
-   * may then have measured different clocks.
+   * may then have measured different clocks. With `rollOver`, only one of two audits by token measured the token's unit.
    */
-  | { readonly vouched: true; readonly by: 'bracket'; readonly sameSession: boolean }
+  | {
+      readonly vouched: true;
+      readonly by: 'bracket';
+      readonly sameSession: boolean;
+      readonly rollOver?: true;
+    }
   | { readonly vouched: true; readonly by: 'lease' }
   | {
       readonly vouched: false;
@@ -30,7 +41,7 @@ export type ClockAnswer =
         | 'RECOVERY_BETWEEN'
         /** A stop, a release or a suspended key lies between the two. */
         | 'RESTRICTED_BETWEEN'
-        /** Other time-stamping units were registered between the two. */
+        /** Never given, because registering a unit changes no clock. Programs may still name it. */
         | 'UNITS_CHANGED'
         /** The two audits are from before state machine version 6, which do not vouch for the time between them. */
         | 'AUDITS_TOO_OLD'
@@ -40,49 +51,68 @@ export type ClockAnswer =
         | 'AUDITS_TOO_FAR_APART'
         /** An audit by token measured another time-stamping unit than the one that signed the token. */
         | 'UNIT_NOT_AUDITED';
+      /** Only with `AUDIT_FAILED`: the failure came before the moment, and no audit was passed until its end. */
+      readonly throughout?: true;
     };
 
 /** @param unitKey of the registered unit that signed the token; null without one */
 export function judgeClock(
-  { before, after }: AuditsAround,
+  around: AuditsAround,
   evidence: Evidence,
-  { latest }: TaiInterval,
+  moment: TaiInterval,
   unitKey: Uint8Array | null,
 ): { readonly answer: ClockAnswer; readonly failure: FailedAudit | null } {
-  const no = (because: Extract<ClockAnswer, { vouched: false }>['because']): ClockAnswer => ({
-    vouched: false,
-    because,
+  const { before, after, rollOver } = around;
+  // Nothing shows that a unit was really retired. If it was not, an audit up to the settlement would have found its error.
+  const failure = failureBetween(evidence, before, rollOver === 'from' ? null : after);
+  const failed = (audit: FailedAudit) => ({
+    answer: {
+      ...no('AUDIT_FAILED'),
+      ...(isFailedThroughout(audit, evidence, around, moment) && ({ throughout: true } as const)),
+    },
+    failure,
   });
-  const failure = failureBetween(evidence, before, after);
-  if (before === null) {
-    // Only the failure's own record can show that it came before the moment rather than after it.
-    const isBefore = failure?.time != null && failure.time <= latest;
-    return { answer: no(isBefore ? 'AUDIT_FAILED' : 'NO_AUDIT_BEFORE'), failure: isBefore ? failure : null };
-  }
-  const isValid = latest < before.bundle.statement.validity.to.tai;
-  const isLeased = isValid && before.tokenAudit === null && latest <= before.leaseEnd;
+  // Only the failure's own record can show that it came before the moment rather than after it.
+  if (before === null)
+    return failure?.time != null && failure.time <= moment.latest
+      ? failed(failure)
+      : { answer: no('NO_AUDIT_BEFORE'), failure: null };
+  const leaseEnd = leaseEndOf(passesBetween(evidence, before, after).filter((audit) => audit !== after));
+  const isValid = moment.latest < before.bundle.statement.validity.to.tai;
+  const isLeased = isValid && before.tokenAudit === null && moment.latest <= leaseEnd;
+  const isLast = endsInLapse(evidence, around, moment);
+  const byLease = { answer: { vouched: true, by: 'lease' }, failure } as const;
   if (failure !== null) {
-    // A failure after the end of the lease does not affect moments within the lease.
-    const isLater = failure.time !== null && failure.time > before.leaseEnd;
-    const answer: ClockAnswer = isLeased && isLater ? { vouched: true, by: 'lease' } : no('AUDIT_FAILED');
-    return { answer, failure };
+    // A failure after the end of the lease does not affect moments within it, unless an audit that is left out renewed the lease.
+    const isLater = failure.time !== null && failure.time > leaseEnd && (isLast || before.number === null);
+    return isLeased && isLater ? byLease : failed(failure);
   }
+  const answer = judgePair(before, around, evidence, isValid, unitKey);
+  return isLeased && (isLast || !answer.vouched) ? byLease : { answer, failure };
+}
+
+type NotVouched = Extract<ClockAnswer, { vouched: false }>;
+
+const no = (because: NotVouched['because']): NotVouched => ({ vouched: false, because });
+
+function judgePair(
+  before: PassedAudit,
+  { after, rollOver }: AuditsAround,
+  evidence: Evidence,
+  isValid: boolean,
+  unitKey: Uint8Array | null,
+): ClockAnswer {
+  if (after === null) return no('NO_AUDIT_AFTER');
+  if (!isValid) return no('CERTIFICATE_ENDED');
   const gap =
-    after === null
-      ? 'NO_AUDIT_AFTER'
-      : isValid
-        ? (gapBetween(before, after, evidence) ?? tokenGapBetween(before, after, unitKey))
-        : 'CERTIFICATE_ENDED';
-  if (after !== null && gap === null)
-    return {
-      answer: {
-        vouched: true,
-        by: 'bracket',
-        sameSession: isSameSession(before, after),
-      },
-      failure,
-    };
-  return { answer: isLeased ? { vouched: true, by: 'lease' } : no(gap ?? 'NO_AUDIT_AFTER'), failure };
+    gapBetween(before, after, evidence) ?? tokenGapBetween(before, after, rollOver ? null : unitKey);
+  if (gap !== null) return no(gap);
+  return {
+    vouched: true,
+    by: 'bracket',
+    sameSession: isSameSession(before, after),
+    ...(rollOver && { rollOver: true }),
+  };
 }
 
 function gapBetween(before: PassedAudit, after: PassedAudit, { wrongSigners }: Evidence) {
@@ -94,9 +124,7 @@ function gapBetween(before: PassedAudit, after: PassedAudit, { wrongSigners }: E
     wrongSigners.some((audit) => mayLieBetween(audit, before.sequence, after.sequence))
   )
     return 'WRONG_SIGNER_BETWEEN';
-  if (a.restrictions !== b.restrictions) return 'RESTRICTED_BETWEEN';
-  const none = new Uint8Array(0);
-  return equalBytes(a.units ?? none, b.units ?? none) ? null : 'UNITS_CHANGED';
+  return a.restrictions === b.restrictions ? null : 'RESTRICTED_BETWEEN';
 }
 
 /**
@@ -106,7 +134,7 @@ function gapBetween(before: PassedAudit, after: PassedAudit, { wrongSigners }: E
 function tokenGapBetween(before: PassedAudit, after: PassedAudit, unitKey: Uint8Array | null) {
   if (before.tokenAudit === null) return null;
   const apart = after.measured.earliest - before.measured.latest;
-  if (apart > MAX_INTERVALS_APART * before.tokenAudit.interval) return 'AUDITS_TOO_FAR_APART';
+  if (apart > reachOf(before)) return 'AUDITS_TOO_FAR_APART';
   const isOfOtherUnit = ({ tokenAudit }: PassedAudit): boolean =>
     unitKey !== null && !equalBytes(tokenAudit?.unitKey ?? new Uint8Array(0), unitKey);
   return [before, after].some(isOfOtherUnit) ? 'UNIT_NOT_AUDITED' : null;

@@ -5,14 +5,23 @@
 
 import {
   integerOf,
-  readCertificateRecord,
+  measurementIn,
   readMeasurementRecord,
   recordOf,
   type MeasurementRecord,
   type RecordedDeviceHistory,
   type RecordedTokenAudit,
 } from '../log/audit-records.js';
-import { decodeBracket, type Bracket } from './bracket.js';
+import type { LogExcerpt } from './bracket.js';
+import type { MomentFile } from './files.js';
+import {
+  readLapse,
+  readStanding,
+  readStopAcknowledgement,
+  type Lapse,
+  type Standing,
+  type StopAcknowledgement,
+} from './standing.js';
 import { equalBytes } from '../../base/bytes.js';
 import { orNull } from '../../base/cbor-reader.js';
 import {
@@ -36,6 +45,8 @@ import type { SaltedUnits } from './units.js';
 export interface PassedAudit {
   readonly bundle: VerifiedBundle;
   readonly sequence: number;
+  /** The number of its certificate among those of the device; null before state machine version 8. */
+  readonly number: number | null;
   /** Leaf index of its measurement; records with a higher index came later. */
   readonly leaf: number;
   /** How many recoveries of the cluster lie before its measurement. */
@@ -59,11 +70,6 @@ export interface FailedAudit {
   readonly time: bigint | null;
 }
 
-/** The device history that a measurement records, whatever its verdict, with the time of that record. */
-interface DatedDeviceHistory extends RecordedDeviceHistory {
-  readonly time: bigint;
-}
-
 export interface Evidence {
   readonly ok: true;
   readonly device: string;
@@ -78,7 +84,10 @@ export interface Evidence {
   readonly restrictions: readonly Restriction[];
   /** The numbers of all restrictions whose records are given, including failures that were recorded late. */
   readonly restrictionNumbers: readonly number[];
-  readonly histories: readonly DatedDeviceHistory[];
+  /** In the order of the log. */
+  readonly standings: readonly Standing[];
+  readonly lapses: readonly Lapse[];
+  readonly acknowledgements: readonly StopAcknowledgement[];
   readonly units: readonly SaltedUnits[];
 }
 
@@ -103,19 +112,20 @@ interface Proof {
 type StampedProof = Proof & { readonly lines: CheckpointLines };
 
 export function readEvidence(
-  files: readonly Uint8Array[],
+  files: readonly MomentFile[],
   trust: BundleTrust,
   verifier: SignatureVerifier,
 ): Evidence | EvidenceRefusal | BundleRefusal {
-  const brackets = files.flatMap((file) => tryDecodeBracket(file) ?? []);
+  const brackets = files.flatMap(({ excerpt }) => excerpt ?? []);
   if (!brackets.every(isUnderOneCheckpoint))
     return refuse('NOT_ONE_CHECKPOINT', 'the receipts in the bracket are not under its own checkpoint');
   const proofs: StampedProof[] = [];
   const passes: PassedAudit[] = [];
-  for (const receipt of files.flatMap((file) => tryDecodeBracket(file)?.receipts ?? [file])) {
+  for (const receipt of files.flatMap(({ receipts }) => receipts)) {
     const bundle = verifyCertificateBundle(null, receipt, trust, verifier);
     if (!bundle.ok) return bundle;
-    passes.push(passOf(bundle, verifier));
+    if (!passes.some(({ leaf }) => leaf === bundle.receipt.measurement.index))
+      passes.push(passOf(bundle, verifier));
     proofs.push({
       checkpoint: bundle.receipt.checkpoint,
       recoveries: bundle.recoveries,
@@ -136,7 +146,7 @@ export function readEvidence(
   return assembleEvidence(
     passes,
     brackets.flatMap(({ records }) => records),
-    brackets.flatMap(({ units }) => units ?? []),
+    brackets.flatMap(({ units }) => units),
     proofs,
   );
 }
@@ -148,21 +158,27 @@ function assembleEvidence(
   proofs: readonly StampedProof[],
 ): Evidence | EvidenceRefusal {
   const devices = passes.map(({ bundle }) => bundle.statement.audited.device);
-  const measured = [...passes.map(({ bundle }) => bundle.receipt.measurement), ...records].flatMap(
-    ({ leaf }) => readMeasurementRecord(leaf) ?? [],
+  const leaves = [
+    ...passes.flatMap(({ bundle: { receipt } }) => [receipt.measurement, receipt.issuance]),
+    ...records,
+  ];
+  const all = [...new Map(leaves.map(({ index, leaf }) => [index, recordOf(leaf)]))]
+    .flatMap(([index, record]) => (record === null ? [] : { index, record }))
+    .sort((a, b) => a.index - b.index);
+  const measured = all.flatMap(({ record }) =>
+    record.get('type') === 'measurement' ? (measurementIn(record) ?? []) : [],
   );
   // A device that never passed still has records.
+  const subjects = records.map(deviceOfRecord);
   const restrictions = records.flatMap(({ leaf, index }) => readRestriction(leaf, index) ?? []);
-  const device = devices[0] ?? measured[0]?.device ?? restrictions[0]?.device;
+  const device = devices[0] ?? subjects.find((one) => one !== undefined);
   if (device === undefined)
     return refuse('EVIDENCE_MISSING', 'there is no receipt of an audit that was passed');
   if (devices.some((other) => other !== device))
     return refuse('OTHER_DEVICE', 'the receipts are of different devices, and one says nothing of the other');
   if (hasGap(passes))
     return refuse('SEQUENCE_GAP', 'the numbers of the audits jump, and no recovery lies between them');
-  const isAbout = ({ leaf, index }: ProvenLeaf): boolean =>
-    (readMeasurementRecord(leaf) ?? readRestriction(leaf, index))?.device === device;
-  if (!records.every(isAbout))
+  if (subjects.some((other) => other !== device))
     return refuse('OTHER_RECORDS', 'the bracket holds a record that is not about this device');
   return {
     ok: true,
@@ -174,37 +190,51 @@ function assembleEvidence(
     wrongSigners: measured.filter(({ tokenAudit }) => tokenAudit?.isWrongSigner === true),
     restrictions,
     restrictionNumbers: records.flatMap(({ leaf }) => readRestrictionNumber(leaf)?.number ?? []),
-    histories: measured.flatMap(({ standing, time }) =>
-      standing === null || time === null ? [] : [{ ...standing, time }],
-    ),
+    standings: all.flatMap(({ index, record }) => readStanding(record, index) ?? []),
+    lapses: all.flatMap(({ record }) => readLapse(record) ?? []),
+    acknowledgements: all.flatMap(({ record }) => readStopAcknowledgement(record) ?? []),
     units,
   };
+}
+
+/** The device of a record that can be evidence about a moment. */
+function deviceOfRecord({ leaf, index }: ProvenLeaf): string | undefined {
+  const record = recordOf(leaf);
+  const device = record?.get('device');
+  if (record === null || typeof device !== 'string') return undefined;
+  const read =
+    readStanding(record, index) ??
+    readStopAcknowledgement(record) ??
+    readRestriction(leaf, index) ??
+    readMeasurementRecord(leaf);
+  return read === null ? undefined : device;
 }
 
 /** The earliest time-stamp on a checkpoint, so that one fast clock does not make evidence look newer than it is. */
 export const signedAtOf = ({ timestamped }: CheckpointLines): TaiNs =>
   taiFromDate(timestamped.length === 0 ? 0 : 1000 * Math.min(...timestamped.map(({ seconds }) => seconds)));
 
-const isUnderOneCheckpoint = ({ checkpoint, receipts }: Bracket): boolean =>
+const isUnderOneCheckpoint = ({ checkpoint, receipts }: LogExcerpt): boolean =>
   receipts.every((receipt) => {
     const read = orNull(() => decodeReceipt(receipt));
     // An unreadable receipt is refused later, with its own error.
     return read === null || equalBytes(read.checkpoint, checkpoint);
   });
 
-const tryDecodeBracket = (file: Uint8Array): Bracket | null => orNull(() => decodeBracket(file));
-
 function passOf(bundle: VerifiedBundle, verifier: SignatureVerifier): PassedAudit {
   const { measuredAt, lease } = bundle.statement;
   const { measurement, issuance } = bundle.receipt;
   const record = readMeasurementRecord(measurement.leaf);
+  const certificate = recordOf(issuance.leaf);
+  const number = certificate?.get('number');
   return {
     bundle,
+    number: typeof number === 'number' ? number : null,
     sequence: bundle.statement.sequence,
     leaf: measurement.index,
     recoveries: recoveriesBefore(measurement.leaf, bundle.recoveries),
     measured: { earliest: measuredAt.earliest, latest: measuredAt.latest },
-    issued: readCertificateRecord(issuance.leaf)?.time ?? measuredAt.latest,
+    issued: integerOf(certificate?.get('time')) ?? measuredAt.latest,
     leaseEnd: measuredAt.earliest + lease,
     session: record?.session ?? null,
     standing: record?.standing ?? null,
@@ -238,7 +268,7 @@ function areReadingsSigned(measurement: Uint8Array, spki: Uint8Array, verifier: 
 
 /** Verifies that the further records of a bracket are in its log. */
 function verifyBracketRecords(
-  { checkpoint, members, records }: Bracket,
+  { checkpoint, members, records }: LogExcerpt,
   { policy, membership }: BundleTrust,
   verifier: SignatureVerifier,
 ): (StampedProof & { readonly ok: true }) | BundleRefusal {

@@ -1,62 +1,33 @@
 /**
  * Answers what a court asks about one moment: was this TSA's clock vouched for at that time, and was the TSA allowed to issue?
  *
- * A pass alone answers for its lease. Two passes answer for the time between them, if their records say the same of failures,
- * restrictions and time-stamping units: a *bracket*. It needs nobody else's records, and audits between them that decided
+ * A pass alone answers for its lease. Two passes answer for the time between them, if their records say the same of failures
+ * and restrictions: a *bracket*. It needs nobody else's records, and audits between them that decided
  * nothing do not break it. Permission is the lease only, and it is provisional until no stop can be recorded late any more.
  * A TSA that is audited by token has no lease, so only two passes close together answer for it, and the yes is "without interlock".
  * What was found out later about keys, clocks and lost records comes from a doubts file. ../answer/answer.ts joins the parts.
+ * A yes and a no must both hold for the whole moment, which for a token is as wide as its accuracy.
  */
 
-import { orNull } from '../../base/cbor-reader.js';
-import { sha256, type SignatureVerifier } from '../../base/crypto.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
 import type { TaiInterval } from '../../time/types.js';
-import {
-  clockAnswer,
-  conclude,
-  issuingAnswer,
-  signerAnswer,
-  type Judged,
-  type Missing,
-} from '../answer/answer.js';
-import {
-  certificateOf,
-  findingsOf,
-  newestDoubts,
-  type DoubtSources,
-  type Findings,
-  type OtherDeviceRefusal,
-} from '../answer/findings.js';
-import {
-  isLeapSecondRefuted,
-  leapTableOf,
-  taiOf,
-  utcMomentOf,
-  type UtcMoment,
-} from '../answer/leap-seconds.js';
-import { decodeBracket } from './bracket.js';
+import type { Judged } from '../answer/answer.js';
+import { newestDoubts, type OtherDeviceRefusal } from '../answer/findings.js';
+import { isLeapSecondRefuted, taiOf, utcMomentOf, type UtcMoment } from '../answer/leap-seconds.js';
 import type { BundleRefusal, BundleTrust, VerifiedBundle } from '../certificate/bundle.js';
 import type { Doubt } from '../doubts/doubt.js';
-import { decodeDoubtsFile, type DoubtsRefusal } from '../doubts/file.js';
-import { auditsAround, type AuditsAround } from './audits.js';
-import { judgeClock, type ClockAnswer } from './clock.js';
-import {
-  readEvidence,
-  type Evidence,
-  type EvidenceRefusal,
-  type FailedAudit,
-  type PassedAudit,
-} from './evidence.js';
-import { judgeIssuing, type IssuingAnswer } from './issuing.js';
-import { judgeSigner, type SignerAnswer } from './signer.js';
-import {
-  readToken,
-  readUnitCertificate,
-  type TimeStampToken,
-  type UnitCertificate,
-} from '../time-stamp-token.js';
-import { unitsOf } from './units.js';
+import type { DoubtsRefusal } from '../doubts/file.js';
+import { readToken, type TimeStampToken, type UnitCertificate } from '../time-stamp-token.js';
+import type { ClockAnswer } from './clock.js';
+import { caseOf, judgeDevice, type DeviceCase } from './device.js';
+import { readEvidence, type EvidenceRefusal, type FailedAudit } from './evidence.js';
+import { openMomentFile, type MomentFile } from './files.js';
+import { devicesLinkedTo, judgeGroup, type GroupMember } from './group.js';
+import type { IssuingAnswer } from './issuing.js';
+import type { SignerAnswer } from './signer.js';
 
+export { isDoubtsFile } from './files.js';
+export type { GroupMember } from './group.js';
 export type { ClockAnswer } from './clock.js';
 export type { FailedAudit } from './evidence.js';
 export type { IssuingAnswer } from './issuing.js';
@@ -94,6 +65,8 @@ export interface JudgedMoment extends Judged, MomentParts {
   readonly unexplained: 'deviceKey' | 'recovery' | null;
   /** The time-stamping units of the device at that time, if a bracket is given. Their subjects name the TSA. */
   readonly units: readonly UnitCertificate[];
+  /** All devices that share the token's unit, or empty. The answer is for all of them; its parts are those of the device that decides it. */
+  readonly group: readonly GroupMember[];
 }
 
 /** The question cannot be answered, whatever the evidence. */
@@ -113,7 +86,8 @@ export type MomentRefusal =
   | MomentQueryRefusal;
 
 /**
- * @param files receipts of one device or its bracket, and its doubts file, in any order. Of several doubts files the newest counts
+ * @param files receipts of one device or its bracket and supplement, and its doubts file, in any order; for a token also those of the other
+ *   devices of its group. Of several doubts files the newest counts
  * @param trust without `at`: the evidence is judged for its own moment
  * @param inLog doubts that the caller has read from the log of a cluster that has no complete doubts file
  * @returns the answer, or why the evidence does not hold; never throws, whatever the bytes
@@ -127,47 +101,61 @@ export function judgeMoment(
 ): JudgedMoment | MomentRefusal {
   const query = readMomentQuery(asked);
   if ('ok' in query) return query;
-  const evidence = readEvidence(
-    files.filter((file) => !isDoubtsFile(file)),
-    trust,
-    verifier,
+  const opened = files.map(openMomentFile);
+  const read = (parts: readonly (readonly MomentFile[])[]) => readCases(parts, query, trust, verifier, inLog);
+  const named = [...new Set(opened.flatMap(({ device }) => device ?? []))];
+  const cases = read(query.token === null ? [opened] : byDevice(opened, named));
+  if ('ok' in cases) return cases;
+  const linked = cases.map(({ evidence }) =>
+    query.token === null ? [] : devicesLinkedTo(evidence.device, cases),
   );
-  if (!evidence.ok) return evidence;
-  const doubtsFile = newestDoubts(files.flatMap(doubtsFilesIn), evidence.device, trust, verifier);
-  if (doubtsFile?.ok === false) return doubtsFile;
-  const { when, token } = query;
-  const statements = evidence.passes.map(({ bundle }) => bundle.statement);
+  const group = linked.find((devices) => devices.length > 1 && named.every((id) => devices.includes(id)));
+  if (group !== undefined) return judgeGroup(group, cases);
+  // Files of devices that are not one group are refused when they are read together.
+  const alone = named.length > 1 ? read([opened]) : cases;
+  return 'ok' in alone ? alone : judgeDevice(alone[0] as DeviceCase);
+}
+
+/** The files of each device that has more than a doubts file. An unreadable file goes to all, so that it is refused. */
+function byDevice(
+  files: readonly MomentFile[],
+  devices: readonly string[],
+): readonly (readonly MomentFile[])[] {
+  const isEmpty = ({ excerpt, receipts, doubts }: MomentFile): boolean =>
+    excerpt?.records.length === 0 && excerpt.units.length === 0 && receipts.length === 0 && doubts === null;
+  const parts = devices
+    .map((id) => files.filter((file) => (file.device ?? id) === id && !isEmpty(file)))
+    .filter((own) =>
+      own.some(({ excerpt, receipts }) => receipts.length + (excerpt?.records.length ?? 0) > 0),
+    );
+  return parts.length === 0 ? [files] : parts;
+}
+
+/** Verifies the files of each device. */
+function readCases(
+  parts: readonly (readonly MomentFile[])[],
+  { when, token }: MomentQuery,
+  trust: BundleTrust,
+  verifier: SignatureVerifier,
+  inLog: readonly Doubt[],
+): readonly DeviceCase[] | MomentRefusal {
+  const devices: Pick<DeviceCase, 'evidence' | 'doubts'>[] = [];
+  for (const files of parts) {
+    const evidence = readEvidence(files, trust, verifier);
+    if (!evidence.ok) return evidence;
+    const file = newestDoubts(
+      files.flatMap(({ doubts }) => doubts ?? []),
+      evidence.device,
+      trust,
+      verifier,
+    );
+    if (file?.ok === false) return file;
+    devices.push({ evidence, doubts: { file, inLog } });
+  }
+  const statements = devices.flatMap(({ evidence }) => evidence.passes.map(({ bundle }) => bundle.statement));
   if ('read' in when && when.isLeapSecond && isLeapSecondRefuted(when, statements)) return noSuchSecond;
   const moment = 'read' in when ? taiOf(when, statements) : when;
-  const around = auditsAround(evidence, moment);
-  const signer = token === null ? null : judgeSigner(token, around.before, evidence.units);
-  const clock = judgeClock(around, evidence, moment, signer?.registered === true ? signer.unit.spki : null);
-  const issuing = judgeIssuing(around, evidence, moment);
-  const parts: MomentParts = {
-    moment,
-    clock: clock.answer,
-    issuing: issuing.answer,
-    signer,
-    before: around.before?.bundle ?? null,
-    after: around.after?.bundle ?? null,
-    inForce: around.inForce?.bundle ?? null,
-    failure: clock.failure ?? issuing.failure,
-  };
-  const findings = findingsAbout(parts, evidence, { file: doubtsFile, inLog });
-  const isExplained = findings.state === 'current' || findings.standing.length > 0;
-  const unexplained = isExplained ? null : doubtCauseOf(evidence, around);
-  const answers = [clockAnswer(parts), issuingAnswer(parts), signerAnswer(parts)];
-  if (unexplained !== null) answers.push('notShown');
-  const withoutInterlock = evidence.passes.some(({ tokenAudit }) => tokenAudit !== null);
-  return {
-    ok: true,
-    ...conclude(answers, missingEvidenceOf(parts), findings, evidence.signedAt, withoutInterlock),
-    unexplained,
-    ...parts,
-    device: evidence.device,
-    leapTable: leapTableOf(statements),
-    units: unitsAt(around.before, evidence),
-  };
+  return devices.map((device) => caseOf({ ...device, moment }, token, verifier));
 }
 
 export interface MomentQuery {
@@ -193,53 +181,3 @@ const noSuchSecond: MomentQueryRefusal = {
     'the time names a second that does not exist: the audits show that no leap second was inserted then',
   messageJa: '存在しない秒が指定されています。監査によれば、そのときうるう秒は挿入されていません',
 };
-
-export const isDoubtsFile = (file: Uint8Array): boolean => orNull(() => decodeDoubtsFile(file)) !== null;
-
-const doubtsFilesIn = (file: Uint8Array): readonly Uint8Array[] =>
-  isDoubtsFile(file) ? [file] : [orNull(() => decodeBracket(file))?.doubts ?? []].flat();
-
-function missingEvidenceOf({ after, failure, issuing }: MomentParts): readonly Missing[] {
-  // A failed audit also counts as the next audit, because a device may never pass again.
-  const hasNext = after !== null || failure?.time != null;
-  const isSettled = issuing.settled === true;
-  return [...(hasNext ? [] : (['nextAudit'] as const)), ...(isSettled ? [] : (['settlement'] as const))];
-}
-
-function doubtCauseOf(
-  { restrictions, recoveries }: Evidence,
-  { inForce, before, after }: AuditsAround,
-): JudgedMoment['unexplained'] {
-  const isOfAudits = (spki: Uint8Array): boolean =>
-    [inForce, before, after].some((audit) => audit?.isSignedWith(spki));
-  if (restrictions.some(({ kind, spki }) => kind === 'keyCompromised' && spki !== null && isOfAudits(spki)))
-    return 'deviceKey';
-  return before !== null && (after?.recoveries ?? recoveries.length) > before.recoveries ? 'recovery' : null;
-}
-
-function findingsAbout(
-  { moment, signer, inForce, before, after }: MomentParts,
-  { device, recoveries, restrictions }: Evidence,
-  sources: DoubtSources,
-): Findings {
-  const tokenKey = signer?.registered === true ? sha256(signer.unit.spki) : undefined;
-  const certificates = [inForce, before, after].flatMap((audit) =>
-    audit ? certificateOf(audit.statement) : [],
-  );
-  const compromises = restrictions.filter(({ kind }) => kind === 'keyCompromised');
-  return findingsOf(
-    sources,
-    { device, moment, tokenKey, certificates },
-    {
-      time: moment.latest,
-      recoveries: recoveries.length,
-      leaf: Math.max(-1, ...compromises.map(({ leaf }) => leaf)),
-    },
-  );
-}
-
-function unitsAt(audit: PassedAudit | null, { units }: Evidence): readonly UnitCertificate[] {
-  const hash = audit?.standing?.units ?? null;
-  const given = hash === null ? [] : units.flatMap((one) => unitsOf(hash, one) ?? []);
-  return given.flatMap((der) => readUnitCertificate(der) ?? []);
-}

@@ -8,9 +8,18 @@
  */
 
 import type { TaiInterval } from '../../time/types.js';
-import { failureBetween, type AuditsAround } from './audits.js';
+import {
+  failureBetween,
+  isFailedThroughout,
+  isUnbroken,
+  leaseEndOf,
+  mayHavePassedSince,
+  passesBetween,
+  type AuditsAround,
+} from './audits.js';
 import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
 import { STOPS_SETTLE_AFTER, type Restriction } from './restriction.js';
+import { lapseDuring } from './standing.js';
 
 export type IssuingAnswer =
   /** `settled`: it is too late for a stop that was in effect then to be recorded. */
@@ -29,6 +38,8 @@ export type IssuingAnswer =
         | 'NO_INTERLOCK';
       /** The stop or the suspended key that was in effect, where its record was given. */
       readonly restriction: Restriction | null;
+      /** The reason is not shown to hold for the whole moment, so the TSA may have been permitted for a part of it. */
+      readonly partly?: true;
       /** Only with `NO_INTERLOCK`: it is too late for a stop, a failed audit or a wrong signer of that time to be recorded. */
       readonly settled?: boolean;
     };
@@ -37,43 +48,102 @@ export type IssuingAnswer =
 export const settlesAt = (moment: TaiInterval, tokenAuditAfter: TaiInterval | null): bigint =>
   (tokenAuditAfter ?? moment).latest + STOPS_SETTLE_AFTER;
 
+type NotPermitted = Extract<IssuingAnswer, { permitted: false }>;
+
+const no = (
+  because: NotPermitted['because'],
+  isThroughout = true,
+  restriction: Restriction | null = null,
+): NotPermitted => ({
+  permitted: false,
+  because,
+  restriction,
+  ...(!isThroughout && { partly: true }),
+});
+
+/** @param lag how far the clock that gave the moment may have been behind, in ns */
 export function judgeIssuing(
-  { before, after, inForce }: AuditsAround,
+  around: AuditsAround,
   evidence: Evidence,
   moment: TaiInterval,
+  lag: bigint,
 ): { readonly answer: IssuingAnswer; readonly failure: FailedAudit | null } {
-  const { latest } = moment;
+  const { before, after, inForce } = around;
   // Without a lease it does not matter when the certificate came.
   const isByToken = (before ?? inForce)?.tokenAudit != null;
   const audit = isByToken ? before : inForce;
-  const failure = audit === null ? null : failureBetween(evidence, audit, after);
-  const no = (
-    because: Extract<IssuingAnswer, { permitted: false }>['because'],
-    restriction: Restriction | null = null,
-  ) => ({ answer: { permitted: false, because, restriction } as const, failure });
-  if (audit === null) return no(before === null ? 'NO_AUDIT_BEFORE' : 'NOT_YET_CERTIFIED');
-  const inEffect = restrictionAt(evidence, audit, latest);
-  if (inEffect !== undefined) return no('RESTRICTED', inEffect);
-  // A failed audit ends the lease at once.
-  if (failure !== null && (failure.time === null || failure.time <= latest)) return no('AUDIT_FAILED');
+  if (audit === null) {
+    const hadLease = (lapseDuring(evidence.lapses, moment)?.since ?? 0n) > 0n;
+    return {
+      answer: no(hadLease ? 'LEASE_ENDED' : before === null ? 'NO_AUDIT_BEFORE' : 'NOT_YET_CERTIFIED'),
+      failure: null,
+    };
+  }
+  const failure = failureBetween(evidence, audit, after);
+  // A clock that is behind, although within its limit, dates a token from just after a stop before it.
+  const imminent = restrictionsAt(evidence, audit, moment.latest + lag).map((one) =>
+    no('RESTRICTED', false, one),
+  );
+  const objections = [...objectionsTo(audit, failure, around, evidence, moment), ...imminent];
+  const objection = objections.find(({ partly }) => partly !== true) ?? objections[0];
+  if (objection !== undefined) return { answer: objection, failure };
   const from = settlesAt(moment, isByToken ? (after?.measured ?? null) : null);
-  const settled = evidence.histories.some(
+  const settled = evidence.standings.some(
     ({ time, restrictions }) => time >= from && hasRestrictionsUpTo(restrictions, evidence, audit),
   );
-  if (isByToken) return { answer: { ...no('NO_INTERLOCK').answer, settled }, failure };
-  if (latest > leaseEnd(evidence, audit, after)) return no('LEASE_ENDED');
-  const count = after?.standing?.restrictions;
-  if (count !== undefined && audit.standing !== null && !hasRestrictionsUpTo(count, evidence, audit))
-    return no('RESTRICTED_BETWEEN');
-  return { answer: { permitted: true, settled }, failure };
+  if (isByToken) return { answer: { ...no('NO_INTERLOCK'), settled }, failure };
+  return {
+    answer: lacksRestriction(evidence, audit, after)
+      ? no('RESTRICTED_BETWEEN')
+      : { permitted: true, settled },
+    failure,
+  };
 }
 
-/** The restriction that was recorded after the audit and had taken effect by `latest`, if any. */
-function restrictionAt(
+/** Everything that had ended the permission of this audit by the end of the moment. */
+function objectionsTo(
+  audit: PassedAudit,
+  failure: FailedAudit | null,
+  around: AuditsAround,
+  evidence: Evidence,
+  moment: TaiInterval,
+): readonly NotPermitted[] {
+  const { after } = around;
+  const objections = restrictionsAt(evidence, audit, moment.latest).map((restriction) => {
+    const { kind, leaf, from, by = from } = restriction;
+    // Only a release ends a stop. The other restrictions end with the next audit that is passed.
+    const mayBeOver =
+      kind === 'stopped'
+        ? lacksRestriction(evidence, audit, after)
+        : mayHavePassedSince(
+            (later) => later.leaf > (kind === 'released' ? leaf : audit.leaf),
+            evidence,
+            around,
+            moment,
+          );
+    return no('RESTRICTED', by <= moment.earliest && !mayBeOver, restriction);
+  });
+  // A failed audit ends the lease at once.
+  if (failure !== null && (failure.time === null || failure.time <= moment.latest))
+    objections.push(no('AUDIT_FAILED', isFailedThroughout(failure, evidence, around, moment)));
+  const audits = passesBetween(evidence, audit, after);
+  if (audit.tokenAudit === null && moment.latest > leaseEndOf(audits)) {
+    // Records from before version 8 state no lapse, so their audit numbers must show that no renewal is left out.
+    const isOutside = ({ issued, leaseEnd }: PassedAudit): boolean =>
+      leaseEnd < moment.earliest || issued > moment.latest;
+    const isShownByNumbers =
+      audit.number === null && after !== null && isUnbroken(audits) && audits.every(isOutside);
+    objections.push(no('LEASE_ENDED', isShownByNumbers || lapseDuring(evidence.lapses, moment) !== null));
+  }
+  return objections;
+}
+
+/** The restrictions that were recorded after the audit, and were in effect at `latest`. */
+function restrictionsAt(
   { restrictions }: Evidence,
   audit: PassedAudit,
   latest: bigint,
-): Restriction | undefined {
+): readonly Restriction[] {
   // A refused key matters only if it signed this audit: replacing a key suspends the old one while the device continues.
   const concerns = ({ spki }: Restriction): boolean => spki === null || audit.isSignedWith(spki);
   // Ignore a further record of a stop that had already ended when the audit was passed.
@@ -83,17 +153,13 @@ function restrictionAt(
     .sort((a, b) => Number(a.from - b.from));
   // A released stop still ends the permission, but the reader needs to be told of the release.
   const lifted = inEffect.findLastIndex(({ kind }) => kind === 'released');
-  return inEffect[lifted + 1] ?? inEffect[lifted];
+  return lifted === inEffect.length - 1 ? inEffect.slice(-1) : inEffect.slice(lifted + 1);
 }
 
-/** The end of the permission. Each later audit extends it if it was certified before the permission ended. */
-function leaseEnd({ passes }: Evidence, inForce: PassedAudit, after: PassedAudit | null): bigint {
-  let end = inForce.leaseEnd;
-  for (const pass of passes)
-    if (pass.sequence > inForce.sequence && pass.sequence <= (after?.sequence ?? Infinity))
-      if (pass.issued <= end && pass.leaseEnd > end) end = pass.leaseEnd;
-  return end;
-}
+const lacksRestriction = (evidence: Evidence, audit: PassedAudit, after: PassedAudit | null): boolean =>
+  after?.standing != null &&
+  audit.standing !== null &&
+  !hasRestrictionsUpTo(after.standing.restrictions, evidence, audit);
 
 /**
  * Whether the evidence has the record of every restriction after the audit, up to number `count`. One recorded late may have taken effect

@@ -21,6 +21,8 @@ export interface Restriction {
   readonly number: number | null;
   /** When it took effect at the earliest, TAI ns: a node that cannot record a stop carries it out at once. */
   readonly from: bigint;
+  /** When it took effect at the latest; present only if that is after `from`. */
+  readonly by?: bigint;
   /** The key, where one was refused. */
   readonly spki: Uint8Array | null;
   readonly reason: string;
@@ -42,13 +44,13 @@ export function readRestrictionNumber(leaf: Uint8Array): Pick<Restriction, 'devi
   const [device, number] = [map?.get('device'), map?.get('restriction')];
   if (map === null || typeof device !== 'string') return null;
   if (typeof number === 'number') return { device, number };
-  return kindOf(map) === undefined ? null : { device, number: null };
+  return restrictionKindOf(map) === undefined ? null : { device, number: null };
 }
 
 /** Null for any other record, including a failure that was recorded late. Never throws. */
 export function readRestriction(leaf: Uint8Array, index: number): Restriction | null {
   const map = recordOf(leaf);
-  const kind = map === null ? undefined : kindOf(map);
+  const kind = map === null ? undefined : restrictionKindOf(map);
   const device = map?.get('device');
   const number = map?.get('restriction');
   const reason = map?.get('reason');
@@ -57,14 +59,11 @@ export function readRestriction(leaf: Uint8Array, index: number): Restriction | 
   if (map === null || kind === undefined || time === null) return null;
   if (typeof device !== 'string') return null;
   const earlierRecord = map.get('extends');
-  const happened = map.get('happened');
-  const earlier = happened !== undefined && isMap(happened) ? integerOf(happened.get('earliest')) : null;
   return {
     device,
     kind,
     number: typeof number === 'number' ? number : null,
-    // A node that never knew the time may have carried out the stop at any time while the order was valid.
-    from: earlier === null ? time : earlier > 0n ? earlier : time - STOPS_SETTLE_AFTER,
+    ...effectOf(map, time),
     spki: spki instanceof Uint8Array ? spki : null,
     reason: typeof reason === 'string' ? reason : '',
     leaf: index,
@@ -72,7 +71,18 @@ export function readRestriction(leaf: Uint8Array, index: number): Restriction | 
   };
 }
 
-function kindOf(map: CborMap): Restriction['kind'] | undefined {
+function effectOf(record: CborMap, time: bigint): Pick<Restriction, 'from' | 'by'> {
+  const happened = record.get('happened') ?? null;
+  const [earliest = null, latest = null] = isMap(happened)
+    ? ['earliest', 'latest'].map((key) => integerOf(happened.get(key)))
+    : [];
+  // A node that never knew the time may have carried out the stop at any time while the order was valid.
+  const from = earliest === null ? time : earliest > 0n ? earliest : time - STOPS_SETTLE_AFTER;
+  const by = latest !== null && latest < time ? latest : time;
+  return by > from ? { from, by } : { from };
+}
+
+export function restrictionKindOf(map: CborMap): Restriction['kind'] | undefined {
   const [type, change] = [map.get('type'), map.get('change')];
   if (typeof type !== 'string') return undefined;
   const name = type === 'credential' ? `credential ${typeof change === 'string' ? change : ''}` : type;

@@ -1,17 +1,21 @@
 /** Decides whether a registered time-stamping unit of the audited device signed a time-stamp token. */
 
+import type { SignatureVerifier } from '../../base/crypto.js';
+import { builtinLeapTable, posixNsFromTai } from '../../time/leap-table.js';
+import { NS_PER_S, taiNs } from '../../time/types.js';
 import {
+  carriedCertificates,
   checkSignature,
-  isTokenOf,
-  readUnitCertificate,
   type TimeStampToken,
   type UnitCertificate,
 } from '../time-stamp-token.js';
-import type { PassedAudit } from './evidence.js';
-import { unitsOf, type SaltedUnits } from './units.js';
+import type { Standing, StandingsDuring } from './standing.js';
+import { matchUnit } from './unit-match.js';
+import { unitCertificatesIn, unitsOf, type SaltedUnits } from './units.js';
 
 export type SignerAnswer =
-  | { readonly registered: true; readonly unit: UnitCertificate }
+  /** `renewed`: the token names another certificate of the unit's key, which is not registered. */
+  | { readonly registered: true; readonly unit: UnitCertificate; readonly renewed?: true }
   | {
       readonly registered: false;
       readonly because:
@@ -19,10 +23,14 @@ export type SignerAnswer =
         | 'NO_AUDIT_BEFORE'
         /** The device had no time-stamping units. */
         | 'NO_UNITS'
-        /** The evidence lacks the units' certificates, which only a bracket holds. */
+        /** The evidence lacks the units' certificates, which only a bracket and its supplement hold. */
         | 'UNITS_NOT_GIVEN'
         /** None of them signed the token. */
         | 'ANOTHER_SIGNER'
+        /** The unit was registered for a part of the moment, or the evidence does not rule that out. */
+        | 'REGISTRATION_UNCLEAR'
+        /** No registered certificate of the key was valid at `genTime`, but one was within the accuracy, or the token names another. */
+        | 'VALIDITY_UNCLEAR'
         /** The certificate of the unit was not valid then. */
         | 'UNIT_NOT_VALID'
         /** The key of the certificate that the token names did not make its signature: the token is altered. */
@@ -36,33 +44,71 @@ export type SignerAnswer =
       readonly algorithm: string;
     };
 
+type SignerGap = Exclude<Extract<SignerAnswer, { registered: false }>['because'], 'ALGORITHM_NOT_JUDGED'>;
+
+const no = (because: SignerGap): SignerAnswer => ({ registered: false, because });
+
+/** The units that a record names; null if their list is not given. */
+export function unitsIn(
+  standing: Standing | undefined,
+  lists: readonly SaltedUnits[],
+): readonly UnitCertificate[] | null {
+  const hash = standing?.units ?? null;
+  if (hash === null) return [];
+  const list = lists.find((one) => unitsOf(hash, one) !== null);
+  return list === undefined ? null : unitCertificatesIn(list.body);
+}
+
+/** @param standings null without an audit before the moment */
 export function judgeSigner(
   token: TimeStampToken,
-  before: PassedAudit | null,
-  given: readonly SaltedUnits[],
+  standings: StandingsDuring | null,
+  lists: readonly SaltedUnits[],
+  verifier: SignatureVerifier,
 ): SignerAnswer {
-  const no = (
-    because: Exclude<Extract<SignerAnswer, { registered: false }>['because'], 'ALGORITHM_NOT_JUDGED'>,
-  ): SignerAnswer => ({
-    registered: false,
-    because,
-  });
-  const hash = before?.standing?.units ?? null;
-  const listed = hash === null ? [] : given.flatMap((one) => unitsOf(hash, one) ?? []);
-  const units = listed.flatMap((der) => readUnitCertificate(der) ?? []);
+  const distinct = new Map(standings?.during.map((standing) => [standing.units?.join(), standing]));
+  const registered = [...distinct.values()].map((standing) => unitsIn(standing, lists));
+  const matches = registered.map((units) => matchUnit(token.signer, token.seconds, units ?? [], verifier));
+  const match = matches.findLast((one) => one !== null);
   // Check the signature first, because no further evidence could change these answers.
-  const signature = checkSignature(token, units);
+  const signature =
+    match?.isNamed === true
+      ? 'sound'
+      : checkSignature(
+          token,
+          registered.flatMap((units) => units ?? []),
+        );
   if (signature === 'wrong') return no('SIGNATURE_WRONG');
   if (typeof signature === 'object')
     return { registered: false, because: 'ALGORITHM_NOT_JUDGED', algorithm: signature.notJudged };
-  if (before === null) return no('NO_AUDIT_BEFORE');
-  if (hash === null) return no('NO_UNITS');
-  if (listed.length === 0) return no('UNITS_NOT_GIVEN');
-  const unit = units.find((one) => isTokenOf(token, one));
-  if (unit === undefined) return no('ANOTHER_SIGNER');
-  // Validity is checked at genTime itself, as other verifiers do. The token's accuracy does not affect a certificate's validity.
-  const { seconds } = token;
-  return unit.notBefore <= seconds && seconds <= unit.notAfter
-    ? { registered: true, unit }
-    : no('UNIT_NOT_VALID');
+  if (standings === null) return no('NO_AUDIT_BEFORE');
+  if (registered.includes(null)) return no('UNITS_NOT_GIVEN');
+  if (match === undefined) {
+    if (!standings.lacksChange && standings.during.every(({ units }) => units === null))
+      return no('NO_UNITS');
+    return no(standings.isProven ? 'ANOTHER_SIGNER' : 'REGISTRATION_UNCLEAR');
+  }
+  if (!match.isValid)
+    return no(match.isNamed && isNeverValid(match.unit, token) ? 'UNIT_NOT_VALID' : 'VALIDITY_UNCLEAR');
+  if (!matches.every((one) => one?.isValid === true)) return no('REGISTRATION_UNCLEAR');
+  return { registered: true, unit: match.unit, ...(!match.isNamed && { renewed: true }) };
+}
+
+function isNeverValid({ notBefore, notAfter }: UnitCertificate, { made }: TimeStampToken): boolean {
+  const secondOf = (time: bigint): number => Number(posixNsFromTai(taiNs(time), builtinLeapTable) / NS_PER_S);
+  // The moment of a token with whole seconds ends where the next second begins.
+  return secondOf(made.earliest) > notAfter || secondOf(made.latest - 1n) < notBefore;
+}
+
+/** The key that signed the token, from any certificate in the evidence or in the token itself. A theft of it counts although it is not registered. */
+export function signingKeyOf(
+  token: TimeStampToken,
+  lists: readonly SaltedUnits[],
+  verifier: SignatureVerifier,
+): Uint8Array | null {
+  const certificates = [
+    ...lists.flatMap(({ body }) => unitCertificatesIn(body)),
+    ...carriedCertificates(token),
+  ];
+  return matchUnit(token.signer, token.seconds, certificates, verifier)?.unit.spki ?? null;
 }

@@ -7,11 +7,15 @@ import { concat, equalBytes } from '../../base/bytes.js';
 import { encode } from '../../base/cbor.js';
 import { asBytes, decodeMap, parse } from '../../base/cbor-reader.js';
 import { sha256 } from '../../base/crypto.js';
+import { readUnitCertificate, type UnitCertificate } from '../time-stamp-token.js';
 
 /** Maximum units of one device at a time: those in use, those about to be, and a few that have expired. */
 export const MAX_UNITS = 32;
 export const MAX_CERTIFICATE_BYTES = 8_192;
-const LIMITS = { maxBytes: 1 << 19, maxDepth: 2 };
+/** The most devices that may share units. The answer about a token needs the files of each. */
+export const MAX_GROUP = 16;
+export const MAX_UNITS_BYTES = 1 << 19;
+const LIMITS = { maxBytes: MAX_UNITS_BYTES, maxDepth: 2 };
 
 /** DER certificates, as registered. */
 export type Units = readonly Uint8Array[];
@@ -43,6 +47,10 @@ export function decodeUnits(body: Uint8Array): Units | null {
   );
   return read.ok && read.value.v === 1 && read.value.certificates.length > 0 ? read.value.certificates : null;
 }
+
+/** The readable certificates of a list. */
+export const unitCertificatesIn = (body: Uint8Array): readonly UnitCertificate[] =>
+  (decodeUnits(body) ?? []).flatMap((der) => readUnitCertificate(der) ?? []);
 
 /** Decodes the certificates if they match the hash from a record; otherwise null. */
 export const unitsOf = (hash: Uint8Array, { salt, body }: SaltedUnits): Units | null =>

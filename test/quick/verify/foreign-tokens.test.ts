@@ -124,7 +124,7 @@ test('an algorithm that is not judged is named, and its token is neither altered
   };
   for (const [algorithm, bytes] of Object.entries(tokens)) {
     t.is(token(bytes).genTime, '20261223000626Z');
-    t.deepEqual(judgeSigner(token(bytes), null, []), {
+    t.deepEqual(judgeSigner(token(bytes), null, [], ofNode.nodeVerifier), {
       registered: false,
       because: 'ALGORITHM_NOT_JUDGED',
       algorithm,
@@ -137,7 +137,9 @@ test('an algorithm that is not judged is named, and its token is neither altered
 
 test('a token is altered only if its digest or its signature is wrong', (t) => {
   t.regex(faultOf(flipped(plain, Buffer.from(plain).indexOf('0626Z'))), /^altered: /);
-  t.like(judgeSigner(token(flipped(plain, -1)), null, []), { because: 'SIGNATURE_WRONG' });
+  t.like(judgeSigner(token(flipped(plain, -1)), null, [], ofNode.nodeVerifier), {
+    because: 'SIGNATURE_WRONG',
+  });
   for (const byKeyId of [false, true]) {
     const bare = makeToken(p256, { withoutCertificate: true, byKeyId });
     t.is(checkSignature(token(bare), []), 'noCertificate');

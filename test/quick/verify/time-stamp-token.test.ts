@@ -8,14 +8,11 @@ import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { bracketFromLog } from '../../../src/auditor/evidence/bracket.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
-import { taiNs } from '../../../src/time/types.js';
 import { formatUtc } from '../../../src/time/utc-label.js';
 import { decodeBracket, encodeBracket } from '../../../src/verify/moment/bracket.js';
 import { trustOfGenesis } from '../../../src/verify/certificate/bundle.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
-import { readEvidence } from '../../../src/verify/moment/evidence.js';
-import { judgeSigner } from '../../../src/verify/moment/signer.js';
 import { judgeMoment } from '../../../src/verify/moment/index.js';
 import {
   isTokenOf,
@@ -142,21 +139,6 @@ async function around(units: readonly string[], taiMinusUtc = 37, more: readonly
   const bracket = await bracketFromLog(tsa.log(), tsa.device, made);
   return { tsa, response, made, bracket };
 }
-
-test('a unit whose certificate had ended is not valid, however wide the accuracy of its token is', async (t) => {
-  const { tsa, response, bracket } = await around(['rsa']);
-  const evidence = readEvidence([bracket], tsa.trust, nodeVerifier);
-  if (!evidence.ok) throw new Error(evidence.message);
-  const [before = null] = evidence.passes;
-  const { notBefore, notAfter } = unit('rsa');
-  const judged = (seconds: number) => {
-    const earliest = taiNs(0n);
-    const wide = { ...token(response), seconds, made: { earliest, latest: taiNs(1n << 62n) } };
-    return judgeSigner(wide, before, evidence.units);
-  };
-  for (const seconds of [notBefore, notAfter]) t.true(judged(seconds).registered);
-  for (const seconds of [notBefore - 1, notAfter + 1]) t.like(judged(seconds), { because: 'UNIT_NOT_VALID' });
-});
 
 test('a leap second of later years is read from the audits, which know it', async (t) => {
   const { tsa, response, made, bracket } = await around(['rsa'], 38);

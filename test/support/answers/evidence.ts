@@ -1,6 +1,6 @@
 /** Fetches the evidence for a token and judges it, as `taactl cert get` and `cert verify` do. */
 
-import { directorySource } from '../../../src/auditor/evidence/source.js';
+import { directorySource, evidenceOfMoment } from '../../../src/auditor/evidence/source.js';
 import { orNull } from '../../../src/base/cbor-reader.js';
 import { clockAnswer, issuingAnswer, signerAnswer } from '../../../src/verify/answer/answer.js';
 import { decodeBracket, encodeBracket } from '../../../src/verify/moment/bracket.js';
@@ -24,8 +24,7 @@ export async function fetchFiles(log: LogCopy, device: string, token: Uint8Array
   if ('ok' in query) throw new Error(query.message);
   try {
     const source = directorySource(log, { device, identity: device });
-    const doubts = await source.doubts();
-    return [await source.bracket(query.when), ...(doubts.ok ? [doubts.file] : [])];
+    return (await evidenceOfMoment(source, { token }, query.when, verifier)).files;
   } catch (error) {
     if (error instanceof RpcError && error.reason === 'NOT_FOUND') return [];
     throw error;

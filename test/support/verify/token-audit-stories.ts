@@ -70,7 +70,7 @@ export const betweenPasses: Readonly<Record<string, Between>> = {
     'AUDITS_TOO_FAR_APART',
   ],
   'another key signed': [({ tsa }) => tsa.fail('TSA_WRONG_SIGNER'), 'notShown', 'WRONG_SIGNER_BETWEEN'],
-  'the clock was wrong': [({ tsa }) => tsa.audit({ offset: 700n * MS }), 'no', 'AUDIT_FAILED'],
+  'the clock was wrong': [({ tsa }) => tsa.audit({ offset: 700n * MS }), 'notShown', 'AUDIT_FAILED'],
   'the TSA was stopped and released': [
     ({ source, tsa: { device } }) => {
       source.order({ command: 'stopClient', device, reason: 'drill' });
@@ -79,11 +79,7 @@ export const betweenPasses: Readonly<Record<string, Between>> = {
     'notShown',
     'RESTRICTED_BETWEEN',
   ],
-  'the units were registered anew': [
-    ({ tsa }) => tsa.units([tsa.unit.certificate]),
-    'notShown',
-    'UNITS_CHANGED',
-  ],
+  'the units were registered anew': [({ tsa }) => tsa.units([tsa.unit.certificate]), 'yesWithoutInterlock'],
 };
 
 /** Node n3 measures this between the two passes, and can record it only after `passes` more are certified. */
@@ -106,12 +102,12 @@ export function overtaken(
 export const lateFailures: Readonly<Record<string, readonly [() => TokenStory, Answer, string]>> = {
   'a failed audit was recorded late': [
     () => overtaken((tsa) => tsa.facts({ node: 'n3', offset: 700n * MS })),
-    'no',
+    'notShown',
     'AUDIT_FAILED',
   ],
   'a failed audit was recorded three passes late': [
     () => overtaken((tsa) => tsa.facts({ node: 'n3', offset: 700n * MS }), 3),
-    'no',
+    'notShown',
     'AUDIT_FAILED',
   ],
   'a wrong signer was recorded late': [

@@ -1,7 +1,6 @@
-/** Lists the contents of a bracket, a doubts file or an anchors file, for `taactl cert show`. Nothing is verified here. */
+/** Lists the contents of a bracket, a supplement, a doubts file or an anchors file, for `taactl cert show`. Nothing is verified here. */
 
 import { CborError } from '../../../../src/base/cbor.js';
-import { orNull } from '../../../../src/base/cbor-reader.js';
 import { builtinLeapTable, type LeapTable } from '../../../../src/time/leap-table.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
@@ -11,16 +10,17 @@ import { readMeasurementRecord, recordOf } from '../../../../src/verify/log/audi
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { readAnchorsFile, type ProvingAnchor } from '../../../../src/verify/moment/anchors.js';
 import { readTimeStampToken } from '../../../../src/verify/time-stamp-token.js';
-import { decodeBracket, type Bracket } from '../../../../src/verify/moment/bracket.js';
+import { readLapse, readStanding, readStopAcknowledgement } from '../../../../src/verify/moment/standing.js';
+import type { Supplement } from '../../../../src/verify/moment/supplement.js';
 import { readCheckpoint } from '../../../../src/verify/log/checkpoint.js';
 import { decodeDoubtsFile, type VerifiedDoubts } from '../../../../src/verify/doubts/file.js';
 import { decodeDoubtList, readDoubtRootRecord } from '../../../../src/verify/doubts/lists.js';
-import { isDoubtsFile } from '../../../../src/verify/moment/index.js';
+import { isDoubtsFile, openMomentFile } from '../../../../src/verify/moment/files.js';
 import { decodeReceipt, type ProvenLeaf } from '../../../../src/verify/log/receipt.js';
 import { readRestriction } from '../../../../src/verify/moment/restriction.js';
 import { decodeUnits } from '../../../../src/verify/moment/units.js';
 import { jsonOf } from '../../cli/answers.js';
-import { withFormatErrors, readEvidenceFile, decodeAuditCertificate } from './files.js';
+import { isBracket, withFormatErrors, readEvidenceFile, decodeAuditCertificate } from './files.js';
 import { auditText, doubtJson, type Fields } from './moment-text.js';
 import type { Json } from '../../../shared/output/output.js';
 import { commonOf } from '../../../../src/authority/records/index.js';
@@ -34,9 +34,10 @@ interface Contents {
 /** Null if the file is none of these. @throws CliError usage when a part of it cannot be read */
 export function contentsOf(file: string): Contents | null {
   const bytes = readEvidenceFile(file);
-  const bracket = orNull(() => decodeBracket(bytes));
+  const { excerpt, doubts } = openMomentFile(bytes);
   return withFormatErrors(`${file} is damaged`, () => {
-    if (bracket !== null) return describeBracket(bracket);
+    if (excerpt !== null)
+      return describeExcerpt(isBracket(bytes) ? 'bracket' : 'supplement', excerpt, doubts);
     const anchors = readAnchorsFile(bytes);
     if (anchors !== null) return describeAnchorsFile(anchors);
     return isDoubtsFile(bytes) ? describeDoubtsFile(decodeDoubts(bytes)) : null;
@@ -95,18 +96,22 @@ export function describeDoubtsFile(
   };
 }
 
-function describeBracket({ checkpoint, receipts, records, units, doubts }: Bracket): Contents {
+function describeExcerpt(
+  kind: string,
+  { checkpoint, receipts, records, units }: Supplement,
+  doubts: Uint8Array | null,
+): Contents {
   const statements = receipts.map(
     (receipt) => decodeAuditCertificate(decodeReceipt(receipt).certificate).statement,
   );
   const leapTable = leapTableOf(statements);
   const listed = records.map((record) => describeRecord(record, leapTable));
-  const subjects = (units === null ? [] : (decodeUnits(units.body) ?? [])).map(subjectOf);
+  const subjects = units.flatMap(({ body }) => decodeUnits(body) ?? []).map(subjectOf);
   const log = readCheckpoint(checkpoint)?.checkpoint;
-  const carried = doubts === undefined ? null : describeDoubtsFile(decodeDoubts(doubts), leapTable);
+  const carried = doubts === null ? null : describeDoubtsFile(decodeDoubts(doubts), leapTable);
   return {
     document: {
-      kind: 'bracket',
+      kind,
       checkpoint: log === undefined ? null : { origin: log.origin, size: String(log.size) },
       statements: statements.map((statement) => jsonOf(statement)),
       records: listed,
@@ -114,7 +119,7 @@ function describeBracket({ checkpoint, receipts, records, units, doubts }: Brack
       doubtsFile: carried?.document ?? null,
     },
     fields: [
-      ['bracket', log === undefined ? 'with a damaged checkpoint' : `of ${log.origin}, size ${log.size}`],
+      [kind, log === undefined ? 'with a damaged checkpoint' : `of ${log.origin}, size ${log.size}`],
       ...statements.map((statement) => ['audit', auditText(statement)] as const),
       ...listed.map(
         ({ leaf, time, summary }) => ['record', `${leaf} of ${time ?? '-'}: ${summary}`] as const,
@@ -132,12 +137,24 @@ function describeRecord({ leaf, index }: ProvenLeaf, leapTable: LeapTable) {
     ? `audit ${measured.sequence} of ${measured.device}, verdict ${measured.judgement.verdict}`
     : restriction
       ? `${restrictionKinds[restriction.kind]} ${restriction.device}: ${restriction.reason}`
-      : 'a record that does not belong into a bracket';
+      : summariseState(leaf);
   return {
     leaf: index,
     time: time === null ? null : formatUtc(taiNs(BigInt.asIntN(64, time)), leapTable),
     summary,
   };
+}
+
+function summariseState(leaf: Uint8Array): string {
+  const record = recordOf(leaf) ?? new Map<string, never>();
+  const [standing, acknowledged] = [readStanding(record, 0), readStopAcknowledgement(record)];
+  if (acknowledged !== null) return `acknowledgement of the stop in record ${acknowledged.order}`;
+  if (standing === null) return 'a record that does not belong into a bracket';
+  return [
+    `${standing.isChange ? 'change of the units or the group' : 'state'} of ${commonOf(record).device}`,
+    ...(readLapse(record) === null ? [] : ['without a lease']),
+    ...(standing.group.length === 0 ? [] : [`in a group with ${standing.group.join(', ')}`]),
+  ].join(', ');
 }
 
 const restrictionKinds = {

@@ -3,8 +3,8 @@
  * one.
  */
 
-import { existsSync } from 'node:fs';
-import { join, parse } from 'node:path';
+import { existsSync, readdirSync } from 'node:fs';
+import { join, parse, resolve } from 'node:path';
 import { withoutArmour } from '../../../../src/base/base64.js';
 import { CborError } from '../../../../src/base/cbor.js';
 import { DerError } from '../../../../src/base/der.js';
@@ -15,14 +15,15 @@ import {
   StatementError,
   type TimeAuditStatement,
 } from '../../../../src/verify/certificate/statement.js';
-import { isSignedData } from '../../../../src/verify/file-kinds.js';
+import { isSignedData, isSupplement } from '../../../../src/verify/file-kinds.js';
 import { readAnchorsFile, type ProvingAnchor } from '../../../../src/verify/moment/anchors.js';
-import { isDoubtsFile } from '../../../../src/verify/moment/index.js';
+import { isDoubtsFile, openMomentFile } from '../../../../src/verify/moment/files.js';
+import { isDeviceId } from '../../../../src/operator/device-lookup.js';
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
 import { readFileOf } from '../../../../src/operator/trust.js';
 import { usageError } from '../../../../src/operator/errors.js';
 
-export { isBracket, isSignedData } from '../../../../src/verify/file-kinds.js';
+export { isBracket, isSignedData, isSupplement } from '../../../../src/verify/file-kinds.js';
 
 /** A file holds a certificate (DER), or a receipt bundle, which holds one. */
 export interface CertificateInput {
@@ -39,25 +40,61 @@ export const readEvidenceFile = (file: string, flag = 'FILE'): Uint8Array =>
   withoutArmour(readFileOf(flag, file));
 
 /**
- * The doubts files among the arguments and in --doubts. If there are none, NAME.doubts and NAME.new.doubts beside each file are used, as
+ * The named files, and those that `cert get` wrote with each NAME.bracket: NAME.supplement, and for a token the files NAME.DEVICE.bracket of
+ * the devices that share its unit.
+ */
+export function withFilesBeside(named: readonly string[], isAboutToken: boolean): readonly string[] {
+  const brackets = named
+    .filter((file) => file.endsWith('.bracket'))
+    .flatMap((file) => [file, ...(isAboutToken ? groupBeside(file) : [])]);
+  const supplements = brackets
+    .map((file) => file.replace(/bracket$/, 'supplement'))
+    .filter((file) => existsSync(file));
+  const damaged = supplements.find((file) => !isSupplement(readEvidenceFile(file)));
+  if (damaged !== undefined)
+    throw usageError(
+      `${damaged} is not a supplement, or it is damaged or of a newer version; fetch the evidence again with taactl cert get`,
+    );
+  const further = new Set([...brackets, ...supplements]);
+  return [...named, ...[...further].filter((file) => !named.some((one) => resolve(one) === resolve(file)))];
+}
+
+function groupBeside(bracket: string): readonly string[] {
+  const stemOf = (file: string): string => {
+    const { name } = parse(file);
+    return isDeviceId(parse(name).ext.slice(1)) ? parse(name).name : name;
+  };
+  const { dir, base } = parse(bracket);
+  return readdirSync(dir || '.')
+    .filter((file) => file !== base && file.endsWith('.bracket') && stemOf(file) === stemOf(base))
+    .map((file) => join(dir, file));
+}
+
+/**
+ * The doubts files among the arguments and in --doubts. For a device that has none, NAME.doubts and NAME.new.doubts beside its file are used, as
  * `cert get` writes them, so that scripts written before doubts existed take them into account too.
  */
 export function doubtsFilesOf(
   named: readonly string[],
   option: string | undefined,
 ): readonly { readonly name: string; readonly bytes: Uint8Array }[] {
-  const given = named
+  const read = (name: string) => ({ name, bytes: readDoubtsFile(name) });
+  const files = named
     .filter((name) => existsSync(name))
-    .map((name) => ({ name, bytes: readEvidenceFile(name) }))
-    .filter(({ bytes }) => isDoubtsFile(bytes));
-  const beside = named.flatMap((file) => {
-    const { dir, name } = parse(file);
-    return ['doubts', 'new.doubts']
-      .map((ending) => join(dir, `${name}.${ending}`))
-      .filter((one) => existsSync(one));
-  });
-  const further = option !== undefined ? [option] : given.length === 0 ? [...new Set(beside)] : [];
-  return [...given, ...further.map((name) => ({ name, bytes: readDoubtsFile(name) }))];
+    .map((name) => ({ name, bytes: readEvidenceFile(name) }));
+  const given = [
+    ...files.filter(({ bytes }) => isDoubtsFile(bytes)),
+    ...(option === undefined ? [] : [read(option)]),
+  ];
+  const served = given.map(({ bytes }) => openMomentFile(bytes).device);
+  const lacksDoubts = (device: string | null): boolean =>
+    given.length === 0 || (device !== null && !served.includes(device));
+  const beside = files
+    .filter(({ bytes }) => lacksDoubts(openMomentFile(bytes).device))
+    .map((file) => parse(file.name))
+    .flatMap(({ dir, name }) => ['doubts', 'new.doubts'].map((ending) => join(dir, `${name}.${ending}`)))
+    .filter((name) => existsSync(name));
+  return [...given, ...[...new Set(beside)].map(read)];
 }
 
 function readDoubtsFile(name: string): Uint8Array {
@@ -69,10 +106,16 @@ function readDoubtsFile(name: string): Uint8Array {
 }
 
 /** The contents of --anchors, or else of NAME.anchors beside the evidence; null if there is no such file. */
-export function anchorsOf(evidence: string, option: string | undefined): readonly ProvingAnchor[] | null {
-  const { dir, name } = parse(evidence);
-  const file = option ?? join(dir, `${name}.anchors`);
-  if (option === undefined && !existsSync(file)) return null;
+export function anchorsOf(
+  evidence: readonly string[],
+  option: string | undefined,
+): readonly ProvingAnchor[] | null {
+  const beside = new Set(evidence.map((file) => join(parse(file).dir, `${parse(file).name}.anchors`)));
+  const files = option === undefined ? [...beside].filter((file) => existsSync(file)) : [option];
+  return files.length === 0 ? null : files.flatMap(readAnchors);
+}
+
+function readAnchors(file: string): readonly ProvingAnchor[] {
   const anchors = readAnchorsFile(readEvidenceFile(file, '--anchors'));
   if (anchors !== null) return anchors;
   throw usageError(

@@ -7,7 +7,13 @@ import { existsSync } from 'node:fs';
 import { format, parse } from 'node:path';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
-import type { EvidenceSource, FetchedDoubts } from '../../../../src/auditor/evidence/source.js';
+import type {
+  DeviceEvidence,
+  EvidenceSource,
+  FetchedDoubts,
+} from '../../../../src/auditor/evidence/source.js';
+import { safeText } from '../../../../src/base/safe-text.js';
+import { freeTextIn } from '../../../../src/auditor/evidence/free-text.js';
 import { describeRefusal } from '../../../../src/verify/answer/messages.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
 import { isDoubtsFile, readMomentQuery, type Asked } from '../../../../src/verify/moment/index.js';
@@ -63,7 +69,7 @@ export const getCommand = command(
       .option(
         'out',
         optionalString(
-          'writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket, with --tsa-roots also OUT.anchors; default with --token: its file without the extension',
+          'writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket; if needed OUT.supplement, and OUT.DEVICE.* for devices that share the unit; with --tsa-roots also OUT.anchors; default with --token: its file without the extension',
         ),
       )
       .option('data-dir', optionalString('from an archive, a backup or a copied data directory')),
@@ -103,28 +109,32 @@ function requireReplaceable(name: string): void {
   if (existsSync(name) && !isDoubtsFile(readEvidenceFile(name, '--out'))) requireNew([name]);
 }
 
+/** @param token if no device is named, `work` gets a source for each device that has had its unit */
 async function withSource<T>(
   flags: GetFlags,
   session: Session,
-  work: (source: EvidenceSource) => Promise<T>,
+  work: (source: EvidenceSource, all: readonly EvidenceSource[]) => Promise<T>,
   token: TimeStampToken | null = null,
 ): Promise<T> {
   const { clusterSource, directorySource } = await import('../../../../src/auditor/evidence/source.js');
-  const { deviceInCluster, deviceInCopy } = await import('../../../../src/auditor/evidence/token-signer.js');
+  const { devicesInCluster, devicesInCopy } =
+    await import('../../../../src/auditor/evidence/token-signer.js');
   const { device = '' } = flags;
   const signed = flags.device === undefined ? token : null;
+  const run = (all: readonly EvidenceSource[]): Promise<T> => work(all[0] as EvidenceSource, all);
   if (flags.dataDir !== undefined) {
     const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
-    return withDirectoryLog(flags.dataDir, async (log) =>
-      work(
-        directorySource(log, signed ? await deviceInCopy(log, signed) : selectDevice(log.devices, device)),
-      ),
-    );
+    return withDirectoryLog(flags.dataDir, async (log) => {
+      const devices = signed ? await devicesInCopy(log, signed) : [selectDevice(log.devices, device)];
+      return run(devices.map((one) => directorySource(log, one)));
+    });
   }
   // Look the device up first: a search for an unknown one would read the whole log.
   return withConnection(flags, session, async (connected) => {
-    const client = await (signed ? deviceInCluster(connected, signed) : lookUpDevice(connected, device));
-    return work(clusterSource(connected.connection, client));
+    const clients = signed
+      ? await devicesInCluster(connected, signed)
+      : [await lookUpDevice(connected, device)];
+    return run(clients.map((client) => clusterSource(connected.connection, client)));
   });
 }
 
@@ -132,7 +142,7 @@ async function withSource<T>(
  * If the existing doubts file is newer or has a doubt that the fetched one lacks, it is kept and the new one is written beside it.
  * @returns the output fields, and the file that was kept
  */
-async function writeDoubts({ out }: GetFlags, doubts: FetchedDoubts, genesisFile: Uint8Array) {
+async function writeDoubts({ out }: Pick<GetFlags, 'out'>, doubts: FetchedDoubts, genesisFile: Uint8Array) {
   if (!doubts.ok) {
     const fields: Fields = [['doubts file', `not written. ${doubts.message}`]];
     return { fields, document: { doubts: null, doubtsMissing: doubts.message }, kept: [] };
@@ -194,23 +204,24 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
     return;
   }
   const given = resolveFlags(flags, session).genesis;
-  const { evidenceOfMoment } = await import('../../../../src/auditor/evidence/source.js');
+  const { evidenceAmong } = await import('../../../../src/auditor/evidence/token-signer.js');
   const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
-  const { bracket, fetched, inLog, files, genesisFile, name, anchors } = await withSource(
+  const { devices, inLog, files, genesisFile } = await withSource(
     flags,
     session,
-    async (source) => {
-      const evidence = await evidenceOfMoment(source, asked, question.when);
-      return { ...evidence, anchors: roots && (await source.anchors(evidence.bracket, roots)) };
+    async (_first, sources) => {
+      const evidence = await evidenceAmong(sources, asked, question.when);
+      const devices: FetchedDevice[] = [];
+      for (const one of [evidence, ...evidence.others]) {
+        const out = one === evidence ? flags.out : `${flags.out}.${one.source.device}`;
+        devices.push({ ...one, out, anchors: roots && (await one.source.anchors(one.bracket, roots)) });
+      }
+      return { ...evidence, devices };
     },
     question.token,
   );
-  const { writeTogether } = await import('../../../../src/operator/new-files.js');
-  writeTogether([
-    { file, contents: bracket },
-    ...(anchors ? [{ file: anchorsFile, contents: anchors }] : []),
-  ]);
-  const { document, fields, kept } = await writeDoubts(flags, fetched, genesisFile);
+  const { document, fields, kept } = await writeEvidence(devices, genesisFile, roots !== null);
+  const anchors = devices.flatMap((one) => (one.anchors && readAnchorsFile(one.anchors)) ?? []);
   // Without --genesis, the answer depends on trusting the node. The file can be verified again elsewhere.
   const { genesis, hash } =
     given === undefined ? verifyGenesis(genesisFile, nodeVerifier) : readGenesisFile(given);
@@ -219,11 +230,64 @@ async function getBracket(flags: GetFlags, session: Session, asked: Asked): Prom
     [...files, ...kept],
     asked,
     {
-      name,
+      names: new Map(devices.map(({ source }) => [source.device, source.name])),
       inLog,
-      ...(roots && { outside: { roots, anchors: (anchors && readAnchorsFile(anchors)) ?? [] } }),
-      fields: [['bracket', file], ...fields, ...(anchors ? [['anchors file', anchorsFile] as const] : [])],
-      document: { bracket: file, ...document, ...(roots && { anchorsFile: anchors && anchorsFile }) },
+      ...(roots && { outside: { roots, anchors } }),
+      fields,
+      document,
     },
   );
+}
+
+interface FetchedDevice extends DeviceEvidence {
+  /** The names of its files begin with this. */
+  readonly out: string;
+  readonly anchors: Uint8Array | null;
+}
+
+const newFilesOf = ({ out, bracket, supplement, anchors }: FetchedDevice) =>
+  Object.entries({ bracket, supplement, anchors }).flatMap(([kind, contents]) =>
+    contents === null ? [] : { kind, file: `${out}.${kind}`, contents },
+  );
+
+/** @returns the output that names the files and the free text in them, and the doubts files that were kept */
+async function writeEvidence(
+  devices: readonly FetchedDevice[],
+  genesisFile: Uint8Array,
+  wantsAnchors: boolean,
+) {
+  const { writeTogether } = await import('../../../../src/operator/new-files.js');
+  const files = devices.flatMap(newFilesOf);
+  // `cert verify` would read a supplement of another moment beside the new bracket.
+  requireNew([...files.map(({ file }) => file), ...devices.map(({ out }) => `${out}.supplement`)]);
+  for (const { out } of devices) requireReplaceable(`${out}.doubts`);
+  writeTogether(files);
+  const written = [];
+  for (const device of devices) {
+    const { out, supplement, anchors, fetched } = device;
+    const doubts = await writeDoubts(device, fetched, genesisFile);
+    const names = newFilesOf(device).map(
+      ({ kind, file }) => [kind === 'anchors' ? 'anchors file' : kind, file] as const,
+    );
+    const document = {
+      bracket: `${out}.bracket`,
+      supplement: supplement && `${out}.supplement`,
+      ...doubts.document,
+      ...(wantsAnchors && { anchorsFile: anchors && `${out}.anchors` }),
+    };
+    written.push({ document, fields: [...names, ...doubts.fields], kept: doubts.kept });
+  }
+  const freeText = files.flatMap(({ file, contents }) =>
+    freeTextIn(contents).map((found) => ({ file, ...found })),
+  );
+  const warnings: Fields = freeText.map(({ file, leaf, text }) => [
+    'free text',
+    `Whoever gets ${file} can read the reason of ${leaf === null ? 'an order about the cluster' : `record ${leaf}`}: "${safeText(text)}"`,
+  ]);
+  const [own, ...groupFiles] = written.map(({ document }) => document);
+  return {
+    document: { ...own, groupFiles, freeText },
+    fields: [...written.flatMap(({ fields }) => fields), ...warnings],
+    kept: written.flatMap(({ kept }) => kept),
+  };
 }

@@ -141,6 +141,14 @@ export const anchorsJson = ({ audits, refused }: JudgedAnchors): Json => ({
   refused,
 });
 
+export const groupJson = ({ group }: JudgedMoment): Json =>
+  group.map(({ device, state, missing, judged }) => ({
+    device,
+    state,
+    missing,
+    answerAlone: judged?.answer ?? null,
+  }));
+
 /** For programs: the answers with their reasons, and the audits by number. */
 export const momentJson = (judged: JudgedMoment): Json => {
   const { covered, moment, clock, issuing, signer, before, after, inForce, failure } = judged;

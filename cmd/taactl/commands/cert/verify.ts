@@ -33,13 +33,22 @@ import { readRoots } from '../archive/shared.js';
 import { tsaRootsOption } from '../audit/anchors.js';
 import { jsonOf } from '../../cli/answers.js';
 import { describeDoubtsFile } from './contents.js';
-import { anchorsOf, doubtsFilesOf, readInputToVerify, isBracket, readEvidenceFile } from './files.js';
+import {
+  anchorsOf,
+  doubtsFilesOf,
+  readInputToVerify,
+  isBracket,
+  isSupplement,
+  readEvidenceFile,
+  withFilesBeside,
+} from './files.js';
 import { confirmationFields } from './confirmation-text.js';
 import { parseInstant } from '../../cli/durations.js';
 import {
   anchorsJson,
   answerJson,
   auditFields,
+  groupJson,
   methodFields,
   momentJson,
   printAnswer,
@@ -60,7 +69,7 @@ export const finalFlag = flag(
 );
 
 export const verifyCommand = command(
-  'verify <file> [next]',
+  'verify <file> [next..]',
   'verify evidence offline, against a genesis: a certificate with its receipt, or what it says about a moment',
   (sub) =>
     sub
@@ -68,7 +77,12 @@ export const verifyCommand = command(
         'file',
         requiredString('certificate, receipt, doubts file, or the bracket of taactl cert get --at'),
       )
-      .positional('next', optionalString('receipt of another audit of the same device, or its doubts file'))
+      .positional('next', {
+        type: 'string',
+        array: true,
+        describe:
+          'further receipts, brackets, supplements or doubts files; those that cert get wrote beside a bracket are found',
+      })
       .option('receipt', optionalString('the receipt of the certificate'))
       .option('doubts', optionalString('the doubts file of the device; by default NAME.doubts beside FILE'))
       .option(
@@ -88,7 +102,7 @@ export const verifyCommand = command(
     const asked = momentFromFlags(flags);
     const { genesis, hash } = readGenesisFile(genesisFile);
     const run: Verification = { flags, session, genesis, hash: hexOf(hash), isTheirs: false };
-    const named = flags.next === undefined ? [flags.file] : [flags.file, flags.next];
+    const named = [flags.file, ...(flags.next ?? [])];
     if (asked === null && (flags.tsaRoots ?? flags.anchors) !== undefined)
       throw usageError(
         '--tsa-roots and --anchors are for the answer about a moment; give --at TIME or --token FILE',
@@ -98,7 +112,8 @@ export const verifyCommand = command(
       throw usageError(
         `${misplaced} is an anchors file; give it with --anchors, beside a receipt or bracket`,
       );
-    const [file, next] = named.filter((name) => !isDoubtsFile(readEvidenceFile(name)));
+    const all = withFilesBeside(named, flags.token !== undefined);
+    const [file, ...further] = all.filter((name) => !isDoubtsFile(readEvidenceFile(name)));
     if (file === undefined) {
       if (asked !== null || named.length > 1 || flags.final)
         throw usageError(
@@ -107,17 +122,17 @@ export const verifyCommand = command(
       verifyDoubtsFile(run, readEvidenceFile(flags.file));
       return;
     }
-    const doubts = doubtsFilesOf(
-      flags.receipt === undefined ? named : [...named, flags.receipt],
-      flags.doubts,
-    );
-    const used = doubts.map(({ name }) => ['doubts file', name] as const);
+    const doubts = doubtsFilesOf(flags.receipt === undefined ? all : [...all, flags.receipt], flags.doubts);
+    const used = [
+      ...all.slice(named.length).map((name) => ['further file', name] as const),
+      ...doubts.map(({ name }) => ['doubts file', name] as const),
+    ];
     const lists = doubts.map(({ bytes }) => bytes);
     const outside = {
       roots: flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots),
-      anchors: asked && anchorsOf(file, flags.anchors),
+      anchors: asked && anchorsOf([file, ...further], flags.anchors),
     };
-    if (next === undefined && flags.token === undefined && !isBracket(readEvidenceFile(file))) {
+    if (further.length === 0 && flags.token === undefined && !isExcerpt(readEvidenceFile(file))) {
       const { certificate, receipt } = readInputToVerify(file, flags.receipt);
       const audit = verifyCertificateBundle(certificate, receipt, trustOfGenesis(genesis), nodeVerifier);
       if (!audit.ok) printRefusal(run, audit);
@@ -127,7 +142,7 @@ export const verifyCommand = command(
     }
     if (asked === null)
       throw usageError('give --at TIME or --token FILE: several audits answer for a moment');
-    const evidence = [readEvidence(file, flags.receipt), ...(next === undefined ? [] : [readEvidence(next)])];
+    const evidence = [readEvidence(file, flags.receipt), ...further.map((name) => readEvidence(name))];
     answerMoment(run, [...evidence, ...lists], asked, { fields: used, document: {}, outside });
   },
 );
@@ -146,8 +161,8 @@ export interface Verification {
 export interface AnswerDetails {
   readonly fields: Fields;
   readonly document: Readonly<Record<string, Json>>;
-  /** The name of the device in the register. */
-  readonly name?: string;
+  /** The names of the devices in the register, by id. */
+  readonly names?: ReadonlyMap<string, string>;
   /** Doubts that the log shows and no file proves. */
   readonly inLog?: readonly Doubt[];
   readonly outside?: OutsideEvidence;
@@ -168,10 +183,12 @@ export function momentFromFlags({
 
 const NOTHING = new Uint8Array(0);
 
-/** Reads a bracket or a receipt. A certificate alone proves nothing about the log. */
+const isExcerpt = (bytes: Uint8Array): boolean => isBracket(bytes) || isSupplement(bytes);
+
+/** Reads a bracket, a supplement or a receipt. A certificate alone proves nothing about the log. */
 function readEvidence(name: string, receipt?: string): Uint8Array {
   const bytes = readEvidenceFile(name);
-  return isBracket(bytes) ? bytes : (readInputToVerify(name, receipt).receipt ?? NOTHING);
+  return isExcerpt(bytes) ? bytes : (readInputToVerify(name, receipt).receipt ?? NOTHING);
 }
 
 /** Prints what the evidence says of the moment. */
@@ -186,12 +203,13 @@ export function answerMoment(
     printRefusal(run, judged, details);
     return;
   }
-  const words = describeMoment(judged, details.name);
+  const words = describeMoment(judged, details.names?.get(judged.device));
   const { lines, found } = describeOutsideEvidence(judged, details.outside ?? { roots: null, anchors: null });
   const document = {
     ...details.document,
     ...verifiedJson(run, judged),
     moment: momentJson(judged),
+    group: groupJson(judged),
     ...(found && { anchors: anchorsJson(found) }),
   };
   const fields = [...auditFields(judged), ...details.fields, ...trustFields(run)];

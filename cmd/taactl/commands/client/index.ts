@@ -16,7 +16,7 @@ import { submitOrder } from '../../order/submit.js';
 import { unitCommands } from './units.js';
 import { requireHarmlessFor } from '../../../../src/operator/orders/policy-gaps.js';
 import { deviceId } from '../../cli/settings.js';
-import { command, group, reason, type Command, withDryRun } from '../../cli/options.js';
+import { command, group, publicReason, type Command, withDryRun } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { flag, requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import { maxTokensIn, registerByUrl, setUrlCommand } from './token-audits.js';
@@ -162,7 +162,7 @@ const order = (
   command(
     `${name} <device>`,
     describe,
-    (sub) => withDryRun(sub).positional('device', deviceId).option('reason', reason),
+    (sub) => withDryRun(sub).positional('device', deviceId).option('reason', publicReason),
     (flags, session) =>
       submitOrder(flags, session, { command: orderName, device: flags.device, reason: flags.reason }),
   );

@@ -5,7 +5,7 @@
 
 import { submitOrder } from '../../order/submit.js';
 import { deviceId } from '../../cli/settings.js';
-import { command, reason, type Command, withDryRun } from '../../cli/options.js';
+import { command, publicReason, type Command, withDryRun } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { requiredString } from '../../../shared/options.js';
 import { addKeyOrder, lookUpDeviceKey } from '../../../../src/operator/devices/keys.js';
@@ -36,7 +36,7 @@ const keyStateCommand = (
           'sha256',
           requiredString('of the key, as client show tells it; the first 8 digits or more'),
         )
-        .option('reason', reason)
+        .option('reason', publicReason)
         .option('compromised', {
           type: 'boolean',
           default: false,

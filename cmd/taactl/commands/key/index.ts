@@ -16,7 +16,7 @@ import {
 } from '../doubt/text.js';
 import { distrustRootCommand } from './distrust-root.js';
 import { findLaggingNodes } from '../../order/late-nodes.js';
-import { command, group, reason, withDryRun } from '../../cli/options.js';
+import { command, group, publicReason, withDryRun } from '../../cli/options.js';
 import { printDryRun } from '../../order/submit.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
@@ -46,7 +46,7 @@ const compromise = command(
         ),
       )
       .option('since', optionalString('since when somebody else may have had it; absent: nobody knows'))
-      .option('reason', reason)
+      .option('reason', publicReason)
       .option(
         'private-key',
         optionalString('the private key, for a proof to the authority that issued the certificate'),

@@ -18,7 +18,7 @@ import { dateFault } from '../../../../src/files/renewed-certificate.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { noteWaiting } from '../../order/waiting.js';
-import { command, group, reason, withDryRun } from '../../cli/options.js';
+import { command, group, publicReason, withDryRun } from '../../cli/options.js';
 import {
   checkMembershipOrder,
   requireTransferPossible,
@@ -67,7 +67,7 @@ const replace = command(
     withForce(
       withAddress(withDryRun(sub).positional('node', nodeName).positional('member', memberFile)).option(
         'reason',
-        reason,
+        publicReason,
       ),
     ),
   (flags, session) =>
@@ -82,7 +82,7 @@ const replace = command(
 const remove = command(
   'remove <node>',
   'order that a member leaves for good, also a standby under promotion; or withdraw an addition not yet in force',
-  (sub) => withForce(withDryRun(sub).positional('node', nodeName).option('reason', reason)),
+  (sub) => withForce(withDryRun(sub).positional('node', nodeName).option('reason', publicReason)),
   (flags, session) =>
     submit(flags, session, () =>
       Promise.resolve({ command: 'removeNode', node: flags.node, reason: flags.reason }),

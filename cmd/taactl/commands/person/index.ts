@@ -15,7 +15,7 @@ import { unconfirmedFields } from '../../order/approvers.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
-import { group, reason, type Command, withDryRun, command } from '../../cli/options.js';
+import { group, publicReason, type Command, withDryRun, command } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { fingerprintOf } from '../../../../src/operator/answers.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
@@ -118,7 +118,7 @@ const personStateCommand = (
   command(
     `${verb} <name>`,
     describe,
-    (sub) => withDryRun(sub).positional('name', personName).option('reason', reason),
+    (sub) => withDryRun(sub).positional('name', personName).option('reason', publicReason),
     (flags, session) =>
       order(flags, session, { command: orderName, name: flags.name, reason: flags.reason }, flags.name),
   );
@@ -138,7 +138,7 @@ const rotate = command(
           "PKCS#11 URI of the key on a card, or a file with its public key; the certificate's key then only connects",
         ),
       )
-      .option('reason', reason),
+      .option('reason', publicReason),
   async (flags, session) => {
     if (flags.newSigningKey !== undefined) return rotateToCard(flags, session, flags.newSigningKey);
     const { name, spki } = await readPersonCertificate(flags.certificate);

@@ -1,7 +1,7 @@
 /** `taactl recovery review`, `reenter` and `release`: bring a recovered cluster, which holds every device, back into service. */
 
 import { selectDevice } from '../../../../src/operator/device-lookup.js';
-import { command, reason, withDryRun } from '../../cli/options.js';
+import { command, publicReason, withDryRun } from '../../cli/options.js';
 import { printDryRun } from '../../order/submit.js';
 import {
   print,
@@ -126,7 +126,7 @@ export const releaseCommand = command(
         optionalString('the code that taactl recovery review prints under the people and keys'),
       )
       .option('receipts', receipts)
-      .option('reason', reason),
+      .option('reason', publicReason),
   (flags, session) => {
     const { devices = [], list, all, confirm } = flags;
     if (all === (devices.length > 0 || list !== undefined))

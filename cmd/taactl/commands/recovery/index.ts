@@ -18,7 +18,7 @@ import { replaceFile } from '../../../shared/output/output.js';
 import { print, requireSetting, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
-import { command, group, reason } from '../../cli/options.js';
+import { command, group, publicReason } from '../../cli/options.js';
 import { usageError } from '../../../../src/operator/errors.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 
@@ -31,7 +31,7 @@ const order = command(
   (sub) =>
     sub
       .positional('outline', requiredString('that output, as a file'))
-      .option('reason', reason)
+      .option('reason', publicReason)
       .option('out', requiredString('the recovery file')),
   async (flags, session) => {
     const resolved = resolveFlags(flags, session);

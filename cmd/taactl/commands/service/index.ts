@@ -5,7 +5,7 @@ import { taiNs, type TaiNs } from '../../../../src/time/types.js';
 import type { Interruption__Output } from '../../../../src/wire/gen/taa/v1/Interruption.js';
 import { lookUpDevice } from '../../../../src/operator/device-lookup.js';
 import { parseInstant } from '../../cli/durations.js';
-import { command, group, reason, withDryRun } from '../../cli/options.js';
+import { command, group, publicReason, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { pageCommand } from './page.js';
 import { print, withConnection } from '../../cli/settings.js';
@@ -22,7 +22,7 @@ const withScope = <T>(cli: Argv<T>) =>
     .option('site', optionalString('the nodes at this site; the others go on'))
     .option('subscriber', optionalString('all devices of this subscriber'))
     .option('device', optionalString('name or id of one device'))
-    .option('reason', reason);
+    .option('reason', publicReason);
 
 interface ScopeFlags {
   readonly all: boolean;

@@ -3,7 +3,7 @@
 import { conditionOf, isCertified } from '../../../authority/audits/device-condition.js';
 import { taiFromDate } from '../../../time/leap-table.js';
 import { NS_PER_S, HOUR_S, DAY_S } from '../../../time/types.js';
-import { MAX_INTERVALS_APART } from '../../../verify/moment/clock.js';
+import { MAX_INTERVALS_APART } from '../../../verify/moment/audits.js';
 import type { DeviceFacts } from '../cluster-facts.js';
 import {
   amber,

@@ -52,6 +52,7 @@ export const inJapanese: Readonly<Record<string, readonly [name: string, says: s
   measurement: ['測定', '時計が測定されました。'],
   confirmation: ['測定の確認', '測定に使った時計が、その後のサンプルまたはノード間の比較で確認されました。'],
   certificate: ['時刻差証明書', '測定に対する時刻差証明書が発行されました。'],
+  standing: ['機器の状態', 'ユニットやグループが変わった機器、または監査を受けていない機器の状態です。'],
   voided: ['測定の無効化', '測定が、証明される前に無効になりました。'],
   clockComparison: ['時計の比較', 'TAA の時計と時刻源との差が、不確かさとともに測定されました。'],
   clockTransition: ['時計の状態', 'ノードの時計の状態が変わりました。'],

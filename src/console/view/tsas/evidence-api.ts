@@ -23,6 +23,9 @@ export interface Evidence {
     readonly text: Bilingual<string>;
     readonly tone: Tone;
   }[];
+  /** The reasons that whoever gets the files can read. */
+  readonly freeText: readonly string[];
+  readonly hasSupplement: boolean;
   readonly hasDoubtsFile: boolean;
   readonly hasAnchorsFile: boolean;
   readonly before: EvidenceAudit | null;
@@ -38,5 +41,6 @@ export interface EvidenceAudit {
 
 export const evidence = route<Moment, Evidence>('tsas/evidence');
 export const evidenceFile = fileRoute<Moment>('tsas/evidence-file');
+export const supplementFile = fileRoute<Moment>('tsas/supplement-file');
 export const anchorsFile = fileRoute<Moment>('tsas/anchors-file');
 export const doubtsFile = fileRoute<Moment>('tsas/doubts-file');

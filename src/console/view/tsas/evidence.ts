@@ -22,6 +22,7 @@ import {
   doubtsFile,
   evidence,
   evidenceFile,
+  supplementFile,
   type Evidence,
   type EvidenceAudit,
   type Moment,
@@ -31,6 +32,8 @@ import { messages } from './messages.js';
 const evidenceMessages = bilingual({
   en: {
     download: 'Download the evidence',
+    downloadSupplement: 'Download the supplement',
+    freeText: 'Whoever gets the files can read this reason: ',
     downloadDoubts: 'Download the doubts file',
     downloadAnchors: 'Download the anchors file',
     parts: 'The answer in detail',
@@ -45,6 +48,8 @@ const evidenceMessages = bilingual({
   },
   ja: {
     download: '証拠をダウンロード',
+    downloadSupplement: '補足ファイルをダウンロード',
+    freeText: 'ファイルを受け取った人は、次の理由を読むことができます：',
     downloadDoubts: '疑義ファイルをダウンロード',
     downloadAnchors: 'アンカーファイルをダウンロード',
     parts: '回答の詳細',
@@ -90,6 +95,7 @@ export function evidenceView(shown: Evidence, device: string, save: Save, langua
       say.ofMoment,
       [untrustedText(shown.name), ' · ', time(shown.moment)],
       button(own.download, () => save(evidenceFile), 'primary'),
+      shown.hasSupplement && button(own.downloadSupplement, () => save(supplementFile)),
       shown.hasDoubtsFile && button(own.downloadDoubts, () => save(doubtsFile)),
       shown.hasAnchorsFile && button(own.downloadAnchors, () => save(anchorsFile)),
     ),
@@ -100,6 +106,7 @@ export function evidenceView(shown: Evidence, device: string, save: Save, langua
         own.restsOn,
         table(own.restsOn, ofAudit, audits, ({ side }) => side),
       ),
+    shown.freeText.map((text) => note([own.freeText, untrustedText(text)])),
     note(shown.isOwnGenesis ? own.verifiedByOwn : own.verified),
     h(
       'pre',

@@ -35,7 +35,7 @@ export const messages = bilingual({
     stoppedFor: (reason: Child): Child => ['Stopped: ', reason],
     acknowledged: 'The TSA has confirmed, signed, that it has stopped.',
     unacknowledged: 'The TSA has not confirmed it yet. It gets no further lease.',
-    reason: 'Reason, for the audit log',
+    reason: 'Reason, for the audit log. Holders of evidence about this TSA will read it',
     stop: {
       action: 'Order to stop',
       title: (name: Child): Child => ['Stop ', name],
@@ -114,7 +114,7 @@ export const messages = bilingual({
     stoppedFor: (reason) => ['停止中：', reason],
     acknowledged: 'TSA は、停止したことを署名付きで応答しました。',
     unacknowledged: 'TSA からの応答はまだありません。新しいリースは与えられません。',
-    reason: '理由（監査ログに残ります）',
+    reason: '理由（監査ログに残り、この TSA の証拠を受け取った人も読めます）',
     stop: {
       action: '停止を指示',
       title: (name) => [name, ' を停止'],

@@ -1,0 +1,196 @@
+/** Judges a moment from the verified evidence of one device. */
+
+import { equalBytes } from '../../base/bytes.js';
+import { sha256, type SignatureVerifier } from '../../base/crypto.js';
+import { taiNs, type TaiInterval } from '../../time/types.js';
+import { clockAnswer, conclude, issuingAnswer, signerAnswer, type Missing } from '../answer/answer.js';
+import { certificateOf, findingsOf, type DoubtSources, type Findings } from '../answer/findings.js';
+import { leapTableOf } from '../answer/leap-seconds.js';
+import { doubtsAbout, type DoubtQuery } from '../doubts/doubt.js';
+import type { TimeStampToken } from '../time-stamp-token.js';
+import {
+  auditsAround,
+  auditsOfUnit,
+  endsInLapse,
+  isUnbroken,
+  passesBetween,
+  reachOf,
+  type AuditsAround,
+} from './audits.js';
+import { judgeClock } from './clock.js';
+import type { Evidence, PassedAudit } from './evidence.js';
+import { widestLimit } from './facts.js';
+import type { JudgedMoment, MomentParts } from './index.js';
+import { judgeIssuing } from './issuing.js';
+import { judgeSigner, signingKeyOf, unitsIn, type SignerAnswer } from './signer.js';
+import { standingsDuring, type StandingsDuring } from './standing.js';
+
+/** A question, with everything that is known about one device. */
+export interface DeviceCase {
+  readonly evidence: Evidence;
+  readonly doubts: DoubtSources;
+  readonly moment: TaiInterval;
+  readonly standings: StandingsDuring;
+  /** Null if it is not asked who signed. */
+  readonly signer: SignerAnswer | null;
+  /** The key that signed the token, where a certificate of it is at hand, whether it is registered or not. */
+  readonly tokenKey: Uint8Array | null;
+}
+
+export function caseOf(
+  { evidence, doubts, moment }: Pick<DeviceCase, 'evidence' | 'doubts' | 'moment'>,
+  token: TimeStampToken | null,
+  verifier: SignatureVerifier,
+): DeviceCase {
+  const around = auditsAround(evidence.passes, moment);
+  const standings = standingsDuring(evidence.standings, around, moment);
+  const signer = token && judgeSigner(token, around.before && standings, evidence.units, verifier);
+  const tokenKey =
+    signer?.registered === true ? signer.unit.spki : token && signingKeyOf(token, evidence.units, verifier);
+  return { evidence, doubts, moment, standings, signer, tokenKey };
+}
+
+export function judgeDevice(asked: DeviceCase): JudgedMoment {
+  const { evidence, moment, standings, signer } = asked;
+  const { around, clock } = bestAudits(asked);
+  const lag = asked.tokenKey === null ? 0n : widestLimit(around.before?.bundle ?? null, null);
+  const issuing = judgeIssuing(around, evidence, moment, lag);
+  const parts: MomentParts = {
+    moment,
+    clock: clock.answer,
+    issuing: issuing.answer,
+    signer,
+    before: around.before?.bundle ?? null,
+    after: around.after?.bundle ?? null,
+    inForce: around.inForce?.bundle ?? null,
+    // A failure that forbade issuing may be older than the one that speaks against the clock.
+    failure:
+      issuing.answer.permitted || issuing.answer.because !== 'AUDIT_FAILED'
+        ? (clock.failure ?? issuing.failure)
+        : issuing.failure,
+  };
+  const relied = reliedAudits(around, asked);
+  const findings = findingsAbout(asked, relied);
+  const isExplained = findings.state === 'current' || findings.standing.length > 0;
+  const unexplained = isExplained ? null : doubtCauseOf(evidence, around);
+  const signed = signerAnswer(parts);
+  // Tokens of a stolen key stay in doubt when its unit is removed.
+  const answers = [
+    clockAnswer(parts),
+    issuingAnswer(parts),
+    findings.isSignerStolen && signed === 'no' ? 'notShown' : signed,
+  ];
+  if (unexplained !== null) answers.push('notShown');
+  const withoutInterlock = evidence.passes.some(({ tokenAudit }) => tokenAudit !== null);
+  return {
+    ok: true,
+    ...conclude(
+      answers,
+      missingEvidenceOf(parts, around, relied, asked),
+      findings,
+      evidence.signedAt,
+      withoutInterlock,
+    ),
+    unexplained,
+    ...parts,
+    device: evidence.device,
+    leapTable: leapTableOf(evidence.passes.map(({ bundle }) => bundle.statement)),
+    units: unitsIn(standings.during[0], evidence.units) ?? [],
+    group: [],
+  };
+}
+
+/** The first choice of audits that vouches for the clock, or else the one that shows best why none does. */
+function bestAudits({ evidence, moment, tokenKey, signer }: DeviceCase) {
+  const unitKey = signer?.registered === false ? null : tokenKey;
+  const judge = (around: AuditsAround) => ({ around, clock: judgeClock(around, evidence, moment, unitKey) });
+  const choices =
+    unitKey === null
+      ? []
+      : auditsOfUnit(evidence.passes, moment, (key) => equalBytes(key, unitKey)).map(judge);
+  return (
+    choices.find(({ clock }) => clock.answer.vouched) ??
+    choices.find(({ around }) => around.rollOver === undefined) ??
+    judge(auditsAround(evidence.passes, moment))
+  );
+}
+
+/** The audits on which the answer rests. A doubt about one of them is a doubt about the moment. */
+function reliedAudits(around: AuditsAround, { evidence, moment }: DeviceCase): readonly PassedAudit[] {
+  const { inForce, before, after } = around;
+  if (before?.tokenAudit != null) return after === null ? [before] : [before, after];
+  const audits = passesBetween(evidence, inForce ?? before, after);
+  return endsInLapse(evidence, around, moment) ? audits.filter((audit) => audit !== after) : audits;
+}
+
+function missingEvidenceOf(
+  { failure, issuing, signer }: MomentParts,
+  around: AuditsAround,
+  relied: readonly PassedAudit[],
+  asked: DeviceCase,
+): readonly Missing[] {
+  // A device may never pass again, so a failed audit or the end of its leases also shows what came next.
+  const hasNext =
+    around.after !== null || failure?.time != null || endsInLapse(asked.evidence, around, asked.moment);
+  const lacksSupplement =
+    (signer !== null && asked.standings.lacksChange) || mayHideDoubt(around, relied, asked);
+  return [
+    ...(hasNext ? [] : (['nextAudit'] as const)),
+    ...(issuing.settled === true ? [] : (['settlement'] as const)),
+    ...(lacksSupplement ? (['supplement'] as const) : []),
+  ];
+}
+
+/** Whether audits are left out that a known doubt may concern. Otherwise one could choose the audits on both sides of those in doubt. */
+function mayHideDoubt(
+  { rollOver }: AuditsAround,
+  relied: readonly PassedAudit[],
+  asked: DeviceCase,
+): boolean {
+  const [first, last] = [relied[0], relied.at(-1)];
+  // Without numbered certificates, nothing could show that the audits in between were voided.
+  if (first?.number == null || last === undefined) return false;
+  // Nothing shows that the former unit had no further audit.
+  const isOpen = rollOver === 'from';
+  if (!isOpen && isUnbroken(passesBetween(asked.evidence, first, last))) return false;
+  const latest = isOpen ? taiNs(first.measured.latest + reachOf(first)) : last.measured.latest;
+  const omitted = { ...certificateOf(first.bundle.statement), measured: { ...first.measured, latest } };
+  const known = asked.doubts.file?.doubts ?? [];
+  const certificates = [...new Set(known.map(({ node }) => node ?? ''))].map((node) => ({
+    ...omitted,
+    node,
+  }));
+  return doubtsAbout(known, doubtQueryOf(asked, certificates)).length > 0;
+}
+
+function doubtCauseOf(
+  { restrictions, recoveries }: Evidence,
+  { inForce, before, after }: AuditsAround,
+): JudgedMoment['unexplained'] {
+  const isOfAudits = (spki: Uint8Array): boolean =>
+    [inForce, before, after].some((audit) => audit?.isSignedWith(spki));
+  if (restrictions.some(({ kind, spki }) => kind === 'keyCompromised' && spki !== null && isOfAudits(spki)))
+    return 'deviceKey';
+  return before !== null && (after?.recoveries ?? recoveries.length) > before.recoveries ? 'recovery' : null;
+}
+
+const doubtQueryOf = (
+  { evidence, moment, tokenKey }: DeviceCase,
+  certificates: DoubtQuery['certificates'],
+): DoubtQuery => ({
+  device: evidence.device,
+  moment,
+  tokenKey: tokenKey === null ? undefined : sha256(tokenKey),
+  certificates,
+});
+
+export function findingsAbout(asked: DeviceCase, audits: readonly PassedAudit[]): Findings {
+  const { recoveries, restrictions } = asked.evidence;
+  const compromises = restrictions.filter(({ kind }) => kind === 'keyCompromised');
+  const certificates = audits.map(({ bundle }) => certificateOf(bundle.statement));
+  return findingsOf(asked.doubts, doubtQueryOf(asked, certificates), {
+    time: asked.moment.latest,
+    recoveries: recoveries.length,
+    leaf: Math.max(-1, ...compromises.map(({ leaf }) => leaf)),
+  });
+}

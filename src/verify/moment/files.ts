@@ -1,0 +1,46 @@
+/** Looks into the files about a moment without verifying them: which kind each is, and which device it is about. */
+
+import { orNull } from '../../base/cbor-reader.js';
+import { decodeDoubtsFile } from '../doubts/file.js';
+import { decodeDoubtList } from '../doubts/lists.js';
+import { recordOf } from '../log/audit-records.js';
+import { decodeReceipt } from '../log/receipt.js';
+import { decodeBracket } from './bracket.js';
+import { decodeSupplement, type Supplement } from './supplement.js';
+
+export interface MomentFile {
+  /** The contents of a bracket or a supplement. */
+  readonly excerpt: Supplement | null;
+  /** Any file of an unknown kind counts as a receipt, and is refused as one. */
+  readonly receipts: readonly Uint8Array[];
+  /** The doubts file that it is or carries. */
+  readonly doubts: Uint8Array | null;
+  /** Null if it is unreadable, or a bracket that is empty because all records of its device are in the supplement. */
+  readonly device: string | null;
+}
+
+export const isDoubtsFile = (file: Uint8Array): boolean => orNull(() => decodeDoubtsFile(file)) !== null;
+
+export function openMomentFile(bytes: Uint8Array): MomentFile {
+  const bracket = orNull(() => decodeBracket(bytes));
+  const doubts = bracket === null ? orNull(() => decodeDoubtsFile(bytes)) : null;
+  if (doubts !== null) {
+    const device = orNull(() => decodeDoubtList(doubts.own.leaf).device);
+    return { excerpt: null, receipts: [], doubts: bytes, device };
+  }
+  const excerpt = bracket
+    ? { ...bracket, units: [bracket.units ?? []].flat() }
+    : orNull(() => decodeSupplement(bytes));
+  const receipts = excerpt?.receipts ?? [bytes];
+  const [receipt] = receipts;
+  const record = excerpt?.records[0] ?? (receipt && orNull(() => decodeReceipt(receipt).issuance));
+  const device = record
+    ? recordOf(record.leaf)?.get('device')
+    : bracket?.doubts && openMomentFile(bracket.doubts).device;
+  return {
+    excerpt,
+    receipts,
+    doubts: bracket?.doubts ?? null,
+    device: typeof device === 'string' ? device : null,
+  };
+}

@@ -1,0 +1,148 @@
+/**
+ * One answer for devices that share a time-stamping unit. A token does not say which of them made it, so a yes needs a yes of one device, and
+ * every other device must have been vouched for and permitted too, or closed by its interlock. A no must hold for all.
+ */
+
+import { taiNs, type TaiInterval } from '../../time/types.js';
+import { coveredAnswer, type Answer, type Missing } from '../answer/answer.js';
+import { auditsAround, isUnbroken, passesBetween } from './audits.js';
+import { findingsAbout, judgeDevice, type DeviceCase } from './device.js';
+import type { Evidence } from './evidence.js';
+import type { JudgedMoment } from './index.js';
+import { lapseDuring } from './standing.js';
+
+export interface GroupMember {
+  readonly device: string;
+  readonly state:
+    /** Whenever its interlock was open during the moment, it was vouched for and permitted. */
+    | 'vouched'
+    /** Its interlock was closed throughout the moment. */
+    | 'closed'
+    /** It may have made the token without being vouched for or permitted. */
+    | 'notCleared'
+    /** Its evidence is not given. */
+    | 'notGiven';
+  /** The answer from its evidence alone. */
+  readonly judged: JudgedMoment | null;
+  /** What its evidence lacks to make `vouched` or `closed` final. */
+  readonly missing: readonly Missing[];
+}
+
+type Clearance = Pick<GroupMember, 'state' | 'missing'>;
+type JudgedMember = GroupMember & { readonly judged: JudgedMoment };
+
+/** The devices whose evidence the answer needs if one begins with this device, sorted. */
+export function devicesLinkedTo(device: string, cases: readonly DeviceCase[]): readonly string[] {
+  const linked = new Set([device]);
+  for (const id of linked)
+    for (const other of cases.find(({ evidence }) => evidence.device === id)?.standings.group ?? [])
+      linked.add(other);
+  return [...linked].sort();
+}
+
+/** @param cases at least one @returns the answer for all, with the parts of the device that decides it */
+export function judgeGroup(devices: readonly string[], cases: readonly DeviceCase[]): JudgedMoment {
+  const group = devices.map((device): GroupMember => {
+    const asked = cases.find(({ evidence }) => evidence.device === device);
+    if (asked === undefined) return { device, state: 'notGiven', judged: null, missing: [] };
+    const judged = judgeDevice(asked);
+    return {
+      device,
+      judged,
+      ...(judged.covered ? { state: 'vouched', missing: judged.missing } : clearanceOf(asked)),
+    };
+  });
+  const members = group.filter((member): member is JudgedMember => member.judged !== null);
+  const dates = members.map(({ judged }) => judged.knownAt).sort((a, b) => Number(a - b));
+  // A device without interlock comes first, because the answer is then without interlock.
+  const [maker] = members
+    .filter(({ judged }) => judged.covered)
+    .sort((a, b) => Number(b.judged.withoutInterlock) - Number(a.judged.withoutInterlock));
+  if (maker === undefined || group.some(({ state }) => state === 'notCleared' || state === 'notGiven')) {
+    const [answer, { judged }] = objectionOf(members, members.length === group.length);
+    return { ...judged, answer, covered: false, missing: [], knownAt: dates.at(-1) ?? judged.knownAt, group };
+  }
+  const missing = [...new Set(group.flatMap((member) => member.missing))];
+  const knownAt = members
+    .map(({ judged }) => judged.doubts.asOf ?? judged.knownAt)
+    .reduce((a, b) => (a < b ? a : b));
+  const withoutInterlock = members.some(({ judged }) => judged.withoutInterlock);
+  return {
+    ...maker.judged,
+    answer: coveredAnswer(missing, withoutInterlock),
+    withoutInterlock,
+    missing,
+    knownAt,
+    group,
+  };
+}
+
+/** The answer if it is not a yes, and the device whose evidence gives the reason. */
+function objectionOf(members: readonly JudgedMember[], isComplete: boolean): readonly [Answer, JudgedMember] {
+  const open = members.filter(({ state }) => state !== 'closed');
+  const answering = (answer: Answer) => [...open, ...members].find(({ judged }) => judged.answer === answer);
+  const [altered, no] = [answering('altered'), answering('no')];
+  if (altered !== undefined) return ['altered', altered];
+  if (no !== undefined && isComplete && open.every(({ judged }) => judged.answer === 'no')) return ['no', no];
+  const doubted = open.find(({ judged }) => judged.doubts.standing.length > 0);
+  if (doubted !== undefined) return ['inDoubt', doubted];
+  return [
+    'notShown',
+    open.find(({ state }) => state === 'notCleared') ?? answering('notShown') ?? (members[0] as JudgedMember),
+  ];
+}
+
+/** Whether the unit is registered for this device too does not matter here: a host may use a new unit before that. */
+function clearanceOf(asked: DeviceCase): Clearance {
+  const { standing, state } = findingsAbout(asked, []);
+  const parts = periodsOf(asked).map((moment): Clearance => {
+    const closure = closureDuring(asked.evidence, moment);
+    if (closure !== null) return { state: 'closed', missing: closure === 'proven' ? [] : ['nextAudit'] };
+    const { covered, missing } = judgeDevice({ ...asked, moment, signer: null });
+    return { state: covered ? 'vouched' : 'notCleared', missing };
+  });
+  if (standing.length > 0 || parts.some((part) => part.state === 'notCleared'))
+    return { state: 'notCleared', missing: [] };
+  const missing = new Set(parts.flatMap((part) => part.missing));
+  if (state !== 'current') missing.add('doubts');
+  return {
+    state: parts.every((part) => part.state === 'closed') ? 'closed' : 'vouched',
+    missing: [...missing],
+  };
+}
+
+/** The moment, divided where the interlock may have opened or closed, so that a host that starts or ends does not spoil the others' tokens. */
+function periodsOf({ evidence, moment: { earliest, latest } }: DeviceCase): readonly TaiInterval[] {
+  const edges = evidence.passes.flatMap(({ issued, leaseEnd, tokenAudit }) =>
+    tokenAudit === null ? [issued, leaseEnd + 1n] : [],
+  );
+  const inside = [...new Set(edges)].filter((edge) => earliest < edge && edge <= latest);
+  const starts = [earliest, ...inside.sort((a, b) => Number(a - b))];
+  return starts.map((start, i) => ({
+    earliest: taiNs(start),
+    latest: taiNs((starts[i + 1] ?? latest + 1n) - 1n),
+  }));
+}
+
+/**
+ * Whether the interlock was closed. A stop or a failed audit does not show that, because the device may not have heard of it.
+ * @returns `soFar` if the evidence ends before the moment does, so that a later certificate may be missing
+ */
+function closureDuring(evidence: Evidence, moment: TaiInterval): 'proven' | 'soFar' | null {
+  const { passes, lapses, acknowledgements, standings } = evidence;
+  if (lapseDuring(lapses, moment) !== null) return 'proven';
+  const earlier = passes.filter(({ issued }) => issued <= moment.latest);
+  const last = earlier.at(-1);
+  if (last === undefined ? lapses.length === 0 : last.tokenAudit !== null) return null;
+  if (
+    last !== undefined &&
+    acknowledgements.some(({ order, time }) => order > last.leaf && time <= moment.earliest)
+  ) {
+    const { after } = auditsAround(passes, moment);
+    if (lapses.some(({ until, certificates }) => until >= moment.latest && certificates === last.number))
+      return 'proven';
+    return after === null ? 'soFar' : isUnbroken(passesBetween(evidence, last, after)) ? 'proven' : null;
+  }
+  const hasEnded = earlier.every(({ leaseEnd }) => leaseEnd < moment.earliest);
+  return hasEnded && standings.every(({ time }) => time < moment.latest) ? 'soFar' : null;
+}

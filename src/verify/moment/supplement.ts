@@ -1,0 +1,44 @@
+/**
+ * The supplement: the receipts, records and lists of units that an answer needs and that the format of a bracket cannot hold. It is a file of
+ * its own, because older verifiers would refuse a bracket with them. Most moments need none.
+ */
+
+import { encode, type CborLimits } from '../../base/cbor.js';
+import { decodeMap } from '../../base/cbor-reader.js';
+import { excerptBody, readExcerpt, readSaltedUnits, type LogExcerpt } from './bracket.js';
+import type { SaltedUnits } from './units.js';
+
+const SUPPLEMENT_VERSION = 1;
+const LIMITS: CborLimits = { maxBytes: 1 << 23, maxDepth: 6 };
+/** With an audit every minute, this covers a token whose accuracy is half an hour. */
+export const MAX_SUPPLEMENT_RECEIPTS = 64;
+export const MAX_SUPPLEMENT_RECORDS = 512;
+export const MAX_SUPPLEMENT_LISTS = 8;
+
+export interface Supplement extends LogExcerpt {
+  readonly units: readonly SaltedUnits[];
+}
+
+export const encodeSupplement = (supplement: Supplement): Uint8Array =>
+  encode({
+    v: SUPPLEMENT_VERSION,
+    type: 'supplement',
+    ...excerptBody(supplement),
+    units: supplement.units.map(({ salt, body }) => ({ salt, body })),
+  });
+
+/** Decodes a supplement of at most 8 MiB without verifying it. @throws CborError */
+export const decodeSupplement = (bytes: Uint8Array): Supplement =>
+  decodeMap(
+    bytes,
+    'supplement',
+    (reader) => {
+      reader.version(SUPPLEMENT_VERSION);
+      reader.oneOf('type', ['supplement']);
+      return {
+        ...readExcerpt(reader, MAX_SUPPLEMENT_RECEIPTS, MAX_SUPPLEMENT_RECORDS),
+        units: reader.maps('units', readSaltedUnits, MAX_SUPPLEMENT_LISTS),
+      };
+    },
+    LIMITS,
+  );
