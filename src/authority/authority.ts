@@ -10,6 +10,8 @@
  *  - A command that is committed twice takes effect once.
  */
 
+import type { EvidenceGap } from './audits/conditions.js';
+import { evidenceGapOf } from './audits/evidence-gap.js';
 import type { LeafIndex } from '../audit/types.js';
 import { NS_PER_S, type TaiInterval } from '../time/types.js';
 import { sha256 } from '../base/crypto.js';
@@ -283,6 +285,11 @@ class StateMachine implements Authority {
 
   audit(device: string, sequence: number): AuditSummary | undefined {
     return findAudit(this.#state, device, sequence);
+  }
+
+  evidenceGap(device: string): EvidenceGap | null {
+    const entry = this.#state.devices.get(device);
+    return entry === undefined ? null : evidenceGapOf(this.#state, entry);
   }
 
   auditOfRequest(device: string, session: Uint8Array, request: number): AuditSummary | undefined {

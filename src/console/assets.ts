@@ -29,6 +29,9 @@ export function readAssets(): ReadonlyMap<string, Asset> {
       assets.set(name === 'index.html' ? '/' : `/${folder}/${name}`, { type, bytes });
     }
   // The only module outside the console that the views import.
-  const bytes = readFileSync(join(import.meta.dirname, '../base/safe-text.js'));
-  return assets.set('/base/safe-text.js', { type: 'text/javascript; charset=utf-8', bytes });
+  for (const path of ['/base/safe-text.js', '/authority/audits/conditions.js']) {
+    const bytes = readFileSync(join(import.meta.dirname, '..', path));
+    assets.set(path, { type: 'text/javascript; charset=utf-8', bytes });
+  }
+  return assets;
 }

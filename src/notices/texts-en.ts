@@ -285,6 +285,22 @@ Reason: {reason}
 
 A released device can issue time-stamps again once it has passed its next audit, unless a stop order stands against it.`,
   ),
+  evidenceMissing: template(
+    'Time-stamps of a TSA have no evidence',
+    `The time-stamps that {device} issues now will not get a Yes when somebody verifies them.
+Noticed at: {since}
+
+{gap}
+
+Please contact us at once, because evidence cannot be added to time-stamps that were already issued. You will hear when this is over.`,
+  ),
+  evidenceResumed: template(
+    'The gap in the evidence of a TSA has ended',
+    `We told you that time-stamps of {device} have no evidence. The cause that we named has ended.
+We observed it from {since} until {until}.
+
+To learn whether a time-stamp is vouched for, run taactl cert get --token.`,
+  ),
   tokensUnusable: template(
     'A TSA cannot be audited',
     `We requested time-stamps from {device} to audit its clock, and got none that we can use.

@@ -1,5 +1,6 @@
 /** Converts the facts in a notice's record into readable values in the recipient's language. */
 
+import { asEvidenceGap, evidenceGapTexts } from '../authority/audits/conditions.js';
 import { causeTitle } from '../authority/concerns/titles.js';
 import { noticeKinds, type NoticeFacts, type NoticeKind } from '../authority/subscribers/notice-kinds.js';
 import type { CborMap, CborValue } from '../base/cbor.js';
@@ -92,6 +93,8 @@ function textOf(
   if (name === 'key') return causeTitle('keyCompromised', value, language);
   if (name === 'interlock') return noInterlock[language];
   if (name === 'outcome') return outcomeText(value, language);
+  const gap = name === 'gap' ? asEvidenceGap(value) : null;
+  if (gap !== null) return evidenceGapTexts[language][gap];
   const known = name === 'device' ? nameOf(value) : undefined;
   return known === undefined ? oneLine(value) : `${oneLine(known)} (${value})`;
 }

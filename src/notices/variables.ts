@@ -43,6 +43,8 @@ const byKind: { readonly [K in NoticeKind]: readonly Variable<K>[] } = {
   doubtWithdrawn: ['doubt', 'cause', 'device', 'node', 'period', 'reason'],
   recordsLost: ['incident', 'since', 'until'],
   holdReleased: ['device', 'released', 'reason'],
+  evidenceMissing: ['device', 'gap', 'since'],
+  evidenceResumed: ['device', 'since', 'until'],
   tokensUnusable: ['device', 'outcome', 'since', 'failures'],
   tokensUsable: ['device', 'outcome', 'since', 'until', 'failures'],
 };

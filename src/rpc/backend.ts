@@ -145,6 +145,7 @@ export interface ClientView {
   readonly policy: AuditPolicy;
   readonly connected: boolean;
   readonly lastAudit: AuditSummary | null;
+  readonly evidenceGap?: string | null;
   readonly lastResults?: LastResults;
   /** The budget of an audit by token that is in force for this device. */
   readonly maxTokens?: number;

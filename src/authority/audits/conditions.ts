@@ -18,3 +18,48 @@ export type DeviceCondition =
   | 'unknown'
   | 'audited'
   | 'certified';
+
+/** See ./evidence-gap.ts. The names are stored in notices, so none is renamed. */
+export const evidenceGaps = [
+  'noUnit',
+  'noValidUnit',
+  'unregisteredSigner',
+  'expiredSigner',
+  'noLease',
+  'inconclusive',
+] as const;
+export type EvidenceGap = (typeof evidenceGaps)[number];
+
+export const asEvidenceGap = (name: string): EvidenceGap | null =>
+  evidenceGaps.find((gap) => gap === name) ?? null;
+
+/** Cause and remedy, for notices, the console and `taactl`. */
+export const evidenceGapTexts: Readonly<Record<'en' | 'ja', Readonly<Record<EvidenceGap, string>>>> = {
+  en: {
+    noUnit:
+      'No time-stamping unit is registered. The owner of the TSA sends the certificate with which it signs, and the TAA registers it.',
+    noValidUnit:
+      'Every registered time-stamping unit has expired, is not valid yet, or was reported as stolen. The owner of the TSA sends a valid certificate, and the TAA registers it.',
+    unregisteredSigner:
+      'The TSA signs with a key that is not registered. Its owner confirms that the unit is theirs, and the TAA registers it.',
+    expiredSigner:
+      'The registered certificate of the key with which the TSA signs is not valid now. Its owner sends the renewed certificate, and the TAA registers it.',
+    noLease:
+      'The audit policy of the TSA grants no lease, so it is never permitted to issue. The TAA sets a lease.',
+    inconclusive:
+      'The last three audits were inconclusive. The history shows whether the round trip was too long, or the clock was unsteady or near the limit. The TAA can allow a longer round trip.',
+  },
+  ja: {
+    noUnit:
+      'タイムスタンプユニットが登録されていません。TSA の所有者が署名用の証明書を送り、TAA が登録します。',
+    noValidUnit:
+      '登録済みのタイムスタンプユニットは、すべて有効期間外か、危殆化が報告されています。TSA の所有者が有効な証明書を送り、TAA が登録します。',
+    unregisteredSigner:
+      'TSA が未登録の鍵で署名しています。所有者のユニットであることを確認したうえで、TAA が登録します。',
+    expiredSigner:
+      'TSA が署名に使っている鍵の登録済み証明書が、有効期間外です。所有者が更新後の証明書を送り、TAA が登録します。',
+    noLease: 'この TSA の監査ポリシーにはリースがなく、発行が許可されません。TAA がリースを設定します。',
+    inconclusive:
+      '直近 3 回の監査が判定不能でした。往復遅延が長すぎたのか、時計が不安定または規格値の近くにあるのかは、履歴で確認できます。往復遅延の上限は TAA が変更できます。',
+  },
+};

@@ -1,5 +1,6 @@
 /**
- * Alerts about lasting problems: a device that fails its audits, a TSA that gives no usable token, or a TAA clock outside its stated accuracy. Subscribers are notified at
+ * Alerts about lasting problems: a device that fails its audits, a TSA that gives no usable token or whose tokens
+ * lack evidence, or a TAA clock outside its stated accuracy. Subscribers are notified at
  * once when an alert begins and ends, and daily while a device keeps failing. To keep a flapping alert from flooding them, only the first
  * few ends in a day are notified at once; later ones only after the recovery has lasted.
  */
@@ -8,22 +9,24 @@ import type { LeafIndex } from '../../audit/types.js';
 import { clockReason, NS_PER_S, taiNs, type ClockState, type TaiNs, HOUR, DAY } from '../../time/types.js';
 import { compareKeys } from '../../base/cbor.js';
 import { tsaFailures, type TsaFailure } from '../../verify/token/audit.js';
+import { asEvidenceGap, evidenceGaps, type EvidenceGap } from '../audits/conditions.js';
+import { evidenceGapOf } from '../audits/evidence-gap.js';
 import { allSubscribers } from './entry-notices.js';
 import { memberInForce } from '../members/members.js';
 import type { Audit } from '../model.js';
-import { interlockFact } from './notice-kinds.js';
+import { interlockFact, versionOfNotice } from './notice-kinds.js';
 import { notify } from './outbox.js';
 import { openIncident } from '../entries/register.js';
 import type { ApplyContext } from '../apply-context.js';
 
-/** A disrupted clock that recovers within this time causes no notice. */
-const CLOCK_GRACE_PERIOD = 300n * NS_PER_S;
+/** A disrupted clock that recovers within this time causes no notice, nor does a new device that gets its first unit. */
+const GRACE_PERIOD = 300n * NS_PER_S;
 /** How many ends of an alert are notified at once within one day. */
 const MAX_IMMEDIATE_END_NOTICES = 3;
 
 export interface SubscriberAlert {
   /** Each outcome of an audit by token is an alert of its own, so that a TSA that is down does not hide a wrong clock or signer. */
-  readonly of: 'device' | 'clock' | TsaFailure;
+  readonly of: 'device' | 'clock' | TsaFailure | EvidenceGap;
   /** The id of the device or the node. */
   readonly id: string;
   readonly since: TaiNs;
@@ -59,6 +62,35 @@ export function devicePassed(context: ApplyContext, { device, facts }: Audit, le
   resolveAlert(context, keyOf('device', device), leaf);
   if (facts.tokenAudit !== undefined)
     for (const of of tsaFailures) resolveAlert(context, keyOf(of, device), leaf);
+}
+
+/** Raises and ends the alerts about tokens that would get no Yes. Their notices are about the device's last audit, or else the genesis. */
+function evaluateEvidenceGaps(context: ApplyContext): void {
+  const { state } = context;
+  if (state.version < versionOfNotice('evidenceMissing')) return;
+  const { troubles } = state.outbox;
+  const alerted = new Set([...troubles.values()].map(({ id }) => id));
+  const concerned = [...state.devices.values()]
+    // A stop hides a gap and does not end it. A device that has never connected issues nothing yet.
+    .filter(
+      ({ device }) => device.stop === null && (device.lastSequence > 0 || device.tokenAudit !== undefined),
+    )
+    .map((entry) => ({
+      id: entry.device.id,
+      leaf: entry.recent.at(-1)?.leaf ?? 0,
+      gap: evidenceGapOf(state, entry),
+    }))
+    .filter(({ id, gap }) => gap !== null || alerted.has(id))
+    .sort((a, b) => compareKeys(a.id, b.id));
+  for (const { id, leaf, gap } of concerned) {
+    const known = gap === null ? undefined : troubles.get(keyOf(gap, id));
+    // A gap that another one has replaced before its notice must not be announced.
+    if (gap !== 'noUnit' && troubles.get(keyOf('noUnit', id))?.told === null)
+      troubles.delete(keyOf('noUnit', id));
+    if (gap === null) for (const ended of evidenceGaps) resolveAlert(context, keyOf(ended, id), leaf);
+    else if (known === undefined || known.isOver) raiseAlert(context, gap, id, leaf, known, 0);
+    else storeAlert(context, { ...known, well: null });
+  }
 }
 
 // ---- clocks --------------------------------------------------------------------------------------------------------
@@ -105,7 +137,7 @@ function raiseAlert(
     ends: before?.ends ?? 0,
   };
   storeAlert(context, alert);
-  if (state !== 'disrupted') notifyAlertRaised(context, alert);
+  if (state !== 'disrupted' && of !== 'noUnit') notifyAlertRaised(context, alert);
 }
 
 const storeAlert = ({ state }: ApplyContext, alert: SubscriberAlert): void =>
@@ -123,6 +155,7 @@ function resolveAlert(context: ApplyContext, key: string, leaf: LeafIndex): void
 
 /** Sends the notices that are due and drops old alerts. Runs once per minute of cluster time. */
 export function evaluateAlerts(context: ApplyContext): void {
+  evaluateEvidenceGaps(context);
   const { troubles } = context.state.outbox;
   if (troubles.size === 0) return;
   // Sorted, because a state restored from a snapshot iterates in a different order.
@@ -132,7 +165,7 @@ export function evaluateAlerts(context: ApplyContext): void {
     if (isGone || (isOver && context.time - (well ?? since) >= DAY)) troubles.delete(key);
     else if (isOver) continue;
     else if (well !== null && context.time - well >= HOUR) notifyAlertEnded(context, alert, leaf);
-    else if (told === null && context.time - since >= CLOCK_GRACE_PERIOD) notifyAlertRaised(context, alert);
+    else if (told === null && context.time - since >= GRACE_PERIOD) notifyAlertRaised(context, alert);
     else if (alert.of !== 'clock' && next <= context.time) notifyStillFailing(context, alert);
   }
 }
@@ -143,6 +176,13 @@ function notifyAlertRaised(context: ApplyContext, alert: SubscriberAlert): void 
   if (of === 'device') {
     const facts = { device: id, since, ...interlockOf(context, id) };
     notify(context, { kind: 'deviceFailing', leaf, ...toOwner(context, id), facts });
+  } else if (asEvidenceGap(of) !== null) {
+    notify(context, {
+      kind: 'evidenceMissing',
+      leaf,
+      ...toOwner(context, id),
+      facts: { device: id, gap: of, since },
+    });
   } else if (of !== 'clock') {
     notifyNoToken(context, alert);
   } else {
@@ -180,6 +220,13 @@ function notifyAlertEnded(context: ApplyContext, alert: SubscriberAlert, leaf: L
   if (of === 'device') {
     const facts = { device: id, since, until, failures };
     notify(context, { kind: 'deviceRecovered', leaf, ...toOwner(context, id), facts });
+  } else if (asEvidenceGap(of) !== null) {
+    notify(context, {
+      kind: 'evidenceResumed',
+      leaf,
+      ...toOwner(context, id),
+      facts: { device: id, since, until },
+    });
   } else if (of !== 'clock') {
     const facts = { device: id, outcome: of, since, until, failures };
     notify(context, { kind: 'tokensUsable', leaf, ...toOwner(context, id), facts });

@@ -127,7 +127,10 @@ export interface NoticeFacts {
   readonly holdReleased: { readonly device?: string | undefined; readonly released: number };
   /** A TSA that is audited by token gave no usable token. Sent at the first such audit, and daily while it goes on. */
   readonly tokensUnusable: TokenOutcomeFacts;
-  /** It has passed an audit again. */
+  /** The tokens that a TSA issues now would get no Yes (../audits/evidence-gap.ts). */
+  readonly evidenceMissing: { readonly device: string; readonly gap: string; readonly since: TaiNs };
+  readonly evidenceResumed: { readonly device: string; readonly since: TaiNs; readonly until: TaiNs };
+  /** A TSA that gave no usable token has passed an audit again. */
   readonly tokensUsable: TokenOutcomeFacts & { readonly until: TaiNs };
 }
 
@@ -146,7 +149,12 @@ const sinceVersion7 = [
   'tokensUsable',
 ] as const;
 
-const sinceVersion8 = ['certificateEnds', 'unitCertificateEnds'] as const;
+const sinceVersion8 = [
+  'certificateEnds',
+  'unitCertificateEnds',
+  'evidenceMissing',
+  'evidenceResumed',
+] as const;
 
 /** Orders name these kinds, so a later state machine version may only append to the list. */
 export const noticeKinds = [

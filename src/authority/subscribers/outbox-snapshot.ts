@@ -4,6 +4,7 @@ import { taiNs } from '../../time/types.js';
 import { encodeOnce, type CborObject, type EncodedCbor } from '../../base/cbor.js';
 import { asBytes, asText, asUint, type CborReader } from '../../base/cbor-reader.js';
 import { asMap, readMapOf } from '../snapshot-readers.js';
+import { evidenceGaps } from '../audits/conditions.js';
 import { tsaFailures } from '../../verify/token/audit.js';
 import { emptyOutbox, enqueueNotice, type Notice, type Outbox } from './outbox.js';
 import type { SubscriberState } from './subscribers.js';
@@ -61,7 +62,7 @@ const readSubscriber = (reader: CborReader): SubscriberState => ({
 });
 
 const readAlert = (reader: CborReader): SubscriberAlert => ({
-  of: reader.oneOf('of', ['device', 'clock', ...tsaFailures]),
+  of: reader.oneOf('of', ['device', 'clock', ...tsaFailures, ...evidenceGaps]),
   id: reader.text('id'),
   since: taiNs(reader.int64('since')),
   leaf: reader.uint('leaf'),

@@ -1,11 +1,20 @@
 /** Computes the overview's health verdict and concerns from the nodes' answers. */
 
+import { evidenceGaps } from '../../authority/audits/conditions.js';
 import { isErrorReason, reasonInfo } from '../../wire/reasons.js';
 import type { ClockLimits } from '../view/clock-state.js';
 import { alertStates, type Device } from '../view/devices.js';
 import type { Matter } from '../view/matters.js';
-import type { Concern, Link, Member, NodeMessage, Overview, Verdict } from '../view/overview/api.js';
 import type { ExpiryWarning } from '../../authority/expiry/texts.js';
+import type {
+  Concern,
+  NamedDevices,
+  Link,
+  Member,
+  NodeMessage,
+  Overview,
+  Verdict,
+} from '../view/overview/api.js';
 import { clockNowOf } from './clock-state.js';
 import { label } from './instants.js';
 import { nodeNames, servesTime, type SurveyedNode, type Survey } from './survey.js';
@@ -253,12 +262,24 @@ function disruptionConcerns(disruptions: readonly Disruption[]): readonly Concer
   ];
 }
 
+const named = (devices: readonly Device[]): NamedDevices => ({
+  count: devices.length,
+  first: devices.slice(0, MOST_NAMED).map(({ id, name }) => ({ id, name })),
+});
+
 const deviceConcerns = (devices: readonly Device[]): readonly Concern[] =>
-  alertStates.flatMap((state) => {
-    const found = devices.filter((device) => device.state === state);
-    const first = found.slice(0, MOST_NAMED).map(({ id, name }) => ({ id, name }));
-    return found.length === 0 ? [] : [{ kind: 'devices', state, count: found.length, first } as const];
-  });
+  [
+    ...alertStates.map((state) => ({
+      kind: 'devices' as const,
+      state,
+      ...named(devices.filter((one) => one.state === state)),
+    })),
+    ...evidenceGaps.map((gap) => ({
+      kind: 'evidenceGap' as const,
+      gap,
+      ...named(devices.filter((one) => one.evidenceGap === gap)),
+    })),
+  ].filter(({ count }) => count > 0);
 
 function expiryConcern({ urgency, problem, advice, commands }: ExpiryWarning): Concern {
   const capitalised = (text: typeof problem) => ({

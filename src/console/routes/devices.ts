@@ -1,5 +1,6 @@
 /** Derives a device's current state from a node's ListClients answer. */
 
+import { asEvidenceGap } from '../../authority/audits/conditions.js';
 import type { Connection } from '../../operator/connection.js';
 import { conditionOf } from '../../authority/audits/device-condition.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
@@ -26,6 +27,7 @@ export function deviceOf(client: Client__Output, present: Present): Device {
     name: nameOf(client),
     subscriber: client.subscriber,
     state,
+    evidenceGap: asEvidenceGap(client.evidenceGap),
     byToken: client.tokenAudit != null,
     auditAgeS: audited === null ? null : seconds(now - audited),
     certificate: sequence === 0 ? null : { sequence, at: label(at), ageS: seconds(now - at) },

@@ -1,5 +1,10 @@
 /** A TSA as several pages, and `taactl client list`, show it. */
 
+import {
+  evidenceGapTexts,
+  type DeviceCondition,
+  type EvidenceGap,
+} from '../../authority/audits/conditions.js';
 import { length, signed } from './format.js';
 import type { Child, Tag } from './html.js';
 import { bilingual, type Language } from './language.js';
@@ -39,7 +44,7 @@ export const deviceStates = [
   'audited',
   'withoutInterlock',
 ] as const;
-export type DeviceState = (typeof deviceStates)[number];
+export type DeviceState = DeviceCondition;
 
 export const isAlertState = (state: DeviceState): state is AlertState =>
   alertStates.some((troubled) => troubled === state);
@@ -49,6 +54,8 @@ export interface Device {
   readonly name: string;
   readonly subscriber: string;
   readonly state: DeviceState;
+  /** Why its tokens would get no Yes, whatever its state. */
+  readonly evidenceGap: EvidenceGap | null;
   /** It is audited by its time-stamp tokens, and so has no interlock and no lease. */
   readonly byToken: boolean;
   /** Age of its last audit, whatever the verdict. Null if there was none, or the node is too old to tell. */
@@ -214,6 +221,24 @@ export function deviceAdvice(state: AlertState, language: Language, isOfSubscrib
   const [text, ...commands] = advice[language][state];
   return [text, !isOfSubscriber && commands.map((command, i) => [i === 0 ? ' ' : ' → ', code(command)])];
 }
+
+export const gapMessages = bilingual({
+  en: { badge: 'No evidence', title: 'Tokens issued now would not get a Yes' },
+  ja: { badge: '証拠なし', title: '現在発行するトークンは「はい」と判定されません' },
+});
+
+const gapCommands: Partial<Record<EvidenceGap, string>> = {
+  noLease: 'taactl client set-policy DEVICE --lease 3m',
+  inconclusive: 'taactl client history DEVICE',
+};
+
+export const gapAdvice = (gap: EvidenceGap, language: Language, isOfSubscriber: boolean): Child => [
+  evidenceGapTexts[language][gap],
+  !isOfSubscriber && [' ', code(gapCommands[gap] ?? 'taactl client add-unit DEVICE CERTIFICATE')],
+];
+
+export const gapBadge = ({ evidenceGap }: Device, language: Language): Child =>
+  evidenceGap !== null && [' ', badge('warn', gapMessages[language].badge)];
 
 export const noInterlockMessage = bilingual({
   en: 'A TSA that is audited by token has no interlock. After a failed audit or a stop order it goes on issuing until its owner stops it.',

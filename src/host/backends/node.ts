@@ -225,6 +225,7 @@ export class NodeBackendAdapter {
             policy: core.authority.policyFor(device),
             connected: core.isConnected(device.id),
             lastAudit: core.authority.audit(device.id, device.lastSequence) ?? null,
+            evidenceGap: core.authority.evidenceGap(device.id),
             lastResults: lastResultsOf(core.authority, device),
             maxTokens: maxTokensFor(core.authority.policy(), device),
             held: core.isHeld(device.id),

@@ -3,7 +3,7 @@
 import type { MeasurementFacts } from '../../../src/authority/model.js';
 import type { Order } from '../../../src/authority/orders/index.js';
 import { concat } from '../../../src/base/bytes.js';
-import { sha256 } from '../../../src/base/crypto.js';
+import { sha256, type TokenHash } from '../../../src/base/crypto.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { createUnit, type TimeStampingUnit } from '../../../src/lab/rfc3161/unit.js';
 import { spkiOf } from '../../../src/pki/signer.js';
@@ -27,6 +27,9 @@ export interface TokenAuditOptions {
   /** TSA − UTC, in ns. */
   readonly offset?: bigint;
   readonly node?: string;
+  readonly hash?: TokenHash;
+  /** Stands in for the TSA. */
+  readonly respond?: typeof answerTimeStampRequest;
   readonly unit?: TimeStampingUnit;
   /** Makes the tokens for something else than this audit. */
   readonly binding?: Partial<TokenBinding>;
@@ -85,15 +88,15 @@ export class TokenAuditedDevice {
     node = 'n1',
     unit = this.unit,
     binding = {},
+    hash,
+    respond = answerTimeStampRequest,
   }: TokenAuditOptions = {}): TokenMeasurementFacts {
     const { facts, bound } = this.#withoutTokens(node);
     const edge = ((this.cluster.now + offset - 100n * MS) / S) * S - offset;
     const exchanges = [edge - 30n * MS, edge + 30n * MS].map((t1, number) => {
-      const request = encodeTimeStampRequest(requestOf({ ...bound, ...binding }, number));
+      const request = encodeTimeStampRequest(requestOf({ ...bound, ...binding }, number, hash));
       const posixNs = t1 + MS + offset - BigInt(facts.taiMinusUtc) * S;
-      const response = readTimeStampResponse(
-        answerTimeStampRequest(request, unit, posixNs, { wholeSeconds: true }),
-      );
+      const response = readTimeStampResponse(respond(request, unit, posixNs, { wholeSeconds: true }));
       const stamp = response?.status === 'granted' ? readStamp(response.token) : null;
       if (response?.status !== 'granted' || stamp === null) throw new Error('the TSA gave no token');
       const { t2, t3 } = readingsOfStamp(stamp, facts.taiMinusUtc);

@@ -33,6 +33,8 @@ export const concernsOfNotice: { readonly [K in NoticeKind]: readonly ConcernKin
   deviceFailing: [],
   deviceStillFailing: [],
   deviceRecovered: [],
+  evidenceMissing: [],
+  evidenceResumed: [],
   tokensUnusable: [],
   tokensUsable: [],
   termsChanged: [],

@@ -1,5 +1,6 @@
 /** `taactl client list` and `show`: the audited devices as the cluster knows them. */
 
+import { evidenceGaps } from '../../../../src/authority/audits/conditions.js';
 import type { AuditPolicy__Output } from '../../../../src/wire/gen/taa/v1/AuditPolicy.js';
 import type { Client__Output } from '../../../../src/wire/gen/taa/v1/Client.js';
 import { deviceOf } from '../../../../src/console/routes/devices.js';
@@ -7,6 +8,8 @@ import { survey } from '../../../../src/console/routes/survey.js';
 import {
   deviceAdvice,
   deviceMessages,
+  gapAdvice,
+  gapMessages,
   isAlertState,
   noInterlockMessage,
   alertStates,
@@ -123,8 +126,16 @@ const adviceFor = (clients: readonly ClientWithState[], { connection }: ClusterA
       (state) =>
         `\n${deviceMessages.en[state]}: ${textOf(deviceAdvice(state, 'en', connection.isOfSubscriber))}\n`,
     )
+    .concat(gapParagraphs(clients, connection.isOfSubscriber))
     .concat(clients.some(({ judged }) => judged.byToken) ? `\n${noInterlockMessage.en}\n` : [])
     .join('');
+
+const gapParagraphs = (clients: readonly ClientWithState[], isOfSubscriber: boolean): string[] =>
+  evidenceGaps.flatMap((gap) => {
+    const names = clients.filter(({ judged }) => judged.evidenceGap === gap).map(({ device }) => device);
+    const advice = textOf(gapAdvice(gap, 'en', isOfSubscriber));
+    return names.length === 0 ? [] : [`\n${gapMessages.en.title}: ${names.join(', ')}. ${advice}\n`];
+  });
 
 const connectedTo = (client: ListedClient): string =>
   client.tokenAudit == null ? client.connectedTo.join(', ') || '-' : 'by token';

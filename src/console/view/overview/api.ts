@@ -1,3 +1,4 @@
+import type { EvidenceGap } from '../../../authority/audits/conditions.js';
 import { route, type EmptyQuery } from '../api.js';
 import type { ClockLimits, ClockNow } from '../clock-state.js';
 import type { AlertState } from '../devices.js';
@@ -62,15 +63,16 @@ export type Concern =
         | 'notReviewed'
         | 'proposed';
     }
-  | {
-      readonly kind: 'devices';
-      readonly state: AlertState;
-      readonly count: number;
-      readonly first: readonly { readonly id: string; readonly name: string }[];
-    }
   | ({ readonly kind: 'expiry' } & DueExpiry)
+  | ({ readonly kind: 'devices'; readonly state: AlertState } & NamedDevices)
+  | ({ readonly kind: 'evidenceGap'; readonly gap: EvidenceGap } & NamedDevices)
   | { readonly kind: 'interrupted'; readonly reason: string }
   | { readonly kind: 'orders'; readonly count: number };
+
+export interface NamedDevices {
+  readonly count: number;
+  readonly first: readonly { readonly id: string; readonly name: string }[];
+}
 
 /** The `own…` verdicts are for subscribers, who see only their own devices. */
 export type Verdict =

@@ -1,7 +1,7 @@
 /** The Overview page: whether the service is healthy and, if not, who has to do what. */
 
 import { stateBadge, stateText, type ClockLimits } from '../clock-state.js';
-import { deviceAdvice, deviceTones } from '../devices.js';
+import { deviceAdvice, gapAdvice, gapMessages, deviceTones } from '../devices.js';
 import { count, length, time } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
@@ -9,7 +9,15 @@ import { matterFacts, matterItem, matterTitle, type Matter } from '../matters.js
 import { badge, banner, card, columns, figures, heading, link, type Tone } from '../components.js';
 import { legend } from '../plot.js';
 import type { Visit } from '../visit.js';
-import { overview, type Concern, type Member, type NodeMessage, type Overview, type Verdict } from './api.js';
+import {
+  overview,
+  type Concern,
+  type NamedDevices,
+  type Member,
+  type NodeMessage,
+  type Overview,
+  type Verdict,
+} from './api.js';
 import { siteMap } from './site-map.js';
 import { messages } from './messages.js';
 
@@ -186,15 +194,17 @@ function concernText(
       ];
     }
     case 'devices': {
-      const { state, first } = concern;
-      const names = first.map(({ id, name }) => link(untrustedText(name), 'tsas', { device: id }));
-      const more =
-        concern.count > first.length && link(say.more(concern.count - first.length), 'tsas', { state });
+      const { state, count } = concern;
       return [
-        [say.devices[state](concern.count), say.colon, listed(names, say.comma), more],
+        [say.devices[state](count), deviceLinks(concern, language, { state })],
         deviceAdvice(state, language, isOfSubscriber),
       ];
     }
+    case 'evidenceGap':
+      return [
+        [gapMessages[language].title, deviceLinks(concern, language, {})],
+        gapAdvice(concern.gap, language, isOfSubscriber),
+      ];
     case 'interrupted':
       return say.interrupted(untrustedText(concern.reason));
     case 'orders':
@@ -241,4 +251,18 @@ function gauge(bound: number | null, { alarm, stop }: ClockLimits): Tag {
     mark('warn', alarm),
     mark('bad', stop),
   );
+}
+
+function deviceLinks(
+  { count, first }: NamedDevices,
+  language: Language,
+  filter: Readonly<Record<string, string>>,
+): Child {
+  const say = messages[language];
+  const names = first.map(({ id, name }) => link(untrustedText(name), 'tsas', { device: id }));
+  return [
+    say.colon,
+    listed(names, say.comma),
+    count > first.length && link(say.more(count - first.length), 'tsas', filter),
+  ];
 }

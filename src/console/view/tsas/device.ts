@@ -3,6 +3,8 @@
 import {
   deviceAdvice,
   deviceBadge,
+  gapAdvice,
+  gapMessages,
   deviceTones,
   deviceMessages,
   foundText,
@@ -113,7 +115,7 @@ function orderButton(
 }
 
 export function deviceStatus(details: api.DeviceDetails, language: Language, isOfSubscriber: boolean): Child {
-  const { state, stop, isHeld, leaseLeftS, found, byToken } = details;
+  const { state, stop, isHeld, leaseLeftS, found, byToken, evidenceGap } = details;
   const say = messages[language];
   return [
     isAlertState(state) &&
@@ -129,6 +131,12 @@ export function deviceStatus(details: api.DeviceDetails, language: Language, isO
         'warn',
         say.stoppedFor(untrustedText(stop.reason)),
         !byToken && h('p', {}, stop.acknowledged ? say.acknowledged : say.unacknowledged),
+      ),
+    evidenceGap !== null &&
+      banner(
+        'warn',
+        gapMessages[language].title,
+        h('p', {}, gapAdvice(evidenceGap, language, isOfSubscriber)),
       ),
     byToken && note(noInterlockMessage[language]),
     figures([

@@ -1,6 +1,6 @@
 /** The searchable list of TSAs, with those that need attention first. */
 
-import { deviceBadge, deviceStates, deviceMessages, foundText, type Device } from '../devices.js';
+import { deviceBadge, gapBadge, deviceStates, deviceMessages, foundText, type Device } from '../devices.js';
 import { count, span } from '../format.js';
 import { h, untrustedText, type Child, type Tag } from '../html.js';
 import type { Language } from '../language.js';
@@ -123,7 +123,7 @@ function columnsIn(language: Language): readonly TableColumn<Device>[] {
       cell: ({ id, name }) => link(h('strong', {}, untrustedText(name)), 'tsas', { device: id }),
     },
     { title: say.subscriber, cell: ({ subscriber }) => untrustedText(subscriber) },
-    { title: say.state, cell: ({ state }) => deviceBadge(state, language) },
+    { title: say.state, cell: (device) => [deviceBadge(device.state, language), gapBadge(device, language)] },
     { title: say.found, number: true, cell: ({ found }) => foundText(found) },
     { title: say.lastAudit, number: true, cell: (device) => auditAgeText(device, language) },
     {

@@ -7,6 +7,8 @@ import { builtinLeapTable } from '../../../../src/time/leap-table.js';
 import { DAY } from '../../../../src/time/types.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
 import { MS, S } from '../../../support/authority/cluster.js';
+import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
+import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
 import { TokenAuditedDevice } from '../../../support/authority/token-device.js';
 
 /** The notices that `act` causes, a minute later than the last act, each as its kind and its English text. */
@@ -64,3 +66,52 @@ test('the notice of a stop asks the owner of a TSA without interlock to stop it'
   const stop = (): void => tsa.keyed.order({ command: 'stopClient', device: tsa.device, reason: 'unpaid' });
   t.regex(noticesOf(tsa, stop).join(''), /^deviceStopped: .*Please stop it now/s);
 });
+
+/** The notices of the next minutes, in which nothing happens. */
+const noticesAfter = (tsa: TokenAuditedDevice, minutes = 1): string =>
+  Array.from({ length: minutes }, () =>
+    noticesOf(tsa, () => tsa.cluster.propose('n1', { kind: 'stateDigest' })),
+  )
+    .flat()
+    .join('');
+
+test('a subscriber is told once that its TSA has no valid unit, and again when it has one', (t) => {
+  const tsa = new TokenAuditedDevice(keyedCluster(8));
+  t.is(noticesAfter(tsa, 7), '');
+  const notAfter = Number(tsa.cluster.now / S) + 180;
+  tsa.units([createUnit('Ending', { notBefore: 1_700_000_000, notAfter }).certificate]);
+  t.is(noticesAfter(tsa, 2), '');
+  t.regex(noticesAfter(tsa, 3), /^evidenceMissing: .*Every registered time-stamping unit has expired/s);
+  t.is(tsa.cluster.authority.evidenceGap(tsa.device), 'noValidUnit');
+  tsa.cluster.restart();
+  tsa.cluster.now += 2n * DAY;
+  t.is(noticesAfter(tsa), '');
+  tsa.units([tsa.unit.certificate]);
+  t.regex(noticesAfter(tsa), /^evidenceResumed: /);
+  t.is(tsa.cluster.authority.evidenceGap(tsa.device), null);
+});
+
+test('a subscriber is told that its TSA has no unit only after five minutes', (t) => {
+  const tsa = new TokenAuditedDevice(keyedCluster(8));
+  const identity = 'taa://taa.test/client/bare';
+  tsa.keyed.order({
+    command: 'registerTokenClient',
+    subscriber: 's-1',
+    identity,
+    url: 'https://bare.example/',
+    policy: {},
+  });
+  t.is(noticesAfter(tsa, 5), '');
+  t.regex(noticesAfter(tsa), /^evidenceMissing: .*No time-stamping unit is registered/s);
+});
+
+for (const version of [7, 8])
+  test(`three inconclusive audits in a row ${version < 8 ? 'show as a gap, without a notice' : 'cause a notice'} at version ${version}`, (t) => {
+    const tsa = new TokenAuditedDevice(keyedCluster(version));
+    for (let audits = 0; audits < 3; audits++) {
+      t.is(noticesAfter(tsa), '');
+      tsa.audit({ offset: 490n * MS });
+    }
+    t.is(tsa.cluster.authority.evidenceGap(tsa.device), 'inconclusive');
+    t.regex(noticesAfter(tsa), version < 8 ? /^$/ : /^evidenceMissing: .*three audits were inconclusive/s);
+  });

@@ -1,6 +1,7 @@
 import test from 'ava';
 import { oid, sequence } from '../../../../src/base/der.js';
 import { oids } from '../../../../src/base/oids.js';
+import { durNs } from '../../../../src/time/types.js';
 import { MS } from '../../../support/authority/cluster.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { causes } from '../../../support/simulation/token-audits/invariants.js';
@@ -93,4 +94,14 @@ test('a token of another type of key has a wrong signer, while one with SHA-1 ma
   };
   t.is(reasonWith(oids.ed25519), 'TSA_WRONG_SIGNER');
   t.is(reasonWith('1.2.840.10045.4.1'), 'TSA_BAD_RESPONSE');
+});
+
+test('a TSA with a round trip of 450 ms passes every audit once its maximum delay allows that', (t) => {
+  for (const decimals of [0, 3]) {
+    const auditor = auditorOf({ decimals, offsetMs: 20 });
+    auditor.tsa.distanceMs = 225;
+    t.is(auditor.audit().judgement.reason, 'DELAY_TOO_LONG');
+    for (let audit = 0; audit < 5; audit++)
+      t.is(auditor.audit(10, durNs(600n * MS)).judgement.verdict, 'pass');
+  }
 });

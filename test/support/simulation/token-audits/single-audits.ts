@@ -16,7 +16,7 @@ export interface SingleAudit extends TokenAuditResult {
   readonly judgement: Judgement;
 }
 
-const criteria = {
+const defaults = {
   policy: { limit: durNs(BigInt(500 * MS)), maxDelay: durNs(BigInt(400 * MS)) },
   taaStop: durNs(BigInt(50 * MS)),
   barred: null,
@@ -37,7 +37,8 @@ export class LoneAuditor {
   }
 
   /** One audit after a pause, aimed by the last one. */
-  audit(maxTokens = 10): SingleAudit {
+  audit(maxTokens = 10, maxDelay = defaults.policy.maxDelay): SingleAudit {
+    const criteria = { ...defaults, policy: { ...defaults.policy, maxDelay } };
     const [scheduler, prng, life] = [this.scheduler, this.#prng, newLife()];
     // Often at the very edge of its bound, where a missing term would show.
     const error = BigInt(Math.trunc(prng.pick([-1, 1, prng.float() * 2 - 1]) * this.#boundNs));

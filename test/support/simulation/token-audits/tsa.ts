@@ -90,6 +90,8 @@ export class SimulatedTokenTsa {
   balancer = (): number => this.requests % this.#profile.units;
   /** It rejects requests that do not follow this. */
   demands: RequestProfile = {};
+  /** Added to the way there and to the way back. */
+  distanceMs = 0;
   #lastRequestAt = -Infinity;
   readonly #scheduler: Scheduler;
   readonly #prng: Prng;
@@ -144,7 +146,8 @@ export class SimulatedTokenTsa {
     ) => {
       const fault = this.#mislead(node) ?? this.#meetFault();
       this.requests += 1;
-      const extra = (): number => (fault === 'slow' ? this.#prng.between(0, 450) * MS : 0);
+      const extra = (): number =>
+        this.distanceMs * MS + (fault === 'slow' ? this.#prng.between(0, 450) * MS : 0);
       const [there, back] = [this.#latency() + extra(), this.#latency() + extra()];
       if (fault === 'silent' || there + back > timeout)
         later(timeout, () => done({ failure: 'TSA_TIMEOUT', detail: '' }));

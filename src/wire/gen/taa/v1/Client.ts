@@ -112,6 +112,10 @@ export interface Client {
    * Present if the device is audited by its time-stamp tokens. It then has no keys, no session and no interlock.
    */
   'tokenAudit'?: (_taa_v1_TokenAudit | null);
+  /**
+   * Why the tokens that it issues now would get no Yes: noUnit, noValidUnit, unregisteredSigner, expiredSigner, noLease or inconclusive. Otherwise empty.
+   */
+  'evidenceGap'?: (string);
 }
 
 export interface Client__Output {
@@ -219,4 +223,8 @@ export interface Client__Output {
    * Present if the device is audited by its time-stamp tokens. It then has no keys, no session and no interlock.
    */
   'tokenAudit': (_taa_v1_TokenAudit__Output | null);
+  /**
+   * Why the tokens that it issues now would get no Yes: noUnit, noValidUnit, unregisteredSigner, expiredSigner, noLease or inconclusive. Otherwise empty.
+   */
+  'evidenceGap': (string);
 }
