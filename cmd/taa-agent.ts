@@ -7,9 +7,11 @@ import { operatorMessage, stackOf } from '../src/host/process/failure.js';
 import { packageVersion } from '../src/host/process/version.js';
 
 const USAGE = `taa-agent request --name NAME    make the key of this TSA, and a request for the operator of the TAA
+  [--unit FILE]...               the certificates with which the TSA signs tokens
 taa-agent enrol FILE             take the file with which the operator has answered
   [--genesis-hash HEX]           refuse it unless its genesis has this hash
-taa-agent check                  say what is wrong with the agent's files and the host; exit code 1 if anything is
+taa-agent announce FILE...       ask the TAA to register the certificate of the TSA's next time-stamping unit
+taa-agent check                  say what is wrong with the agent's files, the host and today's tokens; exit code 1 if anything is
 taa-agent run                    run the agent
 taa-agent close                  close every output in place of an agent that has ended
   [--config FILE]                for every command: the configuration; by default /etc/taa-agent/agent.yaml, if it exists
@@ -27,6 +29,7 @@ function commandLine() {
         config: { type: 'string' },
         directory: { type: 'string' },
         name: { type: 'string' },
+        unit: { type: 'string', multiple: true },
         'genesis-hash': { type: 'string' },
         help: { type: 'boolean' },
         version: { type: 'boolean' },
@@ -49,18 +52,22 @@ async function main(): Promise<number | null> {
   const { name, 'genesis-hash': genesisHash, directory } = values;
   const config = () => readAgentConfig(values.config ?? null, directory);
   if (directory === '') throw new UsageError('--directory is empty');
-  if (name !== undefined && command !== 'request') throw new UsageError('--name belongs to request');
-  if (command !== 'enrol' && (files.length > 0 || genesisHash !== undefined))
-    throw new UsageError('only enrol takes a file or --genesis-hash');
+  for (const [option, owner] of Object.entries({ name: 'request', unit: 'request', 'genesis-hash': 'enrol' }))
+    if (option in values && command !== owner) throw new UsageError(`--${option} belongs to ${owner}`);
+  if (!['enrol', 'announce'].includes(command) && files.length > 0) throw new UsageError('only enrol and announce take a file');
   switch (command) {
     case 'request':
       if (name === undefined) throw new UsageError('give the name of this TSA, such as --name tsa-1');
-      (await import('./taa-agent/join.js')).requestCommand(config(), name);
+      (await import('./taa-agent/join.js')).requestCommand(config(), name, values.unit ?? []);
       return 0;
     case 'enrol':
       if (files[0] === undefined || files.length > 1)
         throw new UsageError("give one file, the operator's answer");
       (await import('./taa-agent/join.js')).enrolCommand(config(), files[0], genesisHash);
+      return 0;
+    case 'announce':
+      if (files.length === 0) throw new UsageError('give the certificate of the time-stamping unit');
+      (await import('./taa-agent/join.js')).announceCommand(config(), files);
       return 0;
     case 'run':
       await (await import('./taa-agent/run.js')).run(config());

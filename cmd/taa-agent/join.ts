@@ -1,10 +1,12 @@
-/** `taa-agent request` and `taa-agent enrol`: the TSA's two steps of joining (docs/guides/tsa/joining.md). */
+/** `taa-agent request`, `enrol` and `announce`: the TSA's steps of joining, and of adding a unit (docs/guides/tsa/joining.md). */
 
-import { lchownSync, statSync } from 'node:fs';
+import { existsSync, lchownSync, statSync } from 'node:fs';
 import type { AgentConfig } from '../../src/agent/config.js';
 import { passphraseOf } from '../../src/agent/identity.js';
 import { AgentError } from '../../src/agent/log.js';
+import { announcedFolder, fingerprintOf, readUnitFile, storeAnnouncedUnit } from '../../src/agent/tokens/files.js';
 import { safeLines } from '../../src/base/safe-text.js';
+import { subjectOf } from '../../src/files/certificate-chain.js';
 import { enrol, requestEnrolment } from '../../src/sdk/index.js';
 
 const print = (...lines: readonly string[]): void =>
@@ -27,13 +29,35 @@ function handOver(directory: string, ...files: readonly string[]): void {
   for (const file of files) lchownSync(file, uid, gid);
 }
 
-export function requestCommand(config: AgentConfig, name: string): void {
-  const { key, request, fingerprint, created } = requestEnrolment({ ...optionsOf(config), name });
+function storeUnits({ directory }: AgentConfig, units: readonly Uint8Array[]): void {
+  for (const der of units) handOver(directory, announcedFolder(directory), storeAnnouncedUnit(directory, der));
+}
+
+export function announceCommand(config: AgentConfig, files: readonly string[]): void {
+  const units = files.flatMap(readUnitFile);
+  if (!existsSync(config.directory))
+    throw new AgentError('NOT_ENROLLED', `${config.directory} does not exist; name the agent's directory with --directory or --config`);
+  storeUnits(config, units);
+  print(
+    'The running agent announces this to the TAA. Tell its operator the SHA-256 by another channel:',
+    ...units.map((der) => `${fingerprintOf(der)}  ${subjectOf(der)}`),
+    'Sign with the unit only once taa-agent check no longer says UNIT_AWAITS_APPROVAL.',
+  );
+}
+
+export function requestCommand(config: AgentConfig, name: string, unitFiles: readonly string[]): void {
+  const units = unitFiles.flatMap(readUnitFile);
+  const { key, request, fingerprint, created } = requestEnrolment({ ...optionsOf(config), name, units });
   handOver(config.directory, request, ...(created ? [key] : []));
+  // The agent announces them too, in case that the operator has registered the TSA without them.
+  storeUnits(config, units);
   print(
     created ? `The new private key is ${key}. It never leaves this host.` : `The private key ${key} is kept.`,
     `Send ${request} to the operator of the TAA, and compare this fingerprint by another channel:`,
     fingerprint,
+    units.length === 0
+      ? 'The request names no time-stamping unit, so no token would get a Yes. Repeat it with --unit FILE, the certificate with which the TSA signs.'
+      : `It names these time-stamping units: ${units.map(subjectOf).join('; ')}`,
     'With the answer, run: taa-agent enrol FILE',
   );
 }

@@ -42,6 +42,17 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The gate withholds tokens whose time is wrong or cannot be read. Check which clock the TSA reads.
+      - alert: TaaAgentTokensWithoutEvidence
+        expr: taa_agent_finding{level="problem"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: Tokens that the TSA signs now would get no Yes, or may be wrong. Run taa-agent check.
+      - alert: TaaAgentFinding
+        expr: taa_agent_finding{level="note"} == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: A time-stamping unit or the probing of the TSA needs attention. Run taa-agent check.
       - alert: TaaAgentTsaFails
         expr: increase(taa_agent_gate_requests_total{outcome="tsaFailed"}[5m]) > 0
         for: 5m
@@ -55,7 +66,7 @@ groups:
         annotations:
           summary: The agent may be unable to stop the TSA. See OUTPUT_FAILED in its log.
       - alert: TaaAgentError
-        expr: time() - taa_agent_last_error_timestamp_seconds{code=~"VERIFICATION_FAILED|CERTIFICATE_SHARED|ROOT_DISTRUSTED|CERTIFICATE_NOT_STORED|STOP_NOT_STORED|STORE_UNUSABLE|CLOCK_JUMPED|INBOX_FAILED|PRUNING_FAILED"} < 900
+        expr: time() - taa_agent_last_error_timestamp_seconds{code=~"VERIFICATION_FAILED|CERTIFICATE_SHARED|ROOT_DISTRUSTED|CERTIFICATE_NOT_STORED|STOP_NOT_STORED|STORE_UNUSABLE|CLOCK_JUMPED|TSA_CLOCK_WRONG|UNIT_INVALID|INBOX_FAILED|PRUNING_FAILED"} < 900
         labels: { severity: warning }
         annotations:
           summary: The agent has logged an error that somebody must look at. The label gives its code.

@@ -2,7 +2,7 @@
  * The agent (docs/guides/tsa/agent.md): the SDK as a program beside any TSA. This is its main thread, which answers the nodes' probes and
  * therefore serves no requests. It publishes the SDK's state twice a second, and at once when that changes.
  *
- *   main thread ── snapshot in shared memory ──┬─► ./gate-worker.ts      the reverse proxy
+ *   main thread ── snapshot in shared memory ──┬─► ./gate-worker.ts      the reverse proxy and its probes
  *   (SDK, inbox, pruning)                      └─► ./outputs-worker.ts   status, NTP, SignServer, commands, watchdog
  */
 
@@ -16,7 +16,7 @@ import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
 import { DAY_MS, NS_PER_MS, type MonoNs } from '../time/types.js';
 import { noteOutputs } from './closing.js';
 import type { AgentConfig } from './config.js';
-import { closedBy, nextSnapshot, statusAt } from './core/status.js';
+import { closedBy, nextSnapshot, serviceStatus, statusAt } from './core/status.js';
 import type { SdkState, Snapshot, Statistics } from './core/status.js';
 import { HostClock } from './host-clock.js';
 import { connectOptionsOf } from './identity.js';
@@ -26,6 +26,8 @@ import { closeOutputs } from './outputs/index.js';
 import { pruneReceipts } from './pruning.js';
 import { SharedState } from './shared-state.js';
 import { startThread, type Thread } from './threads.js';
+import { TokenMonitor } from './tokens/monitor.js';
+import type { GateUpdate } from './tokens/prober.js';
 
 /** A quarter of the life of a snapshot. */
 const PUBLISH_EVERY = 500n * NS_PER_MS;
@@ -62,6 +64,7 @@ export class Agent {
   readonly #hostClock = new HostClock();
   readonly #shared = new SharedState();
   readonly #inbox: Inbox;
+  readonly #tokens: TokenMonitor;
   readonly #receipts: string;
   readonly #stopping = new AbortController();
   readonly #endTicks: () => void;
@@ -92,6 +95,7 @@ export class Agent {
       errors: {},
       credentialEndMs: expiryOf(options.tls.cert),
     };
+    this.#tokens = new TokenMonitor(config, this.client, (event) => this.#record(event));
     this.#listen();
     this.#publish();
     // On the SDK's own timer: a second one would wake an idle process more often.
@@ -102,11 +106,17 @@ export class Agent {
 
   /** The gate first: the other thread tells systemd that the agent is ready. */
   async startThreads(): Promise<void> {
-    const context = { config: this.#config, shared: this.#shared, log: this.#environment.log };
+    const onGateUpdate = (update: GateUpdate): void => {
+      this.#tokens.gateUpdated(update);
+      this.#publish();
+    };
+    const context = { config: this.#config, shared: this.#shared, log: this.#environment.log, probing: this.#tokens.probing, onGateUpdate };
     const failed = (error: unknown): void => void this.fail(error);
     if (this.#config.gate !== null)
       this.#gate = await startThread(new URL('./gate-worker.js', import.meta.url), context, failed);
+    this.#sendUnits();
     this.#outputs = await startThread(new URL('./outputs-worker.js', import.meta.url), context, failed);
+    if (this.#stopped === null) this.#tokens.start();
   }
 
   /** Reads the gate's HTTPS certificate again. */
@@ -114,7 +124,7 @@ export class Agent {
     this.#gate?.send('reload');
   }
 
-  /** Closes all outputs, waits for the closing command, and ends the session. Never rejects. */
+  /** Lets the gate finish its requests, closes all outputs, waits for the closing command, and ends the session. Never rejects. */
   stop(): Promise<void> {
     this.#stopped ??= this.#stop();
     return this.#stopped;
@@ -122,6 +132,8 @@ export class Agent {
 
   /** Stops after an error that nobody handled. The thread that closes the outputs may be the one that failed, so they are closed from here. */
   async fail(error: unknown): Promise<void> {
+    this.#stopping.abort();
+    this.#publish();
     const stopped = this.stop();
     await this.#outputs?.stop();
     await Promise.all([stopped, closeOutputs(this.#config, this.#environment.log)]);
@@ -129,10 +141,16 @@ export class Agent {
   }
 
   async #stop(): Promise<void> {
+    await this.#gate?.stop();
     this.#stopping.abort();
     this.#publish();
-    await Promise.all([this.#gate?.stop(), this.#outputs?.stop(), this.client.close()]);
+    await Promise.all([this.#tokens.stop(), this.#outputs?.stop(), this.client.close()]);
     this.#endTicks();
+  }
+
+  #sendUnits(): void {
+    const units = this.client.deviceState()?.registered;
+    if (units !== undefined) this.#gate?.send({ units });
   }
 
   #listen(): void {
@@ -152,6 +170,10 @@ export class Agent {
       this.#logThrottled({ severity, code, message: `the audit by ${node} gave no certificate: ${reason}` });
     });
     client.on('certificate', (certificate) => this.#certified(certificate));
+    client.on('deviceState', () => {
+      this.#sendUnits();
+      setImmediate(() => this.#tokens.refresh());
+    });
     client.on('notice', (notice) => void this.#inbox.receive(notice));
     client.on('error', ({ code, message, retryable }) =>
       this.#record(
@@ -206,16 +228,18 @@ export class Agent {
     const wallMs = Date.now();
     const sdk = { interlock: this.#interlock(), limit: this.client.limit(), time: this.client.now() };
     const clocks = { before, wallMs, after: monotonicNow() };
-    this.#snapshot = nextSnapshot(this.#snapshot, { clocks, sdk, statistics: this.#statistics });
+    this.#snapshot = nextSnapshot(this.#snapshot, { clocks, sdk, statistics: this.#statistics, tokens: this.#tokens.status });
     this.#shared.publish(this.#snapshot);
     this.#hostClock.learnLeapSeconds(sdk.time);
-    const status = statusAt(this.#snapshot, clocks);
+    const status = serviceStatus(statusAt(this.#snapshot, clocks), this.#snapshot);
     const code = status.open ? 'OPEN' : status.code;
     if (code === this.#logged) return;
     const isRoutine = status.open || ['NOT_CONFIRMED', 'NOT_YET_AUDITED', 'AGENT_STOPPED'].includes(code);
     this.#logged = code;
     // The outputs first: writing to the log may block.
     this.#outputs?.send('changed');
+    this.#gate?.send('changed');
+    this.#tokens.statusChanged(status);
     this.#environment.log({
       severity: isRoutine ? 'info' : 'alarm',
       code,

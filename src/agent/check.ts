@@ -14,22 +14,14 @@ import { checkOptions } from '../sdk/options.js';
 import { addressText, type HostPort } from '../wire/host-port.js';
 import { hostOf, isLoopback, portOf } from './address.js';
 import type { AgentConfig, Command, GateConfig } from './config.js';
+import { finding } from './core/findings.js';
+import type { Finding } from './core/status.js';
 import { connectOptionsOf } from './identity.js';
 import { errorText } from './log.js';
 import { readCertificates, readKeyPair } from './network.js';
-
-/** `problem`: it is wrong. `note`: it cannot be seen from here, so somebody has to look. */
-export interface Finding {
-  readonly level: 'ok' | 'note' | 'problem';
-  readonly code: string;
-  readonly message: string;
-}
-
-const finding = (level: Finding['level'], code: string, message: string): Finding => ({
-  level,
-  code,
-  message,
-});
+import { listAnnouncedFiles, readTokenState } from './tokens/files.js';
+import { REWRITE_MS } from './tokens/monitor.js';
+import { readProbeHeaders } from './tokens/prober.js';
 
 /** The SDK allows for a rate error of 600 ppm, of which the crystal takes 100. */
 const MAX_SLEW_PPM = 500;
@@ -42,6 +34,7 @@ const FOLLOW_THE_NODES =
 export function checkOwnFiles(config: AgentConfig): Finding {
   try {
     const { credential } = checkOptions(connectOptionsOf(config));
+    if (config.gate !== null) readProbeHeaders(config.gate.probe);
     for (const section of [config.gate, config.signServer]) {
       if (section?.tls) readKeyPair(section.tls);
       if (typeof section?.ca === 'string') readCertificates(section.ca);
@@ -60,6 +53,26 @@ export function checkOwnFiles(config: AgentConfig): Finding {
     );
   } catch (error) {
     return finding('problem', 'CREDENTIAL', errorText(error));
+  }
+}
+
+/** Whether today's tokens would get a Yes, as the running agent has noted it. */
+export function checkTokens({ directory, gate }: AgentConfig): readonly Finding[] {
+  try {
+    // Listed first: the agent deletes a file here only once its unit is registered.
+    const isAnnouncing = listAnnouncedFiles(directory).length > 0;
+    const state = readTokenState(directory);
+    if (!state?.findings || Math.abs(Date.now() - state.writtenMs) > 1.5 * REWRITE_MS)
+      return [finding('note', 'TOKENS', 'only a running agent knows whether tokens would get a Yes; check again while it runs')];
+    if (state.findings.length > 0) return state.findings;
+    if (isAnnouncing) return [finding('note', 'UNIT_AWAITS_APPROVAL', 'the agent has not announced the new unit yet; check again')];
+    const message =
+      gate === null
+        ? 'the clock is certified and a valid unit is registered; only a gate could see whether the TSA uses them'
+        : 'the TSA writes the right time, and signs with a registered unit';
+    return [finding('ok', 'TOKENS', message)];
+  } catch (error) {
+    return [finding('problem', 'TOKENS', errorText(error))];
   }
 }
 

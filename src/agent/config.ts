@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import type { TokenHash } from '../base/crypto.js';
 import { fileKinds, readNamedText } from '../files/named-file.js';
 import { rootSection, type Section } from '../host/config/section.js';
 import type { Endpoint } from '../sdk/index.js';
@@ -19,6 +20,16 @@ export interface KeyPairFiles {
   readonly key: string;
 }
 
+/** How the gate asks the TSA for tokens of its own. */
+export interface ProbeConfig {
+  readonly everyMs: number;
+  readonly path: string;
+  readonly hash: TokenHash;
+  /** An OID; null lets the TSA choose. */
+  readonly policy: string | null;
+  readonly headersFile: string | null;
+}
+
 export interface GateConfig {
   readonly listen: HostPort;
   /** With a path or query, every request goes to exactly this URL; otherwise the client's path is kept. */
@@ -31,6 +42,10 @@ export interface GateConfig {
   readonly maxRequestBytes: number;
   readonly maxResponseBytes: number;
   readonly maxConnections: number;
+  /** The paths of the TSA's server that anybody may GET. */
+  readonly publicPaths: readonly string[];
+  readonly requireRegisteredUnit: boolean;
+  readonly probe: ProbeConfig;
 }
 
 export interface SignServerConfig {
@@ -82,7 +97,9 @@ export const configKeys = {
   gate: [
     ...['listen', 'tsa', 'certificate', 'key', 'ca'],
     ...['timeout', 'maxRequestBytes', 'maxResponseBytes', 'maxConnections'],
+    ...['publicPaths', 'requireRegisteredUnit', 'probe'],
   ],
+  'gate.probe': ['every', 'path', 'hash', 'policy', 'headersFile'],
   signServer: ['url', 'worker', 'certificate', 'key', 'ca'],
   chrony: ['configuration', 'commandPort'],
 } as const;
@@ -187,6 +204,30 @@ function gateOf(gate: Section): GateConfig {
     maxRequestBytes: gate.integer('maxRequestBytes', 256, 10_000_000, 65_536),
     maxResponseBytes: gate.integer('maxResponseBytes', 1_024, 10_000_000, 1_000_000),
     maxConnections: gate.integer('maxConnections', 1, 100_000, 1_024),
+    publicPaths: (gate.has('publicPaths') ? gate.texts('publicPaths') : []).map((path) => checkedPath(gate, 'publicPaths', path)),
+    requireRegisteredUnit: gate.boolean('requireRegisteredUnit', false),
+    probe: probeOf(gate.has('probe') ? gate.section('probe') : rootSection('', '{}'), new URL(tsa)),
+  };
+}
+
+function checkedPath(section: Section, key: string, path: string): string {
+  if (/^\/[!-~]*$/.test(path) && !path.includes('*')) return path;
+  throw section.error(key, `"${path}" is not the path of a URL`, 'write it in full, with a slash at its start');
+}
+
+function probeOf(probe: Section, tsa: URL): ProbeConfig {
+  probe.allow(configKeys['gate.probe']);
+  const [path, policy] = [probe.optionalText('path'), probe.optionalText('policy')];
+  if (path !== null && !keepsClientPath(tsa))
+    throw probe.error('path', 'would probe another URL than the one that clients reach', 'remove it');
+  if (policy !== null && !/^([01]\.[1-3]?\d|2\.(0|[1-9]\d*))(\.(0|[1-9]\d*))+$/.test(policy))
+    throw probe.error('policy', `"${policy}" is not an OID`, 'write it like 1.2.3.4.1');
+  return {
+    everyMs: 1000 * probe.seconds('every', 1, 3_600, 60),
+    path: path === null ? tsa.pathname + tsa.search : checkedPath(probe, 'path', path),
+    hash: probe.oneOf('hash', ['sha256', 'sha384', 'sha512'], 'sha256'),
+    policy,
+    headersFile: optionalPath(probe, 'headersFile'),
   };
 }
 

@@ -3,20 +3,19 @@
 import { Gate } from './gate.js';
 import { listen } from './network.js';
 import { runThread } from './threads.js';
+import { Prober } from './tokens/prober.js';
 
-/** Requests in flight get so long for their `timeNotAvailable`. */
-const DRAIN_MS = 1_000;
-
-await runThread(async ({ config, shared, log }) => {
+await runThread(async (context) => {
+  const { config, shared, log } = context;
   if (config.gate === null) throw new Error('the thread of the gate was started without a gate');
-  const gate = new Gate(config.gate, shared, log);
+  const prober = new Prober(config.gate, context);
+  const gate = new Gate(config.gate, shared, prober.check, log);
   await listen(gate.server, 'gate.listen', config.gate.listen);
+  prober.poll();
   return {
+    changed: () => prober.poll(),
     reload: () => gate.reload(),
-    stop: () =>
-      new Promise((resolve) => {
-        gate.server.close(() => resolve());
-        setTimeout(resolve, DRAIN_MS);
-      }),
+    units: (registered) => prober.setUnits(registered),
+    stop: () => gate.drain().then(() => prober.stop()),
   };
 });

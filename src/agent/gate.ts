@@ -2,21 +2,23 @@
  * The gate: a reverse proxy for RFC 3161 over HTTP (§3.4) in front of the TSA.
  *
  * Invariant: a token leaves only if the agent was open from before the request went to the TSA until the whole response had arrived, and
- * its `genTime` does not contradict distributed time. It then leaves byte for byte as the TSA sent it.
+ * ./core/token-check.ts has no objection. It then leaves byte for byte as the TSA sent it.
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { Server as HttpsServer } from 'node:https';
+import type { Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { hexOf } from '../base/bytes.js';
-import { NS_PER_MS } from '../time/types.js';
 import { keepsClientPath } from './address.js';
 import type { GateConfig } from './config.js';
 import type { Open } from './core/status.js';
+import type { TokenCheck, Withholding } from './core/token-check.js';
 import {
-  REPLY_TYPE,
+  REPLY_TYPE, SIGNER_NOT_REGISTERED,
   SYSTEM_FAILURE,
   TIME_NOT_AVAILABLE,
-  contradiction,
+  formatOffset,
   readResponse,
 } from './core/tokens.js';
 import type { Token } from './core/tokens.js';
@@ -53,19 +55,25 @@ export class Gate {
   readonly server: Server;
   readonly #config: GateConfig;
   readonly #shared: Pick<SharedState, 'observe' | 'count'>;
+  readonly #check: TokenCheck;
   readonly #log: Log;
+  readonly #logAlways: Log;
   readonly #tsa: Upstream;
   /** Null: the path that the client asked for. */
   readonly #path: string | null;
   #inFlight = 0;
+  /** The connections that have sent a request. */
+  readonly #clients = new Set<Socket>();
 
   /** @throws NamedFileError, AgentError */
-  constructor(config: GateConfig, shared: Pick<SharedState, 'observe' | 'count'>, log: Log) {
+  constructor(config: GateConfig, shared: Pick<SharedState, 'observe' | 'count'>, check: TokenCheck, log: Log) {
     const { tls, timeoutMs } = config;
     const url = new URL(config.tsa);
     this.#config = config;
     this.#shared = shared;
+    this.#check = check;
     this.#log = throttled(log);
+    this.#logAlways = log;
     this.#tsa = new Upstream({ ...config, url, tls: null });
     this.#path = keepsClientPath(url) ? null : url.pathname + url.search;
     const limits = {
@@ -76,7 +84,9 @@ export class Gate {
     this.server =
       tls === null
         ? createServer(limits)
-        : new HttpsServer({ ...limits, ...readKeyPair(tls), handshakeTimeout: timeoutMs });
+        : new HttpsServer({ ...limits, ...readKeyPair(tls), handshakeTimeout: timeoutMs, allowHalfOpen: true });
+    // Some clients close their side right after the request. By default, Node then drops the response.
+    Object.assign(this.server, { httpAllowHalfOpen: true });
     this.server.maxConnections = config.maxConnections;
     // Ends a connection whose client never sends anything, or never reads the response.
     this.server.timeout = 2 * timeoutMs;
@@ -96,11 +106,28 @@ export class Gate {
     }
   }
 
+  /** Takes no more connections, and resolves when the requests under way have their responses, or their time is up. */
+  async drain(): Promise<void> {
+    const endMs = performance.now() + this.#config.timeoutMs + 1_000;
+    this.server.close();
+    while (this.#clients.size + this.#inFlight > 0 && performance.now() < endMs) {
+      this.server.closeIdleConnections();
+      await sleep(10);
+    }
+  }
+
   #receive(request: IncomingMessage, response: ServerResponse): void {
+    const { socket, method, url = '' } = request;
+    if (!this.#clients.has(socket)) this.#clients.add(socket.once('close', () => this.#clients.delete(socket)));
     const answer = ({ outcome, status, headers, body }: Answer): void => {
       this.#shared.count(outcome);
+      if (!this.server.listening) response.shouldKeepAlive = false;
       response.writeHead(status, [...headers, 'Content-Length', String(body.length)]).end(body);
     };
+    if ((method === 'GET' || method === 'HEAD') && this.#config.publicPaths.includes(url)) {
+      this.#fetchPublic(url, answer);
+      return;
+    }
     const refusal = refusalOf(request);
     if (refusal !== null) {
       answer(refusal);
@@ -115,21 +142,48 @@ export class Gate {
 
   #forward(request: IncomingMessage, body: Uint8Array, answer: (answer: Answer) => void): void {
     const { status: before, snapshot } = this.#shared.observe();
-    if (!before.open) {
+    if (!before.open || this.#check.probing.isClosed) {
       answer(rejection('closed', TIME_NOT_AVAILABLE));
       return;
     }
+    const headers = headersForTsa(request, this.#config.tls === null ? 'http' : 'https');
+    this.#askTsa(
+      (done) => this.#tsa.post(this.#path ?? request.url ?? '/', headers, body, done),
+      (response) => this.#judge(response, before, snapshot.closings),
+      answer,
+    );
+  }
+
+  #askTsa(
+    send: (done: (result: UpstreamResponse | Error) => void) => void,
+    judge: (response: UpstreamResponse) => Answer,
+    answer: (answer: Answer) => void,
+  ): void {
     // With pipelining, one connection can have many requests.
     if (this.#inFlight >= this.#config.maxConnections) {
       answer(httpError('refused', 503, 'The TSA has too many requests.', 'Retry-After', '1'));
       return;
     }
-    const headers = headersForTsa(request, this.#config.tls === null ? 'http' : 'https');
     this.#inFlight += 1;
-    this.#tsa.post(this.#path ?? request.url ?? '/', headers, body, (result) => {
+    send((result) => {
       this.#inFlight -= 1;
-      answer(result instanceof Error ? this.#failed(result) : this.#judge(result, before, snapshot.closings));
+      if (result instanceof Error) answer(this.#failed(result));
+      else if (result.status < 200 || (result.status >= 300 && result.status < 400))
+        answer(this.#failed(new Error(`it answered with HTTP status ${result.status}, which could lead past the gate`)));
+      else answer(judge(result));
     });
+  }
+
+  /** The TSA gets nothing of the client's request but the path. It is asked also while the agent is closed, so no token may come back. */
+  #fetchPublic(path: string, answer: (answer: Answer) => void): void {
+    this.#askTsa(
+      (done) => this.#tsa.get(path, done),
+      ({ status, headers, body }) =>
+        readResponse(body).kind === 'token'
+          ? this.#failed(new Error(`it answered GET ${path} with a token; remove that from gate.publicPaths`))
+          : { outcome: 'publicPath', status, headers: headersForClient(headers), body },
+      answer,
+    );
   }
 
   #failed(error: Error): Answer {
@@ -146,12 +200,8 @@ export class Gate {
       headers: headersForClient(headers),
       body,
     });
-    if (status < 200 || (status >= 300 && status < 400))
-      return this.#failed(
-        new Error(`it answered with HTTP status ${status}, which could lead past the gate`),
-      );
     const found = readResponse(body);
-    if (found.kind === 'token') return this.#withheld(found, before, closings) ?? passed('granted');
+    if (found.kind === 'token') return this.#withheld(found, body, before, closings) ?? passed('granted');
     if (status >= 500) return passed('tsaFailed');
     // An HTTP error may ask for a password, and no client takes a token from it.
     if (found.kind === 'rejection' || status >= 400) return passed('rejectedByTsa');
@@ -161,21 +211,29 @@ export class Gate {
   }
 
   /** The answer that the client gets instead of the token; null if the token may leave. */
-  #withheld(token: Token, before: Open, closings: number): Answer | null {
+  #withheld(token: Token, body: Uint8Array, before: Open, closings: number): Answer | null {
     const { status: after, snapshot } = this.#shared.observe();
-    const withheld = (): string =>
-      `the token with serial number 0x${hexOf(token.serial)} and genTime ${token.genTime} was withheld`;
-    if (!after.open || snapshot.closings !== closings) {
-      const message = `${withheld()}: the agent closed while the TSA made it`;
-      this.#log({ severity: 'warning', code: 'TOKEN_WITHHELD', message });
-      return rejection('closedMeanwhile', TIME_NOT_AVAILABLE);
-    }
-    const error = contradiction(token, before, after);
-    if (error === null) return null;
-    const by = error > 0n ? `${error / NS_PER_MS} ms ahead of` : `${-error / NS_PER_MS} ms behind`;
-    const message = `${withheld()}: it is at least ${by} distributed time. Check that the TSA reads the clock that the agent has audited`;
-    this.#log({ severity: 'alarm', code: 'TOKEN_TIME_WRONG', message });
-    return rejection('wrongTime', TIME_NOT_AVAILABLE);
+    const withholding: Withholding | null =
+      after.open && snapshot.closings === closings ? this.#check.judge(token, body, before, after) : { outcome: 'closedMeanwhile' };
+    if (withholding === null) return null;
+    const { outcome } = withholding;
+    const message = `the token with serial number 0x${hexOf(token.serial)} and genTime ${token.genTime} was withheld: ${reasonFor(withholding)}`;
+    // Never throttled: the TSA has signed each of these tokens, and must be able to account for it.
+    this.#logAlways(
+      outcome === 'wrongTime' ? { severity: 'alarm', code: 'TOKEN_TIME_WRONG', message } : { severity: 'warning', code: 'TOKEN_WITHHELD', message },
+    );
+    return rejection(outcome, outcome === 'wrongSigner' ? SIGNER_NOT_REGISTERED : TIME_NOT_AVAILABLE);
+  }
+}
+
+function reasonFor(withholding: Withholding): string {
+  switch (withholding.outcome) {
+    case 'closedMeanwhile':
+      return 'the agent closed while the TSA made it';
+    case 'wrongTime':
+      return `it is ${formatOffset(withholding.offset)}. Check that the TSA reads the clock that the agent has audited`;
+    case 'wrongSigner':
+      return `its signer is ${withholding.verdict}, and gate.requireRegisteredUnit is set`;
   }
 }
 

@@ -19,6 +19,8 @@ export const gateOutcomes = [
   'unreadable',
   'tsaFailed',
   'refused',
+  'wrongSigner',
+  'publicPath',
 ] as const;
 export type GateOutcome = (typeof gateOutcomes)[number];
 

@@ -1,28 +1,36 @@
-/** How the main thread starts a worker thread, and the messages between them. Decisions never travel by message, but in shared memory. */
+/** How the main thread starts a worker thread, and the messages between them. Permissions travel only in shared memory. */
 
 import { Worker, parentPort, workerData } from 'node:worker_threads';
+import type { Units } from '../verify/moment/units.js';
 import type { AgentConfig } from './config.js';
+import type { ProbingState } from './core/probing.js';
 import type { AgentEvent, Log } from './log.js';
 import { SharedState } from './shared-state.js';
+import type { GateUpdate } from './tokens/prober.js';
 
 /** `changed`: look at the shared state now, and not at the next tick. `stop`: finish closing; the thread is ended afterwards. */
-export type ToThread = 'changed' | 'reload' | 'stop';
-type FromThread = 'ready' | 'stopped' | AgentEvent;
+export type ToThread = 'changed' | 'reload' | 'stop' | { readonly units: Units };
+type FromThread = 'ready' | 'stopped' | AgentEvent | GateUpdate;
 
 interface ThreadData {
   readonly config: AgentConfig;
   readonly buffer: SharedArrayBuffer;
+  readonly probing: ProbingState;
 }
 
 export interface ThreadContext {
   readonly config: AgentConfig;
   readonly shared: SharedState;
   readonly log: Log;
+  /** As the last run left it. */
+  readonly probing: ProbingState;
+  readonly onGateUpdate: (update: GateUpdate) => void;
 }
 
 export interface ThreadHandlers {
   readonly changed?: () => void;
   readonly reload?: () => void;
+  readonly units?: (registered: Units) => void;
   readonly stop: () => Promise<void>;
 }
 
@@ -38,10 +46,10 @@ export interface Thread {
  */
 export function startThread(
   file: URL,
-  { config, shared, log }: ThreadContext,
+  { config, shared, log, probing, onGateUpdate }: ThreadContext,
   failed: (error: unknown) => void,
 ): Promise<Thread> {
-  const data: ThreadData = { config, buffer: shared.buffer };
+  const data: ThreadData = { config, buffer: shared.buffer, probing };
   const worker = new Worker(file, { workerData: data });
   const ended = new Promise<void>((resolve) => worker.once('exit', () => resolve()));
   const send = (message: ToThread): void => worker.postMessage(message);
@@ -54,6 +62,7 @@ export function startThread(
     worker.on('error', (error) => onError(error));
     worker.on('message', (message: FromThread) => {
       if (message === 'stopped') void worker.terminate();
+      else if (message !== 'ready' && 'condition' in message) onGateUpdate(message);
       else if (message !== 'ready') log(message);
       else {
         onError = failed;
@@ -65,11 +74,12 @@ export function startThread(
 
 /** The other side of `startThread`. What `start` throws or rejects with reaches the main thread as the worker's error. */
 export async function runThread(start: (context: ThreadContext) => Promise<ThreadHandlers>): Promise<void> {
-  const { config, buffer } = workerData as ThreadData;
+  const { config, buffer, probing } = workerData as ThreadData;
   const post = (message: FromThread): void => parentPort?.postMessage(message);
-  const handlers = await start({ config, shared: new SharedState(buffer), log: post });
+  const handlers = await start({ config, shared: new SharedState(buffer), log: post, probing, onGateUpdate: post });
   parentPort?.on('message', (message: ToThread) => {
     if (message === 'stop') void handlers.stop().then(() => post('stopped'));
+    else if (typeof message === 'object') handlers.units?.(message.units);
     else handlers[message]?.();
   });
   post('ready');

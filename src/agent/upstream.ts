@@ -1,4 +1,4 @@
-/** POST requests to one HTTP server, the TSA or SignServer, over connections that are kept alive. Redirects are not followed. */
+/** Requests to one HTTP server, the TSA or SignServer, over connections that are kept alive. Redirects are not followed. */
 
 import { Agent, request as httpRequest, type ClientRequest } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
@@ -62,9 +62,17 @@ export class Upstream {
     body: Uint8Array,
     done: (result: UpstreamResponse | Error) => void,
   ): () => void {
-    const { url, timeoutMs, maxResponseBytes } = this.#options;
     // Content-Length comes last: after it, Node throws on a Content-Disposition that is not ASCII.
-    const all = ['Host', url.host, ...headers, 'Content-Length', String(body.length)];
+    return this.#request(path, [...headers, 'Content-Length', String(body.length)], body, done);
+  }
+
+  get(path: string, done: (result: UpstreamResponse | Error) => void): () => void {
+    return this.#request(path, [], null, done);
+  }
+
+  #request(path: string, headers: readonly string[], body: Uint8Array | null, done: (result: UpstreamResponse | Error) => void
+  ): () => void {
+    const { url, timeoutMs, maxResponseBytes } = this.#options;
     let current: ClientRequest | null = null;
     const cancel = (): void => {
       clearTimeout(timer);
@@ -84,9 +92,9 @@ export class Upstream {
       const request = this.#send({
         host: this.#host,
         port: this.#port,
-        method: 'POST',
+        method: body === null ? 'GET' : 'POST',
         path,
-        headers: all,
+        headers: ['Host', url.host, ...headers],
         agent,
       });
       let hasResponse = false;

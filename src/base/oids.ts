@@ -34,6 +34,7 @@ export const oids = {
   rsaSha256: '1.2.840.113549.1.1.11',
   sha256: '2.16.840.1.101.3.4.2.1',
 
+  userCertificate: '2.5.4.36',
   commonName: '2.5.4.3',
   organization: '2.5.4.10',
   country: '2.5.4.6',

@@ -1,7 +1,7 @@
 /** The certificates of the time-stamping units of a device. */
 
 import { posixLabel } from '../base/calendar.js';
-import { hexOf } from '../base/bytes.js';
+import { equalBytes, hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import { readUnitCertificate, type UnitCertificate } from '../verify/time-stamp-token.js';
 import { decodeUnits, type Units, MAX_UNITS, encodeUnits } from '../verify/moment/units.js';
@@ -12,6 +12,8 @@ import { usageError } from './errors.js';
 import type { Order } from '../authority/orders/index.js';
 import type { Details } from './submit-order.js';
 import { lookUpDevice } from './device-lookup.js';
+import { unitCertificatesIn } from '../files/unit-certificates.js';
+import { certificateRequestIn } from './enrolment/certificate-request.js';
 import { subjectOf } from '../files/certificate-chain.js';
 
 /** The subject, hash and expiry of a time-stamping unit's certificate. */
@@ -35,20 +37,42 @@ export async function fetchUnits({ connection }: ClusterAccess, hash: Uint8Array
   return decodeUnits(new Uint8Array(value.body)) ?? [];
 }
 
-/** All certificates in a file, as OpenSSL and Windows write them. */
+/** All certificates in a file, or the units that a TSA's certificate request names. @throws CliError */
 export function readUnitCertificates(file: string): readonly UnitCertificate[] {
   const bytes = readFileOf('CERTIFICATES', file, fileKinds.pem);
-  const text = Buffer.from(bytes).toString('latin1');
-  const blocks = [...text.matchAll(/-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----([^-]+)-----END/g)];
-  const found =
-    blocks.length === 0 ? [bytes] : blocks.map(([, base64 = '']) => Buffer.from(base64, 'base64'));
-  return found.map((der) => {
-    const unit = readUnitCertificate(new Uint8Array(der));
-    if (unit !== null) return unit;
-    throw usageError(
-      `${file} is no certificate in PEM or DER; give that of the time-stamping unit (openssl x509 -in ${file} -noout -subject)`,
-    );
+  const units = unitCertificatesIn(bytes) ?? readRequestedUnits(file, bytes);
+  if (units.length > 0) return units;
+  throw usageError(
+    `${file} is no certificate in PEM or DER of at most 8 kB; give that of the time-stamping unit (openssl x509 -in ${file} -noout -subject)`,
+  );
+}
+
+/** Empty if the file is not a certificate request, or names no unit. @throws CliError */
+export const readRequestedUnits = (file: string, bytes: Uint8Array): readonly UnitCertificate[] =>
+  (certificateRequestIn(file, bytes)?.units ?? []).flatMap((der) => {
+    const units = unitCertificatesIn(der);
+    if (units !== null) return units;
+    throw usageError(`a time-stamping unit in ${file} is not a certificate; have the request made again`);
   });
+
+/** `known`, and those of `added` that are not among them. */
+export const withUnits = (known: Units, added: Units): Units =>
+  added.reduce((units, der) => (units.some((unit) => equalBytes(unit, der)) ? units : [...units, der]), known);
+
+/**
+ * The announced certificate with this SHA-256. Part of the hash would not do: a thief of the device's key could make a certificate for it.
+ * @throws CliError
+ */
+export async function fetchAnnouncedUnit(connected: ClusterAccess, device: string, fingerprint: string): Promise<Uint8Array> {
+  const digits = fingerprint.replaceAll(/^.*=|[:\s]/g, '').toLowerCase();
+  if (!/^[0-9a-f]{64}$/.test(digits))
+    throw usageError('give all 64 hexadecimal digits of the SHA-256, as the TSA has told them by another channel');
+  const announced = await fetchUnits(connected, (await lookUpDevice(connected, device)).announcedUnits);
+  const unit = announced.find((der) => hexOf(sha256(der)) === digits);
+  if (unit !== undefined) return unit;
+  throw usageError(
+    `${device} announces ${announced.length === 0 ? 'no unit' : 'no unit with this SHA-256'}; taactl client show lists its units, and taactl client add-unit takes a certificate file`,
+  );
 }
 
 /**
@@ -59,11 +83,11 @@ export function readUnitCertificates(file: string): readonly UnitCertificate[] {
 export async function prepareUnitsChange(
   connected: ClusterAccess,
   device: string,
-  change: (known: Units) => Units,
+  change: (known: Units) => Units | Promise<Units>,
 ): Promise<{ readonly order: Order; readonly details: Details | null }> {
   const { detailsOf } = await import('./submit-order.js');
   const client = await lookUpDevice(connected, device);
-  const units = change(await fetchUnits(connected, client.units));
+  const units = await change(await fetchUnits(connected, client.units));
   if (units.length > MAX_UNITS)
     throw usageError(`${device} would have ${units.length} time-stamping units, and ${MAX_UNITS} are kept`);
   const details = units.length === 0 ? null : detailsOf(encodeUnits(units));

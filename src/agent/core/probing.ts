@@ -17,8 +17,11 @@ const MAX_PROBES = 10;
 /** The shortest pause between two rounds, so that clients cannot make the gate flood its TSA. */
 const PAUSE_WHEN_SUSPECTED = NS_PER_S;
 const PAUSE_WHEN_CLOSED = 5n * NS_PER_S;
+const QUICK_RETRIES = 3;
 /** So close to a leap second, a right clock may repeat a second. */
 const LEAP_MARGIN = 5n * NS_PER_S;
+/** As many as the TAA records in an hour. */
+const MAX_WAITING_FAULTS = 12;
 /** A report holds 64 bits, and a token can claim the year 9999. */
 const MAX_OFFSET = 1n << 62n;
 
@@ -52,6 +55,8 @@ export class TsaProbing {
   #round: Round | null = null;
   #last: { readonly result: RoundResult; readonly endedAt: bigint } | null = null;
   #isSuspected = false;
+  /** Rounds in a row that got no token. */
+  #failures = 0;
 
   constructor(settings: ProbingSettings, stored: ProbingState = { isClosed: false, trustedAt: null }) {
     this.#settings = settings;
@@ -82,7 +87,9 @@ export class TsaProbing {
     const { every } = this.#settings;
     if (this.#state.trustedAt === null) this.#state = { ...this.#state, trustedAt: earliest };
     if (isNearLeapSecond(now)) return NS_PER_S;
-    const pause = this.#isSuspected ? PAUSE_WHEN_SUSPECTED : this.isClosed ? PAUSE_WHEN_CLOSED : every;
+    // A TSA that the agent has just started needs a moment; one that refuses every probe is not pressed.
+    const isUrgent = this.isClosed || (this.#failures > 0 && this.#failures <= QUICK_RETRIES);
+    const pause = this.#isSuspected ? PAUSE_WHEN_SUSPECTED : isUrgent ? PAUSE_WHEN_CLOSED : every;
     const dueAt =
       this.#round?.nextAt ?? (this.#last === null ? best : this.#last.endedAt + clamp(pause, 0n, every));
     // A longer wait means that distributed time was set back.
@@ -152,8 +159,15 @@ export class TsaProbing {
 
   #endRound(result: RoundResult, now: Open): void {
     this.#round = null;
+    this.#failures = result === 'failed' ? this.#failures + 1 : 0;
     this.#last = { result, endedAt: now.time.best };
   }
+}
+
+/** Adds a fault to those that wait for their record. Beyond a limit the last one is extended, so no token is ever left out. */
+export function withFault(waiting: readonly TokenFault[], fault: TokenFault): readonly TokenFault[] {
+  const last = waiting[MAX_WAITING_FAULTS - 1];
+  return last === undefined ? [...waiting, fault] : [...waiting.slice(0, -1), { ...fault, from: last.from }];
 }
 
 function isNearLeapSecond({ time }: Open): boolean {

@@ -38,6 +38,10 @@ const closures = {
     'the lease of the last audit has expired',
     'check that a node can be reached, and look at the last verdict in the log',
   ],
+  TSA_CLOCK_WRONG: [
+    'the TSA wrote a time beyond the limit into a token that the gate asked for',
+    'correct the clock that the TSA reads; the gate opens again once its probes find it within the limit',
+  ],
   CLOCK_JUMPED: [
     'the clock of this host was stepped, or the host was suspended',
     'find out what suspended this machine or changed its clocks',
@@ -98,6 +102,19 @@ export interface Statistics {
   readonly credentialEndMs: number;
 }
 
+/** `problem`: it is wrong. `note`: it cannot be seen from here, or is not wrong yet, so somebody has to look. */
+export interface Finding {
+  readonly level: 'ok' | 'note' | 'problem';
+  readonly code: string;
+  readonly message: string;
+}
+
+/** What is known about the TSA's tokens, as opposed to the host's clock. */
+export interface TokenStatus {
+  readonly isGateClosed: boolean;
+  readonly findings: readonly Finding[];
+}
+
 export interface Snapshot {
   /** Read around the SDK's state. */
   readonly clocks: HostClocks;
@@ -107,6 +124,7 @@ export interface Snapshot {
   /** When the main thread last ran again after a stall; null if it never stalled. */
   readonly resumedAt: MonoNs | null;
   readonly statistics: Statistics;
+  readonly tokens?: TokenStatus;
 }
 
 export const isStale = (snapshot: Snapshot, now: HostClocks): boolean =>
@@ -114,7 +132,7 @@ export const isStale = (snapshot: Snapshot, now: HostClocks): boolean =>
 
 export function nextSnapshot(
   previous: Snapshot | null,
-  current: Pick<Snapshot, 'clocks' | 'sdk' | 'statistics'>,
+  current: Pick<Snapshot, 'clocks' | 'sdk' | 'statistics' | 'tokens'>,
 ): Snapshot {
   if (previous === null) return { ...current, closings: 0, resumedAt: null };
   const { clocks } = current;
@@ -140,6 +158,13 @@ export function statusAt(snapshot: Snapshot, now: HostClocks): AgentStatus {
   const end = monoNs(clocks.before + SNAPSHOT_LIFE);
   return { open: true, permission, limit, time, deadline: end < permission.until ? end : permission.until };
 }
+
+/**
+ * The status for people and load balancers, which a wrong probe closes too. The outputs that stop the TSA itself do not follow it, because
+ * the gate could not probe a stopped TSA, and would never open again.
+ */
+export const serviceStatus = (status: AgentStatus, { tokens }: Snapshot): AgentStatus =>
+  status.open && tokens?.isGateClosed === true ? closedBy('TSA_CLOCK_WRONG') : status;
 
 /** Distributed time, carried forward from the snapshot with the monotonic clock; null if it is not known. */
 export function timeAt(snapshot: Snapshot, now: HostClocks): KnownTime | null {

@@ -14,14 +14,16 @@ import {
   utf8String,
 } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
-import { NS_PER_S } from '../../time/types.js';
-import { daysFromCivil } from '../../time/utc-label.js';
+import { NS_PER_MS, NS_PER_S } from '../../time/types.js';
 import { openEnvelope } from '../../verify/token/envelope.js';
+import { readTstInfo } from '../../verify/token/tst-info.js';
 import type { Open } from './status.js';
 
 /** The first PKIStatus that grants no token. */
 const REJECTION = 2;
 const TST_INFO = oid(oids.timeStampToken);
+/** Of RFC 2634 and of RFC 5035. */
+const SIGNING_CERTIFICATE = [oid('1.2.840.113549.1.9.16.2.12'), oid(oids.signingCertificateV2)];
 
 export interface Token {
   readonly kind: 'token';
@@ -31,6 +33,15 @@ export interface Token {
   /** The TSA's clock read from `from` to just before `to`: `genTime` leaves out digits. POSIX nanoseconds. */
   readonly from: bigint;
   readonly to: bigint;
+  readonly nonce: bigint | null;
+  readonly digest: Uint8Array;
+  /** Equal only in tokens that name the same certificate; null if it was not found cheaply. */
+  readonly signerId: Uint8Array | null;
+}
+
+interface Envelope {
+  readonly content: Uint8Array;
+  readonly signerId?: Uint8Array | null;
 }
 
 export type TsaResponse =
@@ -39,11 +50,11 @@ export type TsaResponse =
   | { readonly kind: 'rejection' }
   | { readonly kind: 'unreadable'; readonly why: string };
 
-/** The signature is not verified: that is the client's task, and the gate trusts its TSA for everything but the time. Never throws. */
+/** The signature is left to ./signers.ts. Never throws. */
 export function readResponse(body: Uint8Array): TsaResponse {
   try {
     const envelope = openDerResponse(body) ?? openEnvelope(body);
-    if (!('fault' in envelope)) return tokenIn(envelope.content);
+    if (!('fault' in envelope)) return tokenIn(envelope);
     return isStatusAlone(body) ? { kind: 'rejection' } : { kind: 'unreadable', why: envelope.en };
   } catch (error) {
     if (!(error instanceof DerError)) throw error;
@@ -55,7 +66,7 @@ export function readResponse(body: Uint8Array): TsaResponse {
  * Finds the TSTInfo of a granted response in DER without copying, as nearly every TSA sends it; null for anything else. `openEnvelope`
  * reads every form, but takes as long as all the rest of a request.
  */
-function openDerResponse(body: Uint8Array): { readonly content: Uint8Array } | null {
+function openDerResponse(body: Uint8Array): Envelope | null {
   try {
     const response = DerReader.whole(body, Tag.sequence);
     if (response.into(Tag.sequence).count() >= REJECTION) return null;
@@ -66,7 +77,8 @@ function openDerResponse(body: Uint8Array): { readonly content: Uint8Array } | n
     signedData.element(Tag.set);
     const encapsulated = signedData.into(Tag.sequence);
     if (!equalBytes(encapsulated.element(Tag.oid).bytes, TST_INFO)) return null;
-    return encapsulated.into(context(0, true)).element(Tag.octetString);
+    const { content } = encapsulated.into(context(0, true)).element(Tag.octetString);
+    return { content, signerId: signerIdIn(signedData) };
   } catch (error) {
     if (error instanceof DerError) return null;
     throw error;
@@ -80,26 +92,24 @@ function isStatusAlone(body: Uint8Array): boolean {
   return intoBer(response).count() >= REJECTION && response.done && end === body.length;
 }
 
-function tokenIn(tstInfo: Uint8Array): Token {
-  const { content } = berElementAt(tstInfo, 0);
-  let at = 0;
-  const next = (expected: number): Uint8Array => {
-    const element = berElementAt(content, at);
-    if (element.tag !== expected) throw new DerError('its TSTInfo is malformed');
-    at = element.end;
-    return element.content.subarray(0, 64);
-  };
-  // Version, policy and imprint come first.
-  for (const tag of [Tag.integer, Tag.oid, Tag.sequence]) next(tag);
-  const serial = next(Tag.integer);
-  const genTime = next(Tag.generalizedTime).reduce((text, code) => text + String.fromCharCode(code), '');
-  const parts = /^(\d{4})(\d\d)(\d\d)([01]\d|2[0-3])([0-5]\d)([0-5]\d|60)(?:\.(\d{1,9})\d*)?Z$/.exec(genTime);
-  if (parts === null) throw new DerError('its genTime is no instant of UTC');
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, second = 0] = parts.slice(1, 7).map(Number);
-  const fraction = parts[7] ?? '';
-  const seconds = ((daysFromCivil(year, month, day) * 24 + hour) * 60 + minute) * 60 + second;
-  const from = BigInt(seconds) * NS_PER_S + BigInt(fraction.padEnd(9, '0'));
-  return { kind: 'token', serial, genTime, from, to: from + BigInt(10 ** (9 - fraction.length)) };
+/** The signed attribute that holds the hash of the signer's certificate. @param signedData after its content */
+function signerIdIn(signedData: DerReader): Uint8Array | null {
+  signedData.optional(context(0, true));
+  signedData.optional(context(1, true));
+  const signerInfo = signedData.into(Tag.set).into(Tag.sequence);
+  // Version, identifier and digest algorithm come first.
+  for (let field = 0; field < 3; field++) signerInfo.any();
+  for (const attributes = signerInfo.into(context(0, true)); !attributes.done; ) {
+    const attribute = attributes.into(Tag.sequence);
+    const type = attribute.element(Tag.oid).bytes;
+    if (SIGNING_CERTIFICATE.some((known) => equalBytes(known, type))) return attribute.any().bytes;
+  }
+  return null;
+}
+
+function tokenIn({ content, signerId = null }: Envelope): Token {
+  const { serial, genTime, nonce, digest, posixNs: from, resolution } = readTstInfo(content);
+  return { kind: 'token', serial, genTime, nonce, digest, from, to: from + resolution, signerId };
 }
 
 export type TokenTime = Pick<Token, 'from' | 'to'>;
@@ -133,6 +143,10 @@ export function contradiction(token: TokenTime, before: Open, after: Open): bigi
   return high + after.limit <= 0n ? high : null;
 }
 
+/** @param offset a result of `contradiction` */
+export const formatOffset = (offset: bigint): string =>
+  `at least ${offset > 0n ? `${offset / NS_PER_MS} ms ahead of` : `${-offset / NS_PER_MS} ms behind`} distributed time`;
+
 /** A TimeStampResp that rejects, with one bit of PKIFailureInfo (RFC 3161 §2.4.2). */
 function rejection(bit: number, text: string): Uint8Array {
   const bits = new Uint8Array((bit >> 3) + 1);
@@ -143,4 +157,5 @@ function rejection(bit: number, text: string): Uint8Array {
 /** It gives no reason: that of a stop order is not for the TSA's customers. */
 export const TIME_NOT_AVAILABLE = rejection(14, "The TSA's time source is not available.");
 export const SYSTEM_FAILURE = rejection(25, 'The response of the TSA could not be checked.');
+export const SIGNER_NOT_REGISTERED = rejection(25, 'The certificate of the TSA is not registered or not valid.');
 export const REPLY_TYPE = 'application/timestamp-reply';

@@ -60,6 +60,11 @@ export const agentMetrics: PulledMetrics<Sources> = {
     ({ shared }) => gateOutcomes.map((outcome) => [{ outcome }, shared.counted(outcome)]),
     ['outcome'],
   ],
+  taa_agent_finding: [
+    '1 for each finding about the tokens. With the level problem, they would get no Yes or may be wrong.',
+    ({ snapshot }) => (snapshot.tokens?.findings ?? []).map(({ code, level }) => [{ code, level }, 1]),
+    ['code', 'level'],
+  ],
   taa_agent_output_failing: [
     '1 if the last attempt of an output failed: commands, signServer or statusFile.',
     ({ outputs }) => outputs.map(({ health }) => [{ output: health.name }, flag(health.isFailing)]),

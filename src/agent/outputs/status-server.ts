@@ -3,7 +3,7 @@
 import { createServer, type Server } from 'node:http';
 import { safeJson } from '../../base/safe-text.js';
 import { formatUtcOf } from '../../time/utc-label.js';
-import { isStale, timeAt } from '../core/status.js';
+import { isStale, serviceStatus, timeAt } from '../core/status.js';
 import { REPLY_TYPE, TIME_NOT_AVAILABLE } from '../core/tokens.js';
 import type { Observation, SharedState } from '../shared-state.js';
 import { renderMetrics } from './metrics.js';
@@ -22,6 +22,7 @@ function jsonOf(code: number, { snapshot, clocks, status }: Observation): Answer
     node: connection.kind === 'connected' ? connection.node : null,
     time: time?.state ?? 'unsynchronised',
     utc: time === null || time.leap === 'doubtful' ? null : formatUtcOf(time),
+    findings: snapshot.tokens?.findings ?? [],
   };
   return [code, 'application/json', `${safeJson(JSON.stringify(document))}\n`];
 }
@@ -44,7 +45,8 @@ export function createStatusServer(shared: SharedState, outputs: readonly Output
     { requestTimeout: TIMEOUT_MS, headersTimeout: TIMEOUT_MS },
     (request, response) => {
       const [path = ''] = (request.url ?? '').split('?', 1);
-      const [status, type, body] = routes.get(path)?.(shared.observe()) ?? unknown;
+      const seen = shared.observe();
+      const [status, type, body] = routes.get(path)?.({ ...seen, status: serviceStatus(seen.status, seen.snapshot) }) ?? unknown;
       const length = Buffer.byteLength(body);
       response.writeHead(status, {
         'Content-Type': type,

@@ -1,7 +1,7 @@
-/** Reads a certificate request (PKCS#10, RFC 2986). Only its key and its common name are used: the CA decides everything else. */
+/** Reads a certificate request (PKCS#10, RFC 2986). Only its key, common name and units are used: the CA decides everything else. */
 
 import { isTokenSigned, type TokenHash } from '../../base/crypto.js';
-import { DerError, DerReader, Tag, decodeUtf8 } from '../../base/der.js';
+import { DerError, DerReader, Tag, context, decodeUtf8 } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
 import { textOf } from '../../files/named-file.js';
 import { decodePem } from '../../pki/pem.js';
@@ -12,6 +12,8 @@ export interface CertificateRequest {
   readonly spki: Uint8Array;
   /** Null if the subject has none. */
   readonly commonName: string | null;
+  /** The certificates of the TSA's time-stamping units, in DER. */
+  readonly units: readonly Uint8Array[];
 }
 
 /** A request may be signed with any of these hashes, whatever its curve: OpenSSL takes SHA-256 for P-384, too. */
@@ -40,7 +42,7 @@ export function certificateRequestIn(file: string, bytes: Uint8Array): Certifica
     if (block === undefined) return null;
     throw usageError(`${file} holds a damaged certificate request; have it sent again`, { cause });
   }
-  const { info, subject, spki, algorithm, signature } = request;
+  const { info, subject, spki, algorithm, signature, units } = request;
   const hash = hashes[algorithm];
   if (hash === undefined)
     throw usageError(
@@ -50,7 +52,7 @@ export function certificateRequestIn(file: string, bytes: Uint8Array): Certifica
     throw usageError(
       `the signature of the request in ${file} is wrong, so it was changed; have it sent again`,
     );
-  return { spki, commonName: subject };
+  return { spki, commonName: subject, units };
 }
 
 function decode(der: Uint8Array) {
@@ -62,7 +64,19 @@ function decode(der: Uint8Array) {
   const fields = new DerReader(info.content);
   if (fields.integer() !== 0n) throw new DerError('only version 1 requests are read');
   const subject = commonNameIn(fields.into(Tag.sequence));
-  return { info: info.bytes, subject, spki: fields.element(Tag.sequence).bytes, algorithm, signature };
+  const spki = fields.element(Tag.sequence).bytes;
+  const units = fields.nextTag === context(0, true) ? unitsIn(fields.into(context(0, true))) : [];
+  return { info: info.bytes, subject, spki, units, algorithm, signature };
+}
+
+function unitsIn(attributes: DerReader): readonly Uint8Array[] {
+  const units: Uint8Array[] = [];
+  while (!attributes.done) {
+    const attribute = attributes.into(Tag.sequence);
+    if (attribute.oid() !== oids.userCertificate) continue;
+    for (const values = attribute.into(Tag.set); !values.done; ) units.push(values.element(Tag.sequence).bytes);
+  }
+  return units;
 }
 
 function commonNameIn(name: DerReader): string | null {

@@ -14,6 +14,7 @@ import { verifyGenesis, type VerifiedGenesis } from '../../verify/genesis.js';
 import { formatIdentity, isIdentityName, type Identity } from '../../verify/identity.js';
 import { peerOf } from '../../verify/peer.js';
 import { trustedRoots } from '../../verify/roots.js';
+import type { UnitCertificate } from '../../verify/time-stamp-token.js';
 import { resolveAnnouncedAddress } from '../../wire/announced-address.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import { parseHostPort } from '../../wire/host-port.js';
@@ -23,6 +24,7 @@ import type { Connection } from '../connection.js';
 import { readCertificateFile } from '../credentials.js';
 import { CliError, exitCodes, usageError } from '../errors.js';
 import { readFileOf } from '../trust.js';
+import { readRequestedUnits } from '../units.js';
 
 /** The TSA that wants to join. */
 export interface Applicant {
@@ -31,6 +33,8 @@ export interface Applicant {
   readonly spki: Uint8Array;
   /** Its certificate and any intermediate ones, if an offline CA has issued it already; otherwise null. */
   readonly chain: readonly Uint8Array[] | null;
+  /** The time-stamping units that its request names. */
+  readonly units: readonly UnitCertificate[];
 }
 
 /**
@@ -47,7 +51,7 @@ export function readApplicant(file: string, clusterId: string, name: string | un
       throw usageError(
         `${JSON.stringify(chosen)} cannot be the name of a TSA; give --name with up to 64 lower-case letters, digits, '.', '_' and '-'`,
       );
-    return { identity: { clusterId, role: 'client', name: chosen }, spki: request.spki, chain: null };
+    return { identity: { clusterId, role: 'client', name: chosen }, spki: request.spki, chain: null, units: readRequestedUnits(file, bytes) };
   }
   if (certificatesOf(bytes).length === 0)
     throw usageError(
@@ -57,7 +61,7 @@ export function readApplicant(file: string, clusterId: string, name: string | un
   const expected = formatIdentity({ clusterId, role: 'client', name: name ?? identity.name });
   if (formatIdentity(identity) !== expected)
     throw usageError(`${file} is the certificate of ${formatIdentity(identity)}, not of ${expected}`);
-  return { identity, spki: certificate.spki, chain: [certificate, ...authorities].map(({ der }) => der) };
+  return { identity, spki: certificate.spki, chain: [certificate, ...authorities].map(({ der }) => der), units: [] };
 }
 
 /** @throws IssueRefusedError */

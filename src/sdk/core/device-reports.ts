@@ -42,7 +42,8 @@ export class DeviceReports {
   }
 
   addFault(fault: TokenFault): void {
-    this.#faults = [...this.#faults, fault];
+    const others = this.#faults.filter(({ at }) => at !== fault.at);
+    this.#faults = [...others, fault].sort((a, b) => Number(a.at - b.at));
   }
 
   recorded({ id: link }: LiveSession, state: DeviceStateMessage): void {

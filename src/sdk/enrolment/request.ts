@@ -8,8 +8,10 @@ import { bitString, context, encode, integer, oid, sequence, setOf, utf8String }
 import { oids } from '../../base/oids.js';
 import { encryptPrivateKey } from '../../files/encrypted-key.js';
 import { isIdentityName } from '../../verify/identity.js';
+import type { Units } from '../../verify/moment/units.js';
 import { SdkError } from '../errors.js';
 import { pemOf, parsePrivateKey, spkiOf } from '../tls.js';
+import { parseUnits, type UnitFiles } from '../units.js';
 import { createSecret, filesIn, readText, replaceFile } from './files.js';
 
 export interface RequestOptions {
@@ -17,6 +19,8 @@ export interface RequestOptions {
   readonly directory: string;
   /** The name of this TSA in the cluster, for example `tsa-1`. It stays in the TAA's records for good. */
   readonly name: string;
+  /** The certificates with which the TSA signs tokens. The operator registers them with the TSA; without one, no token gets a Yes. */
+  readonly units?: UnitFiles;
   /** Encrypts the new key, or opens the existing one. Default: the key is protected by its file mode alone. */
   readonly passphrase?: string;
 }
@@ -36,13 +40,14 @@ export interface EnrolmentRequest {
  * Makes an ECDSA P-256 key and a certificate request for it. An existing key is never replaced, so the call can be repeated.
  * @throws SdkError OPTIONS_INVALID, CREDENTIAL_INVALID for an existing key that cannot be used, or STORE_UNUSABLE
  */
-export function requestEnrolment({ directory, name, passphrase }: RequestOptions): EnrolmentRequest {
+export function requestEnrolment({ directory, name, passphrase, units = [] }: RequestOptions): EnrolmentRequest {
   requireName(name);
+  const certificates = parseUnits(units);
   if (passphrase === '') throw new SdkError('OPTIONS_INVALID', '`passphrase` is empty');
   const files = filesIn(directory);
   const created = !existsSync(files.key);
   const key = created ? createKey(files.key, passphrase) : existingKey(files.key, passphrase);
-  replaceFile(files.request, pemOf(certificateRequest(name, key), 'CERTIFICATE REQUEST'));
+  replaceFile(files.request, pemOf(certificateRequest(name, key, certificates), 'CERTIFICATE REQUEST'));
   return { key: files.key, request: files.request, fingerprint: hexOf(sha256(spkiOf(key))), created };
 }
 
@@ -78,9 +83,10 @@ function existingKey(file: string, passphrase: string | undefined): KeyObject {
   );
 }
 
-function certificateRequest(name: string, key: KeyObject): Uint8Array {
+/** The units are a signed attribute, so the fingerprint of the key vouches for them too. */
+function certificateRequest(name: string, key: KeyObject, units: Units): Uint8Array {
   const subject = sequence(setOf(sequence(oid(oids.commonName), utf8String(name))));
-  const noAttributes = encode(context(0, true), new Uint8Array(0));
-  const info = sequence(integer(0), subject, spkiOf(key), noAttributes);
+  const attributes = units.length === 0 ? new Uint8Array(0) : sequence(oid(oids.userCertificate), setOf(...units));
+  const info = sequence(integer(0), subject, spkiOf(key), encode(context(0, true), attributes));
   return sequence(info, sequence(oid(oids.ecdsaSha256)), bitString(sign('sha256', info, key)));
 }

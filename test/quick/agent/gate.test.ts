@@ -5,12 +5,14 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { connect, type AddressInfo } from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import test, { type ExecutionContext } from 'ava';
-import type { GateConfig } from '../../../src/agent/config.js';
+import { parseAgentConfig, type GateConfig } from '../../../src/agent/config.js';
 import { statusAt, type SdkState } from '../../../src/agent/core/status.js';
+import { TokenCheck } from '../../../src/agent/core/token-check.js';
 import { SYSTEM_FAILURE, TIME_NOT_AVAILABLE } from '../../../src/agent/core/tokens.js';
 import { Gate } from '../../../src/agent/gate.js';
 import type { AgentEvent } from '../../../src/agent/log.js';
 import type { GateOutcome } from '../../../src/agent/shared-state.js';
+import { nodeVerifier } from '../../../src/base/crypto.js';
 import { integer, sequence } from '../../../src/base/der.js';
 import { readToken } from '../../../src/verify/time-stamp-token.js';
 import { QUERY_HEADERS, post } from '../../support/agent/setup.js';
@@ -50,19 +52,21 @@ async function setUp(t: ExecutionContext, change: Partial<GateConfig> = {}, path
     listen: { host: '127.0.0.1', port: 0 },
     tsa: `http://127.0.0.1:${await portOf(t, tsa)}${path}`,
   };
+  const defaults = parseAgentConfig('agent.yaml', "gate: { listen: 127.0.0.1:1, tsa: 'http://127.0.0.1:2' }").gate as GateConfig;
   const gate = new Gate(
-    { ...addresses, tls: null, ca: null, ...limits, ...change },
+    { ...defaults, ...addresses, ...limits, ...change },
     {
       observe: () => ({ ...scene, status: statusAt(scene.snapshot, scene.clocks) }),
       count: (outcome) => void scene.outcomes.push(outcome),
     },
+    new TokenCheck({ every: 0n, timeout: 0n, requireRegisteredUnit: false }, nodeVerifier),
     (event) => scene.events.push(event),
   );
   const port = await portOf(t, gate.server);
   const url = `http://127.0.0.1:${port}`;
   const send = (init: RequestInit = {}, target = '/'): Promise<Response> =>
     fetch(url + target, { method: 'POST', headers: QUERY_HEADERS, body: QUERY, redirect: 'manual', ...init });
-  return { scene, tsa, port, send, stamp: () => post(url, QUERY) };
+  return { scene, gate, tsa, port, send, stamp: () => post(url, QUERY) };
 }
 
 test('request, token and authentication pass the gate unchanged', async (t) => {
@@ -179,7 +183,7 @@ test('a token is withheld exactly if its genTime is certainly beyond the limit',
     scene.answer = (response) => response.end(token);
     t.deepEqual(await stamp(), expected ? token : NOT_AVAILABLE, genTime);
   }
-  t.is(scene.events.length, 1, 'a lasting fault is logged once a minute');
+  t.is(scene.events.length, 5, 'each withheld token is logged');
   t.regex(scene.events[0]?.message ?? '', /0x01 and genTime 20261124120000.502Z .* at least 500 ms ahead/);
 });
 
@@ -276,4 +280,32 @@ test('a kept connection that the TSA has closed costs the client nothing', async
   scene.answer = (response) => (scene.received.length === 2 ? response.destroy() : response.end(TOKEN));
   t.deepEqual(await stamp(), TOKEN);
   t.is(scene.received.length, 3);
+});
+
+test('a client that closes its side after the request gets its token', async (t) => {
+  const { port } = await setUp(t);
+  const socket = connect(port, '127.0.0.1');
+  socket.end('POST / HTTP/1.1\r\nHost: gate\r\nContent-Type: application/timestamp-query\r\nContent-Length: 1\r\n\r\n?');
+  t.deepEqual((await buffer(socket)).subarray(-TOKEN.length), TOKEN);
+});
+
+test('a gate that stops finishes the requests under way', async (t) => {
+  const { scene, gate, stamp } = await setUp(t);
+  scene.answer = (response) => {
+    void gate.drain().then(() => gate.server.closeAllConnections());
+    setTimeout(() => response.end(TOKEN), 1_200);
+  };
+  t.deepEqual(await stamp(), TOKEN);
+  await t.throwsAsync(stamp());
+});
+
+test('only the chosen paths can be fetched, also while the gate is closed, and never a token', async (t) => {
+  const { scene, send } = await setUp(t, { publicPaths: ['/ca.pem'] }, '/tsa');
+  const get = (path: string): Promise<Response> => send({ method: 'GET', body: null }, path);
+  scene.publish({ interlock: stopped });
+  t.is((await get('/ca.pem')).status, 502);
+  scene.answer = (response) => response.end('a root');
+  t.is(await (await get('/ca.pem')).text(), 'a root');
+  for (const path of ['/ca.pem?a=b', '/ca.pem/x', '/admin']) t.is((await get(path)).status, 405);
+  t.deepEqual(scene.received.map(({ request }) => `${request.method} ${request.url}`), ['GET /ca.pem', 'GET /ca.pem']);
 });

@@ -3,11 +3,13 @@
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { formatEnrolment, type EnrolmentFile } from '../../../../src/files/enrolment-file.js';
-import { fetchClients, fingerprintOf } from '../../../../src/operator/answers.js';
+import { fetchClients, fingerprintOf, requireVersion } from '../../../../src/operator/answers.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import type { Applicant } from '../../../../src/operator/enrolment/enrol.js';
 import { usageError, wholeNumber } from '../../../../src/operator/errors.js';
+import type { Details } from '../../../../src/operator/submit-order.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
+import { describeUnit, prepareUnitsChange, withUnits } from '../../../../src/operator/units.js';
 import { formatIdentity } from '../../../../src/verify/identity.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
@@ -23,6 +25,7 @@ import {
 } from '../../cli/settings.js';
 import { checkBeforeProposing, printDryRun } from '../../order/submit.js';
 import { noteWaiting } from '../../order/waiting.js';
+import { warnOfKey } from './units.js';
 
 interface EnrolFlags extends GlobalFlags {
   readonly file: string;
@@ -80,7 +83,11 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
   const expected = genesisFile === undefined ? null : readGenesisFile(genesisFile);
   const { genesis, hash, file, roots } = await enrolment.fetchGenesis(connection, expected);
   const endpoints = chosenEndpoints(flags) ?? (await enrolment.fetchClientEndpoints(connection));
-  if (flags.dryRun === true) return printDryRun(flags, session, cluster, order === null ? [] : [{ order }]);
+  // A renewal repeats the first request, whose units people may have removed since.
+  const isJoining = known === undefined || (known.units.length === 0 && Number(known.lastSequence) === 0);
+  const units = isJoining ? applicant.units.map(({ der }) => der) : [];
+  for (const { spki } of applicant.units) warnOfKey(session, flags.file, spki);
+  if (flags.dryRun === true) return printDryRun(flags, session, cluster, order === null ? [] : [{ order, says: units.map(unitField) }]);
   const chain = await chainOf(applicant, flags, genesis.lab);
   const validUntil = enrolment.requireAccepted(chain, roots);
   const committed = order === null ? null : await submit(order, session, cluster);
@@ -88,6 +95,7 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
   const certificate = chain.map((der) => encodePem('CERTIFICATE', der)).join('');
   writeTogether([{ file: flags.out, contents: formatEnrolment({ certificate, genesis: file, endpoints }) }]);
   const device = known?.device ?? committed?.device ?? null;
+  const unitFields = isJoining ? await registerUnits(flags, session, cluster, { name: applicant.identity.name, units, isWaiting: waiting !== null }) : [];
   const document = {
     file: flags.out,
     identity,
@@ -98,6 +106,7 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
     endpoints: endpoints.map(({ node, address }) => ({ node, address })),
     command: order?.command ?? null,
     leaf: committed && String(committed.leaf),
+    units: units.map(describeUnit),
     ...waiting?.json,
   };
   print(session, flags, document, () =>
@@ -110,12 +119,41 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
       ...endpoints.map(({ node, address }) => [`node ${node}`, address] as const),
       ['record', committed === null ? 'none: this key is registered already' : `leaf ${committed.leaf}`],
       ...(waiting?.fields ?? []),
+      ...unitFields,
       [
         'next',
         `send ${flags.out} to the TSA${waiting === null ? '' : ', which connects once the order is approved'}`,
       ],
     ]),
   );
+}
+
+function unitField(der: Uint8Array): readonly [string, string] {
+  const { subject, until } = describeUnit(der);
+  return ['unit', `${subject}, until ${until}`];
+}
+
+/** Gives the second order of a joining, or says what remains to be done. @returns the fields to print */
+async function registerUnits(
+  { file, out }: EnrolFlags,
+  session: Session,
+  cluster: ClusterAccess,
+  { name, units, isWaiting }: { readonly name: string; readonly units: readonly Uint8Array[]; readonly isWaiting: boolean },
+): Promise<readonly (readonly [string, string])[]> {
+  const remedy = `no token gets a Yes before: taactl client add-unit ${name} ${units.length === 0 ? 'CERTIFICATE' : file}`;
+  if (units.length === 0 || isWaiting) {
+    session.stderr.write(`taactl: warning: ${units.length === 0 ? `${file} names no time-stamping unit` : 'units can be registered only after the approval'}, and ${remedy}\n`);
+    return [];
+  }
+  try {
+    const { order, details } = await prepareUnitsChange(cluster, name, (known) => withUnits(known, units));
+    await requireVersion(cluster.connection, order);
+    const waiting = noteWaiting(await submit(order, session, cluster, details), session);
+    return [...units.map(unitField), ...(waiting?.fields ?? [])];
+  } catch (error) {
+    session.stderr.write(`taactl: ${name} is registered and ${out} is written, but ${remedy}\n`);
+    throw error;
+  }
 }
 
 /** @returns the fingerprint of the applicant's key */
@@ -156,8 +194,8 @@ async function chainOf(
   return [certify(applicant, openAuthorityDirectory(authority, passphrase), days)];
 }
 
-async function submit(order: Order, session: Session, { connection, credentials }: ClusterAccess) {
+async function submit(order: Order, session: Session, { connection, credentials }: ClusterAccess, details: Details | null = null) {
   const { signAndSubmit } = await import('../../../../src/operator/submit-order.js');
-  await checkBeforeProposing(connection, session, order);
-  return signAndSubmit(connection, credentials.person, order);
+  await checkBeforeProposing(connection, session, order, details);
+  return signAndSubmit(connection, credentials.person, order, details);
 }

@@ -1,12 +1,12 @@
 /**
- * `taactl client add-unit`, `remove-unit`: the certificates of a device's time-stamping units, which tie a time-stamp to the device.
+ * `taactl client add-unit`, `approve-unit`, `remove-unit`: the certificates of time-stamping units, which tie a time-stamp to a device.
  * Register a new certificate before it is used, and keep the old one until nobody asks about its time-stamps between two audits any more.
  * One certificate may serve several devices, as in a shared HSM.
  */
 
 import type { Order } from '../../../../src/authority/orders/index.js';
 import type { Details } from '../../../../src/operator/submit-order.js';
-import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
+import { hexOf } from '../../../../src/base/bytes.js';
 import { sha256 } from '../../../../src/base/crypto.js';
 import { unjudgedKey } from '../../../../src/verify/token/algorithms.js';
 import type { Units } from '../../../../src/verify/moment/units.js';
@@ -15,7 +15,7 @@ import { deviceId, type GlobalFlags, type Session } from '../../cli/settings.js'
 import { type Command, withDryRun, command } from '../../cli/options.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { readUnitCertificates, prepareUnitsChange } from '../../../../src/operator/units.js';
+import { fetchAnnouncedUnit, readUnitCertificates, prepareUnitsChange, withUnits } from '../../../../src/operator/units.js';
 import { requiredString, requiredStrings } from '../../../shared/options.js';
 
 export const unitCommands: readonly Command[] = [
@@ -25,18 +25,27 @@ export const unitCommands: readonly Command[] = [
     (sub) =>
       withDryRun(sub)
         .positional('device', deviceId)
-        .positional('certificates', requiredStrings('certificate files of the units, PEM or DER')),
+        .positional('certificates', requiredStrings('certificate files of the units in PEM or DER, or the request with which the TSA joined')),
     async (flags, session) => {
       const added = flags.certificates.flatMap((file) => {
         const units = readUnitCertificates(file);
         for (const { spki } of units) warnOfKey(session, file, spki);
         return units.map(({ der }) => der);
       });
-      await submitChange(flags, session, flags.device, (known) => [
-        ...known,
-        ...added.filter((one) => !known.some((other) => equalBytes(one, other))),
-      ]);
+      await submitChange(flags, session, flags.device, (known) => withUnits(known, added));
     },
+  ),
+  command(
+    'approve-unit <device> <sha256>',
+    'register a time-stamping unit that the device has announced',
+    (sub) =>
+      withDryRun(sub)
+        .positional('device', deviceId)
+        .positional('sha256', requiredString('of the certificate, as the TSA has told it by another channel')),
+    (flags, session) =>
+      submitChange(flags, session, flags.device, async (known, connected) =>
+        withUnits(known, [await fetchAnnouncedUnit(connected, flags.device, flags.sha256)]),
+      ),
   ),
   command(
     'remove-unit <device> <sha256>',
@@ -64,7 +73,7 @@ export const unitCommands: readonly Command[] = [
 ];
 
 /** Only warns of an unsupported algorithm: the TSA chose its key, and other verifiers may support it. */
-function warnOfKey({ stderr }: Session, file: string, spki: Uint8Array): void {
+export function warnOfKey({ stderr }: Session, file: string, spki: Uint8Array): void {
   const algorithm = unjudgedKey(spki);
   if (algorithm === null) return;
   stderr.write(
@@ -77,11 +86,11 @@ async function submitChange(
   flags: GlobalFlags,
   session: Session,
   device: string,
-  change: (known: Units) => Units,
+  change: (known: Units, connected: ClusterAccess) => Units | Promise<Units>,
 ): Promise<void> {
   let details: Details | null = null;
   const prepare = async (connected: ClusterAccess): Promise<Order> => {
-    const prepared = await prepareUnitsChange(connected, device, change);
+    const prepared = await prepareUnitsChange(connected, device, (known) => change(known, connected));
     details = prepared.details;
     return prepared.order;
   };

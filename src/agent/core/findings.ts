@@ -1,0 +1,72 @@
+/** Whether a token that the TSA issues now would get a Yes, and if not, why. Status, metrics, log and `taa-agent check` all show this. */
+
+import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
+import { DAY_S } from '../../time/types.js';
+import { MAX_ANNOUNCED_UNITS } from '../../verify/device-reports.js';
+import { readUnitCertificate } from '../../verify/time-stamp-token.js';
+import type { DeviceStateMessage } from '../../wire/messages.js';
+import type { SignerVerdict } from './signers.js';
+import type { Finding } from './status.js';
+import type { TsaCondition } from './token-check.js';
+
+export const finding = (level: Finding['level'], code: string, message: string): Finding => ({ level, code, message });
+
+export interface TokenFacts {
+  /** Null until a node has sent it. */
+  readonly device: DeviceStateMessage | null;
+  /** Null without a gate. */
+  readonly tsa: TsaCondition | null;
+  /** The SHA-256 of each certificate that the TSA wants to have registered, in hexadecimal. */
+  readonly awaitedUnits: readonly string[];
+  readonly unrecordedFaults: number;
+  readonly now: PosixSeconds;
+}
+
+const EXPIRY_WARNING_S = 30 * DAY_S;
+const ANNOUNCE = 'run taa-agent announce with its certificate, and have the operator of the TAA approve it';
+
+const signerFindings: Partial<Record<SignerVerdict, Finding>> = {
+  unregistered: finding('problem', 'SIGNER_UNREGISTERED', 'the TSA signs with a key that is not registered, so these tokens will never get a Yes; go back to the previous unit until the operator of the TAA has approved this one'),
+  expired: finding('problem', 'SIGNER_EXPIRED', `the registered certificate of the key that the TSA signs with is not valid now, so these tokens will never get a Yes; renew the unit, ${ANNOUNCE}`),
+  unverifiable: finding('problem', 'SIGNER_UNVERIFIABLE', 'the signature of a token is wrong or has an algorithm that is not judged, so it gets no Yes; sign with SHA-256 or longer, and RSA from 2,048 bits or ECDSA on P-256, P-384 or P-521'),
+};
+
+export function tokenFindings(facts: TokenFacts): readonly Finding[] {
+  const { device, tsa, awaitedUnits, unrecordedFaults } = facts;
+  const findings = [...unitFindings(facts), ...(tsa === null ? [] : tsaFindings(tsa))];
+  if (awaitedUnits.length > 0) {
+    const remedy =
+      device?.takesReports === true
+        ? 'tell the operator of the TAA the SHA-256 by another channel'
+        : 'the TAA takes no announcements now, so send its operator the certificate';
+    const units = awaitedUnits.slice(0, MAX_ANNOUNCED_UNITS).join(', ');
+    findings.push(finding('note', 'UNIT_AWAITS_APPROVAL', `not registered yet: ${units}; ${remedy}`));
+  }
+  if (unrecordedFaults > 0)
+    findings.push(finding('note', 'FAULT_NOT_RECORDED', "the TAA has not recorded yet that the TSA's clock was wrong; if this lasts, send its operator the lines TSA_CLOCK_WRONG of the log"));
+  return findings;
+}
+
+function unitFindings({ device, now }: TokenFacts): readonly Finding[] {
+  if (device === null)
+    return [finding('note', 'UNITS_UNKNOWN', 'no node has said which time-stamping units are registered; if this lasts, ask the operator of the TAA')];
+  const units = device.registered.flatMap((der) => readUnitCertificate(der) ?? []);
+  if (!units.some(({ notBefore, notAfter }) => notBefore <= now && now <= notAfter))
+    return [finding('problem', 'NO_VALID_UNIT', `no valid time-stamping unit is registered, so no token gets a Yes; ${ANNOUNCE}`)];
+  const end = Math.max(...units.map(({ notAfter }) => notAfter));
+  return end - now < EXPIRY_WARNING_S
+    ? [finding('note', 'UNIT_EXPIRES', `the last registered unit expires at ${posixLabel(end)}; make the next one, ${ANNOUNCE}`)]
+    : [];
+}
+
+function tsaFindings({ sightings, lastRound, hasWrongTokens }: TsaCondition): readonly Finding[] {
+  const findings = [...new Set(sightings.flatMap(({ verdict }) => signerFindings[verdict] ?? []))];
+  if (lastRound === 'good' || lastRound === 'wrong') return findings;
+  const cause = {
+    pending: 'the first probes have not ended',
+    failed: 'the gate gets no token for its probes; see PROBE_FAILED in the log, and set gate.probe',
+    undecided: 'it is too near the limit, or the TSA answers too slowly',
+  }[lastRound ?? 'pending'];
+  const message = `${hasWrongTokens ? 'tokens had a wrong time, and ' : ''}the TSA's clock is not confirmed: ${cause}`;
+  return [...findings, finding(hasWrongTokens ? 'problem' : 'note', 'TSA_CLOCK_UNCONFIRMED', message)];
+}

@@ -1,0 +1,114 @@
+/** Compares the signers of the tokens at the gate with the registered units, by the rule that a verifier will apply to those tokens. */
+
+import { equalBytes } from '../../base/bytes.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import { NS_PER_S, type TaiNs } from '../../time/types.js';
+import { signerProblems, type SignerProblem } from '../../verify/device-reports.js';
+import { matchUnit } from '../../verify/moment/unit-match.js';
+import { MAX_CERTIFICATE_BYTES, type Units } from '../../verify/moment/units.js';
+import { checkSignature, isNamed, readToken, readUnitCertificate } from '../../verify/time-stamp-token.js';
+import type { TimeStampToken, UnitCertificate } from '../../verify/time-stamp-token.js';
+import type { Token } from './tokens.js';
+
+/** `unverifiable`: the signature is wrong, or its algorithm is not judged. `unknown`: no node has said which units are registered. */
+export type SignerVerdict = 'registered' | SignerProblem | 'unverifiable' | 'unknown';
+
+/** A signer is forgotten when only others have signed for so long. A TSA may use several units in turn. */
+const REMEMBERED_FOR = 600n * NS_PER_S;
+const MAX_SIGHTINGS = 8;
+
+/** A signer that needs the attention of people. */
+export interface SignerSighting {
+  /** `registered`: the key is, but its certificate was renewed. */
+  readonly verdict: SignerVerdict;
+  /** The certificate to announce, in DER; null if the token did not carry it, or registering it would not help. */
+  readonly certificate: Uint8Array | null;
+}
+
+interface Sighting extends SignerSighting {
+  readonly token: TimeStampToken | null;
+  readonly seenAt: TaiNs;
+}
+
+export class SignerCheck {
+  readonly #verifier: SignatureVerifier;
+  #units: readonly UnitCertificate[] | null = null;
+  #sightings: readonly Sighting[] = [];
+  /** Verifying a signature costs more than all the rest of a request, so it is done once for each signer and second of `genTime`. */
+  #recent: readonly { readonly signerId: Uint8Array; readonly second: bigint; readonly verdict: SignerVerdict }[] = [];
+  #revision = 0;
+
+  constructor(verifier: SignatureVerifier) {
+    this.#verifier = verifier;
+  }
+
+  get sightings(): readonly SignerSighting[] {
+    return this.#sightings.map(({ verdict, certificate }) => ({ verdict, certificate }));
+  }
+
+  /** Rises whenever a sighting is added or removed. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  setUnits(registered: Units): void {
+    const earlier = this.#sightings;
+    this.#units = registered.flatMap((der) => readUnitCertificate(der) ?? []);
+    this.#recent = [];
+    this.#sightings = [];
+    this.#revision += 1;
+    for (const { token, seenAt } of earlier) this.#examine(token, seenAt);
+  }
+
+  /** @param response the bytes that the token was read from */
+  judge({ signerId, from }: Token, response: Uint8Array, now: TaiNs): SignerVerdict {
+    if (this.#units === null) return 'unknown';
+    const second = from / NS_PER_S;
+    const known = signerId && this.#recent.find((one) => one.second === second && equalBytes(one.signerId, signerId));
+    if (known) return known.verdict;
+    const token = readToken(response);
+    const verdict = this.#examine('fault' in token ? null : token, now);
+    // One damaged token says nothing about the next.
+    if (signerId !== null && verdict !== 'unverifiable')
+      this.#recent = [{ signerId, second, verdict }, ...this.#recent.slice(0, MAX_SIGHTINGS)];
+    return verdict;
+  }
+
+  #examine(token: TimeStampToken | null, now: TaiNs): SignerVerdict {
+    const found = token === null ? UNVERIFIABLE : sightingOf(token, this.#units ?? [], this.#verifier);
+    const isRoutine = found.verdict === 'registered' && found.certificate === null;
+    const isNew = !isRoutine && !this.#sightings.some((one) => isSame(one, found));
+    const others = this.#sightings.filter((one) => !isSame(one, found) && now - one.seenAt < REMEMBERED_FOR);
+    const sightings = isRoutine ? others : [...others, { ...found, token, seenAt: now }].slice(-MAX_SIGHTINGS);
+    if (isNew || sightings.length !== this.#sightings.length) this.#revision += 1;
+    this.#sightings = sightings;
+    return found.verdict;
+  }
+}
+
+const UNVERIFIABLE: SignerSighting = { verdict: 'unverifiable', certificate: null };
+
+const isSame = (a: SignerSighting, b: SignerSighting): boolean =>
+  a.verdict === b.verdict &&
+  (a.certificate && b.certificate ? equalBytes(a.certificate, b.certificate) : a.certificate === b.certificate);
+
+function sightingOf(token: TimeStampToken, units: readonly UnitCertificate[], verifier: SignatureVerifier): SignerSighting {
+  const { signer, seconds } = token;
+  const match = matchUnit(signer, seconds, units, verifier);
+  const verdict = match === null ? 'unregistered' : match.isValid ? 'registered' : 'expired';
+  if (match?.isNamed === true) return { verdict, certificate: null };
+  const carried = signer.certificates
+    .flatMap((der) => readUnitCertificate(der) ?? [])
+    .filter((unit) => unit.der.length <= MAX_CERTIFICATE_BYTES && isNamed(signer, unit));
+  const own = matchUnit(signer, seconds, carried, verifier);
+  if (match === null && own === null) {
+    const signature = checkSignature(token, units);
+    if (signature !== 'sound' && signature !== 'noCertificate') return UNVERIFIABLE;
+  }
+  // A copy, so that the whole response does not travel with it to another thread.
+  return { verdict, certificate: own?.isValid === true ? new Uint8Array(own.unit.der) : null };
+}
+
+/** What to tell the TAA about these sightings. */
+export const signerProblemOf = (sightings: readonly SignerSighting[]): SignerProblem | null =>
+  signerProblems.find((problem) => sightings.some(({ verdict }) => verdict === problem)) ?? null;

@@ -1,0 +1,89 @@
+/** All decisions of the gate about tokens: which of a client's may leave, and what those of its own probes mean. */
+
+import { equalBytes } from '../../base/bytes.js';
+import type { SignatureVerifier } from '../../base/crypto.js';
+import type { TokenFault } from '../../verify/device-reports.js';
+import type { TimeStampRequest } from '../../verify/token/request.js';
+import { TsaProbing, type ProbingSettings, type ProbingState, type RoundResult } from './probing.js';
+import { SignerCheck, type SignerSighting, type SignerVerdict } from './signers.js';
+import type { Open } from './status.js';
+import { contradiction, readResponse, type Token } from './tokens.js';
+
+export interface TokenCheckSettings extends ProbingSettings {
+  /** Withhold every token whose signer is not known to be a valid registered unit. */
+  readonly requireRegisteredUnit: boolean;
+}
+
+export type Withholding =
+  | { readonly outcome: 'closedMeanwhile' }
+  /** `offset` is the least error in nanoseconds; positive if the TSA was ahead. */
+  | { readonly outcome: 'wrongTime'; readonly offset: bigint }
+  | { readonly outcome: 'wrongSigner'; readonly verdict: SignerVerdict };
+
+/** What the gate knows about its TSA. */
+export interface TsaCondition {
+  readonly probing: ProbingState;
+  readonly lastRound: RoundResult | null;
+  /** A client's token had a wrong time, and no round of probes has been good since. */
+  readonly hasWrongTokens: boolean;
+  readonly sightings: readonly SignerSighting[];
+}
+
+export class TokenCheck {
+  readonly probing: TsaProbing;
+  readonly signers: SignerCheck;
+  readonly #requiresUnit: boolean;
+  #wrongTokenAt: bigint | null = null;
+  #closedAt: bigint | null = null;
+
+  constructor(settings: TokenCheckSettings, verifier: SignatureVerifier, stored?: ProbingState) {
+    this.probing = new TsaProbing(settings, stored);
+    this.signers = new SignerCheck(verifier);
+    this.#requiresUnit = settings.requireRegisteredUnit;
+  }
+
+  get condition(): TsaCondition {
+    const { state, lastResult } = this.probing;
+    const hasWrongTokens = this.#wrongTokenAt !== null && this.#wrongTokenAt > (state.trustedAt ?? 0n);
+    return { probing: state, lastRound: lastResult, hasWrongTokens, sightings: this.signers.sightings };
+  }
+
+  /**
+   * Judges a client's token. The agent must have been open from `before` to `after`.
+   * @param response the bytes that it was read from
+   * @returns null if it may leave
+   */
+  judge(token: Token, response: Uint8Array, before: Open, after: Open): Withholding | null {
+    const closedAt = this.#closedAt;
+    const wasClosed = closedAt !== null && before.time.best <= closedAt && closedAt <= after.time.best;
+    if (this.probing.isClosed || wasClosed) return { outcome: 'closedMeanwhile' };
+    const offset = contradiction(token, before, after);
+    if (offset !== null) {
+      this.#wrongTokenAt = after.time.earliest;
+      this.probing.suspect();
+      return { outcome: 'wrongTime', offset };
+    }
+    const { revision } = this.signers;
+    const verdict = this.signers.judge(token, response, after.time.best);
+    // A probe asks for the certificate, which the client's token may lack.
+    if (this.signers.revision !== revision) this.probing.suspect();
+    return this.#requiresUnit && verdict !== 'registered' ? { outcome: 'wrongSigner', verdict } : null;
+  }
+
+  /**
+   * Judges the response to a probe. The agent must have been open from `before` to `after`.
+   * @returns the fault to report if it closes the gate; `unanswered` if it has no token for this very request
+   */
+  probed(request: TimeStampRequest, response: Uint8Array, before: Open, after: Open): TokenFault | 'unanswered' | null {
+    const token = readResponse(response);
+    if (token.kind !== 'token' || token.nonce !== request.nonce || !equalBytes(token.digest, request.digest)) {
+      this.probing.failed(after);
+      return 'unanswered';
+    }
+    const fault = this.probing.answered(token, before, after);
+    if (fault !== null) this.#closedAt = after.time.best;
+    // With a wrong date, a valid certificate could seem expired.
+    if (!this.probing.isClosed) this.signers.judge(token, response, after.time.best);
+    return fault;
+  }
+}

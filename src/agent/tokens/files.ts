@@ -1,0 +1,96 @@
+/**
+ * The files about tokens in the agent's directory: `announced/` has the certificates of units until they are registered, and `tokens.json`
+ * what the running agent knows, for its next start and for `taa-agent check`.
+ */
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { hexOf } from '../../base/bytes.js';
+import { posixLabel } from '../../base/calendar.js';
+import { sha256 } from '../../base/crypto.js';
+import { writeFileAtomically } from '../../files/atomic-file.js';
+import { fileKinds, readNamedFile, readNamedText } from '../../files/named-file.js';
+import { unitCertificatesIn, withoutIssuers } from '../../files/unit-certificates.js';
+import { certificatesOf, explainWrongFile } from '../../pki/foreign-files.js';
+import { replaceFile } from '../../sdk/enrolment/files.js';
+import { listDirectory } from '../../sdk/store/certificate-store.js';
+import { pemOf } from '../../sdk/tls.js';
+import { checkFault } from '../../sdk/units.js';
+import type { TokenFault } from '../../verify/device-reports.js';
+import type { Units } from '../../verify/moment/units.js';
+import type { UnitCertificate } from '../../verify/time-stamp-token.js';
+import { unjudgedKey } from '../../verify/token/algorithms.js';
+import type { ProbingState } from '../core/probing.js';
+import type { Finding } from '../core/status.js';
+import { AgentError, errorText } from '../log.js';
+
+export const announcedFolder = (directory: string): string => join(directory, 'announced');
+const stateFile = (directory: string): string => join(directory, 'tokens.json');
+
+export const fingerprintOf = (der: Uint8Array): string => hexOf(sha256(der));
+
+function readCertificates(file: string): readonly UnitCertificate[] {
+  const bytes = readNamedFile(file, fileKinds.pem);
+  const chain = unitCertificatesIn(bytes);
+  if (chain !== null) return withoutIssuers(chain);
+  const problem =
+    certificatesOf(bytes).length === 0 ? explainWrongFile('certificate', file, bytes) : 'holds a certificate that is damaged or larger than 8 kB; export it again';
+  throw new AgentError('UNIT_INVALID', `${file} ${problem}`);
+}
+
+/** The units in a file, if their tokens can get a Yes. @throws NamedFileError, AgentError */
+export const readUnitFile = (file: string): Units =>
+  readCertificates(file).map(({ der, spki, notAfter }) => {
+    const algorithm = unjudgedKey(spki);
+    if (algorithm !== null)
+      throw new AgentError('UNIT_INVALID', `${file} has a key of the type ${algorithm}, whose tokens are not judged; use RSA from 2,048 bits, or ECDSA on P-256, P-384 or P-521`);
+    if (1000 * notAfter < Date.now())
+      throw new AgentError('UNIT_INVALID', `${file} expired at ${posixLabel(notAfter)}; name its successor`);
+    return der;
+  });
+
+/** @returns the new file @throws SdkError */
+export function storeAnnouncedUnit(directory: string, der: Uint8Array): string {
+  const file = join(announcedFolder(directory), `${fingerprintOf(der)}.crt`);
+  replaceFile(file, pemOf(der));
+  return file;
+}
+
+/** @throws SdkError */
+export const listAnnouncedFiles = (directory: string): readonly string[] =>
+  listDirectory(announcedFolder(directory))
+    .filter((name) => name.endsWith('.crt'))
+    .map((name) => join(announcedFolder(directory), name));
+
+export interface TokenState {
+  readonly probing: ProbingState;
+  /** Those that the TAA has not recorded yet, oldest first. */
+  readonly faults: readonly TokenFault[];
+  /** Null once the agent has stopped. */
+  readonly findings: readonly Finding[] | null;
+  /** POSIX milliseconds. */
+  readonly writtenMs: number;
+}
+
+/** JSON has no integers of 64 bits, so these are written as decimal text. */
+const NANOSECOND_KEYS: readonly string[] = ['trustedAt', 'at', 'from', 'until', 'offset'];
+
+export function writeTokenState(directory: string, state: TokenState): Promise<void> {
+  const text = JSON.stringify(state, (_key, value: unknown) => (typeof value === 'bigint' ? `${value}` : value));
+  return writeFileAtomically(stateFile(directory), Buffer.from(`${text}\n`));
+}
+
+/** Null if no agent has written it. @throws AgentError */
+export function readTokenState(directory: string): TokenState | null {
+  const file = stateFile(directory);
+  if (!existsSync(file)) return null;
+  try {
+    const state = JSON.parse(readNamedText(file, fileKinds.configuration), (key, value: unknown) =>
+      NANOSECOND_KEYS.includes(key) && value !== null ? BigInt(value as string) : value,
+    ) as TokenState;
+    if (typeof state.probing.isClosed !== 'boolean' || !('trustedAt' in state.probing)) throw new Error('it is incomplete');
+    return { ...state, faults: state.faults.map(checkFault) };
+  } catch (cause) {
+    throw new AgentError('STORE_UNUSABLE', `${file} cannot be used: ${errorText(cause)}`, { cause });
+  }
+}
