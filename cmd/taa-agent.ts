@@ -54,7 +54,8 @@ async function main(): Promise<number | null> {
   if (directory === '') throw new UsageError('--directory is empty');
   for (const [option, owner] of Object.entries({ name: 'request', unit: 'request', 'genesis-hash': 'enrol' }))
     if (option in values && command !== owner) throw new UsageError(`--${option} belongs to ${owner}`);
-  if (!['enrol', 'announce'].includes(command) && files.length > 0) throw new UsageError('only enrol and announce take a file');
+  if (!['enrol', 'announce'].includes(command) && files.length > 0)
+    throw new UsageError('only enrol and announce take a file');
   switch (command) {
     case 'request':
       if (name === undefined) throw new UsageError('give the name of this TSA, such as --name tsa-1');

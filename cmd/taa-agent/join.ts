@@ -4,7 +4,12 @@ import { existsSync, lchownSync, statSync } from 'node:fs';
 import type { AgentConfig } from '../../src/agent/config.js';
 import { passphraseOf } from '../../src/agent/identity.js';
 import { AgentError } from '../../src/agent/log.js';
-import { announcedFolder, fingerprintOf, readUnitFile, storeAnnouncedUnit } from '../../src/agent/tokens/files.js';
+import {
+  announcedFolder,
+  fingerprintOf,
+  readUnitFile,
+  storeAnnouncedUnit,
+} from '../../src/agent/tokens/files.js';
 import { safeLines } from '../../src/base/safe-text.js';
 import { subjectOf } from '../../src/files/certificate-chain.js';
 import { enrol, requestEnrolment } from '../../src/sdk/index.js';
@@ -30,13 +35,17 @@ function handOver(directory: string, ...files: readonly string[]): void {
 }
 
 function storeUnits({ directory }: AgentConfig, units: readonly Uint8Array[]): void {
-  for (const der of units) handOver(directory, announcedFolder(directory), storeAnnouncedUnit(directory, der));
+  for (const der of units)
+    handOver(directory, announcedFolder(directory), storeAnnouncedUnit(directory, der));
 }
 
 export function announceCommand(config: AgentConfig, files: readonly string[]): void {
   const units = files.flatMap(readUnitFile);
   if (!existsSync(config.directory))
-    throw new AgentError('NOT_ENROLLED', `${config.directory} does not exist; name the agent's directory with --directory or --config`);
+    throw new AgentError(
+      'NOT_ENROLLED',
+      `${config.directory} does not exist; name the agent's directory with --directory or --config`,
+    );
   storeUnits(config, units);
   print(
     'The running agent announces this to the TAA. Tell its operator the SHA-256 by another channel:',

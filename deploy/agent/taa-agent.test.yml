@@ -136,3 +136,22 @@ tests:
           - exp_labels: { job: tsa-agent, instance: ill, severity: warning }
             exp_annotations:
               summary: The certificate of the agent expires within 30 days. Enrol it again.
+  - interval: 1m
+    input_series:
+      - series: taa_agent_finding{job="tsa-agent",instance="ill",code="NO_VALID_UNIT",level="problem"}
+        values: '1x70'
+      - series: taa_agent_finding{job="tsa-agent",instance="ill",code="UNIT_EXPIRES",level="note"}
+        values: '1x70'
+    alert_rule_test:
+      - eval_time: 1m
+        alertname: TaaAgentTokensWithoutEvidence
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: critical, code: NO_VALID_UNIT, level: problem }
+            exp_annotations:
+              summary: Tokens that the TSA signs now would get no Yes, or may be wrong. Run taa-agent check.
+      - eval_time: 65m
+        alertname: TaaAgentFinding
+        exp_alerts:
+          - exp_labels: { job: tsa-agent, instance: ill, severity: warning, code: UNIT_EXPIRES, level: note }
+            exp_annotations:
+              summary: A time-stamping unit or the probing of the TSA needs attention. Run taa-agent check.

@@ -110,7 +110,13 @@ export class Agent {
       this.#tokens.gateUpdated(update);
       this.#publish();
     };
-    const context = { config: this.#config, shared: this.#shared, log: this.#environment.log, probing: this.#tokens.probing, onGateUpdate };
+    const context = {
+      config: this.#config,
+      shared: this.#shared,
+      log: this.#environment.log,
+      probing: this.#tokens.probing,
+      onGateUpdate,
+    };
     const failed = (error: unknown): void => void this.fail(error);
     if (this.#config.gate !== null)
       this.#gate = await startThread(new URL('./gate-worker.js', import.meta.url), context, failed);
@@ -228,7 +234,12 @@ export class Agent {
     const wallMs = Date.now();
     const sdk = { interlock: this.#interlock(), limit: this.client.limit(), time: this.client.now() };
     const clocks = { before, wallMs, after: monotonicNow() };
-    this.#snapshot = nextSnapshot(this.#snapshot, { clocks, sdk, statistics: this.#statistics, tokens: this.#tokens.status });
+    this.#snapshot = nextSnapshot(this.#snapshot, {
+      clocks,
+      sdk,
+      statistics: this.#statistics,
+      tokens: this.#tokens.status,
+    });
     this.#shared.publish(this.#snapshot);
     this.#hostClock.learnLeapSeconds(sdk.time);
     const status = serviceStatus(statusAt(this.#snapshot, clocks), this.#snapshot);

@@ -63,9 +63,23 @@ export function checkTokens({ directory, gate }: AgentConfig): readonly Finding[
     const isAnnouncing = listAnnouncedFiles(directory).length > 0;
     const state = readTokenState(directory);
     if (!state?.findings || Math.abs(Date.now() - state.writtenMs) > 1.5 * REWRITE_MS)
-      return [finding('note', 'TOKENS', 'only a running agent knows whether tokens would get a Yes; check again while it runs')];
-    if (state.findings.length > 0) return state.findings;
-    if (isAnnouncing) return [finding('note', 'UNIT_AWAITS_APPROVAL', 'the agent has not announced the new unit yet; check again')];
+      return [
+        finding(
+          'note',
+          'TOKENS',
+          'only a running agent knows whether tokens would get a Yes; check again while it runs',
+        ),
+      ];
+    const findings = [...state.findings];
+    if (isAnnouncing && !findings.some(({ code }) => code === 'UNIT_AWAITS_APPROVAL'))
+      findings.push(
+        finding(
+          'note',
+          'UNIT_AWAITS_APPROVAL',
+          'the agent has not taken up the new unit yet; check again, and see its log',
+        ),
+      );
+    if (findings.length > 0) return findings;
     const message =
       gate === null
         ? 'the clock is certified and a valid unit is registered; only a gate could see whether the TSA uses them'

@@ -204,7 +204,9 @@ function gateOf(gate: Section): GateConfig {
     maxRequestBytes: gate.integer('maxRequestBytes', 256, 10_000_000, 65_536),
     maxResponseBytes: gate.integer('maxResponseBytes', 1_024, 10_000_000, 1_000_000),
     maxConnections: gate.integer('maxConnections', 1, 100_000, 1_024),
-    publicPaths: (gate.has('publicPaths') ? gate.texts('publicPaths') : []).map((path) => checkedPath(gate, 'publicPaths', path)),
+    publicPaths: (gate.has('publicPaths') ? gate.texts('publicPaths') : []).map((path) =>
+      checkedPath(gate, 'publicPaths', path),
+    ),
     requireRegisteredUnit: gate.boolean('requireRegisteredUnit', false),
     probe: probeOf(gate.has('probe') ? gate.section('probe') : rootSection('', '{}'), new URL(tsa)),
   };
@@ -212,7 +214,11 @@ function gateOf(gate: Section): GateConfig {
 
 function checkedPath(section: Section, key: string, path: string): string {
   if (/^\/[!-~]*$/.test(path) && !path.includes('*')) return path;
-  throw section.error(key, `"${path}" is not the path of a URL`, 'write it in full, with a slash at its start');
+  throw section.error(
+    key,
+    `"${path}" is not the path of a URL`,
+    'write it in full, with a slash at its start',
+  );
 }
 
 function probeOf(probe: Section, tsa: URL): ProbeConfig {

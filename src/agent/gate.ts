@@ -15,7 +15,8 @@ import type { GateConfig } from './config.js';
 import type { Open } from './core/status.js';
 import type { TokenCheck, Withholding } from './core/token-check.js';
 import {
-  REPLY_TYPE, SIGNER_NOT_REGISTERED,
+  REPLY_TYPE,
+  SIGNER_NOT_REGISTERED,
   SYSTEM_FAILURE,
   TIME_NOT_AVAILABLE,
   formatOffset,
@@ -66,7 +67,12 @@ export class Gate {
   readonly #clients = new Set<Socket>();
 
   /** @throws NamedFileError, AgentError */
-  constructor(config: GateConfig, shared: Pick<SharedState, 'observe' | 'count'>, check: TokenCheck, log: Log) {
+  constructor(
+    config: GateConfig,
+    shared: Pick<SharedState, 'observe' | 'count'>,
+    check: TokenCheck,
+    log: Log,
+  ) {
     const { tls, timeoutMs } = config;
     const url = new URL(config.tsa);
     this.#config = config;
@@ -84,7 +90,12 @@ export class Gate {
     this.server =
       tls === null
         ? createServer(limits)
-        : new HttpsServer({ ...limits, ...readKeyPair(tls), handshakeTimeout: timeoutMs, allowHalfOpen: true });
+        : new HttpsServer({
+            ...limits,
+            ...readKeyPair(tls),
+            handshakeTimeout: timeoutMs,
+            allowHalfOpen: true,
+          });
     // Some clients close their side right after the request. By default, Node then drops the response.
     Object.assign(this.server, { httpAllowHalfOpen: true });
     this.server.maxConnections = config.maxConnections;
@@ -118,7 +129,8 @@ export class Gate {
 
   #receive(request: IncomingMessage, response: ServerResponse): void {
     const { socket, method, url = '' } = request;
-    if (!this.#clients.has(socket)) this.#clients.add(socket.once('close', () => this.#clients.delete(socket)));
+    if (!this.#clients.has(socket))
+      this.#clients.add(socket.once('close', () => this.#clients.delete(socket)));
     const answer = ({ outcome, status, headers, body }: Answer): void => {
       this.#shared.count(outcome);
       if (!this.server.listening) response.shouldKeepAlive = false;
@@ -169,7 +181,11 @@ export class Gate {
       this.#inFlight -= 1;
       if (result instanceof Error) answer(this.#failed(result));
       else if (result.status < 200 || (result.status >= 300 && result.status < 400))
-        answer(this.#failed(new Error(`it answered with HTTP status ${result.status}, which could lead past the gate`)));
+        answer(
+          this.#failed(
+            new Error(`it answered with HTTP status ${result.status}, which could lead past the gate`),
+          ),
+        );
       else answer(judge(result));
     });
   }
@@ -214,13 +230,17 @@ export class Gate {
   #withheld(token: Token, body: Uint8Array, before: Open, closings: number): Answer | null {
     const { status: after, snapshot } = this.#shared.observe();
     const withholding: Withholding | null =
-      after.open && snapshot.closings === closings ? this.#check.judge(token, body, before, after) : { outcome: 'closedMeanwhile' };
+      after.open && snapshot.closings === closings
+        ? this.#check.judge(token, body, before, after)
+        : { outcome: 'closedMeanwhile' };
     if (withholding === null) return null;
     const { outcome } = withholding;
     const message = `the token with serial number 0x${hexOf(token.serial)} and genTime ${token.genTime} was withheld: ${reasonFor(withholding)}`;
     // Never throttled: the TSA has signed each of these tokens, and must be able to account for it.
     this.#logAlways(
-      outcome === 'wrongTime' ? { severity: 'alarm', code: 'TOKEN_TIME_WRONG', message } : { severity: 'warning', code: 'TOKEN_WITHHELD', message },
+      outcome === 'wrongTime'
+        ? { severity: 'alarm', code: 'TOKEN_TIME_WRONG', message }
+        : { severity: 'warning', code: 'TOKEN_WITHHELD', message },
     );
     return rejection(outcome, outcome === 'wrongSigner' ? SIGNER_NOT_REGISTERED : TIME_NOT_AVAILABLE);
   }

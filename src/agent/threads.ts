@@ -76,7 +76,13 @@ export function startThread(
 export async function runThread(start: (context: ThreadContext) => Promise<ThreadHandlers>): Promise<void> {
   const { config, buffer, probing } = workerData as ThreadData;
   const post = (message: FromThread): void => parentPort?.postMessage(message);
-  const handlers = await start({ config, shared: new SharedState(buffer), log: post, probing, onGateUpdate: post });
+  const handlers = await start({
+    config,
+    shared: new SharedState(buffer),
+    log: post,
+    probing,
+    onGateUpdate: post,
+  });
   parentPort?.on('message', (message: ToThread) => {
     if (message === 'stop') void handlers.stop().then(() => post('stopped'));
     else if (typeof message === 'object') handlers.units?.(message.units);

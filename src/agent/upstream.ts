@@ -70,7 +70,11 @@ export class Upstream {
     return this.#request(path, [], null, done);
   }
 
-  #request(path: string, headers: readonly string[], body: Uint8Array | null, done: (result: UpstreamResponse | Error) => void
+  #request(
+    path: string,
+    headers: readonly string[],
+    body: Uint8Array | null,
+    done: (result: UpstreamResponse | Error) => void,
   ): () => void {
     const { url, timeoutMs, maxResponseBytes } = this.#options;
     let current: ClientRequest | null = null;

@@ -57,16 +57,25 @@ export const readRequestedUnits = (file: string, bytes: Uint8Array): readonly Un
 
 /** `known`, and those of `added` that are not among them. */
 export const withUnits = (known: Units, added: Units): Units =>
-  added.reduce((units, der) => (units.some((unit) => equalBytes(unit, der)) ? units : [...units, der]), known);
+  added.reduce(
+    (units, der) => (units.some((unit) => equalBytes(unit, der)) ? units : [...units, der]),
+    known,
+  );
 
 /**
  * The announced certificate with this SHA-256. Part of the hash would not do: a thief of the device's key could make a certificate for it.
  * @throws CliError
  */
-export async function fetchAnnouncedUnit(connected: ClusterAccess, device: string, fingerprint: string): Promise<Uint8Array> {
+export async function fetchAnnouncedUnit(
+  connected: ClusterAccess,
+  device: string,
+  fingerprint: string,
+): Promise<Uint8Array> {
   const digits = fingerprint.replaceAll(/^.*=|[:\s]/g, '').toLowerCase();
   if (!/^[0-9a-f]{64}$/.test(digits))
-    throw usageError('give all 64 hexadecimal digits of the SHA-256, as the TSA has told them by another channel');
+    throw usageError(
+      'give all 64 hexadecimal digits of the SHA-256, as the TSA has told them by another channel',
+    );
   const announced = await fetchUnits(connected, (await lookUpDevice(connected, device)).announcedUnits);
   const unit = announced.find((der) => hexOf(sha256(der)) === digits);
   if (unit !== undefined) return unit;

@@ -9,7 +9,11 @@ import type { SignerVerdict } from './signers.js';
 import type { Finding } from './status.js';
 import type { TsaCondition } from './token-check.js';
 
-export const finding = (level: Finding['level'], code: string, message: string): Finding => ({ level, code, message });
+export const finding = (level: Finding['level'], code: string, message: string): Finding => ({
+  level,
+  code,
+  message,
+});
 
 export interface TokenFacts {
   /** Null until a node has sent it. */
@@ -26,9 +30,21 @@ const EXPIRY_WARNING_S = 30 * DAY_S;
 const ANNOUNCE = 'run taa-agent announce with its certificate, and have the operator of the TAA approve it';
 
 const signerFindings: Partial<Record<SignerVerdict, Finding>> = {
-  unregistered: finding('problem', 'SIGNER_UNREGISTERED', 'the TSA signs with a key that is not registered, so these tokens will never get a Yes; go back to the previous unit until the operator of the TAA has approved this one'),
-  expired: finding('problem', 'SIGNER_EXPIRED', `the registered certificate of the key that the TSA signs with is not valid now, so these tokens will never get a Yes; renew the unit, ${ANNOUNCE}`),
-  unverifiable: finding('problem', 'SIGNER_UNVERIFIABLE', 'the signature of a token is wrong or has an algorithm that is not judged, so it gets no Yes; sign with SHA-256 or longer, and RSA from 2,048 bits or ECDSA on P-256, P-384 or P-521'),
+  unregistered: finding(
+    'problem',
+    'SIGNER_UNREGISTERED',
+    'the TSA signs with a key that is not registered, so these tokens will never get a Yes; go back to the previous unit until the operator of the TAA has approved this one',
+  ),
+  expired: finding(
+    'problem',
+    'SIGNER_EXPIRED',
+    `the registered certificate of the key that the TSA signs with is not valid now, so these tokens will never get a Yes; renew the unit, ${ANNOUNCE}`,
+  ),
+  unverifiable: finding(
+    'problem',
+    'SIGNER_UNVERIFIABLE',
+    'the signature of a token is wrong or has an algorithm that is not judged, so it gets no Yes; sign with SHA-256 or longer, and RSA from 2,048 bits or ECDSA on P-256, P-384 or P-521',
+  ),
 };
 
 export function tokenFindings(facts: TokenFacts): readonly Finding[] {
@@ -43,19 +59,43 @@ export function tokenFindings(facts: TokenFacts): readonly Finding[] {
     findings.push(finding('note', 'UNIT_AWAITS_APPROVAL', `not registered yet: ${units}; ${remedy}`));
   }
   if (unrecordedFaults > 0)
-    findings.push(finding('note', 'FAULT_NOT_RECORDED', "the TAA has not recorded yet that the TSA's clock was wrong; if this lasts, send its operator the lines TSA_CLOCK_WRONG of the log"));
+    findings.push(
+      finding(
+        'note',
+        'FAULT_NOT_RECORDED',
+        "the TAA has not recorded yet that the TSA's clock was wrong; if this lasts, send its operator the lines TSA_CLOCK_WRONG of the log",
+      ),
+    );
   return findings;
 }
 
 function unitFindings({ device, now }: TokenFacts): readonly Finding[] {
   if (device === null)
-    return [finding('note', 'UNITS_UNKNOWN', 'no node has said which time-stamping units are registered; if this lasts, ask the operator of the TAA')];
+    return [
+      finding(
+        'note',
+        'UNITS_UNKNOWN',
+        'no node has said which time-stamping units are registered; if this lasts, ask the operator of the TAA',
+      ),
+    ];
   const units = device.registered.flatMap((der) => readUnitCertificate(der) ?? []);
   if (!units.some(({ notBefore, notAfter }) => notBefore <= now && now <= notAfter))
-    return [finding('problem', 'NO_VALID_UNIT', `no valid time-stamping unit is registered, so no token gets a Yes; ${ANNOUNCE}`)];
+    return [
+      finding(
+        'problem',
+        'NO_VALID_UNIT',
+        `no valid time-stamping unit is registered, so no token gets a Yes; ${ANNOUNCE}`,
+      ),
+    ];
   const end = Math.max(...units.map(({ notAfter }) => notAfter));
   return end - now < EXPIRY_WARNING_S
-    ? [finding('note', 'UNIT_EXPIRES', `the last registered unit expires at ${posixLabel(end)}; make the next one, ${ANNOUNCE}`)]
+    ? [
+        finding(
+          'note',
+          'UNIT_EXPIRES',
+          `the last registered unit expires at ${posixLabel(end)}; make the next one, ${ANNOUNCE}`,
+        ),
+      ]
     : [];
 }
 

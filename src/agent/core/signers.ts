@@ -35,7 +35,11 @@ export class SignerCheck {
   #units: readonly UnitCertificate[] | null = null;
   #sightings: readonly Sighting[] = [];
   /** Verifying a signature costs more than all the rest of a request, so it is done once for each signer and second of `genTime`. */
-  #recent: readonly { readonly signerId: Uint8Array; readonly second: bigint; readonly verdict: SignerVerdict }[] = [];
+  #recent: readonly {
+    readonly signerId: Uint8Array;
+    readonly second: bigint;
+    readonly verdict: SignerVerdict;
+  }[] = [];
   #revision = 0;
 
   constructor(verifier: SignatureVerifier) {
@@ -64,7 +68,8 @@ export class SignerCheck {
   judge({ signerId, from }: Token, response: Uint8Array, now: TaiNs): SignerVerdict {
     if (this.#units === null) return 'unknown';
     const second = from / NS_PER_S;
-    const known = signerId && this.#recent.find((one) => one.second === second && equalBytes(one.signerId, signerId));
+    const known =
+      signerId && this.#recent.find((one) => one.second === second && equalBytes(one.signerId, signerId));
     if (known) return known.verdict;
     const token = readToken(response);
     const verdict = this.#examine('fault' in token ? null : token, now);
@@ -79,7 +84,9 @@ export class SignerCheck {
     const isRoutine = found.verdict === 'registered' && found.certificate === null;
     const isNew = !isRoutine && !this.#sightings.some((one) => isSame(one, found));
     const others = this.#sightings.filter((one) => !isSame(one, found) && now - one.seenAt < REMEMBERED_FOR);
-    const sightings = isRoutine ? others : [...others, { ...found, token, seenAt: now }].slice(-MAX_SIGHTINGS);
+    const sightings = isRoutine
+      ? others
+      : [...others, { ...found, token, seenAt: now }].slice(-MAX_SIGHTINGS);
     if (isNew || sightings.length !== this.#sightings.length) this.#revision += 1;
     this.#sightings = sightings;
     return found.verdict;
@@ -90,9 +97,15 @@ const UNVERIFIABLE: SignerSighting = { verdict: 'unverifiable', certificate: nul
 
 const isSame = (a: SignerSighting, b: SignerSighting): boolean =>
   a.verdict === b.verdict &&
-  (a.certificate && b.certificate ? equalBytes(a.certificate, b.certificate) : a.certificate === b.certificate);
+  (a.certificate && b.certificate
+    ? equalBytes(a.certificate, b.certificate)
+    : a.certificate === b.certificate);
 
-function sightingOf(token: TimeStampToken, units: readonly UnitCertificate[], verifier: SignatureVerifier): SignerSighting {
+function sightingOf(
+  token: TimeStampToken,
+  units: readonly UnitCertificate[],
+  verifier: SignatureVerifier,
+): SignerSighting {
   const { signer, seconds } = token;
   const match = matchUnit(signer, seconds, units, verifier);
   const verdict = match === null ? 'unregistered' : match.isValid ? 'registered' : 'expired';

@@ -74,9 +74,18 @@ export class TokenCheck {
    * Judges the response to a probe. The agent must have been open from `before` to `after`.
    * @returns the fault to report if it closes the gate; `unanswered` if it has no token for this very request
    */
-  probed(request: TimeStampRequest, response: Uint8Array, before: Open, after: Open): TokenFault | 'unanswered' | null {
+  probed(
+    request: TimeStampRequest,
+    response: Uint8Array,
+    before: Open,
+    after: Open,
+  ): TokenFault | 'unanswered' | null {
     const token = readResponse(response);
-    if (token.kind !== 'token' || token.nonce !== request.nonce || !equalBytes(token.digest, request.digest)) {
+    if (
+      token.kind !== 'token' ||
+      token.nonce !== request.nonce ||
+      !equalBytes(token.digest, request.digest)
+    ) {
       this.probing.failed(after);
       return 'unanswered';
     }

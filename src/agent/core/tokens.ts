@@ -99,7 +99,7 @@ function signerIdIn(signedData: DerReader): Uint8Array | null {
   const signerInfo = signedData.into(Tag.set).into(Tag.sequence);
   // Version, identifier and digest algorithm come first.
   for (let field = 0; field < 3; field++) signerInfo.any();
-  for (const attributes = signerInfo.into(context(0, true)); !attributes.done; ) {
+  for (const attributes = signerInfo.into(context(0, true)); !attributes.done;) {
     const attribute = attributes.into(Tag.sequence);
     const type = attribute.element(Tag.oid).bytes;
     if (SIGNING_CERTIFICATE.some((known) => equalBytes(known, type))) return attribute.any().bytes;
@@ -157,5 +157,8 @@ function rejection(bit: number, text: string): Uint8Array {
 /** It gives no reason: that of a stop order is not for the TSA's customers. */
 export const TIME_NOT_AVAILABLE = rejection(14, "The TSA's time source is not available.");
 export const SYSTEM_FAILURE = rejection(25, 'The response of the TSA could not be checked.');
-export const SIGNER_NOT_REGISTERED = rejection(25, 'The certificate of the TSA is not registered or not valid.');
+export const SIGNER_NOT_REGISTERED = rejection(
+  25,
+  'The certificate of the TSA is not registered or not valid.',
+);
 export const REPLY_TYPE = 'application/timestamp-reply';

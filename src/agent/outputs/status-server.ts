@@ -46,7 +46,8 @@ export function createStatusServer(shared: SharedState, outputs: readonly Output
     (request, response) => {
       const [path = ''] = (request.url ?? '').split('?', 1);
       const seen = shared.observe();
-      const [status, type, body] = routes.get(path)?.({ ...seen, status: serviceStatus(seen.status, seen.snapshot) }) ?? unknown;
+      const [status, type, body] =
+        routes.get(path)?.({ ...seen, status: serviceStatus(seen.status, seen.snapshot) }) ?? unknown;
       const length = Buffer.byteLength(body);
       response.writeHead(status, {
         'Content-Type': type,

@@ -34,7 +34,9 @@ function readCertificates(file: string): readonly UnitCertificate[] {
   const chain = unitCertificatesIn(bytes);
   if (chain !== null) return withoutIssuers(chain);
   const problem =
-    certificatesOf(bytes).length === 0 ? explainWrongFile('certificate', file, bytes) : 'holds a certificate that is damaged or larger than 8 kB; export it again';
+    certificatesOf(bytes).length === 0
+      ? explainWrongFile('certificate', file, bytes)
+      : 'holds a certificate that is damaged or larger than 8 kB; export it again';
   throw new AgentError('UNIT_INVALID', `${file} ${problem}`);
 }
 
@@ -43,7 +45,10 @@ export const readUnitFile = (file: string): Units =>
   readCertificates(file).map(({ der, spki, notAfter }) => {
     const algorithm = unjudgedKey(spki);
     if (algorithm !== null)
-      throw new AgentError('UNIT_INVALID', `${file} has a key of the type ${algorithm}, whose tokens are not judged; use RSA from 2,048 bits, or ECDSA on P-256, P-384 or P-521`);
+      throw new AgentError(
+        'UNIT_INVALID',
+        `${file} has a key of the type ${algorithm}, whose tokens are not judged; use RSA from 2,048 bits, or ECDSA on P-256, P-384 or P-521`,
+      );
     if (1000 * notAfter < Date.now())
       throw new AgentError('UNIT_INVALID', `${file} expired at ${posixLabel(notAfter)}; name its successor`);
     return der;
@@ -76,7 +81,9 @@ export interface TokenState {
 const NANOSECOND_KEYS: readonly string[] = ['trustedAt', 'at', 'from', 'until', 'offset'];
 
 export function writeTokenState(directory: string, state: TokenState): Promise<void> {
-  const text = JSON.stringify(state, (_key, value: unknown) => (typeof value === 'bigint' ? `${value}` : value));
+  const text = JSON.stringify(state, (_key, value: unknown) =>
+    typeof value === 'bigint' ? `${value}` : value,
+  );
   return writeFileAtomically(stateFile(directory), Buffer.from(`${text}\n`));
 }
 
@@ -88,7 +95,8 @@ export function readTokenState(directory: string): TokenState | null {
     const state = JSON.parse(readNamedText(file, fileKinds.configuration), (key, value: unknown) =>
       NANOSECOND_KEYS.includes(key) && value !== null ? BigInt(value as string) : value,
     ) as TokenState;
-    if (typeof state.probing.isClosed !== 'boolean' || !('trustedAt' in state.probing)) throw new Error('it is incomplete');
+    if (typeof state.probing.isClosed !== 'boolean' || !('trustedAt' in state.probing))
+      throw new Error('it is incomplete');
     return { ...state, faults: state.faults.map(checkFault) };
   } catch (cause) {
     throw new AgentError('STORE_UNUSABLE', `${file} cannot be used: ${errorText(cause)}`, { cause });

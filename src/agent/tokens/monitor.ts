@@ -75,7 +75,9 @@ export class TokenMonitor {
   }
 
   statusChanged(status: AgentStatus): void {
-    this.#closure = status.open ? null : finding('problem', status.code, `the TSA must not issue: ${status.reason}; ${status.remedy}`);
+    this.#closure = status.open
+      ? null
+      : finding('problem', status.code, `the TSA must not issue: ${status.reason}; ${status.remedy}`);
     // Later, because the SDK may be in the middle of the event that has changed the status.
     setImmediate(() => this.refresh());
   }
@@ -97,10 +99,13 @@ export class TokenMonitor {
     const registered = device?.registered ?? [];
     const { sightings, lastRound } = this.#tsa;
     const seen = sightings.flatMap(({ certificate }) => (certificate === null ? [] : [certificate]));
-    const awaited = [...seen, ...this.#readAnnounced(registered)].filter((der) => !includesUnit(registered, der));
+    const awaited = [...seen, ...this.#readAnnounced(registered)].filter(
+      (der) => !includesUnit(registered, der),
+    );
     // Until the gate has seen the TSA, the report of the last run stands.
     const isSignerUnknown = this.#hasGate && lastRound === null && sightings.length === 0;
-    if (!isSignerUnknown || device?.signerProblem === '') this.#client.announceUnits(awaited, signerProblemOf(sightings));
+    if (!isSignerUnknown || device?.signerProblem === '')
+      this.#client.announceUnits(awaited, signerProblemOf(sightings));
     this.#faults = this.#faults.filter(({ at }) => at > (device?.lastFault ?? 0n));
     const [fault] = this.#faults;
     if (fault !== undefined) this.#client.reportTokenFault(fault);
@@ -143,7 +148,11 @@ export class TokenMonitor {
         const units = readUnitFile(file);
         if (!units.every((der) => includesUnit(registered, der))) return units;
         rmSync(file);
-        this.#log({ severity: 'info', code: 'UNIT_REGISTERED', message: `the TSA may sign with the unit ${units.map(fingerprintOf).join(', ')}` });
+        this.#log({
+          severity: 'info',
+          code: 'UNIT_REGISTERED',
+          message: `the TSA may sign with the unit ${units.map(fingerprintOf).join(', ')}`,
+        });
         return [];
       }),
     );
@@ -152,9 +161,11 @@ export class TokenMonitor {
   #logChanges(): void {
     const codes = this.#findings.map(({ code }) => code);
     for (const { level, code, message } of this.#findings)
-      if (!this.#loggedCodes.includes(code)) this.#log({ severity: level === 'problem' ? 'alarm' : 'warning', code, message });
+      if (!this.#loggedCodes.includes(code))
+        this.#log({ severity: level === 'problem' ? 'alarm' : 'warning', code, message });
     for (const code of this.#loggedCodes)
-      if (!codes.includes(code)) this.#log({ severity: 'info', code: 'RESOLVED', message: `${code} has ended` });
+      if (!codes.includes(code))
+        this.#log({ severity: 'info', code: 'RESOLVED', message: `${code} has ended` });
     this.#loggedCodes = codes;
   }
 
@@ -170,7 +181,11 @@ export class TokenMonitor {
       .then(() => writeTokenState(this.#directory, state))
       .catch((error: unknown) => {
         this.#written = { key: '', atMs };
-        this.#logThrottled({ severity: 'alarm', code: 'STORE_UNUSABLE', message: `tokens.json cannot be written: ${errorText(error)}` });
+        this.#logThrottled({
+          severity: 'alarm',
+          code: 'STORE_UNUSABLE',
+          message: `tokens.json cannot be written: ${errorText(error)}`,
+        });
       });
   }
 }

@@ -41,7 +41,10 @@ export function readProbeHeaders({ headersFile }: ProbeConfig): readonly string[
       if (line.trim() === '') return [];
       const header = /^([\w-]+):\s*([ -~]+)$/.exec(line.trim());
       if (header !== null) return header.slice(1);
-      throw new AgentError('CONFIG_INVALID', `line ${index + 1} of ${headersFile} is not an HTTP header; write it like "Authorization: Bearer TOKEN"`);
+      throw new AgentError(
+        'CONFIG_INVALID',
+        `line ${index + 1} of ${headersFile} is not an HTTP header; write it like "Authorization: Bearer TOKEN"`,
+      );
     });
 }
 
@@ -104,7 +107,12 @@ export class Prober {
       this.#cancelProbe = null;
       const { status: after, snapshot } = this.#context.shared.observe();
       if (!after.open || snapshot.closings !== closings) return;
-      const outcome = this.check.probed(request, result instanceof Error ? new Uint8Array(0) : result.body, before, after);
+      const outcome = this.check.probed(
+        request,
+        result instanceof Error ? new Uint8Array(0) : result.body,
+        before,
+        after,
+      );
       if (outcome !== 'unanswered') this.#publish(outcome);
       else {
         const message = `the TSA gave the gate no token for its probe: ${failureOf(result)}. Check the TSA, and gate.probe`;

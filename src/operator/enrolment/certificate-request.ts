@@ -74,7 +74,8 @@ function unitsIn(attributes: DerReader): readonly Uint8Array[] {
   while (!attributes.done) {
     const attribute = attributes.into(Tag.sequence);
     if (attribute.oid() !== oids.userCertificate) continue;
-    for (const values = attribute.into(Tag.set); !values.done; ) units.push(values.element(Tag.sequence).bytes);
+    for (const values = attribute.into(Tag.set); !values.done;)
+      units.push(values.element(Tag.sequence).bytes);
   }
   return units;
 }

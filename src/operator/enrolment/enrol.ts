@@ -51,7 +51,12 @@ export function readApplicant(file: string, clusterId: string, name: string | un
       throw usageError(
         `${JSON.stringify(chosen)} cannot be the name of a TSA; give --name with up to 64 lower-case letters, digits, '.', '_' and '-'`,
       );
-    return { identity: { clusterId, role: 'client', name: chosen }, spki: request.spki, chain: null, units: readRequestedUnits(file, bytes) };
+    return {
+      identity: { clusterId, role: 'client', name: chosen },
+      spki: request.spki,
+      chain: null,
+      units: readRequestedUnits(file, bytes),
+    };
   }
   if (certificatesOf(bytes).length === 0)
     throw usageError(
@@ -61,7 +66,12 @@ export function readApplicant(file: string, clusterId: string, name: string | un
   const expected = formatIdentity({ clusterId, role: 'client', name: name ?? identity.name });
   if (formatIdentity(identity) !== expected)
     throw usageError(`${file} is the certificate of ${formatIdentity(identity)}, not of ${expected}`);
-  return { identity, spki: certificate.spki, chain: [certificate, ...authorities].map(({ der }) => der), units: [] };
+  return {
+    identity,
+    spki: certificate.spki,
+    chain: [certificate, ...authorities].map(({ der }) => der),
+    units: [],
+  };
 }
 
 /** @throws IssueRefusedError */

@@ -40,7 +40,12 @@ export interface EnrolmentRequest {
  * Makes an ECDSA P-256 key and a certificate request for it. An existing key is never replaced, so the call can be repeated.
  * @throws SdkError OPTIONS_INVALID, CREDENTIAL_INVALID for an existing key that cannot be used, or STORE_UNUSABLE
  */
-export function requestEnrolment({ directory, name, passphrase, units = [] }: RequestOptions): EnrolmentRequest {
+export function requestEnrolment({
+  directory,
+  name,
+  passphrase,
+  units = [],
+}: RequestOptions): EnrolmentRequest {
   requireName(name);
   const certificates = parseUnits(units);
   if (passphrase === '') throw new SdkError('OPTIONS_INVALID', '`passphrase` is empty');
@@ -86,7 +91,8 @@ function existingKey(file: string, passphrase: string | undefined): KeyObject {
 /** The units are a signed attribute, so the fingerprint of the key vouches for them too. */
 function certificateRequest(name: string, key: KeyObject, units: Units): Uint8Array {
   const subject = sequence(setOf(sequence(oid(oids.commonName), utf8String(name))));
-  const attributes = units.length === 0 ? new Uint8Array(0) : sequence(oid(oids.userCertificate), setOf(...units));
+  const attributes =
+    units.length === 0 ? new Uint8Array(0) : sequence(oid(oids.userCertificate), setOf(...units));
   const info = sequence(integer(0), subject, spkiOf(key), encode(context(0, true), attributes));
   return sequence(info, sequence(oid(oids.ecdsaSha256)), bitString(sign('sha256', info, key)));
 }

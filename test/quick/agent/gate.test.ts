@@ -52,7 +52,8 @@ async function setUp(t: ExecutionContext, change: Partial<GateConfig> = {}, path
     listen: { host: '127.0.0.1', port: 0 },
     tsa: `http://127.0.0.1:${await portOf(t, tsa)}${path}`,
   };
-  const defaults = parseAgentConfig('agent.yaml', "gate: { listen: 127.0.0.1:1, tsa: 'http://127.0.0.1:2' }").gate as GateConfig;
+  const defaults = parseAgentConfig('agent.yaml', "gate: { listen: 127.0.0.1:1, tsa: 'http://127.0.0.1:2' }")
+    .gate as GateConfig;
   const gate = new Gate(
     { ...defaults, ...addresses, ...limits, ...change },
     {
@@ -285,7 +286,9 @@ test('a kept connection that the TSA has closed costs the client nothing', async
 test('a client that closes its side after the request gets its token', async (t) => {
   const { port } = await setUp(t);
   const socket = connect(port, '127.0.0.1');
-  socket.end('POST / HTTP/1.1\r\nHost: gate\r\nContent-Type: application/timestamp-query\r\nContent-Length: 1\r\n\r\n?');
+  socket.end(
+    'POST / HTTP/1.1\r\nHost: gate\r\nContent-Type: application/timestamp-query\r\nContent-Length: 1\r\n\r\n?',
+  );
   t.deepEqual((await buffer(socket)).subarray(-TOKEN.length), TOKEN);
 });
 
@@ -307,5 +310,8 @@ test('only the chosen paths can be fetched, also while the gate is closed, and n
   scene.answer = (response) => response.end('a root');
   t.is(await (await get('/ca.pem')).text(), 'a root');
   for (const path of ['/ca.pem?a=b', '/ca.pem/x', '/admin']) t.is((await get(path)).status, 405);
-  t.deepEqual(scene.received.map(({ request }) => `${request.method} ${request.url}`), ['GET /ca.pem', 'GET /ca.pem']);
+  t.deepEqual(
+    scene.received.map(({ request }) => `${request.method} ${request.url}`),
+    ['GET /ca.pem', 'GET /ca.pem'],
+  );
 });

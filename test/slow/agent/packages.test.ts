@@ -134,7 +134,7 @@ testWith(
       /^This TSA is taa:.*\/client\/tsa-1 until/,
     );
     writeFileSync(config, yaml);
-    t.regex(agent('check'), /^(ok .*\n)+$/);
+    t.regex(agent('check'), /^(ok .*\n)+note +TOKENS: only a running agent.*\n$/);
     const running = new AgentProcess(config, { command: [program, ...options] });
     t.teardown(() => running.kill());
     await untilToken();

@@ -3,6 +3,7 @@
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer as createHttpServer } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -18,7 +19,7 @@ import { timeStampListener } from '../../../src/lab/rfc3161/server.js';
 import { signAndSubmit } from '../../../src/operator/submit-order.js';
 import { NS_PER_MS, NS_PER_S, durNs } from '../../../src/time/types.js';
 import { nginxPath, startNginx } from '../../support/agent/nginx.js';
-import { AgentProcess, agentProgram, writeAgentFiles } from '../../support/agent/setup.js';
+import { AgentProcess, QUERY_HEADERS, agentProgram, writeAgentFiles } from '../../support/agent/setup.js';
 import { Chronyd, chronydPath } from '../../support/clock/chronyd-launcher.js';
 import { until } from '../../support/cluster/until.js';
 import { directoryFor } from '../../support/directory-for.js';
@@ -148,6 +149,28 @@ testWith(
 );
 
 testWith(
+  nginxPath !== undefined,
+  'nginx',
+  'nginx passes only time-stamp requests, and only to the URL of the TSA',
+  async (t) => {
+    const echo = createHttpServer((request, response) => response.end(request.url));
+    await once(echo.listen(0, '127.0.0.1'), 'listening');
+    t.teardown(() => echo.close().closeAllConnections());
+    const [port = 0] = await freePorts(1);
+    const server = readFileSync(join(findPackageRoot(), 'deploy/agent/nginx.conf'), 'utf8')
+      .replace('listen 8318', `listen 127.0.0.1:${port}`)
+      .replaceAll(/:8080|:7410/g, `:${(echo.address() as AddressInfo).port}`);
+    const nginx = await startNginx(directoryFor(t), server);
+    t.teardown(() => nginx.kill());
+    const send = (init: RequestInit): Promise<Response> =>
+      fetch(`http://127.0.0.1:${port}/signserver/process?workerName=Status`, init);
+    t.is((await send({})).status, 405);
+    t.is((await send({ method: 'POST', body: new URLSearchParams({ data: 'a' }) })).status, 415);
+    t.is(await (await send({ method: 'POST', headers: QUERY_HEADERS, body: 'a' })).text(), '/tsa');
+  },
+);
+
+testWith(
   chronydPath !== undefined,
   'chrony',
   'chrony gets distributed time during a stop, and check finds a chronyd that follows the agent',
@@ -175,7 +198,7 @@ testWith(
       ).stdout;
     const before = await check();
     t.log(before);
-    t.regex(before, /^(ok .*\n){3}$/);
+    t.regex(before, /^(ok .*\n){3}(.*\n)*problem NO_VALID_UNIT/);
     writeFileSync(
       config,
       readFileSync(config, 'utf8').replace('commandPort: 0', `commandPort: ${commandPort}`),

@@ -87,7 +87,13 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
   const isJoining = known === undefined || (known.units.length === 0 && Number(known.lastSequence) === 0);
   const units = isJoining ? applicant.units.map(({ der }) => der) : [];
   for (const { spki } of applicant.units) warnOfKey(session, flags.file, spki);
-  if (flags.dryRun === true) return printDryRun(flags, session, cluster, order === null ? [] : [{ order, says: units.map(unitField) }]);
+  if (flags.dryRun === true)
+    return printDryRun(
+      flags,
+      session,
+      cluster,
+      order === null ? [] : [{ order, says: units.map(unitField) }],
+    );
   const chain = await chainOf(applicant, flags, genesis.lab);
   const validUntil = enrolment.requireAccepted(chain, roots);
   const committed = order === null ? null : await submit(order, session, cluster);
@@ -95,7 +101,13 @@ async function enrol(flags: EnrolFlags, session: Session, cluster: ClusterAccess
   const certificate = chain.map((der) => encodePem('CERTIFICATE', der)).join('');
   writeTogether([{ file: flags.out, contents: formatEnrolment({ certificate, genesis: file, endpoints }) }]);
   const device = known?.device ?? committed?.device ?? null;
-  const unitFields = isJoining ? await registerUnits(flags, session, cluster, { name: applicant.identity.name, units, isWaiting: waiting !== null }) : [];
+  const unitFields = isJoining
+    ? await registerUnits(flags, session, cluster, {
+        name: applicant.identity.name,
+        units,
+        isWaiting: waiting !== null,
+      })
+    : [];
   const document = {
     file: flags.out,
     identity,
@@ -138,11 +150,17 @@ async function registerUnits(
   { file, out }: EnrolFlags,
   session: Session,
   cluster: ClusterAccess,
-  { name, units, isWaiting }: { readonly name: string; readonly units: readonly Uint8Array[]; readonly isWaiting: boolean },
+  {
+    name,
+    units,
+    isWaiting,
+  }: { readonly name: string; readonly units: readonly Uint8Array[]; readonly isWaiting: boolean },
 ): Promise<readonly (readonly [string, string])[]> {
   const remedy = `no token gets a Yes before: taactl client add-unit ${name} ${units.length === 0 ? 'CERTIFICATE' : file}`;
   if (units.length === 0 || isWaiting) {
-    session.stderr.write(`taactl: warning: ${units.length === 0 ? `${file} names no time-stamping unit` : 'units can be registered only after the approval'}, and ${remedy}\n`);
+    session.stderr.write(
+      `taactl: warning: ${units.length === 0 ? `${file} names no time-stamping unit` : 'units can be registered only after the approval'}, and ${remedy}\n`,
+    );
     return [];
   }
   try {
@@ -194,7 +212,12 @@ async function chainOf(
   return [certify(applicant, openAuthorityDirectory(authority, passphrase), days)];
 }
 
-async function submit(order: Order, session: Session, { connection, credentials }: ClusterAccess, details: Details | null = null) {
+async function submit(
+  order: Order,
+  session: Session,
+  { connection, credentials }: ClusterAccess,
+  details: Details | null = null,
+) {
   const { signAndSubmit } = await import('../../../../src/operator/submit-order.js');
   await checkBeforeProposing(connection, session, order, details);
   return signAndSubmit(connection, credentials.person, order, details);

@@ -15,7 +15,12 @@ import { deviceId, type GlobalFlags, type Session } from '../../cli/settings.js'
 import { type Command, withDryRun, command } from '../../cli/options.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import { usageError } from '../../../../src/operator/errors.js';
-import { fetchAnnouncedUnit, readUnitCertificates, prepareUnitsChange, withUnits } from '../../../../src/operator/units.js';
+import {
+  fetchAnnouncedUnit,
+  readUnitCertificates,
+  prepareUnitsChange,
+  withUnits,
+} from '../../../../src/operator/units.js';
 import { requiredString, requiredStrings } from '../../../shared/options.js';
 
 export const unitCommands: readonly Command[] = [
@@ -25,7 +30,12 @@ export const unitCommands: readonly Command[] = [
     (sub) =>
       withDryRun(sub)
         .positional('device', deviceId)
-        .positional('certificates', requiredStrings('certificate files of the units in PEM or DER, or the request with which the TSA joined')),
+        .positional(
+          'certificates',
+          requiredStrings(
+            'certificate files of the units in PEM or DER, or the request with which the TSA joined',
+          ),
+        ),
     async (flags, session) => {
       const added = flags.certificates.flatMap((file) => {
         const units = readUnitCertificates(file);
@@ -41,7 +51,10 @@ export const unitCommands: readonly Command[] = [
     (sub) =>
       withDryRun(sub)
         .positional('device', deviceId)
-        .positional('sha256', requiredString('of the certificate, as the TSA has told it by another channel')),
+        .positional(
+          'sha256',
+          requiredString('of the certificate, as the TSA has told it by another channel'),
+        ),
     (flags, session) =>
       submitChange(flags, session, flags.device, async (known, connected) =>
         withUnits(known, [await fetchAnnouncedUnit(connected, flags.device, flags.sha256)]),

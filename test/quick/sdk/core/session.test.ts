@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import type { ClientEvent } from '../../../../src/sdk/core/events.js';
-import { durNs } from '../../../../src/time/types.js';
+import { durNs, taiNs } from '../../../../src/time/types.js';
 import { Prng } from '../../../support/simulation/prng.js';
 import { gaps, rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, run } from '../../../support/sdk/virtual-cluster.js';
@@ -291,4 +291,34 @@ test('a TSA whose path is always too slow for its limit is audited all the same'
   run(cluster, 15n * S);
   t.not(tsa.servedError, null);
   t.is(cluster.sequence, 1);
+});
+
+test('a fault is sent only to a node that takes reports, and again until it is on record', (t) => {
+  const { cluster, tsa } = scene();
+  const [n1, n2] = [cluster.node('n1'), cluster.node('n2')];
+  const state = {
+    kind: 'deviceState',
+    registered: [],
+    announced: [],
+    signerProblem: '',
+    lastFault: taiNs(0n),
+    takesReports: true,
+  } as const;
+  const reportsIn = (seconds: bigint): number => {
+    run(cluster, seconds * S);
+    return [n1, n2].flatMap(({ heard }) => heard.splice(0)).filter(({ kind }) => kind === 'deviceReport')
+      .length;
+  };
+  tsa.handle({ kind: 'tokenFault', fault: { at: 9n, from: 1n, until: 9n, offset: S } });
+  t.is(reportsIn(2n), 0);
+  n1.broadcast({ ...state, takesReports: false });
+  t.is(reportsIn(2n), 0);
+  n1.broadcast(state);
+  t.is(reportsIn(8n), 2);
+  n1.kill();
+  t.is(reportsIn(8n), 0, 'the next node may be of an earlier release');
+  n2.broadcast(state);
+  t.is(reportsIn(2n), 1);
+  n2.broadcast({ ...state, lastFault: taiNs(9n) });
+  t.is(reportsIn(8n), 0);
 });

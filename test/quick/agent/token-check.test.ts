@@ -1,0 +1,170 @@
+/** What the gate makes of signers and of answers to its probes, and what the agent keeps and says about them. */
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { checkTokens } from '../../../src/agent/check.js';
+import { parseAgentConfig } from '../../../src/agent/config.js';
+import { tokenFindings } from '../../../src/agent/core/findings.js';
+import { withFault } from '../../../src/agent/core/probing.js';
+import { statusAt, type Open } from '../../../src/agent/core/status.js';
+import { TokenCheck } from '../../../src/agent/core/token-check.js';
+import { readResponse, type Token } from '../../../src/agent/core/tokens.js';
+import { readUnitFile } from '../../../src/agent/tokens/files.js';
+import { TokenMonitor } from '../../../src/agent/tokens/monitor.js';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
+import { createUnit, type TimeStampingUnit } from '../../../src/lab/rfc3161/unit.js';
+import { pemOf } from '../../../src/sdk/tls.js';
+import { DAY_S, NS_PER_MS, taiNs } from '../../../src/time/types.js';
+import type { TokenFault } from '../../../src/verify/device-reports.js';
+import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
+import type { DeviceStateMessage } from '../../../src/wire/messages.js';
+import { NOON_MS, clocksAt, snapshotOf } from '../../support/agent/snapshots.js';
+import { directoryFor } from '../../support/directory-for.js';
+import { unitCertificate } from '../../support/verify/token-maker.js';
+
+const NOON_S = NOON_MS / 1000;
+const unitFor = (seconds: number): TimeStampingUnit =>
+  createUnit('TSU', { notBefore: NOON_S - DAY_S, notAfter: NOON_S + seconds });
+const [unit, namesake, expiring] = [unitFor(99 * DAY_S), unitFor(99 * DAY_S), unitFor(10)];
+const REQUEST = { digest: new Uint8Array(32), nonce: 5n, wantsCertificate: true };
+
+const openAt = (ms: number): Open => statusAt(snapshotOf(clocksAt(ms)), clocksAt(ms)) as Open;
+const responseOf = (signer: TimeStampingUnit, ms: number): Uint8Array =>
+  answerTimeStampRequest(encodeTimeStampRequest(REQUEST), signer, BigInt(NOON_MS + ms) * NS_PER_MS, {});
+const deviceWith = (...units: readonly TimeStampingUnit[]): DeviceStateMessage => ({
+  kind: 'deviceState',
+  registered: units.map(({ certificate }) => certificate),
+  announced: [],
+  signerProblem: '',
+  lastFault: taiNs(0n),
+  takesReports: true,
+});
+
+/** A gate whose first probe was good. */
+function gateWith(device: DeviceStateMessage | null, requireRegisteredUnit = false) {
+  const check = new TokenCheck({ every: 0n, timeout: 0n, requireRegisteredUnit }, nodeVerifier);
+  check.probed(REQUEST, responseOf(unit, -1), openAt(-1), openAt(-1));
+  if (device !== null) check.signers.setUnits(device.registered);
+  const outcome = (signer: TimeStampingUnit, ms = 0, offsetMs = 0): string => {
+    const response = responseOf(signer, ms + offsetMs);
+    return (
+      check.judge(readResponse(response) as Token, response, openAt(ms), openAt(ms))?.outcome ?? 'granted'
+    );
+  };
+  const findings = (now = NOON_S): readonly string[] =>
+    tokenFindings({ device, tsa: check.condition, awaitedUnits: [], unrecordedFaults: 0, now }).map(
+      ({ level, code }) => `${level} ${code}`,
+    );
+  return { check, outcome, findings };
+}
+
+test('the first token of an unregistered key is a problem, and passes unless a registered unit is required', (t) => {
+  for (const isRequired of [false, true]) {
+    const { check, outcome, findings } = gateWith(deviceWith(unit), isRequired);
+    t.deepEqual([outcome(unit), findings()], ['granted', []]);
+    t.is(outcome(namesake), isRequired ? 'wrongSigner' : 'granted');
+    t.deepEqual([outcome(unit, 1_000), findings()], ['granted', ['problem SIGNER_UNREGISTERED']]);
+    t.deepEqual(check.condition.sightings[0]?.certificate, namesake.certificate);
+    check.signers.setUnits([namesake.certificate]);
+    t.deepEqual([findings(), outcome(namesake)], [[], 'granted']);
+  }
+});
+
+test('a unit counts until its last second, and is forgotten ten minutes after it last signed', (t) => {
+  const { outcome, findings } = gateWith(deviceWith(expiring, unit), true);
+  t.deepEqual([outcome(expiring, 10_900), outcome(expiring, 11_000)], ['granted', 'wrongSigner']);
+  t.deepEqual(findings(), ['problem SIGNER_EXPIRED']);
+  outcome(unit, 620_000);
+  t.deepEqual(findings(), []);
+  t.deepEqual(findings(NOON_S + 80 * DAY_S), ['note UNIT_EXPIRES']);
+  t.deepEqual(findings(NOON_S + 100 * DAY_S), ['problem NO_VALID_UNIT']);
+});
+
+test('a certificate that was renewed for the same key passes the gate, and is announced', (t) => {
+  const { check, outcome } = gateWith(deviceWith({ ...unit, certificate: unitCertificate(unit.key) }), true);
+  t.is(outcome(unit), 'granted');
+  t.deepEqual(check.condition.sightings, [{ verdict: 'registered', certificate: unit.certificate }]);
+});
+
+test('a wrong signature is not taken for an unregistered unit', (t) => {
+  const { outcome, findings } = gateWith(deviceWith(unit));
+  outcome({ ...unit, key: namesake.key });
+  t.deepEqual(findings(), ['problem SIGNER_UNVERIFIABLE']);
+});
+
+test('with nodes that name no units, tokens pass unless a registered unit is required', (t) => {
+  t.deepEqual([gateWith(null).outcome(unit), gateWith(null, true).outcome(unit)], ['granted', 'wrongSigner']);
+  t.deepEqual(gateWith(null).findings(), ['note UNITS_UNKNOWN']);
+});
+
+test('an old token closes the gate only if it has the nonce of the probe', (t) => {
+  const { check, outcome, findings } = gateWith(deviceWith(unit));
+  const old = responseOf(unit, -60_000);
+  t.is(outcome(unit, 5, -60_000), 'wrongTime');
+  t.is(check.probed({ ...REQUEST, nonce: 6n }, old, openAt(0), openAt(0)), 'unanswered');
+  t.deepEqual([outcome(unit), findings()], ['granted', ['problem TSA_CLOCK_UNCONFIRMED']]);
+  check.probed(REQUEST, old, openAt(0), openAt(0));
+  t.is(outcome(unit, 1_000), 'closedMeanwhile');
+});
+
+const faultAt = (at: bigint): TokenFault => ({ at, from: at - 1n, until: at, offset: -7n });
+
+test('faults that cannot be recorded for long are merged, and none is left out', (t) => {
+  const faults = Array.from({ length: 50 }, (_, i) => faultAt(BigInt(10 * i + 10)));
+  const waiting = faults.reduce<readonly TokenFault[]>(withFault, []);
+  t.is(waiting.length, 12);
+  t.true(
+    faults.every((fault) => waiting.some(({ from, until }) => from <= fault.from && fault.until <= until)),
+  );
+});
+
+test('a fault and the closed gate outlast restarts until the TAA has the record', async (t) => {
+  const directory = directoryFor(t);
+  const config = parseAgentConfig(
+    'agent.yaml',
+    "gate: { listen: 127.0.0.1:1, tsa: 'http://127.0.0.1:2' }",
+    directory,
+  );
+  const fault = faultAt(openAt(0).time.best);
+  const runAgent = async (lastFault: bigint, act?: (monitor: TokenMonitor) => void) => {
+    const reported: TokenFault[] = [];
+    const client = {
+      announceUnits: () => undefined,
+      deviceState: () => ({ ...deviceWith(), lastFault: taiNs(lastFault) }),
+      reportTokenFault: (one: TokenFault) => void reported.push(one),
+    };
+    const monitor = new TokenMonitor(config, client, () => undefined);
+    monitor.start();
+    act?.(monitor);
+    await monitor.stop();
+    return [monitor.status.isGateClosed, reported];
+  };
+  const condition = { ...gateWith(null).check.condition, probing: { isClosed: true, trustedAt: 1n } };
+  t.deepEqual(await runAgent(0n), [false, []]);
+  await runAgent(0n, (monitor) => monitor.gateUpdated({ condition, fault }));
+  t.deepEqual(await runAgent(0n), [true, [fault]]);
+  t.deepEqual(await runAgent(fault.at), [true, []]);
+  t.like(checkTokens(config), [{ level: 'note' }]);
+  const file = join(directory, 'tokens.json');
+  writeFileSync(file, readFileSync(file).subarray(0, 9));
+  t.like(checkTokens(config), [{ level: 'problem' }]);
+  t.deepEqual(await runAgent(0n), [true, []]);
+});
+
+test('the file of a unit may be DER, or PEM with its chain, and any other is refused with the cause', (t) => {
+  const file = join(directoryFor(t), 'unit.crt');
+  const read = (contents: Uint8Array | string) => {
+    writeFileSync(file, contents);
+    return readUnitFile(file);
+  };
+  const { certificate, root, key } = createUnit('TSU');
+  const chain = `\ufeff${pemOf(root)}${pemOf(certificate)}`.replaceAll('\n', '\r\n');
+  for (const form of [certificate, chain, Buffer.from(chain, 'utf16le')])
+    t.deepEqual(read(form), [certificate]);
+  t.throws(() => read(key.export({ type: 'pkcs8', format: 'pem' })), { message: /holds a private key/ });
+  t.throws(() => read(createUnit('TSU', { notBefore: 1e9, notAfter: 1e9 + 1 }).certificate), {
+    message: /expired at 2001/,
+  });
+});

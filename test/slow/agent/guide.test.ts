@@ -1,0 +1,214 @@
+/** A TSA that does only what docs/guides/tsa/agent.md says, with real nodes: it joins, changes its unit, and then makes two mistakes. */
+
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import test from 'ava';
+import { SIGNER_NOT_REGISTERED, TIME_NOT_AVAILABLE, readResponse } from '../../../src/agent/core/tokens.js';
+import { fingerprintOf, readTokenState } from '../../../src/agent/tokens/files.js';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { LabCluster, hostClock } from '../../../src/lab/lab-cluster.js';
+import { freePorts } from '../../../src/lab/ports.js';
+import { startTimeStampServer, type TimeStampServer } from '../../../src/lab/rfc3161/server.js';
+import { createUnit } from '../../../src/lab/rfc3161/unit.js';
+import { connect, enrolledOptions } from '../../../src/sdk/index.js';
+import { pemOf } from '../../../src/sdk/tls.js';
+import { DAY, NS_PER_MS } from '../../../src/time/types.js';
+import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
+import { AgentProcess, agentProgram, post } from '../../support/agent/setup.js';
+import { commandLine } from '../../support/cluster/command-line.js';
+import { until } from '../../support/cluster/until.js';
+
+const guide = readFileSync(join(findPackageRoot(), 'docs/guides/tsa/agent.md'), 'utf8');
+const base = mkdtempSync(join(tmpdir(), 'taa-agent-guide-'));
+const file = (name: string): string => join(base, name);
+const [first, second, third] = [createUnit('Unit 1'), createUnit('Unit 2'), createUnit('Unit 3')];
+const ends: (() => unknown)[] = [];
+const ports = { gate: 0, status: 0 };
+let cluster: LabCluster;
+let tsa: TimeStampServer;
+let agent: AgentProcess;
+
+/** The arguments of the guide's command line that begins like this. @param value replaces its placeholder */
+function argumentsInGuide(start: string, value = ''): string[] {
+  const [, line = ''] = new RegExp(`^ +(?:sudo .*)?(${start}.*)$`, 'm').exec(guide) ?? [];
+  return line
+    .replace(/HASH|SHA256/, value)
+    .split(' ')
+    .slice(1);
+}
+
+const agentCommand = (word: string, value?: string): Promise<string> =>
+  new Promise((resolve) => {
+    const args = [agentProgram, ...argumentsInGuide(`taa-agent ${word}`, value), '--config', 'agent.yaml'];
+    execFile(process.execPath, args, { cwd: base }, (_error, out, err) => resolve(out + err));
+  });
+
+async function operator(...args: string[]): Promise<string> {
+  const { code, out, err } = await commandLine(cluster)(...args);
+  if (code !== 0) throw new Error(out + err);
+  return out;
+}
+
+const approve = (fingerprint: string): Promise<void> =>
+  until(
+    'the announcement',
+    async () => (await operator(...argumentsInGuide('taactl client approve-unit', fingerprint))) !== '',
+  );
+const untilChecked = (line: RegExp): Promise<void> =>
+  until(line.source, async () => line.test(await agentCommand('check')));
+const get = async (path: string): Promise<string> =>
+  (await fetch(`http://127.0.0.1:${ports.status}${path}`)).text();
+const stamp = (): Promise<Buffer> =>
+  post(`http://127.0.0.1:${ports.gate}/`, encodeTimeStampRequest({ digest: randomBytes(32), nonce: 1n }));
+const untilRejected = (rejection: Uint8Array): Promise<void> =>
+  until('the rejection', async () => (await stamp()).equals(rejection));
+
+const saveToken = (name: string): Promise<void> =>
+  until(`the token ${name}`, async () => {
+    const response = await stamp();
+    writeFileSync(file(`${name}.tsr`), response);
+    return readResponse(response).kind === 'token';
+  });
+
+function startAgent(): void {
+  agent = new AgentProcess(file('agent.yaml'));
+  ends.push(() => agent.kill());
+}
+
+test.before(async () => {
+  cluster = await LabCluster.start({
+    directory: file('cluster'),
+    sites: ['tokyo', 'osaka'],
+    policy: new Map(),
+  });
+  ends.push(() => cluster.close());
+  tsa = await startTimeStampServer({ unit: first, wholeSeconds: true });
+  ends.push(() => tsa.close());
+  [ports.gate = 0, ports.status = 0] = await freePorts(2);
+  // The short timeout and pause keep the period of a fault short, so that the test need not wait for it to pass.
+  const gate = (/^gate: .*(?= }$)/m.exec(guide)?.[0] ?? '')
+    .replace('0.0.0.0:8318', `127.0.0.1:${ports.gate}`)
+    .replace(':8080/', `:${tsa.port}/`);
+  const lines = [
+    `${gate}, timeout: 2s, probe: { every: 2s } }`,
+    `status: 127.0.0.1:${ports.status}`,
+    'directory: state',
+    'chrony: { configuration: chrony.conf }',
+  ];
+  writeFileSync(file('agent.yaml'), lines.join('\n'));
+  writeFileSync(file('chrony.conf'), 'maxslewrate 500\n');
+  writeFileSync(file('unit-1.crt'), pemOf(first.certificate) + pemOf(first.root));
+  writeFileSync(file('unit-2.crt'), second.certificate);
+});
+
+test.after.always(async () => {
+  for (const end of ends.reverse()) await end();
+  rmSync(base, { recursive: true, force: true });
+});
+
+test.serial('a TSA that joins by the guide has its unit registered', async (t) => {
+  t.regex(await agentCommand('request'), /units: \S*Unit 1$/m);
+  const enrolled = await operator(
+    'client',
+    'enrol',
+    file('state/tsa.csr'),
+    '--subscriber',
+    'acme',
+    '--authority',
+    file('cluster'),
+    '--out',
+    file('tsa-1.enrolment'),
+  );
+  t.regex(enrolled, /^unit +CN=Unit 1, until/m);
+  t.regex(await agentCommand('enrol', /^genesis +(\w+)/m.exec(enrolled)?.[1]), /^This TSA is/);
+  startAgent();
+  await saveToken('first');
+  await untilChecked(/^ok +TOKENS/m);
+});
+
+test.serial('a TSA announces its next unit, which counts once people have approved it', async (t) => {
+  const [fingerprint = ''] = /^[0-9a-f]{64}/m.exec(await agentCommand('announce')) ?? [];
+  t.regex(await agentCommand('check'), /UNIT_AWAITS_APPROVAL/);
+  await approve(fingerprint);
+  await untilChecked(/^ok +TOKENS/m);
+  await sleep(1_000);
+  await saveToken('before');
+  tsa.configure({ unit: second });
+  await saveToken('after');
+  t.false(agent.events.some(({ code }) => code.startsWith('SIGNER')));
+});
+
+test.serial('a unit that is used without notice is withheld, shown and reported', async (t) => {
+  const isReported = async (): Promise<boolean> =>
+    /"signerProblem": ?"unregistered"/.test(await operator('client', 'show', 'tsa-1', '-o', 'json'));
+  tsa.configure({ unit: third });
+  await untilRejected(SIGNER_NOT_REGISTERED);
+  await agent.logged('SIGNER_UNREGISTERED');
+  await until('the report', isReported);
+  await untilChecked(/^problem SIGNER_UNREGISTERED/m);
+  t.regex(await get('/status'), /"level":"problem","code":"SIGNER_UNREGISTERED"/);
+  t.regex(await get('/metrics'), /^taa_agent_finding\{code="SIGNER_UNREGISTERED",level="problem"\} 1$/m);
+  await t.throwsAsync(operator('client', 'approve-unit', 'tsa-1', '0'.repeat(64)), {
+    message: /announces no unit/,
+  });
+  await approve(fingerprintOf(third.certificate));
+  await until('the end of the report', async () => !(await isReported()));
+});
+
+test.serial(
+  'a TSA that is 1.2 s ahead closes the gate, also for the next run, until it is corrected',
+  async (t) => {
+    const trustedAt = (): bigint => readTokenState(file('state'))?.probing.trustedAt ?? 0n;
+    const earlier = hostClock().now() ?? 0n;
+    await until(
+      'a good round well after the earlier tokens',
+      () => trustedAt() > earlier + 5_000n * NS_PER_MS,
+    );
+    await saveToken('doubtful');
+    tsa.configure({ offsetNs: 1_200n * NS_PER_MS });
+    await untilChecked(/^problem TSA_CLOCK_WRONG/m);
+    await agent.kill();
+    startAgent();
+    await agent.logged('TSA_CLOCK_WRONG');
+    t.false(agent.events.some(({ code }) => code === 'OPEN'));
+    await untilRejected(TIME_NOT_AVAILABLE);
+    t.regex(await get('/healthz'), /"open":false/);
+    tsa.configure({ offsetNs: 0n });
+    await untilChecked(/^ok +TOKENS/m);
+    await saveToken('corrected');
+  },
+);
+
+test.serial(
+  'three days later, its first token and those around the change of unit get a final Yes',
+  async (t) => {
+    agent.child.kill('SIGTERM');
+    t.is(await agent.exited, 0);
+    await cluster.close();
+    cluster = await LabCluster.start({ directory: file('cluster'), policy: new Map(), ahead: 3n * DAY });
+    // The host's clock has stayed behind, so the later audit is one of distributed time.
+    const client = connect({ ...enrolledOptions(file('state')), store: file('state/store') });
+    t.teardown(() => client.close());
+    await client.permitted();
+    const expected = { first: 'yes', before: 'yes', after: 'yes', doubtful: 'inDoubt' };
+    for (const [name, answer] of Object.entries(expected)) {
+      const token = ['--token', file(`${name}.tsr`)];
+      const fetched = await commandLine(cluster)('cert', 'get', ...token, '--out', file(name));
+      const { out } = await commandLine(cluster)(
+        'cert',
+        'verify',
+        file(`${name}.bracket`),
+        ...token,
+        '--final',
+        '-o',
+        'json',
+      );
+      t.is(/"answer": ?"(\w+)"/.exec(out)?.[1], answer, `${name}: ${fetched.out}${fetched.err}`);
+    }
+    await operator('audit', 'verify');
+  },
+);
