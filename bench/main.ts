@@ -6,6 +6,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { messageGcFlags } from '../src/host/process/gc-flags.js';
 import { audit } from './audit.js';
+import { backups } from './aging/backups.js';
 import { beside } from './beside.js';
 import { clock } from './clock.js';
 import { compaction } from './compaction.js';
@@ -25,6 +26,7 @@ import { verify } from './verify.js';
 
 const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void>>> = {
   audit,
+  backups,
   beside,
   clock,
   compaction,

@@ -73,7 +73,7 @@ export async function verify(args: readonly string[]): Promise<void> {
 }
 
 /** The folder gets its name only when it is complete, so an interrupted run is never taken for a log. */
-function keptLogs(parent: string, counts: readonly number[], replayed: number): string {
+export function keptLogs(parent: string, counts: readonly number[], replayed: number): string {
   const logs = resolve(parent, `taa-verify-${counts.join('-')}-${replayed}`);
   if (existsSync(logs)) return logs;
   console.error(`writing ${logs}; later runs use it again`);

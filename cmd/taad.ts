@@ -22,6 +22,7 @@ const USAGE = `taad --config FILE                            run a node with thi
 taad --check-config FILE                      check a configuration file and what the cluster survives
 taad ready --config FILE                      ask the running node whether it is ready; exit code 0 if it is
 taad backup --config FILE --to DIR            bring the backup in DIR up to date, while the node runs
+  [--full]                                    check all old files, not only those whose monthly turn has come
   [--keys-passphrase-file FILE]               with the keys of the node, encrypted with this passphrase
   [--spare-log-key URI]                       with a reference to its log key on a spare PKCS#11 token
 taad restore --config FILE --from DIR         make the data directory of a new member, or for a recovery, from a backup

@@ -23,10 +23,17 @@ function createProgressReporter(): BackupOutput {
 const file = { type: 'string' } as const;
 
 export async function backupCommand(args: readonly string[]): Promise<number> {
-  const options = { config: file, to: file, 'keys-passphrase-file': file, 'spare-log-key': file };
+  const options = {
+    config: file,
+    to: file,
+    'keys-passphrase-file': file,
+    'spare-log-key': file,
+    full: { type: 'boolean' },
+  } as const;
   const {
     config,
     to,
+    full,
     'keys-passphrase-file': passphrase,
     'spare-log-key': spareLogKey,
   } = parseOptions({ args: [...args], options }).values;
@@ -36,7 +43,7 @@ export async function backupCommand(args: readonly string[]): Promise<number> {
   // Give way to the node on processor and disk: Linux derives the I/O priority from the CPU priority.
   setPriority(constants.priority.PRIORITY_LOW);
   await backUp(
-    { configFile: config, to, keysPassphraseFile: passphrase ?? null, spareLogKey },
+    { configFile: config, to, keysPassphraseFile: passphrase ?? null, spareLogKey, full },
     createProgressReporter(),
   );
   return 0;

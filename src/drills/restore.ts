@@ -3,6 +3,7 @@
 import { join, resolve } from 'node:path';
 import { DirectoryAuditor } from '../auditor/offline/auditor.js';
 import { withScratch } from '../auditor/offline/scratch.js';
+import { readStateFile, type StateFile } from '../auditor/state/file.js';
 import { bytesOf, hexOf } from '../base/bytes.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { allowsRecovery } from '../host/backup/keys.js';
@@ -27,6 +28,8 @@ export interface RestoreDrillOptions {
   readonly keys: readonly string[];
   /** One file for all key directories, or one for each. */
   readonly passphraseFiles: readonly string[];
+  /** The file of `taactl audit verify --state`. */
+  readonly stateFile?: string | undefined;
 }
 
 type State = Awaited<ReturnType<typeof openVerifiedBackup>>['state'];
@@ -41,6 +44,7 @@ export async function restoreDrill(
     throw usageError('give one --keys-passphrase-file for all --keys, or one for each');
   const genesisBytes = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);
   const genesis = verifyGenesis(genesisBytes, nodeVerifier);
+  const verified = given.stateFile === undefined ? undefined : readStateFile(given.stateFile, genesis.hash);
   const hold = async (context: DrillContext): Promise<void> => {
     const { backup, state } = await openVerifiedBackup(resolve(from), genesisBytes, genesis.genesis);
     const { size, root } = state.ledger.head();
@@ -50,7 +54,7 @@ export async function restoreDrill(
     await requirePrefixOfLog(context, state);
     await requireSoundKeyFiles(context, backup);
     tryKeys(context, state.authority.membership().current, given);
-    await restoreAndVerify(context, backup, state, genesis);
+    await restoreAndVerify(context, backup, state, genesis, verified);
   };
   return { kind: 'drill-restore', title: 'Restore from a backup', sites: [], hold };
 }
@@ -105,14 +109,25 @@ function tryKeys(
   note(`the log keys of ${names} were opened and sign; they would allow a recovery`);
 }
 
-async function restoreAndVerify(
-  { note }: DrillContext,
+/**
+ * Every record is hashed against the published root on its way into the directory, and every stored value is read back.
+ * @param verified spares the signatures and rules of the records that it covers, if the restored tree contains theirs
+ */
+export async function restoreAndVerify(
+  { note }: Pick<DrillContext, 'note'>,
   backup: Backup,
   state: State,
   genesis: VerifiedGenesis,
+  verified?: StateFile,
 ): Promise<void> {
   const lacking = state.authority.register().documents.size - backup.head.documents.length;
   if (lacking > 0) throw drillFailed(`the backup lacks ${lacking} documents`);
+  // The verification would take a backup that is merely older for a log that was rolled back.
+  const covered =
+    verified?.saved == null ? 0 : (readCheckpoint(verified.saved.checkpoint)?.checkpoint.size ?? 0);
+  const isAhead = covered > state.image.size;
+  if (isAhead)
+    note(`the state file is not used, because it covers ${covered} records, more than this backup`);
   const { engine } = await chooseEngine({});
   await withScratch('taa-drill-', async (scratch) => {
     const path = join(scratch, 'data');
@@ -122,8 +137,13 @@ async function restoreAndVerify(
     await restoreInto(place, backup, state, () => undefined);
     note(`restored in ${took()}, with ${backup.head.documents.length} documents`);
     const auditor = new DirectoryAuditor();
-    const { verdict, findings, records } = await auditor
-      .audit({ path, genesis })
+    const {
+      verdict,
+      findings,
+      records,
+      state: resumed,
+    } = await auditor
+      .audit({ path, genesis, state: isAhead ? undefined : verified, readsAll: true })
       .finally(() => auditor.close());
     const [first] = findings;
     if (first !== undefined)
@@ -133,5 +153,12 @@ async function restoreAndVerify(
     note(
       `the restored directory is intact: ${records.records} records, ${records.certificates} certificates verified`,
     );
+    if (resumed === undefined) return;
+    note(
+      resumed.skipped === 0
+        ? 'nothing was skipped, because the state file was new or of another version of this program'
+        : `every record was hashed; signatures and rules of the first ${resumed.skipped} were verified earlier under the same root`,
+    );
+    if (resumed.saveError !== null) note(`the state file was NOT saved: ${resumed.saveError}`);
   });
 }

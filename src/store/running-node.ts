@@ -6,7 +6,7 @@
  *    backup/made-…     backups that are still to be recorded in the log (src/host/backup/records.ts)
  */
 
-import { rm } from 'node:fs/promises';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { StoredLog } from '../raft/storage.js';
 import { logIndex, type Entry } from '../raft/types.js';
@@ -63,14 +63,15 @@ export class RunningNode {
   /** Runs `work` on a copy of the current ledger. @throws StoreError; STORAGE_MOVED_ON is temporary */
   async withLedger<T>(work: (ledger: OpenLedger) => Promise<T>): Promise<T> {
     const location = join(backupWorkDirectoryOf(this.directory.path), 'ledger');
-    const remove = (): Promise<void> => rm(location, { recursive: true, force: true });
+    // The asynchronous removal begins with all files at once, which takes gigabytes for a ledger of many small tables.
+    const remove = (): void => rmSync(location, { recursive: true, force: true });
     const [tree, index] = ledgerDatabases(this.directory.ledger);
     const [treeCopy, indexCopy] = ledgerDatabases(location);
-    await remove();
+    remove();
     try {
       // The index is copied first, so that the tree is newer and holds everything that the image refers to.
-      await copyConsistently(index, indexCopy);
-      await copyConsistently(tree, treeCopy);
+      copyConsistently(index, indexCopy);
+      copyConsistently(tree, treeCopy);
       // An error from `work` must not be mistaken for damage of the ledger.
       const { done } = await withLedger(
         { location, engine: this.identity.engine, readOnly: false },
@@ -82,7 +83,7 @@ export class RunningNode {
       );
       return await done;
     } finally {
-      await remove();
+      remove();
     }
   }
 

@@ -1,9 +1,11 @@
 /**
- * Exports a log into an archive, or extends one. Every run walks the whole log. A bundle that the archive has already is kept if the signed
- * tree contains it, and fetched otherwise, so the same code begins, extends, continues and repairs an archive. The source is not trusted:
- * only what the checkpoint proves is written.
+ * Exports a log into an archive, or extends one. A run walks the log from where ./resume.ts lets it begin. A bundle that the archive has
+ * already is kept if the signed tree contains it, and fetched otherwise, so the same code begins, extends, continues and repairs an archive.
+ * The source is not trusted: only what the checkpoint proves is written.
  */
 
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { checkBody } from '../../audit/fill.js';
 import {
   decodeBundle,
@@ -14,7 +16,7 @@ import {
   TILE_WIDTH,
   tilePath,
 } from '../../audit/tiles.js';
-import { FullTile, TreeEdge } from '../../audit/tree.js';
+import { FullTile } from '../../audit/tree.js';
 import { concat, equalBytes } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { CliError, exitCodes, usageError } from '../../operator/errors.js';
@@ -24,6 +26,7 @@ import type { Archive } from '../../store/archive/reader.js';
 import { ArchiveWriter } from '../../store/archive/writer.js';
 import { isContentOf, saltedPath } from '../../store/backup/files.js';
 import { fileNameOf, type SaltedName } from '../../store/backup/head.js';
+import { LAST_RUN_FILE, SMALL_LOG, type RecheckOptions } from '../../store/backup/recheck.js';
 import { verifyGenesis, type Genesis, type VerifiedGenesis } from '../../verify/genesis.js';
 import { readCheckpoint } from '../../verify/log/checkpoint.js';
 import { leafHash, verifyConsistency, verifyInclusion } from '../../verify/log/merkle.js';
@@ -31,7 +34,8 @@ import { RpcError } from '../../wire/rpc-error.js';
 import { ProofError } from '../evidence/leaf-proof.js';
 import type { ProgressCallback } from '../progress.js';
 import { readOwnGenesis, verifyHead, type ArchiveHead } from './head.js';
-import { LogSurvey } from './survey.js';
+import { encodeExportState, initialExportState, resumeExport, type ExportState } from './resume.js';
+import { anchorPaths } from './survey.js';
 
 export interface ExportSource extends Pick<
   LogReader,
@@ -42,7 +46,7 @@ export interface ExportSource extends Pick<
   readonly newest: Pick<ArchiveHead, 'note' | 'members'>;
 }
 
-export interface ExportOptions {
+export interface ExportOptions extends RecheckOptions {
   /** If given, the source must be of this cluster. */
   readonly trusted?: VerifiedGenesis | null;
   readonly progress?: ProgressCallback;
@@ -53,6 +57,9 @@ export interface ExportResult {
   /** The size at which the archive ended before; 0 for a new one. */
   readonly previousSize: number;
   readonly written: ArchiveWriter['written'];
+  /** The old records that were not read, because it was not their turn. */
+  readonly skippedRecords: number;
+  readonly repaired: readonly string[];
   readonly bodies: number;
   readonly removedBodies: number;
   /** Hexadecimal hashes of bodies that neither the source nor the archive has, although no order erased them. */
@@ -63,7 +70,7 @@ export interface ExportResult {
 export async function exportArchive(
   path: string,
   source: ExportSource,
-  { trusted = null, progress = () => undefined }: ExportOptions = {},
+  { trusted = null, progress = () => undefined, full = false, nowMs = Date.now() }: ExportOptions = {},
 ): Promise<ExportResult> {
   const { genesis, hash } = verifyGenesis(source.genesisFile, nodeVerifier);
   if (trusted !== null && !equalBytes(hash, trusted.hash))
@@ -85,11 +92,28 @@ export async function exportArchive(
     // Written before the partial tiles, because the next export finds those of an interrupted run by this folder.
     await writer.putListed(exportPath(head.size, 'checkpoint'), head.note);
     await writer.putListed(exportPath(head.size, 'members'), head.members);
-    const survey = await copyTree(writer, source, head, progress);
-    for (const [file, bytes] of survey.extracts(head.size)) await writer.putListed(file, bytes);
-    const { files, missingBodies } = await copyBodies(writer, source, survey);
+    const state =
+      (full ? null : await resumeExport(archive, source, head, nowMs)) ?? initialExportState(archive);
+    // If this run repairs a file and is killed, the next one must still look for others.
+    if (state.recheck.isFull) await rm(join(path, LAST_RUN_FILE), { force: true });
+    await copyTree(writer, source, head, state, progress);
+    for (const file of state.survey.earlierAnchors.flatMap(anchorPaths)) writer.keepListed(file);
+    for (const [file, bytes] of state.survey.extracts(head.size)) await writer.putListed(file, bytes);
+    const { files, missingBodies } = await copyBodies(writer, source, state);
     const removedBodies = await writer.finish(head.size, head.note, files);
-    return { head, previousSize, written: writer.written, bodies: files.size, removedBodies, missingBodies };
+    if (head.size > SMALL_LOG) await writer.put(LAST_RUN_FILE, encodeExportState(state, nowMs));
+    const { written, repaired } = writer;
+    const { skippedRecords } = state.recheck;
+    return {
+      head,
+      previousSize,
+      written,
+      skippedRecords,
+      repaired,
+      bodies: files.size,
+      removedBodies,
+      missingBodies,
+    };
   });
 }
 
@@ -138,29 +162,29 @@ async function copyTree(
   writer: ArchiveWriter,
   source: ExportSource,
   head: ArchiveHead,
+  { edge, survey }: ExportState,
   progress: ProgressCallback,
-): Promise<LogSurvey> {
-  const [edge, survey] = [new TreeEdge(), new LogSurvey()];
+): Promise<void> {
   const tiles: (readonly [file: string, hashes: Uint8Array])[] = [];
   const append = ({ leaves, hashes }: HashedLeaves): void => {
-    leaves.forEach((leaf, at) => survey.add(edge.size + at, leaf));
-    for (const hash of hashes)
+    // The last export may have ended within this bundle.
+    const done = edge.size % TILE_WIDTH;
+    leaves.slice(done).forEach((leaf, at) => survey.add(edge.size + at, leaf));
+    for (const hash of hashes.slice(done))
       edge.append(hash, (level, index, tile) => tiles.push([tilePath(level, index), tile.hashes()]));
   };
-  for (let index = 0; index < fullTiles(head.size, 0); index++) {
-    const bundle = await provenBundle(writer.archive, source, head, index);
-    await writer.put(entriesPath(index), encodeBundle(bundle.leaves));
-    append(bundle);
+  for (let index = fullTiles(edge.size, 0); index < fullTiles(head.size, 0); index++) {
+    append(await copyBundle(writer, source, head, index));
     for (const [file, hashes] of tiles.splice(0)) await writer.put(file, hashes);
     progress(edge.size, head.size);
   }
-  const tail = await fetchLeaves(source, edge.size, head.size);
+  const tail = await fetchLeaves(source, fullTiles(head.size, 0) * TILE_WIDTH, head.size);
   append(tail);
-  if (!equalBytes(edge.root(), head.root)) throw notInTree(partialBundlePath(head.size));
+  if (!equalBytes(edge.root(), head.root) || !equalBytes(concat(tail.hashes), concat(edge.hashes()[0] ?? [])))
+    throw notInTree(partialBundlePath(head.size));
   if (tail.leaves.length > 0) await writer.put(partialBundlePath(head.size), encodeBundle(tail.leaves));
   for (const [level, hashes] of edge.hashes().entries())
     if (hashes.length > 0) await writer.put(partialTilePath(head.size, level), concat(hashes));
-  return survey;
 }
 
 interface HashedLeaves {
@@ -180,8 +204,8 @@ async function fetchLeaves(source: ExportSource, start: number, end: number): Pr
   return hashed(leaves);
 }
 
-async function provenBundle(
-  archive: Archive,
+async function copyBundle(
+  writer: ArchiveWriter,
   source: ExportSource,
   { size, root }: ArchiveHead,
   index: number,
@@ -192,21 +216,23 @@ async function provenBundle(
   const isInTree = ({ hashes }: HashedLeaves): boolean =>
     hashes.length === TILE_WIDTH &&
     verifyInclusion(index, Math.ceil(size / TILE_WIDTH), FullTile.build(concat(hashes)).root, path, root);
-  const stored = hashed(decodeBundle(archive.optional(entriesPath(index)) ?? new Uint8Array(0)) ?? []);
+  const stored = hashed(decodeBundle(writer.archive.optional(entriesPath(index)) ?? new Uint8Array(0)) ?? []);
   if (isInTree(stored)) return stored;
   const fetched = await fetchLeaves(source, first, first + TILE_WIDTH);
-  if (isInTree(fetched)) return fetched;
-  throw notInTree(entriesPath(index));
+  if (!isInTree(fetched)) throw notInTree(entriesPath(index));
+  await writer.put(entriesPath(index), encodeBundle(fetched.leaves));
+  return fetched;
 }
 
-async function copyBodies(writer: ArchiveWriter, source: ExportSource, { bodies }: LogSurvey) {
-  const present = await writer.archive.bodies();
+async function copyBodies(writer: ArchiveWriter, source: ExportSource, { survey, recheck }: ExportState) {
+  const present = await writer.bodies();
   const isSound = (name: SaltedName): boolean => {
+    if (recheck.skips(saltedPath('bodies', name), name.hash)) return true;
     const bytes = writer.archive.optional(saltedPath('bodies', name));
     return bytes !== null && isContentOf(name, bytes);
   };
   const [files, missingBodies] = [new Set<string>(), new Array<string>()];
-  for (const hash of bodies.keys()) {
+  for (const hash of survey.bodies.keys()) {
     const stored = present.get(hash);
     const name = stored !== undefined && isSound(stored) ? stored : await copyBody(writer, source, hash);
     if (name === null) missingBodies.push(hash);

@@ -28,7 +28,7 @@ import { firstAt, timeAt } from '../evidence/receipt.js';
 import { ledgerLog, type LedgerLog } from '../offline/ledger-log.js';
 import type { NamedDevice, StoredLog } from '../offline/log.js';
 import { readHead, readOwnGenesis, type ArchiveHead, type FileFault } from './head.js';
-import { partialTileOf, readBundle, readTile } from './tree-check.js';
+import { fullTilesOf, partialTileOf, readBundle, readTile } from './tree-check.js';
 
 export type ArchiveLog = LedgerLog & Pick<LogReader, 'checkpoint' | 'body'>;
 
@@ -36,7 +36,7 @@ const damagedError = ({ path }: Archive, what: string): CliError =>
   new CliError(
     exitCodes.verificationFailed,
     'ARCHIVE_DAMAGED',
-    `${what}; taactl archive verify ${path} names all damaged files. Restore them from another copy, or export again`,
+    `${what}; taactl archive verify ${path} names all damaged files. Restore them from another copy, or export again with --full`,
   );
 
 export const faultError = (archive: Archive, { file, problem }: FileFault): CliError =>
@@ -112,19 +112,9 @@ function ledgerOf(archive: Archive, { size, root }: ArchiveHead): Ledger {
     const problem = typeof tail === 'string' ? tail : 'does not have the records of the signed tree';
     throw faultError(archive, { file: entriesPath(last.index, last.width), problem });
   }
-  // The ledger checks what it reads, and reports a file as missing if it gets null.
   return Ledger.restore(
     { size, edge, tail, appliedIndex: 0, appliedTime: 0n, state: new Uint8Array(0) },
-    {
-      readTile: (level, index, done) => {
-        const hashes = readTile(archive, { level, index, width: TILE_WIDTH });
-        done(null, typeof hashes === 'string' ? null : concat(hashes));
-      },
-      readBundle: (index, done) => {
-        const leaves = readBundle(archive, { level: 0, index, width: TILE_WIDTH });
-        done(null, typeof leaves === 'string' ? null : leaves);
-      },
-    },
+    fullTilesOf(archive),
   );
 }
 

@@ -11,6 +11,7 @@ import {
   TILE_WIDTH,
   tilePath,
 } from '../../audit/tiles.js';
+import type { LedgerReader } from '../../audit/tile-reader.js';
 import { FullTile, TreeEdge } from '../../audit/tree.js';
 import type { TreeHead } from '../../audit/types.js';
 import { concat, equalBytes } from '../../base/bytes.js';
@@ -56,6 +57,18 @@ export function readBundle(archive: Archive, { index, width }: TilePosition): re
   if (leaves === null) return 'ends in the middle of a record';
   return leaves.length === width ? leaves : `has ${leaves.length} records instead of ${width}`;
 }
+
+/** For a ledger, which checks what it reads, and reports a file as missing if it gets null. */
+export const fullTilesOf = (archive: Archive): LedgerReader => ({
+  readTile: (level, index, done) => {
+    const hashes = readTile(archive, { level, index, width: TILE_WIDTH });
+    done(null, typeof hashes === 'string' ? null : concat(hashes));
+  },
+  readBundle: (index, done) => {
+    const leaves = readBundle(archive, { level: 0, index, width: TILE_WIDTH });
+    done(null, typeof leaves === 'string' ? null : leaves);
+  },
+});
 
 const rootOf = (hashes: Hashes): Uint8Array => FullTile.build(concat(hashes)).root;
 

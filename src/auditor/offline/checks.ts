@@ -62,6 +62,8 @@ export interface DirectoryAuditOptions {
   readonly earlier?: readonly KeptCheckpoint[];
   /** Continues from this file, and keeps it up to date. Its genesis must be the trusted one. */
   readonly state?: StateFile | undefined;
+  /** Compares every stored value with its checksum, also those that `state` covers. */
+  readonly readsAll?: boolean;
   /** The number of worker threads; by default one for each core. */
   readonly threads?: number | undefined;
 }
@@ -89,17 +91,19 @@ export class DirectoryAudit {
   #edge = new TreeEdge();
   readonly #keeper: StateKeeper | null;
   readonly #threads: number | undefined;
+  readonly #readsAll: boolean;
   #outline: LedgerOutline = { image: null, published: 0 };
 
   constructor(
     directory: AuditTarget,
-    { path, genesis, earlier = [], state, threads }: DirectoryAuditOptions,
+    { path, genesis, earlier = [], state, threads, readsAll = false }: DirectoryAuditOptions,
     progress: ProgressCallback,
   ) {
     this.#progress = progress;
     this.#directory = directory;
     this.#trusted = genesis;
     this.#keeper = state === undefined ? null : new StateKeeper(state);
+    this.#readsAll = readsAll;
     this.#threads = threads;
     this.#earlier = new KeptCheckpoints([...earlier, ...(this.#keeper?.kept ?? [])]);
     this.#history = new HistoryCheck(path);
@@ -124,7 +128,7 @@ export class DirectoryAudit {
     const checks = new RecordChecks(genesis.genesis);
     this.#outline = await outlineOfLedger(this.#directory);
     const verified = await this.#resume(checks);
-    await this.#checkSeals(verified !== null);
+    await this.#checkSeals(verified !== null && !this.#readsAll);
     const witness = await this.#attempt('witness', this.#directory.witness);
     await this.#checkOrigin();
     const report = await this.#ledger(genesis, checks, witness ?? null, verified);

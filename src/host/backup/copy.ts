@@ -1,11 +1,12 @@
 /**
- * Updates the files of a backup to a published state. Existing files are not rewritten, but all are read and compared with the published
- * tree or their hash. So each run verifies the whole backup, and repairs damaged files.
+ * Updates the files of a backup to a published state. New files are written and read back. Old ones whose turn it is are compared with the
+ * published tree or their hash, and repaired. What the node has lost is never taken out of the backup, which may be its last sound copy.
  */
 
 import { join } from 'node:path';
 import { checkBody } from '../../audit/fill.js';
-import type { Ledger } from '../../audit/ledger.js';
+import { LedgerError } from '../../audit/errors.js';
+import { Ledger } from '../../audit/ledger.js';
 import { wrongLeaf } from '../../audit/tile-reader.js';
 import {
   decodeBundle,
@@ -30,45 +31,87 @@ import {
   type SizedNote,
 } from '../../store/backup/files.js';
 import { fileNameOf, type SaltedName } from '../../store/backup/head.js';
+import type { Recheck } from '../../store/backup/recheck.js';
 import { LedgerDamagedError } from '../../store/errors.js';
-import { promisifyCall, type BackupWriter } from '../../store/index.js';
+import { Backup, promisifyCall, type BackupWriter } from '../../store/index.js';
+import type { Genesis } from '../../verify/genesis.js';
 import { readCheckpoint } from '../../verify/log/checkpoint.js';
-import type { BackupSource } from './source.js';
+import { verifyBackupState, type BackupSource } from './source.js';
 
 /** How many bytes of detached bodies are read at once. */
 const PAGE_BYTES = 1 << 20;
 
-/** @param progress called with the number of records done */
+export interface CopyRun {
+  readonly genesis: Genesis;
+  readonly source: BackupSource;
+  readonly writer: BackupWriter;
+  readonly recheck: Recheck;
+}
+
+const bundleIn = (ledger: Ledger, index: number): Promise<readonly Uint8Array[]> =>
+  promisifyCall((done) => ledger.leaves(index * TILE_WIDTH, TILE_WIDTH, done));
+
+/**
+ * @param progress called with the number of records done
+ * @returns the first damage in the node's ledger for which the backup has a sound copy, or null
+ * @throws LedgerError for other damage of the node's ledger
+ */
 export async function copyTree(
-  ledger: Ledger,
-  writer: BackupWriter,
+  { source, writer, recheck }: CopyRun,
   progress: (records: number) => void,
-): Promise<void> {
-  const tile = (level: number, index: number): Promise<Uint8Array> =>
-    promisifyCall((done) => ledger.tile(level, index, done));
+): Promise<LedgerError | null> {
+  const { ledger } = source.state;
+  let damage: LedgerError | null = null;
+  let previous: Promise<Ledger> | undefined;
   for (let index = 0; (index + 1) * TILE_WIDTH <= ledger.size; index++) {
-    const hashes = await tile(0, index);
-    await writer.ensure(
-      entriesPath(index),
-      (bytes) => wrongLeaf(decodeBundle(bytes) ?? [], hashes) === null,
-      async () =>
-        encodeBundle(await promisifyCall((done) => ledger.leaves(index * TILE_WIDTH, TILE_WIDTH, done))),
-    );
-    for (const full of tilesWith(index))
-      await writer.put(tilePath(full.level, full.index), await tile(full.level, full.index));
+    if (recheck.skipsBundle(index)) continue;
+    const wasThere = (index + 1) * TILE_WIDTH <= (writer.before?.image.size ?? 0);
+    try {
+      await copyBundle(ledger, writer, index, wasThere);
+      if (recheck.isFull) await bundleIn(ledger, index);
+    } catch (error) {
+      if (!(error instanceof LedgerError) || !wasThere) throw error;
+      // Damage to old records must not keep the new ones from being saved.
+      previous ??= Backup.open(writer.path).then((backup) =>
+        Ledger.restore(backup.head.image, backup.ledger),
+      );
+      await bundleIn(await previous, index).catch(() => Promise.reject(error));
+      damage ??= error;
+    }
     progress((index + 1) * TILE_WIDTH);
   }
+  return damage;
+}
+
+async function copyBundle(
+  ledger: Ledger,
+  writer: BackupWriter,
+  index: number,
+  wasThere: boolean,
+): Promise<void> {
+  const tile = (level: number, at: number): Promise<Uint8Array> =>
+    promisifyCall((done) => ledger.tile(level, at, done));
+  const hashes = await tile(0, index);
+  await writer.ensure(
+    entriesPath(index),
+    (bytes) => wrongLeaf(decodeBundle(bytes) ?? [], hashes) === null,
+    async () => encodeBundle(await bundleIn(ledger, index)),
+    wasThere,
+  );
+  for (const full of tilesWith(index))
+    await writer.put(tilePath(full.level, full.index), await tile(full.level, full.index), wasThere);
 }
 
 /** Copies the checkpoints. A node thins out old ones, but the backup keeps all that it has ever copied. */
-export async function copyCheckpoints(source: BackupSource, writer: BackupWriter): Promise<void> {
+export async function copyCheckpoints({ source, writer, recheck }: CopyRun): Promise<void> {
   const { size } = source.state.image;
   const known = writer.before?.image.size ?? 0;
   for (let pack = 0; pack <= packOf(size); pack++) {
     const [start, end] = [pack * PACK_SIZES, Math.min((pack + 1) * PACK_SIZES, size)];
+    if (recheck.skips(packPath(pack), pack, start + PACK_SIZES)) continue;
     const found = await writer.read(packPath(pack));
     const sound = found === null ? null : decodePack(pack, found);
-    if (found !== null && sound === null) writer.mended.push(packPath(pack));
+    if (start < known && sound === null) writer.mended.push(packPath(pack));
     const older = sound?.filter((note) => note.size <= known) ?? [];
     const newer = await notesBetween(source, sound === null ? start : Math.max(start, known), end);
     const bytes = encodePack([...older, ...newer]);
@@ -89,17 +132,24 @@ async function notesBetween({ store }: BackupSource, after: number, end: number)
   return notes;
 }
 
-/** Copies the node's detached bodies, except erased ones that it has not removed yet. */
-export async function copyBodies(
-  { store, state }: BackupSource,
-  writer: BackupWriter,
-): Promise<readonly SaltedName[]> {
+/**
+ * Copies the node's detached bodies, except erased ones that it has not removed yet.
+ * @returns in `lost`, those of the bodies that only the backup still has
+ */
+export async function copyBodies(run: CopyRun): Promise<Record<'bodies' | 'lost', readonly SaltedName[]>> {
+  const {
+    source: { store, state },
+    writer,
+    recheck,
+  } = run;
+  const before = hashesOf(writer.before?.bodies);
   const names = new Map<string, SaltedName>();
   const take = async (body: DetachedBody): Promise<void> => {
     const { hash, salt, bytes } = body;
     if (state.authority.register().names.erased.has(hexOf(hash))) return;
     if (!checkBody(body)) throw new LedgerDamagedError(`the body ${hexOf(hash)} is not what its hash says`);
-    await writer.put(saltedPath('bodies', body), bytes);
+    const file = saltedPath('bodies', body);
+    if (!recheck.skips(file, hash)) await writer.put(file, bytes, before.has(hexOf(hash)));
     names.set(hexOf(hash), { hash, salt });
   };
   for (let after: Uint8Array | undefined = new Uint8Array(32); after !== undefined;) {
@@ -112,7 +162,30 @@ export async function copyBodies(
   }
   // The ledger may not have written the newest bodies yet.
   for (const body of state.bodies) if (!names.has(hexOf(body.hash))) await take(body);
-  return [...names.values()];
+  const lost = await lostBodies(
+    run,
+    (writer.before?.bodies ?? []).filter(({ hash }) => !names.has(hexOf(hash))),
+  );
+  return { bodies: [...names.values(), ...lost], lost };
+}
+
+const hashesOf = (names: readonly SaltedName[] = []): ReadonlySet<string> =>
+  new Set(names.map(({ hash }) => hexOf(hash)));
+
+/** Of the bodies that the node no longer has, those that no published order erased. @throws StoreError if the backup lacks one too */
+async function lostBodies(
+  { source, writer, genesis }: CopyRun,
+  absent: readonly SaltedName[],
+): Promise<readonly SaltedName[]> {
+  const { erased, kept } = source.state.authority.register().names;
+  const unexplained = absent.filter(({ hash }) => !erased.has(hexOf(hash)));
+  if (unexplained.length === 0) return [];
+  // The state lists only recent erasures. An older one shows in personal data that it has stopped tracking.
+  const previous = await Backup.open(writer.path);
+  const personal = verifyBackupState(previous, genesis).authority.register().names.kept;
+  const lost = unexplained.filter(({ hash }) => kept.has(hexOf(hash)) || !personal.has(hexOf(hash)));
+  for (const name of lost) await previous.contents('bodies', name);
+  return lost;
 }
 
 /**
@@ -120,11 +193,11 @@ export async function copyBodies(
  * @returns in `lacking`, the hashes of those with no intact copy in the backup or in `directory`
  */
 export async function copyDocuments(
-  source: BackupSource,
+  { source, writer, recheck }: CopyRun,
   directory: string,
-  writer: BackupWriter,
 ): Promise<{ readonly documents: readonly SaltedName[]; readonly lacking: readonly string[] }> {
   const there = await listSaltedFiles(join(writer.path, 'documents'));
+  const before = hashesOf(writer.before?.documents);
   const copy = (name: SaltedName): Promise<boolean> =>
     writer.ensure(
       saltedPath('documents', name),
@@ -133,12 +206,15 @@ export async function copyDocuments(
         const bytes = await readFileIfPresent(join(directory, fileNameOf(name)));
         return bytes !== null && isContentOf(name, bytes) ? bytes : null;
       },
+      before.has(hexOf(name.hash)),
     );
   const documents: SaltedName[] = [];
   const lacking: string[] = [];
   for (const hash of source.state.authority.register().documents.keys()) {
     const name = source.documents.get(hash) ?? there.get(hash);
-    if (name !== undefined && (await copy(name))) documents.push(name);
+    const isSkipped =
+      name !== undefined && before.has(hash) && recheck.skips(saltedPath('documents', name), name.hash);
+    if (name !== undefined && (isSkipped || (await copy(name)))) documents.push(name);
     else lacking.push(hash);
   }
   return { documents, lacking };

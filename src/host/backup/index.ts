@@ -16,14 +16,23 @@ import type { PublishedState } from '../../node/catch-up/published-state.js';
 import { readPassphrase } from '../../pki/key-store.js';
 import { passphraseWeakness } from '../../pki/passphrase.js';
 import { COPY_KEYS_AGAIN, keyDamageText, verifyKeyFiles } from '../../store/backup-key-files.js';
+import {
+  decodeLastRun,
+  encodeLastRun,
+  LAST_RUN_FILE,
+  Recheck,
+  skippedText,
+  SMALL_LOG,
+  type RecheckOptions,
+} from '../../store/backup/recheck.js';
 import { LedgerDamagedError } from '../../store/errors.js';
 import { promisifyCall, BackupWriter, RunningNode } from '../../store/index.js';
 import { builtinLeapTable, taiFromDate } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../../time/types.js';
 import { formatUtc } from '../../time/utc-label.js';
 import { readCheckpoint } from '../../verify/log/checkpoint.js';
-import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
-import { copyBodies, copyCheckpoints, copyDocuments, copyTree } from './copy.js';
+import { verifyGenesis } from '../../verify/genesis.js';
+import { copyBodies, copyCheckpoints, copyDocuments, copyTree, type CopyRun } from './copy.js';
 import {
   copyKeys,
   encryptKeyCopies,
@@ -33,7 +42,7 @@ import {
   type KeyCopies,
 } from './keys.js';
 import { writeBackupMarker, RECORDED_SINCE } from './records.js';
-import { BackupError, verifyBackupState, withBackupSource, type BackupSource } from './source.js';
+import { BackupError, verifyBackupState, withBackupSource } from './source.js';
 import { readConfig } from '../config/index.js';
 
 /** A node that has a majority records clock comparisons far more often than this. */
@@ -41,7 +50,7 @@ const STALE_AFTER_NS = 3_600n * NS_PER_S;
 const RECORD_TIMEOUT_MS = 10_000;
 const MIB = 2 ** 20;
 
-export interface BackupOptions {
+export interface BackupOptions extends RecheckOptions {
   readonly configFile: string;
   readonly to: string;
   /** Null if no keys are to be copied. */
@@ -66,7 +75,7 @@ export const formatUpTo = ({ image }: PublishedState): string =>
 /** @throws ConfigError, StoreError, BackupError, and errors of key files */
 export async function backUp(options: BackupOptions, output: BackupOutput): Promise<void> {
   const config = readConfig(options.configFile);
-  const { keysPassphraseFile, recordTimeoutMs = RECORD_TIMEOUT_MS } = options;
+  const { keysPassphraseFile, recordTimeoutMs = RECORD_TIMEOUT_MS, nowMs = Date.now() } = options;
   // Open the keys first, so that an error shows before a run that may take an hour.
   const keys =
     keysPassphraseFile === null ? null : encryptKeyCopies(config, keysPassphraseFile, options.spareLogKey);
@@ -76,44 +85,61 @@ export async function backUp(options: BackupOptions, output: BackupOutput): Prom
   if (weakness !== null)
     output.warn(`the passphrase in ${keysPassphraseFile} is weak: ${weakness}; use a random one`);
   const { dataDirectory } = config;
-  const waiting = await RunningNode.withReader(dataDirectory, (node) => {
+  const { marker, damage } = await RunningNode.withReader(dataDirectory, (node) => {
     const { genesis } = verifyGenesis(node.genesis, nodeVerifier);
     const place = { path: resolve(options.to), dataDirectory, genesis: node.genesis };
-    return BackupWriter.withWriter(place, (writer) =>
-      withBackupSource(node, genesis, (source) =>
-        run({ node, genesis, source, writer, keys, tell: output }).catch(rethrowAsLedgerDamage),
-      ),
-    );
+    return BackupWriter.withWriter(place, async (writer) => {
+      const last = decodeLastRun(await writer.read(LAST_RUN_FILE), () => ({}));
+      const isUsable =
+        options.full !== true && last !== null && last.size <= (writer.before?.image.size ?? 0);
+      const recheck = new Recheck(writer.path, isUsable ? last : null, nowMs);
+      return withBackupSource(node, genesis, (source) =>
+        run({ node, genesis, source, writer, recheck, nowMs, keys, tell: output }).catch(
+          rethrowAsLedgerDamage,
+        ),
+      );
+    });
   });
-  output.say(await awaitRecord(waiting, recordTimeoutMs));
+  output.say(await awaitRecord(marker, recordTimeoutMs));
+  if (damage !== null)
+    throw new BackupError(
+      'BACKUP_NODE_DAMAGED',
+      `the backup is sound, but the ledger of this node is not (${damage.message.split(';')[0]}); check the volume of ${dataDirectory}, and keep this backup until the node is mended`,
+    );
 }
 
-interface BackupRun {
+interface BackupRun extends CopyRun {
   readonly node: RunningNode;
-  readonly genesis: Genesis;
-  readonly source: BackupSource;
-  readonly writer: BackupWriter;
+  readonly nowMs: number;
   readonly keys: KeyCopies | null;
   readonly tell: BackupOutput;
 }
 
-/** @returns the marker file that asks the node to record the backup; null if the state machine version has no such record */
-async function run(context: BackupRun): Promise<string | null> {
+interface BackupResult {
+  /** The file that asks the node to record the backup; null if the state machine version has no such record. */
+  readonly marker: string | null;
+  /** Damage of the node's ledger that did not harm the backup. */
+  readonly damage: LedgerError | null;
+}
+
+async function run(context: BackupRun): Promise<BackupResult> {
   const { node, genesis, source, writer, keys, tell } = context;
   const { state } = source;
   const { checkpoint, image, entries, ledger, authority } = state;
   const { nodeId } = node.identity;
   await requireExtendsBackup(writer, state);
-  await copyTree(ledger, writer, (records) => tell.progress(records, image.size));
-  await copyCheckpoints(source, writer);
-  const bodies = await copyBodies(source, writer);
-  const { documents, lacking } = await copyDocuments(source, node.directory.documents, writer);
+  const damage = await copyTree(context, (records) => tell.progress(records, image.size));
+  await copyCheckpoints(context);
+  const { bodies, lost } = await copyBodies(context);
+  const { documents, lacking } = await copyDocuments(context, node.directory.documents);
   if (keys !== null) await copyKeys(writer, nodeId, keys);
   const head = { node: nodeId, checkpoint, image, kept: source.kept, entries, bodies, documents };
   const { bytes, removed } = await writer.finish(head, (backup) => verifyBackupState(backup, genesis));
+  if (image.size > SMALL_LOG)
+    await writer.write(LAST_RUN_FILE, encodeLastRun({ timeMs: context.nowMs, size: image.size }));
   const retired = await removeRetiredKeys(writer, authority);
   const withKeys = await nodesWithKeys(writer.path);
-  for (const warning of warnings(context, retired, withKeys)) tell.warn(warning);
+  for (const warning of warnings(context, retired, withKeys, lost.length)) tell.warn(warning);
   if (lacking.length > 0) throw incomplete(writer.path, nodeId, lacking);
   const keyFiles = await verifyKeyFiles(writer.path);
   const keyDamage = keyDamageText(writer.path, keyFiles);
@@ -128,7 +154,7 @@ async function run(context: BackupRun): Promise<string | null> {
   );
   tell.say(
     `${files} files (${(written / MIB).toFixed(1)} MiB) written, ${removed} erased ones removed; ` +
-      `all of it${unverified === '' ? '' : ` except ${unverified}`} was read back, and verified against the published root ${hexOf(ledger.head().root)}`,
+      checkedText(context, unverified),
   );
   if (keys !== null && !withKeys.includes(nodeId))
     tell.warn(
@@ -136,8 +162,8 @@ async function run(context: BackupRun): Promise<string | null> {
     );
   else if (keys !== null)
     tell.say(`keys/${nodeId} in it holds the keys of this node; keep the passphrase elsewhere`);
-  if (authority.stateMachineVersion() < RECORDED_SINCE) return null;
-  return writeBackupMarker(node.directory.path, {
+  if (authority.stateMachineVersion() < RECORDED_SINCE) return { marker: null, damage };
+  const marker = await writeBackupMarker(node.directory.path, {
     ...ledger.head(),
     until: taiNs(image.appliedTime),
     documents: documents.length,
@@ -145,6 +171,14 @@ async function run(context: BackupRun): Promise<string | null> {
     keys: withKeys.includes(nodeId),
     sharesVolume: authority.stateMachineVersion() >= SAFEGUARDS_SINCE ? writer.sharesVolume : undefined,
   });
+  return { marker, damage };
+}
+
+function checkedText({ recheck, source }: BackupRun, unverified: string): string {
+  const { size, root } = source.state.ledger.head();
+  const verified = `read back, and verified against the published root ${hexOf(root)}`;
+  if (recheck.isFull) return `all of it${unverified === '' ? '' : ` except ${unverified}`} was ${verified}`;
+  return `${size - recheck.skippedRecords} records were ${verified}; ${skippedText(recheck.skippedRecords)}`;
 }
 
 /** A backup is only replaced by one that contains it, because it may be the last evidence of what a recovery has lost. */
@@ -169,9 +203,10 @@ async function requireExtendsBackup(
 }
 
 function warnings(
-  { source: { state }, writer, node }: BackupRun,
+  { source: { state }, writer, node, recheck }: BackupRun,
   retired: readonly string[],
   withKeys: readonly string[],
+  lostBodies: number,
 ): readonly string[] {
   const { authority, image } = state;
   const { mended, path, sharesVolume } = writer;
@@ -180,7 +215,9 @@ function warnings(
   const isStale = taiFromDate(Date.now()) - image.appliedTime > STALE_AFTER_NS;
   return [
     mended.length > 0 &&
-      `${mended.length} files were damaged, and were written again (${mended.slice(0, 3).join(', ')}); check the volume of ${path}`,
+      `${mended.length} files were damaged, and were written again (${mended.slice(0, 3).join(', ')}); check the volume of ${path}${recheck.isFull ? '' : ', and run this again with --full'}`,
+    lostBodies > 0 &&
+      `${node.identity.nodeId} lacks ${lostBodies} detached bodies that no published order has erased; the backup keeps them. Check the node with taactl audit verify`,
     sharesVolume && `${path} is on the volume of the node; copy it to another one, at another site`,
     isStale &&
       `${node.identity.nodeId} has no published records of the last hour; is it stopped, or cut off from the others?`,

@@ -8,6 +8,8 @@
  *    checkpoint                   the end of the archive; replacing this file commits an export
  *    tile/                        bundles and tiles as in a backup, and the partial ones of `checkpoint`
  *    bodies/<hash>.<salt>         as in a backup
+ *    body-names                   their names, for a medium that shortens them
+ *    checked                      what the next export may skip (../backup/recheck.ts); no verifier reads it
  *    anchors/<leaf>.*             the checkpoint and the outside token of each `anchor` record
  *    exports/<size>/              the files that belong to one checkpoint (`ExportFile`)
  *    SHA256SUMS                   covers the files that the tree does not
@@ -21,6 +23,7 @@ export { CHECKSUMS, checksumOf, type Checksums } from '../../files/checksums.js'
 
 export const FORMAT_FILE = 'ARCHIVE';
 export const FORMAT = 'taa-archive 1\n';
+export const BODY_NAMES = 'body-names';
 export const UNFINISHED = 'UNFINISHED';
 
 /**

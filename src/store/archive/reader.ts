@@ -2,10 +2,18 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { listDirectory, listSaltedFiles } from '../backup/files.js';
+import {
+  hashPrefixOf,
+  listDirectory,
+  listSaltedFiles,
+  listShortenedFiles,
+  saltedNamesIn,
+  saltedPath,
+} from '../backup/files.js';
 import type { SaltedName } from '../backup/head.js';
 import { codeOf, StoreError } from '../errors.js';
 import {
+  BODY_NAMES,
   checksumOf,
   CHECKSUMS,
   decodeChecksumList,
@@ -37,6 +45,8 @@ export class Archive {
   readonly checksums: Checksums | null;
   /** True if the last export was interrupted, or is running. What `checkpoint` covers is there all the same. */
   readonly isUnfinished: boolean;
+  /** The paths of the bodies that `bodies` found under shortened names, by their full paths. */
+  readonly shortened = new Map<string, string>();
 
   /** @throws StoreError ARCHIVE_NEWER_VERSION; errors of the file system */
   constructor(path: string) {
@@ -55,11 +65,12 @@ export class Archive {
 
   /** @throws errors of the file system that say nothing about the archive, such as a lack of permission */
   read(file: string): Uint8Array | FileProblem {
+    const path = join(this.path, this.shortened.get(file) ?? file);
     try {
-      const found = statSync(join(this.path, file));
+      const found = statSync(path);
       if (!found.isFile()) return 'is not a file';
       if (found.size > MAX_FILE_BYTES) return 'is larger than any file of an archive';
-      const bytes = readFileSync(join(this.path, file));
+      const bytes = readFileSync(path);
       return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
     } catch (error) {
       if (['ENOENT', 'ENOTDIR'].includes(codeOf(error))) return 'is missing';
@@ -79,9 +90,24 @@ export class Archive {
     return bytes === null || listed === undefined || listed === checksumOf(bytes) ? bytes : null;
   }
 
-  /** The files in `bodies`, by hexadecimal hash. */
-  bodies(): Promise<ReadonlyMap<string, SaltedName>> {
-    return listSaltedFiles(join(this.path, 'bodies'));
+  /** The files in `bodies`, by hexadecimal hash. Afterwards `read` finds each by its full name, even if a medium has shortened that. */
+  async bodies(): Promise<ReadonlyMap<string, SaltedName>> {
+    const directory = join(this.path, 'bodies');
+    const [found, shortened] = [
+      new Map(await listSaltedFiles(directory)),
+      await listShortenedFiles(directory),
+    ];
+    if (shortened.size === 0) return found;
+    const listed = Buffer.from(this.optional(BODY_NAMES) ?? [])
+      .toString('latin1')
+      .split(/\s+/);
+    for (const [hash, name] of saltedNamesIn(listed)) {
+      const alias = shortened.get(hashPrefixOf(hash) ?? '');
+      if (alias === undefined || found.has(hash)) continue;
+      found.set(hash, name);
+      this.shortened.set(saltedPath('bodies', name), `bodies/${alias}`);
+    }
+    return found;
   }
 
   /** The sizes of the exports that have a folder or a line in SHA256SUMS, ascending. */

@@ -8,6 +8,7 @@
 
 import { rename, rm, rmdir, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { bytesOf, equalBytes } from '../../base/bytes.js';
 import {
   makeDirectory,
@@ -15,11 +16,12 @@ import {
   TEMPORARY_SUFFIX,
   writeFileAtomically,
 } from '../../files/atomic-file.js';
-import { listDirectory } from '../backup/files.js';
+import { isSystemEntry, listDirectory, removeSaltedFiles } from '../backup/files.js';
 import { withLock } from '../directory-lock.js';
 import { codeOf, isDiskFull, StoreError } from '../errors.js';
 import { enclosures } from './enclosures.js';
 import {
+  BODY_NAMES,
   checksumOf,
   CHECKSUMS,
   encodeChecksumList,
@@ -33,8 +35,9 @@ import {
 import { Archive, isArchive } from './reader.js';
 
 const LOCK = 'lock';
-/** Entries that a new volume has, or that an export leaves if it is killed before step 1. */
-const ALLOWED_ENTRIES = new Set([LOCK, `${UNFINISHED}${TEMPORARY_SUFFIX}`, 'lost+found']);
+/** Entries that an export leaves if it is killed before step 1. */
+const ALLOWED_ENTRIES = new Set([LOCK, `${UNFINISHED}${TEMPORARY_SUFFIX}`]);
+const NEVER_CHANGES = /^(tile|bodies|anchors)\//;
 const UNFINISHED_TEXT =
   'An export into this directory has not finished. Run taactl archive export again; it continues where it stopped.\n';
 
@@ -42,6 +45,8 @@ export class ArchiveWriter {
   /** The archive; its checksums are those from before this run. */
   readonly archive: Archive;
   readonly written = { files: 0, bytes: 0 };
+  /** Files of the log that had wrong contents. */
+  readonly repaired: string[] = [];
   readonly #checksums = new Map<string, string>();
 
   private constructor(archive: Archive) {
@@ -50,13 +55,9 @@ export class ArchiveWriter {
 
   /** Runs `work` as the only writer. The directory must be new, empty or an archive. @throws StoreError */
   static async withWriter<T>(path: string, work: (writer: ArchiveWriter) => Promise<T>): Promise<T> {
-    const lock = join(path, LOCK);
     try {
       await prepareTarget(path);
-      return await withLock(lock, `another process is writing to ${path}`, () =>
-        // The lock is a database, and an archive holds only plain files.
-        work(new ArchiveWriter(new Archive(path))).finally(() => rm(lock, { recursive: true, force: true })),
-      );
+      return await withTemporaryLock(path, () => work(new ArchiveWriter(new Archive(path))));
     } catch (error) {
       if (!isDiskFull(error)) throw error;
       const remedy = 'Free some space and run this again: it continues where it stopped';
@@ -72,10 +73,20 @@ export class ArchiveWriter {
     for (const [file, bytes] of enclosures()) await this.putListed(file, bytes);
   }
 
+  /** The bodies that are there. Those from a disc get their full names back, because `finish` removes all others. */
+  async bodies(): ReturnType<Archive['bodies']> {
+    const { path, shortened } = this.archive;
+    const bodies = await this.archive.bodies();
+    for (const [file, alias] of shortened) await rename(join(path, alias), join(path, file));
+    shortened.clear();
+    return bodies;
+  }
+
   /** Writes a file unless it has these contents already. */
   async put(file: string, bytes: Uint8Array): Promise<void> {
     const found = this.archive.optional(file);
     if (found !== null && equalBytes(found, bytes)) return;
+    if (found !== null && NEVER_CHANGES.test(file)) this.repaired.push(file);
     const path = join(this.archive.path, file);
     await makeDirectory(dirname(path));
     await writeFileAtomically(path, bytes);
@@ -98,7 +109,8 @@ export class ArchiveWriter {
     const { archive } = this;
     const sizes = await archive.exportSizes();
     const kept = sizes.filter((each) => archive.hasEvidenceRecord(each));
-    for (const each of kept) for (const file of exportFiles) this.#keepListed(exportPath(each, file));
+    for (const each of kept) for (const file of exportFiles) this.keepListed(exportPath(each, file));
+    await this.putListed(BODY_NAMES, bytesOf([...bodies].map((name) => `${name}\n`).join('')));
     this.#checksums.set('checkpoint', checksumOf(note));
     await this.put(CHECKSUMS, encodeChecksumList(this.#checksums));
     await this.put('checkpoint', note);
@@ -107,7 +119,7 @@ export class ArchiveWriter {
       if (!kept.includes(earlier))
         await rm(join(archive.path, 'exports', String(earlier)), { recursive: true, force: true });
     }
-    const removed = await this.#removeBodies(bodies);
+    const removed = await removeSaltedFiles(join(archive.path, 'bodies'), bodies);
     await rm(join(archive.path, UNFINISHED));
     await syncDirectory(archive.path);
     return removed;
@@ -134,11 +146,12 @@ export class ArchiveWriter {
     await syncDirectory(this.archive.path);
   }
 
-  /** The old checksum is preferred to a new one, which would hide damage. */
-  #keepListed(file: string): void {
+  /** Lists a file of an earlier export again. The old checksum is preferred to a new one, which would hide damage. */
+  keepListed(file: string): void {
     if (this.#checksums.has(file)) return;
-    const bytes = this.archive.optional(file);
-    const checksum = this.archive.checksums?.get(file) ?? (bytes === null ? null : checksumOf(bytes));
+    const listed = this.archive.checksums?.get(file);
+    const bytes = listed === undefined ? this.archive.optional(file) : null;
+    const checksum = listed ?? (bytes === null ? null : checksumOf(bytes));
     if (checksum !== null) this.#checksums.set(file, checksum);
   }
 
@@ -152,15 +165,27 @@ export class ArchiveWriter {
       });
     }
   }
+}
 
-  async #removeBodies(kept: ReadonlySet<string>): Promise<number> {
-    const directory = join(this.archive.path, 'bodies');
-    const spare = (await listDirectory(directory)).filter(
-      (name) => /^[0-9a-f]{64}\./.test(name) && !kept.has(name),
-    );
-    for (const name of spare) await rm(join(directory, name));
-    if (spare.length > 0) await syncDirectory(directory);
-    return spare.length;
+/**
+ * The lock is a database, and an archive holds only plain files. Its files are removed while it is held, so they are never those of the
+ * next writer. FUSE and NFS keep an open file under a hidden name until shortly after it is closed, and only then can the folder go. A
+ * folder that stays is harmless.
+ */
+async function withTemporaryLock<T>(path: string, work: () => Promise<T>): Promise<T> {
+  const lock = join(path, LOCK);
+  const removal = { isPending: false };
+  const remove = () => rm(lock, { recursive: true, force: true }).catch(() => (removal.isPending = true));
+  try {
+    return await withLock(lock, `another process is writing to ${path}`, () => work().finally(remove));
+  } finally {
+    for (let attempt = 0; removal.isPending && attempt < 10; attempt++) {
+      await delay(20 * attempt);
+      removal.isPending = await rmdir(lock).then(
+        () => false,
+        () => true,
+      );
+    }
   }
 }
 
@@ -175,7 +200,7 @@ async function prepareTarget(path: string): Promise<void> {
   await makeDirectory(path);
   const foreign = isArchive(path)
     ? []
-    : (await listDirectory(path)).filter((name) => !ALLOWED_ENTRIES.has(name));
+    : (await listDirectory(path)).filter((name) => !ALLOWED_ENTRIES.has(name) && !isSystemEntry(name));
   if (foreign.length > 0)
     throw unfit(
       `${path} holds ${foreign.slice(0, 3).join(', ')}, and no archive`,

@@ -8,19 +8,21 @@
  *    checkpoints/N                     the checkpoints of 4,096 sizes: a CBOR list of signed notes, then its SHA-256
  *    bodies/, documents/<hash>.<salt>  as they were sent
  *    keys/NODE/                        optional (src/host/backup/keys.ts), with checksums in SHA256SUMS
+ *    checked                           when the last run was, which decides what the next one reads (./recheck.ts)
  *    lock/                             an empty database, which keeps a second writer out
  *
  * Without `head` there is no backup yet. Files that a head refers to never change, except the last checkpoint file, which grows. Anything
  * beyond the head was left by an interrupted run and is ignored.
  */
 
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { checkBody } from '../../audit/fill.js';
 import { concat, equalBytes } from '../../base/bytes.js';
 import { asBytes, decodeMap, orNull } from '../../base/cbor-reader.js';
 import { encode } from '../../base/cbor.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
+import { syncDirectory } from '../../files/atomic-file.js';
 import { readCheckpoint } from '../../verify/log/checkpoint.js';
 import { verifyGenesis } from '../../verify/genesis.js';
 import { fileNameOf, type SaltedName } from './head.js';
@@ -73,14 +75,44 @@ export const isContentOf = ({ hash, salt }: SaltedName, bytes: Uint8Array): bool
 
 /** The complete files in a directory of documents or bodies, by hexadecimal hash. */
 export async function listSaltedFiles(directory: string): Promise<ReadonlyMap<string, SaltedName>> {
+  return saltedNamesIn(await listDirectory(directory));
+}
+
+export function saltedNamesIn(names: readonly string[]): ReadonlyMap<string, SaltedName> {
   const found = new Map<string, SaltedName>();
-  for (const name of await listDirectory(directory)) {
+  for (const name of names) {
     const [, hash, salt] = /^([0-9a-f]{64})\.([0-9a-f]{32})$/.exec(name) ?? [];
     if (hash !== undefined && salt !== undefined)
       found.set(hash, { hash: Buffer.from(hash, 'hex'), salt: Buffer.from(salt, 'hex') });
   }
   return found;
 }
+
+/** The first digits of the hash in the name of a body or document. They survive on a disc with Joliet names, which have 64 characters. */
+export const hashPrefixOf = (name: string): string | undefined => /^[0-9a-f]{24}/.exec(name)?.[0];
+
+/** The files in a directory of documents or bodies whose names were shortened, by `hashPrefixOf`. */
+export async function listShortenedFiles(directory: string): Promise<ReadonlyMap<string, string>> {
+  const names = (await listDirectory(directory)).filter((name) => name.length <= 64);
+  return new Map(names.map((name) => [hashPrefixOf(name) ?? name, name]));
+}
+
+/** Removes all documents or bodies but those with these file names. @returns how many of them are gone, under any name */
+export async function removeSaltedFiles(directory: string, retained: ReadonlySet<string>): Promise<number> {
+  const spare = (await listDirectory(directory)).filter(
+    (name) => hashPrefixOf(name) !== undefined && !retained.has(name),
+  );
+  for (const name of spare) await rm(join(directory, name));
+  if (spare.length > 0) await syncDirectory(directory);
+  const prefixes = new Set([...retained].map(hashPrefixOf));
+  return spare.filter((name) => !prefixes.has(hashPrefixOf(name))).length;
+}
+
+/** What file systems, file servers and desktops put into a directory that their user sees as empty. */
+export const isSystemEntry = (name: string): boolean =>
+  /^(lost\+found|\.DS_Store|\._.*|\.Trash.*|\.fseventsd|\.Spotlight-V100|\.TemporaryItems|\.directory|\.snapshots?|\.zfs|@eaDir|#recycle|Thumbs\.db|desktop\.ini|\$RECYCLE\.BIN|System Volume Information)$/i.test(
+    name,
+  );
 
 /** Empty if there is no such directory. @throws StoreError DIRECTORY_UNUSABLE */
 export async function listDirectory(directory: string): Promise<readonly string[]> {

@@ -14,7 +14,9 @@ import {
   readFileIfPresent,
   decodePack,
   hasFormat,
+  hashPrefixOf,
   isContentOf,
+  listShortenedFiles,
   packOf,
   packPath,
   saltedPath,
@@ -35,6 +37,7 @@ export class Backup {
   readonly genesis: Uint8Array;
   readonly head: BackupHead;
   readonly #bodies: ReadonlyMap<string, SaltedName>;
+  readonly #shortened: Partial<Record<SaltedKind, ReturnType<typeof listShortenedFiles>>> = {};
   /** Caches the checkpoint file that was read last, because checkpoints are requested in order. */
   #pack: { readonly number: number; readonly notes: readonly SizedNote[] } | null = null;
 
@@ -116,7 +119,9 @@ export class Backup {
   /** A document or a body that the head names. @throws StoreError BACKUP_DAMAGED */
   async contents(kind: SaltedKind, name: SaltedName): Promise<Uint8Array> {
     const file = saltedPath(kind, name);
-    const bytes = await this.#required(file);
+    const shortened = await (this.#shortened[kind] ??= listShortenedFiles(join(this.path, kind)));
+    const alias = shortened.get(hashPrefixOf(hexOf(name.hash)) ?? '');
+    const bytes = await this.#required(alias === undefined ? file : `${kind}/${alias}`);
     if (!isContentOf(name, bytes)) throw backupDamaged(this.path, file, 'is not what its hash says');
     return bytes;
   }

@@ -5,7 +5,7 @@
  * 3. Documents and bodies that the new head does not name are removed. The next run removes any that remain.
  */
 
-import { rename, rm, stat, statfs } from 'node:fs/promises';
+import { rename, stat, statfs } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { bytesOf, equalBytes } from '../../base/bytes.js';
 import { makeDirectory, syncDirectory, writeFileAtomically } from '../../files/atomic-file.js';
@@ -14,7 +14,9 @@ import {
   readFileIfPresent,
   FORMAT,
   hasFormat,
+  isSystemEntry,
   listDirectory,
+  removeSaltedFiles,
   requireValidGenesis,
   type SaltedKind,
 } from './files.js';
@@ -25,8 +27,8 @@ import { codeOf, isDiskFull, messageOf, StoreError } from '../errors.js';
 
 /** Bytes that a backup leaves free on the node's volume, because a node exits if it cannot write its log. */
 const RESERVE = 512 * 1024 * 1024;
-/** Entries that a new volume has, or that a run leaves if it is killed before it writes FORMAT. */
-const ALLOWED_ENTRIES = new Set(['lock', 'FORMAT.new', 'lost+found']);
+/** Entries that a run leaves if it is killed before it writes FORMAT. */
+const ALLOWED_ENTRIES = new Set(['lock', 'FORMAT.new']);
 
 export interface BackupTarget {
   readonly path: string;
@@ -42,7 +44,7 @@ export class BackupWriter {
   /** The head of the last completed run; null if there was none. */
   readonly before: BackupHead | null;
   readonly written = { files: 0, bytes: 0 };
-  /** Existing files that were wrong and have been rewritten. */
+  /** Files of the previous backup that were wrong, unreadable or missing, and have been rewritten. */
   readonly mended: string[] = [];
 
   private constructor(path: string, sharesVolume: boolean, before: BackupHead | null) {
@@ -79,37 +81,43 @@ export class BackupWriter {
   /**
    * Ensures that a file exists and is correct.
    * @param make called only if it is not; resolves to null if the contents are unavailable
+   * @param wasThere whether the previous backup had it
    * @returns whether the file exists now
    */
   async ensure(
     file: string,
     isRight: (bytes: Uint8Array) => boolean,
     make: () => Promise<Uint8Array | null>,
+    wasThere = false,
   ): Promise<boolean> {
     const found = await this.read(file);
     if (found !== null && isRight(found)) return true;
     const bytes = await make();
     if (bytes === null) return false;
     await this.write(file, bytes);
-    if (found !== null) this.mended.push(file);
+    if (found !== null || wasThere) this.mended.push(file);
     return true;
   }
 
   /** Like `ensure`, for contents that are already in memory. */
-  async put(file: string, bytes: Uint8Array): Promise<void> {
+  async put(file: string, bytes: Uint8Array, wasThere = false): Promise<void> {
     const isSame = (found: Uint8Array): boolean => equalBytes(found, bytes);
-    await this.ensure(file, isSame, () => Promise.resolve(bytes));
+    await this.ensure(file, isSame, () => Promise.resolve(bytes), wasThere);
+  }
+
+  async write(file: string, bytes: Uint8Array): Promise<void> {
+    await this.#store(file, bytes);
+    const back = await this.read(file);
+    if (back === null || !equalBytes(back, bytes))
+      throw notWritten(this.path, `${file} was read back, and is not what was written`);
   }
 
   /** Writes and syncs one file at a time, so that the node's own syncs on the same volume never wait for more than one file. */
-  async write(file: string, bytes: Uint8Array): Promise<void> {
+  async #store(file: string, bytes: Uint8Array): Promise<void> {
     const path = join(this.path, file);
     if (this.sharesVolume) await this.#requireFreeSpace(bytes.length);
     await makeDirectory(dirname(path));
     await writeFileAtomically(path, bytes);
-    const back = await this.read(file);
-    if (back === null || !equalBytes(back, bytes))
-      throw notWritten(this.path, `${file} was read back, and is not what was written`);
     this.written.files += 1;
     this.written.bytes += bytes.length;
   }
@@ -124,22 +132,15 @@ export class BackupWriter {
     verify: (backup: Backup) => void,
   ): Promise<{ readonly bytes: Uint8Array; readonly removed: number }> {
     const bytes = encodeHead(head);
-    await this.write('head.next', bytes);
+    await this.#store('head.next', bytes);
     verify(await Backup.open(this.path, 'head.next'));
     await rename(join(this.path, 'head.next'), join(this.path, 'head'));
     await syncDirectory(this.path);
     return { bytes, removed: (await this.#sweep('bodies', head)) + (await this.#sweep('documents', head)) };
   }
 
-  async #sweep(kind: SaltedKind, head: BackupHead): Promise<number> {
-    const directory = join(this.path, kind);
-    const named = new Set(head[kind].map(fileNameOf));
-    const spare = (await listDirectory(directory)).filter(
-      (name) => /^[0-9a-f]{64}\./.test(name) && !named.has(name),
-    );
-    for (const name of spare) await rm(join(directory, name));
-    if (spare.length > 0) await syncDirectory(directory);
-    return spare.length;
+  #sweep(kind: SaltedKind, head: BackupHead): Promise<number> {
+    return removeSaltedFiles(join(this.path, kind), new Set(head[kind].map(fileNameOf)));
   }
 
   async #requireFreeSpace(bytes: number): Promise<void> {
@@ -163,7 +164,9 @@ async function prepareTarget({ path, dataDirectory }: BackupTarget): Promise<voi
     );
   await makeDirectory(path);
   if (await hasFormat(path)) return;
-  const foreign = (await listDirectory(path)).filter((name) => !ALLOWED_ENTRIES.has(name));
+  const foreign = (await listDirectory(path)).filter(
+    (name) => !ALLOWED_ENTRIES.has(name) && !isSystemEntry(name),
+  );
   if (foreign.length > 0)
     throw unsuitableTarget(
       `${path} holds ${foreign.slice(0, 3).join(', ')}, and no backup`,

@@ -10,6 +10,15 @@ FILE_NAME = re.compile(r"([0-9a-f]{64})\.([0-9a-f]{32})")
 NAMING_FIELDS = ("details", "statementHash", "evidence", "lists")
 
 
+def _body_files(archive: Archive) -> list[tuple[re.Match[str], str]]:
+    """The full name of each body, and the name of its file, which a disc may have shortened."""
+    names = archive.names_in("bodies")
+    shortened = {name[:24]: name for name in names if len(name) <= 64}
+    listed = FILE_NAME.finditer((archive.peek("body-names") or b"").decode("latin-1"))
+    return [(match, match[0]) for match in map(FILE_NAME.fullmatch, names) if match] + \
+        [(match, shortened[match[0][:24]]) for match in listed if match[0][:24] in shortened]
+
+
 class Bodies:
     def __init__(self, archive: Archive):
         self.archive = archive
@@ -17,8 +26,8 @@ class Bodies:
         self.damaged: set[bytes] = set()
         self.missing: dict[bytes, int] = {}  # the first leaf that names each
         self.missing_unless_erased: dict[bytes, int] = {}
-        for match in filter(None, map(FILE_NAME.fullmatch, archive.names_in("bodies"))):
-            path, digest, salt = f"bodies/{match[0]}", bytes.fromhex(match[1]), bytes.fromhex(match[2])
+        for match, name in _body_files(archive):
+            path, digest, salt = f"bodies/{name}", bytes.fromhex(match[1]), bytes.fromhex(match[2])
             data = archive.read(path)
             if data is not None and sha256(salt + data).digest() == digest:
                 self.paths[digest] = path

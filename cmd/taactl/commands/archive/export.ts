@@ -5,7 +5,8 @@ import { clusterExportSource, withDirectorySource } from '../../../../src/audito
 import { hexOf } from '../../../../src/base/bytes.js';
 import { sizeText } from '../../../../src/files/named-file.js';
 import { exitCodes } from '../../../../src/operator/errors.js';
-import { optionalString, requiredString } from '../../../shared/options.js';
+import { skippedText } from '../../../../src/store/backup/recheck.js';
+import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
@@ -17,17 +18,23 @@ export const exportCommand = command(
   (sub) =>
     sub
       .positional('directory', requiredString('new or empty directory, or an earlier export'))
+      .option('full', flag('check and repair all old files, not only those whose monthly turn has come'))
       .option(
         'data-dir',
         optionalString('export a backup or a copied data directory instead of the running cluster'),
       ),
   async (flags, session) => {
-    const options = { trusted: trustedGenesisOf(flags, session), progress: progressOf(session, 'exported') };
+    const options = {
+      trusted: trustedGenesisOf(flags, session),
+      progress: progressOf(session, 'exported'),
+      full: flags.full,
+    };
     const write = (source: ExportSource) => exportArchive(flags.directory, source, options);
     const result = await (flags.dataDir === undefined
       ? withConnection(flags, session, ({ connection }) => clusterExportSource(connection).then(write))
       : withDirectorySource(flags.dataDir, write));
-    const { head, previousSize, written, bodies, removedBodies, missingBodies } = result;
+    const { head, previousSize, written, skippedRecords, repaired, bodies, removedBodies, missingBodies } =
+      result;
     const document = {
       archive: flags.directory,
       confidential: true,
@@ -36,6 +43,8 @@ export const exportCommand = command(
       previousSize: String(previousSize),
       filesWritten: written.files,
       bytesWritten: String(written.bytes),
+      recordsSkipped: String(skippedRecords),
+      filesRepaired: repaired,
       bodies,
       bodiesRemoved: removedBodies,
       bodiesMissing: missingBodies,
@@ -50,6 +59,20 @@ export const exportCommand = command(
         ...missingBodies.map(
           (hash) => ['MISSING', `the source lacks the body ${hash}; export again from another one`] as const,
         ),
+        [
+          'checked',
+          skippedRecords === 0
+            ? 'all records'
+            : `${head.size - skippedRecords} records; ${skippedText(skippedRecords)}`,
+        ],
+        ...(repaired.length === 0
+          ? []
+          : [
+              [
+                'REPAIRED',
+                `${repaired.length} damaged files (${repaired.slice(0, 3).join(', ')}); check the volume`,
+              ] as const,
+            ]),
         ['written', `${written.files} files, ${sizeText(written.bytes)}`],
         ['next', 'check it with taactl archive verify, and time-stamp it with taactl archive renew'],
       ]),

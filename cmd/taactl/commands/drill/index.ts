@@ -3,12 +3,13 @@
 import { parseDuration } from '../../cli/durations.js';
 import { command, group } from '../../cli/options.js';
 import { deviceId, type GlobalFlags, type Session, withConnection, print } from '../../cli/settings.js';
-import { requiredString, optionalStrings } from '../../../shared/options.js';
+import { requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
 import type { Drill } from '../../../../src/drills/entry.js';
 import { printable } from '../../../../src/report/rendering/font.js';
 import { messageOf } from '../../../shared/outcome.js';
 import { exitCodes } from '../../../../src/operator/errors.js';
+import { requireWritable } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
 
 const entry = {
@@ -65,12 +66,19 @@ const restore = command(
         'keys-passphrase-file',
         optionalStrings('passphrase of these keys: one for all, or one for each'),
       )
+      .option(
+        'state',
+        optionalString(
+          'skip the signatures and rules that this file of yours shows as verified, and update it',
+        ),
+      )
       .option('entry', entry),
   async (flags, session) => {
     const { restoreDrill } = await import('../../../../src/drills/restore.js');
-    const { from, keys = [], keysPassphraseFile: passphraseFiles = [] } = flags;
+    const { from, keys = [], keysPassphraseFile: passphraseFiles = [], state: stateFile } = flags;
+    if (stateFile !== undefined) requireWritable('--state', stateFile);
     await holdInTerminal(flags, session, (connected) =>
-      restoreDrill(connected, { from, keys, passphraseFiles }),
+      restoreDrill(connected, { from, keys, passphraseFiles, stateFile }),
     );
   },
 );

@@ -286,7 +286,9 @@ test('a directory that is no place for an archive, and a command that needs more
     t.true(isOneSentence(err), err);
   }
   t.false(existsSync(join(scratch, 'unmounted')));
+  mkdirSync(join(scratch, 'copy'));
+  writeFileSync(join(scratch, 'copy', '.DS_Store'), '');
   const copied = await taactl(['archive', 'export', join(scratch, 'copy'), ...from]);
   t.regex(copied.out, /CONFIDENTIAL +it holds all subscribers' audits/);
-  t.deepEqual(contentsOf(join(scratch, 'copy')), contentsOf(path));
+  t.deepEqual(contentsOf(join(scratch, 'copy')).slice(1), contentsOf(path));
 });

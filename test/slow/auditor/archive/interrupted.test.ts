@@ -104,3 +104,19 @@ withVolume(
     }
   },
 );
+
+const withFuse =
+  mounted.status === 0 && existsSync('/dev/fuse') && spawnSync('bindfs', ['--version']).status === 0;
+
+(withFuse ? test.serial : test.serial.skip)(
+  `an export onto a FUSE volume finishes${withFuse ? '' : ' (no FUSE; Debian: apt install bindfs)'}`,
+  async (t) => {
+    const [below, mount] = [join(directory, 'below'), join(directory, 'fuse')];
+    for (const path of [below, mount]) mkdirSync(path);
+    t.is(spawnSync('bindfs', [below, mount]).status, 0);
+    t.teardown(() => void spawnSync('umount', ['-l', mount]));
+    const source = await new ArchivedLog().audit(1).exported(t);
+    t.like(await taactl(['archive', 'export', mount, '--data-dir', source]), { code: 0 });
+    t.deepEqual(filesIn(mount), filesIn(source));
+  },
+);

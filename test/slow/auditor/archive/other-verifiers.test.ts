@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { generateKeyPairSync, type KeyObject } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -201,6 +201,24 @@ withPython(
       t.like(found, { code: 4, findings: records.map((where) => ({ code: 'evidenceInvalid', where })) });
   },
 );
+
+withPython(`both verifiers read an archive whose names a disc has shortened${withoutPython}`, async (t) => {
+  const log = new ArchivedLog().audit(1);
+  log.nameSubscriber('the former name');
+  const path = await log.exported(t);
+  const bodies = join(path, 'bodies');
+  // Some programs cut off the end of a name, and others keep its extension.
+  for (const [at, name] of readdirSync(bodies).entries())
+    renameSync(
+      join(bodies, name),
+      join(bodies, at === 0 ? name.slice(0, 64) : name.slice(0, 31) + name.slice(64)),
+    );
+  for (const found of [await python(path), await verified(path)]) t.like(found, { code: 0 });
+  log.nameSubscriber('the new name');
+  log.tsa.order({ command: 'eraseSubscriber', subscriber: 's-1', reason: 'on request' });
+  t.like(await exportArchive(path, await log.source()), { removedBodies: 1 });
+  t.deepEqual(filesIn(path), filesIn(await log.exported(t)));
+});
 
 type Change = (value: CborValue | undefined) => CborValue;
 const flipped: Change = (value) =>

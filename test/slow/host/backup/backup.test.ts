@@ -158,7 +158,7 @@ test.serial(
         t.true(message.includes(name), message);
         t.deepEqual(existsSync(data) ? readdirSync(data).filter((left) => left !== 'lock') : [], []);
         if (isFixed(name)) writeFileSync(path, sound);
-        else t.is((await stage.backUp()).warned.includes(name), harm === spoil, name);
+        else t.true((await stage.backUp()).warned.includes(name), name);
       }
     }
     await requireIntact(t, stage);

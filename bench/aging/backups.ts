@@ -1,0 +1,133 @@
+/**
+ * Restore, backup, archive and restore drill on a long log: each for the first time, and again a day and 1 % more audits later. The logs are
+ * those of `npm run bench -- verify`.
+ */
+
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse, stringify } from 'yaml';
+import { exportArchive } from '../../src/auditor/archive/export.js';
+import { withDirectorySource } from '../../src/auditor/archive/sources.js';
+import { readStateFile } from '../../src/auditor/state/file.js';
+import { nodeVerifier } from '../../src/base/crypto.js';
+import { restoreAndVerify } from '../../src/drills/restore.js';
+import { backUp } from '../../src/host/backup/index.js';
+import { openVerifiedBackup, restoreInto } from '../../src/host/backup/restore.js';
+import { clusterFiles } from '../../src/lab/cluster-files.js';
+import { LAB_POLICY } from '../../src/lab/laboratory.js';
+import type { RecheckOptions } from '../../src/store/backup/recheck.js';
+import { chooseEngine } from '../../src/store/index.js';
+import { DAY_S } from '../../src/time/types.js';
+import { verifyGenesis } from '../../src/verify/genesis.js';
+import { bytesReadBy, usageOf } from '../../test/support/store/bytes-read.js';
+import { whenInterrupted } from '../support/interrupt.js';
+import { optionsOf, positive } from '../support/options.js';
+import { print } from '../support/print.js';
+import { rounded } from '../support/statistics.js';
+import { keptLogs } from '../verify.js';
+
+const USAGE = '--audits 200000, --drill yes|no, --dir /var/tmp';
+const REPLAYED = 100;
+const ignore = (): void => undefined;
+
+export async function backups(args: readonly string[]): Promise<void> {
+  const values = optionsOf(args, { audits: '200000', drill: 'yes', dir: '/var/tmp' }, USAGE);
+  const audits = Math.floor(positive('audits', values.audits, 100 * REPLAYED, USAGE));
+  const more = audits + Math.ceil(audits / 100);
+  const logs = keptLogs(values.dir, [Math.floor(audits / 10), audits, more], REPLAYED);
+  const scratch = mkdtempSync(join(values.dir, 'taa-backups-'));
+  const remove = (): void => rmSync(scratch, { recursive: true, force: true });
+  const orderly = whenInterrupted(remove);
+  try {
+    const configFile = writeConfiguration(scratch);
+    for (const [day, count] of [audits, more].entries())
+      await measureDay({ logs, scratch, configFile, day, audits: count, hasDrill: values.drill !== 'no' });
+  } finally {
+    orderly();
+    remove();
+  }
+}
+
+/** A backup takes only the data directory from it. */
+function writeConfiguration(scratch: string): string {
+  const ports = { peers: 1, clients: 2, administration: 3, metrics: 4 };
+  const { configurations } = clusterFiles({
+    directory: scratch,
+    clusterId: 'backups.example',
+    nodes: [{ name: 'n1', site: 'n1', ports }],
+    referencePort: () => 5,
+    policy: LAB_POLICY,
+  });
+  const file = configurations.get('n1') ?? '';
+  writeFileSync(
+    file,
+    stringify({ ...(parse(readFileSync(file, 'utf8')) as object), dataDirectory: join(scratch, 'data') }),
+  );
+  return file;
+}
+
+interface Day {
+  readonly logs: string;
+  readonly scratch: string;
+  readonly configFile: string;
+  readonly day: number;
+  readonly audits: number;
+  readonly hasDrill: boolean;
+}
+
+async function measureDay({ logs, scratch, configFile, day, audits, hasDrill }: Day): Promise<void> {
+  const [data, to, archive] = [join(scratch, 'data'), join(scratch, 'backup'), join(scratch, 'archive')];
+  const { engine } = await chooseEngine({});
+  const measure = async (of: string, directory: string, task: () => Promise<unknown>): Promise<void> => {
+    const [start, cpuBefore] = [performance.now(), process.cpuUsage()];
+    const readMB = rounded((await bytesReadBy(task)) / 1e6);
+    const { user, system } = process.cpuUsage(cpuBefore);
+    const times = {
+      seconds: rounded((performance.now() - start) / 1000),
+      ownCpuSeconds: rounded((user + system) / 1e6),
+    };
+    const { files, bytes } = usageOf(directory);
+    print({
+      bench: 'backups',
+      of,
+      day,
+      engine,
+      audits,
+      ...times,
+      readMB,
+      storedMB: rounded(bytes / 1e6),
+      files,
+    });
+  };
+  const genesisBytes = readFileSync(join(logs, 'genesis'));
+  const trusted = verifyGenesis(genesisBytes, nodeVerifier);
+  const { backup, state } = await openVerifiedBackup(
+    join(logs, String(audits)),
+    genesisBytes,
+    trusted.genesis,
+  );
+  rmSync(data, { recursive: true, force: true });
+  const place = {
+    path: data,
+    clusterId: trusted.genesis.clusterId,
+    nodeId: 'n1',
+    engine,
+    awaitsRecovery: true,
+  };
+  await measure('restore', data, () => restoreInto(place, backup, state, ignore));
+  const output = { say: ignore, warn: ignore, progress: ignore };
+  for (const full of day === 0 ? [false] : [false, true]) {
+    const options: RecheckOptions = { full, nowMs: day * DAY_S * 1000 };
+    await measure(full ? 'backup --full' : 'backup', to, () =>
+      backUp({ configFile, to, keysPassphraseFile: null, recordTimeoutMs: 0, ...options }, output),
+    );
+    await measure(full ? 'export --full' : 'export', archive, () =>
+      withDirectorySource(to, (source) => exportArchive(archive, source, options)),
+    );
+  }
+  if (!hasDrill) return;
+  const verified = readStateFile(join(scratch, 'state'), trusted.hash);
+  await measure('drill --state', to, () =>
+    restoreAndVerify({ note: console.error }, backup, state, trusted, verified),
+  );
+}
