@@ -5,6 +5,7 @@
 
 import { setFlagsFromString } from 'node:v8';
 import { messageGcFlags } from '../src/host/process/gc-flags.js';
+import { aging } from './aging/index.js';
 import { audit } from './audit.js';
 import { backups } from './aging/backups.js';
 import { beside } from './beside.js';
@@ -25,6 +26,7 @@ import { steady } from './steady.js';
 import { verify } from './verify.js';
 
 const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void>>> = {
+  aging,
   audit,
   backups,
   beside,

@@ -1,6 +1,6 @@
 /** The files and bytes of a ledger follow what is new in it, and syncing it that cheaply still survives a power cut. */
 
-import { readFileSync, statSync, truncateSync, readdirSync, existsSync } from 'node:fs';
+import { statSync, truncateSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import test from 'ava';
@@ -15,7 +15,7 @@ import { powerTest, reason } from '../../support/cluster/scene-stage.js';
 import {
   addBodies,
   ageLedger,
-  bundleAt,
+  bundleAt, bytesWritten, usageOf,
   createFragmentedDirectory,
   SECONDS_PER_BUNDLE,
   treeOf,
@@ -23,8 +23,6 @@ import {
   write,
 } from '../../support/store/aged-ledger.js';
 import { asked, diskEngines, openNode, temporaryDirectory } from '../../support/store/harness.js';
-
-const bytesWritten = (): number => Number(/^wchar: (\d+)$/m.exec(readFileSync('/proc/self/io', 'utf8'))?.[1]);
 
 for (const engine of diskEngines) {
   test.serial(
@@ -39,10 +37,8 @@ for (const engine of diskEngines) {
       const perSecond = (bytesWritten() - before) / seconds;
       t.true(perSecond < 50_000, `${perSecond} bytes a second`);
       t.true(treeTablesOf(path).length <= 5, `${treeTablesOf(path).length} tables`);
-      const logBytes = readdirSync(path, { recursive: true, encoding: 'utf8' })
-        .filter((name) => /LOG|MANIFEST/.test(name))
-        .reduce((sum, name) => sum + statSync(join(path, name)).size, 0);
-      t.true(logBytes < 100_000, `${logBytes} bytes in LOG and MANIFEST`);
+      const { logBytes } = usageOf(path);
+t.true(logBytes < 100_000, `${logBytes} bytes in LOG and MANIFEST`);
     },
   );
 

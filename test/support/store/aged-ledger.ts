@@ -1,7 +1,7 @@
 /** Gives a ledger the writes of a node with 100 TSAs that are audited each minute, without the waits between them. */
 
 import { randomBytes } from 'node:crypto';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LedgerSnapshot, LedgerStore, LedgerWrites } from '../../../src/audit/storage.js';
 import { TILE_WIDTH } from '../../../src/audit/tiles.js';
@@ -58,6 +58,18 @@ export async function ageLedger(ledger: LedgerStore, bundles: number): Promise<v
     await asked((done) => ledger.sync(done));
   }
 }
+
+/** The number of files below a directory, and the bytes in the engines' `LOG` and `MANIFEST` files. */
+export function usageOf(directory: string): { readonly files: number; readonly logBytes: number } {
+  const names = readdirSync(directory, { recursive: true, encoding: 'utf8' });
+  const logBytes = names
+    .filter((name) => /LOG|MANIFEST/.test(name))
+    .reduce((sum, name) => sum + statSync(join(directory, name)).size, 0);
+  return { files: names.length, logBytes };
+}
+
+/** What this process has passed to write calls so far. */
+export const bytesWritten = (): number => Number(/^wchar: (\d+)$/m.exec(readFileSync('/proc/self/io', 'utf8'))?.[1]);
 
 export const treeOf = (dataDirectory: string): string => ledgerDatabases(join(dataDirectory, 'ledger'))[0];
 

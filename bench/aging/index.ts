@@ -1,0 +1,55 @@
+/**
+ * What a cluster costs over the years. The other benchmarks write at full speed, which hides every cost that comes with time and not with
+ * records. Run it under Node 20 to measure RocksDB beside LevelDB.
+ */
+
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { whenInterrupted } from '../support/interrupt.js';
+import { workDirectory } from '../support/machine.js';
+import { optionError, optionsOf, positive } from '../support/options.js';
+import { measureDeviceLimit } from './device-limit.js';
+import { measureFiles, measureMerge } from './files.js';
+import { measureRestart, measureWrites } from './writes.js';
+
+const DEFAULTS = {
+  parts: 'writes,files,merge,restart,devices',
+  minutes: '20',
+  days: '3',
+  tsas: '100',
+  devices: '4096',
+  seconds: '120',
+  version: '8',
+  timing: 'lan',
+  dir: '/var/tmp',
+};
+const USAGE = Object.entries(DEFAULTS).map(([name, value]) => `--${name} ${value}`).join(', ');
+
+export async function aging(args: readonly string[]): Promise<void> {
+  const values = optionsOf(args, DEFAULTS, USAGE);
+  const number = (name: keyof typeof DEFAULTS, least = 1): number => positive(name, values[name], least, USAGE);
+  const cluster = { version: number('version', 5), timing: values.timing, tsas: number('tsas') };
+  const [minutes, days, devices, seconds] = [number('minutes'), number('days', 0.1), number('devices'), number('seconds')];
+  const parts = new Map<string, (directory: string) => Promise<void>>([
+    ['writes', (directory) => measureWrites({ ...cluster, directory }, minutes)],
+    ['files', (directory) => measureFiles(directory, days)],
+    ['merge', (directory) => measureMerge(directory, days)],
+    ['restart', (directory) => measureRestart({ ...cluster, directory })],
+    ['devices', (directory) => measureDeviceLimit({ ...cluster, directory }, devices, seconds)],
+  ]);
+  const names = values.parts.split(',');
+  const unknown = names.find((name) => !parts.has(name));
+  if (unknown !== undefined) throw optionError(`there is no part "${unknown}"`, USAGE);
+  const directory = workDirectory(values.dir);
+  const removeDirectory = (): void => rmSync(directory, { recursive: true, force: true });
+  const orderly = whenInterrupted(removeDirectory);
+  try {
+    for (const name of names) {
+      console.error(`measuring: ${name}`);
+      await parts.get(name)?.(join(directory, name));
+    }
+  } finally {
+    orderly();
+    removeDirectory();
+  }
+}
