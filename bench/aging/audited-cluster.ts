@@ -40,9 +40,13 @@ export class AuditedCluster {
     const orderly = whenInterrupted(() => lab.killAll());
     const cluster = new AuditedCluster(lab);
     try {
-      for (const node of lab.names) cluster.configure(node, { timing, store: { engine: cluster.engineOf(node) } });
+      for (const node of lab.names)
+        cluster.configure(node, { timing, store: { engine: cluster.engineOf(node) } });
       await Promise.all(lab.names.map((node) => lab.startNode(node)));
-      cluster.#holders = await registerMany(lab, Array.from({ length: tsas }, (_, n) => `tsa-${n}`));
+      cluster.#holders = await registerMany(
+        lab,
+        Array.from({ length: tsas }, (_, n) => `tsa-${n}`),
+      );
       await work(cluster);
     } finally {
       await cluster.disconnect();

@@ -40,13 +40,20 @@ export function measureDeviceLimit(options: ClusterOptions, devices: number, sec
     }
     const fileOf = (node: string): string => join(options.directory, `${node}.pauses`);
     const NODE_OPTIONS = `--import ${new URL('./pause-probe.js', import.meta.url).href}`;
-    await Promise.all(lab.names.map((node) => lab.startNode(node, { environment: { NODE_OPTIONS, TAA_BENCH_PAUSE_FILE: fileOf(node) } })));
+    await Promise.all(
+      lab.names.map((node) =>
+        lab.startNode(node, { environment: { NODE_OPTIONS, TAA_BENCH_PAUSE_FILE: fileOf(node) } }),
+      ),
+    );
 
     const takePauses = async (node: string): Promise<object> => {
       rmSync(fileOf(node), { force: true });
       lab.process(node).signal('SIGUSR2');
       while (lab.isRunning(node) && !existsSync(fileOf(node))) await sleep(50);
-      return { engine: cluster.engineOf(node), ...(JSON.parse(readFileSync(fileOf(node), 'utf8')) as object) };
+      return {
+        engine: cluster.engineOf(node),
+        ...(JSON.parse(readFileSync(fileOf(node), 'utf8')) as object),
+      };
     };
     const term = async (): Promise<number> => Number((await lab.status()).value.term);
     const measure = async (during: string, work: () => Promise<unknown>): Promise<void> => {
@@ -56,7 +63,15 @@ export function measureDeviceLimit(options: ClusterOptions, devices: number, sec
       await work();
       const nodes = await Promise.all(lab.names.map(takePauses));
       const counts = { certificates: cluster.certificates, elections: (await term()) - firstTerm };
-      print({ bench: 'aging', part: 'devices', during, devices, stateMB: rounded(stateBytes / 1e6), ...counts, nodes });
+      print({
+        bench: 'aging',
+        part: 'devices',
+        during,
+        devices,
+        stateMB: rounded(stateBytes / 1e6),
+        ...counts,
+        nodes,
+      });
     };
     await cluster.connect((1000 * INTERVAL_SECONDS * options.tsas) / devices);
     await measure('audits and digests', () => sleep(1000 * seconds));
@@ -77,7 +92,10 @@ function fillState(cluster: AuditedCluster, node: string, devices: number): Prom
     if (audited === undefined) throw new BenchError(`${node} lacks the audits`);
     while (state.devices.size < devices) {
       const id = `d-${String(state.devices.size).padStart(16, '0')}`;
-      state.devices.set(id, { ...audited, device: { ...audited.device, id, identity: `${audited.device.identity}-${id}` } });
+      state.devices.set(id, {
+        ...audited,
+        device: { ...audited.device, id, identity: `${audited.device.identity}-${id}` },
+      });
     }
     const encoded = encodeState(state, genesis.clusterId);
     await write(ledger, { image: { ...snapshot, state: encoded } });

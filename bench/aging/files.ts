@@ -4,7 +4,16 @@ import { engineAt } from '../../src/store/engines/engine.js';
 import { openKeyValueStore } from '../../src/store/engines/kv.js';
 import { memoryEngine } from '../../src/store/engines/memory.js';
 import { mergeSmallTables } from '../../src/store/ledger/table-merge.js';
-import { addBodies, ageLedger, bytesWritten, createFragmentedDirectory, SECONDS_PER_BUNDLE, treeOf, treeTablesOf, usageOf } from '../../test/support/store/aged-ledger.js';
+import {
+  addBodies,
+  ageLedger,
+  bytesWritten,
+  createFragmentedDirectory,
+  SECONDS_PER_BUNDLE,
+  treeOf,
+  treeTablesOf,
+  usageOf,
+} from '../../test/support/store/aged-ledger.js';
 import { diskEngines, openNode } from '../../test/support/store/harness.js';
 import { print } from '../support/print.js';
 import { rounded } from '../support/statistics.js';
@@ -48,5 +57,12 @@ export async function measureMerge(directory: string, days: number): Promise<voi
   clearInterval(progress);
   await tree.close();
   const seconds = rounded((performance.now() - startedMs) / 1000);
-  print({ bench: 'aging', part: 'merge', days, tablesBefore, tablesAfter: treeTablesOf(directory).length, seconds });
+  print({
+    bench: 'aging',
+    part: 'merge',
+    days,
+    tablesBefore,
+    tablesAfter: treeTablesOf(directory).length,
+    seconds,
+  });
 }

@@ -23,13 +23,21 @@ const DEFAULTS = {
   timing: 'lan',
   dir: '/var/tmp',
 };
-const USAGE = Object.entries(DEFAULTS).map(([name, value]) => `--${name} ${value}`).join(', ');
+const USAGE = Object.entries(DEFAULTS)
+  .map(([name, value]) => `--${name} ${value}`)
+  .join(', ');
 
 export async function aging(args: readonly string[]): Promise<void> {
   const values = optionsOf(args, DEFAULTS, USAGE);
-  const number = (name: keyof typeof DEFAULTS, least = 1): number => positive(name, values[name], least, USAGE);
+  const number = (name: keyof typeof DEFAULTS, least = 1): number =>
+    positive(name, values[name], least, USAGE);
   const cluster = { version: number('version', 5), timing: values.timing, tsas: number('tsas') };
-  const [minutes, days, devices, seconds] = [number('minutes'), number('days', 0.1), number('devices'), number('seconds')];
+  const [minutes, days, devices, seconds] = [
+    number('minutes'),
+    number('days', 0.1),
+    number('devices'),
+    number('seconds'),
+  ];
   const parts = new Map<string, (directory: string) => Promise<void>>([
     ['writes', (directory) => measureWrites({ ...cluster, directory }, minutes)],
     ['files', (directory) => measureFiles(directory, days)],

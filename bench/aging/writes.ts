@@ -15,7 +15,12 @@ export function measureWrites(options: ClusterOptions, minutes: number): Promise
     const countersOf = (node: string) => {
       const io = readFileSync(`/proc/${lab.process(node).pid}/io`, 'utf8');
       const field = (name: string): number => Number(new RegExp(`^${name}: (\\d+)`, 'm').exec(io)?.[1]);
-      return { node, written: field('wchar'), dirtied: field('write_bytes'), ...usageOf(lab.dataDirectory(node)) };
+      return {
+        node,
+        written: field('wchar'),
+        dirtied: field('write_bytes'),
+        ...usageOf(lab.dataDirectory(node)),
+      };
     };
     await cluster.connect(60_000);
     const counters = lab.names.map(countersOf);

@@ -13,8 +13,9 @@ import { SdkError, enrol, enrolledOptions, requestEnrolment } from '../../../src
 import { checkOptions } from '../../../src/sdk/options.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { clusterId, genesisFixture, signGenesis } from '../../support/verify/genesis-fixture.js';
+import { nowSeconds } from '../../support/pki/material.js';
 
-const [ours, theirs] = [genesisFixture(), genesisFixture()];
+const [ours, theirs] = [genesisFixture(nowSeconds()), genesisFixture(nowSeconds())];
 const endpoints = [{ node: 'n1', address: '127.0.0.1:7402', hint: true }];
 
 function enrolmentFor(request: string, cluster = ours, issuer = cluster): string {

@@ -29,6 +29,7 @@ import { findPackageRoot } from '../../../src/files/package-root.js';
 import { trustOfGenesis } from '../../../src/verify/certificate/bundle.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { pemOf } from '../../support/sdk/real-cluster.js';
+import { nowSeconds } from '../../support/pki/material.js';
 
 function december(): TwoSubscribers {
   const world = new TwoSubscribers();
@@ -38,7 +39,7 @@ function december(): TwoSubscribers {
 
 function materialOf({ base }: TwoSubscribers, role: 'node' | 'client', name: string): TlsMaterial {
   const key = generateKey('ecdsa-p256');
-  const validity = { notBefore: born, notAfter: born + 9 * 365 * 86_400 };
+  const validity = { notBefore: born, notAfter: nowSeconds() + 9 * 365 * 86_400 };
   const identity = { clusterId, role, name };
   return {
     chain: [base.authority.issue({ identity, purpose: 'tls', spki: spkiOf(key), ...validity })],

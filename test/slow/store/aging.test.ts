@@ -15,7 +15,9 @@ import { powerTest, reason } from '../../support/cluster/scene-stage.js';
 import {
   addBodies,
   ageLedger,
-  bundleAt, bytesWritten, usageOf,
+  bundleAt,
+  bytesWritten,
+  usageOf,
   createFragmentedDirectory,
   SECONDS_PER_BUNDLE,
   treeOf,
@@ -38,7 +40,7 @@ for (const engine of diskEngines) {
       t.true(perSecond < 50_000, `${perSecond} bytes a second`);
       t.true(treeTablesOf(path).length <= 5, `${treeTablesOf(path).length} tables`);
       const { logBytes } = usageOf(path);
-t.true(logBytes < 100_000, `${logBytes} bytes in LOG and MANIFEST`);
+      t.true(logBytes < 100_000, `${logBytes} bytes in LOG and MANIFEST`);
     },
   );
 

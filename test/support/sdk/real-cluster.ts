@@ -48,6 +48,7 @@ import { statement as template } from '../verify/statement-fixture.js';
 import { directoryFor } from '../directory-for.js';
 import { builtinLeapTable, taiFromPosixNs, taiMinusUtcAt } from '../../../src/time/leap-table.js';
 import { formatUtc } from '../../../src/time/utc-label.js';
+import { nowSeconds } from '../pki/material.js';
 
 const policy = {
   limit: durNs(500n * NS_PER_MS),
@@ -88,7 +89,7 @@ function clockReading(): ClockReading {
 
 /** What the nodes agree on. */
 export class RealCluster {
-  readonly fixture = genesisFixture();
+  readonly fixture = genesisFixture(nowSeconds());
   readonly genesis: Uint8Array;
   readonly acknowledged: { readonly order: number; readonly signed: boolean }[] = [];
   readonly outcomes = new Map<string, OutcomeMessage>();
@@ -136,7 +137,7 @@ export class RealCluster {
       purpose: 'tls',
       spki: spkiOf(key),
       notBefore: born,
-      notAfter: born + 9 * 365 * 86_400,
+      notAfter: nowSeconds() + 9 * 365 * 86_400,
       ...change,
     });
     return {

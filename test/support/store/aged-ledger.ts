@@ -69,7 +69,8 @@ export function usageOf(directory: string): { readonly files: number; readonly l
 }
 
 /** What this process has passed to write calls so far. */
-export const bytesWritten = (): number => Number(/^wchar: (\d+)$/m.exec(readFileSync('/proc/self/io', 'utf8'))?.[1]);
+export const bytesWritten = (): number =>
+  Number(/^wchar: (\d+)$/m.exec(readFileSync('/proc/self/io', 'utf8'))?.[1]);
 
 export const treeOf = (dataDirectory: string): string => ledgerDatabases(join(dataDirectory, 'ledger'))[0];
 

@@ -10,6 +10,7 @@ import {
   type Genesis,
   type GenesisMember,
 } from '../../../src/verify/genesis.js';
+import { nowSeconds } from '../pki/material.js';
 
 export const clusterId = 'taa.test';
 /** POSIX seconds of the genesis. */
@@ -25,10 +26,12 @@ export interface GenesisFixture {
   readonly authority: ReturnType<typeof openAuthority>;
 }
 
-export function genesisFixture(): GenesisFixture {
+/** @param usedAt POSIX seconds from which the issuing certificates last two years. A test that reads the host's clock passes the present */
+export function genesisFixture(usedAt = born): GenesisFixture {
   const rootSigner = softwareSigner(generateKey('ecdsa-p384'));
+  // Some tests issue TLS certificates under this root, which the host's clock judges.
   const rootDer = createRoot(
-    { commonName: 'Test Root', notBefore: born - 86_400, notAfter: born + 10 * year },
+    { commonName: 'Test Root', notBefore: born - 86_400, notAfter: Math.max(born, nowSeconds()) + 10 * year },
     rootSigner,
   );
   const authority = openAuthority(rootDer, rootSigner);
@@ -49,7 +52,7 @@ export function genesisFixture(): GenesisFixture {
         purpose: 'statement',
         spki: signer.spki,
         notBefore: born,
-        notAfter: born + 2 * year,
+        notAfter: usedAt + 2 * year,
       }),
       logKey: rawEd25519(logSigner.spki),
       tlsIdentity: `taa://${clusterId}/node/${id}`,
