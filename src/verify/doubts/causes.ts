@@ -216,14 +216,15 @@ function faultPeriod(
   };
 }
 
+/** A wrong clock may be centuries off, and instants are stored as positive 64-bit integers. */
+export const storable = (time: bigint): TaiNs => taiNs(clamp(time, 1n, 1n << 62n));
+
 /** A `tokenFault` record states its period once. A run of failed audits restates it in each of its `wrongTime` records. */
 function afterWrongTime(known: KnownDoubts, record: CborMap, head: Head): KnownDoubts {
   const [device, run] = [record.get('device'), record.get('doubt')];
-  const [since, until] = [
-    instantIn(record, 'since') ?? instantIn(record, 'from'),
-    instantIn(record, 'until'),
-  ];
-  if (typeof device !== 'string' || since === null || until === null) return known;
+  const since = storable(instantIn(record, 'since') ?? instantIn(record, 'from') ?? 0n);
+  const until = storable(instantIn(record, 'until') ?? 0n);
+  if (typeof device !== 'string') return known;
   const id = typeof run === 'number' ? run : head.id;
   const doubt: Doubt = { ...head, id, cause: 'wrongTime', devices: [device], since, until };
   // No answer is yes while a clock fails its audits, so that time does not count against the cap.

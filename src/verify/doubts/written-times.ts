@@ -20,7 +20,7 @@ import type { Genesis } from '../genesis.js';
 import { integerOf, measurementIn } from '../log/audit-records.js';
 import { MAX_UNITS } from '../moment/units.js';
 import { MAX_WRONG_TIME_LENGTH } from './caps.js';
-import { instantIn, listOf, mapIn } from './causes.js';
+import { instantIn, listOf, mapIn, storable } from './causes.js';
 
 /** An audit binds a checkpoint of this or the previous minute of cluster time, so its tokens are not older than this. */
 const MAX_RECORDING_DELAY = 120n * NS_PER_S;
@@ -149,9 +149,6 @@ function beginningOf(
   // A failure that was recorded late may have been measured before the last pass.
   return begunAfter < clock.sequence ? min(clock.audited, estimate) : clock.audited;
 }
-
-/** A `genTime` may be centuries away, and instants are stored as positive 64-bit integers. */
-const storable = (time: bigint): bigint => clamp(time, 1n, 1n << 62n);
 
 const writtenUntil = (
   { doubt, began, low, high }: Omit<FailureRun, keyof Period>,

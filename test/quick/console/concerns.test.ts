@@ -153,9 +153,9 @@ for (const version of [6, 7])
       t.like(shown, { verdict: version === 6 ? 'ownDoubts' : 'ownAttention', devices: { issuing: 1 } });
       t.regex(
         shown.said(),
-        /Certificates in doubt: the key of a time-stamping unit was reported as stolen.*tsa1 · From 20.* to 20/,
+        /Doubt: the key of a time-stamping unit was reported as stolen.*tsa1 · From 20.* to 20/,
       );
-      t.regex(shown.said('ja'), /時刻差証明書の疑義（タイムスタンプユニットの鍵の危殆化）/);
+      t.regex(shown.said('ja'), /疑義（タイムスタンプユニットの鍵の危殆化）/);
     },
   );
 
@@ -184,11 +184,14 @@ test.serial(
 );
 
 test.serial('staff see the incident with its cause, the doubt, and the certificates in doubt', async (t) => {
-  const world = withStolenUnit();
+  const { world, between: since } = audited();
+  const report = { spki: world.key.spki, since, reason: 'the safe was open' };
+  world.order({ command: 'revokeCredential', device: world.device, ...report });
+  world.order({ command: 'compromiseKey', ...report });
   const node = await nodeOf(t, world);
   t.regex(
     (await overviewOf(t, world, 'admin', node)).said(),
-    /One incident is open.*a key was reported as compromised.*Reason: the safe was open.*One doubt about certificates.*tsa1/,
+    /One incident is open.*a key was reported as compromised.*Reason: the safe was open.*One doubt is in force.*tsa1/,
   );
   const { ask } = await consoleOf(t, world, node, 'admin');
   const register = textOf(entryTable({ language: 'en' } as Visit, '', (await ask(openEntries, {})).entries));
@@ -217,7 +220,7 @@ test.serial('staff see the incident with its cause, the doubt, and the certifica
   const { out, err } = await history();
   t.regex(
     out,
-    /4 audits, 2 \w+, 2 in doubt[^]*^doubt \d+: Certificates in doubt: the key of a time-stamping unit/m,
+    /4 audits, 2 \w+, 2 in doubt[^]*^doubt \d+: Doubt: the key of the device/m,
     err,
   );
   t.is((await history('--csv')).out.match(/in doubt/g)?.length, 2);

@@ -8,7 +8,7 @@ import { csvOf } from '../../../src/report/rendering/csv.js';
 import { htmlOf } from '../../../src/report/rendering/html.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
 import { formatMonth } from '../../../src/time/month.js';
-import { taiNs } from '../../../src/time/types.js';
+import { durNs, taiNs } from '../../../src/time/types.js';
 import { recordOf } from '../../../src/verify/log/audit-records.js';
 import { DoubtsInLog } from '../../../src/verify/doubts/doubts-in-log.js';
 import { keyOf, S } from '../../support/authority/cluster.js';
@@ -124,6 +124,32 @@ test('certificates in doubt are counted apart, cover no time, and stand in the t
     csv,
     /^concern,d-\w+,d-\w+,2026-11-10 00:00:00,2026-11-15 00:00:00,.*,doubt,unitKey,\d+,2026-11-15 00:00:00,false,,\r$/m,
   );
+});
+
+test('from version 8 on a stolen unit spares certificates, and an earlier report keeps its bytes', async (t) => {
+  const { log, device, audits } = november(7);
+  audits(1, 14);
+  log.order(day(15), unitStolen(device, day(10)));
+  log.synchronised('n1', '2026-12-02');
+  const before = await log.report('2026-11');
+  t.regex(htmlOf(reportPage(before.report, before.hash, withoutNames(before.report), 'en')), /1 × doubt\b/);
+  log.raise('2026-12-03', 8);
+  t.like((await log.report('2026-11')).report.content.devices, [{ audits: { certified: 28, inDoubt: 0 } }]);
+  t.deepEqual((await log.report('2026-11', 's-1', before.report.log.size)).file, before.file);
+});
+
+test('the summary states the intervals by which the devices were audited', async (t) => {
+  const summaryWith = async (others: readonly string[]): Promise<string> => {
+    const { log, device } = november(8);
+    log.order('2026-10-31T19:00:00Z', { command: 'setDevicePolicy', device, policy: { interval: durNs(3n * S) } });
+    for (const name of others) log.register(name, day(2));
+    log.synchronised('n1', '2026-12-02');
+    const { report, hash } = await log.report('2026-11');
+    const { blocks } = reportPage(report, hash, withoutNames(report), 'en');
+    return blocks.find((block) => block.kind === 'facts')?.rows.filter(([, text]) => text.includes('every')).join('\n') ?? '';
+  };
+  t.regex(await summaryWith([]), /^Audit standard,.*every 3 s$/);
+  t.regex(await summaryWith(['other']), /^Standard of .*every 3 s\nStandard of the others,.*every 1 m/);
 });
 
 test('a recovery: the lost period and the hold are a gap, and the jump of audit numbers is no count', async (t) => {

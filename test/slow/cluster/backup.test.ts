@@ -8,6 +8,7 @@ import test from 'ava';
 import { parse, stringify } from 'yaml';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
+import { createUnit } from '../../../src/lab/rfc3161/unit.js';
 import type { TsaClient, VerifiedCertificate } from '../../../src/sdk/index.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { commandLine } from '../../support/cluster/command-line.js';
@@ -125,6 +126,10 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   );
   t.regex(damaged.err, /FAILED: the backup is damaged: \S+keys\/osaka\/log\.key does not match its checksum/);
 
+  writeFileSync(at('unit.der'), createUnit('Unit', { notBefore: 1_700_000_000, notAfter: 4_000_000_000 }).certificate);
+  await admin('client', 'add-unit', 'tsa', at('unit.der'));
+  const withUnit = Number((await cluster.status()).value.logSize);
+  await until('the published unit', async () => Number((await statusOf(cluster, 'tokyo')).publishedSize) >= withUnit);
   const backedUp = Number(/holds (\d+) records/.exec(await backUp('tokyo'))?.[1]);
   for (const order of ['stop', 'release']) await admin('client', order, 'tsa', '--reason', 'a drill');
   // A busy TSA may still be fetching older certificates, so their number says nothing.
@@ -142,6 +147,13 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   for (const name of ['new-sdk', 'old-sdk'])
     await admin('client', 'stop', name, '--reason', 'contract ended');
   await until('stops that no backup has', () => isStopped('new-sdk') && isStopped('old-sdk'));
+
+  await admin('key', 'compromise', at('unit.der'), '--reason', 'theft', '--out', directory);
+  await admin('doubt', 'add', '--device', 'tsa', '--since', '2026-01-01', '--until', '2026-01-02', '--reason', 'a wrong clock');
+  mkdirSync(at('kept'));
+  await admin('cert', 'get', 'tsa', '--doubts-only', '--out', at('kept/tsa'));
+  await admin('archive', 'export', at('kept/archive'));
+  writeFileSync(at('kept/notes.txt'), 'flooded');
 
   await Promise.all([tsa, ...stopped.map(({ client }) => client)].map((client) => client.close()));
   await Promise.all(cluster.names.map((node) => cluster.process(node).kill()));
@@ -207,6 +219,18 @@ test('a backup brings the authority back when every site is lost', async (t) => 
     () => hasHeard(newSdk, /^CLIENT_HELD/) && hasHeard(oldSdk, /^CLIENT_STOPPED.*holds every device/),
   );
   t.true(isStopped('new-sdk') && isStopped('old-sdk'));
+
+  // The archive and the doubts file each bring the lost reports back, and nothing is released without them.
+  t.regex((await run('status')).out, /may have lost doubts/);
+  const bothReports = /LOST REPORT +key \w+ was reported stolen.*\nLOST REPORT +the clock of d-\w+ was in doubt/;
+  for (const file of ['archive', 'tsa.doubts']) t.regex(await admin('recovery', 'review', '--receipts', at('kept', file)), bothReports);
+  const reentered = await admin('recovery', 'reenter', '--receipts', at('kept/tsa.doubts'), at('kept/notes.txt'), at('backup-tokyo'));
+  t.regex(reentered, /not used +\S+notes.txt: it is not a receipt.*\nnot used +\S+backup-tokyo: it holds no record/);
+  t.notRegex(await admin('recovery', 'review', '--receipts', at('kept')), /LOST REPORT/);
+  const [, added = ''] = /unitKey +tsa.*\n *(\d+) +wrongTime +tsa/.exec(await admin('doubt', 'list')) ?? [];
+  await admin('doubt', 'confirm', added, '--reason', 'checked');
+  t.regex(await admin('doubt', 'show', added), /confirmed at[^]*Every token of the device/);
+
   const review = await admin('recovery', 'review', '--receipts', at('clients'));
   t.log(review);
   t.regex(review, /held +3 of 3 devices\nincident +\d+, for all subscribers/);
@@ -230,6 +254,7 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   const partly = await run(...release, '--list', at('devices.csv'));
   t.regex(partly.out, /hold ended +tsa, old-sdk\nnot released +new-sdk: it obeys a lost stop/);
   t.is(partly.code, 6);
+  t.like(JSON.parse(await admin('doubt', 'list', '-o', 'json')), { complete: true });
 
   // The released SDK works again, under numbers that it has never seen, and hears of the loss.
   await until(

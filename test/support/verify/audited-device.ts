@@ -16,7 +16,7 @@ import {
   recoveryToBeSigned,
 } from '../../../src/verify/members/recovery.js';
 import { generateKey, softwareSigner } from '../../../src/pki/signer.js';
-import { durNs, taiNs, type TaiInterval } from '../../../src/time/types.js';
+import { durNs, taiNs, type TaiInterval, type TaiNs } from '../../../src/time/types.js';
 import { concat } from '../../../src/base/bytes.js';
 import {
   checkpointText,
@@ -170,6 +170,13 @@ export class AuditedDevice {
 
   /** All is lost but the log of n1 as it is now. After `downtime`, n1 goes on, n4 joins it, and people release the device. */
   recover(downtime: bigint): void {
+    const recoveredAt = this.recoverAndHold(downtime);
+    const staff = activeStaff(this.cluster.authority.people());
+    this.order({ command: 'releaseHeld', recoveredAt, devices: [this.device], staff, reason: 'checked' });
+  }
+
+  /** As `recover`, without the release. @returns the time of the recovery */
+  recoverAndHold(downtime: bigint): TaiNs {
     const { cluster, fixture, attest } = this.#keyed;
     cluster.configure(['n1', 'n2', 'n3']);
     const at = taiNs(cluster.now + downtime);
@@ -197,8 +204,7 @@ export class AuditedDevice {
     this.order({ command: 'addNode', member: fixture.n4 });
     cluster.configure(['n1', 'n4']);
     attest(['n1', 'n4']);
-    const staff = activeStaff(cluster.authority.people());
-    this.order({ command: 'releaseHeld', recoveredAt: at, devices: [this.device], staff, reason: 'checked' });
+    return at;
   }
 
   /** The log as it is now, under a checkpoint that was stamped now. */

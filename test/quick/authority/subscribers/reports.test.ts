@@ -161,3 +161,15 @@ test('reports are forgotten by the state after two years; the log has them for g
     [24],
   );
 });
+
+test('a report whose file finds no room says so, and opens one incident for its month', (t) => {
+  const cluster = new Cluster({ ...genesisOf(), stateMachineVersion: 8 });
+  cluster.order('ada', registration('tsa'));
+  cluster.order('ada', { ...registration('other'), subscriber: 's-2' });
+  cluster.now = START + 32n * DAY;
+  const document = { hash: new Uint8Array(32), leaf: 1 };
+  const documents = cluster.authority.register().documents as Map<string, typeof document>;
+  for (let i = 0; i < 49_152; i++) documents.set(String(i), document);
+  const records = ['s-1', 's-2'].flatMap((subscriber) => report(cluster, 'n1', { subscriber }).records);
+  t.deepEqual(records.flatMap((record) => record.get('unregistered') ?? record.get('cause') ?? []), [true, 'reportsNotKept', true]);
+});

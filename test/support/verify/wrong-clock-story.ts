@@ -1,0 +1,69 @@
+/** A TSA that is audited by token every ten seconds at state machine version 8, and whose clock goes wrong. */
+
+import { bracketFromLog } from '../../../src/auditor/evidence/bracket.js';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
+import { durNs } from '../../../src/time/types.js';
+import { judgeMoment, readMomentQuery } from '../../../src/verify/moment/index.js';
+import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
+import { S } from '../authority/cluster.js';
+import { TokenAuditedDevice } from '../authority/token-device.js';
+import { AuditedDevice, DAY } from './audited-device.js';
+
+export class WrongClockStory {
+  readonly source: AuditedDevice;
+  readonly tsa: TokenAuditedDevice;
+  /** The time of the first audit. The methods take seconds since then. */
+  readonly start: bigint;
+
+  constructor(version = 8) {
+    this.source = new AuditedDevice(version);
+    this.tsa = new TokenAuditedDevice(this.source.keyed);
+    this.source.order({ command: 'setDevicePolicy', device: this.tsa.device, policy: { interval: durNs(10n * S) } });
+    this.source.wait(2n * S - (this.tsa.cluster.now % S));
+    this.start = this.tsa.cluster.now;
+  }
+
+  get known() {
+    return this.tsa.cluster.authority.doubts();
+  }
+
+  /** The periods of the doubts in the lists, rounded to ten seconds. */
+  get periods(): readonly (readonly number[])[] {
+    const rounded = (time: bigint | null): number => 10 * Math.round(Number(((time ?? 0n) - this.start) / S) / 10) + 0;
+    return this.known.doubts.map(({ since, until }) => [rounded(since), rounded(until)]);
+  }
+
+  /** @param error of the TSA's clock, in seconds */
+  audits(count: number, error = 0, unit = this.tsa.unit): this {
+    for (let i = 0; i < count; i++) {
+      this.tsa.audit({ offset: BigInt(error) * S, unit });
+      this.source.wait(10n * S);
+    }
+    return this;
+  }
+
+  settle(): this {
+    this.source.wait(2n * DAY);
+    return this.audits(1);
+  }
+
+  /** A token that claims this second, with its bracket and the doubts file. */
+  async evidence(second: number) {
+    const { source, tsa } = this;
+    const request = encodeTimeStampRequest({ digest: new Uint8Array(32), nonce: 1n });
+    const token = answerTimeStampRequest(request, tsa.unit, this.start + BigInt(second - 37) * S, { wholeSeconds: true });
+    const query = readMomentQuery({ token });
+    if ('ok' in query) throw new Error(query.message);
+    return { token, files: [await bracketFromLog(source.log(), tsa.device, query.when), await source.doubtsFile(tsa.device)] };
+  }
+
+  async answer(second: number): Promise<string> {
+    const { token, files } = await this.evidence(second);
+    const judged = judgeMoment(files, { token }, this.source.trust, nodeVerifier);
+    return judged.ok ? judged.answer : judged.message;
+  }
+}
+
+/** It passes at 0 to 90 s, is a minute behind at 100 and 110 s, and passes again. So it wrote the times from 30 to 60 s twice. */
+export const minuteBehind = (): WrongClockStory => new WrongClockStory().audits(10).audits(2, -60).audits(2).settle();
