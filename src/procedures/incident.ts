@@ -116,6 +116,8 @@ const timelineTypes: readonly RecordType[] = [
   'serviceSuspended',
   'serviceResumed',
   'interruption',
+  'wrongTime',
+  'tokenFault',
   'keyCompromised',
   'rootDistrusted',
   'keyDestroyed',

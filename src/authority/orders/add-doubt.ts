@@ -3,7 +3,7 @@ import { countOf } from '../../verify/doubts/caps.js';
 import { MAX_DOUBTS } from '../../verify/doubts/lists.js';
 import { optional, orderFormat, orNull, reason, text } from '../../verify/order-fields.js';
 import { updateDoubts } from '../doubts.js';
-import { knownMember } from '../members/members.js';
+import { currentOrFormerMember } from '../members/members.js';
 import { accept, refuse } from '../refusals.js';
 import { device, instant } from './fields.js';
 import { orderKind } from './kind.js';
@@ -49,7 +49,7 @@ export const addDoubt = orderKind(
       if ((device === undefined) === (node === undefined))
         return refuse('DOUBT_NOT_ALLOWED', 'name either a device or a node');
       if (device !== undefined && !state.devices.has(device)) return refuse('DEVICE_UNKNOWN');
-      if (node !== undefined && knownMember(state, node) === undefined)
+      if (node !== undefined && currentOrFormerMember(state, node) === undefined)
         return refuse('DOUBT_NOT_ALLOWED', `the cluster has never had a node ${node}`);
       if (since !== null && since > until)
         return refuse('DOUBT_NOT_ALLOWED', 'the period ends before it begins');

@@ -141,12 +141,21 @@ test('from version 8 on a stolen unit spares certificates, and an earlier report
 test('the summary states the intervals by which the devices were audited', async (t) => {
   const summaryWith = async (others: readonly string[]): Promise<string> => {
     const { log, device } = november(8);
-    log.order('2026-10-31T19:00:00Z', { command: 'setDevicePolicy', device, policy: { interval: durNs(3n * S) } });
+    log.order('2026-10-31T19:00:00Z', {
+      command: 'setDevicePolicy',
+      device,
+      policy: { interval: durNs(3n * S) },
+    });
     for (const name of others) log.register(name, day(2));
     log.synchronised('n1', '2026-12-02');
     const { report, hash } = await log.report('2026-11');
     const { blocks } = reportPage(report, hash, withoutNames(report), 'en');
-    return blocks.find((block) => block.kind === 'facts')?.rows.filter(([, text]) => text.includes('every')).join('\n') ?? '';
+    return (
+      blocks
+        .find((block) => block.kind === 'facts')
+        ?.rows.filter(([, text]) => text.includes('every'))
+        .join('\n') ?? ''
+    );
   };
   t.regex(await summaryWith([]), /^Audit standard,.*every 3 s$/);
   t.regex(await summaryWith(['other']), /^Standard of .*every 3 s\nStandard of the others,.*every 1 m/);

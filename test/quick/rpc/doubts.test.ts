@@ -79,7 +79,9 @@ test.serial(
     const [first, , common] = world.cluster.authority.doubts().doubts;
     t.deepEqual(await listDoubts(servers.connection), {
       doubts: [{ ...first, devices: [device] }, common],
+      proposed: [],
       complete: false,
+      awaitsReview: false,
     });
   },
 );

@@ -126,10 +126,16 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   );
   t.regex(damaged.err, /FAILED: the backup is damaged: \S+keys\/osaka\/log\.key does not match its checksum/);
 
-  writeFileSync(at('unit.der'), createUnit('Unit', { notBefore: 1_700_000_000, notAfter: 4_000_000_000 }).certificate);
+  writeFileSync(
+    at('unit.der'),
+    createUnit('Unit', { notBefore: 1_700_000_000, notAfter: 4_000_000_000 }).certificate,
+  );
   await admin('client', 'add-unit', 'tsa', at('unit.der'));
   const withUnit = Number((await cluster.status()).value.logSize);
-  await until('the published unit', async () => Number((await statusOf(cluster, 'tokyo')).publishedSize) >= withUnit);
+  await until(
+    'the published unit',
+    async () => Number((await statusOf(cluster, 'tokyo')).publishedSize) >= withUnit,
+  );
   const backedUp = Number(/holds (\d+) records/.exec(await backUp('tokyo'))?.[1]);
   for (const order of ['stop', 'release']) await admin('client', order, 'tsa', '--reason', 'a drill');
   // A busy TSA may still be fetching older certificates, so their number says nothing.
@@ -149,7 +155,18 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   await until('stops that no backup has', () => isStopped('new-sdk') && isStopped('old-sdk'));
 
   await admin('key', 'compromise', at('unit.der'), '--reason', 'theft', '--out', directory);
-  await admin('doubt', 'add', '--device', 'tsa', '--since', '2026-01-01', '--until', '2026-01-02', '--reason', 'a wrong clock');
+  await admin(
+    'doubt',
+    'add',
+    '--device',
+    'tsa',
+    '--since',
+    '2026-01-01',
+    '--until',
+    '2026-01-02',
+    '--reason',
+    'a wrong clock',
+  );
   mkdirSync(at('kept'));
   await admin('cert', 'get', 'tsa', '--doubts-only', '--out', at('kept/tsa'));
   await admin('archive', 'export', at('kept/archive'));
@@ -222,10 +239,22 @@ test('a backup brings the authority back when every site is lost', async (t) => 
 
   // The archive and the doubts file each bring the lost reports back, and nothing is released without them.
   t.regex((await run('status')).out, /may have lost doubts/);
-  const bothReports = /LOST REPORT +key \w+ was reported stolen.*\nLOST REPORT +the clock of d-\w+ was in doubt/;
-  for (const file of ['archive', 'tsa.doubts']) t.regex(await admin('recovery', 'review', '--receipts', at('kept', file)), bothReports);
-  const reentered = await admin('recovery', 'reenter', '--receipts', at('kept/tsa.doubts'), at('kept/notes.txt'), at('backup-tokyo'));
-  t.regex(reentered, /not used +\S+notes.txt: it is not a receipt.*\nnot used +\S+backup-tokyo: it holds no record/);
+  const bothReports =
+    /LOST REPORT +key \w+ was reported stolen.*\nLOST REPORT +the clock of d-\w+ was in doubt/;
+  for (const file of ['archive', 'tsa.doubts'])
+    t.regex(await admin('recovery', 'review', '--receipts', at('kept', file)), bothReports);
+  const reentered = await admin(
+    'recovery',
+    'reenter',
+    '--receipts',
+    at('kept/tsa.doubts'),
+    at('kept/notes.txt'),
+    at('backup-tokyo'),
+  );
+  t.regex(
+    reentered,
+    /not used +\S+notes.txt: it is not a receipt.*\nnot used +\S+backup-tokyo: it holds no record/,
+  );
   t.notRegex(await admin('recovery', 'review', '--receipts', at('kept')), /LOST REPORT/);
   const [, added = ''] = /unitKey +tsa.*\n *(\d+) +wrongTime +tsa/.exec(await admin('doubt', 'list')) ?? [];
   await admin('doubt', 'confirm', added, '--reason', 'checked');

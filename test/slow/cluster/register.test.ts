@@ -170,7 +170,8 @@ test.serial('an incident has its timeline from the log, and names the certificat
     const number = Math.max(...(entries as readonly { number: number }[]).map((entry) => entry.number));
     const shown = await admin('register', 'incident', String(number), '-o', 'json');
     t.is(shown.code, 0, shown.err);
-    const { cause, certificatesInDoubt, timeline } = shown.json() as {
+    const { cause, doubts, certificatesInDoubt, timeline } = shown.json() as {
+      doubts: readonly { cause: string }[];
       cause: string | null;
       certificatesInDoubt: readonly { device: string; audits: readonly number[] }[];
       timeline: readonly { record: { type: string } }[];
@@ -178,7 +179,8 @@ test.serial('an incident has its timeline from the log, and names the certificat
     const isInDoubt = certificatesInDoubt.some(
       (one) => one.device === device && one.audits.includes(sequence),
     );
-    return { cause, isInDoubt, types: timeline.map(({ record }) => record.type) };
+    const ofKeys = doubts.map((doubt) => doubt.cause).filter((name) => name.endsWith('Key'));
+    return { cause, doubts: ofKeys, isInDoubt, types: timeline.map(({ record }) => record.type) };
   };
   const reported = ['register', 'open', 'incident', '--title', 'Water', '--since', '2020-01-01'];
   t.like(
@@ -190,9 +192,9 @@ test.serial('an incident has its timeline from the log, and names the certificat
   const other = cluster.files.enrol('client', 'other').files.certificate;
   t.is((await admin('client', 'register', '--client-cert', other, '--subscriber', 's-2')).code, 0);
   const ofUnit = ['key', 'compromise', file('unit.pem'), '--reason', 'stolen', '--out', file('requests')];
-  t.like(await incident(...ofUnit), { cause: 'keyCompromised', isInDoubt: true });
-  t.like(await incident(...reported, '--subscriber', 's-1'), { cause: null, isInDoubt: true });
-  t.like(await incident(...reported, '--subscriber', 's-2'), { isInDoubt: false });
+  t.like(await incident(...ofUnit), { cause: 'keyCompromised', doubts: ['unitKey'], isInDoubt: false });
+  t.like(await incident(...reported, '--subscriber', 's-1'), { cause: null, doubts: ['unitKey'] });
+  t.deepEqual((await incident(...reported, '--subscriber', 's-2')).doubts, []);
   const stolen = await incident(
     'key',
     'compromise',
@@ -226,7 +228,7 @@ test.serial(
     t.like(unit, { cause: 'unitKey', since: null, state: 'in force' });
     t.like(device, { cause: 'deviceKey', since: '2020-01-01T09:23:30.000000000Z' });
     t.true(device.reported > device.since);
-    t.deepEqual([await inDoubt(unit.doubt), await inDoubt(device.doubt)], [1, 1]);
+    t.deepEqual([await inDoubt(unit.doubt), await inDoubt(device.doubt)], [0, 1]);
     const correct = ['doubt', 'correct', device.doubt, '--reason', 'it was returned'];
     t.regex((await admin(...correct, '--until', '2019-01-01')).err, /would end before it begins/);
     t.is((await admin(...correct, '--until', '2020-02-01')).code, 0);

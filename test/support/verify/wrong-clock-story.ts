@@ -19,7 +19,11 @@ export class WrongClockStory {
   constructor(version = 8) {
     this.source = new AuditedDevice(version);
     this.tsa = new TokenAuditedDevice(this.source.keyed);
-    this.source.order({ command: 'setDevicePolicy', device: this.tsa.device, policy: { interval: durNs(10n * S) } });
+    this.source.order({
+      command: 'setDevicePolicy',
+      device: this.tsa.device,
+      policy: { interval: durNs(10n * S) },
+    });
     this.source.wait(2n * S - (this.tsa.cluster.now % S));
     this.start = this.tsa.cluster.now;
   }
@@ -30,7 +34,8 @@ export class WrongClockStory {
 
   /** The periods of the doubts in the lists, rounded to ten seconds. */
   get periods(): readonly (readonly number[])[] {
-    const rounded = (time: bigint | null): number => 10 * Math.round(Number(((time ?? 0n) - this.start) / S) / 10) + 0;
+    const rounded = (time: bigint | null): number =>
+      10 * Math.round(Number(((time ?? 0n) - this.start) / S) / 10) + 0;
     return this.known.doubts.map(({ since, until }) => [rounded(since), rounded(until)]);
   }
 
@@ -52,10 +57,18 @@ export class WrongClockStory {
   async evidence(second: number) {
     const { source, tsa } = this;
     const request = encodeTimeStampRequest({ digest: new Uint8Array(32), nonce: 1n });
-    const token = answerTimeStampRequest(request, tsa.unit, this.start + BigInt(second - 37) * S, { wholeSeconds: true });
+    const token = answerTimeStampRequest(request, tsa.unit, this.start + BigInt(second - 37) * S, {
+      wholeSeconds: true,
+    });
     const query = readMomentQuery({ token });
     if ('ok' in query) throw new Error(query.message);
-    return { token, files: [await bracketFromLog(source.log(), tsa.device, query.when), await source.doubtsFile(tsa.device)] };
+    return {
+      token,
+      files: [
+        await bracketFromLog(source.log(), tsa.device, query.when),
+        await source.doubtsFile(tsa.device),
+      ],
+    };
   }
 
   async answer(second: number): Promise<string> {
@@ -66,4 +79,5 @@ export class WrongClockStory {
 }
 
 /** It passes at 0 to 90 s, is a minute behind at 100 and 110 s, and passes again. So it wrote the times from 30 to 60 s twice. */
-export const minuteBehind = (): WrongClockStory => new WrongClockStory().audits(10).audits(2, -60).audits(2).settle();
+export const minuteBehind = (): WrongClockStory =>
+  new WrongClockStory().audits(10).audits(2, -60).audits(2).settle();

@@ -171,5 +171,8 @@ test('a report whose file finds no room says so, and opens one incident for its 
   const documents = cluster.authority.register().documents as Map<string, typeof document>;
   for (let i = 0; i < 49_152; i++) documents.set(String(i), document);
   const records = ['s-1', 's-2'].flatMap((subscriber) => report(cluster, 'n1', { subscriber }).records);
-  t.deepEqual(records.flatMap((record) => record.get('unregistered') ?? record.get('cause') ?? []), [true, 'reportsNotKept', true]);
+  t.deepEqual(
+    records.flatMap((record) => record.get('unregistered') ?? record.get('cause') ?? []),
+    [true, 'reportsNotKept', true],
+  );
 });

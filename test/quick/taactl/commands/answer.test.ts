@@ -175,7 +175,7 @@ async function served(t: ExecutionContext, world: TwoSubscribers, doubts: Uint8A
 
 test('cert get, cert show --later and the console all know of a stolen key', async (t) => {
   const world = audited(new TwoSubscribers(7));
-  thefts.unitKey(world);
+  thefts.deviceKey(world);
   world.wait(S);
   const doubts = await world.doubtsFile();
   const { file, cert, offline, console, started } = await served(t, world, doubts);

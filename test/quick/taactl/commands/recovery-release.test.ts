@@ -99,6 +99,10 @@ test('what a device reports is shown, but never becomes part of a printed comman
 test('a review is confirmed without any device, but not while a lost report is missing', (t) => {
   t.like(planRelease(findings(8, []), null, 'checked').orders, [{ command: 'releaseHeld' }]);
   t.regex(reviewText(findings(8, [])), /taactl recovery release --all/);
-  const lostReports = [{ description: 'key 12 was reported stolen', action: { spki: new Uint8Array(1), since: null } }];
-  t.throws(() => planRelease({ ...findings(8, devices), lostReports }, null, 'checked'), { message: /key 12.*recovery reenter/ });
+  const lostReports = [
+    { description: 'key 12 was reported stolen', action: { spki: new Uint8Array(1), since: null } },
+  ];
+  t.throws(() => planRelease({ ...findings(8, devices), lostReports }, null, 'checked'), {
+    message: /key 12.*recovery reenter/,
+  });
 });

@@ -12,7 +12,16 @@ import { lostReports } from '../../../../src/procedures/recovery/lost-reports.js
 import { DAY, HOUR, taiNs } from '../../../../src/time/types.js';
 import { doubtLines, missingLines } from '../../../../src/verify/answer/findings-messages.js';
 import { judgeMoment, type Asked } from '../../../../src/verify/moment/index.js';
-import { audited, bracketOf, made, reportClockFault, SINCE, thefts, token, unitKey } from '../../../support/verify/answer-stories.js';
+import {
+  audited,
+  bracketOf,
+  made,
+  reportClockFault,
+  SINCE,
+  thefts,
+  token,
+  unitKey,
+} from '../../../support/verify/answer-stories.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
 import { makeToken } from '../../../support/verify/token-maker.js';
 import { WrongClockStory } from '../../../support/verify/wrong-clock-story.js';
@@ -24,7 +33,13 @@ async function judge(tsa: AuditedDevice, asked: Asked = { token }) {
 }
 
 const reportUnit = (tsa: AuditedDevice, spki: Uint8Array, device = tsa.device): void =>
-  tsa.order({ command: 'compromiseKey', spki, since: null, uses: { units: [device], node: null, retired: null }, reason: 'stolen' });
+  tsa.order({
+    command: 'compromiseKey',
+    spki,
+    since: null,
+    uses: { units: [device], node: null, retired: null },
+    reason: 'stolen',
+  });
 
 function certificatesInDoubt(tsa: AuditedDevice, device: string, budget = Infinity) {
   const log = tsa.log();
@@ -49,7 +64,11 @@ test('the theft of another unit spares tokens and certificates, but not a moment
   t.is((await judge(tsa)).answer, 'yes');
   t.is((await judge(tsa, { at: made })).answer, 'inDoubt');
   t.deepEqual((await certificatesInDoubt(tsa, tsa.device)).devices, []);
-  t.is((await judge(tsa, { token: makeToken(other) })).answer, 'inDoubt', 'it was not registered at that date');
+  t.is(
+    (await judge(tsa, { token: makeToken(other) })).answer,
+    'inDoubt',
+    'it was not registered at that date',
+  );
 });
 
 test('only the audits by token that used the stolen key are in doubt', async (t) => {
@@ -73,7 +92,10 @@ test('the list of certificates in doubt stops at its budget, and says where', as
   const { devices, listedSince } = await certificatesInDoubt(tsa, tsa.device, 2);
   t.deepEqual(devices[0]?.audits, [10, 11, 12]);
   t.is(times.filter((time) => time >= (listedSince ?? 0n)).length, 3);
-  t.like(await certificatesInDoubt(tsa, tsa.device), { listedSince: null, devices: [{ audits: times.map((_, i) => i + 1) }] });
+  t.like(await certificatesInDoubt(tsa, tsa.device), {
+    listedSince: null,
+    devices: [{ audits: times.map((_, i) => i + 1) }],
+  });
 });
 
 test('after a recovery no answer is final until the review is confirmed, which needs no device', async (t) => {
@@ -85,7 +107,13 @@ test('after a recovery no answer is final until the review is confirmed, which n
   tsa.order({ command: 'enterDoubts', doubts: [], logSize: tsa.cluster.leaves.length });
   t.is((await judge(tsa)).answer, 'provisional');
   const staff = activeStaff(tsa.cluster.authority.people());
-  const confirmation = { command: 'releaseHeld', recoveredAt, devices: [], staff, reason: 'checked' } as const;
+  const confirmation = {
+    command: 'releaseHeld',
+    recoveredAt,
+    devices: [],
+    staff,
+    reason: 'checked',
+  } as const;
   tsa.order(confirmation);
   t.is((await judge(tsa)).answer, 'yes');
   t.is(tsa.cluster.propose('n1', tsa.keyed.signed(confirmation)).reason, 'NOT_HELD');
@@ -96,7 +124,13 @@ test('a newer copy of the log yields each lost report once, and only under the r
   thefts.deviceKey(tsa, taiNs(tsa.cluster.now));
   const restore = tsa.backup();
   const doubt = tsa.cluster.authority.doubts().doubts[0]?.id ?? 0;
-  tsa.order({ command: 'correctDoubt', doubt, since: SINCE, until: taiNs(tsa.cluster.now), reason: 'earlier' });
+  tsa.order({
+    command: 'correctDoubt',
+    doubt,
+    since: SINCE,
+    until: taiNs(tsa.cluster.now),
+    reason: 'earlier',
+  });
   thefts.unitKey(tsa);
   reportClockFault(tsa, 'n2');
   tsa.order({ command: 'stopClient', device: tsa.device, reason: 'theft' });
@@ -104,8 +138,12 @@ test('a newer copy of the log yields each lost report once, and only under the r
   restore();
   tsa.recoverAndHold(HOUR);
   const evidence: KeptEvidence = { receipts: [], doubts: [], keys: [], restrictions: [], unused: [] };
-  await t.throwsAsync(readLostRecords('copy', copy, tsa.log(), { ...tsa.genesis, clusterId: 'other' }, evidence), { code: 'PROOF_INVALID' });
-  for (const name of ['archive', 'backup']) await readLostRecords(name, copy, tsa.log(), tsa.genesis, evidence);
+  await t.throwsAsync(
+    readLostRecords('copy', copy, tsa.log(), { ...tsa.genesis, clusterId: 'other' }, evidence),
+    { code: 'PROOF_INVALID' },
+  );
+  for (const name of ['archive', 'backup'])
+    await readLostRecords(name, copy, tsa.log(), tsa.genesis, evidence);
   t.like(evidence.restrictions, [{ file: 'archive', type: 'stopOrder' }]);
   const lost = () => lostReports(evidence, { doubts: tsa.cluster.authority.doubts().doubts, keys: [] });
   t.is(lost().length, 3);

@@ -8,7 +8,11 @@ import { audited, bracketOf, made, thefts, token } from '../../../support/verify
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
 import { minuteBehind } from '../../../support/verify/wrong-clock-story.js';
 
-async function releasedAnswer(tsa: AuditedDevice, asked: Asked, evidence?: readonly Uint8Array[]): Promise<string> {
+async function releasedAnswer(
+  tsa: AuditedDevice,
+  asked: Asked,
+  evidence?: readonly Uint8Array[],
+): Promise<string> {
   const { verify } = await releasedProgram(RELEASES[7]);
   const trust = verify.trustOfGenesis(verify.verifyGenesis(tsa.genesisFile, verify.nodeVerifier).genesis);
   const files = evidence ?? [await bracketOf(tsa), await tsa.doubtsFile()];
@@ -16,25 +20,35 @@ async function releasedAnswer(tsa: AuditedDevice, asked: Asked, evidence?: reado
   return judged.ok ? judged.answer : judged.message;
 }
 
-test.serial('the released verifier doubts the times that a wrong clock wrote, and accepts the others', async (t) => {
-  t.timeout(900_000);
-  const story = minuteBehind();
-  const answers = [];
-  for (const second of [13, 45, 73]) {
-    const evidence = await story.evidence(second);
-    answers.push(await releasedAnswer(story.source, { token: evidence.token }, evidence.files));
-  }
-  t.deepEqual(answers, ['yesWithoutInterlock', 'inDoubt', 'yesWithoutInterlock']);
-});
+test.serial(
+  'the released verifier doubts the times that a wrong clock wrote, and accepts the others',
+  async (t) => {
+    t.timeout(900_000);
+    const story = minuteBehind();
+    const answers = [];
+    for (const second of [13, 45, 73]) {
+      const evidence = await story.evidence(second);
+      answers.push(await releasedAnswer(story.source, { token: evidence.token }, evidence.files));
+    }
+    t.deepEqual(answers, ['yesWithoutInterlock', 'inDoubt', 'yesWithoutInterlock']);
+  },
+);
 
-test.serial('the released verifier doubts a backdated token of a stolen unit, until the doubt is withdrawn', async (t) => {
-  const tsa = audited(new AuditedDevice(8));
-  thefts.unitKey(tsa, taiNs(made.latest + DAY));
-  t.is(await releasedAnswer(tsa, { token }), 'inDoubt');
-  t.is(await releasedAnswer(tsa, { at: made }), 'yes');
-  tsa.order({ command: 'withdrawDoubt', doubt: tsa.cluster.authority.doubts().doubts[0]?.id ?? 0, reason: 'found' });
-  t.is(await releasedAnswer(tsa, { token }), 'yes');
-});
+test.serial(
+  'the released verifier doubts a backdated token of a stolen unit, until the doubt is withdrawn',
+  async (t) => {
+    const tsa = audited(new AuditedDevice(8));
+    thefts.unitKey(tsa, taiNs(made.latest + DAY));
+    t.is(await releasedAnswer(tsa, { token }), 'inDoubt');
+    t.is(await releasedAnswer(tsa, { at: made }), 'yes');
+    tsa.order({
+      command: 'withdrawDoubt',
+      doubt: tsa.cluster.authority.doubts().doubts[0]?.id ?? 0,
+      reason: 'found',
+    });
+    t.is(await releasedAnswer(tsa, { token }), 'yes');
+  },
+);
 
 test.serial('the released verifier gives no final answer while a recovery awaits its review', async (t) => {
   const tsa = audited(new AuditedDevice(8));
