@@ -176,7 +176,9 @@ test.serial(
     await agent.logged('TSA_CLOCK_WRONG');
     t.false(agent.events.some(({ code }) => code === 'OPEN'));
     await untilRejected(TIME_NOT_AVAILABLE);
-    t.regex(await get('/healthz'), /"open":false/);
+    await until('the status', async () =>
+      (await get('/healthz')).includes('"open":false,"code":"TSA_CLOCK_WRONG"'),
+    );
     tsa.configure({ offsetNs: 0n });
     await untilChecked(/^ok +TOKENS/m);
     await saveToken('corrected');
