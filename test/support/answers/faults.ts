@@ -147,7 +147,7 @@ function* expiredUnit(world: World): Story {
   const expiring = world.newUnit(undefined, time.now + world.reach + world.intervals(1, 3));
   yield* replaceUnit(world, prng.pick(world.hosts).unit, expiring);
   yield expiring.expiresAt - time.now + world.intervals(0, 1);
-  yield* replaceUnit(world, expiring, world.newUnit(prng.pick([expiring.key, undefined])));
+  yield* replaceUnit(world, expiring, world.newUnit(prng.chance(0.5) ? expiring.key : undefined));
 }
 
 /** Another subscriber, whose clock is right, claims the TSA's unit. */
