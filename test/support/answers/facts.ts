@@ -1,5 +1,6 @@
 /** What truly happened in a world. Nothing here, or in ./oracle.ts, asks the verifier. */
 
+import type { Order } from '../../../src/authority/orders/index.js';
 import { S } from '../simulation/units.js';
 import type { Timeline } from './timeline.js';
 import type { Unit } from './tokens.js';
@@ -37,6 +38,8 @@ export interface Theft {
   /** `lost`: a recovery lost the report, and nobody has a copy. */
   report: 'none' | 'recorded' | 'lost';
   reportedAt: number;
+/** The order that reported it. */
+order?: Order<'compromiseKey' | 'revokeCredential'>;
 }
 
 export interface Token {

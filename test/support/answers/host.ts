@@ -3,7 +3,7 @@
 import { NS_PER_MS } from '../../../src/time/types.js';
 import { MS, S, US } from '../simulation/units.js';
 import { clusterId } from '../verify/genesis-fixture.js';
-import { Agent, type AgentHost } from './agent.js';
+import { Agent, type AgentHost, type AgentState } from './agent.js';
 import { contains, type ClockFault, type Theft, type Token } from './facts.js';
 import { Sdk, type Installation } from './sdk.js';
 import type { Story } from './timeline.js';
@@ -12,12 +12,15 @@ import type { World } from './world.js';
 
 /** An agent that has seen a wrong token has this long to prove the error with a probe. */
 const PROBE_WITHIN = 3 * S;
+/** It sends no probes so close to a leap second. */
+const LEAP_GUARD = 7 * S;
 /** More than the uncertainty of distributed time and the duration of a request together. */
 const GATE_UNCERTAINTY = 60 * MS;
 
 export class Host implements AgentHost {
   readonly installation: Installation;
   readonly faults: ClockFault[] = [];
+readonly agentState: AgentState = { faults: [] };
   /** Set when it is registered. */
   device = '';
   unit: Unit;
@@ -72,7 +75,7 @@ export class Host implements AgentHost {
       if (notice.kind === 'interlock')
         time.trace(`${this.device} is ${notice.status.open ? 'open' : `closed: ${notice.status.code}`}`);
     });
-    if (description.method === 'agent') this.#agent = new Agent(time, this.sdk, this);
+    if (description.method === 'agent') this.#agent = new Agent(time, this.sdk, this, description);
   }
 
   stop(): void {
@@ -114,12 +117,13 @@ export class Host implements AgentHost {
   }
 
   /** The error counts as proved if the agent had the time to probe it, whether or not it did. */
-  shownToGate({ written, madeAt, fault }: Token): void {
+  shownToGate({ written, madeAt, fault }: Token, isProbe: boolean): void {
     const { time, facts, description } = this.#world;
     const error = Math.max(written.from - madeAt, madeAt - written.to);
-    if (fault?.scope !== 'tsa' || error < description.limit + GATE_UNCERTAINTY) return;
+    if (isProbe && fault !== null) facts.prove(fault, madeAt, true);
+if (isProbe || fault?.scope !== 'tsa' || error < description.limit + GATE_UNCERTAINTY) return;
     const agent = this.#agent;
-    const isInterrupted = (): boolean =>
+    const isInterrupted = (): boolean => Math.abs(time.now - time.leapAt) < LEAP_GUARD ||
       this.#agent !== agent || agent?.status.open !== true || time.now > fault.to;
     time.start(
       (function* (): Story {
@@ -129,7 +133,15 @@ export class Host implements AgentHost {
     );
   }
 
-  /** The instant that one of its clocks shows. */
+  /** Notes that the faults which its agent still holds never reach the TAA, because no node speaks with it any more. */
+abandonReports(): void {
+const [first] = this.agentState.faults;
+if (first === undefined || this.sdk?.isConnected === true) return;
+const since = this.#world.time.instantOf(first.from);
+for (const proof of this.faults.flatMap(({ proofs }) => proofs)) if (proof.at >= since) proof.isRecorded = false;
+}
+
+/** The instant that one of its clocks shows. */
   #read(clock: ClockFault['scope']): number {
     const { time } = this.#world;
     const served = this.installation.ownClock === null ? this.sdk?.now() : undefined;

@@ -45,7 +45,8 @@ export class Sdk {
   readonly listeners: ((notice: ClientNotification) => void)[] = [];
   /** Messages wait in the connection until these instants. */
   readonly heldUntil: Record<Direction, number> = { toNode: 0, toTsa: 0 };
-  readonly #time: Timeline;
+  isConnected = false;
+readonly #time: Timeline;
   readonly #cluster: Cluster;
   readonly #installation: Installation;
   readonly #clock = new DisciplinedClock();
@@ -159,6 +160,7 @@ export class Sdk {
         return;
       }
       case 'notify':
+if (effect.notice.kind === 'connection') this.isConnected = effect.notice.connection.kind === 'connected';
         for (const listener of this.listeners) listener(effect.notice);
     }
   }

@@ -16,7 +16,7 @@ import { Cluster, type Node } from './cluster.js';
 import type { Description } from './description.js';
 import { Facts, type Period } from './facts.js';
 import { Host } from './host.js';
-import type { LogCopy } from './log-copy.js';
+
 import { Timeline, type Story } from './timeline.js';
 import { createUnit, type Unit } from './tokens.js';
 
@@ -29,8 +29,7 @@ export class World {
   readonly hosts: readonly Host[];
   /** Hosts of another subscriber. They issue nothing. */
   readonly strangers: Host[] = [];
-  /** Copies of the log from before the end, with the number of tokens that existed then. */
-  readonly earlierLogs: { readonly log: LogCopy; readonly tokens: number }[] = [];
+  
   /** What a dishonest node makes of its measurements. */
   tamper: ((node: Node, facts: MeasurementFacts) => MeasurementFacts | null) | null = null;
   #units = 0;
