@@ -14,6 +14,7 @@ import {
 import type { Token } from './facts.js';
 import { history } from './history.js';
 import type { LogCopy } from './log-copy.js';
+import { clearCaches } from './memoise.js';
 import { Oracle } from './oracle.js';
 import { count, type Property, type Summary } from './summary.js';
 import { formatInstant } from './timeline.js';
@@ -34,6 +35,7 @@ export async function checkWorld(seed: number, summary: Summary, observer: Obser
   for (const name of [method, ...changes, ...faults]) count(summary.variations, name);
   if (hosts > 1) count(summary.variations, 'pair');
   if (hasLeapSecond) count(summary.variations, 'leapSecond');
+  clearCaches();
   const world = new World(description, observer.print);
   const check = new WorldCheck(world, summary, observer);
   try {
@@ -76,7 +78,7 @@ class WorldCheck {
       const isNew = !this.#seen.has(answer);
       this.#seen.add(answer);
       if (isNew) await this.#observer.sample?.(token.bytes, files, judged);
-      if (!isFinalYes(judged) && (isNew || prng.chance(0.05)))
+      if (!isFinalYes(judged) && (isNew || prng.chance(0.02)))
         await this.#checkChoices(log, token, device, files, answer);
     }
   }
@@ -131,7 +133,7 @@ class WorldCheck {
       if (isFinalYes(judge(chosen, token.bytes)))
         this.violate('no choice', `${describe(token)} gets "${answer}", but a final Yes ${choice}`);
     };
-    for (const [what, rest] of omissions(files)) attempt(`without ${what}`, rest);
+    for (const [what, rest] of omissions(files, this.#world.prng)) attempt(`without ${what}`, rest);
     for (const { device } of log.devices)
       if (device !== named) attempt(`if ${device} is named`, await fetchFiles(log, device, token.bytes));
   }

@@ -10,8 +10,7 @@ import { bootstrapAuthority } from '../../../src/authority/authority.js';
 import type { MeasurementFacts } from '../../../src/authority/model.js';
 import { statementOf, type Order } from '../../../src/authority/orders/index.js';
 import { SUPPORTED_VERSION } from '../../../src/authority/state.js';
-import { nodeVerifier } from '../../../src/base/crypto.js';
-import { cachingVerifier } from '../../../src/base/signature-cache.js';
+
 import { inLeapGuard } from '../../../src/clock/core/leap/leap-policy.js';
 import { recoveryEntries } from '../../../src/node/membership/recovery-entries.js';
 import type { SignedCommandSubmission } from '../../../src/node/node-api.js';
@@ -41,6 +40,7 @@ import { MS, S } from '../simulation/units.js';
 import { clusterId, signGenesis } from '../verify/genesis-fixture.js';
 import { MembersFixture } from '../verify/membership-fixture.js';
 import { copyOfLog, type LogCopy } from './log-copy.js';
+import { remembering, verifier } from './signatures.js';
 import type { Story, Timeline } from './timeline.js';
 
 const keys = new MembersFixture();
@@ -51,7 +51,8 @@ const genesis: Genesis = {
 };
 export const genesisFile = signGenesis(genesis, keys.base.admin);
 export const trust = trustOfGenesis(genesis);
-export const verifier = cachingVerifier(nodeVerifier);
+for (const signers of [keys.log, keys.issuing])
+  for (const [id, signer] of signers) signers.set(id, remembering(signer));
 
 /** Few heartbeats, because they are most of an idle node's work. */
 const TIMING = {

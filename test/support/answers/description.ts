@@ -57,8 +57,8 @@ export interface Description extends TokenProfile {
   /** For how long the TSA issues. */
   readonly duration: number;
   readonly hasLeapSecond: boolean;
-/** Whether a gate withholds the tokens of units that are not registered. */
-readonly requiresUnit: boolean;
+  /** Whether a gate withholds the tokens of units that are not registered. */
+  readonly requiresUnit: boolean;
   readonly changes: readonly Change[];
   readonly faults: readonly Fault[];
 }
@@ -86,6 +86,6 @@ export function describeSeed(seed: number): Description {
     writesLeapSecond: method === 'sdk',
     hasLeapSecond: faults.length > 0 && prng.chance(0.12),
     changes: draw(changeMethods, faults.length === 0 ? prng.between(1, 2) : prng.between(0, 1)),
-requiresUnit: prng.chance(0.3),
+    requiresUnit: prng.chance(0.3),
   };
 }

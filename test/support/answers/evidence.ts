@@ -3,15 +3,19 @@
 import { directorySource, evidenceOfMoment } from '../../../src/auditor/evidence/source.js';
 import { orNull } from '../../../src/base/cbor-reader.js';
 import { clockAnswer, issuingAnswer, signerAnswer } from '../../../src/verify/answer/answer.js';
-import { decodeBracket, encodeBracket } from '../../../src/verify/moment/bracket.js';
+import { decodeBracket, encodeBracket, type LogExcerpt } from '../../../src/verify/moment/bracket.js';
 import {
   judgeMoment,
   readMomentQuery,
   type JudgedMoment,
   type MomentRefusal,
 } from '../../../src/verify/moment/index.js';
+import { decodeSupplement, encodeSupplement } from '../../../src/verify/moment/supplement.js';
+import { openMomentFile } from '../../../src/verify/moment/files.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
-import { trust, verifier } from './cluster.js';
+import type { Prng } from '../simulation/prng.js';
+import { verifier } from './signatures.js';
+import { trust } from './cluster.js';
 import type { LogCopy } from './log-copy.js';
 import type { Prohibition } from './oracle.js';
 
@@ -44,7 +48,12 @@ export function summarise(judged: Judgement): string {
   const codes = [clock, issuing, signer].flatMap((part) =>
     part !== null && 'because' in part && part.because !== 'NO_INTERLOCK' ? [part.because] : [],
   );
-  return [...new Set([answer, ...codes, ...missing, ...doubts.standing.map(({ cause }) => cause)])].join(' ');
+  const members = judged.group.flatMap(({ state }) =>
+    state === 'notCleared' || state === 'notGiven' ? [state] : [],
+  );
+  return [
+    ...new Set([answer, ...members, ...codes, ...missing, ...doubts.standing.map(({ cause }) => cause)]),
+  ].join(' ');
 }
 
 const assertions: Readonly<Record<string, Prohibition>> = {
@@ -69,18 +78,39 @@ export function assertionsOf(judged: JudgedMoment): readonly string[] {
   ].map((reason) => assertions[reason] ?? reason);
 }
 
-/** The evidence without each of its parts in turn. */
-export function* omissions(files: Files): Generator<readonly [what: string, files: Files]> {
-  for (const [i, file] of files.entries()) {
+/** The evidence without each device, file, receipt and record in turn, and without several parts at random. */
+export function* omissions(files: Files, prng: Prng): Generator<readonly [what: string, files: Files]> {
+  const owners = files.map((file) => openMomentFile(file).device);
+  for (const device of new Set(owners))
+    yield [`the files of ${device}`, files.filter((_, i) => owners[i] !== device)];
+  const excerpts = files.map(excerptIn);
+  for (const [i, excerpt] of excerpts.entries()) {
     yield [`file ${i}`, files.toSpliced(i, 1)];
-    const bracket = orNull(() => decodeBracket(file));
-    if (bracket === null) continue;
-    const { receipts, records } = bracket;
-    const changed = (change: Partial<typeof bracket>): Files =>
-      files.with(i, encodeBracket({ ...bracket, doubts: undefined, ...change }));
+    if (excerpt === null) continue;
+    const { receipts, records, encode } = excerpt;
     for (const j of receipts.keys())
-      yield [`receipt ${j} of file ${i}`, changed({ receipts: receipts.toSpliced(j, 1) })];
+      yield [`receipt ${j} of file ${i}`, files.with(i, encode({ receipts: receipts.toSpliced(j, 1) }))];
     for (const j of records.keys())
-      yield [`record ${j} of file ${i}`, changed({ records: records.toSpliced(j, 1) })];
+      yield [`record ${j} of file ${i}`, files.with(i, encode({ records: records.toSpliced(j, 1) }))];
   }
+  const some = <T>(parts: readonly T[]): T[] => parts.filter(() => prng.chance(0.7));
+  for (let left = 3; left > 0; left--)
+    yield [
+      'several parts',
+      files.map(
+        (file, i) =>
+          excerpts[i]?.encode({ receipts: some(excerpts[i].receipts), records: some(excerpts[i].records) }) ??
+          file,
+      ),
+    ];
+}
+
+function excerptIn(
+  file: Uint8Array,
+): (LogExcerpt & { encode: (change: Partial<LogExcerpt>) => Uint8Array }) | null {
+  const bracket = orNull(() => decodeBracket(file));
+  if (bracket !== null)
+    return { ...bracket, encode: (change) => encodeBracket({ ...bracket, doubts: undefined, ...change }) };
+  const supplement = orNull(() => decodeSupplement(file));
+  return supplement && { ...supplement, encode: (change) => encodeSupplement({ ...supplement, ...change }) };
 }

@@ -13,7 +13,7 @@ export interface Period {
 
 /** An event that the log should hold. */
 export type Fact = { readonly at: number; readonly device: string; lostAt?: number } & (
-  | { readonly kind: 'stopped' | 'released' | 'failed' | 'keyRevoked' }
+  | { readonly kind: 'stopped' | 'released' | 'held' | 'holdReleased' | 'failed' | 'keyRevoked' }
   | { readonly kind: 'certified'; readonly leaseEnd: number }
   | { readonly kind: 'units'; readonly units: readonly Unit[] }
 );
@@ -38,8 +38,8 @@ export interface Theft {
   /** `lost`: a recovery lost the report, and nobody has a copy. */
   report: 'none' | 'recorded' | 'lost';
   reportedAt: number;
-/** The order that reported it. */
-order?: Order<'compromiseKey' | 'revokeCredential'>;
+  /** The order that reported it. */
+  order?: Order<'compromiseKey' | 'revokeCredential'>;
 }
 
 export interface Token {

@@ -1,6 +1,5 @@
 /** What goes wrong in a world, by accident or by intent. Each story notes the period in which it may cost honest tokens their Yes. */
 
-
 import { activeStaff } from '../../../src/authority/orders/release-held.js';
 import { equalBytes } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
@@ -174,11 +173,12 @@ function newTheft({ facts }: World): Theft {
 }
 
 function* report({ cluster, time, facts }: World, theft: Theft, order: NonNullable<Theft['order']>): Story {
-const accepted = (): void => {
-Object.assign(theft, { report: 'recorded', reportedAt: time.now, order });
-if (order.command === 'revokeCredential') facts.add({ kind: 'keyRevoked', at: time.now, device: order.device });
-};
-yield* cluster.tryOrder(order, { accepted });
+  const accepted = (): void => {
+    Object.assign(theft, { report: 'recorded', reportedAt: time.now, order });
+    if (order.command === 'revokeCredential')
+      facts.add({ kind: 'keyRevoked', at: time.now, device: order.device });
+  };
+  yield* cluster.tryOrder(order, { accepted });
 }
 
 /** The thief dates tokens at will, before the report and after it. */
@@ -223,14 +223,21 @@ function* stolenSpareKey(world: World): Story {
 
 /** The thief answers the audits with a right clock, while the TSA issues with a wrong one. */
 function* stolenDeviceKey(world: World): Story {
-  const { prng, time, description } = world; const [host, theft, since] = [prng.pick(world.hosts), newTheft(world), time.tai()];
+  const { prng, time, description } = world;
+  const [host, theft, since] = [prng.pick(world.hosts), newTheft(world), time.tai()];
   const { device, installation } = host;
   world.disturb({ from: time.now, to: Infinity });
   Object.assign(host, { theft, isBypassed: true });
   yield* setClock(world, host, 'tsa', description.limit + 1200 * MS, world.intervals(2, 4));
   Object.assign(host, { theft: null, isBypassed: false });
   if (prng.chance(0.2)) return;
-  yield* report(world, theft, { command: 'revokeCredential', device, spki: installation.key.spki, since, reason });
+  yield* report(world, theft, {
+    command: 'revokeCredential',
+    device,
+    spki: installation.key.spki,
+    since,
+    reason,
+  });
 }
 
 /** A follower serves a wrong time to a host, and certifies it. */
@@ -294,8 +301,8 @@ function* voidingByTsa(world: World): Story {
   const known = cluster.authority.doubts().doubts.length;
   const host = prng.pick(world.hosts);
   const fault = { at: time.tai(), from: time.tai(0), until: time.tai(), offset: BigInt(5 * S) };
-if (prng.chance(0.5)) host.sdk?.handle({ kind: 'tokenFault', fault });
-host.servesClients = false;
+  if (prng.chance(0.5)) host.sdk?.handle({ kind: 'tokenFault', fault });
+  host.servesClients = false;
   yield* setClock(world, host, 'host', -Math.floor(0.7 * time.now), world.intervals(1, 2));
   host.servesClients = true;
   yield world.intervals(2, 2);
@@ -318,32 +325,43 @@ function* recovery(world: World): Story {
   }
   yield world.intervals(0, 2);
   const [hasCopy, isReviewed] = [prng.chance(0.8), prng.chance(0.7)];
-const copiedAt = hasCopy ? time.now - 100 * MS : backupAt - S;
-const copy = hasCopy ? [...cluster.authority.doubts().doubts] : [];
+  const copiedAt = hasCopy ? time.now - 100 * MS : backupAt - S;
+  const copy = hasCopy ? [...cluster.authority.doubts().doubts] : [];
   cluster.loseEverySite();
   time.trace('every site is lost');
   yield world.intervals(0, 1);
   // Until people have reviewed the recovery, no lost report excuses a Yes.
-facts.loseRecords(backupAt, isReviewed ? copiedAt : Infinity);
-yield* cluster.recover(backup);
-if (isReviewed) yield* review(world, copy);
+  facts.loseRecords(backupAt, isReviewed ? copiedAt : Infinity);
+  for (const device of world.devices) facts.add({ kind: 'held', at: time.now, device });
+  yield* cluster.recover(backup);
+  if (isReviewed) yield* review(world, copy);
+  else world.disturb(ALWAYS);
 }
 
 /** As `taactl recovery review` and `release` do. @param doubts from the newest doubts files that people have */
 function* review(world: World, doubts: readonly Doubt[]): Story {
-const { cluster, facts } = world;
-const { authority } = cluster;
-for (const lost of lostReports({ doubts, keys: [] }, { doubts: authority.doubts().doubts, keys: [] })) {
-if (lost.kind === 'doubt') yield* cluster.order(lost.order);
-else for (const theft of facts.thefts) if (theft.order && equalBytes(sha256(theft.order.spki), lost.key)) yield* report(world, theft, theft.order);
-}
-  yield* cluster.order({
-    command: 'releaseHeld',
-    recoveredAt: authority.recoveries().at(-1)?.at ?? taiNs(0n),
-    devices: world.devices,
-    staff: activeStaff(authority.people()),
-    reason,
-  });
+  const { cluster, facts } = world;
+  const { authority } = cluster;
+  for (const lost of lostReports({ doubts, keys: [] }, { doubts: authority.doubts().doubts, keys: [] })) {
+    if (lost.kind === 'doubt') yield* cluster.order(lost.order);
+    else
+      for (const theft of facts.thefts)
+        if (theft.order && equalBytes(sha256(theft.order.spki), lost.key))
+          yield* report(world, theft, theft.order);
+  }
+  const accepted = (): void => {
+    for (const device of world.devices) facts.add({ kind: 'holdReleased', at: world.time.now, device });
+  };
+  yield* cluster.order(
+    {
+      command: 'releaseHeld',
+      recoveredAt: authority.recoveries().at(-1)?.at ?? taiNs(0n),
+      devices: world.devices,
+      staff: activeStaff(authority.people()),
+      reason,
+    },
+    { accepted },
+  );
 }
 
 export const faults: Readonly<Record<Fault, (world: World) => Story>> = {

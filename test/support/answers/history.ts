@@ -36,7 +36,7 @@ export function* history(world: World): Story<LogCopy> {
   );
   yield world.reach + world.intervals(1.2, 1.2) * (description.method === 'byToken' ? description.hosts : 1);
   yield* skipDays(world);
-for (const host of world.hosts) host.abandonReports();
+  for (const host of world.hosts) host.abandonReports();
   return yield* world.cluster.copyLog();
 }
 
@@ -68,5 +68,5 @@ function* skipDays(world: World): Story {
   const isCertified = (device: string): boolean =>
     world.facts.events.some((fact) => fact.device === device && fact.at > since);
   yield () => time.now > end || hosts.every(({ device, hasLeft }) => hasLeft || isCertified(device));
-yield 2 * S;
+  yield 2 * S;
 }

@@ -7,7 +7,8 @@ import { Agent, type AgentHost, type AgentState } from './agent.js';
 import { contains, type ClockFault, type Theft, type Token } from './facts.js';
 import { Sdk, type Installation } from './sdk.js';
 import type { Story } from './timeline.js';
-import { CLIENT_REQUEST, newKey, respond, type Unit } from './tokens.js';
+import { newKey } from './signatures.js';
+import { CLIENT_REQUEST, respond, type Unit } from './tokens.js';
 import type { World } from './world.js';
 
 /** An agent that has seen a wrong token has this long to prove the error with a probe. */
@@ -20,7 +21,7 @@ const GATE_UNCERTAINTY = 60 * MS;
 export class Host implements AgentHost {
   readonly installation: Installation;
   readonly faults: ClockFault[] = [];
-readonly agentState: AgentState = { faults: [] };
+  readonly agentState: AgentState = { faults: [] };
   /** Set when it is registered. */
   device = '';
   unit: Unit;
@@ -121,10 +122,13 @@ readonly agentState: AgentState = { faults: [] };
     const { time, facts, description } = this.#world;
     const error = Math.max(written.from - madeAt, madeAt - written.to);
     if (isProbe && fault !== null) facts.prove(fault, madeAt, true);
-if (isProbe || fault?.scope !== 'tsa' || error < description.limit + GATE_UNCERTAINTY) return;
+    if (isProbe || fault?.scope !== 'tsa' || error < description.limit + GATE_UNCERTAINTY) return;
     const agent = this.#agent;
-    const isInterrupted = (): boolean => Math.abs(time.now - time.leapAt) < LEAP_GUARD ||
-      this.#agent !== agent || agent?.status.open !== true || time.now > fault.to;
+    const isInterrupted = (): boolean =>
+      Math.abs(time.now - time.leapAt) < LEAP_GUARD ||
+      this.#agent !== agent ||
+      agent?.status.open !== true ||
+      time.now > fault.to;
     time.start(
       (function* (): Story {
         yield () => isInterrupted() || time.now > madeAt + PROBE_WITHIN;
@@ -134,14 +138,15 @@ if (isProbe || fault?.scope !== 'tsa' || error < description.limit + GATE_UNCERT
   }
 
   /** Notes that the faults which its agent still holds never reach the TAA, because no node speaks with it any more. */
-abandonReports(): void {
-const [first] = this.agentState.faults;
-if (first === undefined || this.sdk?.isConnected === true) return;
-const since = this.#world.time.instantOf(first.from);
-for (const proof of this.faults.flatMap(({ proofs }) => proofs)) if (proof.at >= since) proof.isRecorded = false;
-}
+  abandonReports(): void {
+    const [first] = this.agentState.faults;
+    if (first === undefined || this.sdk?.isConnected === true) return;
+    const since = this.#world.time.instantOf(first.from);
+    for (const proof of this.faults.flatMap(({ proofs }) => proofs))
+      if (proof.at >= since) proof.isRecorded = false;
+  }
 
-/** The instant that one of its clocks shows. */
+  /** The instant that one of its clocks shows. */
   #read(clock: ClockFault['scope']): number {
     const { time } = this.#world;
     const served = this.installation.ownClock === null ? this.sdk?.now() : undefined;

@@ -1,7 +1,7 @@
 /** `npm run answers`: checks the answer about every token of many worlds, or replays one world. Exit status 1 means a violation. */
 
 import { CommandLine } from '../command-line.js';
-import { checkWorld } from './check.js';
+import { loadBuild } from './builds.js';
 import { emptySummary, failuresOf, report } from './summary.js';
 
 const PROGRESS_EVERY = 200;
@@ -19,12 +19,16 @@ const { values } = line.read({
 const summary = emptySummary();
 if (values.seed === undefined) {
   const [from, seeds] = [line.wholeNumber('from', values.from), line.wholeNumber('seeds', values.seeds, 1)];
+  const checkWorld = await loadBuild();
   for (let seed = from; seed < from + seeds; seed++) {
     await checkWorld(seed, summary);
     if (summary.worlds % PROGRESS_EVERY === 0)
       console.error(`${summary.worlds} worlds, ${summary.violations.length} violations`);
   }
-} else await checkWorld(line.wholeNumber('seed', values.seed), summary, { print: console.log });
+} else {
+  const { checkWorld } = await import('./check.js');
+  await checkWorld(line.wholeNumber('seed', values.seed), summary, { print: console.log });
+}
 console.log(report(summary));
 const [first] = summary.violations;
 if (first !== undefined && values.seed === undefined)

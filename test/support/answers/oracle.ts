@@ -44,8 +44,11 @@ export class Oracle {
     if (error > this.#limit)
       return { fault: 'its time is wrong', exception: claimsTheft ? byTheft : this.#excuseError(token) };
     const around = { from: madeAt - TOLERANCE, to: madeAt + TOLERANCE };
-    const [recorded] = this.#throughout(around, token.device, token, false);
-    const [ordered] = this.#throughout(around, token.device, token, true);
+    // A registration forbids nothing. It ties a key to a device, for the time that a token names.
+    const holds = (prohibition: Prohibition): boolean =>
+      prohibition !== 'unregistered' || this.prohibitions(token, token.device).includes(prohibition);
+    const recorded = this.#throughout(around, token.device, token, false).find(holds);
+    const ordered = recorded ?? this.#throughout(around, token.device, token, true).find(holds);
     if (ordered === undefined) return null;
     const excuse = recorded === undefined ? 'unrecordedFailure' : maker === 'pastGate' ? 'pastGate' : byTheft;
     return { fault: `issuing was forbidden (${ordered})`, exception: excuse };
@@ -109,8 +112,9 @@ export class Oracle {
       events.findLast((fact) => fact.kind === 'units')?.units.filter(({ key }) => key === unit.key) ?? [];
     const certificates = registered.includes(unit) ? [unit] : registered;
     const holds: Record<Prohibition, boolean> = {
-      stopped: last('stopped') > last('released'),
-      awaitsAudit: last('stopped') > last('certified') || last('released') > last('certified'),
+      stopped: last('stopped') > last('released') || last('held') > last('holdReleased'),
+      awaitsAudit:
+        Math.max(last('stopped'), last('released'), last('held'), last('holdReleased')) > last('certified'),
       keyRevoked: last('keyRevoked') >= 0,
       failed: last('failed') > last('certified'),
       noLease:

@@ -22,7 +22,8 @@ import { durNs } from '../../../src/time/types.js';
 import { newLife } from '../simulation/scheduler.js';
 import { MS } from '../simulation/units.js';
 import { clusterId } from '../verify/genesis-fixture.js';
-import { trust, verifier, type Cluster, type Node } from './cluster.js';
+import { verifier } from './signatures.js';
+import { trust, type Cluster, type Node } from './cluster.js';
 import type { Timeline } from './timeline.js';
 import type { Prng } from '../simulation/prng.js';
 
@@ -46,7 +47,7 @@ export class Sdk {
   /** Messages wait in the connection until these instants. */
   readonly heldUntil: Record<Direction, number> = { toNode: 0, toTsa: 0 };
   isConnected = false;
-readonly #time: Timeline;
+  readonly #time: Timeline;
   readonly #cluster: Cluster;
   readonly #installation: Installation;
   readonly #clock = new DisciplinedClock();
@@ -160,7 +161,8 @@ readonly #time: Timeline;
         return;
       }
       case 'notify':
-if (effect.notice.kind === 'connection') this.isConnected = effect.notice.connection.kind === 'connected';
+        if (effect.notice.kind === 'connection')
+          this.isConnected = effect.notice.connection.kind === 'connected';
         for (const listener of this.listeners) listener(effect.notice);
     }
   }

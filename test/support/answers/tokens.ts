@@ -7,11 +7,12 @@ import { DerReader, integer, oid, sequence, Tag } from '../../../src/base/der.js
 import { oids } from '../../../src/base/oids.js';
 import { encodeGenTime, signToken } from '../../../src/lab/rfc3161/token.js';
 import { assembleSigned, certificateToBeSigned, encodeName } from '../../../src/pki/certificate-encoding.js';
-import { generateKey, softwareSigner, type SynchronousSigner } from '../../../src/pki/signer.js';
+import type { SynchronousSigner } from '../../../src/pki/signer.js';
 import { NS_PER_S } from '../../../src/time/types.js';
 import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
 import { MS, S } from '../simulation/units.js';
 import type { Token } from './facts.js';
+import { newKey } from './signatures.js';
 import type { Timeline } from './timeline.js';
 
 export interface Unit {
@@ -32,8 +33,6 @@ export interface TokenProfile {
 }
 
 export type Response = Pick<Token, 'bytes' | 'written' | 'claimed' | 'unit' | 'madeAt'>;
-
-export const newKey = (): SynchronousSigner => softwareSigner(generateKey('ecdsa-p256'));
 
 const ISSUER = encodeName('Simulated CA');
 const MONTH = 30 * 86_400 * S;

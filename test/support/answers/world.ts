@@ -29,7 +29,7 @@ export class World {
   readonly hosts: readonly Host[];
   /** Hosts of another subscriber. They issue nothing. */
   readonly strangers: Host[] = [];
-  
+
   /** What a dishonest node makes of its measurements. */
   tamper: ((node: Node, facts: MeasurementFacts) => MeasurementFacts | null) | null = null;
   #units = 0;

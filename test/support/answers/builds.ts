@@ -1,0 +1,51 @@
+/**
+ * Runs worlds in a copy of the build. The tokens of a world share a few dozen receipts, and reading and verifying them anew for each token
+ * would take most of the time, so the copy remembers the results of these pure functions. No rule of the answer is among them.
+ */
+
+import { dirname, join, relative } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { alteredBuild, type Alteration } from '../cluster/altered-build.js';
+import type { checkWorld } from './check.js';
+
+const FOLDER = 'test/support/answers';
+
+/** File, declaration, and the number of arguments that come before trust and verifier. */
+const memoised = [
+  ['base/crypto', 'function isTokenSigned', 5],
+  ['verify/genesis', 'function verifyGenesis', 1],
+  ['verify/time-stamp-token', 'function readToken', 1],
+  ['verify/time-stamp-token', 'function readUnitCertificate', 1],
+  ['verify/log/audit-records', 'function recordOf', 2],
+  ['verify/log/checkpoint', 'function readCheckpoint', 1],
+  ['verify/certificate/cms', 'function readSignedData', 1],
+  ['verify/certificate/statement', 'function decodeStatement', 2],
+  ['verify/certificate/bundle', 'function trustOfGenesis', 2],
+  ['verify/certificate/bundle', 'function verifyCertificateBundle', 2],
+  ['verify/doubts/file', 'function verifyDoubts', 1],
+  ['verify/moment/files', 'function openMomentFile', 1],
+  ['verify/moment/evidence', 'function readEvidence', 1],
+  ['auditor/evidence/leaf-proof', 'async function fetchProvenLeaf', 3],
+  ['auditor/evidence/doubts-from-log', 'async function doubtsFileFromLog', 2],
+] as const;
+
+export const memoisations = memoised.map(([module, declaration, arity], i): Alteration => {
+  const [file, find, name] = [`src/${module}.js`, `export ${declaration}(`, declaration.replace(/.* /, '')];
+  const from = relative(dirname(file), `${FOLDER}/memoise.js`);
+  return {
+    file,
+    find,
+    replace: `import { memoise as memoise${i} } from '${from}'; ${name} = memoise${i}(${name}, ${arity}); ${find}`,
+  };
+});
+
+/** @param alterations bugs to plant in the copy */
+export async function loadBuild(alterations: readonly Alteration[] = []): Promise<typeof checkWorld> {
+  const build = alteredBuild([...alterations, ...memoisations], ['src', 'test/support']);
+  try {
+    const url = pathToFileURL(join(build.directory, 'dist', FOLDER, 'check.js'));
+    return ((await import(url.href)) as { checkWorld: typeof checkWorld }).checkWorld;
+  } finally {
+    build.remove();
+  }
+}
