@@ -9,6 +9,7 @@ import { aging } from './aging/index.js';
 import { audit } from './audit.js';
 import { backups } from './aging/backups.js';
 import { beside } from './beside.js';
+import { catchUp } from './catch-up.js';
 import { clock } from './clock.js';
 import { compaction } from './compaction.js';
 import { consoleBench } from './console.js';
@@ -30,6 +31,7 @@ const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void
   audit,
   backups,
   beside,
+  'catch-up': catchUp,
   clock,
   compaction,
   console: consoleBench,
