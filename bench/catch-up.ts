@@ -56,7 +56,8 @@ async function grow(cluster: LabCluster, audits: number): Promise<void> {
 async function measure(cluster: LabCluster): Promise<Readonly<Record<string, number>>> {
   const [fetching = '', ...serving] = cluster.names;
   await Promise.all(cluster.names.map((name) => cluster.process(name).stop()));
-  for (const part of ['ledger', 'history']) rmSync(join(cluster.dataDirectory(fetching), part), { recursive: true, force: true });
+  for (const part of ['ledger', 'history'])
+    rmSync(join(cluster.dataDirectory(fetching), part), { recursive: true, force: true });
   await Promise.all(serving.map((name) => cluster.launch(name).ready(TIMEOUT_MS)));
   const startedMs = performance.now();
   await cluster.launch(fetching).ready(TIMEOUT_MS);

@@ -91,6 +91,8 @@ store:
   #keepEntries: 10240
   #trimMiB: 64
   #trimSeconds: 3600
+  # The ledger and all documents are read once in this time, to find damage.
+  #scrubSeconds: 2592000
   # How fast a node that has fallen behind fetches what it lacks.
   #pullMiBPerSecond: 32
 

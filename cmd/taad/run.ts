@@ -84,7 +84,18 @@ async function run(file: string, version: string): Promise<void> {
       });
     else void daemon.reload();
   });
-  daemon = await startDaemon({
+  const restart = async (): Promise<void> => {
+    log({
+      severity: 'info',
+      code: 'STOPPING',
+      message: 'stopping to rebuild the ledger; the node then starts again',
+    });
+    await daemon?.stop();
+    daemon = null;
+    if (!stopping && !ending) daemon = await startDaemon(options);
+  };
+  const options: Parameters<typeof startDaemon>[0] = {
+    restart: () => void restart().catch(exitOnFatalError),
     config,
     version,
     lastEnd,
@@ -94,7 +105,8 @@ async function run(file: string, version: string): Promise<void> {
       log({ severity: 'alarm', code: 'NODE_REMOVED', message: detail });
       stop('removal');
     },
-  });
+  };
+  daemon = await startDaemon(options);
   for (const flag of messageGcFlags(process.versions.node)) setFlagsFromString(flag);
   process.on('SIGTERM', () => stop('SIGTERM'));
   process.on('SIGINT', () => stop('SIGINT'));

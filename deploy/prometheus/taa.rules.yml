@@ -227,3 +227,15 @@ groups:
         annotations:
           summary: 'Only {{ $value | humanize1024 }}B are free for the data of {{ $labels.instance }}. The disks of the other nodes fill alike.'
           runbook: docs/guides/troubleshooting.md#alarms
+      - alert: TaaStorageDamaged
+        expr: taa_storage_damage_age_seconds < 86400
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has found damage in its stored data. Check its disk; taactl status says whether the repair is done.'
+          runbook: docs/guides/troubleshooting.md#damaged-data
+      - alert: TaaScrubOverdue
+        expr: taa_storage_scrub_age_seconds > 33 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }} has not finished the monthly reading of its stored data. Look at taactl status and its journal.'
+          runbook: docs/guides/troubleshooting.md#damaged-data

@@ -134,6 +134,8 @@ tests:
       - { alertname: TaaExpiryDue, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaExpiryUrgent, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaDiskNearlyFull, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaStorageDamaged, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaScrubOverdue, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaOrderWaits, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNoticeWaits, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNoticesBlocked, eval_time: 2h, exp_alerts: [] }
@@ -560,3 +562,26 @@ tests:
             exp_annotations:
               summary: A contact of a subscriber has refused a notice. The journal of tokyo says which one.
               runbook: docs/guides/troubleshooting.md#alarms
+
+  - name: damage is found, and a scrub does not end
+    interval: 1m
+    input_series:
+      - { series: 'taa_storage_damage_age_seconds{job="taa",instance="tokyo"}', values: '0+60x10' }
+      - { series: 'taa_storage_damage_age_seconds{job="taa",instance="osaka"}', values: '90000+60x10' }
+      - { series: 'taa_storage_scrub_age_seconds{job="taa",instance="tokyo"}', values: '2900000+60x10' }
+      - { series: 'taa_storage_scrub_age_seconds{job="taa",instance="osaka"}', values: '90000+60x10' }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: TaaStorageDamaged
+        exp_alerts:
+          - exp_labels: { severity: warning, job: taa, instance: tokyo }
+            exp_annotations:
+              summary: tokyo has found damage in its stored data. Check its disk; taactl status says whether the repair is done.
+              runbook: docs/guides/troubleshooting.md#damaged-data
+      - eval_time: 5m
+        alertname: TaaScrubOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, job: taa, instance: tokyo }
+            exp_annotations:
+              summary: tokyo has not finished the monthly reading of its stored data. Look at taactl status and its journal.
+              runbook: docs/guides/troubleshooting.md#damaged-data

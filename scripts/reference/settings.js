@@ -271,6 +271,10 @@ const configKeys = {
       '`64`',
     ],
     'store.trimSeconds': ['It is also trimmed after this many seconds, 1 to 31,536,000.', '`3600`'],
+    'store.scrubSeconds': [
+      'The time in which the node reads its ledger and documents once to find damage, at most 30 days.',
+      '`2592000`',
+    ],
     'store.pullMiBPerSecond': ['How fast a node that has fallen behind fetches data, 1 to 4,096.', '`32`'],
   },
   Notices: {

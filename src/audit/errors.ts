@@ -17,12 +17,20 @@ const remedies: Record<LedgerErrorCode, string> = {
   unreadable: 'check the disk and the store',
 };
 
+/** A full tile or bundle. */
+export type TreePiece =
+  | { readonly kind: 'tile'; readonly level: number; readonly index: number }
+  | { readonly kind: 'bundle'; readonly index: number };
+
 export class LedgerError extends Error {
   override readonly name = 'LedgerError';
   readonly code: LedgerErrorCode;
+  /** The stored piece that is at fault, if there is one. */
+  readonly piece: TreePiece | null;
 
-  constructor(code: LedgerErrorCode, detail: string, cause?: unknown) {
+  constructor(code: LedgerErrorCode, detail: string, cause?: unknown, piece: TreePiece | null = null) {
     super(`ledger ${code}: ${detail}; ${remedies[code]}`, cause === undefined ? undefined : { cause });
     this.code = code;
+    this.piece = piece;
   }
 }

@@ -153,6 +153,11 @@ export class Ledger {
     );
   }
 
+  /** The leaves that were read or appended most recently, in no order. */
+  cachedLeaves(): readonly Uint8Array[] {
+    return [...this.#reader.cachedLeaves(), ...this.#tail];
+  }
+
   /** The hash that the tree holds for a leaf, to check a copy of the leaf without reading it here. */
   leafHash(index: LeafIndex, done: Done<Uint8Array>): void {
     if (!isCount(index) || index >= this.size) {

@@ -18,6 +18,10 @@ export class LruCache<K, V> {
     return value;
   }
 
+  values(): Iterable<V> {
+    return this.#entries.values();
+  }
+
   set(key: K, value: V): void {
     this.#entries.delete(key);
     this.#entries.set(key, value);

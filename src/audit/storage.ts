@@ -99,6 +99,8 @@ export interface FormerLedger {
 export interface LedgerStore {
   /** Absent or null if there is no former ledger. */
   readonly former?: FormerLedger | null;
+  /** Whether the ledger is a copy of a damaged one. The host then fetches exactly what it lacks, also after a snapshot. */
+  isSalvaged?(): boolean;
   loadImage(done: (error: Error | null, image?: LedgerSnapshot | null) => void): void;
   /** Null when the ledger never began with a snapshot. */
   loadOrigin(done: (error: Error | null, origin?: LedgerOrigin | null) => void): void;

@@ -6,7 +6,7 @@
 
 import { equalBytes } from '../base/bytes.js';
 import { HASH_BYTES, leafHash } from '../verify/log/merkle.js';
-import { LedgerError } from './errors.js';
+import { LedgerError, type TreePiece } from './errors.js';
 import type { NodeRef } from './proofs.js';
 import { LruCache } from './lru-cache.js';
 import type { LedgerStore } from './storage.js';
@@ -71,6 +71,10 @@ export class TileReader {
     this.#bundles.set(index, leaves);
   }
 
+  cachedLeaves(): readonly Uint8Array[] {
+    return [...this.#bundles.values()].flat();
+  }
+
   /** Hashes of perfect subtrees that lie within the present tree. */
   nodes(refs: readonly NodeRef[], done: Done<(ref: NodeRef) => Uint8Array>): void {
     const hashes = new Map<string, Uint8Array>();
@@ -128,15 +132,16 @@ export class TileReader {
 
   #readTile(level: number, index: number, root: Uint8Array, done: Done<FullTile>): void {
     const path = tilePath(level, index);
+    const piece = { kind: 'tile', level, index } as const;
     this.#store.readTile(level, index, (failure, hashes) => {
-      const read = checkRead(path, failure, hashes);
+      const read = checkRead(piece, path, failure, hashes);
       if (read instanceof LedgerError) {
         done(read);
         return;
       }
       const built = read.length === TILE_WIDTH * HASH_BYTES ? FullTile.build(read) : null;
       if (built === null || !equalBytes(built.root, root)) {
-        done(new LedgerError('damaged', `${path} is not the tile of this tree`));
+        done(new LedgerError('damaged', `${path} is not the tile of this tree`, undefined, piece));
         return;
       }
       this.#tiles.set(tileKey({ level, index }), built.tile);
@@ -146,15 +151,16 @@ export class TileReader {
 
   #readBundle(index: number, tile: FullTile, done: Done<readonly Uint8Array[]>): void {
     const path = entriesPath(index);
+    const piece = { kind: 'bundle', index } as const;
     this.#store.readBundle(index, (failure, leaves) => {
-      const read = checkRead(path, failure, leaves);
+      const read = checkRead(piece, path, failure, leaves);
       if (read instanceof LedgerError) {
         done(read);
         return;
       }
       const wrong = wrongLeaf(read, tile.hashes());
       if (wrong !== null) {
-        done(new LedgerError('damaged', `${path}: ${wrong}`));
+        done(new LedgerError('damaged', `${path}: ${wrong}`, undefined, piece));
         return;
       }
       this.#bundles.set(index, read);
@@ -174,9 +180,14 @@ export class TileReader {
   }
 }
 
-function checkRead<T>(path: string, failure: Error | null, read: T | null | undefined): T | LedgerError {
-  if (failure !== null) return new LedgerError('unreadable', path, failure);
-  return read ?? new LedgerError('missing', path);
+function checkRead<T>(
+  piece: TreePiece,
+  path: string,
+  failure: Error | null,
+  read: T | null | undefined,
+): T | LedgerError {
+  if (failure !== null) return new LedgerError('unreadable', path, failure, piece);
+  return read ?? new LedgerError('missing', path, undefined, piece);
 }
 
 /** Describes the first leaf of a full bundle that is not in the tree; null if all match. @param hashes the level-0 tile above them */

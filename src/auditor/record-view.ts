@@ -14,8 +14,7 @@ export type RecordJson =
   | { readonly [key: string]: RecordJson };
 export type RecordView = Readonly<Record<string, RecordJson>>;
 
-/** Fields of records that name a detached body by its hash; a registration may have the first two, `forkEvidence` and `doubtRoot` have one of the others. */
-export const bodyFields = ['details', 'statementHash', 'evidence', 'lists'] as const;
+export { bodyFields } from '../authority/records/declaration.js';
 
 /** Null if the leaf is not a map in the project's CBOR profile. */
 export function viewRecord(leaf: Uint8Array): RecordView | null {

@@ -13,6 +13,8 @@ import { credentialsFingerprint } from './keys/credentials-renewal.js';
 import { readGenesis, requireConfigFitsGenesis } from './config/genesis-file.js';
 import type { LastExitFile } from './process/last-exit.js';
 import { extendForLaboratory, readLeapList, readLeapListCopy } from './timekeeping/leap-list.js';
+import { isSalvaged } from '../store/damage/rebuild.js';
+import { Suspicions } from './integrity/suspicions.js';
 import { probeListeners } from './config/port-check.js';
 import { hasRunBefore, openStore } from './node-store.js';
 
@@ -32,7 +34,9 @@ export async function bootstrapNode({ config, logger, lastEnd }: BootstrapOption
   const contents = await credentialsFingerprint(config);
   const { keys, tls } = openCredentials(config, genesis);
   const configuredList = readLeapList(config.clock.leapSeconds);
-  const store = await openStore(config, verified, genesisBytes, logger);
+  const suspicions = new Suspicions(logger);
+  const store = await openStore(config, verified, genesisBytes, logger, suspicions);
+  suspicions.isSalvaged = isSalvaged(store.directory);
   const lastList = readLeapListCopy(store.directory.clock) ?? configuredList;
   const leapList = genesis.lab ? extendForLaboratory(lastList) : lastList;
   const howItEnded = lastEnd.begin();
@@ -51,6 +55,7 @@ export async function bootstrapNode({ config, logger, lastEnd }: BootstrapOption
     contents,
     leapList,
     store,
+    suspicions,
     howItEnded,
     clock,
     clockEvents,

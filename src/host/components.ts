@@ -19,6 +19,7 @@ import { NodeExpiryBackend } from './backends/expiry.js';
 import { startExpiryLog } from './monitors/expiry.js';
 import { warningsOf } from '../authority/expiry/texts.js';
 import { countDevices } from './metrics/device-counts.js';
+import { IntegrityMonitor } from './integrity/monitor.js';
 import { DiskMonitor, diskSpace } from './monitors/disk-space.js';
 import { NodeBackendAdapter } from './backends/node.js';
 import { LeapList, readApprovedList } from './timekeeping/leap-list.js';
@@ -96,6 +97,14 @@ export function openComponents(
       logger,
     ),
   );
+  const integrity = new IntegrityMonitor({
+    core,
+    store: hostEnvironment.store,
+    suspicions: hostEnvironment.suspicions,
+    periodMs: 1000 * config.maintenance.scrubSeconds,
+    logger,
+    restart: options.restart,
+  });
   const serving = closers.add(
     new ReplicationMonitor({
       raft: () => participantOf(core),
@@ -154,6 +163,7 @@ export function openComponents(
       clocks: records,
       notices: delivery,
       serving,
+      integrity,
       history,
       ntp,
     }),
@@ -185,6 +195,7 @@ export function openComponents(
     ends: expiries,
     disk,
     history,
+    integrity,
     served,
     compliance,
     ntp,
@@ -193,7 +204,7 @@ export function openComponents(
 
 export function renderMetrics(
   { core, hostEnvironment, alarms }: RunningNode,
-  { records, counts, leap, ends, disk, served, compliance, ntp }: Components,
+  { records, counts, leap, ends, disk, integrity, served, compliance, ntp }: Components,
 ): Promise<string> {
   const reading = hostEnvironment.clock.reading();
   const { host } = records;
@@ -208,6 +219,7 @@ export function renderMetrics(
     expiries: served.backend.expiry.list(),
     alarmAges: alarms.ages,
     space: disk.space,
+    integrity: integrity.figures,
     devices: countDevices(core.authority, now),
     oldestWaitingNoticeNs: oldestWaitingAge(core.authority, now),
     clock: {

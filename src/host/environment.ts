@@ -17,6 +17,8 @@ import { readIssuingFiles } from './keys/credentials.js';
 import { KnownCertificatesFile } from './keys/known-certificates.js';
 import { IssuingKeys } from './keys/issuing-keys.js';
 import { SigningKeys } from './keys/signing-keys.js';
+import { isTableDamage, requestRebuild } from '../store/damage/rebuild.js';
+import { watchReads } from './integrity/suspicions.js';
 import { Metrics } from './metrics/index.js';
 import { suspectLog } from './node-store.js';
 import { PeerMonitor } from './monitors/peers.js';
@@ -45,6 +47,8 @@ export interface HostOptions extends BootstrapOptions {
   readonly version: string;
   /** The disk failed or an invariant broke: the process must end. */
   readonly fatal: (error: Error) => void;
+  /** The node must stop cleanly and start again, to rebuild its ledger. */
+  readonly restart: () => void;
   /** The node was removed from the cluster: the process must stop cleanly and not be restarted. */
   readonly removed: (detail: string) => void;
 }
@@ -71,7 +75,9 @@ export async function openHostEnvironment({ config, logger }: HostOptions, boots
     ...bootstrap,
     knownCertificates,
     spool: new SpoolFile(join(store.directory.spool, 'records')),
-    documents: await DocumentFiles.open(store.directory.documents),
+    documents: await DocumentFiles.open(store.directory.documents, (hash) =>
+      bootstrap.suspicions.add({ kind: 'document', hash }),
+    ),
     clockPeers: connectClockPeers(network, clock, names),
     /** The leap-second list in use; it may be replaced while the node runs. */
     usedLeapList: () => leapList,
@@ -99,7 +105,7 @@ export function createCore(host: HostEnvironment, options: HostOptions, roleChan
       node === config.node ? addressText(config.advertise.clients) : host.network.clientAddressOf(node),
     storage: {
       log: store.log,
-      ledger: store.ledger,
+      ledger: watchReads(store.ledger, host.suspicions),
       witness: store.witness,
       spool,
       suspect: store.suspect === null ? null : suspectLog(store.suspect),
@@ -120,6 +126,10 @@ export function createCore(host: HostEnvironment, options: HostOptions, roleChan
     releasesOnRecord: (releases) => clock.releasesOnRecord(releases),
     logger,
   };
+  const fatal = (error: Error): void => {
+    if (isTableDamage(error)) requestRebuild(store.directory);
+    options.fatal(error);
+  };
   return new NodeCore({
     environment,
     genesis: host.genesis,
@@ -133,7 +143,7 @@ export function createCore(host: HostEnvironment, options: HostOptions, roleChan
     observer: host.metrics,
     notices: { leapTable: () => host.usedLeapList(), contact: config.notices.contact },
     ...maintenanceOptions(config.maintenance),
-    hooks: { fatal: options.fatal, removed: options.removed, role: roleChanged },
+    hooks: { fatal, removed: options.removed, role: roleChanged },
   });
 }
 

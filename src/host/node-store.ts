@@ -1,6 +1,7 @@
 /** Opens the configured data directory, and extracts what the node's core and clock need to know about it. */
 
 import type { SuspectLog, Logger } from '../node/environment.js';
+import type { DamageListener } from '../store/damage/rebuild.js';
 import { asError } from '../store/errors.js';
 import {
   chooseEngine,
@@ -17,6 +18,7 @@ export async function openStore(
   genesis: VerifiedGenesis,
   genesisBytes: Uint8Array,
   logger: Logger,
+  damage: DamageListener,
 ): Promise<DataDirectory> {
   requireRecovered(config.dataDirectory);
   const { engine, notice } = await chooseEngine({
@@ -30,6 +32,7 @@ export async function openStore(
     nodeId: config.node,
     engine,
     genesisBytes,
+    damage,
   });
 }
 

@@ -69,6 +69,7 @@ async function serve(node: RunningNode): Promise<Daemon> {
   closers.add(hostEnvironment.network).start();
   // The core hands leadership over and ends its sessions while the listeners still run.
   closers.add({ close: stopCore });
+  closers.add(components.integrity).start();
   return { core, reload: startJobs(node, components), stop: () => closers.close() };
 }
 

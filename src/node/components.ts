@@ -20,7 +20,7 @@ import type { DocumentReplicator } from './catch-up/documents.js';
 import type { Environment } from './environment.js';
 import { Erasures } from './catch-up/erasures.js';
 import { knownMembership } from './membership/initial.js';
-import { CatchUp, digestPace } from './catch-up/catch-up.js';
+import { CatchUp, digestPace, type CatchUpDeps } from './catch-up/catch-up.js';
 import { CaughtUp } from './health/caught-up.js';
 import type { ClockGossip } from './cluster-time/clock-gossip.js';
 import type { ClusterTime } from './cluster-time/cluster-time.js';
@@ -71,6 +71,7 @@ export interface NodeContext {
   readonly measured: OwnMeasurements;
   /** Null if this node stores no documents. */
   readonly documents: DocumentReplicator | null;
+  readonly repairs: NonNullable<CatchUpDeps['repairs']>;
   /** Returns the current components. */
   readonly components: () => Components;
 }
@@ -365,6 +366,7 @@ export class Components {
       install: this.#callbacks.install,
       recordsSought: (remedy) => noteRecordsSought(condition, options.node, remedy),
       completed: () => this.#reportLedgerPosition(),
+      repairs: this.#node.repairs,
       documents: (from, message) => this.#node.documents?.receive(from, message),
       diverged: (detail) => this.#diverged(detail),
       fatal: hooks.fatal,

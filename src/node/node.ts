@@ -55,6 +55,7 @@ export class NodeCore {
   readonly #sessions: Sessions;
   readonly #own: OwnEvents;
   readonly #lifecycle: Lifecycle;
+  #repairs: NodeContext['repairs'] = () => undefined;
   readonly #growth = new Set<(size: number) => void>();
 
   constructor(options: NodeCoreOptions) {
@@ -119,6 +120,7 @@ export class NodeCore {
           env.logger.notify({ severity: 'alarm', code: 'SPOOL_FAILED', message });
         },
       }),
+      repairs: (from, message) => this.#repairs(from, message),
       measured: new OwnMeasurements(env.mono),
       documents: env.documents === undefined ? null : this.#createDocuments(env, env.documents, components),
       components,
@@ -277,6 +279,11 @@ export class NodeCore {
   /** Like `certified`, for full members whose keys can sign: a client that stayed with any other node would get no certificate. */
   canCertify(): boolean {
     return this.certified() && isFullMember(this.#node) && this.signer.refusal() === null;
+  }
+
+  /** Sets the receiver of the peers' messages about damage, which the host repairs. */
+  onRepairMessage(listener: NodeContext['repairs']): void {
+    this.#repairs = listener;
   }
 
   onGrowth(listener: (size: number) => void): () => void {

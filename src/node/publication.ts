@@ -83,8 +83,8 @@ export class Publication {
           return;
         }
         this.#ledger.headAt(boundary, (unreadable, head) => {
-          if (unreadable !== null && !this.#listener.complete()) {
-            // The tree is still being filled: start without a boundary, and use the next one.
+          if (unreadable !== null && (unreadable.piece !== null || !this.#listener.complete())) {
+            // The tree is still being filled or repaired: start without a boundary, and use the next one.
             this.#open(state ?? null, note ?? null, null);
             ready();
             return;
@@ -197,7 +197,7 @@ export class Publication {
         this.#ledger.headAt(effect.size, (error, head) => {
           if (error === null && head !== undefined) this.#step({ kind: 'rootAt', head });
           // The cosigner asks again at every tick: it signs nothing before it has compared what it had signed.
-          else if (this.#listener.complete())
+          else if (error?.piece === null && this.#listener.complete())
             this.#listener.diverged(`the tree of ${effect.size} leaves cannot be read`);
         });
         break;

@@ -58,6 +58,7 @@ export function trackStorage({ log, ledger, witness, spool }: NodeStorage): Trac
         const { former = null } = ledger;
         return former === null ? null : trackFormer(former);
       },
+      isSalvaged: () => ledger.isSalvaged?.() ?? false,
       loadImage: (done) => track(done, (callback) => ledger.loadImage(callback)),
       loadOrigin: (done) => track(done, (callback) => ledger.loadOrigin(callback)),
       loadKept: (done) => track(done, (callback) => ledger.loadKept(callback)),

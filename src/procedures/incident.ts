@@ -103,6 +103,7 @@ const timelineTypes: readonly RecordType[] = [
   'clockRelease',
   'voided',
   'diverged',
+  'storageDamage',
   'forkEvidence',
   'nodeStarted',
   'nodeStopping',

@@ -31,6 +31,7 @@ import {
   type DirectoryLayout,
   requireComplete,
 } from './directory-files.js';
+import { openOrRebuild, type DamageListener } from './damage/rebuild.js';
 import { engineAt, type DiskEngine } from './engines/engine.js';
 import {
   codeOf,
@@ -65,6 +66,8 @@ export interface OpenDirectoryOptions {
   readonly engine: DiskEngine;
   /** The signed genesis, already verified by the caller. Needed to create; compared when the directory exists. */
   readonly genesisBytes?: Uint8Array | undefined;
+  /** Given by a node that repairs its ledger from its peers. Without it, a damaged ledger is refused. */
+  readonly damage?: DamageListener;
 }
 
 export interface DataDirectory {
@@ -106,7 +109,7 @@ export async function openDataDirectory(options: OpenDirectoryOptions): Promise<
       'Configure the genesis file of this cluster, or another data directory',
     );
   }
-  return openComponents(layout, identity, genesis, { engine: options.engine });
+  return openComponents(layout, identity, genesis, options);
 }
 
 /**
@@ -244,7 +247,7 @@ async function createComponents(
 type Closer = () => Promise<void>;
 
 /** Either to run a node with this engine, or to inspect the directory read-only. */
-type Purpose = { readonly engine: DiskEngine } | { readonly copy: PrivateCopy };
+type Purpose = Pick<OpenDirectoryOptions, 'engine' | 'damage'> | { readonly copy: PrivateCopy };
 
 async function openComponents(
   layout: DirectoryLayout,
@@ -254,13 +257,15 @@ async function openComponents(
 ): Promise<DataDirectory> {
   const readOnly = 'copy' in purpose;
   const copy = readOnly ? purpose.copy : undefined;
+  const damage = readOnly ? undefined : purpose.damage;
   const identity = readOnly ? named : { ...named, engine: purpose.engine };
   const copies: string[] = [];
   const slotFile: SlotFileOptions = { readOnly, unreadable: (what) => copies.push(what) };
   const closers: Closer[] = [];
-  const closeAll = async (): Promise<void> => {
+  const closeAll = async (from = 0): Promise<void> => {
     const failures: unknown[] = [];
-    for (const closer of closers.splice(0).reverse()) await closer().catch((e: unknown) => failures.push(e));
+    for (const closer of closers.splice(from).reverse())
+      await closer().catch((e: unknown) => failures.push(e));
     if (failures.length > 0) throw failures[0];
   };
   try {
@@ -285,7 +290,7 @@ async function openComponents(
     closers.push(() => witness.close());
     const openOwned = async (location: string): Promise<KeyValueStore> => {
       const database = await mapLedgerErrors(openAt(await engineAt(identity.engine, location, copy)));
-      await checkOwner(database, location, identity);
+      await mapLedgerErrors(checkOwner(database, location, identity));
       return database;
     };
     const openLedger = async (): Promise<OpenLedger> => {
@@ -293,12 +298,25 @@ async function openComponents(
       // The index is opened first, so that beside a running node the tree is newer and holds everything that the snapshot refers to.
       const index = await openOwned(indexLocation);
       const tree = await openOwned(treeLocation);
-      return openLedgerStore({ tree, index }, guard, () => raiseVersion(layout), { mergesTables: !readOnly });
+      return openLedgerStore({ tree, index }, guard, () => raiseVersion(layout), {
+        onDamage: damage?.tolerated,
+        mergesTables: !readOnly,
+      });
     };
-    const open = async (): Promise<OpenLedger> => {
-      await requireOpenable(layout.ledger, identity.engine);
-      return readOnly ? openLedger() : withOpeningMarker(layout.ledger, openLedger);
+    const openAsItIs = async (): Promise<OpenLedger> => {
+      await requireOpenable(layout.ledger, identity.engine, !readOnly);
+      const earlier = closers.length;
+      try {
+        return await (readOnly ? openLedger() : withOpeningMarker(layout.ledger, openLedger));
+      } catch (error) {
+        await closeAll(earlier).catch(() => undefined);
+        throw error;
+      }
     };
+    const open = (): Promise<OpenLedger> =>
+      damage === undefined
+        ? openAsItIs()
+        : openOrRebuild({ layout, identity, guard, witness }, openAsItIs, damage);
     if (!readOnly) await finishLedgerMove(layout, named);
     const { ledger, ledgerRebuilt } = readOnly
       ? { ledger: await open(), ledgerRebuilt: false }

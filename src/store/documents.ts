@@ -43,20 +43,27 @@ export class DocumentFiles {
   readonly #directory: string;
   /** Hash → salt, both hexadecimal, of the complete documents. */
   readonly #salts = new Map<string, string>();
-  /** Hashes that may have partial files. Every start repeats all past erasures, and must not list the directory for each. */
+  /** Hashes that may have partial or damaged files. Every start repeats all past erasures, and must not list the directory for each. */
   readonly #partial = new Set<string>();
   /** Whether a record names the document, as far as is known. */
   #isNamed: (hash: string) => boolean = () => true;
   /** The tail of the queue that runs operations one at a time, in request order. */
   #last: Promise<unknown> = Promise.resolve();
 
-  private constructor(directory: string) {
+  readonly #onDamage: (hash: string) => void;
+
+  private constructor(directory: string, onDamage: (hash: string) => void) {
+    this.#onDamage = onDamage;
     this.#directory = directory;
   }
 
-  static async open(directory: string): Promise<DocumentFiles> {
+  /** @param onDamage called with the hexadecimal hash of a document whose file was found damaged or gone */
+  static async open(
+    directory: string,
+    onDamage: (hash: string) => void = () => undefined,
+  ): Promise<DocumentFiles> {
     await makeDirectory(directory);
-    const files = new DocumentFiles(directory);
+    const files = new DocumentFiles(directory, onDamage);
     for (const name of await readdir(directory)) {
       const [, hash, salt, part] = NAME.exec(name) ?? [];
       if (hash === undefined || salt === undefined) continue;
@@ -94,23 +101,24 @@ export class DocumentFiles {
     this.#queue(async () => {
       const salt = this.#salts.get(hexOf(hash));
       if (salt === undefined) return null;
-      const bytes = await readVerified(this.#pathOf(hash, salt), hash, fromHex(salt));
-      if (bytes !== null) return { salt: fromHex(salt), bytes };
-      await this.#remove(hash);
-      return null;
+      const bytes = await this.#readIntact(hash, salt);
+      return bytes && { salt: fromHex(salt), bytes };
     }, done);
   }
 
   /**
-   * Reads at most `length` bytes from `at` on; null if the document is missing. The receiver verifies the document once it has all pieces.
+   * Reads at most `length` bytes from `at` on; null if the document is missing. The file is verified with its first piece,
+   * so that a reader can turn to another node. The receiver verifies the document once it has all pieces.
    */
   read(hash: Uint8Array, at: number, length: number, done: Done<DocumentPiece | null>): void {
     this.#queue(async () => {
       const salt = this.#salts.get(hexOf(hash));
       if (salt === undefined) return null;
+      if (at === 0 && length > 0 && (await this.#readIntact(hash, salt)) === null) return null;
       const file = await open(this.#pathOf(hash, salt)).catch(ignoreAbsent);
       if (file === undefined) {
         this.#salts.delete(hexOf(hash));
+        this.#onDamage(hexOf(hash));
         return null;
       }
       try {
@@ -146,6 +154,21 @@ export class DocumentFiles {
 
   async close(): Promise<void> {
     await this.#last;
+  }
+
+  /** A damaged or unreadable file counts as missing. It stays on disk until a good copy replaces it, or it is erased. */
+  async #readIntact(hash: Uint8Array, salt: string): Promise<Uint8Array | null> {
+    const bytes = await readVerified(this.#pathOf(hash, salt), hash, fromHex(salt)).catch(
+      (error: unknown) => {
+        if (codeOf(error) === 'EIO') return null;
+        throw error;
+      },
+    );
+    if (bytes !== null) return bytes;
+    this.#salts.delete(hexOf(hash));
+    this.#partial.add(hexOf(hash));
+    this.#onDamage(hexOf(hash));
+    return null;
   }
 
   async #add(hash: Uint8Array, { salt, size, at, bytes }: DocumentPiece): Promise<number> {

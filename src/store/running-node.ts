@@ -22,6 +22,7 @@ import {
   requireComplete,
 } from './directory-files.js';
 import { requireOwnership, withLock } from './directory-lock.js';
+import { isRebuildRequested, isSalvaged } from './damage/rebuild.js';
 import { StoreError } from './errors.js';
 import { openGuard } from './raft-log/guard.js';
 import { withLedger } from './ledger/idle-ledger.js';
@@ -55,6 +56,13 @@ export class RunningNode {
     );
     const identity = await readIdentity(layout);
     await requireOwnership(layout);
+    // A copy of such a ledger could lack bodies without any error.
+    if (isRebuildRequested(layout) || isSalvaged(layout))
+      throw new StoreError(
+        'LEDGER_VALUE_DAMAGED',
+        `the ledger of ${identity.nodeId} is being repaired`,
+        'Use another node, or wait until taactl status shows this one as ok',
+      );
     const node = new RunningNode(layout, identity, await readGenesis(layout, identity));
     const busy = `another backup of ${identity.nodeId} is being made`;
     return withLock(join(backupWorkDirectoryOf(path), 'lock'), busy, () => work(node));

@@ -66,6 +66,10 @@ export const reasons = {
     meaning: 'The node was restarted and has not yet received everything that was committed in the meantime.',
     remedy: 'Wait, or connect to another node; do not restart the next node before this is over.',
   }),
+  LEDGER_DAMAGED: call('UNAVAILABLE', 'retry', {
+    meaning: "A part of this node's ledger or documents is damaged. The node repairs it from the others.",
+    remedy: 'Ask another node, or repeat later; taactl status shows how far the repair is.',
+  }),
   SECOND_MEMBER_NEEDED: call('UNAVAILABLE', 'retry', {
     meaning:
       'The node is the only voter after a recovery, so no other node can attest the time of a certificate.',

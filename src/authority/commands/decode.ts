@@ -16,6 +16,7 @@ import { MAX_DETAILS } from '../file-rules.js';
 import { readNodeReport } from '../members/node-report.js';
 import { MAX_NTP_KEY_ID, MAX_NTP_SUMMARIES, readNtpSummary } from '../ntp.js';
 import {
+  damagePhases,
   leapPhases,
   MAX_CERTIFICATE,
   MAX_CLIENT_STATEMENT,
@@ -171,6 +172,11 @@ const readers: {
   }),
   anchor: (reader) => ({ kind: 'anchor', ...readAnchorAttempt(reader) }),
   keyDestroyed: (reader) => ({ kind: 'keyDestroyed', key: reader.bytes('key', { length: 32 }) }),
+  storageDamage: (reader) => ({
+    kind: 'storageDamage',
+    phase: reader.oneOf('phase', damagePhases),
+    detail: readText(reader, 'detail'),
+  }),
   diverged: (reader) => ({ kind: 'diverged', detail: readText(reader, 'detail') }),
   forkEvidence: (reader) => ({
     kind: 'forkEvidence',

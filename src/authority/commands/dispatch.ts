@@ -15,6 +15,7 @@ import {
   clockComparison,
   clockTransition,
   diverged,
+  storageDamage,
   forkEvidence,
   labAppend,
   logRead,
@@ -89,6 +90,8 @@ export function dispatch(context: ApplyContext, command: Command): CommandOutcom
       return applyAnchor(context, command);
     case 'keyDestroyed':
       return keyDestroyed(context, command);
+    case 'storageDamage':
+      return storageDamage(context, command);
     case 'diverged':
       return diverged(context, command);
     case 'forkEvidence':

@@ -152,6 +152,7 @@ export type NodeCommand =
   | { readonly kind: 'keyDestroyed'; readonly key: Uint8Array }
   /** The node's own tree differs from the published one. */
   | { readonly kind: 'diverged'; readonly detail: string }
+  | ({ readonly kind: 'storageDamage' } & StorageDamage)
   /** A peer has signed another tree than this node; `evidence` is the checkpoint with its signature. */
   | { readonly kind: 'forkEvidence'; readonly detail: string; readonly evidence: Uint8Array }
   /** The delivery results of notices to subscribers. */
@@ -244,6 +245,7 @@ export const nodeCommandKinds = [
   'backupMade',
   'keyDestroyed',
   'diverged',
+  'storageDamage',
   'forkEvidence',
   'noticesSent',
   'noticeAcknowledged',
@@ -270,6 +272,7 @@ export const nodeCommandSince: Partial<Record<NodeCommandKind, number>> = {
   nodeReport: 6,
   backupMade: 6,
   keyDestroyed: 6,
+  storageDamage: 8,
   noticesSent: 6,
   noticeAcknowledged: 6,
   report: 6,
@@ -283,6 +286,14 @@ export const nodeCommandSince: Partial<Record<NodeCommandKind, number>> = {
   unitValidity: 8,
   enterUnits: 8,
 };
+
+export const damagePhases = ['found', 'repaired'] as const;
+
+/** Damage in a node's own ledger or documents. */
+export interface StorageDamage {
+  readonly phase: (typeof damagePhases)[number];
+  readonly detail: string;
+}
 
 export const leapPhases = ['dailyCheck', 'preset', 'executed', 'doubtful'] as const;
 

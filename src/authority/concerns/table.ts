@@ -131,6 +131,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   anchor: NOBODY,
   anchorFailed: NOBODY,
   backupMade: NOBODY,
+  storageDamage: NOBODY,
   diverged: NOBODY,
   forkEvidence: NOBODY,
   stateDigest: NOBODY,

@@ -113,3 +113,8 @@ export function leapCheck(context: ApplyContext, check: Of<'leapCheck'>): Comman
     }),
   );
 }
+
+export const storageDamage = (
+  context: ApplyContext,
+  { phase, detail }: Of<'storageDamage'>,
+): CommandOutcome => accept(context.record('storageDamage', { phase, detail }));

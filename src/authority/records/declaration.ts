@@ -41,6 +41,9 @@ export const detachableStatement = {
   statementHash: optional(bytes('The salted hash of the encoded registration, which is a detached body.')),
 };
 
+/** Fields of records that name a detached body by its hash; a registration may have the first two, `forkEvidence` and `doubtRoot` have one of the others. */
+export const bodyFields = ['details', 'statementHash', 'evidence', 'lists'] as const;
+
 export const delayFields = {
   delayed: optional(bool('True if the event could not be committed when it happened.')),
   happened: optional(

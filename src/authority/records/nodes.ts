@@ -1,5 +1,6 @@
 /** The records of the operation of nodes, and of access to them. */
 
+import { damagePhases } from '../commands/node-commands.js';
 import {
   access,
   delayFields,
@@ -176,6 +177,14 @@ export const nodeRecords = {
     detail,
     ...delayFields,
   }),
+  storageDamage: operation(
+    8,
+    'A node found damage in its own ledger or documents, or has repaired all of it.',
+    {
+      phase: oneOf(damagePhases, 'Which of the two happened.'),
+      detail,
+    },
+  ),
   stateDigest: operation(
     5,
     'The digest of the replicated state before this entry: what a snapshot is proven by.',

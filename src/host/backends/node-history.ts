@@ -143,6 +143,7 @@ export class NodeHistory {
         this.#feed();
       } else {
         this.#reportFailure(message.problem);
+        this.#readThroughLedger(message.leaf);
         this.#scheduleRetry(RETRY_MS, () => this.#feed());
       }
       return;
@@ -151,6 +152,11 @@ export class NodeHistory {
     this.#waiting.delete(message.id);
     if (message.kind === 'answer') waiting?.resolve(message.answer);
     else waiting?.reject(new Error(message.problem));
+  }
+
+  /** The worker gets bundles unchecked. If the ledger's own read fails too, the bundle is repaired. */
+  #readThroughLedger(leaf: number): void {
+    this.#deps.ledger().leaf(leaf, () => undefined);
   }
 
   /** Logs the failure; the node keeps running without a history. */
@@ -181,6 +187,7 @@ export class NodeHistory {
     // The bundle is not available yet: this node is still fetching old records.
     work.catch(() => {
       this.#wanted = wanted;
+      this.#readThroughLedger(wanted.leaf);
       this.#scheduleRetry(MISSING_RETRY_MS, () => this.#feed());
     });
   }

@@ -27,6 +27,9 @@ import { requireUnexpiredIssuer } from './expiry.js';
 import type { Delivery } from '../delivery/index.js';
 import { lastResultsOf } from '../../authority/audits/device-condition.js';
 import type { DiskMonitor } from '../monitors/disk-space.js';
+import type { IntegrityMonitor } from '../integrity/monitor.js';
+import { LedgerDamagedError } from '../../store/errors.js';
+import type { Refusal } from '../../wire/messages.js';
 import { SubscriberIndex } from './subscriber-index.js';
 import { LabAppendBatcher } from './lab-appends.js';
 import { NodeDoubtsBackend } from './doubts.js';
@@ -57,6 +60,7 @@ export interface NodeBackendOptions {
   readonly clocks: { readonly warnings: readonly string[] };
   readonly notices: Pick<Delivery, 'warnings' | 'testMail'>;
   readonly serving: Pick<ReplicationMonitor, 'impairment'>;
+  readonly integrity: Pick<IntegrityMonitor, 'impairment' | 'suspect' | 'mayHaveLost'>;
   readonly history: HistoryBackend;
   readonly ntp: Pick<NtpService, 'issueKey'> | null;
 }
@@ -105,17 +109,21 @@ export class NodeBackendAdapter {
     return this.#status;
   }
 
-  /** The core's impairments, plus any that the replication monitor has detected. */
+  /** The core's impairments, plus those that the host's monitors have detected. */
   impairments(): readonly string[] {
-    const { impairment } = this.#options.serving;
-    const reasons = this.#core.impairments();
-    return impairment === null ? reasons : [...new Set([...reasons, impairment.reason])].sort();
+    return [
+      ...new Set([...this.#core.impairments(), ...this.#hostImpairments.map(({ reason }) => reason)]),
+    ].sort();
   }
 
   /** One explanatory sentence for each impairment that has one. */
   impairmentDetails(): readonly string[] {
-    const { impairment } = this.#options.serving;
-    return [...this.#core.impairmentDetails(), ...(impairment === null ? [] : [impairment.detail])];
+    return [...this.#core.impairmentDetails(), ...this.#hostImpairments.map(({ detail }) => detail)];
+  }
+
+  get #hostImpairments(): readonly Pick<Refusal, 'reason' | 'detail'>[] {
+    const { serving, integrity } = this.#options;
+    return [serving.impairment, integrity.impairment].filter((found) => found !== null);
   }
 
   close(): void {
@@ -130,6 +138,19 @@ export class NodeBackendAdapter {
       // The worker has stopped. The last status is kept, and the clock's own state reports the failure.
       () => undefined,
     );
+  }
+
+  /** Reads from the ledger. If this node is still fetching old records or meets damage, the error makes the caller ask another one. */
+  async #read<T>(read: Parameters<typeof promisifyCall<T>>[0]): Promise<T> {
+    try {
+      return await promisifyCall(read);
+    } catch (error) {
+      if (error instanceof LedgerDamagedError) throw new RpcError('LEDGER_DAMAGED');
+      if (!(error instanceof LedgerError) || error.piece === null) throw error;
+      if (error.code === 'missing' && !this.#core.catchUp.ledgerComplete) throw stillFetching();
+      this.#options.integrity.suspect(error.piece);
+      throw new RpcError('LEDGER_DAMAGED');
+    }
   }
 
   #log(): LogBackend {
@@ -149,32 +170,33 @@ export class NodeBackendAdapter {
           });
         }),
       current: () => waitUntilCurrent(core),
-      entries: (start, count) => readLedger(core, (done) => core.ledger.leaves(start, count, done)),
+      entries: (start, count) => this.#read((done) => core.ledger.leaves(start, count, done)),
       inclusionProof: async (leaf, size) => {
         const tree = size === 0 ? core.publication.publishedSize : size;
         if (leaf >= tree)
           throw new RpcError('NOT_YET_PUBLISHED', `no published checkpoint covers leaf ${leaf} yet`);
         const [bytes, path] = await Promise.all([
-          readLedger<Uint8Array>(core, (done) => core.ledger.leaf(leaf, done)),
-          readLedger<readonly Uint8Array[]>(core, (done) => core.ledger.inclusionProof(leaf, tree, done)),
+          this.#read<Uint8Array>((done) => core.ledger.leaf(leaf, done)),
+          this.#read<readonly Uint8Array[]>((done) => core.ledger.inclusionProof(leaf, tree, done)),
         ]);
         return { leaf: bytes, path, size: tree };
       },
       consistencyProof: (first, second) =>
-        readLedger(core, (done) => core.ledger.consistencyProof(first, second, done)),
+        this.#read((done) => core.ledger.consistencyProof(first, second, done)),
       tile: async (level, index) => {
         try {
-          return await readLedger(core, (done) => core.ledger.tile(level, index, done));
+          return await this.#read((done) => core.ledger.tile(level, index, done));
         } catch (error) {
           if (!(error instanceof LedgerError) || error.code !== 'outOfRange') throw error;
           throw new RpcError('BEYOND_LOG', `the log has no tile ${index} of level ${level} yet`);
         }
       },
       body: async (hash) => {
-        const body = await promisifyCall<{ salt: Uint8Array; bytes: Uint8Array } | null>((done) =>
+        const body = await this.#read<{ salt: Uint8Array; bytes: Uint8Array } | null>((done) =>
           core.options.environment.storage.ledger.readBody(hash, done),
         );
         if (body === null && !core.catchUp.ledgerComplete) throw stillFetching();
+        if (body === null && this.#options.integrity.mayHaveLost(hash)) throw new RpcError('LEDGER_DAMAGED');
         if (body === null) throw new RpcError('NOT_FOUND', 'no detached body has this hash here');
         return body;
       },
@@ -191,7 +213,7 @@ export class NodeBackendAdapter {
             'NOT_FOUND',
             `audit ${sequence} of ${device} ended without a certificate: ${audit.outcome.kind}`,
           );
-        return readLedger(core, (done) => core.receipts.of(audit, done));
+        return this.#read((done) => core.receipts.of(audit, done));
       },
       onAppend: (listener) => core.onGrowth(listener),
     };
@@ -298,16 +320,6 @@ export class NodeBackendAdapter {
 
 const stillFetching = (): RpcError =>
   new RpcError('CATCHING_UP', 'this node is still fetching old records from the others');
-
-/** Reads from the ledger, and reports missing data as CATCHING_UP while the node fetches old records, which can take hours. */
-async function readLedger<T>(core: NodeCore, read: Parameters<typeof promisifyCall<T>>[0]): Promise<T> {
-  try {
-    return await promisifyCall(read);
-  } catch (error) {
-    const isMissing = error instanceof LedgerError && error.code === 'missing';
-    throw isMissing && !core.catchUp.ledgerComplete ? stillFetching() : error;
-  }
-}
 
 function waitUntilCurrent(core: NodeCore): Promise<void> {
   const { mono, timers } = core.options.environment;

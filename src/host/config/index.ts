@@ -24,6 +24,8 @@ export interface StoreMaintenance {
   readonly trimSeconds: number;
   /** The ledger is made durable this often. Unit: s. */
   readonly syncSeconds: number;
+  /** The ledger and all documents are read once in this time. */
+  readonly scrubSeconds: number;
   /** MiB a second that a node pulls to catch up. */
   readonly pullMiBPerSecond: number;
 }
@@ -155,7 +157,15 @@ function nodeName(section: Section): string {
 }
 
 function readStore(store: Section | null): Pick<NodeConfig, 'storeEngine' | 'maintenance'> {
-  store?.allow(['engine', 'keepEntries', 'trimMiB', 'trimSeconds', 'syncSeconds', 'pullMiBPerSecond']);
+  store?.allow([
+    'engine',
+    'keepEntries',
+    'trimMiB',
+    'trimSeconds',
+    'syncSeconds',
+    'scrubSeconds',
+    'pullMiBPerSecond',
+  ]);
   const integer = (key: string, min: number, max: number, fallback: number): number =>
     store?.integer(key, min, max, fallback) ?? fallback;
   return {
@@ -165,6 +175,7 @@ function readStore(store: Section | null): Pick<NodeConfig, 'storeEngine' | 'mai
       trimMiB: integer('trimMiB', 1, 1_048_576, 64),
       trimSeconds: store?.seconds('trimSeconds', 1, 31_536_000, 3600) ?? 3600,
       syncSeconds: store?.seconds('syncSeconds', 1, 3600, 10) ?? 10,
+      scrubSeconds: store?.seconds('scrubSeconds', 1, 2_592_000, 2_592_000) ?? 2_592_000,
       pullMiBPerSecond: integer('pullMiBPerSecond', 1, 4096, 32),
     },
   };

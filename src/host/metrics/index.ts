@@ -18,6 +18,7 @@ import type { Expiry } from '../../authority/expiry/expiry.js';
 import { expiryMetrics } from '../monitors/expiry.js';
 import { clockMetrics, type ClockSnapshot } from './clock.js';
 import type { DeviceCounts } from './device-counts.js';
+import type { IntegrityFigures } from '../integrity/monitor.js';
 import type { DiskSpace } from '../monitors/disk-space.js';
 import { currentCriticalSites } from '../backends/node-status.js';
 import { complianceMetrics, type Compliance } from '../monitors/compliance.js';
@@ -39,6 +40,7 @@ export interface MetricsSnapshot {
   readonly alarmAges: Readonly<Record<string, number>>;
   /** Space on the volume of the data directory; null while unknown. */
   readonly space: DiskSpace | null;
+  readonly integrity: IntegrityFigures;
   readonly raft: RaftStatus;
   readonly voters: number;
   /** Sites whose loss now would stop the service. */
@@ -149,6 +151,18 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
   taa_storage_data_directory_size_bytes: [
     'Size of the volume with the data directory.',
     ({ space }) => (space === null ? [] : [[{}, space.total]]),
+  ],
+  taa_storage_damaged_pieces: [
+    'Tiles, bundles, bodies, checkpoints and documents that are damaged and not repaired yet.',
+    ({ integrity }) => integrity.damagedPieces,
+  ],
+  taa_storage_damage_age_seconds: [
+    'Time since damage was last found, even if it has been repaired; absent if none ever was.',
+    ({ integrity: { damageAgeSeconds } }) => (damageAgeSeconds === null ? [] : [[{}, damageAgeSeconds]]),
+  ],
+  taa_storage_scrub_age_seconds: [
+    'Time since the current reading of the whole ledger and all documents began. It should not exceed 30 days.',
+    ({ integrity }) => integrity.passAgeSeconds,
   ],
   taa_raft_role: [
     '1 for the current Raft role of the node, 0 for the others.',

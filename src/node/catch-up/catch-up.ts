@@ -18,7 +18,12 @@ import { PULL_RATE, type BulkPeers } from './bulk-request.js';
 import { RecordsSearch } from './former-ledger.js';
 import { LedgerFill } from './ledger-fill.js';
 import { answersRepair, LogRepair, type LogRepairDeps } from './log-repair.js';
-import { decodeSnapshotMessage, isAboutDocuments, type DocumentMessage } from './snapshot-messages.js';
+import {
+  decodeSnapshotMessage,
+  isAboutDocuments,
+  type DocumentMessage,
+  type SnapshotMessage,
+} from './snapshot-messages.js';
 import { SnapshotPull, type ProvenSnapshot } from './snapshot-pull.js';
 import type { RecordedState } from '../../audit/kept-snapshot.js';
 import { SnapshotServer } from './snapshot-server.js';
@@ -78,6 +83,8 @@ export interface CatchUpDeps {
   readonly recordsSought: (remedy: string | null) => void;
   /** Receives messages about documents, which use the same lane. */
   readonly documents?: ((from: string, message: DocumentMessage) => void) | undefined;
+  /** Receives messages about repairs, and tiles and bundles that no transfer of this class awaits. */
+  readonly repairs?: (from: string, message: SnapshotMessage) => void;
   readonly diverged: (detail: string) => void;
   readonly fatal: (error: Error) => void;
 }
@@ -250,11 +257,13 @@ export class CatchUp {
     const message = decodeSnapshotMessage(bytes);
     if (message === null) return;
     if (isAboutDocuments(message)) this.#deps.documents?.(from, message);
+    else if ('id' in message) this.#deps.repairs?.(from, message);
     else if (message.kind.startsWith('ask')) this.#server.receive(from, message);
     else if (answersRepair(message)) this.#repair?.receive(from, message);
     else if (this.#search !== null) this.#search.records.receive(message);
     else if (this.#pull.active) this.#pull.receive(from, message);
-    else this.#fill?.receive(from, message);
+    else if (this.#fill !== null) this.#fill.receive(from, message);
+    else this.#deps.repairs?.(from, message);
   }
 
   lost(peer: string): void {

@@ -30,7 +30,7 @@ export function installSnapshot(
         time: appliedTime,
         size,
         present,
-        next: fillStart(size, present),
+        next: store.isSalvaged?.() === true ? null : fillStart(size, present),
       },
     },
     (error) => {

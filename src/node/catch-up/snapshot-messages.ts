@@ -49,7 +49,18 @@ const documentKinds: readonly string[] = [
 export const isAboutDocuments = (message: SnapshotMessage): message is DocumentMessage =>
   documentKinds.includes(message.kind);
 
+/** The messages with which a node repairs damage (src/host/integrity). The answer repeats the `id` of its request. */
+export type RepairMessage =
+  | { readonly kind: 'askBody'; readonly id: number; readonly hash: Uint8Array }
+  /** Requests the checkpoints whose last record is in this bundle. */
+  | { readonly kind: 'askCheckpoints'; readonly id: number; readonly index: number }
+  /** Asks whether the sender may leave the cluster to rebuild its ledger. */
+  | { readonly kind: 'askRebuild'; readonly id: number }
+  /** Salt and bytes of a body, signed notes, or no parts for a consent. Null refuses. */
+  | { readonly kind: 'repair'; readonly id: number; readonly parts: readonly Uint8Array[] | null };
+
 export type SnapshotMessage =
+  | RepairMessage
   | DocumentMessage
   /** Requests a snapshot of entry `least` or later. `have` is the size of the requester's own tree. */
   | { readonly kind: 'askSnapshot'; readonly least: number; readonly have: number }
@@ -114,6 +125,10 @@ const kinds = [
   'document',
   'wantDocuments',
   'haveDocuments',
+  'askBody',
+  'askCheckpoints',
+  'askRebuild',
+  'repair',
 ] as const satisfies readonly SnapshotMessage['kind'][];
 
 export function encodeSnapshotMessage(message: SnapshotMessage): Uint8Array {
@@ -201,6 +216,14 @@ function read(reader: CborReader): SnapshotMessage {
       return { kind, from: reader.uint('from'), firstIndex: reader.uint('firstIndex') };
     case 'none':
       return { kind, to: reader.oneOf('to', kinds) };
+    case 'askBody':
+      return { kind, id: reader.uint('id'), hash: hash(reader, 'hash') };
+    case 'askCheckpoints':
+      return { kind, id: reader.uint('id'), index: reader.uint('index') };
+    case 'askRebuild':
+      return { kind, id: reader.uint('id') };
+    case 'repair':
+      return { kind, id: reader.uint('id'), parts: readParts(reader) };
     case 'askDocument':
       return { kind, hash: hash(reader, 'hash'), at: reader.uint('at') };
     case 'document':
@@ -221,6 +244,11 @@ function read(reader: CborReader): SnapshotMessage {
       };
   }
 }
+
+const readParts = (reader: CborReader): readonly Uint8Array[] | null =>
+  reader.value('parts') === null
+    ? null
+    : reader.array('parts', (value, path) => asBytes(value, {}, path), TILE_WIDTH);
 
 const readPiece = (reader: CborReader): DocumentPiece => ({
   salt: reader.bytes('salt', { length: 16 }),

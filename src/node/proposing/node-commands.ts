@@ -8,6 +8,7 @@ import type {
   BackupMade,
   ReportedClockReading,
   NoticeSent,
+  StorageDamage,
   DerivedReportSummary,
   NodeCommand as Statement,
 } from '../../authority/commands/node-commands.js';
@@ -298,6 +299,11 @@ export class NodeCommands {
   /** Needs state machine version 8. */
   unitValidity(report: UnitsReport, done: Done): void {
     this.#propose({ kind: 'unitValidity', ...report }, COMMAND_TIMEOUT, done);
+  }
+
+  /** Needs state machine version 8. */
+  storageDamage(damage: StorageDamage, done: Done): void {
+    this.#propose({ kind: 'storageDamage', ...damage }, COMMAND_TIMEOUT, done);
   }
 
   diverged(detail: string): void {

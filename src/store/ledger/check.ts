@@ -88,6 +88,18 @@ export async function usableImage(
   }
 }
 
+/**
+ * The image from which a node that repairs itself continues when `usableImage` has met damage. What the synced image refers to was durable,
+ * so whatever is missing there has to be fetched, and not replayed.
+ * @throws `damage` if there is no such image
+ */
+export async function imageDespite(damage: unknown, { index }: LedgerDatabases): Promise<LedgerSnapshot> {
+  const synced = damage instanceof LedgerDamagedError ? await readImage(index, SYNCED_IMAGE_KEY) : null;
+  if (synced === null || ((await unfilledOrigin(index))?.appliedIndex ?? 0) > synced.appliedIndex)
+    throw damage;
+  return synced;
+}
+
 async function checkTreeEnd(tree: KeyValueStore, size: number): Promise<void> {
   for (let level = 0; level <= MAX_TILE_LEVEL; level++) {
     await checkBackwards(tree, fullTiles(size, level), `tile ${level}/`, (index) => tileKey(level, index));

@@ -88,7 +88,10 @@ const SPARE_BYTES = 64 << 20;
 /**
  * A move needs space for two copies of the ledger. @returns the ledger's size in bytes @throws StoreError if a second copy would not fit
  */
-export async function requireSpaceForMove({ path, ledger }: DirectoryLayout): Promise<number> {
+export async function requireSpaceForMove(
+  { path, ledger }: DirectoryLayout,
+  occasion = 'the ledger moves to another storage engine',
+): Promise<number> {
   const total = (await isDirectory(ledger)) ? await bytesIn(ledger) : 0;
   const { bavail, bsize } = await statfs(path);
   const [free, needed] = [bavail * bsize, total + SPARE_BYTES];
@@ -96,7 +99,7 @@ export async function requireSpaceForMove({ path, ledger }: DirectoryLayout): Pr
   if (free >= needed) return total;
   throw new StoreError(
     'STORAGE_FAILED',
-    `the ledger moves to another storage engine: the new one needs ${mib(needed)} beside the old one, and ${mib(free)} are free on the volume of ${path}`,
+    `${occasion}: the new one needs ${mib(needed)} beside the old one, and ${mib(free)} are free on the volume of ${path}`,
     'Free space there, and start again; nothing has changed',
   );
 }
@@ -104,8 +107,8 @@ export async function requireSpaceForMove({ path, ledger }: DirectoryLayout): Pr
 async function bytesIn(directory: string): Promise<number> {
   let bytes = 0;
   for (const name of await readdir(directory, { recursive: true })) {
-    const found = await stat(join(directory, name));
-    if (found.isFile()) bytes += found.size;
+    const found = await stat(join(directory, name)).catch(() => null); // a running engine deletes files
+    if (found?.isFile() === true) bytes += found.size;
   }
   return bytes;
 }

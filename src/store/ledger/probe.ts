@@ -1,5 +1,5 @@
 /**
- * A damaged table can make an engine abort the whole process (RocksDB fails an assertion), at every start, with no error that an operator
+ * A damaged table can make an engine abort the whole process (it fails an assertion), at every start, with no error that an operator
  * could act on. So a marker file exists while the ledger is being opened. A start that finds one left over first opens the ledger in a
  * child process: if that is aborted as well, the ledger is reported as damaged.
  */
@@ -26,10 +26,10 @@ export async function withOpeningMarker<T>(ledger: string, open: () => Promise<T
 /**
  * To be called before the ledger is opened.
  * @param ledger the directory of both databases
+ * @param mayWrite whether the caller holds the directory's lock. LevelDB cannot be opened read-only, so it is probed only then
  * @throws LedgerDamagedError if the last process that opened it was aborted, and another one is as well
  */
-export async function requireOpenable(ledger: string, engine: DiskEngine): Promise<void> {
-  // LevelDB reports damage as an error, and probing it would copy the whole ledger.
-  if (engine === 'rocksdb' && existsSync(markerPath(ledger)))
+export async function requireOpenable(ledger: string, engine: DiskEngine, mayWrite = false): Promise<void> {
+  if ((engine === 'rocksdb' || mayWrite) && existsSync(markerPath(ledger)))
     await runInSubprocess('probe-process.js', 'opens the ledger', engine, ledger);
 }

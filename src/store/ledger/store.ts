@@ -8,11 +8,12 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { LedgerSnapshot, LedgerStore, LedgerWrites } from '../../audit/storage.js';
 import { TILE_WIDTH } from '../../audit/tiles.js';
 import type { DetachedBody } from '../../audit/types.js';
+import type { LiveDatabases } from '../damage/diagnosis.js';
 import { LedgerDamagedError } from '../errors.js';
 import { Compression, stateFormatOf } from './compression.js';
 import { unsealBundle } from './full-bundle.js';
 import type { KeyValueStore, Operation } from '../engines/kv.js';
-import { usableImage, verifyLedger, type LedgerDatabases } from './check.js';
+import { imageDespite, usableImage, verifyLedger, type LedgerDatabases } from './check.js';
 import {
   bodyKey,
   bundleKey,
@@ -39,12 +40,14 @@ import {
   treeOperations,
   requireIntact,
 } from './values.js';
-import { deliver } from '../promisify.js';
+import { deliver, promisifyCall } from '../promisify.js';
 import { RedundantCheckpoints } from './redundant-checkpoints.js';
 import { mergeSmallTables } from './table-merge.js';
 import { WriteNumbers } from './write-numbers.js';
 
 export interface OpenLedger extends LedgerStore {
+  /** For the diagnosis and repair of damage. */
+  readonly databases: LiveDatabases;
   /** Reads every value and looks for missing ones. @throws LedgerDamagedError at the first damage. */
   verifyAll(): Promise<{ readonly values: number }>;
   /** A full bundle in its stored form, for a thread that decodes it itself (`storedBundle`); null if it is absent. */
@@ -62,16 +65,24 @@ export const UNGUARDED: LedgerGuard = { state: { ledgerIndex: 0 }, note: () => u
 
 /**
  * @param raiseFormat makes programs that cannot read compressed bundles refuse the directory; null disables compression
+ * @param onDamage if it is given, a damaged tile or bundle is reported there instead of being thrown
  * @throws LedgerDamagedError if the image is older than the guard says was durable, or it or a recent value is missing or damaged
  */
 export async function openLedgerStore(
   databases: LedgerDatabases,
   guard: LedgerGuard,
   raiseFormat: (() => Promise<void>) | null = null,
-  { mergesTables = false }: { readonly mergesTables?: boolean } = {},
+  {
+    mergesTables = false,
+    onDamage,
+  }: { readonly mergesTables?: boolean; readonly onDamage?: (() => void) | undefined } = {},
 ): Promise<OpenLedger> {
   const writes = await WriteNumbers.of(databases.index);
-  const image = await usableImage(databases, writes);
+  const image = await usableImage(databases, writes).catch((error: unknown) => {
+    if (onDamage === undefined) throw error;
+    onDamage();
+    return imageDespite(error, databases);
+  });
   const appliedIndex = image?.appliedIndex ?? 0;
   const { ledgerIndex } = guard.state;
   if (appliedIndex < ledgerIndex) {
@@ -80,6 +91,10 @@ export async function openLedgerStore(
     );
   }
   const ledger = new Ledger(databases, guard, image, writes, raiseFormat);
+  // The node reads these as it starts. Damage that is found here can still be cured by a rebuild.
+  if (onDamage !== undefined)
+    for (const read of [ledger.loadOrigin, ledger.loadKept, ledger.newestCheckpoint])
+      await promisifyCall<unknown>(read);
   if (mergesTables) ledger.startTableMerge();
   return ledger;
 }
@@ -189,6 +204,10 @@ class Ledger implements OpenLedger {
 
   readonly newestCheckpoint: LedgerStore['newestCheckpoint'] = (done) =>
     deliver(this.#checkpoint({ gte: checkpointKey(0), reverse: true }), done);
+
+  get databases(): LiveDatabases {
+    return { tree: this.#tree, index: this.#index, exclusively: (work) => this.#serialise(work) };
+  }
 
   verifyAll(): Promise<{ readonly values: number }> {
     return verifyLedger({ tree: this.#tree, index: this.#index }, this.#decodedImage());

@@ -143,6 +143,10 @@ class SuccessorLedger implements OpenLedger {
     this.#ledger.readCheckpoint(size, done);
   readonly newestCheckpoint: LedgerStore['newestCheckpoint'] = (done) => this.#ledger.newestCheckpoint(done);
 
+  get databases(): OpenLedger['databases'] {
+    return this.#ledger.databases;
+  }
+
   verifyAll(): ReturnType<OpenLedger['verifyAll']> {
     return this.#ledger.verifyAll();
   }

@@ -32,6 +32,7 @@ export function doorsOf({ core }: SmallNode): NodeBackend {
     administrationOf: () => null,
     clocks: { warnings: [] },
     notices: { warnings: [], testMail: () => Promise.reject(new Error('no mail in this test')) },
+    integrity: { impairment: null, suspect: () => undefined, mayHaveLost: () => false },
     serving: { impairment: null },
     history: fakeHistory([]),
     ntp: null,

@@ -36,6 +36,7 @@ export const snapshot: MetricsSnapshot = {
   impairments: ['NO_QUORUM'],
   certificates: [{ certificate: 'tls', daysLeft: 59 }],
   alarmAges: { MEMBER_SUSPECT: 90 },
+  integrity: { damagedPieces: 0, damageAgeSeconds: 500_000, passAgeSeconds: 3_600 },
   space: { free: 5_000_000_000, total: 80_000_000_000 },
   voters: 3,
   oldestWaitingNoticeNs: 90n * NS_PER_S,

@@ -138,6 +138,16 @@ export const logTamperEvident: Check = (context) => {
       }),
     ];
   }
+  const damaged = facts.members.flatMap(({ id }) => {
+    const record = past.newest({ type: 'storageDamage', node: id });
+    if (record?.fields('storageDamage').phase !== 'found') return [];
+    return amber(
+      `the copy at ${id} is damaged and not repaired yet`,
+      `${id} の保存データが破損しており、修復が終わっていません`,
+      { records: [record], remedy: ['taactl status'] },
+    );
+  });
+  if (damaged.length > 0) return damaged;
   const { length } = sitesOf(facts);
   return [
     finding(

@@ -77,7 +77,7 @@ export function describeRecord(
     return spaced([say.moved(untrustedText(node), state(from), state(to)), why, detail], language);
   }
   const general = (language === 'ja' ? inJapanese[type]?.[1] : undefined) ?? (says || say.unknown);
-  const isOfNode = /^(node|clock|leapCheck|backup|diverged)/.test(type);
+  const isOfNode = /^(node|clock|leapCheck|backup|diverged|storageDamage)/.test(type);
   const particular = particulars.map((name) => fields[name] ?? '').filter((value) => value !== '');
   const listed = Object.entries(fields)
     .filter(([path]) => /^devices\.\d+$/.test(path))

@@ -160,11 +160,6 @@ test.serial(
     await damageBundle(running, away);
     const { findings } = await auditDirectory({ path: running.dataDirectory(away), genesis: null });
     t.regex(findings.map(({ detail }) => detail).join('; '), /bundle 0 is damaged/);
-    await t.throwsAsync(running.startNode(away));
-    t.regex(
-      readFileSync(running.logFile(away), 'utf8'),
-      /"code":"LEDGER_VALUE_DAMAGED","message":"the ledger's bundle 0 is damaged/,
-    );
     rmSync(join(running.dataDirectory(away), 'ledger'), { recursive: true });
     await running.startNode(away);
     await whole(running, away);
