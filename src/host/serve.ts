@@ -1,5 +1,6 @@
 /** Runs a node: starts its core, the listeners, and the monitors and background jobs around them. */
 
+import { setFlagsFromString } from 'node:v8';
 import { startServers, type RunningServers } from '../rpc/server.js';
 import { hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
@@ -19,6 +20,7 @@ import {
   type Components,
   type RunningNode,
 } from './components.js';
+import { TransferCollection } from './process/gc-flags.js';
 import { Closers } from './process/closers.js';
 
 /** How long open calls may take to finish at a clean stop. */
@@ -116,6 +118,15 @@ function startJobs(
   });
   closers.add(hostEnvironment.issuingKeys);
   closers.add(new CertificateExpiryReporter(ends, logger));
+  const bulkBytes = (): number =>
+    hostEnvironment.network
+      .statistics()
+      .reduce(
+        (sum, { lane, sentBytes, receivedBytes }) =>
+          lane === 'bulk' ? sum + sentBytes + receivedBytes : sum,
+        0,
+      );
+  closers.add(new TransferCollection(bulkBytes, setFlagsFromString));
   const practice = closers.add(
     new PracticeMonitor({
       authority: () => core.authority,

@@ -10,6 +10,12 @@
  * next release counts them with the heap again, and on Node 24 a flag does so, but only with concurrent marking and buffer sweeping.
  */
 
+const USUAL_GROWTH = '--heap-growing-percent=300';
+const TRANSFER_GROWTH = '--heap-growing-percent=30';
+/** Less than this in a second is no transfer. */
+const TRANSFER_BYTES = 128 << 10;
+const QUIET_SECONDS = 30;
+
 const isNode24 = (version: string): boolean => Number.parseInt(version, 10) === 24;
 
 /**
@@ -18,7 +24,7 @@ const isNode24 = (version: string): boolean => Number.parseInt(version, 10) === 
  * @param version as in `process.versions.node`
  */
 export const messageGcFlags = (version: string): readonly string[] => [
-  '--heap-growing-percent=300',
+  USUAL_GROWTH,
   ...(isNode24(version) ? ['--external-memory-accounted-in-global-limit'] : []),
 ];
 
@@ -28,3 +34,36 @@ export const threadGcFlags = (version: string): readonly string[] => [
   '--no-concurrent-sweeping',
   ...(isNode24(version) ? [] : ['--no-concurrent-marking', '--no-concurrent-array-buffer-sweeping']),
 ];
+
+/**
+ * Collects early while a ledger is fetched or served. The buffers of such a transfer stay until a full collection, and with the usual
+ * growth these become ever rarer: after 600 MB, both nodes held half a gigabyte of garbage.
+ */
+export class TransferCollection {
+  readonly #transferredBytes: () => number;
+  readonly #setFlag: (flag: string) => void;
+  readonly #timer = setInterval(() => this.check(), 1_000).unref();
+  #lastBytes = 0;
+  #secondsLeft = 0;
+
+  /** @param transferredBytes the total that was sent and received on the bulk lanes */
+  constructor(transferredBytes: () => number, setFlag: (flag: string) => void) {
+    this.#transferredBytes = transferredBytes;
+    this.#setFlag = setFlag;
+  }
+
+  check(): void {
+    const bytes = this.#transferredBytes();
+    const isTransferring = bytes - this.#lastBytes >= TRANSFER_BYTES;
+    this.#lastBytes = bytes;
+    if (isTransferring) {
+      if (this.#secondsLeft === 0) this.#setFlag(TRANSFER_GROWTH);
+      this.#secondsLeft = QUIET_SECONDS;
+    } else if (this.#secondsLeft > 0 && --this.#secondsLeft === 0) this.#setFlag(USUAL_GROWTH);
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    if (this.#secondsLeft > 0) this.#setFlag(USUAL_GROWTH);
+  }
+}
