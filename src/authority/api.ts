@@ -1,5 +1,6 @@
 /** The interface of the replicated state machine. Implemented in ./authority.ts, driven by src/node. */
 
+import type { UnitKey } from '../verify/moment/unit-match.js';
 import type { EvidenceGap } from './audits/conditions.js';
 import type { DetachedBody, LeafIndex } from '../audit/types.js';
 import type { DistrustedRoot } from './members/distrusted-roots.js';
@@ -190,6 +191,8 @@ export interface Authority {
   audit(device: string, sequence: number): AuditSummary | undefined;
   /** The audit that a client's (session, request) led to, if it is still remembered. */
   auditOfRequest(device: string, session: Uint8Array, request: number): AuditSummary | undefined;
+  /** The units whose tokens an audit by token accepts. */
+  unitsInForce(device: Device): readonly UnitKey[];
   /** Why the device's tokens would get no Yes in the present minute of cluster time, or null. */
   evidenceGap(device: string): EvidenceGap | null;
   /** The number of leaves that no checkpoint boundary covers yet. */

@@ -10,6 +10,8 @@
  *  - A command that is committed twice takes effect once.
  */
 
+import type { UnitKey } from '../verify/moment/unit-match.js';
+import { unitsInForce } from './units.js';
 import type { EvidenceGap } from './audits/conditions.js';
 import { evidenceGapOf } from './audits/evidence-gap.js';
 import type { LeafIndex } from '../audit/types.js';
@@ -285,6 +287,10 @@ class StateMachine implements Authority {
 
   audit(device: string, sequence: number): AuditSummary | undefined {
     return findAudit(this.#state, device, sequence);
+  }
+
+  unitsInForce(device: Device): readonly UnitKey[] {
+    return unitsInForce(this.#state, device);
   }
 
   evidenceGap(device: string): EvidenceGap | null {

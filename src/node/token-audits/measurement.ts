@@ -15,12 +15,13 @@ import {
 import { clamp, durNs, NS_PER_S, taiNs, type ClockReading } from '../../time/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import type { SignatureVerifier } from '../../base/crypto.js';
+import { posixSeconds } from '../../base/calendar.js';
+import { matchUnit, type UnitKey } from '../../verify/moment/unit-match.js';
 import { unjudgedKey } from '../../verify/token/algorithms.js';
 import { readingsOfStamp, requestOf, type TokenBinding, type TokenFacts } from '../../verify/token/audit.js';
 import { encodeTimeStampRequest, type TimeStampRequest } from '../../verify/token/request.js';
 import {
   answersRequest,
-  isStampSignedBy,
   readStamp,
   readTimeStampResponse,
   withoutCertificates,
@@ -46,8 +47,8 @@ const timeoutFor = (maxDelay: bigint) => durNs(clamp(10n * maxDelay, NS_PER_S, 1
 export interface TokenAuditPlan extends AimingPlan, RequestProfile {
   readonly url: string;
   readonly binding: TokenBinding;
-  /** The keys of the units that are in force. */
-  readonly keys: readonly Uint8Array[];
+  /** The units that are in force. */
+  readonly units: readonly UnitKey[];
   /** The units of which one should be measured; by default any. Another one is measured only if none of these answers. */
   readonly wanted?: readonly Uint8Array[] | undefined;
   readonly maxDelay: bigint;
@@ -172,7 +173,7 @@ export class TokenAuditRun {
     }
     const checked =
       response instanceof Uint8Array
-        ? checkResponse(response, request, this.#plan.keys, this.#env.verifier)
+        ? checkResponse(response, request, this.#plan.units, arrived, this.#env.verifier)
         : response;
     if ('failure' in checked) {
       this.#fail(checked);
@@ -197,7 +198,7 @@ export class TokenAuditRun {
   }
 
   #add({ unitKey, token }: CheckedToken, sample: AuditSample): void {
-    let series = this.#series.find((known) => known.unitKey === unitKey);
+    let series = this.#series.find((known) => equalBytes(known.unitKey, unitKey));
     if (series === undefined)
       this.#series.push((series = { unitKey, samples: [], tokens: [], isComplete: false }));
     series.samples.push(sample);
@@ -281,7 +282,6 @@ export class TokenAuditRun {
 interface CheckedToken {
   readonly token: Uint8Array;
   readonly stamp: Stamp;
-  /** The very element of the plan's keys that signed it. */
   readonly unitKey: Uint8Array;
 }
 
@@ -290,14 +290,15 @@ const badResponse = (detail: string): TsaProblem => ({ failure: 'TSA_BAD_RESPONS
 /** Signature algorithms that need a type of key of their own. The other unjudged ones, such as SHA-1, may be used by any key. */
 const otherKeyTypes: readonly string[] = ['Ed25519', 'Ed448', 'DSA'];
 
-/** Whether none of these keys can have signed with this unjudged algorithm. */
-const excludesKeys = (algorithm: string, keys: readonly Uint8Array[]): boolean =>
-  otherKeyTypes.includes(algorithm) && keys.every((key) => unjudgedKey(key) !== algorithm);
+/** Whether none of these units can have signed with this unjudged algorithm. */
+const excludesKeys = (algorithm: string, units: readonly UnitKey[]): boolean =>
+  otherKeyTypes.includes(algorithm) && units.every(({ spki }) => unjudgedKey(spki) !== algorithm);
 
 function checkResponse(
   bytes: Uint8Array,
   request: TimeStampRequest,
-  keys: readonly Uint8Array[],
+  units: readonly UnitKey[],
+  now: ClockReading,
   verifier: SignatureVerifier,
 ): CheckedToken | Rejection {
   const response = readTimeStampResponse(bytes);
@@ -308,13 +309,17 @@ function checkResponse(
   const stamp = token === null ? null : readStamp(token);
   if (token === null || stamp === null) return badResponse('the token is malformed');
   const { scheme } = stamp.signer;
-  if ('notJudged' in scheme && !excludesKeys(scheme.notJudged, keys))
+  if ('notJudged' in scheme && !excludesKeys(scheme.notJudged, units))
     return badResponse(`signed with ${scheme.notJudged}`);
-  const unitKey = keys.find((key) => isStampSignedBy(stamp, key, verifier));
-  if (unitKey === undefined)
+  const matchAt = (seconds: number) => matchUnit(stamp.signer, seconds, units, verifier);
+  const match = matchAt(Number(stamp.posixNs / NS_PER_S));
+  if (match === null)
     return { failure: 'TSA_WRONG_SIGNER', detail: 'no unit in force signed it', rejected: token };
   if (stamp.defect !== null) return badResponse(stamp.defect);
-  if (answersRequest(stamp, request)) return { token, stamp, unitKey };
+  // A valid unit whose clock is years off must fail its audit, and not be taken for an expired one.
+  if (!match.isValid && matchAt(posixSeconds(now.best, now.taiMinusUtc))?.isValid !== true)
+    return badResponse('the registered certificate of its unit is not valid now');
+  if (answersRequest(stamp, request)) return { token, stamp, unitKey: match.unit.spki };
   return stamp.nonce === null && answersRequest({ ...stamp, nonce: request.nonce }, request)
     ? badResponse('the token has no nonce')
     : { failure: 'TSA_REPLAYED', detail: 'it answers another request', rejected: token };

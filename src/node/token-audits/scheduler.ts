@@ -181,13 +181,16 @@ export class TokenAuditScheduler {
     const { env, options, run, components } = this.#node;
     const { authority } = components();
     const { url, session } = device.tokenAudit;
-    const keys = device.tokenAudit.keys.filter((key) => !authority.isKeyRetired(key));
+    const inForce = authority.unitsInForce(device);
     const policy = authority.policyFor(device);
     const criteria = { policy, taaStop: authority.policy().taaStop, barred: null };
     const last = authority.audit(device.id, device.lastSequence);
     const version = authority.stateMachineVersion();
     const rotation = this.#rotationOf(device.id);
-    const units = { keys: version < ROUNDS_VERSION ? [] : keys, interval: policy.interval };
+    const units = {
+      keys: version < ROUNDS_VERSION ? [] : inForce.map(({ spki }) => spki),
+      interval: policy.interval,
+    };
     const round = next.round ?? rotation.begin(units, maxTokensFor(authority.policy(), device), env.mono());
     const isSpaced = this.#spacingOf(device) > 0n;
     next.round = null;
@@ -198,7 +201,7 @@ export class TokenAuditScheduler {
         ...{ cluster: options.genesis.clusterId, node: options.node, run, device: device.id, session },
         ...{ request: device.lastSequence, seed: env.random(16), checkpoint },
       },
-      keys,
+      units: inForce,
       wanted: round.wanted,
       isFrugal: round.isShared || isSpaced,
       limit: policy.limit,

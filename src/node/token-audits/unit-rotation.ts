@@ -61,7 +61,7 @@ export class UnitRotation {
     });
     const failed = active.filter((key) => this.#activityOf(key, now).hasFailed);
     const wanted = [failed, overdue].find(({ length }) => length > 0);
-    const isShared = active.length > 1;
+    const isShared = new Set(active.map(hexOf)).size > 1;
     return { budget, measured: [], wanted: isShared ? wanted : undefined, isShared };
   }
 

@@ -255,6 +255,7 @@ export function clientToProto(view: ClientView): Client {
     units: device.standing?.units ?? new Uint8Array(0),
     announcedUnits: device.unitReport?.details ?? new Uint8Array(0),
     signerProblem: device.unitReport?.signerProblem ?? '',
+    group: [...(device.units?.group ?? [])],
     evidenceGap: view.evidenceGap ?? '',
     ownPolicy: Object.keys(device.policy),
     failed: lastResults?.failed ?? false,

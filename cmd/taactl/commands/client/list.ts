@@ -126,9 +126,14 @@ const adviceFor = (clients: readonly ClientWithState[], { connection }: ClusterA
       (state) =>
         `\n${deviceMessages.en[state]}: ${textOf(deviceAdvice(state, 'en', connection.isOfSubscriber))}\n`,
     )
+    .concat(clients.filter(({ announcedUnits }) => announcedUnits.length > 0).map(announcementNote))
     .concat(gapParagraphs(clients, connection.isOfSubscriber))
     .concat(clients.some(({ judged }) => judged.byToken) ? `\n${noInterlockMessage.en}\n` : [])
     .join('');
+
+/** It omits the fingerprint, which the approver must get from the TSA's owner and not from the device. */
+const announcementNote = ({ device }: ClientWithState): string =>
+  `\n${device} has announced a time-stamping unit. The TAA approves it with the SHA-256 that its owner states: taactl client approve-unit ${device} SHA256\n`;
 
 const gapParagraphs = (clients: readonly ClientWithState[], isOfSubscriber: boolean): string[] =>
   evidenceGaps.flatMap((gap) => {
@@ -174,6 +179,7 @@ function clientFields(client: ClientWithState, units: readonly ReturnType<typeof
     ...(client.tokenAudit == null
       ? [['connected to', connectedTo(client)] as const]
       : tokenFields(client.tokenAudit)),
+    ...(client.group.length === 0 ? [] : [['shares a unit with', client.group.join(', ')] as const]),
     ['last audit', client.lastSequence],
     ['audited', auditAge(client)],
     ['last verdict', enumLabel(client.lastVerdict) ?? '-'],

@@ -105,3 +105,12 @@ test('a TSA with a round trip of 450 ms passes every audit once its maximum dela
       t.is(auditor.audit(10, durNs(600n * MS)).judgement.verdict, 'pass');
   }
 });
+
+test('an expired unit does not pass, and a valid one whose clock is beyond its validity fails', (t) => {
+  const expired = Object.assign(auditorOf(), { notAfter: 1_600_000_000 }).audit();
+  t.like(expired.facts.tokenAudit, {
+    failure: 'TSA_BAD_RESPONSE',
+    detail: 'the registered certificate of its unit is not valid now',
+  });
+  t.is(auditorOf({ offsetMs: 20 * 365 * 86_400_000 }).audit().judgement.verdict, 'fail');
+});

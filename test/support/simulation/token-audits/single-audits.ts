@@ -25,6 +25,8 @@ const defaults = {
 export class LoneAuditor {
   readonly scheduler = new Scheduler();
   readonly tsa: SimulatedTokenTsa;
+  /** When the certificates of the units end, in POSIX seconds. */
+  notAfter = 2_200_000_000;
   readonly #prng: Prng;
   readonly #boundNs: number;
   #last: Judgement | null = null;
@@ -52,7 +54,8 @@ export class LoneAuditor {
     };
     const id = new Uint8Array(16);
     const plan = {
-      ...{ ...criteria.policy, url: '', keys: this.tsa.keys, maxTokens, expected: this.#last },
+      ...{ ...criteria.policy, url: '', maxTokens, expected: this.#last },
+      units: this.tsa.keys.map((spki) => ({ spki, serial: 1n, notBefore: 0, notAfter: this.notAfter })),
       binding: {
         cluster: 'c',
         node: 'n1',

@@ -116,6 +116,10 @@ export interface Client {
    * Why the tokens that it issues now would get no Yes: noUnit, noValidUnit, unregisteredSigner, expiredSigner, noLease or inconclusive. Otherwise empty.
    */
   'evidenceGap'?: (string);
+  /**
+   * The other devices with which it shares a time-stamping unit.
+   */
+  'group'?: (string)[];
 }
 
 export interface Client__Output {
@@ -227,4 +231,8 @@ export interface Client__Output {
    * Why the tokens that it issues now would get no Yes: noUnit, noValidUnit, unregisteredSigner, expiredSigner, noLease or inconclusive. Otherwise empty.
    */
   'evidenceGap': (string);
+  /**
+   * The other devices with which it shares a time-stamping unit.
+   */
+  'group': (string)[];
 }
