@@ -22,6 +22,7 @@ import { AuditedCluster, type ClusterOptions } from './audited-cluster.js';
 const INTERVAL_SECONDS = 600;
 /** Far more often than by default, so that a short run has several digests. */
 const DIGEST_SECONDS = 30;
+const CALL_TIMEOUT_MS = 60_000;
 
 export function measureDeviceLimit(options: ClusterOptions, devices: number, seconds: number): Promise<void> {
   return AuditedCluster.run(options, INTERVAL_SECONDS, async (cluster) => {
@@ -75,8 +76,8 @@ export function measureDeviceLimit(options: ClusterOptions, devices: number, sec
     };
     await cluster.connect((1000 * INTERVAL_SECONDS * options.tsas) / devices);
     await measure('audits and digests', () => sleep(1000 * seconds));
-    await measure('a new tree of doubts', () => lab.operator.call('GetDoubts', { device }));
-    await measure('a list of all devices', () => lab.operator.call('ListClients', {}));
+    await measure('a new tree of doubts', () => lab.operator.call('GetDoubts', { device }, CALL_TIMEOUT_MS));
+    await measure('a list of all devices', () => lab.operator.call('ListClients', {}, CALL_TIMEOUT_MS));
   });
 }
 

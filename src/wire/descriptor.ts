@@ -57,6 +57,15 @@ export function serviceDefinition<Name extends ServiceName>(name: Name): Service
   return withOwnCodecs(name, definition) as Services[Name];
 }
 
+/** Lets a handler answer with a Buffer, if it encodes a long response in slices or in another thread. */
+const withEncodedResponse = <Method extends { responseSerialize: (message: object) => Buffer }>(
+  method: Method,
+): Method => ({
+  ...method,
+  responseSerialize: (message: object) =>
+    Buffer.isBuffer(message) ? message : method.responseSerialize(message),
+});
+
 function withOwnCodecs(name: ServiceName, definition: Services[ServiceName]): Services[ServiceName] {
   if (name === 'taa.v1.ConsensusService') {
     const { Subscribe } = definition as Services['taa.v1.ConsensusService'];
@@ -72,17 +81,11 @@ function withOwnCodecs(name: ServiceName, definition: Services[ServiceName]): Se
   }
   if (name === 'taa.v1.LogService' || name === 'taa.v1.SubscriberService') {
     const service = definition as Services[typeof name];
-    const { responseSerialize } = service.ListAudits;
-    type Response = Parameters<typeof responseSerialize>[0];
-    return {
-      ...service,
-      ListAudits: {
-        ...service.ListAudits,
-        // A Buffer was already encoded by ./past-audits.ts in another thread.
-        responseSerialize: (message: Buffer | Response) =>
-          Buffer.isBuffer(message) ? message : responseSerialize(message),
-      },
-    };
+    return { ...service, ListAudits: withEncodedResponse(service.ListAudits) };
+  }
+  if (name === 'taa.v1.AdminService') {
+    const service = definition as Services[typeof name];
+    return { ...service, ListClients: withEncodedResponse(service.ListClients) };
   }
   if (name === 'taa.v1.LabService') {
     const { Append } = definition as Services['taa.v1.LabService'];

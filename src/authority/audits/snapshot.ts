@@ -87,18 +87,30 @@ const credentialsBody = encodedOnce((credentials: readonly Credential[]) =>
 
 const policyBody = encodedOnce(encodeAuditPolicy);
 
-const summaryBody = encodedOnce(({ facts, policy, judgement, outcome, ...rest }: AuditSummary) => ({
-  ...rest,
-  ...policy,
-  ...judgement,
-  device: undefined,
-  outcome: outcome === null ? null : { ...outcome },
-  session: facts.session,
-  request: facts.request,
-  seed: facts.seed,
-  t1: facts.samples[0]?.t1,
-  tokenAudit: facts.tokenAudit && { ...facts.tokenAudit },
-}));
+/** The keys are in the order of the encoding, which saves sorting them for each audit. */
+const summaryBody = (summary: AuditSummary): CborObject => ({
+  t1: summary.facts.samples[0]?.t1,
+  low: summary.judgement.low,
+  high: summary.judgement.high,
+  leaf: summary.leaf,
+  node: summary.node,
+  seed: summary.facts.seed,
+  delay: summary.judgement.delay,
+  lease: summary.policy.lease,
+  reason: summary.judgement.reason,
+  tsaLow: summary.judgement.tsaLow,
+  outcome: summary.outcome && { ...summary.outcome },
+  request: summary.facts.request,
+  session: summary.facts.session,
+  tsaHigh: summary.judgement.tsaHigh,
+  verdict: summary.judgement.verdict,
+  deadline: summary.deadline,
+  sequence: summary.sequence,
+  voidAfter: summary.policy.voidAfter,
+  tokenAudit: summary.facts.tokenAudit && { ...summary.facts.tokenAudit },
+  policyVersion: summary.policyVersion,
+  certificateHash: summary.certificateHash,
+});
 
 export const auditBody = encodedOnce((audit: Audit) => ({
   ...audit,

@@ -24,6 +24,7 @@ import type { WaitingOrder } from '../../wire/gen/taa/v1/WaitingOrder.js';
 import type { ClientView, NodeBackend, SubscriberView } from '../backend.js';
 import { contactFault } from '../../authority/subscribers/details.js';
 import { RpcError } from '../../wire/rpc-error.js';
+import { encodeClientList } from './client-list.js';
 import { entryPage } from './entry-page.js';
 import type { SeenCertificates } from '../seen-certificates.js';
 import type { AuthInterceptor } from '../authorize.js';
@@ -86,7 +87,7 @@ export function adminHandlers(
       const views = admin.clients(device === '' ? null : device);
       if (device !== '' && views.length === 0)
         throw new RpcError('NOT_FOUND', `there is no device ${device}`);
-      return { clients: views.map(clientToProto) };
+      return encodeClientList(views, clientToProto);
     },
 
     GetPolicy: () => policyToProto(admin.policy()),
