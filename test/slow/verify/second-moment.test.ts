@@ -15,6 +15,7 @@ import { judgeAnchors, judgeMoment, readAnchorsFile } from '../../../src/verify/
 import { anchor, outsideUnit } from '../../support/archive/eventful-log.js';
 import { S } from '../../support/authority/cluster.js';
 import { reportClockFault, thefts, unitKey } from '../../support/verify/answer-stories.js';
+import { minuteBehind } from '../../support/verify/wrong-clock-story.js';
 import { unitCertificate } from '../../support/verify/token-maker.js';
 import { AuditedDevice, DAY, LEASE, instant } from '../../support/verify/audited-device.js';
 import { hasPython, SecondVerifier } from '../../support/verify/second-verifier.js';
@@ -132,6 +133,18 @@ for (const [title, tell] of Object.entries(tokenStories)) {
     await compareVerifiers(t, story.source, await story.evidence(), moments);
   });
 }
+
+needsPython(
+  'both verifiers doubt the times that a wrong clock wrote, and not the audits around them',
+  async (t) => {
+    t.timeout(120_000);
+    const story = minuteBehind();
+    for (const second of [22, 45]) {
+      const { files } = await story.evidence(second);
+      await compareVerifiers(t, story.source, files, [story.start + BigInt(second) * S]);
+    }
+  },
+);
 
 const anchorStories = {
   'the second audit has no anchor yet': [null, 0n, ['inTime', null]],

@@ -67,7 +67,7 @@ export class WrongClockStory {
       files: [
         await bracketFromLog(source.log(), tsa.device, query.when),
         await source.doubtsFile(tsa.device),
-      ],
+      ] as const,
     };
   }
 

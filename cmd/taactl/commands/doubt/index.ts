@@ -11,7 +11,7 @@ import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import { exitCodes, usageError } from '../../../../src/operator/errors.js';
 import { doubtSentence, periodText } from '../../../../src/operator/orders/doubt-changes.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { nameOf } from '../../../../src/operator/device-lookup.js';
@@ -25,6 +25,7 @@ import {
   prepareEntering,
 } from '../../../../src/procedures/doubts.js';
 import { proposedDoubtsText } from '../../../../src/wire/doubts.js';
+import { fetchEarlierWrongTimes } from '../../../../src/procedures/earlier-wrong-times.js';
 import { warnOfLogScan } from '../audit/index.js';
 
 const doubtNumber = requiredString('its number in taactl doubt list');
@@ -230,10 +231,22 @@ const enter = command(
   'order that the cluster lists the doubts that only its log shows, such as those from before state machine version 7',
   (sub) => withDryRun(sub),
   async (flags, session) => {
-    const { next, leap } = await withConnection(flags, session, async ({ connection }) => ({
+    const { next, earlier, leap } = await withConnection(flags, session, async ({ connection }) => ({
       next: await prepareEntering(connection, () => warnOfLogScan(session)),
+      earlier: await fetchEarlierWrongTimes(connection),
       leap: await approvedLeapTable(connection),
     }));
+    const toAdd = earlier.map(
+      ({ device, leaf, since, until }) =>
+        `taactl doubt add --device ${device} --since ${formatUtc(since, leap)} --until ${formatUtc(until, leap)} --reason 'failed audit at leaf ${leaf}'`,
+    );
+    if (next === null && toAdd.length > 0) {
+      session.exitCode = exitCodes.notFullyChecked;
+      const advice =
+        'Audits by token failed before state machine version 8. Put the times that those clocks wrote in doubt:';
+      print(session, flags, { command: null, toAdd }, () => [advice, ...toAdd, ''].join('\n'));
+      return;
+    }
     if (next === null) {
       print(session, flags, { command: null }, () => 'The cluster lists all doubts already.\n');
       return;
@@ -241,6 +254,7 @@ const enter = command(
     const { doubts, logSize } = next;
     return submitOrder(flags, session, next, null, [
       ...doubts.map((doubt) => [`doubt ${doubt.id}`, doubtSentence(doubt, leap)] as const),
+      ...toAdd.map((line) => ['also run', line] as const),
       logSize === null
         ? ['next', 'More doubts remain than one order holds. Run taactl doubt enter again.']
         : ['complete', `The cluster lists every doubt that its first ${logSize} records cause.`],

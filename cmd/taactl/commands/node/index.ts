@@ -180,7 +180,9 @@ const raiseVersion = command(
       ['state machine', `version ${flags.next}: older programs cannot come back`],
       ...(flags.next === 7
         ? [['next', 'Run taactl doubt enter. Until then, verifiers answer "provisional" at best.'] as const]
-        : []),
+        : flags.next === 8
+          ? [['next', 'Run taactl doubt enter, which looks for earlier failed audits by token.'] as const]
+          : []),
     ]),
 );
 

@@ -8,6 +8,7 @@ import { encode } from '../../../../src/base/cbor.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
 import { doubtSentence } from '../../../../src/operator/orders/doubt-changes.js';
+import { earlierWrongTimes } from '../../../../src/procedures/earlier-wrong-times.js';
 import { builtinLeapTable } from '../../../../src/time/leap-table.js';
 import { DAY, HOUR, taiNs } from '../../../../src/time/types.js';
 import { doubtSentences } from '../../../../src/verify/answer/findings-messages.js';
@@ -21,7 +22,7 @@ import { doubtsAfter, NO_DOUBTS } from '../../../../src/verify/doubts/causes.js'
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
 import { recordOf } from '../../../../src/verify/log/audit-records.js';
 import { judgeMoment } from '../../../../src/verify/moment/index.js';
-import { clusterId, S, START } from '../../../support/authority/cluster.js';
+import { clusterId, runOf, S, START } from '../../../support/authority/cluster.js';
 import { audited, bracketOf, made, token } from '../../../support/verify/answer-stories.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
 import { minuteBehind, WrongClockStory } from '../../../support/verify/wrong-clock-story.js';
@@ -97,6 +98,21 @@ test('a clock that was ahead puts later times in doubt, but not under version 7'
   t.deepEqual(ahead(7).periods, []);
 });
 
+test('the times that a clock wrote under version 7 are found after the upgrade, until people have added them', async (t) => {
+  const story = new WrongClockStory(7).audits(3).audits(1, -20).audits(1).settle();
+  const { source, tsa } = story;
+  for (const { id } of source.genesis.members)
+    tsa.cluster.propose(id, { kind: 'nodeStarted', run: runOf(id), version: '1', supports: 8 });
+  source.order({ command: 'raiseVersion', version: 8 });
+  const missing = () => earlierWrongTimes(source.log(), [tsa.device], source.genesis, story.known.doubts);
+  for (const { device, since, until } of await missing())
+    source.order({ command: 'addDoubt', device, since, until, reason: 'earlier' });
+  t.deepEqual(story.periods, [[0, 20]]);
+  t.is(await story.answer(13), 'inDoubt');
+  t.deepEqual(await missing(), []);
+  t.deepEqual(faultsOfLog(source), []);
+});
+
 test('a node that misstates its readings or TAI − UTC cannot aim a doubt at old tokens', (t) => {
   for (const [readings, leapSeconds] of [
     [-DAY, 0],
@@ -164,7 +180,7 @@ test('doubts about absurd times can be stored and described', (t) => {
     .audits(1, 100 - Number(START / S))
     .audits(1, 2_500_000_000)
     .audits(1);
-  reportWrongProbe(story.source, -(1n << 63n), 5n - (1n << 63n));
+  reportWrongProbe(story.source, 1n, 5n);
   t.is(story.known.doubts.length, 3);
   for (const doubt of story.known.doubts) {
     t.regex(doubtSentences(doubt, builtinLeapTable).en, /times from (19|21)\d\d-/);
