@@ -218,6 +218,9 @@ function countTexts({
   };
 }
 
+/** Unknown certificates come first, because an export would leave them out and cost a second visit to the root. */
+const rankOf = ({ topic, urgency }: ExpiryWarning): number => (topic === 'unknown' ? urgencies.length : urgencies.indexOf(urgency));
+
 /** The most urgent first. */
 export function warningsOf(list: readonly Expiry[], now: PosixSeconds): readonly ExpiryWarning[] {
   const groups = new Map<string, [Expiry, ...Expiry[]]>();
@@ -238,7 +241,7 @@ export function warningsOf(list: readonly Expiry[], now: PosixSeconds): readonly
         ? countTexts(first)
         : { problem: endText(entries, now), ...remedies[remedyOf(first, now)] };
     return { topic, urgency, entries, ...texts };
-  }).sort((a, b) => urgencies.indexOf(b.urgency) - urgencies.indexOf(a.urgency));
+  }).sort((a, b) => rankOf(b) - rankOf(a));
 }
 
 /** For a terminal or a log. */

@@ -146,7 +146,7 @@ const exclusions: Readonly<Record<string, (device: string) => Order>> = {
   'a suspended person': () => ({ command: 'suspendPerson', name: 'bea', reason }),
   'a replaced key': () => ({ command: 'rotatePerson', name: 'bea', spki: otherKey, reason }),
   'a suspended key': (device) => ({ command: 'suspendCredential', device, spki: tsaKey, reason }),
-  'a stolen key': () => ({ command: 'compromiseKey', spki: tsaKey, since: null, reason }),
+  'a stolen key': (device) => ({ command: 'revokeCredential', device, spki: tsaKey, reason }),
   'a deregistered device': (device) => ({ command: 'deregisterClient', device, reason }),
 };
 
