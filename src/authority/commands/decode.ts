@@ -12,7 +12,6 @@ import { MAX_RECOVERY_BYTES } from '../../verify/members/recovery.js';
 import { readBackupMade } from '../members/backups.js';
 import { readFacts } from '../audits/measurement-facts.js';
 import { MAX_TLS_CERTIFICATE } from '../expiry/commands.js';
-import { MAX_DETAILS } from '../file-rules.js';
 import { readNodeReport } from '../members/node-report.js';
 import { MAX_NTP_KEY_ID, MAX_NTP_SUMMARIES, readNtpSummary } from '../ntp.js';
 import {
@@ -159,12 +158,6 @@ const readers: {
     kind: 'tlsCertificate',
     certificate: reader.bytes('certificate', { min: 1, max: MAX_TLS_CERTIFICATE }),
     presented: reader.bool('presented'),
-  }),
-  unitValidity: (reader) => ({
-    kind: 'unitValidity',
-    device: readDevice(reader),
-    salt: reader.bytes('salt', { length: 16 }),
-    body: reader.bytes('body', { max: MAX_DETAILS }),
   }),
   ntpServed: (reader) => ({
     kind: 'ntpServed',

@@ -24,7 +24,7 @@ import {
   nodeStopping,
 } from '../members/nodes.js';
 import { applyRecovery } from '../members/recoveries.js';
-import { applyTlsCertificate, applyUnitValidity } from '../expiry/commands.js';
+import { applyTlsCertificate } from '../expiry/commands.js';
 import { applyNtpKeyIssued, applyNtpServed } from '../ntp.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
 import { applyReport, applyReportDerived } from '../subscribers/reports.js';
@@ -82,8 +82,6 @@ export function dispatch(context: ApplyContext, command: Command): CommandOutcom
       return applyNtpKeyIssued(context, command);
     case 'tlsCertificate':
       return applyTlsCertificate(context, command);
-    case 'unitValidity':
-      return applyUnitValidity(context, command);
     case 'ntpServed':
       return applyNtpServed(context, command.summaries);
     case 'anchor':

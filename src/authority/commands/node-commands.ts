@@ -5,7 +5,7 @@ import type { SignedDeviceReport } from '../../verify/device-reports.js';
 import type { Month } from '../../time/month.js';
 import type { BackupMade } from '../members/backups.js';
 import type { MeasurementFacts } from '../model.js';
-import type { TlsCertificateReport, UnitsReport } from '../expiry/commands.js';
+import type { TlsCertificateReport } from '../expiry/commands.js';
 import type { NodeReport } from '../members/node-report.js';
 import type { NtpKeyIssue, NtpSummary } from '../ntp.js';
 import type { AnchorAttempt } from '../anchors.js';
@@ -144,7 +144,6 @@ export type NodeCommand =
   | ({ readonly kind: 'deviceReport'; readonly device: string } & SignedDeviceReport)
   | ({ readonly kind: 'backupMade' } & BackupMade)
   | ({ readonly kind: 'tlsCertificate' } & TlsCertificateReport)
-  | ({ readonly kind: 'unitValidity' } & UnitsReport)
   | ({ readonly kind: 'ntpKeyIssued' } & NtpKeyIssue)
   | ({ readonly kind: 'anchor' } & AnchorAttempt)
   | { readonly kind: 'ntpServed'; readonly summaries: readonly NtpSummary[] }
@@ -262,7 +261,6 @@ export const nodeCommandKinds = [
   'anchor',
   'deviceReport',
   'tlsCertificate',
-  'unitValidity',
   'enterUnits',
 ] as const satisfies readonly NodeCommandKind[];
 
@@ -283,7 +281,6 @@ export const nodeCommandSince: Partial<Record<NodeCommandKind, number>> = {
   anchor: 7,
   deviceReport: 8,
   tlsCertificate: 8,
-  unitValidity: 8,
   enterUnits: 8,
 };
 

@@ -117,7 +117,6 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   person: NOBODY,
   personTlsKey: NOBODY,
   tlsCertificate: NOBODY,
-  unitValidity: NOBODY,
   keyDestroyed: NOBODY,
   doubtRoot: NOBODY,
   membershipAttested: NOBODY,

@@ -1,18 +1,16 @@
 /**
- * The node commands that put certificates on record. They need no order, because they permit nothing: the root has signed the certificate,
+ * The node command that puts a certificate on record. It needs no order, because it permits nothing: the root has signed the certificate,
  * and people have registered the key. Every node checks both.
  *
  * Dates are not compared with cluster time. A false reference may have moved that years ahead, and nothing could be renewed any more.
  */
 
-import { equalBytes, hexOf } from '../../base/bytes.js';
+import { equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import type { Certificate } from '../../base/x509.js';
 import { isIssuedLater } from '../../verify/certificate-expiry.js';
-import { unitsOf, type SaltedUnits } from '../../verify/moment/units.js';
 import { peerOf, PeerRefusedError, type Peer } from '../../verify/peer.js';
 import { isIssuedUnder, trustedRoots } from '../../verify/roots.js';
-import { readUnitCertificate } from '../../verify/time-stamp-token.js';
 import type { ApplyContext } from '../apply-context.js';
 import { memberInForce } from '../members/members.js';
 import { isKeyRetired } from '../members/retired-keys.js';
@@ -26,10 +24,6 @@ export interface TlsCertificateReport {
   readonly certificate: Uint8Array;
   /** True if its holder has connected with it; false if somebody has uploaded it. */
   readonly presented: boolean;
-}
-
-export interface UnitsReport extends SaltedUnits {
-  readonly device: string;
 }
 
 export type ExpiryContext = Pick<ApplyContext, 'state' | 'genesis' | 'deps'>;
@@ -123,28 +117,5 @@ export function applyTlsCertificate(context: ApplyContext, report: TlsCertificat
   updateHolder(context.state.certificates, holder.id, {
     tls: [...others.filter(({ key }) => !equalBytes(key, next.key)), { body: body.hash, ...next, leaf }],
   });
-  return accept(leaf);
-}
-
-/** The hash of the device's list of units, if its dates are not on record yet. */
-export function undatedUnits({ state }: ExpiryContext, device: string): Uint8Array | null {
-  const list = state.devices.get(device)?.device.standing?.units ?? null;
-  const dated = state.certificates.get(device)?.units?.list;
-  return list !== null && dated !== undefined && equalBytes(list, dated) ? null : list;
-}
-
-/** The state has only the hash of a list of units, which may date from an earlier version. So a node hands in the list. */
-export function applyUnitValidity(context: ApplyContext, report: UnitsReport): CommandOutcome {
-  const list = undatedUnits(context, report.device);
-  if (list === null) return accept(null);
-  const units = unitsOf(list, report);
-  if (units === null) return refuse('UNITS_CHANGED');
-  const ends = new Map<string, number>();
-  for (const { spki, notAfter } of units.flatMap((der) => readUnitCertificate(der) ?? []))
-    ends.set(hexOf(spki), Math.max(notAfter, ends.get(hexOf(spki)) ?? 0));
-  const notAfter = [...ends.values()];
-  const leaf = context.record('unitValidity', { holder: report.device, notAfter });
-  const keys = notAfter.map((end) => ({ notAfter: end }));
-  updateHolder(context.state.certificates, report.device, { units: { list, keys, leaf } });
   return accept(leaf);
 }

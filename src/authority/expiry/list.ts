@@ -7,10 +7,11 @@ import { leapCoverageEnd } from '../../time/leap-renewal.js';
 import { DAY_S } from '../../time/types.js';
 import { readUnitCertificate } from '../../verify/time-stamp-token.js';
 import { currentMembership } from '../members/members.js';
+import { unitsToEnter } from '../units.js';
 import type { Device } from '../model.js';
 import { isTerminated } from '../subscribers/interruptions.js';
 import { capUsage } from './caps.js';
-import { hasTrustedRoot, rootsInForce, undatedUnits, type ExpiryContext } from './commands.js';
+import { hasTrustedRoot, rootsInForce, type ExpiryContext } from './commands.js';
 import { newExpiry, type Expiry } from './expiry.js';
 import { certificatesOf, deviceHolder, peopleAndNodes, type Holder } from './holders.js';
 
@@ -79,17 +80,18 @@ export function deviceExpiries(
   const holder = deviceHolder(state, device);
   const isRetired = device.tokenAudit === undefined ? holder.keys.length === 0 : isTerminated(state, device);
   if (isRetired) return [];
-  const tls = tlsExpiries(context, holder, local);
-  if (device.standing?.units == null) return tls;
-  const units = state.certificates.get(device.id)?.units;
-  const unit = (values: Partial<Expiry>): Expiry =>
-    newExpiry('unit', holder.name, { device: device.id, ...values });
-  if (units === undefined || undatedUnits(context, device.id) !== null)
-    return [...tls, unit({ source: 'none' })];
-  return [
-    ...tls,
-    ...withSuccessors(units.keys.map(({ notAfter }) => unit({ until: notAfter, leaf: units.leaf }))),
-  ];
+  return [...tlsExpiries(context, holder, local), ...unitExpiries(device, holder.name)];
+}
+
+/** One for each key, with the certificate that ends last. */
+function unitExpiries(device: Device, name: string): readonly Expiry[] {
+  if (unitsToEnter(device) !== null) return [newExpiry('unit', name, { device: device.id, source: 'none' })];
+  const units = (device.units?.certificates ?? []).filter(({ isIssuer }) => !isIssuer).sort((a, b) => a.notAfter - b.notAfter);
+  return withSuccessors(
+    units
+      .filter((unit) => unit === units.findLast(({ key }) => equalBytes(key, unit.key)))
+      .map(({ key, notAfter }) => newExpiry('unit', name, { device: device.id, key, until: notAfter })),
+  );
 }
 
 const withSuccessors = (peers: readonly Expiry[]): readonly Expiry[] =>

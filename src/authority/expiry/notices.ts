@@ -6,7 +6,7 @@ import { ALARM_DAYS, daysLeft, WARNING_DAYS } from '../../verify/certificate-exp
 import type { ApplyContext } from '../apply-context.js';
 import { notify } from '../subscribers/outbox.js';
 import { deviceExpiries } from './list.js';
-import { updateHolder } from './state.js';
+import { RENEWAL_VERSION, updateHolder } from './state.js';
 
 /** Certificates that were renewed together end together. The other devices wait an hour, so that one entry never holds up a node. */
 const MAX_DEVICES_AT_ONCE = 256;
@@ -17,14 +17,12 @@ const stageOf = (until: PosixSeconds, now: PosixSeconds): number =>
 /** Acts once in each hour of cluster time. @param previous the cluster time of the last call */
 export function notifyOfExpiries(context: ApplyContext, previous: bigint): void {
   const { state, genesis, time } = context;
-  if (state.certificates.size === 0 || time / HOUR === previous / HOUR) return;
+  if (state.version < RENEWAL_VERSION || time / HOUR === previous / HOUR) return;
   const { taiMinusUtc } = state.leap.table ?? genesis;
   const now = posixSeconds(time, taiMinusUtc);
   let notified = 0;
   // Sorted, because a state restored from a snapshot iterates in a different order.
-  for (const id of [...state.certificates.keys()].sort()) {
-    const device = state.devices.get(id)?.device;
-    if (device === undefined) continue;
+  for (const [id, { device }] of [...state.devices].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const notifiedAt = state.certificates.get(id)?.notifiedAt ?? 0;
     const due = deviceExpiries(context, device).filter(
       ({ source, hasSuccessor, until }) =>

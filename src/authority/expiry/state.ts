@@ -26,19 +26,9 @@ export interface TlsCertificate {
   readonly leaf: number;
 }
 
-/** When the certificates of a device's time-stamping units end. */
-export interface UnitValidity {
-  /** The hash of the list from which the dates were read. They count only while that list is registered. */
-  readonly list: Uint8Array;
-  /** For each key, the end of its last certificate. */
-  readonly keys: readonly { readonly notAfter: PosixSeconds }[];
-  readonly leaf: number;
-}
-
 export interface HolderCertificates {
   readonly tls: readonly TlsCertificate[];
-  readonly units?: UnitValidity | undefined;
-  /** When the device's subscriber was last told that one of them ends. */
+  /** When the device's subscriber was last told that a certificate of the device or its units ends. */
   readonly notifiedAt?: PosixSeconds | undefined;
 }
 
@@ -56,9 +46,8 @@ export function updateHolder(
 /** Undefined while nothing is on record, as always before version 8. */
 export function certificatesBody(state: CertificatesState): Map<string, CborObject> | undefined {
   if (state.size === 0) return undefined;
-  const bodyOf = ({ tls, units, notifiedAt }: HolderCertificates): CborObject => ({
+  const bodyOf = ({ tls, notifiedAt }: HolderCertificates): CborObject => ({
     tls: tls.map((certificate) => ({ ...certificate })),
-    units: units && { ...units },
     notifiedAt,
   });
   return new Map(Array.from(state, ([id, holder]) => [id, bodyOf(holder)]));
@@ -80,11 +69,6 @@ const readHolder = (reader: CborReader): HolderCertificates => ({
     wasPresented: tls.bool('wasPresented'),
     keySince: tls.int('keySince'),
     leaf: tls.uint('leaf'),
-  })),
-  units: reader.optionalMap('units', (units) => ({
-    list: units.bytes('list', { length: 32 }),
-    keys: units.maps('keys', (key) => ({ notAfter: key.int('notAfter') })),
-    leaf: units.uint('leaf'),
   })),
   notifiedAt: reader.has('notifiedAt') ? reader.int('notifiedAt') : undefined,
 });

@@ -9,7 +9,6 @@ import { isKeyRetired } from '../members/retired-keys.js';
 import {
   checkCertificate,
   hasTrustedRoot,
-  undatedUnits,
   type ExpiryContext,
   type TlsCertificateReport,
 } from './commands.js';
@@ -31,10 +30,6 @@ export class ExpiryView {
 
   check(report: TlsCertificateReport, node: string): ReturnType<typeof checkCertificate> {
     return checkCertificate(this.#context, report, node);
-  }
-
-  undatedUnits(device: string): Uint8Array | null {
-    return undatedUnits(this.#context, device);
   }
 
   /** The certificate that this holder should present with this key. */

@@ -20,14 +20,6 @@ export const keyRecords = {
     details: bytes('The salted hash of the certificate in DER, which is a detached body.'),
     presented: bool('True if its holder has connected with it.'),
   }),
-  unitValidity: evidence(
-    8,
-    'The ends of the certificates of a device’s time-stamping units were read from their list.',
-    {
-      holder: text('The id of the device.'),
-      notAfter: array(uint('For each key, the end of its last certificate, in POSIX seconds.')),
-    },
-  ),
   keyCeremony: ordered(
     7,
     'Keys were generated, imported or destroyed before several people, who all signed the minutes.',

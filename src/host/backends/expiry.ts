@@ -125,7 +125,6 @@ export class NodeExpiryBackend implements ExpiryBackend {
       // After a start, thousands are found to be on record already. Heartbeats must pass meanwhile.
       await new Promise(setImmediate);
     }
-    if (core.raft.status().role === 'leader') await this.#recordUnits();
   }
 
   async #fetchOwn(): Promise<void> {
@@ -137,27 +136,14 @@ export class NodeExpiryBackend implements ExpiryBackend {
     await credentials.reload();
   }
 
-  async #recordUnits(): Promise<void> {
-    const { core, body } = this.#options;
-    for (const { id: device } of core.authority.devices()) {
-      const hash = core.authority.expiry().undatedUnits(device);
-      if (hash === null) continue;
-      const { salt, bytes } = await body(hash);
-      await this.#commit((done) => core.nodeCommands.unitValidity({ device, salt, body: bytes }, done));
-    }
-  }
-
   /** @returns why the certificate is refused; empty if it is on record */
   async #record(report: TlsCertificateReport): Promise<string> {
     const { authority, nodeCommands, options } = this.#options.core;
     const change = authority.expiry().check(report, options.node);
     if (change === null) return '';
-    return change.ok ? this.#commit((done) => nodeCommands.tlsCertificate(report, done)) : change.detail;
-  }
-
-  async #commit(propose: (done: (result: CommandResult) => void) => void): Promise<string> {
+    if (!change.ok) return change.detail;
     if (this.#isClosed) throw new RpcError('SHUTTING_DOWN');
-    const result = await new Promise<CommandResult>(propose);
+    const result = await new Promise<CommandResult>((done) => nodeCommands.tlsCertificate(report, done));
     if (result.status === 'accepted') return '';
     if (result.status === 'refused') return result.detail;
     throw new RpcError(result.status === 'overloaded' ? 'OVERLOADED' : 'NO_QUORUM');

@@ -22,7 +22,7 @@ import { needsNodeSignature } from '../../authority/commands/node-signature.js';
 import type { SignedCommandSubmission } from '../node-api.js';
 import { type ClockReading, type DurNs, durNs, NS_PER_S } from '../../time/types.js';
 import type { SignedDeviceReport } from '../../verify/device-reports.js';
-import type { TlsCertificateReport, UnitsReport } from '../../authority/expiry/commands.js';
+import type { TlsCertificateReport } from '../../authority/expiry/commands.js';
 import type { SignedNotice } from '../../verify/device-statements.js';
 import type { ClockChange } from '../cluster-time/clock-monitor.js';
 import type { CommandResult, Proposals } from './proposals.js';
@@ -294,11 +294,6 @@ export class NodeCommands {
   /** Needs state machine version 8. */
   tlsCertificate(report: TlsCertificateReport, done: Done): void {
     this.#propose({ kind: 'tlsCertificate', ...report }, COMMAND_TIMEOUT, done);
-  }
-
-  /** Needs state machine version 8. */
-  unitValidity(report: UnitsReport, done: Done): void {
-    this.#propose({ kind: 'unitValidity', ...report }, COMMAND_TIMEOUT, done);
   }
 
   /** Needs state machine version 8. */

@@ -32,7 +32,6 @@ export const inJapanese: Readonly<Record<string, readonly [name: string, says: s
   noticeAcknowledgement: ['通知の確認', '機器が、通知の受領を署名付きで確認しました。'],
   notice: ['通知', '加入者に知らせるべきことが生じました。'],
   tlsCertificate: ['TLS 証明書', '登録済みの鍵の TLS 証明書がアップロードされたか、初めて使われました。'],
-  unitValidity: ['ユニットの証明書の期限', 'タイムスタンプユニットの証明書の期限を記録しました。'],
   issuerRenewed: ['発行用証明書の更新', 'ノードの発行用証明書が更新されました。'],
   keyCompromised: ['鍵の危殆化', 'この鍵は第三者に渡ったおそれがあり、二度と使われません。'],
   rootDistrusted: [

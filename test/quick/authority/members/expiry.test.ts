@@ -8,6 +8,7 @@ import type { Order } from '../../../../src/authority/orders/index.js';
 import { nodeVerifier, sha256 } from '../../../../src/base/crypto.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
 import { detailsOf } from '../../../../src/operator/submit-order.js';
+import { decode, encode, type CborMap } from '../../../../src/base/cbor.js';
 import { generateKey, spkiOf } from '../../../../src/pki/signer.js';
 import { DAY_S } from '../../../../src/time/types.js';
 import { parseIdentity } from '../../../../src/verify/identity.js';
@@ -44,12 +45,13 @@ const certificateOf = (
     notAfter: day(until),
   });
 
-function setUp(stateMachineVersion = 8) {
+function setUp(stateMachineVersion = 8, signatures = 1) {
   const genesis = genesisOf(false);
   const cluster = new Cluster(
     {
       ...genesis,
       stateMachineVersion,
+policy: decode(encode({ approvals: { permits: { signatures, roles: ['admin'] } } })) as CborMap,
       trustAnchors: [own.rootDer],
       members: own.genesis.members.map((member) => ({ ...member, logKey: keysOf(member.id).logKey })),
       administrators: [...genesis.administrators, { name: 'bea', role: 'admin', spki: personKey }],
@@ -182,7 +184,7 @@ test('a subscriber is told once at each stage before its certificate ends', (t) 
   );
 });
 
-test('the ends of units are read from the registered list only, and an ended unit with a successor is silent', (t) => {
+test('the end of a unit is announced, and an ended unit with a successor is silent', (t) => {
   const { cluster, device, warnings, noticesOn } = setUp();
   const units = [200, 500].map(
     (days) => createUnit('unit', { notBefore: born, notAfter: day(days) }).certificate,
@@ -193,10 +195,6 @@ test('the ends of units are read from the registered list only, and an ended uni
     { command: 'registerUnits', device, replaces: null, details: hash },
     { body, bodySalt: salt },
   );
-  t.false(
-    cluster.propose('n1', { kind: 'unitValidity', device, salt, body: encodeUnits(units.slice(1)) }).accepted,
-  );
-  cluster.propose('n1', { kind: 'unitValidity', device, salt, body });
   t.deepEqual(
     [140, 141, 201, 441, 501].map((days) => warnings('unit', days).includes('add-unit')),
     [false, true, false, true, true],
@@ -217,6 +215,12 @@ test('the list warns while the loss of one more administrator would be final', (
   t.is(warnings('approvers', 0), '');
   cluster.order('ada', { command: 'suspendPerson', name: 'bea', reason });
   t.regex(warnings('approvers', 0), /1 of the 1 .* one more loss would be final/);
+  const { cluster: strict, warnings: strictWarnings } = setUp(8, 2);
+  t.regex(strictWarnings('approvers', 0), /2 of the 2 .* one more loss would be final/);
+  const spare = strict.signed('ada', { command: 'registerPerson', name: 'spare', role: 'admin', spki: otherKey });
+  strict.propose('n1', spare);
+  strict.order('bea', { command: 'approveOrder', waiting: sha256(spare.statement) }, { key: personKey });
+  t.is(strictWarnings('approvers', 0), '');
 });
 
 test('a cap warns from 80 % on, and suspended keys count', (t) => {
