@@ -207,14 +207,14 @@ groups:
           summary: 'The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value }} days. Renew it now.'
           runbook: docs/guides/troubleshooting.md#alarms
       - alert: TaaExpiryDue
-        expr: max by (job, kind) (taa_expiry_entries{urgency="soon"}) > 0
+        expr: max by (job, kind) (taa_compliance_expiry_entries{urgency="soon"}) > 0
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: 'Entries of the kind {{ $labels.kind }} end or fill up soon. taactl expiry says what to do.'
           runbook: docs/guides/troubleshooting.md#alarms
       - alert: TaaExpiryUrgent
-        expr: max by (job, kind) (taa_expiry_entries{urgency=~"urgent|over"}) > 0
+        expr: max by (job, kind) (taa_compliance_expiry_entries{urgency=~"urgent|over"}) > 0
         for: 1h
         labels: { severity: critical }
         annotations:

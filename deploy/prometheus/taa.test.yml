@@ -146,15 +146,15 @@ tests:
   - name: certificates of people end soon, and a cap is reached
     interval: 1m
     input_series:
-      - series: 'taa_expiry_entries{job="taa",instance="tokyo",kind="person",urgency="soon"}'
+      - series: 'taa_compliance_expiry_entries{job="taa",instance="tokyo",kind="person",urgency="soon"}'
         values: '3x90'
-      - series: 'taa_expiry_entries{job="taa",instance="osaka",kind="person",urgency="soon"}'
+      - series: 'taa_compliance_expiry_entries{job="taa",instance="osaka",kind="person",urgency="soon"}'
         values: '3x90'
-      - series: 'taa_expiry_entries{job="taa",instance="tokyo",kind="tsa",urgency="ok"}'
+      - series: 'taa_compliance_expiry_entries{job="taa",instance="tokyo",kind="tsa",urgency="ok"}'
         values: '9x90'
-      - series: 'taa_expiry_entries{job="taa",instance="tokyo",kind="tsa",urgency="urgent"}'
+      - series: 'taa_compliance_expiry_entries{job="taa",instance="tokyo",kind="tsa",urgency="urgent"}'
         values: '0x90'
-      - series: 'taa_expiry_entries{job="taa",instance="tokyo",kind="cap",urgency="over"}'
+      - series: 'taa_compliance_expiry_entries{job="taa",instance="tokyo",kind="cap",urgency="over"}'
         values: '1x90'
     alert_rule_test:
       - alertname: TaaExpiryDue

@@ -6,7 +6,13 @@ import { builtinLeapTable } from '../../src/time/leap-table.js';
 import { DAY_S, HOUR_MS } from '../../src/time/types.js';
 import { until } from '../support/cluster/until.js';
 import { Operator } from '../support/years/operator.js';
-import { ADMINISTRATORS, FIRST_ROOT, libfaketime, NODES, ProductionCluster } from '../support/years/production-cluster.js';
+import {
+  ADMINISTRATORS,
+  FIRST_ROOT,
+  libfaketime,
+  NODES,
+  ProductionCluster,
+} from '../support/years/production-cluster.js';
 
 const test = libfaketime === undefined ? ava.serial.skip : ava.serial;
 
@@ -32,7 +38,9 @@ async function firstDay(t: ExecutionContext) {
 async function stampForYes(cluster: ProductionCluster, name: string): Promise<void> {
   await cluster.stamp(`${name}.tsr`);
   await until(`a Yes for ${name}.tsr`, async () => {
-    await cluster.succeed(`taactl cert get tsa-1 --token ${name}.tsr --out ${name}-$$; taactl cert verify ${name}-$$.bracket --token ${name}.tsr`);
+    await cluster.succeed(
+      `taactl cert get tsa-1 --token ${name}.tsr --out ${name}-$$; taactl cert verify ${name}-$$.bracket --token ${name}.tsr`,
+    );
     return true;
   });
 }
@@ -41,7 +49,10 @@ async function checkService(t: ExecutionContext, cluster: ProductionCluster): Pr
   const today = dateOf(cluster.now);
   await stampForYes(cluster, today);
   await cluster.succeed(`taactl cert get tsa-1 --token first.tsr --out first-${today}`);
-  t.regex(await cluster.succeed(`taactl cert verify first-${today}.bracket --token first.tsr --final`), /\bYes\b/);
+  t.regex(
+    await cluster.succeed(`taactl cert verify first-${today}.bracket --token first.tsr --final`),
+    /\bYes\b/,
+  );
 }
 
 test('a cluster outlives its first root on at most 20 printed commands a year', async (t) => {
@@ -53,18 +64,27 @@ test('a cluster outlives its first root on at most 20 printed commands a year', 
   for (let visit = 1; visit <= 12; visit++) {
     await cluster.skipDays(visit === 1 ? 330 : 366);
     await cluster.stamp('before.tsr');
-    t.regex(await cluster.metrics(), /^taa_expiry_entries\{kind="tsa",urgency="soon"\} 1$/m);
+    t.regex(await cluster.metrics(), /^taa_compliance_expiry_entries\{kind="tsa",urgency="soon"\} 1$/m);
     await operator.beginYear();
     warnings += await operator.followWarnings();
     await operator.awaitQuiet(SUPERSEDED);
     await checkService(t, cluster);
     const commands = operator.commands.filter((line) => !line.includes('add-unit'));
     const visits = commands.flatMap((line) => /--authority (\w+)/.exec(line)?.[1] ?? []);
-    console.log(`${dateOf(cluster.now)}: ${commands.length + SECOND_LEAP_LIST} commands, root ${visits.join()}`);
+    console.log(
+      `${dateOf(cluster.now)}: ${commands.length + SECOND_LEAP_LIST} commands, root ${visits.join()}`,
+    );
     t.true(commands.length + SECOND_LEAP_LIST <= MAX_COMMANDS_A_YEAR, commands.join('\n'));
     t.is(visits.length, 1);
   }
-  for (const announced of ['admin/tanaka', 'node/tokyo', '(issuing)', 'client/tsa-1 (unit)', 'root/', 'leap-second list'])
+  for (const announced of [
+    'admin/tanaka',
+    'node/tokyo',
+    '(issuing)',
+    'client/tsa-1 (unit)',
+    'root/',
+    'leap-second list',
+  ])
     t.true(warnings.includes(announced), announced);
   await operator.awaitQuiet();
   t.is(await cluster.succeed(configuredFiles), configured);
@@ -77,18 +97,25 @@ test('after two years of ignored warnings each failure names its cause, and the 
   const lockedOut = await cluster.run('taactl client stop tsa-1 --reason test');
   t.is(lockedOut.code, 5);
   t.true(lockedOut.err.includes(`your certificate expired on ${dateOf(BIRTH + 365 * DAY_S)}`), lockedOut.err);
-  await until('the agent to name the cause', () => /certificate has expired.*ended on/.test(cluster.journal('agent')));
+  await until('the agent to name the cause', () =>
+    /certificate has expired.*ended on/.test(cluster.journal('agent')),
+  );
   t.regex((await cluster.run('taa-agent check --config agent.yaml')).out, /certificate has expired/);
 
   // A year later the certificates of the nodes have ended too.
   await cluster.skipDays(370);
   t.regex(cluster.journal('tokyo'), /issuing certificate of tokyo has expired/);
-  t.regex(await cluster.metrics(), /^taa_expiry_entries\{kind="issuing",urgency="over"\} 3$/m);
-  await cluster.succeed(`taactl ca renew people/*.crt nodes/*/tls.crt --genesis genesis ${FIRST_ROOT} --out by-hand`);
-  for (const name of ADMINISTRATORS) await cluster.succeed(`cp by-hand/admin-${name}.crt taactl/${name}/${name}.crt`);
+  t.regex(await cluster.metrics(), /^taa_compliance_expiry_entries\{kind="issuing",urgency="over"\} 3$/m);
+  await cluster.succeed(
+    `taactl ca renew people/*.crt nodes/*/tls.crt --genesis genesis ${FIRST_ROOT} --out by-hand`,
+  );
+  for (const name of ADMINISTRATORS)
+    await cluster.succeed(`cp by-hand/admin-${name}.crt taactl/${name}/${name}.crt`);
   t.regex((await cluster.run('taactl status')).err, /node's TLS certificate has expired.*taactl ca renew/);
   for (const node of NODES) await cluster.succeed(`cp by-hand/node-${node}.crt nodes/${node}/tls.crt`);
-  await until('the nodes to load their certificates', () => NODES.every((node) => cluster.journal(node).includes('CERTIFICATE_RENEWED')));
+  await until('the nodes to load their certificates', () =>
+    NODES.every((node) => cluster.journal(node).includes('CERTIFICATE_RENEWED')),
+  );
   t.regex(await cluster.succeed('taactl status'), /ISSUING_CERTIFICATE_EXPIRED/);
   for (const name of ADMINISTRATORS) await cluster.succeed('taactl expiry', name);
   const warnings = await operator.followWarnings();

@@ -72,7 +72,7 @@ export function encodedDevice(entry: DeviceState): EncodedCbor {
  * Caches the encoding of a value, because little changes between snapshots. This is safe because values of the state are replaced, never
  * modified.
  */
-function encodedOnce<T extends object>(body: (value: T) => CborInput): (value: T) => EncodedCbor {
+export function encodedOnce<T extends object>(body: (value: T) => CborInput): (value: T) => EncodedCbor {
   const known = new WeakMap<T, EncodedCbor>();
   return (value) => {
     const encoded = known.get(value) ?? encodeOnce(body(value));

@@ -86,7 +86,9 @@ export function deviceExpiries(
 /** One for each key, with the certificate that ends last. */
 function unitExpiries(device: Device, name: string): readonly Expiry[] {
   if (unitsToEnter(device) !== null) return [newExpiry('unit', name, { device: device.id, source: 'none' })];
-  const units = (device.units?.certificates ?? []).filter(({ isIssuer }) => !isIssuer).sort((a, b) => a.notAfter - b.notAfter);
+  const units = (device.units?.certificates ?? [])
+    .filter(({ isIssuer }) => !isIssuer)
+    .sort((a, b) => a.notAfter - b.notAfter);
   return withSuccessors(
     units
       .filter((unit) => unit === units.findLast(({ key }) => equalBytes(key, unit.key)))

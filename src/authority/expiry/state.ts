@@ -1,8 +1,9 @@
 /** What the state keeps about the certificates of people, nodes and TSAs, from version 8 on: dates and hashes, never a certificate. */
 
 import type { PosixSeconds } from '../../base/calendar.js';
-import type { CborObject } from '../../base/cbor.js';
+import type { EncodedCbor } from '../../base/cbor.js';
 import type { CborReader } from '../../base/cbor-reader.js';
+import { encodedOnce } from '../audits/snapshot.js';
 import { readMapOf } from '../snapshot-readers.js';
 
 export const RENEWAL_VERSION = 8;
@@ -43,15 +44,14 @@ export function updateHolder(
   state.set(id, { tls: [], ...state.get(id), ...change });
 }
 
+const holderBody = encodedOnce(({ tls, notifiedAt }: HolderCertificates) => ({
+  tls: tls.map((certificate) => ({ ...certificate })),
+  notifiedAt,
+}));
+
 /** Undefined while nothing is on record, as always before version 8. */
-export function certificatesBody(state: CertificatesState): Map<string, CborObject> | undefined {
-  if (state.size === 0) return undefined;
-  const bodyOf = ({ tls, notifiedAt }: HolderCertificates): CborObject => ({
-    tls: tls.map((certificate) => ({ ...certificate })),
-    notifiedAt,
-  });
-  return new Map(Array.from(state, ([id, holder]) => [id, bodyOf(holder)]));
-}
+export const certificatesBody = (state: CertificatesState): Map<string, EncodedCbor> | undefined =>
+  state.size === 0 ? undefined : new Map(Array.from(state, ([id, holder]) => [id, holderBody(holder)]));
 
 export const readCertificates = (reader: CborReader, version: number): CertificatesState =>
   version >= RENEWAL_VERSION && reader.has('certificates')

@@ -219,7 +219,8 @@ function countTexts({
 }
 
 /** Unknown certificates come first, because an export would leave them out and cost a second visit to the root. */
-const rankOf = ({ topic, urgency }: ExpiryWarning): number => (topic === 'unknown' ? urgencies.length : urgencies.indexOf(urgency));
+const rankOf = ({ topic, urgency }: ExpiryWarning): number =>
+  topic === 'unknown' ? urgencies.length : urgencies.indexOf(urgency);
 
 /** The most urgent first. */
 export function warningsOf(list: readonly Expiry[], now: PosixSeconds): readonly ExpiryWarning[] {

@@ -5,6 +5,7 @@
  */
 
 import { createPrivateKey } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -13,6 +14,8 @@ import { bytesOf, equalBytes } from '../../base/bytes.js';
 import { syncDirectory } from '../../files/atomic-file.js';
 import { checksumOf, CHECKSUMS, encodeChecksums, verifyChecksums } from '../../files/checksums.js';
 import { fileKinds, readNamedFile } from '../../files/named-file.js';
+import { RENEWED_CERTIFICATE } from '../../files/renewed-certificate.js';
+import { certificatesOf } from '../../pki/foreign-files.js';
 import { openKey, protectKey } from '../../pki/key-protection.js';
 import { readPassphrase } from '../../pki/key-store.js';
 import { encodePem, pemContents } from '../../pki/pem.js';
@@ -55,7 +58,7 @@ export function encryptKeyCopies(
   };
   const addReference = (name: string, uri: TokenUri, spki: Uint8Array): void =>
     add(name, spki, encodeKeyReference({ ...uri, pinSource: null }, spki));
-  files.set('tls.crt', readNamedFile(config.keys.tlsCertificate, fileKinds.pem));
+  files.set('tls.crt', tlsCertificates(config));
   for (const name of KEYS) {
     const source =
       name === 'tls' ? { pem: keys.tlsKey(name), spki: keys.signer(name).spki } : keys.source(name);
@@ -70,6 +73,17 @@ export function encryptKeyCopies(
     } else if (name === 'issuing' && source.spki !== null) addReference(name, source.uri, source.spki);
   }
   return files;
+}
+
+/** The configured certificate may have expired long ago. Of several in one file, a node takes the last to end. */
+function tlsCertificates({ keys, dataDirectory }: NodeConfig): Uint8Array {
+  const configured = readNamedFile(keys.tlsCertificate, fileKinds.pem);
+  const renewed = join(dataDirectory, RENEWED_CERTIFICATE);
+  if (!existsSync(renewed)) return configured;
+  const certificates = [readNamedFile(renewed, fileKinds.pem), configured].flatMap((file) =>
+    certificatesOf(file),
+  );
+  return bytesOf(certificates.map((der) => encodePem('CERTIFICATE', der)).join(''));
 }
 
 /** Makes the spare sign, and shows that it is not the node's own token. @returns the public key @throws TokenError */

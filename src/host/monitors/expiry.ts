@@ -16,7 +16,7 @@ export const startExpiryLog = (list: () => readonly Expiry[], logger: Logger): D
   });
 
 export const expiryMetrics: PulledMetrics<{ readonly expiries: readonly Expiry[] }> = {
-  taa_expiry_entries: [
+  taa_compliance_expiry_entries: [
     'Entries of taactl expiry by kind and urgency: ok, soon (60 days, or 80 % of a cap), urgent (30 days, or 95 %) and over.',
     ({ expiries }) =>
       expiryKinds.flatMap((kind) => {

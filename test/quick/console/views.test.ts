@@ -10,6 +10,8 @@ import { clocksView, eventTable } from '../../../src/console/view/clocks/page.js
 import type { Device } from '../../../src/console/view/devices.js';
 import { length, momentText, signed, span, time } from '../../../src/console/view/format.js';
 import { flat, h, textOf, type Child, type Tag } from '../../../src/console/view/html.js';
+import { newExpiry } from '../../../src/authority/expiry/expiry.js';
+import { warningsOf } from '../../../src/authority/expiry/texts.js';
 import { languages } from '../../../src/console/view/language.js';
 import { overviewView } from '../../../src/console/view/overview/page.js';
 import { withGaps } from '../../../src/console/view/history-panel.js';
@@ -307,4 +309,12 @@ test('lengths and spans are short', (t) => {
     [length(0), length(999_999), signed(-12_345), signed(7e8), span(119, 'en'), span(7_300, 'ja')],
     ['0 ns', '1 ms', '−12.3 µs', '+700 ms', '119 s', '2時間'].map((text) => text.replace(' ', '\u00a0')),
   );
+});
+
+test('the overview shows a certificate that ends, with the command that renews it', (t) => {
+  const expiries = warningsOf([newExpiry('person', 'admin/ada', { until: 86_400 })], 0);
+  const shown = assess(surveyOf([fukuoka, osaka, tokyo], []), [], { ...inside, expiries });
+  t.is(shown.verdict, 'attention');
+  t.regex(textOf(overviewView(shown, 'en')), /admin\/ada expires on 1970-01-02.*taactl expiry export/);
+  t.regex(textOf(overviewView(shown, 'ja')), /admin\/ada の証明書は 1970-01-02 に期限が切れます/);
 });

@@ -5,6 +5,9 @@ import test from 'ava';
 import type { ExecutionContext } from 'ava';
 import { connect } from '../../../src/sdk/index.js';
 import type { TsaClient } from '../../../src/sdk/index.js';
+import { checkOwnFiles } from '../../../src/agent/check.js';
+import { readAgentConfig } from '../../../src/agent/config.js';
+import { writeAgentFiles } from '../../support/agent/setup.js';
 import { nowSeconds } from '../../support/pki/material.js';
 import { until } from '../../support/rpc/fake-node.js';
 import { RealCluster, clientOptions, pemOf } from '../../support/sdk/real-cluster.js';
@@ -47,4 +50,13 @@ test.serial('a TSA that goes on is told every day from two months before the end
   const closed = client.close();
   mock.timers.reset();
   await closed;
+});
+
+test.serial('the check of an agent is not ok in the last 60 days of its certificate', (t) => {
+  const levels = [60.5, 59.5, 0.5].map((days) => {
+    const options = clientOptions(t, cluster, [{ node: 'n1', address: '127.0.0.1:9' }]);
+    const tls = pemOf(cluster.material('client', 'tsa-1', { notAfter: nowSeconds() + days * DAY_S }));
+    return checkOwnFiles(readAgentConfig(writeAgentFiles(options.store, { ...options, tls }, {}))).level;
+  });
+  t.deepEqual(levels, ['ok', 'note', 'problem']);
 });

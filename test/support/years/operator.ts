@@ -30,7 +30,8 @@ export class Operator {
     const output = await this.#count(filled, person);
     const root = /^root +(.*)$/m.exec(output)?.[1];
     if (root !== undefined) this.#root = root.endsWith('root 2') ? 'ca2' : 'ca';
-    for (const next of commandsIn(output)) await this.type(next, next.includes(' approval ') ? 'suzuki' : person);
+    for (const next of commandsIn(output))
+      await this.type(next, next.includes(' approval ') ? 'suzuki' : person);
   }
 
   /** Reads `taactl status` until it asks for no more commands. @returns every warning that it has shown */
@@ -38,7 +39,11 @@ export class Operator {
     const shown: string[] = [];
     for (let round = 0; round < 4; round++) {
       const { expiry } = JSON.parse(await this.#count('taactl status -o json')) as { expiry: string[] };
-      const fresh = expiry.filter((warning) => commandsIn(warning).length > 0 && !shown.some((earlier) => commandsIn(earlier)[0] === commandsIn(warning)[0]));
+      const fresh = expiry.filter(
+        (warning) =>
+          commandsIn(warning).length > 0 &&
+          !shown.some((earlier) => commandsIn(earlier)[0] === commandsIn(warning)[0]),
+      );
       shown.push(...expiry);
       if (fresh.length === 0) break;
       for (const warning of fresh) await this.#follow(warning);
@@ -50,7 +55,9 @@ export class Operator {
   async awaitQuiet(lasting = /^$/): Promise<void> {
     let warnings: readonly string[] = [];
     await until('the end of all warnings', async () => {
-      ({ warnings } = JSON.parse(await this.#cluster.succeed('taactl expiry -o json')) as { warnings: string[] });
+      ({ warnings } = JSON.parse(await this.#cluster.succeed('taactl expiry -o json')) as {
+        warnings: string[];
+      });
       return warnings.every((warning) => lasting.test(warning));
     }).catch((cause: unknown) => {
       throw new Error(`warnings remain: ${warnings.join('\n')}`, { cause });
@@ -61,7 +68,8 @@ export class Operator {
     const [line = ''] = commandsIn(warning);
     const people = warning.match(/(?<=admin\/)\w+/g) ?? [];
     if (line === 'taactl status') for (const person of people) await this.#count(line, person);
-    else await this.type(line.replace('CERTIFICATE_FILE', people.map((name) => `people/${name}.crt`).join(' ')));
+    else
+      await this.type(line.replace('CERTIFICATE_FILE', people.map((name) => `people/${name}.crt`).join(' ')));
   }
 
   #count(line: string, person?: string): Promise<string> {
@@ -73,14 +81,23 @@ export class Operator {
     if (placeholder === 'UNIT_CERTIFICATE') return this.#cluster.newUnit();
     if (placeholder === 'LEAP_SECONDS_LIST') return this.#downloadLeapList();
     const values: Record<string, string> = {
-      GENESIS_FILE: 'genesis', CA_DIR: this.#root, CA_PASSPHRASE_FILE: `${this.#root}.pass`, SOURCE: 'IERS', DEVICE: 'tsa-1' };
+      GENESIS_FILE: 'genesis',
+      CA_DIR: this.#root,
+      CA_PASSPHRASE_FILE: `${this.#root}.pass`,
+      SOURCE: 'IERS',
+      DEVICE: 'tsa-1',
+    };
     return values[placeholder] ?? placeholder;
   }
 
   /** It lasts until the next step of the test, which is about twice as long as a real list is used. */
   #downloadLeapList(): string {
     const { now } = this.#cluster;
-    const table = withExpiry({ ...builtinLeapTable, updatedPosix: BigInt(now - DAY_S) }, BigInt(now + 380 * DAY_S), 'IERS');
+    const table = withExpiry(
+      { ...builtinLeapTable, updatedPosix: BigInt(now - DAY_S) },
+      BigInt(now + 380 * DAY_S),
+      'IERS',
+    );
     writeFileSync(this.#cluster.path('leap-seconds.list'), leapListOf(table));
     return 'leap-seconds.list';
   }

@@ -6,7 +6,15 @@
 import '../pki/decryption-cache.js';
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { stringify } from 'yaml';
@@ -93,7 +101,8 @@ export class ProductionCluster {
   run(line: string, person = 'yamada'): Promise<Result> {
     return new Promise((resolve) => {
       execFile('bash', ['-ec', line], this.#shellOf(person), (error, out, err) =>
-        resolve({ code: error === null ? 0 : Number(error.code ?? 1), out, err }));
+        resolve({ code: error === null ? 0 : Number(error.code ?? 1), out, err }),
+      );
     });
   }
 
@@ -126,7 +135,11 @@ export class ProductionCluster {
 
   /** Waits until the gate lets a token through, which it does only while the TSA is certified. */
   async stamp(file: string): Promise<void> {
-    const query = encodeTimeStampRequest({ digest: sha256(Buffer.from(file)), nonce: 1n, wantsCertificate: true });
+    const query = encodeTimeStampRequest({
+      digest: sha256(Buffer.from(file)),
+      nonce: 1n,
+      wantsCertificate: true,
+    });
     await until('a token', async () => {
       const response = await post(`http://127.0.0.1:${this.#gatePort}/`, query);
       writeFileSync(this.path(file), response);
@@ -172,7 +185,12 @@ export class ProductionCluster {
       dataDirectory: 'data',
       genesis: 'genesis',
       keys: { directory: 'keys', passphraseFile: 'keys.pass', tlsCertificate: 'tls.crt' },
-      listen: { peers: `$2:${peers}`, clients: `$2:${clients}`, administration: `$2:${administration}`, metrics: `$2:${metrics}` },
+      listen: {
+        peers: `$2:${peers}`,
+        clients: `$2:${clients}`,
+        administration: `$2:${administration}`,
+        metrics: `$2:${metrics}`,
+      },
       peers: hosts.map(({ node, host }) => ({ node, address: `${host}:${peers}` })),
       timing: 'wan',
       clock: {
@@ -192,7 +210,10 @@ export class ProductionCluster {
       ${fixedPart.replace(':7403', `:${administration}`)}`);
     this.#gatePort = gate;
     const chrony = { configuration: 'chrony.conf', commandPort: 0 };
-    writeFileSync(this.path('agent.yaml'), stringify({ directory: 'agent', chrony, gate: { listen: `127.0.0.1:${gate}`, tsa: this.#tsa.url } }));
+    writeFileSync(
+      this.path('agent.yaml'),
+      stringify({ directory: 'agent', chrony, gate: { listen: `127.0.0.1:${gate}`, tsa: this.#tsa.url } }),
+    );
     this.#metricsUrls = hosts.map(({ host }) => `http://${host}:${metrics}`);
   }
 
@@ -208,7 +229,10 @@ export class ProductionCluster {
   async #startNodes(): Promise<void> {
     for (const node of NODES) this.#spawn(node, 'taad', ['--config', `nodes/${node}/taad.yaml`]);
     for (const url of this.#metricsUrls)
-      await until('a leader and synchronised clocks', async () => !/CLOCK_|NO_QUORUM|CATCHING_UP/.test(await (await fetch(`${url}/readyz`)).text()));
+      await until(
+        'a leader and synchronised clocks',
+        async () => !/CLOCK_|NO_QUORUM|CATCHING_UP/.test(await (await fetch(`${url}/readyz`)).text()),
+      );
   }
 
   async metrics(): Promise<string> {

@@ -51,7 +51,7 @@ function setUp(stateMachineVersion = 8, signatures = 1) {
     {
       ...genesis,
       stateMachineVersion,
-policy: decode(encode({ approvals: { permits: { signatures, roles: ['admin'] } } })) as CborMap,
+      policy: decode(encode({ approvals: { permits: { signatures, roles: ['admin'] } } })) as CborMap,
       trustAnchors: [own.rootDer],
       members: own.genesis.members.map((member) => ({ ...member, logKey: keysOf(member.id).logKey })),
       administrators: [...genesis.administrators, { name: 'bea', role: 'admin', spki: personKey }],
@@ -204,9 +204,10 @@ test('the end of a unit is announced, and an ended unit with a successor is sile
 
 test('issuing certificates, the last root, and administrators who never connected are announced', (t) => {
   const { warnings } = setUp();
-  t.is(warnings('issuing', 670) + warnings('root', 3590) + warnings('person', 200), '');
+  const rootDays = (own.authority.certificate.notAfter - born) / DAY_S;
+  t.is(warnings('issuing', 670) + warnings('root', rootDays - 60) + warnings('person', 200), '');
   t.regex(warnings('issuing', 671), /node\/n1 \(issuing\).* are due/);
-  t.regex(warnings('root', 3591), /no other root remains/);
+  t.regex(warnings('root', rootDays - 59), /no other root remains/);
   t.regex(warnings('person', 400), /no certificate is on record for admin\/ada, admin\/bea/);
 });
 
@@ -217,7 +218,12 @@ test('the list warns while the loss of one more administrator would be final', (
   t.regex(warnings('approvers', 0), /1 of the 1 .* one more loss would be final/);
   const { cluster: strict, warnings: strictWarnings } = setUp(8, 2);
   t.regex(strictWarnings('approvers', 0), /2 of the 2 .* one more loss would be final/);
-  const spare = strict.signed('ada', { command: 'registerPerson', name: 'spare', role: 'admin', spki: otherKey });
+  const spare = strict.signed('ada', {
+    command: 'registerPerson',
+    name: 'spare',
+    role: 'admin',
+    spki: otherKey,
+  });
   strict.propose('n1', spare);
   strict.order('bea', { command: 'approveOrder', waiting: sha256(spare.statement) }, { key: personKey });
   t.is(strictWarnings('approvers', 0), '');

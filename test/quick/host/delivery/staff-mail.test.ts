@@ -5,6 +5,8 @@ import { ComplianceMonitor } from '../../../../src/host/monitors/compliance.js';
 import { rootSection } from '../../../../src/host/config/section.js';
 import { readNotices } from '../../../../src/host/config/notices.js';
 import { StaffReminders } from '../../../../src/host/delivery/staff-mail.js';
+import { newExpiry } from '../../../../src/authority/expiry/expiry.js';
+import { warningsOf } from '../../../../src/authority/expiry/texts.js';
 import { freePorts } from '../../../../src/lab/ports.js';
 import { Story } from '../../../support/compliance/story.js';
 import { readMail } from '../../../support/host/read-mail.js';
@@ -45,4 +47,22 @@ staff: [{ name: olga, email: ops@taa.example }, { email: desk@taa.example }]`);
   t.regex(letters.join(), /台帳 1.*火災報知.*\nEntry 1 .*\n +taactl register change 1 --from DAY/);
   t.notRegex(letters.join(), /Training/);
   t.regex(readMail((await server.messages(3, 'desk@taa.example'))[0]?.raw ?? '').text, /Entry 2 +Training/);
+});
+
+test('staff are told of what fills up, and again when it becomes urgent', async (t) => {
+  const [port = 0] = await freePorts(1);
+  const server = await SmtpServer.start({ port });
+  t.teardown(() => server.close());
+  const config = read(`
+smtp: { server: "127.0.0.1:${port}", tls: none, sender: notices@taa.example }
+staff: [{ name: olga, email: ops@taa.example }]`);
+  const mail = new StaffReminders(config, { notify: ({ message }) => t.fail(message) });
+  const compliance = { table: await new Story().table(), due: [] };
+  for (const used of [79, 80, 81, 95])
+    await mail.remind(compliance, warningsOf([newExpiry('cap', 'devices', { used, limit: 100 })], 0));
+  const letters = await server.messages(2, 'ops@taa.example');
+  t.deepEqual(
+    letters.map(({ raw }) => /has (\d+) of/.exec(readMail(raw).text)?.[1]),
+    ['80', '95'],
+  );
 });

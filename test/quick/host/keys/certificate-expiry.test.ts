@@ -32,7 +32,7 @@ test('the journal names the node from 60 days on daily, raises an alarm at 30, a
   let hour = 0;
   const teller = new CertificateExpiryReporter(() => endsOn(hour / 24).slice(0, 1), {
     notify: ({ severity, code, message }) =>
-      told.push(`${severity} ${code} ${/of tokyo (.*):/.exec(message)?.[1] ?? message}`),
+      told.push(`${severity} ${code} ${/of tokyo (.*);/.exec(message)?.[1] ?? message}`),
   });
   t.teardown(() => teller.close());
   const until = (day: number): readonly string[] => {

@@ -12,14 +12,25 @@ test('one renewal moves nodes, people and a TSA to the second root without a res
   const cluster = await ProductionCluster.start(t);
   await cluster.stamp('before.tsr');
   await cluster.succeed('taactl expiry upload people/suzuki.crt');
-  t.regex(await cluster.succeed('taactl expiry export --all --out all.pem'), /9 in all\.pem\nnot on record +admin\/tanaka;/);
-  await cluster.succeed('taactl ca renew all.pem --authority ca2 --authority-passphrase-file ca2.pass --out renewed');
-  t.regex((await cluster.run('taactl expiry upload renewed --ca ca/ca.crt')).err, /your --ca file lacks the root/);
+  t.regex(
+    await cluster.succeed('taactl expiry export --all --out all.pem'),
+    /9 in all\.pem\nnot on record +admin\/tanaka;/,
+  );
+  await cluster.succeed(
+    'taactl ca renew all.pem --authority ca2 --authority-passphrase-file ca2.pass --out renewed',
+  );
+  t.regex(
+    (await cluster.run('taactl expiry upload renewed --ca ca/ca.crt')).err,
+    /your --ca file lacks the root/,
+  );
   t.is((await cluster.run('taactl expiry upload renewed')).code, 7);
   // A repeated upload names the same waiting orders.
   await new Operator(cluster).type('taactl expiry upload renewed');
   t.notRegex(await cluster.succeed('taactl status'), /waiting orders/);
-  await until('every holder to present its renewal', async () => !(await cluster.succeed('taactl expiry')).includes('not fetched'));
+  await until(
+    'every holder to present its renewal',
+    async () => !(await cluster.succeed('taactl expiry')).includes('not fetched'),
+  );
   for (const directory of ['agent/store', ...NODES.map((node) => `nodes/${node}/data`)])
     t.regex(new X509Certificate(readFileSync(cluster.path(`${directory}/tls-renewed.crt`))).issuer, /root 2/);
   await cluster.succeed('taactl key distrust-root ca/ca.crt --reason test --dry-run --ca ca2/ca.crt');

@@ -1,0 +1,25 @@
+/** The rows of the criteria that read the list of what ends or fills up. */
+
+import test from 'ava';
+import { newExpiry } from '../../../src/authority/expiry/expiry.js';
+import { schemes } from '../../../src/compliance/core/schemes/index.js';
+import { rowsOf } from '../../../src/compliance/core/table.js';
+import { gatherTable } from '../../../src/compliance/gather.js';
+import { DAY_S } from '../../../src/time/types.js';
+import { Story } from '../../support/compliance/story.js';
+
+test('the criteria show an expired certificate, the age of its key, and a cap that fills up', async (t) => {
+  const story = new Story();
+  const [{ facts, find }, { time }] = [await story.look(), await story.table()];
+  const expiries = [
+    newExpiry('tsa', 'client/acme', { device: 'd-1', until: time - DAY_S, keySince: time - 900 * DAY_S }),
+    newExpiry('cap', 'devices', { used: 3277, limit: 4096 }),
+  ];
+  const rows = rowsOf(await gatherTable(schemes['japan-taa'], { ...facts, expiries }, find));
+  const text = rows
+    .flatMap(({ id, findings }) => findings.map(({ colour, says }) => `${id} ${colour} ${says.en}`))
+    .join('\n');
+  t.regex(text, /^O10.3 red the certificate of d-1 expired/m);
+  t.regex(text, /^O10.3 green age of the keys of TSAs.*d-1 900 days/m);
+  t.regex(text, /^S4 amber the cluster has 3277 of at most 4096 devices/m);
+});
