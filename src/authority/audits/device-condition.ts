@@ -19,6 +19,7 @@ export interface ConditionFacts extends LastResults {
   readonly held: boolean;
   readonly stopped: boolean;
   readonly byToken: boolean;
+  /** Zero if it is not known. */
   readonly interval: bigint;
   readonly lastSequence: number;
   readonly lastVerdict: Judgement['verdict'] | null;
@@ -49,8 +50,9 @@ function conditionByLease(
   now: bigint,
 ): DeviceCondition {
   if (certified !== null && certified.lease > 0n && now <= certified.at + certified.lease) return 'certified';
-  if (lastAuditAt !== null && now - lastAuditAt > MISSED_AUDITS * interval) return 'silent';
-  if (certified?.lease === 0n && now - certified.at <= MISSED_AUDITS * interval) return 'audited';
+  const isOld = (at: bigint): boolean => interval > 0n && now - at > MISSED_AUDITS * interval;
+  if (lastAuditAt !== null && isOld(lastAuditAt)) return 'silent';
+  if (certified?.lease === 0n && !isOld(certified.at)) return 'audited';
   return certified === null && lastVerdict === 'pass' ? 'unknown' : 'expired';
 }
 

@@ -47,10 +47,12 @@ const timeoutFor = (maxDelay: bigint) => durNs(clamp(10n * maxDelay, NS_PER_S, 1
 export interface TokenAuditPlan extends AimingPlan, RequestProfile {
   readonly url: string;
   readonly binding: TokenBinding;
-  /** The units that are in force. */
-  readonly units: readonly UnitKey[];
+  /** The units that are in force now. One that is registered during the audit counts at once. */
+  readonly units: () => readonly UnitKey[];
   /** The units of which one should be measured; by default any. Another one is measured only if none of these answers. */
   readonly wanted?: readonly Uint8Array[] | undefined;
+  /** How long the audit waits for a first token of those, in ns. */
+  readonly seekFor?: bigint;
   readonly maxDelay: bigint;
   /** The verdict that apply would reach. */
   readonly judge: (facts: MeasurementFacts) => Judgement;
@@ -173,7 +175,7 @@ export class TokenAuditRun {
     }
     const checked =
       response instanceof Uint8Array
-        ? checkResponse(response, request, this.#plan.units, arrived, this.#env.verifier)
+        ? checkResponse(response, request, this.#plan.units(), arrived, this.#env.verifier)
         : response;
     if ('failure' in checked) {
       this.#fail(checked);
@@ -212,7 +214,11 @@ export class TokenAuditRun {
       (a, b) => Number(this.#isWanted(b)) - Number(this.#isWanted(a)) || b.samples.length - a.samples.length,
     );
     // A wrong clock goes on record, whichever unit has it.
-    if (judgement.verdict === 'fail' || (series.isComplete && this.#isWanted(series))) this.#end(facts, null);
+    if (
+      judgement.verdict === 'fail' ||
+      (series.isComplete && (this.#isWanted(series) || this.#hasSoughtInVain()))
+    )
+      this.#end(facts, null);
     else if (
       this.#requests < this.#plan.maxTokens &&
       !isFull &&
@@ -220,6 +226,13 @@ export class TokenAuditRun {
     )
       this.advance();
     else this.#end(this.#factsOf(this.#series[0] ?? series), null);
+  }
+
+  #hasSoughtInVain(): boolean {
+    const { seekFor = MAX_DURATION } = this.#plan;
+    return (
+      this.#clock.mono - this.#first.mono > seekFor && !this.#series.some((series) => this.#isWanted(series))
+    );
   }
 
   #isWanted({ unitKey }: Series): boolean {

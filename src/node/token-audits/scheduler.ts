@@ -181,14 +181,14 @@ export class TokenAuditScheduler {
     const { env, options, run, components } = this.#node;
     const { authority } = components();
     const { url, session } = device.tokenAudit;
-    const inForce = authority.unitsInForce(device);
+    const inForce = () => authority.unitsInForce(authority.device(device.id) ?? device);
     const policy = authority.policyFor(device);
     const criteria = { policy, taaStop: authority.policy().taaStop, barred: null };
     const last = authority.audit(device.id, device.lastSequence);
     const version = authority.stateMachineVersion();
     const rotation = this.#rotationOf(device.id);
     const units = {
-      keys: version < ROUNDS_VERSION ? [] : inForce.map(({ spki }) => spki),
+      keys: version < ROUNDS_VERSION ? [] : inForce().map(({ spki }) => spki),
       interval: policy.interval,
     };
     const round = next.round ?? rotation.begin(units, maxTokensFor(authority.policy(), device), env.mono());
@@ -202,6 +202,7 @@ export class TokenAuditScheduler {
         ...{ request: device.lastSequence, seed: env.random(16), checkpoint },
       },
       units: inForce,
+      seekFor: policy.interval / 3n,
       wanted: round.wanted,
       isFrugal: round.isShared || isSpaced,
       limit: policy.limit,

@@ -109,7 +109,7 @@ export class TokenInvariants {
     demand(policy.lease === 0n, 'NoLeaseByToken', () => `audit ${sequence} has a lease`);
     const followsItself =
       last?.node === node && facts.request === last.sequence && at - last.at < TAKE_OVER_AFTER;
-    this.#tokensOfRound = requests + (followsItself ? this.#tokensOfRound : 0);
+    this.#tokensOfRound = requests + (followsItself && this.#tsa.keys.length > 1 ? this.#tokensOfRound : 0);
     demand(
       this.#tokensOfRound <= tokenPolicyOf({}).maxTokens,
       'WithinBudget',

@@ -55,7 +55,7 @@ export class LoneAuditor {
     const id = new Uint8Array(16);
     const plan = {
       ...{ ...criteria.policy, url: '', maxTokens, expected: this.#last },
-      units: this.tsa.keys.map((spki) => ({ spki, serial: 1n, notBefore: 0, notAfter: this.notAfter })),
+      units: () => this.tsa.keys.map((spki) => ({ spki, serial: 1n, notBefore: 0, notAfter: this.notAfter })),
       binding: {
         cluster: 'c',
         node: 'n1',
