@@ -116,6 +116,9 @@ class NodeAudit {
         const detail = `it published ${newest.size} leaves but gives no more than these; name another node first in --endpoints`;
         this.#addFinding(gap('leavesWithheld', `${primary.node}: leaf ${this.#edge.size}`, detail));
       }
+      const isWhole = equalBytes(this.#edge.root(), newest.root);
+      const fault = isWhole ? this.#checks.faultAtEnd(newest) : null;
+      if (fault !== null) this.#addFinding(damage('leafRefused', `leaf ${newest.size - 1}`, fault));
       await this.#bodies(heads.filter((head) => head !== null));
       for (const head of heads) {
         if (head !== null && head.checkpoint.size > newest.size) await this.#checkConsistency(head, newest);

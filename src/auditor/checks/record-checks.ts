@@ -24,7 +24,7 @@ import {
 } from '../../verify/log/audit-records.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { isMap, orNull } from '../../base/cbor-reader.js';
-import { decode, type CborMap, type CborValue } from '../../base/cbor.js';
+import { decode, encode, type CborMap, type CborValue } from '../../base/cbor.js';
 import {
   claimsOf,
   matchesMeasurement,
@@ -32,6 +32,7 @@ import {
   type MeasurementClaims,
 } from '../../verify/certificate/claims.js';
 import type { CheckpointPolicy } from '../../verify/log/checkpoint-policy.js';
+import type { Checkpoint } from '../../verify/log/checkpoint.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { DATING_TOLERANCE } from '../../verify/certificate/dating.js';
 import type { Genesis } from '../../verify/genesis.js';
@@ -218,9 +219,13 @@ export class RecordChecks {
     if (index === undefined || time === undefined) return null;
     if (index !== this.entry.index) this.settled = this.entry.time;
     this.entry = { index, time };
-    if (this.nextDeadline === null || this.nextDeadline > this.settled) return null;
+    return this.#takeOverdue(this.settled);
+  }
+
+  #takeOverdue(time: bigint): string | null {
+    if (this.nextDeadline === null || this.nextDeadline > time) return null;
     for (const [key, { leaf, record, deadline }] of this.open) {
-      if (deadline > this.settled) continue;
+      if (deadline > time) continue;
       this.open.delete(key);
       return `audit ${record.sequence} of ${record.device} (leaf ${leaf}) has no outcome, and its deadline has passed`;
     }
@@ -262,6 +267,13 @@ export class RecordChecks {
   /** The faults that can be found only after all records and bodies have been inspected. */
   finalFaults(): readonly LeafFault[] {
     return this.hasAllLeaves ? this.doubts.faults() : [];
+  }
+
+  /** What is wrong with a log that ends at this checkpoint, or null. A checkpoint covers all records of its last entry. */
+  faultAtEnd({ size, membership }: Checkpoint): string | null {
+    if (!equalBytes(encode({ ...this.policyAt(size).membership }), encode({ ...membership })))
+      return 'the records do not lead to the membership of the checkpoint';
+    return this.#takeOverdue(this.entry.time);
   }
 
   #checkOther(index: LeafIndex, type: string, map: CborMap, known: Precheck | null): string | null {

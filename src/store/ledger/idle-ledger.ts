@@ -15,11 +15,12 @@ export interface IdleLedger {
   /** If false, the ledger is opened as at a node's start, which needs no private copy. */
   readonly readOnly: boolean;
   readonly guard?: LedgerGuard;
+  readonly open?: typeof openLedgerStore;
 }
 
 /** @throws StoreError; LedgerDamagedError when a start would not open it either */
 export function withLedger<T>(
-  { location, engine, readOnly, guard = UNGUARDED }: IdleLedger,
+  { location, engine, readOnly, guard = UNGUARDED, open = openLedgerStore }: IdleLedger,
   work: (ledger: OpenLedger) => Promise<T>,
 ): Promise<T> {
   const [treeAt, indexAt] = ledgerDatabases(location);
@@ -27,13 +28,9 @@ export function withLedger<T>(
   const done = withStore(
     engineAt(engine, indexAt),
     (index) =>
-      withStore(
-        engineAt(engine, treeAt),
-        async (tree) => work(await openLedgerStore({ tree, index }, guard)),
-        {
-          readOnly,
-        },
-      ),
+      withStore(engineAt(engine, treeAt), async (tree) => work(await open({ tree, index }, guard)), {
+        readOnly,
+      }),
     { readOnly },
   );
   return mapLedgerErrors(done);

@@ -99,6 +99,10 @@ export async function openLedgerStore(
   return ledger;
 }
 
+/** For a reader that proves the state itself. It is spared the check of the newest 24 MB, by which the image is chosen. */
+export const openLedgerWithoutImage = async (databases: LedgerDatabases): Promise<OpenLedger> =>
+  new Ledger(databases, UNGUARDED, null, await WriteNumbers.of(databases.index), null);
+
 type EncodedImage = Pick<LedgerSnapshot, 'appliedIndex' | 'size'> & {
   readonly encoded: Uint8Array;
   readonly stateFormat: number;

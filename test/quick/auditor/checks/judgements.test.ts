@@ -1,11 +1,16 @@
 /** The rules that need no signature to break: whoever holds a quorum of log keys could write such records. */
 
+import { readdirSync, readFileSync } from 'node:fs';
 import test from 'ava';
 import { JudgementsInLog } from '../../../../src/auditor/checks/judgements.js';
 import { precheck } from '../../../../src/auditor/checks/precheck.js';
 import { RecordChecks } from '../../../../src/auditor/checks/record-checks.js';
+import { readClusterPolicy } from '../../../../src/authority/policy.js';
+import { CborReader } from '../../../../src/base/cbor-reader.js';
 import { decode, encode, type CborMap, type CborValue } from '../../../../src/base/cbor.js';
-import { ArchivedLog } from '../../../support/archive/archived-log.js';
+import { DAY } from '../../../../src/time/types.js';
+import { ArchivedLog, verified } from '../../../support/archive/archived-log.js';
+import { fixture } from '../../../support/verify/fixtures.js';
 
 function auditedOnce() {
   const { cluster, genesis } = new ArchivedLog().audit(1).tsa;
@@ -54,4 +59,44 @@ test('each term of a certificate must follow from its measurement', (t) => {
   t.is(faultWith({}), null);
   for (const field of Object.keys(terms))
     t.is(faultWith({ [field]: 1n }), `${field} of the certificate does not follow from the records`);
+});
+
+test('a log must not end with an overdue audit, or with other members than its checkpoint has', async (t) => {
+  const overdue = new ArchivedLog().audit(1);
+  const { cluster } = overdue.tsa;
+  cluster.leaves.length = cluster.leaves.findIndex(
+    (leaf) => (decode(leaf) as CborMap).get('type') === 'certificate',
+  );
+  cluster.now += DAY;
+  overdue.growTo(cluster.leaves.length + 1);
+  t.regex(JSON.stringify(await verified(await overdue.exported(t))), /has no outcome/);
+
+  const recovered = new ArchivedLog();
+  const { length } = recovered.tsa.cluster.leaves;
+  recovered.tsa.recover(DAY);
+  t.like(await verified(await recovered.exported(t)), { code: 0 });
+  recovered.tsa.cluster.leaves.length = length;
+  t.regex(
+    JSON.stringify(await verified(await recovered.growTo(50).exported(t))),
+    /do not lead to the membership/,
+  );
+});
+
+test('every verdict that a released version recorded follows from its log', (t) => {
+  for (const folder of [5, 6, 7].map((version) => fixture(`formats/version-${version}`)))
+    for (const file of readdirSync(folder)) {
+      const history = decode(readFileSync(`${folder}/${file}`), {
+        maxBytes: 1 << 26,
+        maxDepth: 8,
+      }) as CborMap;
+      const records = (history.get('records') as Uint8Array[]).map((leaf) => decode(leaf) as CborMap);
+      const policyIn = (record: CborMap) => new CborReader(record, file).map('policy', readClusterPolicy);
+      const judgements = new JudgementsInLog();
+      let policy = policyIn(records[0] as CborMap);
+      const findings = records.flatMap((record, leaf) => {
+        if (record.get('type') === 'clusterPolicy') policy = policyIn(record);
+        return judgements.inspect(leaf, record.get('type') as string, record, policy) ?? [];
+      });
+      t.deepEqual(findings, [], file);
+    }
 });

@@ -1,5 +1,6 @@
 /** What the daily run of a backup or an export reads of a long log, and what it still finds. */
 
+import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
@@ -15,6 +16,7 @@ import { promisifyCall } from '../../../../src/store/index.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
 import { ArchivedLog, filesIn, verified } from '../../../support/archive/archived-log.js';
 import { eventfulLog } from '../../../support/archive/eventful-log.js';
+import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { backupStage, requireIntact } from '../../../support/host/backup-stage.js';
 import { bytesReadBy, usageOf } from '../../../support/store/bytes-read.js';
@@ -211,4 +213,27 @@ test.serial('exports repair a missing file at once, and a damaged one within a m
   }
   t.is(readFileSync(join(path, 'SHA256SUMS'), 'utf8'), checksums);
   t.like(await verified(path, '--files-only'), { code: 0 });
+});
+
+test.serial('this release and the earlier ones extend the same backup in turn', async (t) => {
+  t.timeout(600_000);
+  // At version 5 no program waits for the node to record the backup.
+  const stage = await backupStage(t, { version: 5 });
+  stage.register('tsa');
+  stage.records(SMALL_LOG);
+  for (const [day, release] of [RELEASES[6], RELEASES[7]].entries()) {
+    await stage.commit();
+    const { taad } = await releasedProgram(release);
+    execFileSync(process.execPath, [taad, 'backup', '--config', stage.configFile, '--to', stage.to], {
+      stdio: 'pipe',
+    });
+    stage.records(300);
+    await stage.commit();
+    t.regex(
+      (await stage.backUp(onDay(day))).said,
+      day === 0 ? /all of it was read/ : /within the last 30 days/,
+    );
+    t.is(await requireIntact(t, stage), stage.ledger.size);
+    stage.records(300);
+  }
 });
