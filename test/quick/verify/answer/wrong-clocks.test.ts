@@ -169,7 +169,8 @@ test('the passes of another unit end a run only once the wrong unit has stopped 
 test('a failure that was recorded late covers the time before the passes that overtook it', (t) => {
   const story = new WrongClockStory().audits(1);
   const facts = story.tsa.facts({ node: 'n3', offset: -600n * S });
-  story.audits(3).tsa.cluster.measure('n3', facts);
+  story.audits(3).tsa.audit();
+  story.tsa.cluster.measure('n3', facts);
   const [[since = 0, until = -Infinity] = []] = story.audits(1).periods;
   t.true(since <= -600 && until >= -590, `${since} to ${until}`);
 });
