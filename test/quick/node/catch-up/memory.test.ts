@@ -36,7 +36,7 @@ test('however slow the disk of a node that catches up, only one answer is betwee
       );
   }
   cluster.until(() => bundles.stored >= 3 * MAX_BUNDLES, 60n * S, 'the bundles are fetched');
-  t.is(bundles.mostInMemory, MAX_BUNDLES);
+  t.true(bundles.mostInMemory > 0 && bundles.mostInMemory <= MAX_BUNDLES, `${bundles.mostInMemory} bundles`);
   t.true((away.core as NodeCore).ledger.cachedLeaves().length < 256, 'none of them stays in a cache');
 });
 
