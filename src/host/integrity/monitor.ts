@@ -190,6 +190,8 @@ export class IntegrityMonitor {
         isAfterRebuild: true,
         interruptedReads: 0,
       });
+      // The pass finds what is lacking. A query for a body that never existed may have failed on the damaged table too.
+      for (const piece of this.#damaged) if (piece.kind !== 'document') this.#forget(piece);
       this.#openIncident(suspicions.rebuildCause ?? 'a table of the ledger was damaged');
     }
     // The tables of a salvaged ledger are new, so something else has ended those processes.
