@@ -20,7 +20,7 @@ import {
   type Components,
   type RunningNode,
 } from './components.js';
-import { TransferCollection } from './process/gc-flags.js';
+import { isNode24, TransferCollection } from './process/gc-flags.js';
 import { Closers } from './process/closers.js';
 
 /** How long open calls may take to finish at a clean stop. */
@@ -126,7 +126,7 @@ function startJobs(
           lane === 'bulk' ? sum + sentBytes + receivedBytes : sum,
         0,
       );
-  closers.add(new TransferCollection(bulkBytes, setFlagsFromString));
+  if (isNode24(process.versions.node)) closers.add(new TransferCollection(bulkBytes, setFlagsFromString));
   const practice = closers.add(
     new PracticeMonitor({
       authority: () => core.authority,

@@ -10,13 +10,12 @@
  * next release counts them with the heap again, and on Node 24 a flag does so, but only with concurrent marking and buffer sweeping.
  */
 
-const USUAL_GROWTH = '--heap-growing-percent=300';
-const TRANSFER_GROWTH = '--heap-growing-percent=30';
+const BUFFERS_COUNT_AS_HEAP = 'external-memory-accounted-in-global-limit';
 /** Less than this in a second is no transfer. */
 const TRANSFER_BYTES = 128 << 10;
 const QUIET_SECONDS = 30;
 
-const isNode24 = (version: string): boolean => Number.parseInt(version, 10) === 24;
+export const isNode24 = (version: string): boolean => Number.parseInt(version, 10) === 24;
 
 /**
  * The flags for any process that handles many messages. They make V8 reject the compiled code of Node's own modules, so a node sets them
@@ -24,8 +23,8 @@ const isNode24 = (version: string): boolean => Number.parseInt(version, 10) === 
  * @param version as in `process.versions.node`
  */
 export const messageGcFlags = (version: string): readonly string[] => [
-  USUAL_GROWTH,
-  ...(isNode24(version) ? ['--external-memory-accounted-in-global-limit'] : []),
+  '--heap-growing-percent=300',
+  ...(isNode24(version) ? [`--${BUFFERS_COUNT_AS_HEAP}`] : []),
 ];
 
 /** The further flags of a node, which it sets before the collector has begun any work on another thread. */
@@ -36,8 +35,8 @@ export const threadGcFlags = (version: string): readonly string[] => [
 ];
 
 /**
- * Collects early while a ledger is fetched or served. The buffers of such a transfer stay until a full collection, and with the usual
- * growth these become ever rarer: after 600 MB, both nodes held half a gigabyte of garbage.
+ * Restores Node 24's separate limit for buffers while a ledger is fetched or served. A transfer allocates many buffers and few objects, so
+ * without that limit collections become ever rarer: after 600 MB, both nodes held half a gigabyte of garbage.
  */
 export class TransferCollection {
   readonly #transferredBytes: () => number;
@@ -57,13 +56,14 @@ export class TransferCollection {
     const isTransferring = bytes - this.#lastBytes >= TRANSFER_BYTES;
     this.#lastBytes = bytes;
     if (isTransferring) {
-      if (this.#secondsLeft === 0) this.#setFlag(TRANSFER_GROWTH);
+      if (this.#secondsLeft === 0) this.#setFlag(`--no-${BUFFERS_COUNT_AS_HEAP}`);
       this.#secondsLeft = QUIET_SECONDS;
-    } else if (this.#secondsLeft > 0 && --this.#secondsLeft === 0) this.#setFlag(USUAL_GROWTH);
+    } else if (this.#secondsLeft > 0 && --this.#secondsLeft === 0)
+      this.#setFlag(`--${BUFFERS_COUNT_AS_HEAP}`);
   }
 
   close(): void {
     clearInterval(this.#timer);
-    if (this.#secondsLeft > 0) this.#setFlag(USUAL_GROWTH);
+    if (this.#secondsLeft > 0) this.#setFlag(`--${BUFFERS_COUNT_AS_HEAP}`);
   }
 }

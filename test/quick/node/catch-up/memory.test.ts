@@ -45,7 +45,7 @@ test('garbage is collected early from the first second of a transfer until it ha
   const flags: string[] = [];
   const collection = new TransferCollection(
     () => bytes,
-    (flag) => flags.push(flag.replace(/\D/g, '')),
+    (flag) => flags.push(flag.startsWith('--no-') ? 'early' : 'usual'),
   );
   t.teardown(() => collection.close());
   const flagsAfter = (seconds: number, bytesPerSecond: number): readonly string[] => {
@@ -57,6 +57,6 @@ test('garbage is collected early from the first second of a transfer until it ha
   };
   t.deepEqual(
     [flagsAfter(500, 1_000), flagsAfter(1, 1e6), flagsAfter(100, 1e6), flagsAfter(10, 0), flagsAfter(100, 0)],
-    [[], ['30'], [], [], ['300']],
+    [[], ['early'], [], [], ['usual']],
   );
 });

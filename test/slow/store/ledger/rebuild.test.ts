@@ -5,7 +5,12 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { isSalvaged, isTableDamage, requestRebuild } from '../../../../src/store/damage/rebuild.js';
 import { ALL_KEYS } from '../../../../src/store/engines/kv.js';
-import { openDataDirectory, promisifyCall, type DataDirectory, type DiskEngine } from '../../../../src/store/index.js';
+import {
+  openDataDirectory,
+  promisifyCall,
+  type DataDirectory,
+  type DiskEngine,
+} from '../../../../src/store/index.js';
 import { bundleKey, putSealed } from '../../../../src/store/ledger/values.js';
 import { backupStage } from '../../../support/host/backup-stage.js';
 import { flipInTable } from '../../../support/store/bit-flips.js';
@@ -18,7 +23,11 @@ async function stoppedNode(t: ExecutionContext, engine: DiskEngine) {
   await promisifyCall((done) => node.ledger.sync(done));
   await node.close();
   const failures: string[] = [];
-  const damage = { tolerated: () => undefined, rebuilding: () => undefined, notRebuilt: (why: string) => failures.push(why) };
+  const damage = {
+    tolerated: () => undefined,
+    rebuilding: () => undefined,
+    notRebuilt: (why: string) => failures.push(why),
+  };
   const start = (): Promise<DataDirectory> => openDataDirectory({ ...node.identity, path: data, damage });
   return { layout: node.directory, tree: join(node.directory.ledger, 'tree'), start, failures };
 }
@@ -31,24 +40,30 @@ async function storedBundles(start: () => Promise<DataDirectory>): Promise<reado
 }
 
 for (const engine of diskEngines) {
-  test.serial(`${engine}: a rebuild loses only the damaged value and keeps the old ledger, also after crashes`, async (t) => {
-    const { layout, tree, start } = await stoppedNode(t, engine);
-    await flipInTable(engine, tree, bundleKey(2), 'key');
-    requestRebuild(layout);
-    for (const leftover of ['new', engine]) {
-      mkdirSync(`${layout.ledger}.${leftover}`);
-      writeFileSync(`${layout.ledger}.${leftover}/step`, '7');
-    }
-    t.deepEqual(await storedBundles(start), [true, true, false, true]);
-    // This is the state between the last two renames.
-    renameSync(layout.ledger, `${layout.ledger}.${engine}`);
-    t.deepEqual(await storedBundles(start), [true, true, false, true]);
-    t.true(isSalvaged(layout));
-  });
+  test.serial(
+    `${engine}: a rebuild loses only the damaged value and keeps the old ledger, also after crashes`,
+    async (t) => {
+      const { layout, tree, start } = await stoppedNode(t, engine);
+      await flipInTable(engine, tree, bundleKey(2), 'key');
+      requestRebuild(layout);
+      for (const leftover of ['new', engine]) {
+        mkdirSync(`${layout.ledger}.${leftover}`);
+        writeFileSync(`${layout.ledger}.${leftover}/step`, '7');
+      }
+      t.deepEqual(await storedBundles(start), [true, true, false, true]);
+      // This is the state between the last two renames.
+      renameSync(layout.ledger, `${layout.ledger}.${engine}`);
+      t.deepEqual(await storedBundles(start), [true, true, false, true]);
+      t.true(isSalvaged(layout));
+    },
+  );
 }
 
 test.serial('a database of another node is refused, and not copied into a new ledger', async (t) => {
-  const [{ layout, tree, start, failures }, other] = [await stoppedNode(t, 'leveldb'), await stoppedNode(t, 'leveldb')];
+  const [{ layout, tree, start, failures }, other] = [
+    await stoppedNode(t, 'leveldb'),
+    await stoppedNode(t, 'leveldb'),
+  ];
   rmSync(tree, { recursive: true });
   cpSync(other.tree, tree, { recursive: true });
   await t.throwsAsync(start(), { code: 'LEDGER_VALUE_DAMAGED' });
@@ -56,15 +71,18 @@ test.serial('a database of another node is refused, and not copied into a new le
   t.false(isSalvaged(layout) || existsSync(`${layout.ledger}.new`));
 });
 
-test.serial('when LevelDB refuses writes after compacting a damaged footer, the error is known to need a rebuild', async (t) => {
-  const { tree, start } = await stoppedNode(t, 'leveldb');
-  await flipInTable('leveldb', tree, bundleKey(2), 'footer');
-  const node = await start();
-  t.teardown(() => node.close());
-  const database = node.ledger.databases.tree;
-  const write = (): Promise<void> => database.batch([putSealed(bundleKey(2), new Uint8Array())], false);
-  await write();
-  await database.compact(ALL_KEYS);
-  t.true(isTableDamage(await t.throwsAsync(write())));
-  t.false(isTableDamage(new Error('Corruption of something else')));
-});
+test.serial(
+  'when LevelDB refuses writes after compacting a damaged footer, the error is known to need a rebuild',
+  async (t) => {
+    const { tree, start } = await stoppedNode(t, 'leveldb');
+    await flipInTable('leveldb', tree, bundleKey(2), 'footer');
+    const node = await start();
+    t.teardown(() => node.close());
+    const database = node.ledger.databases.tree;
+    const write = (): Promise<void> => database.batch([putSealed(bundleKey(2), new Uint8Array())], false);
+    await write();
+    await database.compact(ALL_KEYS);
+    t.true(isTableDamage(await t.throwsAsync(write())));
+    t.false(isTableDamage(new Error('Corruption of something else')));
+  },
+);
