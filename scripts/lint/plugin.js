@@ -13,15 +13,17 @@ const forbidding = (messages) => ({
     ),
 });
 
+const impureSyntax = {
+  ':matches(NewExpression, CallExpression)[callee.name="Date"]': 'pure code has no Date; see src/time',
+  ImportExpression: 'pure code loads nothing at run time',
+};
+
 export default {
   meta: { name: 'taa' },
   rules: {
     boundaries,
-    'pure-syntax': forbidding({
-      ':matches(NewExpression, CallExpression)[callee.name="Date"]': 'pure code has no Date; see src/time',
-      ImportExpression: 'pure code loads nothing at run time',
-      AwaitExpression: 'pure code is synchronous',
-    }),
+    'pure-syntax': forbidding({ ...impureSyntax, AwaitExpression: 'pure code is synchronous' }),
+    'pure-syntax-with-await': forbidding(impureSyntax),
     'no-top-level-await': forbidding({
       'AwaitExpression:not(:function AwaitExpression, IfStatement AwaitExpression)':
         'test files share processes, and ava refuses the tests that are declared after a top-level await',

@@ -3,7 +3,7 @@
  * of their arguments; nothing else of node:crypto may be used here. In a browser src/public/crypto.ts takes its place.
  */
 
-import { constants, createPublicKey, hash, verify, type KeyObject } from 'node:crypto';
+import { constants, createHash, createPublicKey, hash, verify, type KeyObject } from 'node:crypto';
 import { latin1Of } from './bytes.js';
 
 /** Signature algorithms of the allow-list (CRYPTREC LS-0001-2022; Ed25519 only for log checkpoints). */
@@ -35,6 +35,12 @@ export type ForeignHash = 'sha1' | 'sha224' | 'ripemd160' | 'sha3-256' | 'sha3-3
 
 export const recordDigest = (name: TokenHash | ForeignHash, data: Uint8Array): Uint8Array =>
   new Uint8Array(hash(name, data, 'buffer'));
+
+export type HashName = TokenHash | ForeignHash;
+
+/** Hashes a document that is read in chunks. */
+export const createHasher = (name: HashName): { update(data: Uint8Array): unknown; digest(): Uint8Array } =>
+  createHash(name);
 
 const tokenCurves: readonly (string | undefined)[] = ['prime256v1', 'secp384r1', 'secp521r1'];
 

@@ -7,7 +7,9 @@ import { ed25519 } from '@noble/curves/ed25519.js';
 import { pow } from '@noble/curves/abstract/modular.js';
 import { p256, p384, p521 } from '@noble/curves/nist.js';
 import { bytesToNumberBE, bytesToNumberLE, numberToBytesBE } from '@noble/curves/utils.js';
+import { ripemd160, sha1 } from '@noble/hashes/legacy.js';
 import * as sha2 from '@noble/hashes/sha2.js';
+import { sha3_256, sha3_384, sha3_512 } from '@noble/hashes/sha3.js';
 import { concat, equalBytes } from '../base/bytes.js';
 import type * as OfNode from '../base/crypto.js';
 import { DerReader, derNull, octetString, oid, sequence, Tag } from '../base/der.js';
@@ -27,6 +29,11 @@ const RSA_BITS = { most: 16_384, small: 3_072, exponent: 64 } as const;
 export const sha256: typeof OfNode.sha256 = (data) => sha2.sha256(data);
 
 export const tokenDigest: typeof OfNode.tokenDigest = (name, data) => sha2[name](data);
+
+export const createHasher: typeof OfNode.createHasher = (name) =>
+  ({ ...sha2, sha1, ripemd160, 'sha3-256': sha3_256, 'sha3-384': sha3_384, 'sha3-512': sha3_512 })[
+    name
+  ].create();
 
 export const isTokenSigned: typeof OfNode.isTokenSigned = (name, spki, message, signature, pssSaltBytes) =>
   withKey(spki, (key) => {

@@ -82,6 +82,20 @@ export { describeCertificate, describeMoment, describeRefusal, type AnswerWords 
 export { doubtsAbout, type Doubt, type DoubtCause, type DoubtQuery } from './doubts/doubt.js';
 export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from './doubts/file.js';
 
+// Time-stamped documents: whether each token is for its document, and the answer for it.
+export { checkDocuments, type CheckOptions } from './documents/check.js';
+export { verdictOfMoment, type TokenJudge, type TokenVerdict } from './documents/judge.js';
+export {
+  countRow,
+  overallResult,
+  type CheckRow,
+  type RowAnswer,
+  type StampKind,
+  type Totals,
+} from './documents/rows.js';
+export { blobSource, bytesSource, type ByteSource, type DocumentFile } from './documents/source.js';
+export { columnTitles, notJudgedNote, rowCells, totalsText } from './documents/table.js';
+
 // Outside time-stamps: since when the audits of an answer have existed, under roots that the caller trusts.
 export {
   judgeAnchors,

@@ -1,6 +1,6 @@
 /**
  * Reads the time-stamp tokens (RFC 3161, RFC 5816) of audited TSAs, and checks whether a registered time-stamping unit signed one. Checking
- * the stamped data is left to the TSA's own verifiers.
+ * the stamped data is left to ./documents.
  */
 
 import { builtinLeapTable, taiFromPosixNs } from '../time/leap-table.js';
@@ -121,7 +121,7 @@ export function readSigner({
   };
 }
 
-function readSignerId(info: DerReader): Pick<TokenSigner, 'issuer' | 'serial' | 'keyId'> {
+export function readSignerId(info: DerReader): Pick<TokenSigner, 'issuer' | 'serial' | 'keyId'> {
   if (info.nextTag !== Tag.sequence)
     return { issuer: null, serial: null, keyId: info.element(context(0, false)).content };
   const id = intoBer(info);
@@ -187,7 +187,12 @@ export function readUnitCertificate(der: Uint8Array): UnitCertificate | null {
 
 /** Whether the token names this certificate as its signer's. The signed hash takes precedence over the unsigned identifier. */
 export function isNamed(
-  { certificateHash, issuer, serial, keyId }: TokenSigner,
+  {
+    certificateHash,
+    issuer,
+    serial,
+    keyId,
+  }: Pick<TokenSigner, 'certificateHash' | 'issuer' | 'serial' | 'keyId'>,
   unit: UnitCertificate,
 ): boolean {
   if (certificateHash !== null)

@@ -34,7 +34,7 @@ export interface AnswerWords {
   readonly lines: readonly Line[];
 }
 
-const answers: Readonly<Record<Answer, readonly [AnswerWords['tone'], Bilingual]>> = {
+export const answers: Readonly<Record<Answer, readonly [AnswerWords['tone'], Bilingual]>> = {
   yes: ['good', bilingual('Yes', 'はい')],
   yesWithoutInterlock: ['good', bilingual('Yes, without interlock', 'はい（インターロックなし）')],
   provisional: ['doubt', bilingual('Provisional', '暫定')],
@@ -51,9 +51,8 @@ const withHeadword = (word: Bilingual, { en, ja }: Bilingual): Bilingual =>
 
 /** @param name of the TSA, where the caller knows it from the register */
 export function describeMoment(judged: JudgedMoment, name: string | null = null): AnswerWords {
-  const { moment, signer, leapTable, group } = judged;
-  // In a group, the parts describe one device, and so does what they lack.
-  const own = group.find(({ device }) => device === judged.device)?.judged ?? judged;
+  const { moment, signer, leapTable } = judged;
+  const own = decidingDevice(judged);
   const [from, to] = [instant(moment.earliest, leapTable), instant(moment.latest, leapTable)];
   const when =
     from.en === to.en ? to : bilingual(`Between ${from.en} and ${to.en}`, `${from.ja}から ${to.ja}の間`);
@@ -66,8 +65,16 @@ export function describeMoment(judged: JudgedMoment, name: string | null = null)
     ...(own.withoutInterlock ? tokenAuditLines(own) : []),
     ...(signer === null ? [] : [notChecked]),
   ];
-  return { ...describe(judged, groupReason(judged, reasonOf(own)), name ?? tsaNameIn(judged), []), lines };
+  return { ...describe(judged, momentReason(judged), name ?? tsaNameIn(judged), []), lines };
 }
+
+/** In a group, the parts describe one device, and so does what they lack. */
+const decidingDevice = (judged: JudgedMoment): JudgedMoment =>
+  judged.group.find(({ device }) => device === judged.device)?.judged ?? judged;
+
+/** The reason for the answer, as a clause. */
+export const momentReason = (judged: JudgedMoment): Bilingual =>
+  groupReason(judged, reasonOf(decidingDevice(judged)));
 
 /** The reason for the answer of one device, as a clause. */
 function reasonOf(judged: JudgedMoment): Bilingual {

@@ -5,7 +5,10 @@ import type { JudgedMoment } from '../moment/index.js';
 
 /** Organisation and common name of the unit that signed the token, or else of the first unit; null if the evidence holds none. */
 export function tsaNameIn({ signer, units }: JudgedMoment): string | null {
-  const unit = signer?.registered === true ? signer.unit : units[0];
+  return unitName(signer?.registered === true ? signer.unit : units[0]);
+}
+
+export function unitName(unit: { readonly subject: Uint8Array } | undefined): string | null {
   const names = attributesOf(unit?.subject).filter(([type]) => type === 'O' || type === 'CN');
   return names.length === 0 ? null : names.map(([, value]) => value).join(', ');
 }

@@ -20,20 +20,12 @@ import {
   Tag,
 } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
-import { tokenHashes } from '../token/algorithms.js';
+import { foreignHashIds, hashNameOf } from '../token/algorithms.js';
 import { listOf, readOutsideToken, refusal, type OutsideToken, type Refusal } from './outside-token.js';
 import { compareBytes, toDer } from './to-der.js';
 
 export type RecordHash = TokenHash | ForeignHash;
 
-const foreignHashIds: Readonly<Record<ForeignHash, string>> = {
-  sha1: '1.3.14.3.2.26',
-  sha224: '2.16.840.1.101.3.4.2.4',
-  ripemd160: '1.3.36.3.2.1',
-  'sha3-256': '2.16.840.1.101.3.4.2.8',
-  'sha3-384': '2.16.840.1.101.3.4.2.9',
-  'sha3-512': '2.16.840.1.101.3.4.2.10',
-};
 const hashIds: Readonly<Record<RecordHash, string>> = { ...oids, ...foreignHashIds };
 
 export interface ArchiveTimeStamp {
@@ -118,8 +110,7 @@ function readChain(chain: DerReader): TimeStampChain {
 /** @param algorithm the contents of an AlgorithmIdentifier */
 function readHash(algorithm: Uint8Array): RecordHash {
   const id = new DerReader(algorithm).oid();
-  const hash =
-    tokenHashes[id] ?? (Object.keys(foreignHashIds) as ForeignHash[]).find((name) => hashIds[name] === id);
+  const hash = hashNameOf(id);
   if (hash === undefined) throw new UnsupportedError(`the hash algorithm ${id} is not known`);
   return hash;
 }

@@ -1,7 +1,7 @@
 /** The algorithms whose signatures are judged in foreign time-stamp tokens, and display names for the others. */
 
 import { intoBer } from '../../base/ber.js';
-import { isTokenSigned, type TokenHash } from '../../base/crypto.js';
+import { isTokenSigned, type ForeignHash, type HashName, type TokenHash } from '../../base/crypto.js';
 import { bitString, context, DerError, derNull, DerReader, oid, sequence, Tag } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
 
@@ -19,7 +19,7 @@ export interface NotJudged {
   readonly notJudged: string;
 }
 
-const SHA_1 = '1.3.14.3.2.26';
+export const SHA_1 = '1.3.14.3.2.26';
 const RSA_PSS = '1.2.840.113549.1.1.10';
 const MGF_1 = '1.2.840.113549.1.1.8';
 const P_521 = '1.3.132.0.35';
@@ -42,6 +42,20 @@ export const tokenHashes: Readonly<Record<string, TokenHash>> = {
   ...signatureHashes,
 };
 
+export const foreignHashIds: Readonly<Record<ForeignHash, string>> = {
+  sha1: SHA_1,
+  sha224: '2.16.840.1.101.3.4.2.4',
+  ripemd160: '1.3.36.3.2.1',
+  'sha3-256': '2.16.840.1.101.3.4.2.8',
+  'sha3-384': '2.16.840.1.101.3.4.2.9',
+  'sha3-512': '2.16.840.1.101.3.4.2.10',
+};
+
+/** Any hash function that can be computed here, whether it is judged or not. */
+export const hashNameOf = (id: string): HashName | undefined =>
+  tokenHashes[id] ??
+  (Object.keys(foreignHashIds) as ForeignHash[]).find((name) => foreignHashIds[name] === id);
+
 const names: Readonly<Record<string, string>> = {
   [SHA_1]: 'SHA-1',
   '1.2.840.113549.1.1.5': 'SHA-1',
@@ -63,7 +77,7 @@ const names: Readonly<Record<string, string>> = {
   '1.3.36.3.3.2.8.1.1.13': 'brainpoolP512r1',
 };
 
-const notJudged = (id: string): NotJudged => ({ notJudged: names[id] ?? `OID ${id}` });
+export const notJudged = (id: string): NotJudged => ({ notJudged: names[id] ?? `OID ${id}` });
 
 /** @param algorithm the contents of the signature's AlgorithmIdentifier @throws DerError */
 export function schemeOf(digestId: string, algorithm: DerReader): SignatureScheme | NotJudged {
@@ -108,7 +122,8 @@ export function unjudgedKey(spki: Uint8Array): string | null {
   }
 }
 
-function partsOf(spki: Uint8Array): { id: string; parameters: DerReader; bits: Uint8Array } {
+/** @throws DerError */
+export function partsOf(spki: Uint8Array): { id: string; parameters: DerReader; bits: Uint8Array } {
   const info = DerReader.whole(spki, Tag.sequence);
   const parameters = info.into(Tag.sequence);
   return { id: parameters.oid(), parameters, bits: info.bits() };

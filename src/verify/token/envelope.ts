@@ -48,7 +48,7 @@ function otherFormat(bytes: Uint8Array): TokenFault | null {
  * The bytes of PEM, Base64 or hexadecimal; null for any other file. Hexadecimal may be copied from a PDF, with its angle brackets,
  * or from a dump, with colons. Base64 may lack its padding, or be that of URLs. Windows PowerShell redirects output as UTF-16.
  */
-function decodedText(file: Uint8Array): Uint8Array | null {
+export function decodedText(file: Uint8Array): Uint8Array | null {
   // The second byte of a binary token is a long or indefinite length. A PEM text within it must not be taken for the file.
   if (file[0] === Tag.sequence && (file[1] ?? 0) >= 0x80) return null;
   if (otherFormat(file) !== null) return null;
@@ -69,7 +69,7 @@ const bytesOfHex = (hex: string): Uint8Array =>
   );
 
 /** Zeros fill the space that a PDF reserves for a token; editors and shells add line ends. */
-const isPadding = (byte: number): boolean => [0, 0x09, 0x0a, 0x0d, 0x20].includes(byte);
+export const isPadding = (byte: number): boolean => [0, 0x09, 0x0a, 0x0d, 0x20].includes(byte);
 
 function readOutermost(bytes: Uint8Array): TokenEnvelope | TokenFault {
   const { content, end } = berElementAt(bytes, 0);

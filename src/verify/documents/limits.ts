@@ -1,0 +1,15 @@
+/** The limits of the readers of documents. A PDF, and a document beside its token, may have any size. */
+
+/** Of signatures in one file, and of stamps. Each may cost a pass over the document. */
+export const MAX_SIGNATURES = 200;
+/** A CAdES file is held in memory with the document in it. */
+export const MAX_CADES_BYTES = 100_000_000;
+/** The `/Contents` of one signature in a PDF, in hexadecimal digits. Revocation lists can make it large. */
+export const MAX_CONTENTS_DIGITS = 20_000_000;
+
+/** The message names the limit, such as "200 signatures". */
+export class LimitError extends Error {}
+
+export function requireFewSignatures(count: number): void {
+  if (count > MAX_SIGNATURES) throw new LimitError(`${MAX_SIGNATURES} signatures or stamps`);
+}

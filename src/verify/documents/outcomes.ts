@@ -1,0 +1,128 @@
+/** What a check can find out without evidence about the TSA's clock, in both languages. */
+
+import { DerError } from '../../base/der.js';
+import { bilingual } from '../answer/text.js';
+import type { TokenFault } from '../token/faults.js';
+import { LimitError } from './limits.js';
+import type { Outcome, RowAnswer } from './rows.js';
+import { ReadError } from './source.js';
+
+const outcome = (answer: RowAnswer, en: string, ja: string): Outcome => ({
+  answer,
+  reason: bilingual(en, ja),
+});
+
+export const outcomes = {
+  documentChanged: outcome(
+    'altered',
+    'the document is not the one that was stamped',
+    '文書がタイムスタンプ付与時のものと一致しません',
+  ),
+  signatureChanged: outcome(
+    'altered',
+    'the signature is not the one that was stamped',
+    '署名がタイムスタンプ付与時のものと一致しません',
+  ),
+  signatureWrong: outcome(
+    'altered',
+    'the stamped signature does not verify for this document',
+    'タイムスタンプの対象の署名が、この文書と一致しません',
+  ),
+  rangeWrong: outcome(
+    'altered',
+    'the stamped byte range does not fit the file',
+    'タイムスタンプの対象範囲がファイルと一致しません',
+  ),
+  certificateMissing: outcome(
+    'notShown',
+    "the file lacks the signer's certificate, which ties the stamp to the document",
+    'タイムスタンプと文書の対応を確認するための署名者の証明書がありません',
+  ),
+  keyReplaceable: outcome(
+    'notShown',
+    'the signature does not cover its certificate, so the stamp could be of another document',
+    '署名が証明書を保護していないため、別の文書のタイムスタンプである可能性を否定できません',
+  ),
+  archiveUnmatched: outcome(
+    'notShown',
+    'the data under this archive time-stamp could not be reconstructed',
+    'アーカイブタイムスタンプの対象データを再構成できません',
+  ),
+  noStamp: outcome(
+    'noStamp',
+    'no time-stamp was found in the file or beside it',
+    'ファイルの中にも同じフォルダーにも、タイムスタンプが見つかりません',
+  ),
+  contentMissing: outcome(
+    'contentMissing',
+    'put the document beside this file, under the same name',
+    '対象の文書を、同じ名前で同じフォルダーに置いてください',
+  ),
+  noEvidence: outcome(
+    'noEvidence',
+    'there is no evidence here about this TSA',
+    'この TSA についての証拠がありません',
+  ),
+  notPdf: outcome(
+    'unreadable',
+    'the file is named like a PDF, but is none',
+    '拡張子は PDF ですが、PDF ファイルではありません',
+  ),
+  notCades: outcome(
+    'unreadable',
+    'the file is not a CAdES signature in DER, BER, PEM or Base64',
+    'CAdES 署名（DER、BER、PEM、Base64）ではありません',
+  ),
+  contentsUnreadable: outcome(
+    'unreadable',
+    'the /Contents of a signature is not a hexadecimal string',
+    '署名の /Contents が 16 進文字列ではありません',
+  ),
+} as const;
+
+export const algorithmNotJudged = (name: string): Outcome =>
+  outcome(
+    'notShown',
+    `it rests on ${name}, which is not judged`,
+    `判定の対象外のアルゴリズム（${name}）が使われています`,
+  );
+
+export const unsupported = (format: string): Outcome =>
+  outcome('unsupported', `${format} is not supported`, `${format} には対応していません`);
+
+export const unstampedBytes = (count: number): Outcome =>
+  outcome(
+    'unstampedBytes',
+    `${count} ${count === 1 ? 'byte was' : 'bytes were'} added after the last stamp`,
+    `最後のタイムスタンプの後に ${count} バイトが追加されています`,
+  );
+
+export const outcomeOfFault = ({ fault, en, ja }: TokenFault): Outcome =>
+  outcome(fault === 'altered' ? 'altered' : 'unreadable', en, ja);
+
+/** @throws the error itself unless a file caused it */
+export function outcomeOfError(error: unknown): Outcome {
+  if (error instanceof ReadError)
+    return outcome(
+      'unreadable',
+      `the file cannot be read (${error.message})`,
+      `ファイルを読み取れません（${error.message}）`,
+    );
+  if (error instanceof DerError)
+    return outcome(
+      'unreadable',
+      `a signature is malformed (${error.message})`,
+      `署名の形式が正しくありません（${error.message}）`,
+    );
+  if (error instanceof LimitError)
+    return outcome(
+      'unreadable',
+      `the file exceeds the limit of ${error.message}`,
+      `上限（${error.message}）を超えています`,
+    );
+  throw error;
+}
+
+/** An alteration if there is one, or else the first fault. */
+export const gravest = (...faults: readonly (Outcome | null)[]): Outcome | null =>
+  faults.find((fault) => fault?.answer === 'altered') ?? faults.find((fault) => fault !== null) ?? null;

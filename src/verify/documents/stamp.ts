@@ -1,0 +1,59 @@
+/** A time-stamp that was found in a file, and the comparison of its imprint with the bytes that it should cover. */
+
+import { equalBytes } from '../../base/bytes.js';
+import { taiNs, type TaiNs } from '../../time/types.js';
+import { readToken, type TimeStampToken } from '../time-stamp-token.js';
+import { hashNameOf, notJudged, tokenHashes } from '../token/algorithms.js';
+import { openEnvelope } from '../token/envelope.js';
+import { readTstInfo } from '../token/tst-info.js';
+import { algorithmNotJudged, outcomeOfFault, outcomes } from './outcomes.js';
+import type { Outcome, StampKind } from './rows.js';
+import type { Content } from './source.js';
+
+export interface Imprint {
+  readonly hashOid: string;
+  readonly digest: Uint8Array;
+}
+
+export interface FoundStamp {
+  readonly kind: StampKind;
+  readonly bytes: Uint8Array;
+  readonly token: TimeStampToken;
+  readonly time: TaiNs;
+  /** Why the token is not shown to be for this document; null if it is. */
+  readonly fault: Outcome | null;
+  readonly isExtended?: boolean;
+  readonly document?: string;
+}
+
+export type Finding = FoundStamp | Outcome;
+
+export const isStamp = (finding: Finding): finding is FoundStamp => 'token' in finding;
+
+/** The bytes of the document, or why there are none to compare. */
+export type Subject = Content | Outcome;
+
+/** A hash function that is not judged can show a change, but not that there was none. */
+export async function compareDigest(
+  { hashOid, digest }: Imprint,
+  subject: Subject,
+  mismatch: Outcome = outcomes.documentChanged,
+): Promise<Outcome | null> {
+  if ('answer' in subject) return subject;
+  const name = hashNameOf(hashOid);
+  if (name !== undefined && !equalBytes(digest, await subject.digest(name))) return mismatch;
+  return hashOid in tokenHashes ? null : algorithmNotJudged(notJudged(hashOid).notJudged);
+}
+
+export async function examineToken(
+  kind: StampKind,
+  bytes: Uint8Array,
+  compare: (imprint: Imprint) => Promise<Outcome | null>,
+): Promise<Finding> {
+  const [envelope, token] = [openEnvelope(bytes), readToken(bytes)];
+  if ('fault' in envelope) return outcomeOfFault(envelope);
+  if ('fault' in token) return outcomeOfFault(token);
+  const info = readTstInfo(envelope.content);
+  const time = taiNs(token.made.earliest + info.accuracy);
+  return { kind, bytes, token, time, fault: await compare(info) };
+}
