@@ -77,7 +77,7 @@ async function setUp(t: ExecutionContext) {
       const certificate = certify(
         readApplicant(request, clusterId, undefined),
         cluster.fixture.authority,
-        30,
+        365,
       );
       const file = join(folder, 'tsa-1.enrolment');
       writeFileSync(
