@@ -1,19 +1,21 @@
-"""The bracket: answers for a moment, by the audits around it (docs/reference/formats.md, "Bracket")."""
+"""Verifies brackets and supplements, and sorts their contents by device (docs/reference/formats.md, "Bracket")."""
 
+import hashlib
 from typing import NamedTuple
 
 import cbor
+import keys
 from certificate import verify_certificate
-from doubts import Doubts, applies
+from doubts import Doubts, newest_doubts, read_doubts
 from errors import Refused
 from genesis import Genesis
 from receipt import ENTRY, read_receipt, verify_records
-from statement import SECOND
+from tokens import readable_certificates
+from x509 import Certificate
 
-BRACKET = {"v": int, "type": str, "checkpoint": bytes, "receipts": list, "records": list}
-SETTLED_AFTER = 2 * 86_400 * SECOND
-RESTRICTIONS = {"stopOrder", "stopRelease", "credential"}
-YES, NO, NOT_SHOWN, NO_INTERLOCK = "yes", "no", "notShown", "noInterlock"
+EXCERPT = {"v": int, "type": str, "checkpoint": bytes, "receipts": list, "records": list}
+RECORD_TYPES = {"measurement", "standing", "stopOrder", "stopRelease", "stopAcknowledgement"}
+YES, NO, NOT_SHOWN, IN_DOUBT, ALTERED = "yes", "no", "notShown", "inDoubt", "altered"
 
 
 class Audit(NamedTuple):
@@ -29,8 +31,20 @@ class Audit(NamedTuple):
     issuance: dict  # the `certificate` record and its position
 
     @property
-    def by_token(self) -> bool:
-        return "tokenAudit" in self.record
+    def number(self) -> int | None:
+        return cbor.decode(self.issuance["leaf"]).get("number")
+
+    @property
+    def unit(self) -> bytes | None:
+        return self.record.get("tokenAudit", {}).get("unitKey")
+
+    @property
+    def reach(self) -> int:
+        """How long after an audit by token the next one may come."""
+        return 3 * self.record["policy"]["interval"]
+
+    def is_signed_with(self, key: bytes) -> bool:
+        return keys.verify(key, keys.own_algorithm(key), self.record["clientStatement"], self.record["clientSignature"])
 
 
 class Record(NamedTuple):
@@ -38,153 +52,85 @@ class Record(NamedTuple):
     fields: dict
 
 
-class Bracket(NamedTuple):
-    device: str
+class Evidence(NamedTuple):
+    device: str | None  # None in a file without receipts and records
     audits: list[Audit]  # in their order
-    records: list[Record]
-    recoveries: int  # before its checkpoint
-    doubts: bytes | None  # the doubts file that it carries
+    records: list[Record]  # in their order, with those of the audits
+    recoveries: list[int]  # before its checkpoint
+    units: dict[bytes, list[Certificate]]  # by the hash of the list
+    doubts: Doubts | None = None
+
+    def of_type(self, *types: str) -> list[Record]:
+        return [record for record in self.records if record.fields["type"] in types]
+
+    @property
+    def by_token(self) -> bool:
+        return any(audit.unit for audit in self.audits)
+
+    @property
+    def standings(self) -> list[Record]:
+        return [record for record in self.of_type("measurement", "standing") if "restrictions" in record.fields]
+
+    @property
+    def lapses(self) -> list[dict]:
+        return [record["lapse"] | {"until": record["time"]} for _, record in self.records if "lapse" in record]
 
 
-def read_bracket(genesis: Genesis, data: bytes) -> Bracket:
-    """Verifies everything in the bracket but its doubts file."""
-    fields = _read(data)
-    _, recoveries = verify_records(genesis, fields, fields["records"])
-    audits = sorted((_audit(genesis, receipt, fields["checkpoint"], recoveries) for receipt in fields["receipts"]),
-                    key=lambda audit: audit.sequence)
-    records = [Record(entry["index"], cbor.decode(entry["leaf"])) for entry in fields["records"]]
-    devices = {audit.record["device"] for audit in audits} | {record.fields.get("device") for record in records}
-    if len(devices) != 1:
-        raise Refused("OTHER_DEVICE", "the bracket is not about one device")
+def read_files(genesis: Genesis, files: list[bytes]) -> list[Evidence]:
+    """The evidence of each device in these brackets, supplements and doubts files."""
+    contents = list(map(_read, files))
+    parts = [_verify(genesis, fields) for fields in contents if "receipts" in fields]
+    devices = sorted({part.device for part in parts} - {None})
+    if not devices:
+        raise Refused("EVIDENCE_MISSING", "the files hold no audit and no record")
+    doubts = {fields["doubts"]: read_doubts(genesis, fields["doubts"]).device for fields in contents if "doubts" in fields}
+    members = {device for part in parts for _, record in part.records for device in record.get("group", [])}
+    if not members.union(devices).issuperset(doubts.values()):
+        raise Refused("DOUBTS_OF_ANOTHER_DEVICE", "a doubts file is of another device")
+    units = {name: certificates for part in parts for name, certificates in part.units.items()}
+    return [_join([part for part in parts if part.device == device])._replace(
+        units=units, doubts=newest_doubts(genesis, [file for file in doubts if doubts[file] == device], device)) for device in devices]
+
+
+def _join(parts: list[Evidence]) -> Evidence:
+    if any(part.recoveries != parts[0].recoveries for part in parts):
+        raise Refused("NOT_ONE_CHECKPOINT", "a recovery lies between the files of one device")
+    audits = sorted({audit.leaf: audit for part in parts for audit in part.audits}.values())
     for first, second in zip(audits, audits[1:]):
         if first.recoveries == second.recoveries and second.sequence - first.sequence > second.leaf - first.leaf:
             raise Refused("SEQUENCE_GAP", "the numbers of the audits jump without a recovery")
-    return Bracket(devices.pop(), audits, records, len(recoveries), fields.get("doubts"))
+    return parts[0]._replace(audits=audits, records=sorted({one.leaf: one for part in parts for one in part.records}.values()))
 
 
-def audits_around(audits: list[Audit], moment: int) -> tuple[Audit | None, ...]:
-    """The audits P, A and B."""
-    before = next((audit for audit in reversed(audits) if audit.earliest <= moment), None)
-    in_force = next((audit for audit in reversed(audits) if audit.issued <= moment), None)
-    after = next((audit for audit in audits if audit.latest >= moment
-                  and (before is None or audit.sequence > before.sequence)), None)
-    return in_force, before, after
-
-
-def judge(bracket: Bracket, doubts: Doubts | None, moment: int) -> dict:
-    """Whether the clock was vouched for at `moment` (TAI ns), whether issuing was permitted, and the answer."""
-    audits, records = bracket.audits, bracket.records
-    in_force, before, after = audits_around(audits, moment)
-    measured = [audit.record for audit in audits] + [
-        record.fields for record in records if record.fields["type"] == "measurement"]
-    clock = _clock(before, after, measured, moment)
-    by_token = any(audit.by_token for audit in audits)
-    holder = before if by_token else in_force
-    issuing = NOT_SHOWN if holder is None else _issuing(audits, holder, before, after, measured, records, moment)
-    since = after.latest if by_token and after else moment
-    settled = issuing in (YES, NO_INTERLOCK) and any(
-        record["time"] >= since + SETTLED_AFTER and _is_told(holder, record, records) for record in measured)
-    certificates = [(audit.record["node"], audit.earliest, audit.latest, audit.by_token)
-                    for audit in (in_force, before, after) if audit]
-    causes = {doubt["cause"] for doubt in (doubts.entries if doubts else []) if applies(doubt, certificates, moment)}
-    has_next = after is not None or bool(_failure(before, after, measured))
-    current = _is_current(doubts, bracket, moment)
-    if "recovery" in causes:
-        answer = "inDoubt"
-    elif NO in (clock, issuing):
-        answer = NO
-    elif causes:
-        answer = "inDoubt"
-    elif NOT_SHOWN in (clock, issuing) or (not current and _shows_cause(bracket, before, after)):
-        answer = NOT_SHOWN
-    elif has_next and settled and current:
-        answer = "yesWithoutInterlock" if by_token else YES
-    else:
-        answer = "provisional"
-    return {"clock": clock == YES, "issuing": issuing == YES, "settled": issuing == YES and settled, "answer": answer}
-
-
-def _shows_cause(bracket: Bracket, before: Audit, after: Audit | None) -> bool:
-    """This verifier does not check which key signed the readings, so any compromised key of the device counts."""
-    return any(record.fields.get("change") == "compromised" for record in bracket.records) or \
-        (after.recoveries if after else bracket.recoveries) > before.recoveries
-
-
-def _is_current(doubts: Doubts | None, bracket: Bracket, moment: int) -> bool:
-    compromise = max((record.leaf for record in bracket.records if record.fields.get("change") == "compromised"),
-                     default=-1)
-    return doubts is not None and doubts.complete and doubts.as_of >= moment and \
-        (doubts.recoveries, doubts.leaf) >= (bracket.recoveries, compromise)
-
-
-def _clock(before: Audit | None, after: Audit | None, measured: list[dict], moment: int) -> str:
-    failure = _failure(before, after, measured)
-    if before is None:
-        return NO if failure and failure <= moment else NOT_SHOWN
-    valid = moment < before.valid_to
-    leased = valid and not before.by_token and moment <= before.lease_end
-    if failure is not None:
-        return YES if leased and failure > before.lease_end else NO if failure else NOT_SHOWN
-    bracketed = valid and after is not None and before.recoveries == after.recoveries and \
-        "restrictions" in before.record and all(
-            before.record.get(name) == after.record.get(name) for name in ("restrictions", "units", "lastWrongSigner"))
-    if bracketed and before.by_token:
-        bracketed = after.earliest - before.latest <= 3 * before.record["policy"]["interval"] and not any(
-            record["tokenAudit"].get("failure") == "TSA_WRONG_SIGNER" for record in measured if _is_late(record, after))
-    return YES if bracketed or leased else NOT_SHOWN
-
-
-def _issuing(audits: list[Audit], in_force: Audit, before: Audit | None, after: Audit | None, measured: list[dict],
-             records: list[Record], moment: int) -> str:
-    if any(record.leaf > in_force.leaf and _since(record.fields) <= moment
-           and record.fields.get("extends", record.leaf) > in_force.leaf
-           for record in records if record.fields["type"] in RESTRICTIONS):
-        return NO
-    failure = _failure(in_force, after, measured)
-    if failure is not None and failure <= moment:
-        return NO if failure else NOT_SHOWN
-    if in_force.by_token:
-        return NO_INTERLOCK
-    lease_end = in_force.lease_end
+def _verify(genesis: Genesis, fields: dict) -> Evidence:
+    _, recoveries = verify_records(genesis, fields, fields["records"])
+    audits = [_audit(genesis, receipt, fields["checkpoint"], recoveries) for receipt in fields["receipts"]]
+    records = [Record(entry["index"], cbor.decode(entry["leaf"])) for entry in fields["records"]]
+    if not all(record["type"] in RECORD_TYPES or record.get("change") in ("suspended", "compromised") for _, record in records):
+        raise Refused("OTHER_RECORDS", "a record is no evidence about a moment")
     for audit in audits:
-        if in_force.sequence < audit.sequence <= (after or audit).sequence and audit.issued <= lease_end:
-            lease_end = max(lease_end, audit.lease_end)
-    if moment > lease_end:
-        numbers = {audit.sequence for audit in (in_force, before, after) if audit}
-        return NO if after and len(numbers) == after.sequence - in_force.sequence + 1 else NOT_SHOWN
-    told = after is None or "restrictions" not in in_force.record or _is_told(in_force, after.record, records)
-    return YES if told else NOT_SHOWN
-
-
-def _failure(first: Audit | None, last: Audit | None, measured: list[dict]) -> int | None:
-    """When the first audit between the two failed: 0 if only a later measurement names it, None if none did."""
-    def is_between(sequence: int) -> bool:
-        return (first.sequence if first else 0) < sequence and (last is None or sequence < last.sequence)
-
-    times = {record["lastFailure"]: 0 for record in measured if is_between(record.get("lastFailure", 0))}
-    times |= {record["sequence"]: record["time"] for record in measured
-              if record["judgement"]["verdict"] == "fail" and (is_between(record["sequence"]) or _is_late(record, last))}
-    return times[min(times)] if times else None
-
-
-def _is_late(record: dict, last: Audit | None) -> bool:
-    """Whether this audit by token began before `last` was recorded, although it has a higher number."""
-    return last is not None and "tokenAudit" in record and record["request"] < last.sequence < record["sequence"]
-
-
-def _is_told(first: Audit, record: dict, records: list[Record]) -> bool:
-    """Whether each restriction that was counted between the two is there."""
-    if "restrictions" not in first.record or "restrictions" not in record:
-        return False
-    told = {each.fields.get("restriction") for each in records}
-    return told.issuperset(range(first.record["restrictions"] + 1, record["restrictions"] + 1))
+        records += [Record(audit.leaf, audit.record), Record(audit.issuance["index"], cbor.decode(audit.issuance["leaf"]))]
+    devices = {record["device"] for _, record in records}
+    if len(devices) > 1:
+        raise Refused("OTHER_DEVICE", "the file is not about one device")
+    units = {hashlib.sha256(one["salt"] + one["body"]).digest(): readable_certificates(cbor.decode(one["body"])["certificates"])
+             for one in fields["units"]}
+    return Evidence(min(devices, default=None), audits, records, recoveries, units)
 
 
 def _read(data: bytes) -> dict:
     try:
-        fields = cbor.record(cbor.decode(data), BRACKET, {"members": list, "units": dict, "doubts": bytes})
-        if (fields["v"], fields["type"]) != (2 if "doubts" in fields else 1, "bracket") or len(fields["receipts"]) > 3:
-            raise ValueError("no bracket of this version")
+        fields = cbor.decode(data)
+        kind = fields.get("type") if isinstance(fields, dict) else None
+        if kind == "doubts":
+            return {"doubts": data}
+        if kind == "supplement":
+            cbor.record(fields, EXCERPT | {"units": list}, {"members": list})
+        else:
+            cbor.record(fields, EXCERPT, {"members": list, "units": dict, "doubts": bytes})
+            fields["units"] = [fields["units"]] if "units" in fields else []
+        if fields["v"] != (2 if "doubts" in fields else 1) or len(fields["receipts"]) > {"bracket": 3, "supplement": 64}.get(kind, -1):
+            raise ValueError("no bracket or supplement of this version")
         for entry in fields["records"]:
             cbor.record(entry, ENTRY)
     except ValueError as error:
@@ -202,9 +148,3 @@ def _audit(genesis: Genesis, data: bytes, checkpoint: bytes, recoveries: list[in
                  cbor.decode(receipt.issuance["leaf"])["time"], measured_at["earliest"] + statement["lease"],
                  statement["validity"]["to"]["tai"], sum(last < record["index"] for last in recoveries), record,
                  receipt.issuance)
-
-
-def _since(record: dict) -> int:
-    """A stop that could not be recorded at once took effect before its record."""
-    earliest = record.get("happened", {}).get("earliest", record["time"])
-    return earliest if earliest > 0 else record["time"] - SETTLED_AFTER

@@ -1,7 +1,8 @@
 """Says what a bracket proves about a moment, offline, by the rules of docs/reference/formats.md.
 
 Prints one line of JSON for each moment: whether the clock was vouched for, whether issuing was permitted, whether that
-is settled, and the answer. Exit status: 0 answered, 4 refused, 2 a wrong argument.
+is settled, and the answer. For a token it prints the answer alone.
+Exit status: 0 answered, 4 refused, 2 a wrong argument.
 """
 
 import argparse
@@ -10,10 +11,13 @@ import sys
 from pathlib import Path
 
 from anchors_file import earliest_anchor, read_anchors
-from bracket import audits_around, judge, read_bracket
-from doubts import newest_doubts
-from errors import FAULTS
+from answer import Question, judge
+from audits import Moment
+from bracket import read_files
+from errors import FAULTS, Refused
 from genesis import read_genesis
+from group import judge_token
+from signer import read_claim
 from tokens import read_roots
 
 
@@ -28,27 +32,34 @@ def main(arguments: list[str]) -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("genesis", type=contents)
     parser.add_argument("bracket", type=contents)
-    parser.add_argument("moments", type=int, nargs="+", metavar="TAI-NANOSECONDS")
-    parser.add_argument("--doubts", type=contents, metavar="FILE")
+    parser.add_argument("moments", type=int, nargs="*", metavar="TAI-NANOSECONDS")
+    parser.add_argument("--token", type=contents, metavar="FILE", help="a time-stamp token or response, in DER or BER")
+    parser.add_argument("--with", "--doubts", dest="further", type=contents, action="append", default=[], metavar="FILE",
+                        help="a doubts file, a supplement, or a file of another device of the group")
     parser.add_argument("--anchors", type=contents, metavar="FILE", help="adds the earliest outside time-stamp of each audit")
     parser.add_argument("--tsa-roots", type=contents, metavar="FILE", help="root certificates of the outside services")
     given = parser.parse_intermixed_args(arguments)
+    if bool(given.moments) == (given.token is not None) or (given.anchors is not None and not given.moments):
+        parser.error("give either moments or --token; --anchors needs moments")
     roots = read_roots(given.tsa_roots or b"")
     if given.anchors is not None and not roots:
         parser.error("--anchors needs --tsa-roots, with certificates in PEM or DER")
     try:
         genesis = read_genesis(given.genesis)
-        bracket = read_bracket(genesis, given.bracket)
-        doubts = newest_doubts(genesis, [file for file in (given.doubts, bracket.doubts) if file is not None], bracket.device)
+        devices = read_files(genesis, [given.bracket, *given.further])
+        if given.token is not None:
+            print(json.dumps({"answer": judge_token(read_claim(given.token), devices)}))
+        elif len(devices) > 1:
+            raise Refused("OTHER_DEVICE", "a moment is judged for one device")
         anchors = None if given.anchors is None else read_anchors(given.anchors, genesis.cluster, roots)
     except FAULTS as refusal:
         print(json.dumps({"refused": str(refusal)}))
         return 4
     for moment in given.moments:
-        answer = judge(bracket, doubts, moment)
+        judged = judge(Question(devices[0], Moment(moment, moment)))
+        answer = {name: getattr(judged, name) for name in ("clock", "issuing", "settled", "answer")}
         if anchors is not None:
-            around = audits_around(bracket.audits, moment)
-            answer["anchors"] = [earliest_anchor(audit, anchors) for audit in bracket.audits if audit in around]
+            answer["anchors"] = [earliest_anchor(audit, anchors) for audit in devices[0].audits if audit in judged.around]
         print(json.dumps(answer))
     return 0
 

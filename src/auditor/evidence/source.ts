@@ -23,8 +23,7 @@ import {
 } from '../../verify/moment/index.js';
 import { decodeSupplement, encodeSupplement, MAX_SUPPLEMENT_LISTS } from '../../verify/moment/supplement.js';
 import { anchorsFileFromLog } from './anchors.js';
-import { momentFilesFromLog, type BracketOptions, type MomentFiles } from './bracket.js';
-import type { DirectoryLog } from '../offline/log.js';
+import { momentFilesFromLog, type BracketOptions, type BracketSource, type MomentFiles } from './bracket.js';
 import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
 import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
 import { nameOf } from '../../operator/device-lookup.js';
@@ -90,7 +89,7 @@ export function clusterSource(
 }
 
 export const directorySource = (
-  log: DirectoryLog &
+  log: BracketSource &
     Parameters<typeof doubtsFileFromLog>[0] & {
       readonly genesisFile: Uint8Array;
       readonly devices?: readonly Device[];
@@ -201,8 +200,7 @@ export async function evidenceOfMoment(
     for (const member of other.judged?.group ?? []) group.add(member.device);
   }
   const joint =
-    group.size === 0
-      ? null
+    group.size === 0 ? own.judged
       : judgeMoment([own, ...others].flatMap(filesOf), asked, trustOfGenesis(genesis), verifier);
   const [first = own, ...rest] = [own, ...others].map((one) =>
     joint?.ok === true && isOverruled(one, joint) ? { ...one, ...withUnitsInSupplement(one) } : one,
@@ -210,11 +208,15 @@ export async function evidenceOfMoment(
   return { ...first, others: rest, files: [first, ...rest].flatMap(filesOf), genesisFile };
 }
 
-/** Whether the device alone would get a yes that its group does not get. */
-const isOverruled = ({ source }: DeviceEvidence, { covered, group }: JudgedMoment): boolean =>
-  !covered && group.some(({ device, judged }) => device === source.device && judged?.covered === true);
+/** Whether only a rule that older verifiers lack stands against a yes: the group, a removed unit, or a stop just after the token. */
+function isOverruled({ source, supplement }: DeviceEvidence, joint: JudgedMoment): boolean {
+  const { covered, clock, issuing, signer, moment } = joint.group.find(({ device }) => device === source.device)?.judged ?? joint;
+  if (joint.covered || signer === null || !clock.vouched) return false;
+  const isStoppedAfter = !issuing.permitted && (issuing.restriction?.from ?? 0n) > moment.latest;
+  return covered || isStoppedAfter || (!signer.registered && supplement !== null);
+}
 
-/** A verifier that knows no groups would say yes to this bracket. Without the units it cannot. */
+/** An older verifier would say yes to this bracket. Without the units it cannot. */
 function withUnitsInSupplement(files: MomentFiles): MomentFiles {
   const { units, ...bracket } = decodeBracket(files.bracket);
   const supplement = files.supplement

@@ -9,6 +9,7 @@ from whole_log.cluster import Cluster
 from whole_log.leaf import Leaf, Map, require_fields
 
 DEFAULT_TOKEN_DELAY = 400_000_000
+STANDING_SINCE_VERSION = 8
 STATE_SINCE_VERSION = 6  # earlier records count for neither restrictions nor lastFailure
 
 
@@ -24,6 +25,9 @@ class Device:
     last_failure: int | None = None
     last_wrong_signer: int | None = None
     units: bytes | None = None
+    certificates: int = 0  # these three count from version 8 on
+    changes: int = 0
+    group: list[str] | None = None
 
     def audit_policy(self, policy: Map) -> Map:
         if not self.by_token:
@@ -51,6 +55,8 @@ class Devices:
 
     def follow(self, leaf: Leaf) -> None:
         record = leaf.record
+        if self.cluster.version >= STANDING_SINCE_VERSION and leaf.type in ("measurement", "certificate", "standing"):
+            self._follow_standing(record)
         match leaf.type:
             case "registration":
                 require(record["device"] not in self.by_id, "the device is registered already")
@@ -82,6 +88,20 @@ class Devices:
                 self._require_acknowledged(record, {"order": record["order"]})
             case "noticeAcknowledgement":
                 self._require_acknowledged(record, {"notice": record.get("number", record["notice"])})
+
+    def _follow_standing(self, record: Map) -> None:
+        device = self.of(record)
+        certificates = device.certificates
+        if record.get("changed"):
+            device.changes, device.group = device.changes + 1, record.get("group")
+        expected = {"changes": device.changes, "group": device.group}
+        if record["type"] == "certificate":
+            device.certificates += 1
+            expected = {"number": device.certificates}
+        elif record["type"] == "standing":
+            expected |= {"restrictions": device.restrictions, "lastFailure": device.last_failure, "units": device.units}
+        require_fields(record, expected, "its {} does not follow from the earlier records")
+        require("lapse" not in record or record["lapse"]["certificates"] == certificates, "its lapse leaves out a certificate")
 
     def _follow_measurement(self, record: Map) -> None:
         device = self.of(record)

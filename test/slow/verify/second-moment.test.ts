@@ -25,6 +25,7 @@ import {
   stealUnit,
   TokenStory,
 } from '../../support/verify/token-audit-stories.js';
+import { sceneOf, tokenStories as storiesOfTokens } from '../../support/verify/token-stories.js';
 import { directoryFor } from '../../support/directory-for.js';
 
 const python = new SecondVerifier();
@@ -145,6 +146,16 @@ needsPython(
     }
   },
 );
+
+for (const [title, [answer]] of Object.entries(storiesOfTokens)) {
+  needsPython(`the second verifier gives a token ${answer} if ${title}`, async (t) => {
+    t.timeout(120_000);
+    const [scene, file] = [sceneOf(title), writerFor(t)];
+    const [, ...files] = (await scene.fetch()).files.flatMap((bytes, i) => ['--with', file(`file${i}`, bytes)]);
+    const { out } = await python.run('verify_moment', file('genesis', scene.tsa.genesisFile), ...files, '--token', file('token', scene.token));
+    t.deepEqual(JSON.parse(out), { answer });
+  });
+}
 
 const anchorStories = {
   'the second audit has no anchor yet': [null, 0n, ['inTime', null]],

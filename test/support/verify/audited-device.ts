@@ -17,6 +17,7 @@ import {
 } from '../../../src/verify/members/recovery.js';
 import { generateKey, softwareSigner } from '../../../src/pki/signer.js';
 import { durNs, taiNs, type TaiInterval, type TaiNs } from '../../../src/time/types.js';
+import { encode } from '../../../src/base/cbor.js';
 import { concat } from '../../../src/base/bytes.js';
 import {
   checkpointText,
@@ -33,7 +34,7 @@ import { encodeUnits } from '../../../src/verify/moment/units.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { signGenesis } from './genesis-fixture.js';
 import { NaiveTree } from '../audit/naive-tree.js';
-import { MS, S, clusterId, directoryOf, factsOf, sessionId, signedFacts } from '../authority/cluster.js';
+import { MS, S, clusterId, directoryOf, factsOf, runOf, sessionId, signedFacts } from '../authority/cluster.js';
 import { keyedCluster } from '../authority/keyed-cluster.js';
 
 export const DAY = 86_400n * S;
@@ -41,7 +42,7 @@ export const LEASE = 180n * S;
 
 export class AuditedDevice {
   readonly #keyed: ReturnType<typeof keyedCluster>;
-  readonly name = 'tsa1';
+  readonly name: string;
   readonly key = softwareSigner(generateKey('ecdsa-p256'));
   readonly device: string;
   #request = 0;
@@ -50,13 +51,15 @@ export class AuditedDevice {
   /** As its auditors know it. */
   taiMinusUtc = 37;
 
-  constructor(version = 6, lease = LEASE) {
-    this.#keyed = keyedCluster(version);
+  /** @param keyed the cluster of another device, to register this one beside it */
+  constructor(version = 6, lease = LEASE, keyed = keyedCluster(version), name = 'tsa1', subscriber = 's-1') {
+    this.#keyed = keyed;
+    this.name = name;
     const identity = `taa://${clusterId}/client/${this.name}`;
     const { spki } = this.key;
     this.order({
       command: 'registerClient',
-      subscriber: 's-1',
+      subscriber,
       identity,
       spki,
       policy: { lease: durNs(lease) },
@@ -104,6 +107,20 @@ export class AuditedDevice {
       const step = this.cluster.propose('n2', order, knowsTime ? { earliest: now, latest: now } : never);
       if (!step.accepted) throw new Error(step.reason);
     };
+  }
+
+  acknowledgeStop(): void {
+    const { cluster, device } = this;
+    const order = cluster.authority.device(device)?.stop?.leaf ?? 0;
+    const statement = encode({ v: 1, cluster: clusterId, order, stoppedAt: cluster.now });
+    const step = cluster.propose('n1', { kind: 'stopAcknowledged', device, order, statement, signature: this.key.signNow(statement) });
+    if (!step.accepted) throw new Error(step.reason);
+  }
+
+  raiseVersion(version: number): void {
+    for (const { id } of this.genesis.members)
+      this.cluster.propose(id, { kind: 'nodeStarted', run: runOf(id), version: 'test', supports: version });
+    this.order({ command: 'raiseVersion', version });
   }
 
   wait(time: bigint): void {

@@ -18,18 +18,23 @@ import { signToken, type TokenSigning } from '../../../src/lab/rfc3161/token.js'
 
 const hashIds = { ...oids, sha1: '1.3.14.3.2.26' };
 const NAME = sequence(setOf(sequence(oid(oids.commonName), der.utf8String('Test TSU'))));
-const SERIAL = integer(7);
+const SERIAL = 7;
 const KEY_ID = octetString(bytesOf('twenty bytes of name'));
 
 const time = (text: string): Uint8Array => der.encode(Tag.generalizedTime, bytesOf(text));
 
+export interface CertificateOptions {
+  readonly serial?: number;
+  readonly notAfter?: string;
+}
+
 /** Its own signature is empty: whoever registers a unit vouches for it. */
-export function unitCertificate(key: KeyObject): Uint8Array {
+export function unitCertificate(key: KeyObject, { serial = SERIAL, notAfter = '20600101000000Z' }: CertificateOptions = {}): Uint8Array {
   const algorithm = sequence(oid(oids.ecdsaSha256));
-  const validity = sequence(der.encode(Tag.utcTime, bytesOf('200101000000Z')), time('20600101000000Z'));
+  const validity = sequence(der.encode(Tag.utcTime, bytesOf('200101000000Z')), time(notAfter));
   const spki = createPublicKey(key).export({ format: 'der', type: 'spki' });
   const extensions = explicit(3, sequence(sequence(oid(oids.subjectKeyIdentifier), octetString(KEY_ID))));
-  const tbs = sequence(explicit(0, integer(2)), SERIAL, algorithm, NAME, validity, NAME, spki, extensions);
+  const tbs = sequence(explicit(0, integer(2)), integer(serial), algorithm, NAME, validity, NAME, spki, extensions);
   return sequence(tbs, algorithm, der.bitString(new Uint8Array(0)));
 }
 
@@ -37,6 +42,9 @@ export interface TokenOptions {
   readonly hash?: 'sha1' | 'sha256' | 'sha384' | 'sha512';
   readonly pssSaltBytes?: number;
   readonly maskHash?: 'sha1' | 'sha256';
+  readonly accuracySeconds?: number;
+  /** The certificate that the token names. */
+  readonly certificate?: CertificateOptions;
   readonly genTime?: string;
   /** The encoded INTEGER. */
   readonly serial?: Uint8Array;
@@ -48,15 +56,16 @@ export interface TokenOptions {
 export function makeToken(key: KeyObject, options: TokenOptions = {}): Uint8Array {
   const { hash = 'sha256', genTime = '20261223000626Z', serial = integer(1), pssSaltBytes } = options;
   const imprint = sequence(sequence(oid(oids.sha256)), octetString(new Uint8Array(32)));
-  const info = sequence(integer(1), oid('1.2.3'), imprint, serial, time(genTime));
+  const accuracy = options.accuracySeconds === undefined ? [] : [sequence(integer(options.accuracySeconds))];
+  const info = sequence(integer(1), oid('1.2.3'), imprint, serial, time(genTime), ...accuracy);
   const pss =
     pssSaltBytes === undefined ? {} : { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: pssSaltBytes };
   const signing: TokenSigning = {
     hash: { name: hash, oid: hashIds[hash] },
-    signerId: options.byKeyId === true ? der.retag(der.context(0, false), KEY_ID) : sequence(NAME, SERIAL),
+    signerId: options.byKeyId === true ? der.retag(der.context(0, false), KEY_ID) : sequence(NAME, integer(options.certificate?.serial ?? SERIAL)),
     algorithm: signatureAlgorithm(key, options),
     attributes: [],
-    certificate: options.withoutCertificate === true ? null : unitCertificate(key),
+    certificate: options.withoutCertificate === true ? null : unitCertificate(key, options.certificate),
     sign: (message) => sign(hash, message, { key, ...pss }),
   };
   return signToken(info, signing, options.contentType);

@@ -134,7 +134,7 @@ test('a stop and a failed audit are named with when they were', async (t) => {
   });
   const ran = await failed.verify(failed.bracket, '--token', tokenFile);
   t.is(ran.code, 6);
-  t.regex(ran.out, /^No: audit 2 failed at 2026-12-23 00:07/);
+  t.regex(ran.out, /^Not shown: audit 2 failed at 2026-12-23 00:07/);
 });
 
 opensslTest(

@@ -1,0 +1,174 @@
+"""The answer from the evidence of one device (docs/reference/formats.md, "The three questions" and "The answer")."""
+
+import hashlib
+from typing import NamedTuple
+
+from audits import (Around, Moment, audits_around, ends_in_lapse, failure_between, is_failed_throughout, is_unbroken,
+                    lapse_during, lease_end, may_have_passed, may_lie_between, pairs_of_unit, span)
+from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Audit, Evidence
+from doubts import applies
+from statement import SECOND
+
+SETTLED_AFTER = 2 * 86_400 * SECOND
+COVERED = (YES, "yesWithoutInterlock", "provisional")
+
+
+class Question(NamedTuple):
+    evidence: Evidence
+    moment: Moment
+    key: bytes | None = None  # that signed the token
+    signer: str = YES
+    lacks_change: bool = False
+
+
+class Judged(NamedTuple):
+    clock: bool
+    issuing: bool
+    settled: bool
+    answer: str
+    doubted: bool
+    around: Around
+
+
+def judge(question: Question) -> Judged:
+    evidence, moment = question.evidence, question.moment
+    key = question.key if question.signer == YES else None
+    pairs = pairs_of_unit(evidence.audits, moment, key) if key else []
+    around = next((pair for pair in pairs if _clock(evidence, pair, moment, key) == YES), None) or \
+        next((pair for pair in pairs if not pair.roll_over), None) or audits_around(evidence.audits, moment)
+    holder = around.before if evidence.by_token else around.in_force
+    clock, issuing = _clock(evidence, around, moment, key), _issuing(question, around, holder)
+    since = around.after.latest if evidence.by_token and around.after else moment.latest
+    settled = issuing == YES and any(record["time"] >= since + SETTLED_AFTER and _has_restrictions(evidence, holder, record)
+                                     for _, record in evidence.standings)
+    relied = _relied(evidence, around, moment)
+    doubts = doubts_about(question, [(audit.record["node"], audit.earliest, audit.latest, _hash(audit.unit)) for audit in relied])
+    is_stolen = question.key and any(doubt.get("key") == _hash(question.key) for doubt in doubts)
+    parts = (clock, issuing, NOT_SHOWN if is_stolen else question.signer)
+    current = has_current_doubts(question)
+    if question.signer == ALTERED:
+        answer = ALTERED
+    elif NO in parts and not any(doubt["cause"] == "recovery" for doubt in doubts):
+        answer = NO
+    elif doubts:
+        answer = IN_DOUBT
+    elif NOT_SHOWN in parts or (not current and _shows_cause(evidence, around)):
+        answer = NOT_SHOWN
+    else:
+        has_next = around.after or failure_between(evidence, around.before, None) or ends_in_lapse(evidence, around, moment)
+        is_final = has_next and settled and current and not question.lacks_change and not _may_hide_doubt(question, around, relied)
+        answer = covered_answer(is_final, evidence.by_token)
+    permitted = issuing == YES and not evidence.by_token
+    return Judged(clock == YES, permitted, permitted and settled, answer, bool(doubts), around)
+
+
+def covered_answer(is_final: bool, by_token: bool) -> str:
+    return "provisional" if not is_final else "yesWithoutInterlock" if by_token else YES
+
+
+def doubts_about(question: Question, certificates: list[tuple]) -> list[dict]:
+    doubts = question.evidence.doubts
+    return [doubt for doubt in (doubts.entries if doubts else []) if applies(doubt, certificates, question.moment, _hash(question.key))]
+
+
+def has_current_doubts(question: Question) -> bool:
+    evidence, doubts = question.evidence, question.evidence.doubts
+    compromise = max((leaf for leaf, record in evidence.records if record.get("change") == "compromised"), default=-1)
+    return doubts is not None and doubts.complete and doubts.as_of >= question.moment.latest and \
+        (doubts.recoveries, doubts.leaf) >= (len(evidence.recoveries), compromise)
+
+
+def _hash(key: bytes | None) -> bytes | None:
+    return key and hashlib.sha256(key).digest()
+
+
+def _relied(evidence: Evidence, around: Around, moment: Moment) -> list[Audit]:
+    if evidence.by_token and around.before:
+        return [audit for audit in (around.before, around.after) if audit]
+    audits = span(evidence, around.in_force or around.before, around.after)
+    return [audit for audit in audits if audit is not around.after] if ends_in_lapse(evidence, around, moment) else audits
+
+
+def _may_hide_doubt(question: Question, around: Around, relied: list[Audit]) -> bool:
+    first, is_open = relied[0], around.roll_over == "from"
+    if first.number is None or (not is_open and is_unbroken(span(question.evidence, first, relied[-1]))):
+        return False
+    latest = first.latest + first.reach if is_open else relied[-1].latest
+    nodes = {doubt.get("node") for doubt in question.evidence.doubts.entries}
+    return bool(doubts_about(question, [(node, first.earliest, latest, _hash(first.unit)) for node in nodes]))
+
+
+def _shows_cause(evidence: Evidence, around: Around) -> bool:
+    return any(record["change"] == "compromised" and audit.is_signed_with(record["spki"])
+               for _, record in evidence.of_type("credential") for audit in around[:3] if audit) or \
+        (around.after.recoveries if around.after else len(evidence.recoveries)) > around.before.recoveries
+
+
+def _clock(evidence: Evidence, around: Around, moment: Moment, key: bytes | None) -> str:
+    _, before, after, roll_over = around
+    failure = failure_between(evidence, before, None if roll_over == "from" else after)
+    if failure and is_failed_throughout(failure, evidence, around, moment):
+        return NO
+    if before is None or moment.latest >= before.valid_to:
+        return NOT_SHOWN
+    end = lease_end([audit for audit in span(evidence, before, after) if audit is not after])
+    leased = not evidence.by_token and moment.latest <= end
+    if failure:
+        is_later = failure.record and failure.record["time"] > end and (before.number is None or ends_in_lapse(evidence, around, moment))
+        return YES if leased and is_later else NOT_SHOWN
+    bracketed = after is not None and before.recoveries == after.recoveries and "restrictions" in before.record and all(
+        before.record.get(name) == after.record.get(name) for name in ("restrictions", "lastWrongSigner"))
+    if bracketed and evidence.by_token:
+        bracketed = after.earliest - before.latest <= before.reach and (roll_over or not key or before.unit == after.unit == key) \
+            and not any(record["tokenAudit"].get("failure") == "TSA_WRONG_SIGNER" and may_lie_between(record, before, after)
+                        for _, record in evidence.of_type("measurement"))
+    return YES if bracketed or leased else NOT_SHOWN
+
+
+def _issuing(question: Question, around: Around, holder: Audit | None) -> str:
+    """For a TSA without interlock, YES says only that nothing forbade it to issue."""
+    evidence, moment, after = question.evidence, question.moment, around.after
+    lapse = lapse_during(evidence, moment)
+    if holder is None:
+        return NO if lapse and lapse["since"] > 0 else NOT_SHOWN
+    is_told = after is None or "restrictions" not in holder.record or _has_restrictions(evidence, holder, after.record)
+    objections = []  # for each, whether it holds for the whole moment
+    for leaf, record in _restrictions_at(evidence, holder, moment.latest):
+        later = [audit for audit in evidence.audits if audit.leaf > (leaf if record["type"] == "stopRelease" else holder.leaf)]
+        lasts = is_told if record["type"] == "stopOrder" else not may_have_passed(later, evidence, around, moment)
+        objections.append(lasts and _took_effect(record).latest <= moment.earliest)
+    failure = failure_between(evidence, holder, after)
+    if failure and (failure.record is None or failure.record["time"] <= moment.latest):
+        objections.append(is_failed_throughout(failure, evidence, around, moment))
+    audits = span(evidence, holder, after)
+    if not evidence.by_token and moment.latest > lease_end(audits):
+        objections.append(lapse or (holder.number is None and after and is_unbroken(audits) and all(
+            audit.lease_end < moment.earliest or audit.issued > moment.latest for audit in audits)))
+    if question.key and around.before and _restrictions_at(evidence, holder, moment.latest + around.before.record["policy"]["limit"]):
+        objections.append(False)
+    return NO if any(objections) else YES if not objections and (is_told or evidence.by_token) else NOT_SHOWN
+
+
+def _restrictions_at(evidence: Evidence, holder: Audit, time: int) -> list:
+    in_effect = sorted((one for one in evidence.of_type("stopOrder", "stopRelease", "credential")
+                        if one.fields.get("extends", one.leaf) > holder.leaf and _took_effect(one.fields).earliest <= time
+                        and ("spki" not in one.fields or holder.is_signed_with(one.fields["spki"]))),
+                       key=lambda one: _took_effect(one.fields).earliest)
+    released = max((at for at, one in enumerate(in_effect) if one.fields["type"] == "stopRelease"), default=-1)
+    return in_effect[released + 1:] or in_effect[-1:]
+
+
+def _took_effect(record: dict) -> Moment:
+    """A stop that could not be recorded at once took effect before its record."""
+    time = record["time"]
+    happened = record.get("happened", {"earliest": time, "latest": time})
+    earliest = happened["earliest"] if happened["earliest"] > 0 else time - SETTLED_AFTER
+    return Moment(earliest, max(earliest, min(happened["latest"], time)))
+
+
+def _has_restrictions(evidence: Evidence, first: Audit, record: dict) -> bool:
+    """Whether each restriction that was counted between the two is there."""
+    if "restrictions" not in first.record or "restrictions" not in record:
+        return False
+    numbers = {fields.get("restriction") for _, fields in evidence.records}
+    return numbers.issuperset(range(first.record["restrictions"] + 1, record["restrictions"] + 1))

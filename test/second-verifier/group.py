@@ -1,0 +1,74 @@
+"""The answer about a token, from all devices that share its unit (docs/reference/formats.md, "Groups")."""
+
+from answer import COVERED, Question, covered_answer, doubts_about, has_current_doubts, judge
+from audits import Moment, audits_around, is_unbroken, lapse_during, last, span
+from bracket import ALTERED, IN_DOUBT, NO, NOT_SHOWN, YES, Evidence
+from errors import Refused
+from signer import Claim, changes_during, judge_signer, moment_of, signing_key
+
+CLOSED, VOUCHED, NOT_CLEARED = "closed", "vouched", "notCleared"
+
+
+def judge_token(claim: Claim, devices: list[Evidence]) -> str:
+    moment = moment_of(claim, [audit for evidence in devices for audit in evidence.audits])
+    changes = {evidence.device: changes_during(evidence, moment) for evidence in devices}
+    questions = [Question(evidence, moment, signing_key(claim, evidence), judge_signer(claim, evidence, own, moment), own.lacks_record)
+                 for evidence, own in zip(devices, changes.values())]
+    group = _group({device: own.group for device, own in changes.items()})
+    judged = list(map(judge, questions))
+    answers = [one.answer for one in judged]
+    if len(group) == 1:
+        return answers[0]
+    states, finals = zip(*((VOUCHED, answer != "provisional") if answer in COVERED else _clearance(question)
+                           for question, answer in zip(questions, answers)))
+    is_complete = len(group) == len(devices)
+    if is_complete and NOT_CLEARED not in states and any(answer in COVERED for answer in answers):
+        return covered_answer(all(finals), any(evidence.by_token for evidence in devices))
+    not_closed = [one for one, state in zip(judged, states) if state != CLOSED]
+    if ALTERED in answers:
+        return ALTERED
+    if is_complete and NO in answers and all(one.answer == NO for one in not_closed):
+        return NO
+    return IN_DOUBT if any(one.doubted for one in not_closed) else NOT_SHOWN
+
+
+def _group(links: dict[str, set[str]]) -> set[str]:
+    for first in links:
+        group = {first}
+        for _ in links:
+            group = group.union(*(links.get(device, ()) for device in group))
+        if group >= links.keys():
+            return group
+    raise Refused("OTHER_DEVICE", "the files are of devices that are not one group")
+
+
+def _clearance(question: Question) -> tuple[str, bool]:
+    """The state of a device that has no yes of its own, and whether that is final."""
+    evidence, (earliest, latest) = question.evidence, question.moment
+    edges = {edge for audit in evidence.audits if not evidence.by_token for edge in (audit.issued, audit.lease_end + 1)}
+    starts = [earliest, *sorted(edge for edge in edges if earliest < edge <= latest)]
+    state, is_final = CLOSED, has_current_doubts(question)
+    for part in map(Moment, starts, [start - 1 for start in starts[1:]] + [latest]):
+        answer = _closed(evidence, part)
+        if answer == NOT_SHOWN:
+            state, answer = VOUCHED, judge(Question(evidence, part, question.key)).answer
+        if answer not in COVERED or doubts_about(question, []):
+            return NOT_CLEARED, False
+        is_final &= answer != "provisional"
+    return state, is_final
+
+
+def _closed(evidence: Evidence, moment: Moment) -> str:
+    if lapse_during(evidence, moment):
+        return YES
+    earlier = [audit for audit in evidence.audits if audit.issued <= moment.latest]
+    newest, after = last(earlier), audits_around(evidence.audits, moment).after
+    if evidence.by_token or not (newest or evidence.lapses):
+        return NOT_SHOWN
+    if newest and any(record["order"] > newest.leaf and record["time"] <= moment.earliest
+                      for _, record in evidence.of_type("stopAcknowledgement")):
+        if any(lapse["until"] >= moment.latest and lapse["certificates"] == newest.number for lapse in evidence.lapses):
+            return YES
+        return "provisional" if after is None else YES if is_unbroken(span(evidence, newest, after)) else NOT_SHOWN
+    has_ended = all(audit.lease_end < moment.earliest for audit in earlier)
+    return "provisional" if has_ended and all(record["time"] < moment.latest for _, record in evidence.standings) else NOT_SHOWN
