@@ -105,7 +105,7 @@ export const refusalReasons = {
   UNIT_OF_ANOTHER_SUBSCRIBER:
     'A device of another subscriber has a unit with this key. Hosts that share a unit must be registered with the same --subscriber; otherwise remove the unit there first.',
   GROUP_TOO_LARGE:
-    'At most 16 devices can share time-stamping units. Give further hosts a unit of their own.',
+    'At most 32 devices can share time-stamping units. Give further hosts a unit of their own.',
   DEVICE_IN_GROUP:
     'The device has shared a time-stamping unit, and answers about the tokens of that unit need its records. Remove its units and stop it instead.',
   UNITS_INVALID: 'The detached body is no list of 1 to 32 certificates of time-stamping units.',

@@ -99,7 +99,10 @@ def may_have_passed(later: list[Audit], evidence: Evidence, around: Around, mome
 
 
 def is_failed_throughout(failure: Failure, evidence: Evidence, around: Around, moment: Moment) -> bool:
-    if failure.record is None or failure.record["time"] > moment.earliest:
+    if failure.record is None:
+        return False
+    began = failure.record["samples"][0][0] - failure.record["taaHigh"]
+    if failure.record["time"] > moment.earliest and not began <= moment.earliest == moment.latest:
         return False
     known = failure.record["request"] if "tokenAudit" in failure.record else failure.sequence
     return not may_have_passed([audit for audit in evidence.audits if audit.sequence > known], evidence, around, moment)

@@ -200,7 +200,8 @@ export async function evidenceOfMoment(
     for (const member of other.judged?.group ?? []) group.add(member.device);
   }
   const joint =
-    group.size === 0 ? own.judged
+    group.size === 0
+      ? own.judged
       : judgeMoment([own, ...others].flatMap(filesOf), asked, trustOfGenesis(genesis), verifier);
   const [first = own, ...rest] = [own, ...others].map((one) =>
     joint?.ok === true && isOverruled(one, joint) ? { ...one, ...withUnitsInSupplement(one) } : one,
@@ -210,7 +211,8 @@ export async function evidenceOfMoment(
 
 /** Whether only a rule that older verifiers lack stands against a yes: the group, a removed unit, or a stop just after the token. */
 function isOverruled({ source, supplement }: DeviceEvidence, joint: JudgedMoment): boolean {
-  const { covered, clock, issuing, signer, moment } = joint.group.find(({ device }) => device === source.device)?.judged ?? joint;
+  const { covered, clock, issuing, signer, moment } =
+    joint.group.find(({ device }) => device === source.device)?.judged ?? joint;
   if (joint.covered || signer === null || !clock.vouched) return false;
   const isStoppedAfter = !issuing.permitted && (issuing.restriction?.from ?? 0n) > moment.latest;
   return covered || isStoppedAfter || (!signer.registered && supplement !== null);

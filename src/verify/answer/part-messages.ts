@@ -231,7 +231,7 @@ function describeFailure(
         `この不合格は遅れて、${at.ja}に記録されました。`,
       ),
     );
-  if (failure.time > moment.latest)
+  if (answer !== 'no' && failure.time > moment.latest)
     return because(
       `audit ${number} failed at ${at.en}, after the moment, and nothing shows when the clock went wrong`,
       `その時点より後の ${at.ja}に監査 ${number} が不合格になっており、時計がいつずれたかはわかりません`,

@@ -139,10 +139,13 @@ export function isFailedThroughout(
   around: AuditsAround,
   moment: TaiInterval,
 ): boolean {
-  if (time === null || time > moment.earliest) return false;
+  const record = evidence.failures.find((failure) => failure.sequence === sequence);
+  // The instant of the measurement itself precedes its record. For a token only cluster time counts, which no single node can misstate.
+  const isMeasured =
+    moment.earliest === moment.latest && record?.began != null && record.began <= moment.earliest;
+  if (time === null || (time > moment.earliest && !isMeasured)) return false;
   // A failure that was recorded late may have been measured before passes with lower numbers.
-  const known =
-    evidence.failures.find((failure) => failure.sequence === sequence)?.tokenAudit?.begunAfter ?? sequence;
+  const known = record?.tokenAudit?.begunAfter ?? sequence;
   return !mayHavePassedSince((audit) => audit.sequence > known, evidence, around, moment);
 }
 

@@ -73,10 +73,12 @@ export function judgeClock(
     failure,
   });
   // Only the failure's own record can show that it came before the moment rather than after it.
-  if (before === null)
-    return failure?.time != null && failure.time <= moment.latest
-      ? failed(failure)
-      : { answer: no('NO_AUDIT_BEFORE'), failure: null };
+  if (before === null) {
+    const isBefore =
+      failure?.time != null &&
+      (failure.time <= moment.latest || isFailedThroughout(failure, evidence, around, moment));
+    return isBefore ? failed(failure) : { answer: no('NO_AUDIT_BEFORE'), failure: null };
+  }
   const leaseEnd = leaseEndOf(passesBetween(evidence, before, after).filter((audit) => audit !== after));
   const isValid = moment.latest < before.bundle.statement.validity.to.tai;
   const isLeased = isValid && before.tokenAudit === null && moment.latest <= leaseEnd;

@@ -23,6 +23,7 @@ import {
   type StopAcknowledgement,
 } from './standing.js';
 import { equalBytes } from '../../base/bytes.js';
+import type { CborMap, CborValue } from '../../base/cbor.js';
 import { orNull } from '../../base/cbor-reader.js';
 import {
   toBundleRefusal,
@@ -79,7 +80,8 @@ export interface Evidence {
   readonly recoveries: readonly RecoveredBoundary[];
   /** Sorted by audit number. */
   readonly passes: readonly PassedAudit[];
-  readonly failures: readonly MeasurementRecord[];
+  /** `began`: the earliest time at which the first probe may have left. */
+  readonly failures: readonly (MeasurementRecord & { readonly began: bigint | null })[];
   readonly wrongSigners: readonly MeasurementRecord[];
   readonly restrictions: readonly Restriction[];
   /** The numbers of all restrictions whose records are given, including failures that were recorded late. */
@@ -165,9 +167,10 @@ function assembleEvidence(
   const all = [...new Map(leaves.map(({ index, leaf }) => [index, recordOf(leaf)]))]
     .flatMap(([index, record]) => (record === null ? [] : { index, record }))
     .sort((a, b) => a.index - b.index);
-  const measured = all.flatMap(({ record }) =>
-    record.get('type') === 'measurement' ? (measurementIn(record) ?? []) : [],
-  );
+  const measured = all.flatMap(({ record }) => {
+    const measurement = record.get('type') === 'measurement' ? measurementIn(record) : null;
+    return measurement === null ? [] : { ...measurement, began: beginningOf(record) };
+  });
   // A device that never passed still has records.
   const subjects = records.map(deviceOfRecord);
   const restrictions = records.flatMap(({ leaf, index }) => readRestriction(leaf, index) ?? []);
@@ -195,6 +198,16 @@ function assembleEvidence(
     acknowledgements: all.flatMap(({ record }) => readStopAcknowledgement(record) ?? []),
     units,
   };
+}
+
+function beginningOf(measurement: CborMap): bigint | null {
+  const firstOf = (value: CborValue | undefined): CborValue | undefined =>
+    Array.isArray(value) ? (value as readonly CborValue[])[0] : undefined;
+  const [sent, ahead] = [
+    integerOf(firstOf(firstOf(measurement.get('samples')))),
+    integerOf(measurement.get('taaHigh')),
+  ];
+  return sent === null || ahead === null ? null : sent - ahead;
 }
 
 /** The device of a record that can be evidence about a moment. */

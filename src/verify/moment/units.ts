@@ -13,7 +13,7 @@ import { readUnitCertificate, type UnitCertificate } from '../time-stamp-token.j
 export const MAX_UNITS = 32;
 export const MAX_CERTIFICATE_BYTES = 8_192;
 /** The most devices that may share units. The answer about a token needs the files of each. */
-export const MAX_GROUP = 16;
+export const MAX_GROUP = 32;
 export const MAX_UNITS_BYTES = 1 << 19;
 const LIMITS = { maxBytes: MAX_UNITS_BYTES, maxDepth: 2 };
 

@@ -358,6 +358,17 @@ test('a failure after the lease takes nothing from the time within it, and many 
   });
 });
 
+test('the instant of a failed measurement gets no, although its record is later', async (t) => {
+  for (const hasPassed of [false, true]) {
+    const tsa = new AuditedDevice(8);
+    if (hasPassed) tsa.audit();
+    tsa.wait(MINUTE);
+    const recorded = tsa.audit(FAILS);
+    t.like(await judged(tsa, recorded - 19_000_000n), { answer: 'no', clock: { because: 'AUDIT_FAILED' } });
+    t.like(await judged(tsa, recorded - S), { answer: 'notShown' });
+  }
+});
+
 test('a device that was never passed still has evidence: its failed audit', async (t) => {
   const tsa = new AuditedDevice();
   const failed = tsa.audit(FAILS);

@@ -151,8 +151,17 @@ for (const [title, [answer]] of Object.entries(storiesOfTokens)) {
   needsPython(`the second verifier gives a token ${answer} if ${title}`, async (t) => {
     t.timeout(120_000);
     const [scene, file] = [sceneOf(title), writerFor(t)];
-    const [, ...files] = (await scene.fetch()).files.flatMap((bytes, i) => ['--with', file(`file${i}`, bytes)]);
-    const { out } = await python.run('verify_moment', file('genesis', scene.tsa.genesisFile), ...files, '--token', file('token', scene.token));
+    const [, ...files] = (await scene.fetch()).files.flatMap((bytes, i) => [
+      '--with',
+      file(`file${i}`, bytes),
+    ]);
+    const { out } = await python.run(
+      'verify_moment',
+      file('genesis', scene.tsa.genesisFile),
+      ...files,
+      '--token',
+      file('token', scene.token),
+    );
     t.deepEqual(JSON.parse(out), { answer });
   });
 }

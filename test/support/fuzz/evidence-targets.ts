@@ -3,6 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { decodeBracket, encodeBracket } from '../../../src/verify/moment/bracket.js';
+import { decodeSupplement, encodeSupplement } from '../../../src/verify/moment/supplement.js';
+import { orNull } from '../../../src/base/cbor-reader.js';
 import { bytesOf, concat, equalBytes } from '../../../src/base/bytes.js';
 import { CborError } from '../../../src/base/cbor.js';
 import { bitString, DerReader, integer, sequence, Tag, utf8String } from '../../../src/base/der.js';
@@ -34,6 +36,16 @@ const bracketFiles: FuzzTarget = {
       if (error instanceof CborError) return 'refused';
       throw error;
     }
+  },
+};
+
+const supplements: FuzzTarget = {
+  name: 'supplement',
+  corpus: [file('formats/supplement.cbor')],
+  run: (input) => {
+    const supplement = orNull(() => decodeSupplement(input));
+    must(supplement === null || equalBytes(encodeSupplement(supplement), input), 'one encoding');
+    return supplement === null ? 'refused' : 'whole';
   },
 };
 
@@ -84,4 +96,4 @@ const foreignTokens: FuzzTarget = {
   run: runToken,
 };
 
-export const evidenceTargets: readonly FuzzTarget[] = [bracketFiles, tokens, foreignTokens];
+export const evidenceTargets: readonly FuzzTarget[] = [bracketFiles, supplements, tokens, foreignTokens];

@@ -1,10 +1,11 @@
-/** Makes the golden files with doubts: `node dist/test/support/verify/answer-golden-maker.js DIR`. Published files are never made again. */
+/** Makes the golden files with doubts, and a supplement: `node dist/test/support/verify/answer-golden-maker.js DIR`. Published files are never made again. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withDoubt } from '../../../src/auditor/evidence/source.js';
 import { audited, bracketOf, reportClockFault, thefts, token } from './answer-stories.js';
 import { AuditedDevice, DAY } from './audited-device.js';
+import { sceneOf } from './token-stories.js';
 
 const [, , directory] = process.argv;
 if (directory === undefined) throw new Error('give the directory to write to');
@@ -20,3 +21,7 @@ tsa.wait(DAY);
 reportClockFault(tsa, 'n2');
 tsa.order({ command: 'withdrawDoubt', doubt, reason: 'the key was found in the safe' });
 write('doubts.cbor', await tsa.doubtsFile());
+
+const scene = sceneOf('several leases cover the accuracy');
+write('supplement-genesis.cbor', scene.tsa.genesisFile);
+write('supplement.cbor', (await scene.fetch()).supplement ?? new Uint8Array(0));

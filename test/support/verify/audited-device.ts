@@ -34,7 +34,16 @@ import { encodeUnits } from '../../../src/verify/moment/units.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { signGenesis } from './genesis-fixture.js';
 import { NaiveTree } from '../audit/naive-tree.js';
-import { MS, S, clusterId, directoryOf, factsOf, runOf, sessionId, signedFacts } from '../authority/cluster.js';
+import {
+  MS,
+  S,
+  clusterId,
+  directoryOf,
+  factsOf,
+  runOf,
+  sessionId,
+  signedFacts,
+} from '../authority/cluster.js';
 import { keyedCluster } from '../authority/keyed-cluster.js';
 
 export const DAY = 86_400n * S;
@@ -113,7 +122,13 @@ export class AuditedDevice {
     const { cluster, device } = this;
     const order = cluster.authority.device(device)?.stop?.leaf ?? 0;
     const statement = encode({ v: 1, cluster: clusterId, order, stoppedAt: cluster.now });
-    const step = cluster.propose('n1', { kind: 'stopAcknowledged', device, order, statement, signature: this.key.signNow(statement) });
+    const step = cluster.propose('n1', {
+      kind: 'stopAcknowledged',
+      device,
+      order,
+      statement,
+      signature: this.key.signNow(statement),
+    });
     if (!step.accepted) throw new Error(step.reason);
   }
 

@@ -29,12 +29,24 @@ export interface CertificateOptions {
 }
 
 /** Its own signature is empty: whoever registers a unit vouches for it. */
-export function unitCertificate(key: KeyObject, { serial = SERIAL, notAfter = '20600101000000Z' }: CertificateOptions = {}): Uint8Array {
+export function unitCertificate(
+  key: KeyObject,
+  { serial = SERIAL, notAfter = '20600101000000Z' }: CertificateOptions = {},
+): Uint8Array {
   const algorithm = sequence(oid(oids.ecdsaSha256));
   const validity = sequence(der.encode(Tag.utcTime, bytesOf('200101000000Z')), time(notAfter));
   const spki = createPublicKey(key).export({ format: 'der', type: 'spki' });
   const extensions = explicit(3, sequence(sequence(oid(oids.subjectKeyIdentifier), octetString(KEY_ID))));
-  const tbs = sequence(explicit(0, integer(2)), integer(serial), algorithm, NAME, validity, NAME, spki, extensions);
+  const tbs = sequence(
+    explicit(0, integer(2)),
+    integer(serial),
+    algorithm,
+    NAME,
+    validity,
+    NAME,
+    spki,
+    extensions,
+  );
   return sequence(tbs, algorithm, der.bitString(new Uint8Array(0)));
 }
 
@@ -62,7 +74,10 @@ export function makeToken(key: KeyObject, options: TokenOptions = {}): Uint8Arra
     pssSaltBytes === undefined ? {} : { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: pssSaltBytes };
   const signing: TokenSigning = {
     hash: { name: hash, oid: hashIds[hash] },
-    signerId: options.byKeyId === true ? der.retag(der.context(0, false), KEY_ID) : sequence(NAME, integer(options.certificate?.serial ?? SERIAL)),
+    signerId:
+      options.byKeyId === true
+        ? der.retag(der.context(0, false), KEY_ID)
+        : sequence(NAME, integer(options.certificate?.serial ?? SERIAL)),
     algorithm: signatureAlgorithm(key, options),
     attributes: [],
     certificate: options.withoutCertificate === true ? null : unitCertificate(key, options.certificate),

@@ -13,9 +13,11 @@ import { Scene, sceneOf, UNIT } from '../../../support/verify/token-stories.js';
 
 const second = createUnit('Unit 2');
 
-const beside = ({ keyed }: AuditedDevice, name: string, subscriber?: string): AuditedDevice => new AuditedDevice(8, LEASE, keyed, name, subscriber);
+const beside = ({ keyed }: AuditedDevice, name: string, subscriber?: string): AuditedDevice =>
+  new AuditedDevice(8, LEASE, keyed, name, subscriber);
 const groupOf = ({ cluster, device }: AuditedDevice) => cluster.authority.device(device)?.units?.group;
-const recordsOf = ({ cluster }: AuditedDevice): readonly CborMap[] => cluster.leaves.flatMap((leaf) => recordOf(leaf) ?? []);
+const recordsOf = ({ cluster }: AuditedDevice): readonly CborMap[] =>
+  cluster.leaves.flatMap((leaf) => recordOf(leaf) ?? []);
 
 test('devices that share keys are one group, also through a third, until the link is removed', (t) => {
   const { tsa } = new Scene();
@@ -25,7 +27,9 @@ test('devices that share keys are one group, also through a third, until the lin
   t.deepEqual(groupOf(far), [tsa.device, link.device].sort());
   link.units([UNIT]);
   t.deepEqual([tsa, link, far].map(groupOf), [[link.device], [tsa.device], []]);
-  t.throws(() => tsa.order({ command: 'deregisterClient', device: far.device, reason: 'unused' }), { message: /DEVICE_IN_GROUP/ });
+  t.throws(() => tsa.order({ command: 'deregisterClient', device: far.device, reason: 'unused' }), {
+    message: /DEVICE_IN_GROUP/,
+  });
 });
 
 test('the unit of another subscriber is refused, but not the authority in its chain', (t) => {
@@ -37,7 +41,7 @@ test('the unit of another subscriber is refused, but not the authority in its ch
   t.is(groupOf(rival), undefined);
 });
 
-test('a group has at most 16 devices', (t) => {
+test('a group has at most 32 devices', (t) => {
   const { tsa } = new Scene();
   for (let i = 1; i < MAX_GROUP; i++) beside(tsa, `host${i}`).units([UNIT]);
   t.throws(() => beside(tsa, 'further').units([UNIT]), { message: /GROUP_TOO_LARGE/ });
@@ -53,13 +57,18 @@ test('devices that shared a unit before version 8 become a group when a node ent
     const list = cluster.steps.flatMap(({ bodies }) => bodies).find((one) => equalBytes(one.hash, hash));
     return cluster.propose('n1', { kind: 'enterUnits', device, salt: list?.salt ?? hash, body }).accepted;
   };
-  t.deepEqual([enter(tsa, encodeUnits([second.certificate])), enter(tsa), enter(tsa), enter(partner)], [false, true, false, true]);
+  t.deepEqual(
+    [enter(tsa, encodeUnits([second.certificate])), enter(tsa), enter(tsa), enter(partner)],
+    [false, true, false, true],
+  );
   t.deepEqual(groupOf(tsa), [partner.device]);
 });
 
 test('a device that has left costs three records, and a silent member of a group one a day', (t) => {
   const count = ({ tsa }: Scene): number =>
-    recordsOf(tsa).filter((one) => one.get('type') === 'standing' && one.get('device') === tsa.device && !one.has('changed')).length;
+    recordsOf(tsa).filter(
+      (one) => one.get('type') === 'standing' && one.get('device') === tsa.device && !one.has('changed'),
+    ).length;
   t.is(count(new Scene().pass(0).idle(20)), 3);
   const pair = new Scene().pass(0);
   pair.partner();

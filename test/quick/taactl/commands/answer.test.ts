@@ -1,9 +1,11 @@
 /** Terminal, console and verify.html give one answer in the same words and colours, and `cert get` writes what it rests on. */
 
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { runTaactl } from '../../../../cmd/taactl/program.js';
+import { momentFilesFromLog } from '../../../../src/auditor/evidence/bracket.js';
+import { SubscriberLogReader } from '../../../../src/operator/subscriber-log-reader.js';
 import { withDoubt } from '../../../../src/auditor/evidence/source.js';
 import { receiptFromLog } from '../../../../src/auditor/evidence/receipt.js';
 import { bytesOf } from '../../../../src/base/bytes.js';
@@ -23,9 +25,10 @@ import { consoleOf, nodeOf } from '../../../support/console/world.js';
 import { directoryFor } from '../../../support/directory-for.js';
 import { cluster as pki } from '../../../support/rpc/fake-node.js';
 import { TwoSubscribers } from '../../../support/rpc/two-subscribers.js';
-import { audited, bracketOf, thefts, token } from '../../../support/verify/answer-stories.js';
+import { audited, bracketOf, made, thefts, token } from '../../../support/verify/answer-stories.js';
 import { AuditedDevice } from '../../../support/verify/audited-device.js';
 import { makeToken, unitCertificate } from '../../../support/verify/token-maker.js';
+import { Scene, stop } from '../../../support/verify/token-stories.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 
 const AT = '2026-12-23T00:06:26Z';
@@ -223,6 +226,61 @@ test('cert get finds the device from the signer of a token, also after its unit 
   t.regex(stranger.err, /no device was found whose time-stamping unit signed this token/);
   t.is((await cert('get', '--at', AT, '--out', file('case'))).code, 2, 'a time names no device');
   t.is((await cert('get', 'tsa1', '--at', AT)).code, 2, 'nor a file');
+});
+
+test('cert get writes the files of a group and names their free text; cert verify and verify.html need them all', async (t) => {
+  const world = new TwoSubscribers(8);
+  const scene = new Scene(world);
+  const partner = scene.partner();
+  scene.at(-40, partner).audit();
+  stop(partner, 'unpaid invoice');
+  partner.acknowledgeStop();
+  // The partner's records then lie more than a page apart, so that the index is used.
+  scene
+    .pass(-30, 30)
+    .tsa.cluster.propose('n1', { kind: 'labAppend', items: Array.from({ length: 300 }, () => token) });
+  scene.idle(3);
+  const [own, other] = [await world.doubtsFile(), await partner.doubtsFile()];
+  const { file, cert, offline, started } = await served(t, world, own);
+  started.node.backend.doubts.file = (device) => Promise.resolve(device === world.device ? own : other);
+  const asked = ['--token', file('contract.tsr', token), '--final'];
+  const got = await cert('get', ...asked);
+  t.regex(
+    got.out,
+    /^Yes: .* TSA tsa1 [^]*Its interlock was closed[^]*^free text .*"unpaid invoice"$/m,
+    got.err,
+  );
+  t.like((await cert('get', 'standby', ...asked, '--out', file('named'), '-o', 'json')).json(), {
+    answer: 'yes',
+    groupFiles: [{ bracket: file(`named.${world.device}.bracket`) }],
+    freeText: [{ text: 'unpaid invoice' }],
+  });
+  const second = file(`contract.${partner.device}.bracket`);
+  for (const bracket of [file('contract.bracket'), second]) t.is((await offline(bracket, ...asked)).code, 0);
+  t.like((await offline(second, '--at', AT, '-o', 'json')).json(), { answer: 'no', group: [] });
+  t.regex(
+    (await taactl(['cert', 'show', second.replace(/bracket$/, 'supplement')])).out,
+    /acknowledgement of the stop[^]*without a lease, in a group/,
+  );
+  const onPage = (): string => {
+    const names = readdirSync(file('.')).filter((name) => /^(contract|genesis)/.test(name));
+    const files = names.map((name) => recognise(readFileSync(file(name))));
+    return answerOf(examine({ files, at: '', published: '' }), taiNs(0n)).title.en;
+  };
+  t.regex(onPage(), /^Yes: /);
+  for (const ending of ['bracket', 'supplement']) rmSync(file(`contract.${partner.device}.${ending}`));
+  t.regex(onPage(), /^Not shown: .* is not given/);
+  t.regex((await offline(file('contract.bracket'), ...asked)).out, /^Not shown: .* is not given/);
+  file('contract.supplement', 'truncated');
+  t.regex((await offline(file('contract.bracket'), ...asked)).err, /is not a supplement/);
+
+  const { connection } = await world.serve(t);
+  const bySubscriber = await momentFilesFromLog(
+    new SubscriberLogReader(connection, partner.device),
+    partner.device,
+    made,
+  );
+  t.deepEqual(bySubscriber, await momentFilesFromLog(world.log(), partner.device, made));
 });
 
 test('cert get keeps a doubts file that knows more, survives a failed call for one, and calls a changed token altered', async (t) => {

@@ -1,15 +1,24 @@
 /** The answer about a token at the edges: stops, failures and changes of units within its accuracy, groups, and TSAs that leave. */
 
+import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { nodeVerifier, type SignatureVerifier } from '../../../../src/base/crypto.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { taiNs } from '../../../../src/time/types.js';
-import { describeMoment, judgeMoment, type JudgedMoment } from '../../../../src/verify/index.js';
+import {
+  decodeSupplement,
+  describeMoment,
+  judgeMoment,
+  trustOfGenesis,
+  verifyGenesis,
+  type JudgedMoment,
+} from '../../../../src/verify/index.js';
 import { openMomentFile } from '../../../../src/verify/moment/files.js';
 import { encodeSupplement } from '../../../../src/verify/moment/supplement.js';
 import { S } from '../../../support/authority/cluster.js';
 import { made, reportClockFault } from '../../../support/verify/answer-stories.js';
 import { AuditedDevice, LEASE } from '../../../support/verify/audited-device.js';
+import { fixture } from '../../../support/verify/fixtures.js';
 import { Scene, sceneOf, tokenStories } from '../../../support/verify/token-stories.js';
 
 /** The same signatures are verified for many subsets of the evidence. */
@@ -24,7 +33,8 @@ const verifier: SignatureVerifier = {
   },
 };
 
-const tryJudge = ({ token, tsa }: Scene, files: readonly Uint8Array[]) => judgeMoment(files, { token }, tsa.trust, verifier);
+const tryJudge = ({ token, tsa }: Scene, files: readonly Uint8Array[]) =>
+  judgeMoment(files, { token }, tsa.trust, verifier);
 
 function judge(scene: Scene, files: readonly Uint8Array[]): JudgedMoment {
   const judged = tryJudge(scene, files);
@@ -39,12 +49,15 @@ function* omissions(files: readonly Uint8Array[]): Generator<readonly Uint8Array
     const { excerpt } = openMomentFile(file);
     if (excerpt === null) continue;
     for (const part of ['receipts', 'records'] as const)
-      for (const j of excerpt[part].keys()) yield files.with(i, encodeSupplement({ ...excerpt, [part]: excerpt[part].toSpliced(j, 1) }));
+      for (const j of excerpt[part].keys())
+        yield files.with(i, encodeSupplement({ ...excerpt, [part]: excerpt[part].toSpliced(j, 1) }));
   }
 }
 
 const canBeMadeYes = (scene: Scene, files: readonly Uint8Array[]): boolean =>
-  [...omissions(files)].map((fewer) => tryJudge(scene, fewer)).some((judged) => judged.ok && judged.answer.startsWith('yes'));
+  [...omissions(files)]
+    .map((fewer) => tryJudge(scene, fewer))
+    .some((judged) => judged.ok && judged.answer.startsWith('yes'));
 
 for (const [title, [answer, reason]] of Object.entries(tokenStories))
   test(`a token gets ${answer} if ${title}`, async (t) => {
@@ -55,7 +68,11 @@ for (const [title, [answer, reason]] of Object.entries(tokenStories))
     t.is(judged.answer, answer, en);
     t.regex(en, reason);
     for (const { source } of others)
-      t.is(describeMoment(judge(scene, (await scene.fetch(source.device)).files)).title.en, en, 'whichever device is named');
+      t.is(
+        describeMoment(judge(scene, (await scene.fetch(source.device)).files)).title.en,
+        en,
+        'whichever device is named',
+      );
     if (!judged.covered) t.false(canBeMadeYes(scene, files), 'leaving something out gives no yes');
   });
 
@@ -75,7 +92,10 @@ test('a token of a group is provisional until the silent partner has its daily r
   scene.at(-400, scene.partner()).audit();
   const { files, bracket } = await scene.pass(-30, 30).fetch();
   t.like(judge(scene, files), { answer: 'provisional' });
-  t.like(judge(scene, files).group.find(({ state }) => state === 'closed'), { missing: ['nextAudit'] });
+  t.like(
+    judge(scene, files).group.find(({ state }) => state === 'closed'),
+    { missing: ['nextAudit'] },
+  );
   t.regex(describeMoment(judge(scene, [bracket])).title.en, /^Not shown: 2 devices share .* is not given/);
 });
 
@@ -92,4 +112,13 @@ test('a TSA that left before version 8 gets a final yes for its last token after
   t.like(judge(scene, (await scene.fetch()).files), { answer: 'provisional' });
   scene.tsa.raiseVersion(8);
   t.like(judge(scene, (await scene.idle(1).fetch()).files), { answer: 'yes' });
+});
+
+test('the golden supplement verifies, and has one encoding', (t) => {
+  const golden = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(`formats/${name}.cbor`)));
+  const trust = trustOfGenesis(verifyGenesis(golden('supplement-genesis'), nodeVerifier).genesis);
+  t.deepEqual(encodeSupplement(decodeSupplement(golden('supplement'))), golden('supplement'));
+  t.like(judgeMoment([golden('supplement')], { at: made }, trust, nodeVerifier), {
+    issuing: { permitted: true, settled: true },
+  });
 });

@@ -5,7 +5,8 @@ import { releasedProgram, RELEASES } from '../../../support/cluster/released-pro
 import { Scene, tokenStories } from '../../../support/verify/token-stories.js';
 
 /** Where it misses a yes, because the proof is new. */
-const needNewVerifier = /several leases|more often|just been added|renewed for the same key|taken over|about to be replaced/;
+const needNewVerifier =
+  /several leases|more often|just been added|renewed for the same key|taken over|about to be replaced/;
 
 test('the verifier of 0.3.0 reads every new bracket, keeps its right yes, and gives no yes that this one denies', async (t) => {
   t.timeout(900_000);
