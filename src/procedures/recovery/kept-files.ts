@@ -76,8 +76,9 @@ const isReceiptName = (name: string): boolean => /\.receipt$/i.test(name);
 /** An archive, a backup or a data directory counts as one file. */
 function filesAt(path: string): readonly string[] {
   if (!isDirectory(path) || isStoredLog(path)) return [path];
-  // macOS puts a file that begins with "._" beside each one that it copies to a foreign disk.
-  const names = readdirSync(path).filter((name) => !name.startsWith('.'));
+  // macOS puts a file that begins with "._" beside each one that it copies to a foreign disk. A running TSA is about to rename its
+  // files that end in ".new".
+  const names = readdirSync(path).filter((name) => !name.startsWith('.') && !name.endsWith('.receipt.new'));
   return names.sort().flatMap((name) => filesAt(join(path, name)));
 }
 
