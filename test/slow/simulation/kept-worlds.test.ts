@@ -146,17 +146,17 @@ test('a disk that is emptied while its log is being repaired is refused like any
   const world: WorldDescription = {
     ...describePlain(5014362),
     nodes: 3,
-    faultMs: 1845,
+    faultMs: 3345,
     writers: 0,
     tsas: 0,
     loss: 0,
     duplication: 0,
     spares: 3,
     faults: [
-      { at: 1138, on: 'leader', ms: 304, kind: 'isolation' },
-      { at: 1166, on: 1, ms: 0, kind: 'diskRot', where: 0.26, repaired: true },
-      { at: 1167, on: 1, ms: 268, kind: 'crash' },
-      { at: 1704, on: 1, ms: 340, kind: 'wipe' },
+      { at: 2638, on: 'leader', ms: 304, kind: 'isolation' },
+      { at: 2666, on: 1, ms: 0, kind: 'diskRot', where: 0.26, repaired: true },
+      { at: 2667, on: 1, ms: 268, kind: 'crash' },
+      { at: 3204, on: 1, ms: 340, kind: 'wipe' },
     ],
   };
   const { violation, faults } = runWorld(world);
