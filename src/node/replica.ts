@@ -16,7 +16,7 @@ import { readStateDigestRecord } from '../verify/log/audit-records.js';
 import { encodeKeptSnapshot, type RecordedState } from '../audit/kept-snapshot.js';
 import { type DurNs, type MonoNs, type Timers, NS_PER_S, clamp, durNs } from '../time/types.js';
 
-/** A ledger snapshot is due after this many entries or records. Records of audits cost the most: these take about three seconds to replay. */
+/** A ledger snapshot is due after this many entries or records. Records of audits cost the most: these take up to four seconds to replay. */
 export const MAX_REPLAY = 6144;
 const MIN_SNAPSHOT_INTERVAL = NS_PER_S;
 /** Writing snapshots may take at most a twentieth of the time and, to limit disk wear, a megabyte a second. */
