@@ -53,7 +53,7 @@ export interface SpoolDeps {
 
 interface Waiting {
   readonly nonce: Uint8Array;
-  /** The payload without the mark `delayed`; null for a record that was read from the file. */
+  /** The payload without the mark `delayed`; null for a stop order, and for a record that was read from the file. */
   readonly prompt: Uint8Array | null;
   readonly delayed: Uint8Array;
   readonly since: MonoNs;
@@ -100,14 +100,16 @@ export class Spool {
     const { node, random, mono, happened } = this.#deps;
     const nonce = random(16);
     const prompt = encodeCommand(node, nonce, statement);
+    const isOrder = statement.kind === 'signed';
     const waiting: Waiting = {
       nonce,
-      prompt,
+      // A stop that has waited is dated however short the wait, or the tokens of those seconds would get a yes.
+      prompt: isOrder ? null : prompt,
       delayed: encodeCommand(node, nonce, statement, happened()),
       since: mono(),
       answered,
     };
-    const keep = (): void => this.#keep(waiting, statement.kind === 'signed');
+    const keep = (): void => this.#keep(waiting, isOrder);
     if (this.#queue.length > 0 || !this.#deps.hasLeader()) {
       keep();
       return;

@@ -94,6 +94,15 @@ test('the device is stopped at once, and the order is recorded as delayed when t
   t.is(record?.get('delayed'), true);
 });
 
+test('a stop that waited only a second is dated by the time at which the node acted', (t) => {
+  const { cluster, cut, links, order } = cutOff(1);
+  order(stop, 90, cut);
+  cluster.run(S);
+  cluster.network.mend(links);
+  cluster.run(3n * S);
+  t.true(stopsOn(cut).some((record) => record.has('happened')));
+});
+
 test('a node that dies before it could record it does so after its restart', (t) => {
   const { cluster, cut, links, order } = cutOff(2);
   order(stop, 90, cut);
