@@ -20,10 +20,17 @@ import { count, type Property, type Summary } from './summary.js';
 import { formatInstant } from './timeline.js';
 import { World } from './world.js';
 
+export interface Sample {
+readonly genesisFile: Uint8Array;
+readonly token: Uint8Array;
+readonly files: Files;
+readonly answer: string;
+}
+
 export interface Observer {
   readonly print?: (line: string) => void;
   /** Receives the first token of the world with each answer and reasons. */
-  readonly sample?: (token: Uint8Array, files: Files, judged: Judgement) => Promise<void>;
+  readonly sample?: (sample: Sample) => void;
 }
 
 /** Adds the world of this seed to the summary. */
@@ -52,6 +59,8 @@ class WorldCheck {
   readonly #oracle: Oracle;
   readonly #violated = new Set<Property>();
   readonly #seen = new Set<string>();
+/** The evidence of the last token that got a final Yes. */
+#favourable: Files = [];
 
   constructor(world: World, summary: Summary, observer: Observer) {
     this.#world = world;
@@ -77,8 +86,9 @@ class WorldCheck {
       this.#checkUseful(token, judged);
       const isNew = !this.#seen.has(answer);
       this.#seen.add(answer);
-      if (isNew) await this.#observer.sample?.(token.bytes, files, judged);
-      if (!isFinalYes(judged) && (isNew || prng.chance(0.02)))
+      if (isNew && judged.ok) this.#observer.sample?.({ genesisFile: log.genesisFile, token: token.bytes, files, answer: judged.answer });
+      if (isFinalYes(judged)) this.#favourable = files;
+else if (isNew || prng.chance(0.02))
         await this.#checkChoices(log, token, device, files, answer);
     }
   }
@@ -134,7 +144,8 @@ class WorldCheck {
         this.violate('no choice', `${describe(token)} gets "${answer}", but a final Yes ${choice}`);
     };
     for (const [what, rest] of omissions(files, this.#world.prng)) attempt(`without ${what}`, rest);
-    for (const { device } of log.devices)
+    attempt('with the evidence of another token', this.#favourable);
+for (const { device } of log.devices)
       if (device !== named) attempt(`if ${device} is named`, await fetchFiles(log, device, token.bytes));
   }
 }

@@ -205,7 +205,8 @@ function* stealUnit(world: World, unit: Unit, isReported: boolean): Story {
   forge();
 }
 
-function* stolenUnitKey(world: World, isReported = world.prng.chance(0.8)): Story {
+function* stolenUnitKey(world: World): Story {
+const isReported = world.prng.chance(0.8);
   const { unit } = world.prng.pick(world.hosts);
   const isRetiredFirst = world.prng.chance(0.3);
   if (isReported) world.disturb(ALWAYS);
@@ -271,12 +272,12 @@ function* stolenNode(world: World): Story {
 
 // ---- attempts to void old tokens
 
-/** A node dates its own readings back or ahead, so that a right clock seems to have written other times. */
-function* voidingByNode(world: World): Story {
-  const { time, prng, facts } = world;
-  yield world.intervals(3, 4);
-  const [from, shift] = [time.now, BigInt(Math.floor(prng.pick([0.7, -0.7]) * time.now))];
-  world.tamper = (_node, measured) => ({
+/** A node dates its own readings back or ahead, so that a right clock seems to have written the times of the first day. */
+function* misdateReadings(world: World): Story {
+const { time, prng, facts, description } = world;
+const from = time.now;
+const shift = BigInt(Math.floor(prng.pick([1, -1]) * (from - 0.2 * description.duration)));
+world.tamper = (_node, measured) => ({
     ...measured,
     samples: measured.samples.map((sample) => ({
       ...sample,
@@ -288,6 +289,15 @@ function* voidingByNode(world: World): Story {
   world.tamper = null;
   facts.failureCauses.push({ from, to: time.now });
   world.disturb({ from, to: time.now });
+}
+
+function* voidingByNode(world: World): Story {
+world.lateStories.push(misdateReadings(world));
+if (world.prng.chance(0.5)) return;
+yield world.intervals(3, 4);
+// Cluster time dates an audit by token only to two minutes, and the doubt may reach twice as far.
+if (world.description.method === 'byToken') world.disturb({ from: world.time.now - 240 * S, to: world.time.now + 240 * S });
+yield* misdateReadings(world);
 }
 
 /**

@@ -36,6 +36,7 @@ export function* history(world: World): Story<LogCopy> {
   );
   yield world.reach + world.intervals(1.2, 1.2) * (description.method === 'byToken' ? description.hosts : 1);
   yield* skipDays(world);
+for (const story of world.lateStories) yield* story;
   for (const host of world.hosts) host.abandonReports();
   return yield* world.cluster.copyLog();
 }

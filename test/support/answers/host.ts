@@ -1,5 +1,6 @@
 /** One machine of a TSA: its clocks, its unit, and the SDK or agent that runs on it. */
 
+import type { OwnReading } from '../../../src/sdk/core/events.js';
 import { NS_PER_MS } from '../../../src/time/types.js';
 import { MS, S, US } from '../simulation/units.js';
 import { clusterId } from '../verify/genesis-fixture.js';
@@ -47,8 +48,7 @@ export class Host implements AgentHost {
       identity: `taa://${clusterId}/client/${name}`,
       key: newKey(),
       latency: prng.between(200, 10_000) * US,
-      ownClock:
-        description.method === 'sdk' ? null : () => ({ tai: time.tai(this.#read('host')), timescale: 'utc' }),
+      ownClock: description.method === 'sdk' ? null : () => this.#readForSdk(),
       storedStop: { kind: 'none' },
     };
   }
@@ -146,7 +146,12 @@ export class Host implements AgentHost {
       if (proof.at >= since) proof.isRecorded = false;
   }
 
-  /** The instant that one of its clocks shows. */
+  #readForSdk(): OwnReading {
+const [{ time }, reading] = [this.#world, this.#read('host')];
+return { tai: time.tai(time.isLeapSecond(reading) ? reading - S : reading), timescale: 'utc' };
+}
+
+/** The instant that one of its clocks shows. */
   #read(clock: ClockFault['scope']): number {
     const { time } = this.#world;
     const served = this.installation.ownClock === null ? this.sdk?.now() : undefined;

@@ -1,36 +1,47 @@
 /** `npm run answers`: checks the answer about every token of many worlds, or replays one world. Exit status 1 means a violation. */
 
 import { CommandLine } from '../command-line.js';
+import { hasPython } from '../verify/second-verifier.js';
 import { loadBuild } from './builds.js';
+import type { Sample } from './check.js';
+import { answerMutants } from './mutants.js';
+import { compareWithPython } from './python.js';
 import { emptySummary, failuresOf, report } from './summary.js';
 
 const PROGRESS_EVERY = 200;
 
 const line = new CommandLine(
-  'usage: npm run answers -- [--seeds 100] [--from SEED], or --seed SEED to print one world with all its tokens',
+  [
+    'usage: npm run answers -- [--seeds 100] [--from 1] [--python-every 50] [--mutant ID]',
+    '       npm run answers -- --seed SEED [--mutant ID]    prints one world with all its tokens',
+    `mutants: ${answerMutants.map(({ id }) => id).join(', ')}`,
+  ].join('\n'),
 );
 const { values } = line.read({
   options: {
     seeds: { type: 'string', default: '100' },
     from: { type: 'string', default: '1' },
+    'python-every': { type: 'string', default: '50' },
     seed: { type: 'string' },
+    mutant: { type: 'string' },
   },
 });
+const isReplay = values.seed !== undefined;
+const from = line.wholeNumber(isReplay ? 'seed' : 'from', values.seed ?? values.from);
+const seeds = isReplay ? 1 : line.wholeNumber('seeds', values.seeds, 1);
+const pythonEvery = line.wholeNumber('python-every', values['python-every'], 1);
+const mutants = answerMutants.filter(({ id }) => id === values.mutant);
+if (values.mutant !== undefined && mutants.length === 0) line.refuse(`there is no mutant ${values.mutant}`);
+
+const checkWorld = isReplay && mutants.length === 0 ? (await import('./check.js')).checkWorld : await loadBuild(mutants);
 const summary = emptySummary();
-if (values.seed === undefined) {
-  const [from, seeds] = [line.wholeNumber('from', values.from), line.wholeNumber('seeds', values.seeds, 1)];
-  const checkWorld = await loadBuild();
-  for (let seed = from; seed < from + seeds; seed++) {
-    await checkWorld(seed, summary);
-    if (summary.worlds % PROGRESS_EVERY === 0)
-      console.error(`${summary.worlds} worlds, ${summary.violations.length} violations`);
-  }
-} else {
-  const { checkWorld } = await import('./check.js');
-  await checkWorld(line.wholeNumber('seed', values.seed), summary, { print: console.log });
+for (let seed = from; seed < from + seeds; seed++) {
+  const samples: Sample[] = [];
+  await checkWorld(seed, summary, { sample: (sample) => samples.push(sample), ...(isReplay && { print: console.log }) });
+  if (hasPython && (seed - from) % pythonEvery === 0) await compareWithPython(seed, samples, summary);
+  if (summary.worlds % PROGRESS_EVERY === 0) console.error(`${summary.worlds} worlds, ${summary.violations.length} violations`);
 }
 console.log(report(summary));
 const [first] = summary.violations;
-if (first !== undefined && values.seed === undefined)
-  console.log(`replay: npm run answers -- --seed ${first.seed}`);
+if (first !== undefined && !isReplay) console.log(`replay: npm run answers -- --seed ${first.seed}${mutants.map(({ id }) => ` --mutant ${id}`).join('')}`);
 process.exitCode = failuresOf(summary).length === 0 ? 0 : 1;

@@ -1,6 +1,6 @@
 /** Decides from the facts of a world whether an answer about a token is true. It imports nothing from the verifier. */
 
-import { MS } from '../simulation/units.js';
+import { MS, S } from '../simulation/units.js';
 import { contains, overlap, type Fact, type Facts, type Period, type Token } from './facts.js';
 
 /** The cases in which a final Yes may be wrong (docs/guides/audit/trust.md). */
@@ -19,6 +19,8 @@ export type Prohibition =
 
 /** A fact is noted when a node applies it, which is a few messages away from the time on its record. */
 const TOLERANCE = 15 * MS;
+
+const CERTIFIED_WITHIN = 200 * MS;
 
 export class Oracle {
   readonly #facts: Facts;
@@ -39,10 +41,9 @@ export class Oracle {
       ({ none: 'unreportedTheft', lost: 'unrecordedFailure', recorded: null } as const)[theft.report];
     if (maker === 'thief') return { fault: 'a thief made it', exception: byTheft };
     const error = Math.max(written.from - madeAt, madeAt - written.to);
-    // The report of a device's or a node's key says nothing of honest audits after the theft, whose time a fast clock may have written.
-    const claimsTheft = theft !== null && written.from < (token.fault?.to ?? Infinity);
+    
     if (error > this.#limit)
-      return { fault: 'its time is wrong', exception: claimsTheft ? byTheft : this.#excuseError(token) };
+      return { fault: 'its time is wrong', exception: this.#restsOnTheft(token) ? byTheft : this.#excuseError(token) };
     const around = { from: madeAt - TOLERANCE, to: madeAt + TOLERANCE };
     // A registration forbids nothing. It ties a key to a device, for the time that a token names.
     const holds = (prohibition: Prohibition): boolean =>
@@ -78,11 +79,19 @@ export class Oracle {
     );
   }
 
-  /** A clock that drifts on after the last proof has a larger error than was proved. */
+  /** Whether it claims a time for which an audit with a stolen key vouches. The report of that key leaves the honest audits alone. */
+#restsOnTheft({ theft, fault, written, device }: Token): boolean {
+if (theft === null || fault === null || written.from >= fault.to) return false;
+const stolen = { from: fault.from + CERTIFIED_WITHIN, to: written.from };
+return this.#facts.events.some((fact) => fact.kind === 'certified' && fact.device === device && contains(stolen, fact.at));
+}
+
+/** A clock that drifts on after the last proof has a larger error than was proved. */
   #excuseError({ maker, fault, madeAt, written }: Token): Exception | null {
     if (maker === 'pastGate') return 'pastGate';
-    // Without a fault of the world, only a clock that repeats 23:59:59 may be wrong.
-    if (fault === null) return this.#facts.isRepeatedSecond(written.from) ? 'unprovedError' : null;
+    // No audit or probe is decided near a leap second.
+if (this.#facts.isRepeatedSecond(written.from) && madeAt > written.from && madeAt < written.to + S + this.#limit) return 'unprovedError';
+if (fault === null) return null;
     const proofs = fault.proofs.filter(({ error }) => Math.abs(error) >= Math.abs(fault.errorAt(madeAt)));
     if (proofs.length === 0) return 'unprovedError';
     return proofs.some(({ isRecorded }) => isRecorded) ? null : 'unrecordedFailure';
@@ -110,7 +119,7 @@ export class Oracle {
     const last = (kind: Fact['kind']): number => events.findLastIndex((fact) => fact.kind === kind);
     const registered =
       events.findLast((fact) => fact.kind === 'units')?.units.filter(({ key }) => key === unit.key) ?? [];
-    const certificates = registered.includes(unit) ? [unit] : registered;
+    const certificates = registered.includes(unit) || registered.length === 0 ? [unit] : registered;
     const holds: Record<Prohibition, boolean> = {
       stopped: last('stopped') > last('released') || last('held') > last('holdReleased'),
       awaitsAudit:
@@ -120,7 +129,7 @@ export class Oracle {
       noLease:
         this.#hasInterlock && !events.some((fact) => fact.kind === 'certified' && fact.leaseEnd >= instant),
       unregistered: registered.length === 0,
-      expired: registered.length > 0 && certificates.every(({ expiresAt }) => written.from >= expiresAt),
+      expired: certificates.every(({ expiresAt }) => written.from >= expiresAt),
     };
     return (Object.keys(holds) as Prohibition[]).filter((name) => holds[name]);
   }

@@ -2,7 +2,7 @@
 
 import { exceptions } from './oracle.js';
 
-export type Property = 'no false Yes' | 'no false No' | 'useful' | 'no choice' | 'the world runs';
+export type Property = 'no false Yes' | 'no false No' | 'useful' | 'no choice' | 'the world runs' | 'Python agrees';
 type Counts = Record<string, number>;
 
 const LEAST_USEFUL_SHARE = 0.99;
@@ -12,7 +12,9 @@ export interface Summary {
   tokens: number;
   /** Attempts to get a Yes by leaving out evidence or by naming another device. */
   choices: number;
-  readonly variations: Counts;
+  /** Answers that the Python verifier has given too. */
+compared: number;
+readonly variations: Counts;
   readonly answers: Counts;
   readonly exceptions: Counts;
   /** The answers about honest tokens, with their reasons: in worlds without faults, and at quiet times of the other worlds. */
@@ -22,7 +24,7 @@ export interface Summary {
 }
 
 export const emptySummary = (): Summary => ({
-  ...{ worlds: 0, tokens: 0, choices: 0, variations: {}, answers: {}, withoutFaults: {}, awayFromFaults: {} },
+  ...{ worlds: 0, tokens: 0, choices: 0, compared: 0, variations: {}, answers: {}, withoutFaults: {}, awayFromFaults: {} },
   exceptions: Object.fromEntries(exceptions.map((name) => [name, 0])),
   violations: [],
 });
@@ -63,6 +65,6 @@ export function report(summary: Summary): string {
     `wrong Yes under an exception: ${listed(summary.exceptions).join(', ')}`,
     ...useful('in worlds without faults', summary.withoutFaults),
     ...useful('at quiet times of the other worlds', summary.awayFromFaults),
-    `${summary.worlds} worlds, ${summary.tokens} tokens, ${summary.choices} choices of evidence, ${failures.length} violations`,
+    `${summary.worlds} worlds, ${summary.tokens} tokens, ${summary.choices} choices of evidence, ${summary.compared} answers compared with Python, ${failures.length} violations`,
   ].join('\n');
 }

@@ -32,7 +32,9 @@ export class World {
 
   /** What a dishonest node makes of its measurements. */
   tamper: ((node: Node, facts: MeasurementFacts) => MeasurementFacts | null) | null = null;
-  #units = 0;
+  /** Stories that wait for the third day. */
+readonly lateStories: Story[] = [];
+#units = 0;
   readonly #inUse = new Set<string>();
 
   constructor(description: Description, print?: (line: string) => void) {
@@ -143,7 +145,7 @@ export class World {
 
   /** Notes that tokens around this period may lose their Yes: back to the audit before it, and until the TSA is certified again. */
   disturb({ from, to }: Period): void {
-    const margin = 3 * this.description.interval + this.reach;
+    const margin = 3 * Math.max(this.description.interval, 2 * S) + this.reach;
     this.facts.disturbances.push({ from: from - margin, to: to + margin });
   }
 
