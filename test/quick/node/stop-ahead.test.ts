@@ -9,7 +9,7 @@ import type { CommandResult } from '../../../src/node/proposing/proposals.js';
 import { SPOOL_RECORDS } from '../../../src/node/proposing/spool.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
 import type { SessionResponse } from '../../../src/wire/messages.js';
-import { CLUSTER, clientKey, registrationOf, orderCommand } from '../../support/simulation/genesis.js';
+import { CLUSTER, clientKey, makeGenesis, registrationOf, orderCommand } from '../../support/simulation/genesis.js';
 import { SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
 
 const S = 1_000_000_000n;
@@ -26,8 +26,8 @@ interface Stage {
 }
 
 /** A follower that a device is connected to, cut off from the others. */
-function cutOff(seed: number): Stage {
-  const cluster = new SmallCluster(seed);
+function cutOff(seed: number, genesis = makeGenesis(3)): Stage {
+const cluster = new SmallCluster(seed, {}, genesis);
   const order = (act: Order, nonce: number, node = cluster.leader): CommandResult[] => {
     const answers: CommandResult[] = [];
     node?.core?.submitSigned(orderCommand(act, new Uint8Array(16).fill(nonce)), (result) =>
@@ -95,7 +95,7 @@ test('the device is stopped at once, and the order is recorded as delayed when t
 });
 
 test('a stop that waited only a second is dated by the time at which the node acted', (t) => {
-  const { cluster, cut, links, order } = cutOff(1);
+  const { cluster, cut, links, order } = cutOff(1, makeGenesis(3, 'reference', 8));
   order(stop, 90, cut);
   cluster.run(S);
   cluster.network.mend(links);

@@ -80,12 +80,13 @@ function* heldConnection(world: World): Story {
 function* heldAfterWelcome(world: World): Story {
   const { prng, time } = world;
   const host = prng.pick(world.hosts);
-  const length = prng.between(1200, 2900) * MS;
+  const direction = prng.pick(['toNode', 'toNode', 'toTsa'] as const);
+const length = prng.between(1200, 2900) * MS;
   host.start();
   const { sdk } = host;
   sdk?.listeners.push((notice) => {
     if (notice.kind === 'connection' && notice.connection.kind === 'connected')
-      sdk.heldUntil.toTsa ||= time.now + length;
+      sdk.heldUntil[direction] ||= time.now + length;
   });
   yield length;
 }

@@ -44,7 +44,10 @@ export class Oracle {
     
     if (error > this.#limit)
       return { fault: 'its time is wrong', exception: this.#restsOnTheft(token) ? byTheft : this.#excuseError(token) };
-    const around = { from: madeAt - TOLERANCE, to: madeAt + TOLERANCE };
+    // With whole seconds, a wrong clock writes some right times by chance.
+if (Math.abs(token.fault?.errorAt(madeAt) ?? 0) > this.#limit + 2 * TOLERANCE && this.#excuseError(token) === null)
+return { fault: 'its clock was proved wrong', exception: null };
+const around = { from: madeAt - TOLERANCE, to: madeAt + TOLERANCE };
     // A registration forbids nothing. It ties a key to a device, for the time that a token names.
     const holds = (prohibition: Prohibition): boolean =>
       prohibition !== 'unregistered' || this.prohibitions(token, token.device).includes(prohibition);
