@@ -59,6 +59,31 @@ function* wrongClock(world: World, scope: ClockFault['scope']): Story {
   yield* setClock(world, prng.pick(world.hosts), scope, error, length, drifts);
 }
 
+/** The last good probe is so old that the doubt exceeds its cap, and is only proposed. */
+function* unprobedForHours(world: World): Story {
+const { prng, time, description } = world;
+const host = prng.pick(world.hosts);
+world.disturb(ALWAYS);
+host.stop();
+host.agentState.probing = { isClosed: false, trustedAt: time.tai(-20 * 3600 * S) };
+host.answersProbes = false;
+host.start();
+const length = 10 * S + world.intervals(2, 2);
+const hasEnded = time.start(setClock(world, host, 'tsa', description.limit + 500 * MS, length));
+if (prng.chance(0.5)) world.lateStories.push(confirmDoubts(world));
+else (host.faults.at(-1) as ClockFault).isUndecided = true;
+yield length / 2;
+host.answersProbes = true;
+yield hasEnded;
+// Its next round of probes is good, so later faults have a short doubt.
+yield 6 * S;
+}
+
+function* confirmDoubts({ cluster }: World): Story {
+for (const { id, since, until } of cluster.authority.doubts().proposed ?? [])
+yield* cluster.order({ command: 'correctDoubt', doubt: id, since, until, reason });
+}
+
 function* droppedFailures(world: World): Story {
   world.tamper = ({ core }, facts) => (core.authority.judge(facts)?.verdict === 'fail' ? null : facts);
   yield* world.inTurn('clocks', wrongClock(world, 'host'));
@@ -378,7 +403,8 @@ function* review(world: World, doubts: readonly Doubt[]): Story {
 export const faults: Readonly<Record<Fault, (world: World) => Story>> = {
   hostClock: (world) => world.inTurn('clocks', wrongClock(world, 'host')),
   tsaClock: (world) => world.inTurn('clocks', wrongClock(world, 'tsa')),
-  droppedFailures: (world) => world.inTurn('nodes', droppedFailures(world)),
+  unprobedForHours: (world) => world.inTurn('clocks', unprobedForHours(world)),
+droppedFailures: (world) => world.inTurn('nodes', droppedFailures(world)),
   heldConnection: (world) => disturbing(world, heldConnection(world)),
   heldAfterWelcome: (world) => disturbing(world, heldAfterWelcome(world)),
   outage: (world) => disturbing(world, outage(world)),

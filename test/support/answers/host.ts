@@ -30,6 +30,7 @@ export class Host implements AgentHost {
   isRunning = false;
   hasLeft = false;
   servesClients = true;
+answersProbes = true;
   /** Whether clients reach the TSA without asking gate or interlock. */
   isBypassed = false;
   /** The theft by which its wrong clock passes audits. */
@@ -108,7 +109,7 @@ export class Host implements AgentHost {
   *exchange(request: Uint8Array): Story<Token> {
     const { prng } = this.#world;
     yield prng.between(200, 8000) * US;
-    const token = this.respond(request);
+    const token = this.respond(this.answersProbes ? request : CLIENT_REQUEST);
     yield prng.between(200, 8000) * US;
     return token;
   }
@@ -124,7 +125,7 @@ export class Host implements AgentHost {
     if (isProbe && fault !== null) facts.prove(fault, madeAt, true);
     if (isProbe || fault?.scope !== 'tsa' || error < description.limit + GATE_UNCERTAINTY) return;
     const agent = this.#agent;
-    const isInterrupted = (): boolean =>
+    const isInterrupted = (): boolean => !this.answersProbes ||
       Math.abs(time.now - time.leapAt) < LEAP_GUARD ||
       this.#agent !== agent ||
       agent?.status.open !== true ||

@@ -4,7 +4,7 @@ import { MS, S } from '../simulation/units.js';
 import { contains, overlap, type Fact, type Facts, type Period, type Token } from './facts.js';
 
 /** The cases in which a final Yes may be wrong (docs/guides/audit/trust.md). */
-export const exceptions = ['unreportedTheft', 'unprovedError', 'pastGate', 'unrecordedFailure'] as const;
+export const exceptions = ['unreportedTheft', 'unprovedError', 'pastGate', 'unrecordedFailure', 'undecidedDoubt'] as const;
 export type Exception = (typeof exceptions)[number];
 
 /** What can forbid a device to issue a token. Each reason of a No asserts one of these. */
@@ -45,8 +45,10 @@ export class Oracle {
     if (error > this.#limit)
       return { fault: 'its time is wrong', exception: this.#restsOnTheft(token) ? byTheft : this.#excuseError(token) };
     // With whole seconds, a wrong clock writes some right times by chance.
-if (Math.abs(token.fault?.errorAt(madeAt) ?? 0) > this.#limit + 2 * TOLERANCE && this.#excuseError(token) === null)
-return { fault: 'its clock was proved wrong', exception: null };
+if (Math.abs(token.fault?.errorAt(madeAt) ?? 0) > this.#limit + 2 * TOLERANCE) {
+const exception = this.#excuseError(token);
+if (exception === null || exception === 'undecidedDoubt') return { fault: 'its clock was proved wrong', exception };
+}
 const around = { from: madeAt - TOLERANCE, to: madeAt + TOLERANCE };
     // A registration forbids nothing. It ties a key to a device, for the time that a token names.
     const holds = (prohibition: Prohibition): boolean =>
@@ -97,7 +99,8 @@ if (this.#facts.isRepeatedSecond(written.from) && madeAt > written.from && madeA
 if (fault === null) return null;
     const proofs = fault.proofs.filter(({ error }) => Math.abs(error) >= Math.abs(fault.errorAt(madeAt)));
     if (proofs.length === 0) return 'unprovedError';
-    return proofs.some(({ isRecorded }) => isRecorded) ? null : 'unrecordedFailure';
+    if (!proofs.some(({ isRecorded }) => isRecorded)) return 'unrecordedFailure';
+return fault.isUndecided ? 'undecidedDoubt' : null;
   }
 
   #throughout(period: Period, device: string, token: Token, withLost: boolean): readonly Prohibition[] {
