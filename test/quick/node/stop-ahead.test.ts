@@ -9,7 +9,13 @@ import type { CommandResult } from '../../../src/node/proposing/proposals.js';
 import { SPOOL_RECORDS } from '../../../src/node/proposing/spool.js';
 import { decode, type CborMap } from '../../../src/base/cbor.js';
 import type { SessionResponse } from '../../../src/wire/messages.js';
-import { CLUSTER, clientKey, makeGenesis, registrationOf, orderCommand } from '../../support/simulation/genesis.js';
+import {
+  CLUSTER,
+  clientKey,
+  makeGenesis,
+  registrationOf,
+  orderCommand,
+} from '../../support/simulation/genesis.js';
 import { SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
 
 const S = 1_000_000_000n;
@@ -27,7 +33,7 @@ interface Stage {
 
 /** A follower that a device is connected to, cut off from the others. */
 function cutOff(seed: number, genesis = makeGenesis(3)): Stage {
-const cluster = new SmallCluster(seed, {}, genesis);
+  const cluster = new SmallCluster(seed, {}, genesis);
   const order = (act: Order, nonce: number, node = cluster.leader): CommandResult[] => {
     const answers: CommandResult[] = [];
     node?.core?.submitSigned(orderCommand(act, new Uint8Array(16).fill(nonce)), (result) =>

@@ -23,5 +23,6 @@ for (const [seed, variations] of worlds)
   });
 
 test('the mutants and caches of the worlds of answers fit the compiled program', (t) => {
-  for (const alteration of [...answerMutants, ...memoisations]) t.notThrows(() => altered(compiledText(alteration.file), alteration));
+  for (const alteration of [...answerMutants, ...memoisations])
+    t.notThrows(() => altered(compiledText(alteration.file), alteration));
 });

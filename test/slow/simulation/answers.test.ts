@@ -15,14 +15,17 @@ for (const mutant of answerMutants)
     t.regex(failuresOf(summary).join('\n'), new RegExp(`violates "${mutant.property}"`));
   });
 
-(hasPython ? test.serial : test.serial.skip)(`without the bugs, these worlds get true answers from both verifiers${withoutPython}`, async (t) => {
-  t.timeout(600_000);
-  const [checkWorld, summary] = [await loadBuild(), emptySummary()];
-  for (const { seed } of answerMutants) {
-    const samples: Sample[] = [];
-    await checkWorld(seed, summary, { sample: (sample) => samples.push(sample) });
-    await compareWithPython(seed, samples, summary);
-  }
-  t.deepEqual(failuresOf(summary), []);
-  t.true(summary.compared > answerMutants.length);
-});
+(hasPython ? test.serial : test.serial.skip)(
+  `without the bugs, these worlds get true answers from both verifiers${withoutPython}`,
+  async (t) => {
+    t.timeout(600_000);
+    const [checkWorld, summary] = [await loadBuild(), emptySummary()];
+    for (const { seed } of answerMutants) {
+      const samples: Sample[] = [];
+      await checkWorld(seed, summary, { sample: (sample) => samples.push(sample) });
+      await compareWithPython(seed, samples, summary);
+    }
+    t.deepEqual(failuresOf(summary), []);
+    t.true(summary.compared > answerMutants.length);
+  },
+);

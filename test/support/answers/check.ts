@@ -21,10 +21,10 @@ import { formatInstant } from './timeline.js';
 import { World } from './world.js';
 
 export interface Sample {
-readonly genesisFile: Uint8Array;
-readonly token: Uint8Array;
-readonly files: Files;
-readonly answer: string;
+  readonly genesisFile: Uint8Array;
+  readonly token: Uint8Array;
+  readonly files: Files;
+  readonly answer: string;
 }
 
 export interface Observer {
@@ -59,8 +59,8 @@ class WorldCheck {
   readonly #oracle: Oracle;
   readonly #violated = new Set<Property>();
   readonly #seen = new Set<string>();
-/** The evidence of the last token that got a final Yes. */
-#favourable: Files = [];
+  /** The evidence of the last token that got a final Yes. */
+  #favourable: Files = [];
 
   constructor(world: World, summary: Summary, observer: Observer) {
     this.#world = world;
@@ -86,10 +86,15 @@ class WorldCheck {
       this.#checkUseful(token, judged);
       const isNew = !this.#seen.has(answer);
       this.#seen.add(answer);
-      if (isNew && judged.ok) this.#observer.sample?.({ genesisFile: log.genesisFile, token: token.bytes, files, answer: judged.answer });
+      if (isNew && judged.ok)
+        this.#observer.sample?.({
+          genesisFile: log.genesisFile,
+          token: token.bytes,
+          files,
+          answer: judged.answer,
+        });
       if (isFinalYes(judged)) this.#favourable = files;
-else if (isNew || prng.chance(0.02))
-        await this.#checkChoices(log, token, device, files, answer);
+      else if (isNew || prng.chance(0.02)) await this.#checkChoices(log, token, device, files, answer);
     }
   }
 
@@ -145,7 +150,7 @@ else if (isNew || prng.chance(0.02))
     };
     for (const [what, rest] of omissions(files, this.#world.prng)) attempt(`without ${what}`, rest);
     attempt('with the evidence of another token', this.#favourable);
-for (const { device } of log.devices)
+    for (const { device } of log.devices)
       if (device !== named) attempt(`if ${device} is named`, await fetchFiles(log, device, token.bytes));
   }
 }

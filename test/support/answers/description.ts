@@ -44,7 +44,7 @@ const faultMethods = {
 } as const;
 
 export type Change = keyof typeof changeMethods;
-export type Fault = keyof typeof faultMethods | 'unprobedForHours';
+export type Fault = keyof typeof faultMethods | 'unprobedForDays';
 
 export interface Description extends TokenProfile {
   readonly seed: number;
@@ -76,7 +76,8 @@ export function describeSeed(seed: number): Description {
   if (faults.length > 0 && method !== 'sdk' && prng.chance(0.3)) faults.push(clockFault);
   // Idle time is what a world costs, so few have the default interval of a minute.
   const interval = (prng.chance(0.02) ? 60 : prng.pick(method === 'byToken' ? [5, 8] : [1, 2, 3, 5])) * S;
-  const description: Description = { ...{ seed, method, interval, faults },
+  const description: Description = {
+    ...{ seed, method, interval, faults },
     hosts: prng.chance(0.25) ? 2 : 1,
     limit: prng.pick([500, 500, 500, 1000, 250]) * MS,
     duration: 9 * interval + 8 * S,
@@ -85,8 +86,9 @@ export function describeSeed(seed: number): Description {
     writesLeapSecond: method === 'sdk',
     hasLeapSecond: faults.length > 0 && prng.chance(0.12),
     changes: draw(changeMethods, faults.length === 0 ? prng.between(1, 2) : prng.between(0, 1)),
-    requiresUnit: prng.chance(0.3), };
-// Only whole seconds let the tokens of a wrong clock through a gate.
-if (method === 'agent' && description.decimals === 0 && faults.length > 1 && prng.chance(0.25)) faults.push('unprobedForHours');
-return description;
+    requiresUnit: prng.chance(0.3),
+  };
+  // Only whole seconds let the tokens of a wrong clock through a gate.
+  const isUnprobed = method === 'agent' && description.decimals === 0 && faults.length > 1 && prng.chance(0.15);
+return isUnprobed ? { ...description, faults: ['unprobedForDays'] } : description;
 }

@@ -32,8 +32,8 @@ export interface ClockFault extends Period {
   readonly scope: 'host' | 'tsa';
   readonly errorAt: (instant: number) => number;
   readonly proofs: Proof[];
-/** Its doubt exceeds a cap, and people have not decided on it. */
-isUndecided?: true;
+  /** Its doubt exceeds a cap, and people have not decided on it. */
+  readonly isUndecided?: boolean;
 }
 
 export interface Theft {

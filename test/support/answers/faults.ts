@@ -59,27 +59,21 @@ function* wrongClock(world: World, scope: ClockFault['scope']): Story {
   yield* setClock(world, prng.pick(world.hosts), scope, error, length, drifts);
 }
 
-/** The last good probe is so old that the doubt exceeds its cap, and is only proposed. */
-function* unprobedForHours(world: World): Story {
+/** A wrong TSA answers no probe until the third day. The doubt then exceeds its cap, and people may not have confirmed it yet. */
+function* unprobedForDays(world: World): Story {
 const { prng, time, description } = world;
-const host = prng.pick(world.hosts);
-world.disturb(ALWAYS);
-host.stop();
-host.agentState.probing = { isClosed: false, trustedAt: time.tai(-20 * 3600 * S) };
+const [host, isUndecided] = [prng.pick(world.hosts), prng.chance(0.5)];
 host.answersProbes = false;
-host.start();
-const length = 10 * S + world.intervals(2, 2);
-const hasEnded = time.start(setClock(world, host, 'tsa', description.limit + 500 * MS, length));
-if (prng.chance(0.5)) world.lateStories.push(confirmDoubts(world));
-else (host.faults.at(-1) as ClockFault).isUndecided = true;
-yield length / 2;
-host.answersProbes = true;
-yield hasEnded;
-// Its next round of probes is good, so later faults have a short doubt.
-yield 6 * S;
+yield S;
+host.faults.push({ from: time.now, to: Infinity, scope: 'tsa', errorAt: () => description.limit + 500 * MS, proofs: [], isUndecided });
+world.disturb({ from: time.now - S, to: Infinity });
+world.lateStories.push(resumeProbes(world, host, isUndecided));
 }
 
-function* confirmDoubts({ cluster }: World): Story {
+function* resumeProbes({ cluster }: World, host: Host, isUndecided: boolean): Story {
+host.answersProbes = true;
+yield 12 * S;
+if (isUndecided) return;
 for (const { id, since, until } of cluster.authority.doubts().proposed ?? [])
 yield* cluster.order({ command: 'correctDoubt', doubt: id, since, until, reason });
 }
@@ -106,7 +100,7 @@ function* heldAfterWelcome(world: World): Story {
   const { prng, time } = world;
   const host = prng.pick(world.hosts);
   const direction = prng.pick(['toNode', 'toNode', 'toTsa'] as const);
-const length = prng.between(1200, 2900) * MS;
+  const length = prng.between(1200, 2900) * MS;
   host.start();
   const { sdk } = host;
   sdk?.listeners.push((notice) => {
@@ -232,7 +226,7 @@ function* stealUnit(world: World, unit: Unit, isReported: boolean): Story {
 }
 
 function* stolenUnitKey(world: World): Story {
-const isReported = world.prng.chance(0.8);
+  const isReported = world.prng.chance(0.8);
   const { unit } = world.prng.pick(world.hosts);
   const isRetiredFirst = world.prng.chance(0.3);
   if (isReported) world.disturb(ALWAYS);
@@ -300,10 +294,10 @@ function* stolenNode(world: World): Story {
 
 /** A node dates its own readings back or ahead, so that a right clock seems to have written the times of the first day. */
 function* misdateReadings(world: World): Story {
-const { time, prng, facts, description } = world;
-const from = time.now;
-const shift = BigInt(Math.floor(prng.pick([1, -1]) * (from - 0.2 * description.duration)));
-world.tamper = (_node, measured) => ({
+  const { time, prng, facts, description } = world;
+  const from = time.now;
+  const shift = BigInt(Math.floor(prng.pick([1, -1]) * (from - 0.2 * description.duration)));
+  world.tamper = (_node, measured) => ({
     ...measured,
     samples: measured.samples.map((sample) => ({
       ...sample,
@@ -318,12 +312,13 @@ world.tamper = (_node, measured) => ({
 }
 
 function* voidingByNode(world: World): Story {
-world.lateStories.push(misdateReadings(world));
-if (world.prng.chance(0.5)) return;
-yield world.intervals(3, 4);
-// Cluster time dates an audit by token only to two minutes, and the doubt may reach twice as far.
-if (world.description.method === 'byToken') world.disturb({ from: world.time.now - 240 * S, to: world.time.now + 240 * S });
-yield* misdateReadings(world);
+  world.lateStories.push(misdateReadings(world));
+  if (world.prng.chance(0.5)) return;
+  yield world.intervals(3, 4);
+  // Cluster time dates an audit by token only to two minutes, and the doubt may reach twice as far.
+  if (world.description.method === 'byToken')
+    world.disturb({ from: world.time.now - 240 * S, to: world.time.now + 240 * S });
+  yield* misdateReadings(world);
 }
 
 /**
@@ -403,8 +398,8 @@ function* review(world: World, doubts: readonly Doubt[]): Story {
 export const faults: Readonly<Record<Fault, (world: World) => Story>> = {
   hostClock: (world) => world.inTurn('clocks', wrongClock(world, 'host')),
   tsaClock: (world) => world.inTurn('clocks', wrongClock(world, 'tsa')),
-  unprobedForHours: (world) => world.inTurn('clocks', unprobedForHours(world)),
-droppedFailures: (world) => world.inTurn('nodes', droppedFailures(world)),
+  unprobedForDays,
+  droppedFailures: (world) => world.inTurn('nodes', droppedFailures(world)),
   heldConnection: (world) => disturbing(world, heldConnection(world)),
   heldAfterWelcome: (world) => disturbing(world, heldAfterWelcome(world)),
   outage: (world) => disturbing(world, outage(world)),

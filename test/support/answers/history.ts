@@ -8,7 +8,9 @@ import type { Story } from './timeline.js';
 import type { World } from './world.js';
 
 /** Some are refused, which leaves a little more than 100 tokens in the average world. */
-const REQUESTS = 115;
+const REQUESTS = 120;
+/** The others follow after it, while the last stories end. */
+const REQUESTS_IN_DURATION = 115;
 const PAUSE = 71 * 3600 * S;
 
 export function* history(world: World): Story<LogCopy> {
@@ -27,7 +29,7 @@ export function* history(world: World): Story<LogCopy> {
   );
   for (let left = REQUESTS; left > 0; left--) {
     time.start(request(world));
-    yield (2 * prng.float() * description.duration) / REQUESTS;
+    yield (2 * prng.float() * description.duration) / REQUESTS_IN_DURATION;
   }
   yield* time.expect(
     'every story ends',
@@ -36,7 +38,7 @@ export function* history(world: World): Story<LogCopy> {
   );
   yield world.reach + world.intervals(1.2, 1.2) * (description.method === 'byToken' ? description.hosts : 1);
   yield* skipDays(world);
-for (const story of world.lateStories) yield* story;
+  for (const story of world.lateStories) yield* story;
   for (const host of world.hosts) host.abandonReports();
   return yield* world.cluster.copyLog();
 }

@@ -30,7 +30,7 @@ export class Host implements AgentHost {
   isRunning = false;
   hasLeft = false;
   servesClients = true;
-answersProbes = true;
+  answersProbes = true;
   /** Whether clients reach the TSA without asking gate or interlock. */
   isBypassed = false;
   /** The theft by which its wrong clock passes audits. */
@@ -125,7 +125,8 @@ answersProbes = true;
     if (isProbe && fault !== null) facts.prove(fault, madeAt, true);
     if (isProbe || fault?.scope !== 'tsa' || error < description.limit + GATE_UNCERTAINTY) return;
     const agent = this.#agent;
-    const isInterrupted = (): boolean => !this.answersProbes ||
+    const isInterrupted = (): boolean =>
+      !this.answersProbes ||
       Math.abs(time.now - time.leapAt) < LEAP_GUARD ||
       this.#agent !== agent ||
       agent?.status.open !== true ||
@@ -148,11 +149,11 @@ answersProbes = true;
   }
 
   #readForSdk(): OwnReading {
-const [{ time }, reading] = [this.#world, this.#read('host')];
-return { tai: time.tai(time.isLeapSecond(reading) ? reading - S : reading), timescale: 'utc' };
-}
+    const [{ time }, reading] = [this.#world, this.#read('host')];
+    return { tai: time.tai(time.isLeapSecond(reading) ? reading - S : reading), timescale: 'utc' };
+  }
 
-/** The instant that one of its clocks shows. */
+  /** The instant that one of its clocks shows. */
   #read(clock: ClockFault['scope']): number {
     const { time } = this.#world;
     const served = this.installation.ownClock === null ? this.sdk?.now() : undefined;

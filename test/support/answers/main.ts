@@ -33,15 +33,23 @@ const pythonEvery = line.wholeNumber('python-every', values['python-every'], 1);
 const mutants = answerMutants.filter(({ id }) => id === values.mutant);
 if (values.mutant !== undefined && mutants.length === 0) line.refuse(`there is no mutant ${values.mutant}`);
 
-const checkWorld = isReplay && mutants.length === 0 ? (await import('./check.js')).checkWorld : await loadBuild(mutants);
+const checkWorld =
+  isReplay && mutants.length === 0 ? (await import('./check.js')).checkWorld : await loadBuild(mutants);
 const summary = emptySummary();
 for (let seed = from; seed < from + seeds; seed++) {
   const samples: Sample[] = [];
-  await checkWorld(seed, summary, { sample: (sample) => samples.push(sample), ...(isReplay && { print: console.log }) });
+  await checkWorld(seed, summary, {
+    sample: (sample) => samples.push(sample),
+    ...(isReplay && { print: console.log }),
+  });
   if (hasPython && (seed - from) % pythonEvery === 0) await compareWithPython(seed, samples, summary);
-  if (summary.worlds % PROGRESS_EVERY === 0) console.error(`${summary.worlds} worlds, ${summary.violations.length} violations`);
+  if (summary.worlds % PROGRESS_EVERY === 0)
+    console.error(`${summary.worlds} worlds, ${summary.violations.length} violations`);
 }
 console.log(report(summary));
 const [first] = summary.violations;
-if (first !== undefined && !isReplay) console.log(`replay: npm run answers -- --seed ${first.seed}${mutants.map(({ id }) => ` --mutant ${id}`).join('')}`);
+if (first !== undefined && !isReplay)
+  console.log(
+    `replay: npm run answers -- --seed ${first.seed}${mutants.map(({ id }) => ` --mutant ${id}`).join('')}`,
+  );
 process.exitCode = failuresOf(summary).length === 0 ? 0 : 1;

@@ -4,7 +4,13 @@ import { MS, S } from '../simulation/units.js';
 import { contains, overlap, type Fact, type Facts, type Period, type Token } from './facts.js';
 
 /** The cases in which a final Yes may be wrong (docs/guides/audit/trust.md). */
-export const exceptions = ['unreportedTheft', 'unprovedError', 'pastGate', 'unrecordedFailure', 'undecidedDoubt'] as const;
+export const exceptions = [
+  'unreportedTheft',
+  'unprovedError',
+  'pastGate',
+  'unrecordedFailure',
+  'undecidedDoubt',
+] as const;
 export type Exception = (typeof exceptions)[number];
 
 /** What can forbid a device to issue a token. Each reason of a No asserts one of these. */
@@ -41,18 +47,22 @@ export class Oracle {
       ({ none: 'unreportedTheft', lost: 'unrecordedFailure', recorded: null } as const)[theft.report];
     if (maker === 'thief') return { fault: 'a thief made it', exception: byTheft };
     const error = Math.max(written.from - madeAt, madeAt - written.to);
-    
+
     if (error > this.#limit)
-      return { fault: 'its time is wrong', exception: this.#restsOnTheft(token) ? byTheft : this.#excuseError(token) };
+      return {
+        fault: 'its time is wrong',
+        exception: this.#restsOnTheft(token) ? byTheft : this.#excuseError(token),
+      };
     // With whole seconds, a wrong clock writes some right times by chance.
-if (Math.abs(token.fault?.errorAt(madeAt) ?? 0) > this.#limit + 2 * TOLERANCE) {
-const exception = this.#excuseError(token);
-if (exception === null || exception === 'undecidedDoubt') return { fault: 'its clock was proved wrong', exception };
-}
-const around = { from: madeAt - TOLERANCE, to: madeAt + TOLERANCE };
-    // A registration forbids nothing. It ties a key to a device, for the time that a token names.
-    const holds = (prohibition: Prohibition): boolean =>
-      prohibition !== 'unregistered' || this.prohibitions(token, token.device).includes(prohibition);
+    if (Math.abs(token.fault?.errorAt(madeAt) ?? 0) > this.#limit + 2 * TOLERANCE) {
+      const exception = this.#excuseError(token);
+      if (exception === null || exception === 'undecidedDoubt')
+        return { fault: 'its clock was proved wrong', exception };
+    }
+    const around = { from: madeAt - TOLERANCE, to: madeAt + TOLERANCE };
+    // A registration, or an audit of a TSA without an interlock, is no permission. It speaks of the time that a token names.
+const ofNamedTime = this.#hasInterlock ? ['unregistered'] : ['unregistered', 'failed', 'awaitsAudit'];
+const holds = (prohibition: Prohibition): boolean => !ofNamedTime.includes(prohibition) || this.prohibitions(token, token.device).includes(prohibition);
     const recorded = this.#throughout(around, token.device, token, false).find(holds);
     const ordered = recorded ?? this.#throughout(around, token.device, token, true).find(holds);
     if (ordered === undefined) return null;
@@ -85,22 +95,29 @@ const around = { from: madeAt - TOLERANCE, to: madeAt + TOLERANCE };
   }
 
   /** Whether it claims a time for which an audit with a stolen key vouches. The report of that key leaves the honest audits alone. */
-#restsOnTheft({ theft, fault, written, device }: Token): boolean {
-if (theft === null || fault === null || written.from >= fault.to) return false;
-const stolen = { from: fault.from + CERTIFIED_WITHIN, to: written.from };
-return this.#facts.events.some((fact) => fact.kind === 'certified' && fact.device === device && contains(stolen, fact.at));
-}
+  #restsOnTheft({ theft, fault, written, device }: Token): boolean {
+    if (theft === null || fault === null || written.from >= fault.to) return false;
+    const stolen = { from: fault.from + CERTIFIED_WITHIN, to: written.from };
+    return this.#facts.events.some(
+      (fact) => fact.kind === 'certified' && fact.device === device && contains(stolen, fact.at),
+    );
+  }
 
-/** A clock that drifts on after the last proof has a larger error than was proved. */
+  /** A clock that drifts on after the last proof has a larger error than was proved. */
   #excuseError({ maker, fault, madeAt, written }: Token): Exception | null {
     if (maker === 'pastGate') return 'pastGate';
     // No audit or probe is decided near a leap second.
-if (this.#facts.isRepeatedSecond(written.from) && madeAt > written.from && madeAt < written.to + S + this.#limit) return 'unprovedError';
-if (fault === null) return null;
+    if (
+      this.#facts.isRepeatedSecond(written.from) &&
+      madeAt > written.from &&
+      madeAt < written.to + S + this.#limit
+    )
+      return 'unprovedError';
+    if (fault === null) return null;
     const proofs = fault.proofs.filter(({ error }) => Math.abs(error) >= Math.abs(fault.errorAt(madeAt)));
     if (proofs.length === 0) return 'unprovedError';
     if (!proofs.some(({ isRecorded }) => isRecorded)) return 'unrecordedFailure';
-return fault.isUndecided ? 'undecidedDoubt' : null;
+    return fault.isUndecided ? 'undecidedDoubt' : null;
   }
 
   #throughout(period: Period, device: string, token: Token, withLost: boolean): readonly Prohibition[] {

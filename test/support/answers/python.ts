@@ -8,7 +8,11 @@ import type { Sample } from './check.js';
 import type { Summary } from './summary.js';
 
 /** Adds each different answer to the summary as a violation. */
-export async function compareWithPython(seed: number, samples: readonly Sample[], summary: Summary): Promise<void> {
+export async function compareWithPython(
+  seed: number,
+  samples: readonly Sample[],
+  summary: Summary,
+): Promise<void> {
   const [python, directory] = [new SecondVerifier(), mkdtempSync(join(tmpdir(), 'taa-answers-'))];
   const save = (bytes: Uint8Array, name: string | number): string => {
     const path = join(directory, String(name));
@@ -19,10 +23,19 @@ export async function compareWithPython(seed: number, samples: readonly Sample[]
     for (const { genesisFile, token, files, answer } of samples) {
       const [bracket = '', ...further] = files.map(save);
       const options = ['--token', save(token, 'token'), ...further.flatMap((file) => ['--with', file])];
-      const { out, err } = await python.run('verify_moment', save(genesisFile, 'genesis'), bracket, ...options);
+      const { out, err } = await python.run(
+        'verify_moment',
+        save(genesisFile, 'genesis'),
+        bracket,
+        ...options,
+      );
       summary.compared += 1;
       if (out === '' || (JSON.parse(out) as { answer?: string }).answer !== answer)
-        summary.violations.push({ seed, property: 'Python agrees', detail: `it prints ${(out + err).trim()} for "${answer}"` });
+        summary.violations.push({
+          seed,
+          property: 'Python agrees',
+          detail: `it prints ${(out + err).trim()} for "${answer}"`,
+        });
     }
   } finally {
     python.close();

@@ -49,6 +49,7 @@ export class Sdk {
   isConnected = false;
   readonly #time: Timeline;
   readonly #cluster: Cluster;
+readonly #nodes: readonly string[];
   readonly #installation: Installation;
   readonly #clock = new DisciplinedClock();
   readonly #links = new Map<number, { readonly node: Node; readonly peer: SessionPeer }>();
@@ -63,6 +64,7 @@ export class Sdk {
   ) {
     this.#time = time;
     this.#cluster = cluster;
+this.#nodes = nodes;
     this.#installation = installation;
     const { key, ownClock, storedStop } = installation;
     const cadence = durNs(BigInt(TICK_MS * MS));
@@ -152,7 +154,7 @@ export class Sdk {
         });
       case 'survey': {
         const roundTrip = durNs(BigInt(2 * this.#installation.latency));
-        for (const { id: node, isReady, core } of this.#cluster.nodes)
+        for (const { id: node, isReady, core } of this.#cluster.nodes.filter(({ id }) => this.#nodes.includes(id)))
           answer(
             isReady
               ? { kind: 'surveyed', node, roundTrip, fit: core.canCertify() }

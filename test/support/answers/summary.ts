@@ -2,7 +2,13 @@
 
 import { exceptions } from './oracle.js';
 
-export type Property = 'no false Yes' | 'no false No' | 'useful' | 'no choice' | 'the world runs' | 'Python agrees';
+export type Property =
+  | 'no false Yes'
+  | 'no false No'
+  | 'useful'
+  | 'no choice'
+  | 'the world runs'
+  | 'Python agrees';
 type Counts = Record<string, number>;
 
 const LEAST_USEFUL_SHARE = 0.99;
@@ -13,8 +19,8 @@ export interface Summary {
   /** Attempts to get a Yes by leaving out evidence or by naming another device. */
   choices: number;
   /** Answers that the Python verifier has given too. */
-compared: number;
-readonly variations: Counts;
+  compared: number;
+  readonly variations: Counts;
   readonly answers: Counts;
   readonly exceptions: Counts;
   /** The answers about honest tokens, with their reasons: in worlds without faults, and at quiet times of the other worlds. */
@@ -24,7 +30,16 @@ readonly variations: Counts;
 }
 
 export const emptySummary = (): Summary => ({
-  ...{ worlds: 0, tokens: 0, choices: 0, compared: 0, variations: {}, answers: {}, withoutFaults: {}, awayFromFaults: {} },
+  ...{
+    worlds: 0,
+    tokens: 0,
+    choices: 0,
+    compared: 0,
+    variations: {},
+    answers: {},
+    withoutFaults: {},
+    awayFromFaults: {},
+  },
   exceptions: Object.fromEntries(exceptions.map((name) => [name, 0])),
   violations: [],
 });

@@ -33,8 +33,8 @@ export class World {
   /** What a dishonest node makes of its measurements. */
   tamper: ((node: Node, facts: MeasurementFacts) => MeasurementFacts | null) | null = null;
   /** Stories that wait for the third day. */
-readonly lateStories: Story[] = [];
-#units = 0;
+  readonly lateStories: Story[] = [];
+  #units = 0;
   readonly #inUse = new Set<string>();
 
   constructor(description: Description, print?: (line: string) => void) {
@@ -155,7 +155,9 @@ readonly lateStories: Story[] = [];
     const { device, judgement, policy, sequence, node } = event.audit;
     if (event.kind === 'issued') {
       const sent = bestSample(event.audit.facts.samples)?.t1 ?? 0n;
-      facts.add({ kind: 'certified', at: time.now, device, leaseEnd: time.instantOf(sent + policy.lease) });
+      // An audit by token gives no lease, so nobody waits for its certificate.
+const at = this.description.method === 'byToken' ? time.instantOf(sent) : time.now;
+facts.add({ kind: 'certified', at, device, leaseEnd: time.instantOf(sent + policy.lease) });
     } else time.trace(`${device} audit ${sequence} by ${node}: ${judgement.verdict} ${judgement.reason}`);
   }
 
