@@ -89,6 +89,7 @@ export function describeSeed(seed: number): Description {
     requiresUnit: prng.chance(0.3),
   };
   // Only whole seconds let the tokens of a wrong clock through a gate.
-  const isUnprobed = method === 'agent' && description.decimals === 0 && faults.length > 1 && prng.chance(0.15);
-return isUnprobed ? { ...description, faults: ['unprobedForDays'] } : description;
+  const isUnprobed =
+    method === 'agent' && description.decimals === 0 && faults.length > 1 && prng.chance(0.15);
+  return isUnprobed ? { ...description, faults: ['unprobedForDays'] } : description;
 }

@@ -61,21 +61,28 @@ function* wrongClock(world: World, scope: ClockFault['scope']): Story {
 
 /** A wrong TSA answers no probe until the third day. The doubt then exceeds its cap, and people may not have confirmed it yet. */
 function* unprobedForDays(world: World): Story {
-const { prng, time, description } = world;
-const [host, isUndecided] = [prng.pick(world.hosts), prng.chance(0.5)];
-host.answersProbes = false;
-yield S;
-host.faults.push({ from: time.now, to: Infinity, scope: 'tsa', errorAt: () => description.limit + 500 * MS, proofs: [], isUndecided });
-world.disturb({ from: time.now - S, to: Infinity });
-world.lateStories.push(resumeProbes(world, host, isUndecided));
+  const { prng, time, description } = world;
+  const [host, isUndecided] = [prng.pick(world.hosts), prng.chance(0.5)];
+  host.answersProbes = false;
+  yield S;
+  host.faults.push({
+    from: time.now,
+    to: Infinity,
+    scope: 'tsa',
+    errorAt: () => description.limit + 500 * MS,
+    proofs: [],
+    isUndecided,
+  });
+  world.disturb({ from: time.now - S, to: Infinity });
+  world.lateStories.push(resumeProbes(world, host, isUndecided));
 }
 
 function* resumeProbes({ cluster }: World, host: Host, isUndecided: boolean): Story {
-host.answersProbes = true;
-yield 12 * S;
-if (isUndecided) return;
-for (const { id, since, until } of cluster.authority.doubts().proposed ?? [])
-yield* cluster.order({ command: 'correctDoubt', doubt: id, since, until, reason });
+  host.answersProbes = true;
+  yield 12 * S;
+  if (isUndecided) return;
+  for (const { id, since, until } of cluster.authority.doubts().proposed ?? [])
+    yield* cluster.order({ command: 'correctDoubt', doubt: id, since, until, reason });
 }
 
 function* droppedFailures(world: World): Story {

@@ -41,7 +41,7 @@ export class Host implements AgentHost {
   #agent: Agent | null = null;
 
   constructor(world: World, name: string, unit: Unit) {
-    const { prng, time, description } = world;
+    const { prng, description } = world;
     this.#world = world;
     this.unit = unit;
     this.#offset = Math.floor((2 * prng.float() - 1) * prng.pick([MS, 20 * MS, description.limit / 2]));

@@ -44,7 +44,9 @@ for (let seed = from; seed < from + seeds; seed++) {
   });
   if (hasPython && (seed - from) % pythonEvery === 0) await compareWithPython(seed, samples, summary);
   if (summary.worlds % PROGRESS_EVERY === 0)
-    console.error(`${summary.worlds} worlds, ${summary.violations.length} violations`);
+    console.error(
+      `${summary.worlds} worlds, violations: ${summary.violations.map((one) => one.seed).join(' ') || 'none'}`,
+    );
 }
 console.log(report(summary));
 const [first] = summary.violations;

@@ -49,7 +49,7 @@ export class Sdk {
   isConnected = false;
   readonly #time: Timeline;
   readonly #cluster: Cluster;
-readonly #nodes: readonly string[];
+  readonly #nodes: readonly string[];
   readonly #installation: Installation;
   readonly #clock = new DisciplinedClock();
   readonly #links = new Map<number, { readonly node: Node; readonly peer: SessionPeer }>();
@@ -64,7 +64,7 @@ readonly #nodes: readonly string[];
   ) {
     this.#time = time;
     this.#cluster = cluster;
-this.#nodes = nodes;
+    this.#nodes = nodes;
     this.#installation = installation;
     const { key, ownClock, storedStop } = installation;
     const cadence = durNs(BigInt(TICK_MS * MS));
@@ -154,7 +154,9 @@ this.#nodes = nodes;
         });
       case 'survey': {
         const roundTrip = durNs(BigInt(2 * this.#installation.latency));
-        for (const { id: node, isReady, core } of this.#cluster.nodes.filter(({ id }) => this.#nodes.includes(id)))
+        for (const { id: node, isReady, core } of this.#cluster.nodes.filter(({ id }) =>
+          this.#nodes.includes(id),
+        ))
           answer(
             isReady
               ? { kind: 'surveyed', node, roundTrip, fit: core.canCertify() }

@@ -133,6 +133,10 @@ export class World {
   switchUnit(from: Unit, to: Unit): void {
     this.time.trace(`the TSA changes from ${from.name} to ${to.name}`);
     for (const host of this.hosts) if (host.unit === from) host.unit = to;
+    // A unit that was failing never passes again, and only several intervals without it show that it is retired.
+    const [{ now }, { interval, method }] = [this.time, this.description];
+    if (method === 'byToken' && this.facts.failureCauses.some((cause) => cause.to > now - 3 * interval))
+      this.disturb({ from: now, to: now + 9 * interval });
   }
 
   /** Runs the stories about one subject one after the other. */
@@ -156,8 +160,8 @@ export class World {
     if (event.kind === 'issued') {
       const sent = bestSample(event.audit.facts.samples)?.t1 ?? 0n;
       // An audit by token gives no lease, so nobody waits for its certificate.
-const at = this.description.method === 'byToken' ? time.instantOf(sent) : time.now;
-facts.add({ kind: 'certified', at, device, leaseEnd: time.instantOf(sent + policy.lease) });
+      const at = this.description.method === 'byToken' ? time.instantOf(sent) : time.now;
+      facts.add({ kind: 'certified', at, device, leaseEnd: time.instantOf(sent + policy.lease) });
     } else time.trace(`${device} audit ${sequence} by ${node}: ${judgement.verdict} ${judgement.reason}`);
   }
 
