@@ -107,7 +107,10 @@ export function refusalOfUnits(state: State, device: Device, body: Uint8Array): 
     .sort();
   return owner === undefined
     ? refusalOfGroup(state, device, body)
-    : refuse('UNIT_OF_ANOTHER_SUBSCRIBER', `it is a unit of ${owner}`);
+    : refuse(
+        'UNIT_OF_ANOTHER_SUBSCRIBER',
+        `it is a unit of ${owner}. Hosts that share a unit must be registered with the same --subscriber; otherwise remove the unit there first`,
+      );
 }
 
 /** Takes over the device's new list, and records the standing of each device whose units or group change by it. */
