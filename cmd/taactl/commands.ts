@@ -31,6 +31,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   report: async () => (await import('./commands/report/index.js')).reportCommands,
   audit: async () => (await import('./commands/audit/index.js')).auditCommands,
   archive: async () => (await import('./commands/archive/index.js')).archiveCommands,
+  check: async () => (await import('./commands/check/index.js')).checkCommand,
   cert: async () => (await import('./commands/cert/index.js')).certCommands,
   ca: async () => (await import('./commands/ca/index.js')).caCommands,
   completion: async () => (await import('./commands/completion/index.js')).completionCommand,

@@ -70,6 +70,13 @@ export class GatedTsa {
     await this.#agent.startThreads();
   }
 
+  /** Sends a time-stamp request through the gate, as a visitor would. */
+  async ask(request: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
+    const headers = { 'content-type': 'application/timestamp-query' };
+    const response = await fetch(this.url, { method: 'POST', headers, body: request, signal });
+    return new Uint8Array(await response.arrayBuffer());
+  }
+
   async close(): Promise<void> {
     await this.#agent?.stop();
     await this.#server?.close();

@@ -3,9 +3,12 @@
  * the other's clock is 700 ms wrong. Shows what a cluster does for a TSA; proves nothing outside, and says so.
  */
 
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { CborMap, CborValue } from '../base/cbor.js';
 import { nodeVerifier } from '../base/crypto.js';
+import { writeFileAtomically } from '../files/atomic-file.js';
 import { signAndSubmit } from '../operator/submit-order.js';
 import { NS_PER_MS, taiNs, type TaiNs } from '../time/types.js';
 import { formatUtc } from '../time/utc-label.js';
@@ -19,6 +22,7 @@ import { LabTime } from './lab-time.js';
 import { LabTsa } from './lab-tsa.js';
 import { observeNode } from './observe-node.js';
 import { freePorts } from './ports.js';
+import { SAMPLE_PDF, stampedPdf } from './rfc3161/sample-pdf.js';
 import { CUT_LINK, heldClocks, STOPPED_NODE, type LabObservation } from './observation.js';
 
 /** The clock error of the second TSA. */
@@ -29,6 +33,7 @@ const FIRST_CERTIFICATE_TIMEOUT_MS = 60_000;
 const CLOCKS_TIMEOUT_MS = 10_000;
 /** How often a slow start checks for held clocks that need a release. */
 const HELD_POLL_INTERVAL_MS = 3_000;
+const SAMPLE_POLL_INTERVAL_MS = 250;
 
 const lengthOf = (milliseconds: number): number => milliseconds * 1_000_000;
 
@@ -150,6 +155,20 @@ export class Laboratory {
   /** The honest TSA's first certificate that verifies. @throws Error when there is none in time */
   firstCertificate(timeoutMs = FIRST_CERTIFICATE_TIMEOUT_MS): Promise<void> {
     return this.honest.permitted(timeoutMs);
+  }
+
+  /** Has the honest TSA stamp the sample PDF, unless an earlier run did. @returns its path; null if `stopped` came first */
+  async stampSample(stopped: AbortSignal): Promise<string | null> {
+    const path = join(this.cluster.files.plan.directory, SAMPLE_PDF);
+    while (!existsSync(path)) {
+      await delay(SAMPLE_POLL_INTERVAL_MS);
+      if (stopped.aborted) return null;
+      // A token from the very moment of the first certificate would get no yes.
+      if (this.honest.observation.certificates < 2) continue;
+      const pdf = await stampedPdf((request) => this.gate.ask(request, stopped)).catch(() => null);
+      if (pdf !== null) await writeFileAtomically(path, pdf, 0o644);
+    }
+    return path;
   }
 
   async observe(): Promise<LabObservation> {

@@ -34,12 +34,16 @@ export interface GivenPeriod {
 const LENGTH = /^(\d+(\.\d+)?\s*\p{L}+\s*)+$/u;
 
 /** @throws CliError usage */
-export function periodOf({ since, until }: PeriodFlags, now: TaiNs = taiFromDate(Date.now())): GivenPeriod {
-  const from = since === undefined ? null : parseArgument('--since', () => spanOf(since, now)).from;
+export function periodOf(
+  { since, until }: PeriodFlags,
+  now: TaiNs = taiFromDate(Date.now()),
+  sinceFlag = '--since',
+): GivenPeriod {
+  const from = since === undefined ? null : parseArgument(sinceFlag, () => spanOf(since, now)).from;
   const to = until === undefined ? null : parseArgument('--until', () => spanOf(until, now)).to;
   if (from !== null && to !== null && from >= to)
     throw usageError(
-      `the period ends at ${utc(to)}, before it begins at ${utc(from)}; check --since and --until`,
+      `the period ends at ${utc(to)}, before it begins at ${utc(from)}; check ${sinceFlag} and --until`,
     );
   return { from, to };
 }

@@ -19,12 +19,12 @@ const usable: Readonly<Record<string, readonly string[]>> = {
  */
 export function requireForSubscribers(words: readonly (string | number)[]): void {
   const [group = '', command = ''] = words.map(String);
-  if (group === 'console') return;
+  if (group === 'console' || group === 'check') return;
   if (Object.hasOwn(usable, group) && usable[group]?.includes(command)) return;
   const all = Object.entries(usable).map(([name, commands]) => `${name} ${commands.join('|')}`);
   throw new CliError(
     exitCodes.denied,
     'ROLE_NOT_ALLOWED',
-    `${['taactl', ...words].join(' ')} is for those who run or audit the TAA; with a subscriber's certificate you can use: ${all.join(', ')}, console`,
+    `${['taactl', ...words].join(' ')} is for those who run or audit the TAA; with a subscriber's certificate you can use: ${all.join(', ')}, check, console`,
   );
 }

@@ -130,7 +130,12 @@ async function devicesIn(archive: Archive, log: ArchiveLog, size: number): Promi
     const { type, device = '', details = null } = commonOf(record);
     const [registration, known] = [recordAs('registration', record), devices.get(device)];
     if (type === 'deregistration') devices.delete(device);
-    if (type === 'units' && known !== undefined) devices.set(device, { ...known, units: details });
+    if (type === 'units' && known !== undefined)
+      devices.set(device, {
+        ...known,
+        units: details,
+        earlierUnits: [known.earlierUnits ?? [], known.units ?? []].flat(),
+      });
     if (registration?.statementHash === undefined) continue;
     const identity = (await identityIn(log, registration.statementHash)) ?? device;
     devices.set(device, { device, identity, byToken: registration.method === 'token', units: null });

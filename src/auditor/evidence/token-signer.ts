@@ -2,7 +2,7 @@
 
 import { recordAs } from '../../authority/records/index.js';
 import { hexOf } from '../../base/bytes.js';
-import { nodeVerifier } from '../../base/crypto.js';
+import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
 import { fetchClients } from '../../operator/answers.js';
 import type { ClusterAccess } from '../../operator/connection.js';
 import { CliError, exitCodes, usageError } from '../../operator/errors.js';
@@ -11,7 +11,7 @@ import { recordOf } from '../../verify/log/audit-records.js';
 import { unitCertificatesIn } from '../../verify/moment/units.js';
 import { matchUnit } from '../../verify/moment/unit-match.js';
 import type { Asked, MomentQuery } from '../../verify/moment/index.js';
-import type { TimeStampToken } from '../../verify/time-stamp-token.js';
+import type { TimeStampToken, UnitCertificate } from '../../verify/time-stamp-token.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { NamedDevice, StoredLog } from '../offline/log.js';
@@ -23,20 +23,38 @@ interface UnitsOfDevice {
   readonly units: Uint8Array | null | undefined;
 }
 
-/** A subscriber cannot search the log, so only the present units of their devices are tried. @throws CliError */
-export async function devicesInCluster(
-  access: ClusterAccess,
-  token: TimeStampToken,
-): Promise<readonly Client__Output[]> {
+/** This only selects the evidence to fetch. Whether a unit was registered at the token's time is judged from that evidence. */
+export interface UnitDirectory<Device> {
+  readonly units: readonly UnitCertificate[];
+  /** The devices that have had the unit that signed the token. */
+  readonly devicesOf: (token: TimeStampToken) => readonly Device[];
+}
+
+/** A subscriber cannot search the log, so they get only the present units of their devices. */
+export async function unitsInCluster(access: ClusterAccess): Promise<UnitDirectory<Client__Output>> {
   const reader = new LogReader(access.connection);
   const clients = await fetchClients(access, '');
   const earlier = access.connection.isOfSubscriber ? [] : await unitsOnRecord(reader);
-  return devicesOfToken(token, clients, [...clients, ...earlier], reader);
+  return readDirectory(clients, [...clients, ...earlier], reader);
 }
 
-/** A copied log has no index, so only the present units are tried. @throws CliError */
-export const devicesInCopy = (log: StoredLog, token: TimeStampToken): Promise<readonly NamedDevice[]> =>
-  devicesOfToken(token, log.devices, log.devices, log);
+/** An archive lists all units. A backup or a data directory has no index, so it gives only the present ones. */
+export function unitsInCopy(log: StoredLog): Promise<UnitDirectory<NamedDevice>> {
+  const lists = log.devices.flatMap(({ device, units, earlierUnits = [] }) =>
+    [units, ...earlierUnits].map((hash) => ({ device, units: hash })),
+  );
+  return readDirectory(log.devices, lists, log);
+}
+
+/** @throws CliError */
+export const devicesInCluster = async (
+  access: ClusterAccess,
+  token: TimeStampToken,
+): Promise<readonly Client__Output[]> => requireDevice((await unitsInCluster(access)).devicesOf(token));
+
+/** @throws CliError */
+export const devicesInCopy = async (log: StoredLog, token: TimeStampToken): Promise<readonly NamedDevice[]> =>
+  requireDevice((await unitsInCopy(log)).devicesOf(token));
 
 /** Every list of units that was ever registered: an old token's unit may have been removed since. */
 async function unitsOnRecord(reader: Pick<LogReader, 'find' | 'size'>): Promise<readonly UnitsOfDevice[]> {
@@ -47,25 +65,29 @@ async function unitsOnRecord(reader: Pick<LogReader, 'find' | 'size'>): Promise<
   });
 }
 
-/**
- * This only selects the evidence to fetch. Whether the unit was registered at the token's time is judged from that evidence.
- * @throws CliError unless one of the devices has a unit that signed the token
- */
-async function devicesOfToken<T extends { readonly device: string; readonly identity: string }>(
-  token: TimeStampToken,
-  devices: readonly T[],
+async function readDirectory<Device extends { readonly device: string }>(
+  devices: readonly Device[],
   lists: readonly UnitsOfDevice[],
   reader: Pick<LogReader, 'body'>,
-): Promise<readonly T[]> {
-  const signed = new Map<string, boolean>();
-  const signers = new Set<string>();
-  for (const { device, units } of lists) {
-    if (units == null || units.length === 0 || signers.has(device)) continue;
-    const isSigner = signed.get(hexOf(units)) ?? (await hasSigner(reader, units, token));
-    signed.set(hexOf(units), isSigner);
-    if (isSigner) signers.add(device);
-  }
-  const found = devices.filter(({ device }) => signers.has(device));
+): Promise<UnitDirectory<Device>> {
+  const certificates = new Map<string, UnitCertificate>();
+  const holders = new Map<string, Set<string>>();
+  for (const { device, units } of lists)
+    for (const unit of units == null || units.length === 0 ? [] : await readUnits(reader, units)) {
+      const key = hexOf(unit.spki);
+      certificates.set(hexOf(unit.der), unit);
+      holders.set(key, (holders.get(key) ?? new Set<string>()).add(device));
+    }
+  const units = [...certificates.values()];
+  const devicesOf = ({ signer, seconds }: TimeStampToken): readonly Device[] => {
+    const match = matchUnit(signer, seconds, units, nodeVerifier);
+    const ids = match && holders.get(hexOf(match.unit.spki));
+    return devices.filter(({ device }) => ids?.has(device));
+  };
+  return { units, devicesOf };
+}
+
+function requireDevice<Device>(found: readonly Device[]): readonly Device[] {
   if (found.length === 0)
     throw new CliError(
       exitCodes.failed,
@@ -83,12 +105,13 @@ export async function evidenceAmong(
   sources: readonly EvidenceSource[],
   asked: Asked,
   when: MomentQuery['when'],
+  verifier: SignatureVerifier = nodeVerifier,
 ): Promise<MomentEvidence> {
   const found: MomentEvidence[] = [];
   for (const source of sources) {
     if (found.some(({ others }) => others.some((other) => other.source.device === source.device))) continue;
     try {
-      found.push(await evidenceOfMoment(source, asked, when));
+      found.push(await evidenceOfMoment(source, asked, when, verifier));
     } catch (error) {
       // Another device may answer if this one was never audited.
       if (!(error instanceof RpcError && error.reason === 'NOT_FOUND') || sources.length === 1) throw error;
@@ -104,17 +127,15 @@ export async function evidenceAmong(
   );
 }
 
-async function hasSigner(
+async function readUnits(
   reader: Pick<LogReader, 'body'>,
   hash: Uint8Array,
-  token: TimeStampToken,
-): Promise<boolean> {
+): Promise<readonly UnitCertificate[]> {
   try {
-    const units = unitCertificatesIn((await reader.body(hash)).body);
-    return matchUnit(token.signer, token.seconds, units, nodeVerifier) !== null;
+    return unitCertificatesIn((await reader.body(hash)).body);
   } catch (error) {
     // Detached bodies can be erased.
-    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return false;
+    if (error instanceof RpcError && error.reason === 'NOT_FOUND') return [];
     throw error;
   }
 }

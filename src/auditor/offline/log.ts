@@ -46,6 +46,8 @@ export interface NamedDevice {
   readonly byToken: boolean;
   /** The hash of the list of its time-stamping units at the end of the log. */
   readonly units: Uint8Array | null;
+  /** The hashes of its earlier lists, which only an archive knows. */
+  readonly earlierUnits?: readonly Uint8Array[];
 }
 
 interface CopiedLog extends StoredLog {

@@ -5,17 +5,17 @@ import { fuzz } from '../../support/fuzz/target.js';
 import { runs } from '../../support/runs.js';
 
 for (const target of clockTargets) {
-  test(`${target.name}: no throw but the typed verdict, no false statement`, (t) => {
-    const report = fuzz(target, runs(5_000, 1_000), 20_261_124);
+  test(`${target.name}: no throw but the typed verdict, no false statement`, async (t) => {
+    const report = await fuzz(target, runs(5_000, 1_000), 20_261_124);
     t.is(report.failure?.input, undefined, String(report.failure?.error));
     t.true(report.outcomes.size >= 2, 'the inputs must reach more than one outcome');
     t.log([...report.outcomes].map(([outcome, count]) => `${outcome} ${count}`).join(', '));
   });
 }
 
-test('a parser that breaks is found, with the input that broke it', (t) => {
+test('a parser that breaks is found, with the input that broke it', async (t) => {
   const broken = { name: 'broken', corpus: [new Uint8Array(60)] };
-  const report = fuzz(
+  const report = await fuzz(
     {
       ...broken,
       run: (input) => {

@@ -4,8 +4,8 @@ import { fuzz } from '../../support/fuzz/target.js';
 import { runs } from '../../support/runs.js';
 
 for (const target of evidenceTargets) {
-  test(`${target.name}: damaged files are refused, or say what was signed`, (t) => {
-    const { failure, outcomes } = fuzz(target, runs(5_000), 1);
+  test(`${target.name}: damaged files are refused, or say what was signed`, async (t) => {
+    const { failure, outcomes } = await fuzz(target, runs(5_000), 1);
     t.is(failure, null);
     t.true((outcomes.get('refused') ?? 0) > runs(1_000));
   });

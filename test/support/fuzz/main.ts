@@ -5,11 +5,12 @@
 
 import { CommandLine } from '../command-line.js';
 import { clockTargets } from './clock-targets.js';
+import { documentTargets } from './document-targets.js';
 import { evidenceTargets } from './evidence-targets.js';
 import { fuzz } from './target.js';
 import { transferTargets } from './transfer-targets.js';
 
-const targets = [...clockTargets, ...transferTargets, ...evidenceTargets];
+const targets = [...clockTargets, ...transferTargets, ...evidenceTargets, ...documentTargets];
 const line = new CommandLine(
   `usage: npm run fuzz -- [--inputs N] [--seed S] [NAME …]; NAME is one of ${targets.map(({ name }) => name).join(', ')}`,
 );
@@ -25,7 +26,7 @@ if (stranger !== undefined) line.refuse(`there is no parser ${stranger}`);
 let [parsers, inputs, failures] = [0, 0, 0];
 for (const target of targets) {
   if (names.length > 0 && !names.includes(target.name)) continue;
-  const report = fuzz(target, most, seed);
+  const report = await fuzz(target, most, seed);
   parsers++;
   inputs += report.inputs;
   if (report.failure !== null) failures++;

@@ -17,7 +17,7 @@ export interface FuzzTarget {
    * @returns a label of the outcome, for the statistics
    * @throws for anything that must not happen: an exception that is not the typed verdict, or a false statement
    */
-  readonly run: (input: Uint8Array) => string;
+  readonly run: (input: Uint8Array) => string | Promise<string>;
 }
 
 export interface FuzzReport {
@@ -99,7 +99,7 @@ function mutated(target: FuzzTarget, random: Random): Uint8Array {
 }
 
 /** Runs until `inputs` are through or one breaks something. */
-export function fuzz(target: FuzzTarget, inputs: number, seed: number): FuzzReport {
+export async function fuzz(target: FuzzTarget, inputs: number, seed: number): Promise<FuzzReport> {
   const random = new Random(seed);
   const outcomes = new Map<string, number>();
   const start = performance.now();
@@ -110,7 +110,7 @@ export function fuzz(target: FuzzTarget, inputs: number, seed: number): FuzzRepo
     const input = mutated(target, random);
     const before = performance.now();
     try {
-      const outcome = target.run(input);
+      const outcome = await target.run(input);
       outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
     } catch (error) {
       failure = { input: Buffer.from(input).toString('hex'), error };

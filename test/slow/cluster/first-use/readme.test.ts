@@ -2,7 +2,7 @@
 
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
@@ -15,7 +15,7 @@ import { hasOpenssl } from '../../../support/openssl.js';
 import { runInShell, runnableBlocks, type ScriptResult } from '../../../support/taactl/documents.js';
 
 const root = findPackageRoot();
-const [stamp = '', get = '', verify = ''] = runnableBlocks('../README.md');
+const [stamp = '', check = '', change = ''] = runnableBlocks('../README.md');
 const hasCurl = spawnSync('curl', ['--version']).status === 0;
 const scene = hasOpenssl && hasCurl ? test.serial : test.serial.skip;
 
@@ -24,7 +24,6 @@ let printed = '';
 let stop = (): Promise<unknown> => Promise.resolve();
 
 test.before(async () => {
-  copyFileSync(join(root, 'README.md'), join(directory, 'README.md'));
   const args = [join(root, 'dist/cmd/taad.js'), 'lab', '--dir', join(directory, 'lab')];
   const laboratory = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   const exited = once(laboratory, 'exit');
@@ -73,25 +72,35 @@ async function waitForNextAudit(): Promise<void> {
   await until('an audit after the token', async () => (await newest()) >= before + 2);
 }
 
-/** The answer's first words, and the label of each further line. Ids and times differ between runs, and so does whether an earlier audit gave the permission. */
-const shapeOf = (output: string): readonly string[] => [
-  output.slice(0, output.indexOf('.')),
-  ...new Set(output.match(/(?<=\n)(?!permission )\S+/g)),
-];
+const withoutTimes = (text: string): string => text.replaceAll(/[-\d]+ [:\d]+ UTC/g, 'TIME');
 
 scene('the three commands of the README lead to the answer that it shows', async (t) => {
   await stampFile();
   const checked = run(
-    'openssl ts -verify -data README.md -in stamp.tsr -CAfile lab/clients/tsa-honest/unit-root.crt',
+    'openssl ts -verify -data stamp.txt -in stamp.tsr -CAfile lab/clients/tsa-honest/unit-root.crt',
   );
   t.is(checked.code, 0, checked.err);
   await waitForNextAudit();
-  const [fetched, verified] = [run(get), run(`unset TAACTL_ENDPOINTS\n${verify}`)];
-  t.deepEqual([fetched.code, verified.code], [0, 0], fetched.err + verified.err);
-  const [, shown = ''] =
-    /the answer:\n\n```text\n([^`]*)```/.exec(readFileSync(join(root, 'README.md'), 'utf8')) ?? [];
-  t.deepEqual(shapeOf(verified.out), shapeOf(shown));
-  t.is(shapeOf(fetched.out)[0], shapeOf(shown)[0]);
+  const readme = readFileSync(join(root, 'README.md'), 'utf8');
+  const shown = readme.match(/(?<=taactl check stamp.txt\n```\n\n```text\n)[^`]+/g) ?? [];
+  for (const [i, [script, exitCode]] of (
+    [
+      [check, 0],
+      [change, 4],
+    ] as const
+  ).entries()) {
+    const { code, out, err } = run(script);
+    t.is(code, exitCode, out + err);
+    t.true(withoutTimes(out).includes(withoutTimes(shown[i] ?? 'no output in the README')), out);
+  }
+});
+
+scene('the sample PDF of the laboratory is vouched for', async (t) => {
+  await until('the sample', () => printed.includes('taactl check '));
+  await waitForNextAudit();
+  const { code, out, err } = run(`${/taactl check .*/.exec(printed)?.[0] ?? ''} --final`);
+  t.regex(out, /sample-invoice\.pdf .* Provisional /, err);
+  t.is(code, 6);
 });
 
 scene(
@@ -113,8 +122,8 @@ scene(
       readFileSync(join(directory, 'report.csv'), 'utf8'),
       /^device,d-\w+,tsa-honest,[^,]+,[^,]+,[1-9]/m,
     );
-    const later = run('taactl cert get --token stamp.tsr --out later --final');
-    t.regex(later.out, /^Yes: /, later.out + later.err);
+    const later = run('taactl check stamp.txt lab/sample-invoice.pdf --final');
+    t.regex(later.out, /^3 files: 2 Yes\./m, later.out + later.err);
     t.true((await stampFile()).slice(0, 6) > before.slice(0, 6));
   },
 );

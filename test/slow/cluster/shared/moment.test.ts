@@ -1,7 +1,8 @@
 /** From a registered time-stamping unit to the answer for a court: a real cluster, a real token, OpenSSL as the TSA. */
 
 import { execFileSync } from 'node:child_process';
-import { rmSync, writeFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import test from 'ava';
 import type { TsaClient } from '../../../../src/sdk/index.js';
 import { commandLine } from '../../../support/cluster/command-line.js';
@@ -75,6 +76,10 @@ test.serial('a court gets one file and one answer', async (t) => {
   const judged = await admin('cert', 'verify', file('by-token.bracket'), '--token', token);
   t.is(judged.code, 0, judged.out + judged.err);
   t.regex(judged.out, /^signer +Yes: the token was signed by CN=Example Unit 7, a registered/m);
+  const checked = await admin('check', file('document'));
+  t.regex(checked.out, /document \(\.tsr\) .* Example Unit 7 +Provisional /, checked.err);
+  t.is(checked.code, 0);
+  t.regex((await admin('check', token, '--until', '2020-01')).out, /no stamps to show/);
   const stolen = await admin(
     ...[
       'key',
@@ -99,6 +104,17 @@ test.serial('a court gets one file and one answer', async (t) => {
   ]) {
     t.is(ran.code, 6, ran.out + ran.err);
     t.regex(ran.out, /^In doubt: the key of a time-stamping unit was reported stolen on .*, as of 20/);
+  }
+  // The unit is no longer registered, but both sources still know whose it was.
+  const { fingerprint256 } = new X509Certificate(readFileSync(file('unit.pem')));
+  await admin('client', 'remove-unit', 'court-1', fingerprint256.replaceAll(':', '').toLowerCase());
+  t.notRegex((await admin('client', 'show', 'court-1')).out, /Example Unit 7/);
+  const exported = await admin('archive', 'export', file('archive'));
+  t.is(exported.code, 0, exported.err);
+  for (const source of [[], ['--data-dir', file('archive')]]) {
+    const { code, out, err } = await admin('check', token, ...source);
+    t.regex(out, / In doubt +the key of a time-stamping unit was reported stolen/, err);
+    t.is(code, 6);
   }
   const audited = await admin('audit', 'verify');
   t.is(audited.code, 0, audited.out + audited.err);

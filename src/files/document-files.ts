@@ -1,0 +1,109 @@
+/** Lists the documents under the paths that a person names, with the tokens and documents that lie beside a named file. */
+
+import { isUtf8 } from 'node:buffer';
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  openSync,
+  readdirSync,
+  readSync,
+  statSync,
+  type BigIntStats,
+} from 'node:fs';
+import { dirname, join, normalize, sep } from 'node:path';
+import { documentFinder, mayBeDetached } from '../verify/documents/pairing.js';
+import type { ByteSource, DocumentFile } from '../verify/documents/source.js';
+
+class DiskFile implements DocumentFile {
+  readonly name: string;
+  /** The bytes of the path as Latin-1, because a name need not be UTF-8. */
+  readonly rawPath: string;
+  isNeighbour = false;
+
+  constructor(name: string, rawPath = Buffer.from(name).toString('latin1')) {
+    this.name = name;
+    this.rawPath = rawPath;
+  }
+
+  get path(): Buffer {
+    return Buffer.from(this.rawPath, 'latin1');
+  }
+
+  /** Reads synchronously, which for many small files is several times as fast. */
+  open(): Promise<ByteSource> {
+    // Without O_NONBLOCK, opening a named pipe would wait for a writer.
+    const descriptor = openSync(this.path, constants.O_RDONLY | constants.O_NONBLOCK);
+    const close = (): void => closeSync(descriptor);
+    const stats = fstatSync(descriptor);
+    if (!stats.isFile()) {
+      close();
+      throw new Error('it is not a regular file');
+    }
+    const read: ByteSource['read'] = (offset, length) => {
+      const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);
+      return Promise.resolve(bytes.subarray(0, readSync(descriptor, bytes, 0, length, offset)));
+    };
+    return Promise.resolve({ size: stats.size, read, close });
+  }
+}
+
+/** A ZIP file from Japanese Windows unpacks to names in Shift_JIS. */
+function decodeName(raw: string): string {
+  const bytes = Buffer.from(raw, 'latin1');
+  return isUtf8(bytes) ? bytes.toString() : new TextDecoder('shift_jis').decode(bytes);
+}
+
+/** Null if it cannot be listed. */
+function entriesOf(folder: DiskFile): readonly DiskFile[] | null {
+  try {
+    return readdirSync(folder.path, 'latin1')
+      .sort()
+      .map((raw) => new DiskFile(join(folder.name, decodeName(raw)), folder.rawPath + sep + raw));
+  } catch {
+    return null;
+  }
+}
+
+/** Identifies a folder, whichever links lead to it; null for anything else. */
+function folderId({ path }: DiskFile): string | null {
+  try {
+    const stats: BigIntStats = statSync(path, { bigint: true });
+    return stats.isDirectory() ? `${stats.dev} ${stats.ino}` : null;
+  } catch {
+    return null;
+  }
+}
+
+/** Follows links, and enters each folder once. What cannot be read is listed as a file, so that it gets a row with the cause. */
+export function documentFiles(paths: readonly string[]): readonly DocumentFile[] {
+  const files = new Map<string, DiskFile>();
+  const add = (file: DiskFile, isNeighbour = false): void => {
+    const key = normalize(file.rawPath);
+    file.isNeighbour = isNeighbour && files.get(key)?.isNeighbour !== false;
+    files.set(key, file);
+  };
+  const visited = new Set<string>();
+  const walk = (file: DiskFile): void => {
+    const id = folderId(file);
+    if (id !== null && visited.has(id)) return;
+    if (id !== null) visited.add(id);
+    const entries = id === null ? null : entriesOf(file);
+    if (entries === null) add(file);
+    else entries.forEach(walk);
+  };
+  const named = paths.map((path) => new DiskFile(normalize(path)));
+  named.forEach(walk);
+  const names = new Set(named.filter((file) => folderId(file) === null).map(({ name }) => name));
+  for (const folder of new Set([...names].map((name) => dirname(name)))) {
+    const entries = entriesOf(new DiskFile(folder)) ?? [];
+    const documentsOf = documentFinder(entries);
+    for (const stamp of entries.filter(({ name }) => mayBeDetached(name) || names.has(name))) {
+      const documents = documentsOf(stamp).filter((file) => folderId(file) === null);
+      if (![stamp, ...documents].some(({ name }) => names.has(name))) continue;
+      add(stamp);
+      for (const document of documents) add(document, true);
+    }
+  }
+  return [...files.values()];
+}

@@ -1,0 +1,13 @@
+/** The short form of `npm run fuzz` for the readers of documents. */
+import test from 'ava';
+import { documentTargets } from '../../support/fuzz/document-targets.js';
+import { fuzz } from '../../support/fuzz/target.js';
+import { runs } from '../../support/runs.js';
+
+for (const target of documentTargets) {
+  test(`${target.name}: every input gets a row, and only stamped bytes get a yes`, async (t) => {
+    const { failure, outcomes } = await fuzz(target, runs(2_000), 1);
+    t.is(failure, null);
+    t.true(outcomes.has('altered') && outcomes.has('unreadable'));
+  });
+}

@@ -1,0 +1,84 @@
+/** `taactl check` on files as people have them. Its answers from a log are tested with a cluster. */
+
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { isOneSentence, taactl } from '../../../support/taactl/run.js';
+import { replaced, sample, type Files } from '../../../support/verify/documents.js';
+
+function folderWith(t: ExecutionContext, files: Files): string {
+  const folder = mkdtempSync(join(tmpdir(), 'taa-check-'));
+  t.teardown(() => rmSync(folder, { recursive: true }));
+  mkdirSync(join(folder, 'inner'));
+  for (const [name, bytes] of Object.entries(files)) writeFileSync(join(folder, name), bytes);
+  return folder;
+}
+
+async function check(folder: string, ...names: readonly string[]): Promise<readonly (string | number)[]> {
+  const ran = await taactl(['check', ...names.map((name) => join(folder, name)), '-o', 'json']);
+  const rows = ran.json()['rows'] as readonly { file: string; answer: string }[];
+  return [ran.code, ...rows.map(({ file, answer }) => `${file.slice(folder.length + 1)} ${answer}`)];
+}
+
+const pdf = sample('stamped.pdf');
+
+test('check walks a folder once, goes on after an unreadable file, and lets an alteration decide the exit code', async (t) => {
+  const folder = folderWith(t, { 'a.pdf': pdf, 'inner/b.pdf': replaced(pdf, '10000', '90000') });
+  symlinkSync(folder, join(folder, 'inner/loop'));
+  symlinkSync('nowhere', join(folder, 'dangling.pdf'));
+  t.deepEqual(await check(folder, '.', 'a.pdf'), [
+    4,
+    'a.pdf noEvidence',
+    'dangling.pdf unreadable',
+    'inner/b.pdf altered',
+  ]);
+  t.deepEqual(await check(folder, 'missing.pdf', 'a.pdf'), [6, 'missing.pdf unreadable', 'a.pdf noEvidence']);
+});
+
+test('check finds the token of a named document, and the document of a named token', async (t) => {
+  const folder = folderWith(t, {
+    'a.txt': sample('invoice.txt'),
+    'a.tsr': sample('invoice.txt.tsr'),
+    'a.doc': Buffer.from('draft'),
+    'b.pdf': pdf,
+  });
+  for (const names of [['a.txt'], ['a.tsr'], ['a.txt', 'a.tsr']])
+    t.deepEqual(await check(folder, ...names), [6, 'a.tsr noEvidence']);
+  t.deepEqual(await check(folder, 'a.doc'), [6, 'a.tsr noEvidence', 'a.doc noStamp']);
+  t.deepEqual(await check(folder, 'inner'), [6]);
+});
+
+(process.platform === 'linux' ? test : test.skip)('check reads file names in Shift_JIS', async (t) => {
+  const folder = folderWith(t, {});
+  writeFileSync(Buffer.concat([Buffer.from(`${folder}/`), Buffer.from('90bf8b812e706466', 'hex')]), pdf);
+  t.deepEqual(await check(folder, '.'), [6, '請求.pdf noEvidence']);
+});
+
+test('check prints one line for each stamp, and CSV in Japanese with the totals apart', async (t) => {
+  const folder = folderWith(t, { 'a,\n\x1b.pdf': pdf });
+  const table = await taactl(['check', folder], { TAACTL_COLUMNS: '60' });
+  t.regex(
+    table.out,
+    /^FILE +TIME +TSA +ANSWER +REASON\n.*a, \ufffd\.pdf +[-\d]+ [:\d]+ UTC +tsa\.example +No evidence .*\n1 file: 1 No evidence\.\nNot judged: .*\n$/,
+  );
+  const csv = await taactl(['check', folder, '--csv', '--language', 'ja']);
+  t.regex(
+    csv.out,
+    /^\ufeffファイル,時刻（日本時間）,.*\r\n"[^"]+",[-\d]+ [:\d]+,tsa\.example,証拠なし,.*\r\n$/,
+  );
+  t.regex(csv.err, /1 ファイル：証拠なし 1 件/);
+});
+
+test('check refuses a wrong command line with one sentence', async (t) => {
+  for (const [args, message] of [
+    [[], /missing/],
+    [[''], /empty/],
+    [['a', '--from', 'spring'], /--from/],
+    [['a', '--from', '2027-02', '--until', '2027-01'], /--from and --until/],
+    [['a', '--csv', '-o', 'json'], /not both/],
+  ] as const) {
+    const { code, err } = await taactl(['check', ...args]);
+    t.true(code === 2 && isOneSentence(err) && message.test(err), err);
+  }
+});
