@@ -1,0 +1,124 @@
+/**
+ * A coverage statement: the periods of one day in which a token of one device gets a final yes, doubts aside. Unlike a bracket it can be
+ * published, because it holds no offset, no reason and no name (docs/reference/coverage.md).
+ */
+
+import { CborError, encode, type CborValue } from '../../base/cbor.js';
+import { asBytes, asText, asUint, decodeMap, type CborReader } from '../../base/cbor-reader.js';
+import { DAY, HOUR, NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '../../time/types.js';
+import { STOPS_SETTLE_AFTER } from '../moment/restriction.js';
+
+/** With its record and its proofs, a year of statements then stays below 2 MB. */
+export const MAX_STATEMENT_BYTES = 3_400;
+/** A period holds for moments up to this length. A longer one may reach audits that are too far apart to vouch for it. */
+export const MAX_MOMENT = 4n * NS_PER_S;
+
+/** Days of TAI, counted from 1970. */
+export const dayOf = (time: bigint): number => Number(time / DAY);
+
+/** It overlaps the day before, so that a moment around midnight lies inside one statement. */
+export const windowOf = (day: number): TaiInterval => ({
+  earliest: taiNs(BigInt(day) * DAY - MAX_MOMENT),
+  latest: taiNs(BigInt(day + 1) * DAY),
+});
+
+/** When the answers about a day are final. The hours leave room for the audit by token that follows its last moment. */
+export const dueAt = (day: number): TaiNs => taiNs(windowOf(day).latest + STOPS_SETTLE_AFTER + 6n * HOUR);
+
+export interface CoveredPeriod extends TaiInterval {
+  /** No audit on which the answer for a moment rests is further from that moment, in ns. */
+  readonly distance: bigint;
+}
+
+/** The certificates that were registered for a key during a part of the day, each as the SHA-256 of its DER. */
+export interface Registration extends TaiInterval {
+  readonly certificates: readonly Uint8Array[];
+}
+
+/** A key has several entries if its group changed during the day. */
+export interface UnitCoverage {
+  readonly registrations: readonly Registration[];
+  readonly withoutInterlock: boolean;
+  /** The other devices that may have made the token. Their doubts count too. */
+  readonly group: readonly string[];
+  readonly periods: readonly CoveredPeriod[];
+}
+
+export interface CoverageStatement {
+  readonly device: string;
+  readonly day: number;
+  /** What the audits state for the UTC month that begins at the POSIX second `month`. A verifier may not know the latest leap second. */
+  readonly offsets: readonly { readonly month: number; readonly taiMinusUtc: number }[];
+  readonly units: readonly UnitCoverage[];
+}
+
+const roundDown = (ns: bigint): number => Number(ns / NS_PER_MS);
+const roundUp = (ns: bigint): number => roundDown(ns + NS_PER_MS - 1n);
+
+/** Times become milliseconds, each rounded in the direction that gives fewer tokens a yes. */
+export function encodeCoverageStatement({ device, day, offsets, units }: CoverageStatement): Uint8Array {
+  const start = windowOf(day).earliest;
+  return encode({
+    v: 1,
+    device,
+    day,
+    offsets,
+    units: units.map((unit) => ({
+      ...unit,
+      registrations: unit.registrations.map(({ earliest, latest, certificates }) => ({
+        from: roundDown(earliest - start),
+        until: roundUp(latest - start),
+        certificates,
+      })),
+      periods: unit.periods.map(({ earliest, latest, distance }) => [
+        roundUp(earliest - start),
+        roundDown(latest - start),
+        roundUp(distance),
+      ]),
+    })),
+  });
+}
+
+/** The state machine calls this too, so what it accepts may change only with a new version. @throws CborError */
+export const decodeCoverageStatement = (bytes: Uint8Array): CoverageStatement =>
+  decodeMap(bytes, 'coverage', readStatement, { maxBytes: MAX_STATEMENT_BYTES, maxDepth: 8 });
+
+const DEVICE_ID = { min: 1, max: 64 };
+/** In the year 2243, so that every instant has a label. */
+const LAST_DAY = 100_000;
+
+function readStatement(reader: CborReader): CoverageStatement {
+  reader.version(1);
+  const day = reader.uint('day', LAST_DAY);
+  return {
+    device: reader.text('device', DEVICE_ID),
+    day,
+    offsets: reader.maps('offsets', (one) => ({
+      month: one.uint('month'),
+      taiMinusUtc: one.int('taiMinusUtc'),
+    })),
+    units: reader.maps('units', (unit) => readUnit(unit, windowOf(day).earliest)),
+  };
+}
+
+function readUnit(reader: CborReader, start: TaiNs): UnitCoverage {
+  const at = (milliseconds: number): TaiNs => taiNs(start + BigInt(milliseconds) * NS_PER_MS);
+  const readPeriod = (value: CborValue, path: string): CoveredPeriod => {
+    if (!Array.isArray(value) || value.length !== 3)
+      throw new CborError('wrongType', path, 'three integers are expected');
+    const [from = 0, until = 0, distance = 0] = value.map((item: CborValue) =>
+      asUint(item, Number.MAX_SAFE_INTEGER, path),
+    );
+    return { earliest: at(from), latest: at(until), distance: BigInt(distance) * NS_PER_MS };
+  };
+  return {
+    registrations: reader.maps('registrations', (one) => ({
+      earliest: at(one.uint('from')),
+      latest: at(one.uint('until')),
+      certificates: one.array('certificates', (hash, path) => asBytes(hash, { length: 32 }, path)),
+    })),
+    withoutInterlock: reader.bool('withoutInterlock'),
+    group: reader.array('group', (id, path) => asText(id, DEVICE_ID, path)),
+    periods: reader.array('periods', readPeriod),
+  };
+}
