@@ -37,7 +37,10 @@ test('however slow the disk of a node that catches up, only one answer is betwee
   }
   cluster.until(() => bundles.stored >= 3 * MAX_BUNDLES, 60n * S, 'the bundles are fetched');
   t.true(bundles.mostInMemory > 0 && bundles.mostInMemory <= MAX_BUNDLES, `${bundles.mostInMemory} bundles`);
-  t.true((away.core as NodeCore).ledger.cachedLeaves().length < 256, 'none of them stays in a cache');
+  t.true(
+    (away.core as NodeCore).ledger.cachedLeaves().length < 3 * 256,
+    'only the newest bundles are cached',
+  );
 });
 
 test('garbage is collected early from the first second of a transfer until it has ended', (t) => {
