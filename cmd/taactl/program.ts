@@ -86,7 +86,7 @@ export function commandTree(
     .demandCommand(1, 'give a command; taactl --help lists them')
     .wrap(110)
     .epilogue(
-      'Exit codes: 0 ok, 1 failed, 2 usage, 3 not reachable, 4 verification failed, 5 denied, 6 not fully checked, 7 waits for more signatures',
+      'Exit codes: 0 ok, 1 failed, 2 usage, 3 not reachable, 4 verification failed, 5 denied, 6 no, in doubt or not fully checked, 7 waits for more signatures',
     )
     .fail((message: string | null, error: unknown) => {
       const parserMessage = (message ?? 'the command line cannot be understood').replaceAll(/\s*\n\s*/g, ' ');
