@@ -84,7 +84,8 @@ export { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from './doubts/
 
 // Time-stamped documents: whether each token is for its document, and the answer for it.
 export { checkDocuments, type CheckOptions } from './documents/check.js';
-export { verdictOfMoment, type TokenJudge, type TokenVerdict } from './documents/judge.js';
+export { evidenceJudge, type EvidenceJudge } from './coverage/judge.js';
+export { combineJudges, verdictOfMoment, type TokenJudge, type TokenVerdict } from './documents/judge.js';
 export {
   countRow,
   overallResult,

@@ -60,7 +60,12 @@ function sourceCache(): (source: EvidenceSource) => EvidenceSource {
     let genesisFile: Uint8Array | undefined;
     const known: EvidenceSource = sources.get(source.device) ?? {
       ...source,
-      doubts: async () => (doubts ??= await source.doubts()),
+      doubts: async () => {
+        const fetched = doubts ?? (await source.doubts());
+        // Otherwise one refused call would make every answer provisional.
+        if (!fetched.ok && fetched.error?.reason === 'RATE_LIMITED') throw fetched.error;
+        return (doubts = fetched);
+      },
       genesisFile: async () => (genesisFile ??= await source.genesisFile()),
       ofDevice: async (device) => {
         const other = sources.get(device) ?? (await source.ofDevice(device));

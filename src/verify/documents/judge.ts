@@ -42,6 +42,33 @@ export const forgedToken: TokenVerdict = {
   reason: bilingual('the signature of the token is wrong', 'トークンの署名が正しくありません'),
 };
 
+/** What speaks against a token counts, whichever evidence shows it. Otherwise the evidence that shows the most counts. */
+const precedence: readonly Answer[] = [
+  'altered',
+  'no',
+  'inDoubt',
+  'yesWithoutInterlock',
+  'yes',
+  'provisional',
+  'notShown',
+];
+
+/** For evidence about several TSAs, or of several dates. */
+export const combineJudges =
+  (judges: readonly TokenJudge[]): TokenJudge =>
+  async (token, bytes) => {
+    let chosen: TokenVerdict | null = null;
+    for (const judge of judges) {
+      const verdict = await judge(token, bytes);
+      if (
+        verdict !== null &&
+        (chosen === null || precedence.indexOf(verdict.answer) < precedence.indexOf(chosen.answer))
+      )
+        chosen = verdict;
+    }
+    return chosen;
+  };
+
 /** Shortens the result of `judgeMoment` for a token to what fits a row. */
 export function verdictOfMoment(judged: JudgedMoment | MomentRefusal): TokenVerdict {
   if (!judged.ok) {

@@ -1,13 +1,17 @@
-/** Chooses the evidence of `taactl check` by its flags. Only the chosen kind is loaded. */
+/** Chooses the evidence of `taactl check` by its flags. The code that reads a log is loaded only when it is needed. */
 
 import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { CliError, exitCodes } from '../../../../src/operator/errors.js';
-import { readGenesisFile } from '../../../../src/operator/trust.js';
+import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
+import { taiFromDate } from '../../../../src/time/leap-table.js';
 import { trustOfGenesis, type BundleTrust } from '../../../../src/verify/certificate/bundle.js';
-import type { TokenJudge } from '../../../../src/verify/documents/judge.js';
+import { MAX_EVIDENCE_BYTES } from '../../../../src/verify/coverage/file.js';
+import { evidenceJudge } from '../../../../src/verify/coverage/judge.js';
+import { combineJudges, type TokenJudge } from '../../../../src/verify/documents/judge.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
 import {
+  requireSetting,
   resolveFlags,
   warnerOf,
   withConnection,
@@ -16,6 +20,7 @@ import {
 } from '../../cli/settings.js';
 
 export interface EvidenceFlags extends GlobalFlags {
+  readonly evidence?: readonly string[] | undefined;
   readonly dataDir?: string | undefined;
 }
 
@@ -30,10 +35,15 @@ export async function withEvidence(
   session: Session,
   work: (evidence: Evidence) => Promise<void>,
 ): Promise<void> {
-  const { endpoints, genesis } = resolveFlags(flags, session);
+  const resolved = resolveFlags(flags, session);
+  if (flags.evidence !== undefined)
+    return work(
+      evidenceOfFiles(flags.evidence, requireSetting(resolved, 'genesis', 'it says whose evidence to trust')),
+    );
+  const { endpoints, genesis } = resolved;
   if (flags.dataDir === undefined && endpoints === undefined) {
     warnerOf(session)(
-      'without --endpoints or --data-dir there is no evidence about clocks, so only alterations are found',
+      'without --evidence, --endpoints or --data-dir there is no evidence about clocks, so only alterations are found',
     );
     return work({ judge: () => null, genesis: null });
   }
@@ -61,6 +71,22 @@ export async function withEvidence(
       ),
     );
   });
+}
+
+/** @throws CliError if a file is unreadable, or does not verify */
+function evidenceOfFiles(paths: readonly string[], genesisPath: string): Evidence {
+  const { genesis, hash } = readGenesisFile(genesisPath);
+  const judges = paths.map((path) => {
+    const file = readFileOf('--evidence', path, { name: 'an evidence file', most: MAX_EVIDENCE_BYTES });
+    const result = evidenceJudge(file, trustOfGenesis(genesis), nodeVerifier, taiFromDate(Date.now()));
+    if (result.ok) return result.judge;
+    const exitCode = result.code === 'EVIDENCE_UNREADABLE' ? exitCodes.usage : exitCodes.verificationFailed;
+    throw new CliError(exitCode, result.code, `${path}: ${result.message}`);
+  });
+  return {
+    judge: combineJudges(judges),
+    genesis: { hash: hexOf(hash), laboratory: genesis.lab, pinned: true },
+  };
 }
 
 /** @throws CliError if the log has another genesis than the pinned one */

@@ -10,7 +10,7 @@ import {
   type CheckRow,
   type Totals,
 } from '../../../../src/verify/documents/rows.js';
-import { flag, optionalString } from '../../../shared/options.js';
+import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
 import { command } from '../../cli/options.js';
 import { periodOf } from '../../cli/period.js';
 import { withEvidence } from './evidence.js';
@@ -39,6 +39,11 @@ export const checkCommand = command(
         'data-dir',
         optionalString('take the evidence from an archive, a backup or a copied data directory'),
       )
+      .option('evidence', {
+        ...optionalStrings('take the evidence from this published file, with --genesis; may be given again'),
+        nargs: 1,
+      })
+      .conflicts('evidence', 'data-dir')
       .option('csv', flag('print the table for a spreadsheet'))
       .option('language', {
         choices: languages,
