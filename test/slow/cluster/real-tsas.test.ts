@@ -287,6 +287,16 @@ const AUDITS = 200;
     const { administrator } = cluster.files;
     for (const device of planted.keys())
       await signAndSubmit(cluster.operator, administrator, { command: 'stopClient', device, reason: 'done' });
+    // Without interlock they could still make tokens with the unit, which the other tests use too.
+    for (const { device, units } of (await cluster.operator.call('ListClients', {})).value.clients) {
+      const order = {
+        command: 'registerUnits',
+        device,
+        replaces: new Uint8Array(units),
+        details: null,
+      } as const;
+      if (planted.has(device)) await signAndSubmit(cluster.operator, administrator, order);
+    }
     await admin('audit', 'verify');
   },
 );
