@@ -79,16 +79,20 @@ test('a cluster outlives its first root on at most 20 printed commands a year', 
   }
   for (const announced of [
     'admin/tanaka',
-    'node/tokyo',
-    '(issuing)',
     'client/tsa-1 (unit)',
     'root/',
     'leap-second list',
   ])
     t.true(warnings.includes(announced), announced);
+  t.notRegex(warnings, /node\/|expired/, 'nodes are renewed with the others, before they are due');
   await operator.awaitQuiet();
   t.is(await cluster.succeed(configuredFiles), configured);
   await cluster.succeed('taactl audit verify');
+
+  // As after a restore from a backup: the nodes have only their first certificates, whose root has ended, and do not know each other's.
+  await cluster.succeed('rm nodes/*/data/tls-renewed.crt nodes/*/data/peer-certificates.pem');
+  await cluster.skipDays(1);
+  await checkService(t, cluster);
 });
 
 test('after two years of ignored warnings each failure names its cause, and the guide leads back', async (t) => {

@@ -53,10 +53,13 @@ const holderBody = encodedOnce(({ tls, notifiedAt }: HolderCertificates) => ({
 export const certificatesBody = (state: CertificatesState): Map<string, EncodedCbor> | undefined =>
   state.size === 0 ? undefined : new Map(Array.from(state, ([id, holder]) => [id, holderBody(holder)]));
 
-export const readCertificates = (reader: CborReader, version: number): CertificatesState =>
-  version >= RENEWAL_VERSION && reader.has('certificates')
-    ? readMapOf(reader, 'certificates', readHolder)
-    : new Map<string, never>();
+export function readCertificates(reader: CborReader, version: number): CertificatesState {
+  if (version < RENEWAL_VERSION || !reader.has('certificates')) return new Map();
+  const state = readMapOf(reader, 'certificates', readHolder);
+  // Fills the encoding cache now, while nobody waits for this node.
+  for (const holder of state.values()) holderBody(holder);
+  return state;
+}
 
 const readHolder = (reader: CborReader): HolderCertificates => ({
   tls: reader.maps('tls', (tls) => ({

@@ -50,6 +50,8 @@ export class NodeExpiryBackend implements ExpiryBackend {
 
   constructor(options: NodeExpiryOptions) {
     this.#options = options;
+    // The first list hashes every key. That is done now, before the node has peers that wait for it.
+    this.list();
   }
 
   close(): void {

@@ -200,7 +200,7 @@ export class ProductionCluster {
       },
     });
     const [, fixedPart = ''] = readFileSync('deploy/new-cluster.sh', 'utf8').split(/^# -{20,}$/m);
-    writeFileSync(this.path('chrony.conf'), 'maxslewrate 10\n');
+    writeFileSync(this.path('chrony.conf'), 'maxslewrate 7\n');
     await this.succeed(`
       cluster=taa.example.jp organization=Example witnesses='' administrators='${ADMINISTRATORS.join(' ')}'
       sites='${hosts.map(({ node, host }) => `${node}=${host}`).join(' ')}'
