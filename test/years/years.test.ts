@@ -65,7 +65,7 @@ test('a cluster outlives its first root on at most 20 printed commands a year', 
     await cluster.skipDays(visit === 1 ? 330 : 366);
     await cluster.stamp('before.tsr');
     t.regex(await cluster.metrics(), /^taa_compliance_expiry_entries\{kind="tsa",urgency="soon"\} 1$/m);
-    await operator.beginYear();
+    operator.beginYear();
     warnings += await operator.followWarnings();
     await operator.awaitQuiet(SUPERSEDED);
     await checkService(t, cluster);
@@ -77,12 +77,7 @@ test('a cluster outlives its first root on at most 20 printed commands a year', 
     t.true(commands.length + SECOND_LEAP_LIST <= MAX_COMMANDS_A_YEAR, commands.join('\n'));
     t.is(visits.length, 1);
   }
-  for (const announced of [
-    'admin/tanaka',
-    'client/tsa-1 (unit)',
-    'root/',
-    'leap-second list',
-  ])
+  for (const announced of ['admin/tanaka', 'client/tsa-1 (unit)', 'root/', 'leap-second list'])
     t.true(warnings.includes(announced), announced);
   t.notRegex(warnings, /node\/|expired/, 'nodes are renewed with the others, before they are due');
   await operator.awaitQuiet();
@@ -126,7 +121,7 @@ test('after two years of ignored warnings each failure names its cause, and the 
   t.regex(warnings, /leap-second list expired on/);
   t.regex(warnings, /client\/tsa-1 expired on .* hand over its file/);
   await cluster.succeed(`
-    taactl client enrol renewed/client-tsa-1.crt --subscriber s-0001 --out again.enrolment
+    taactl client enrol renewed-*/client-tsa-1.crt --subscriber s-0001 --out again.enrolment
     taa-agent enrol --config agent.yaml again.enrolment`);
   cluster.startAgent();
   await operator.awaitQuiet();

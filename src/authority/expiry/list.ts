@@ -97,7 +97,9 @@ function unitExpiries(device: Device, name: string): readonly Expiry[] {
 }
 
 const withSuccessors = (peers: readonly Expiry[]): readonly Expiry[] =>
-  peers.map((expiry) => peers.some(({ until }) => until > expiry.until) ? { ...expiry, hasSuccessor: true } : expiry);
+  peers.map((expiry) =>
+    peers.some(({ until }) => until > expiry.until) ? { ...expiry, hasSuccessor: true } : expiry,
+  );
 
 /** A witness signs nothing, but its certificate is renewed too: no root can be distrusted while a member's rests on it. */
 function issuingExpiries({ state, deps }: ExpiryContext): readonly Expiry[] {

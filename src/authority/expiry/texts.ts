@@ -77,7 +77,7 @@ const remedies = {
       en: 'renew all certificates in one visit to the root',
       ja: 'ルート認証局ですべての証明書をまとめて更新してください',
     },
-    commands: ['taactl expiry export --out renewal.pem'],
+    commands: ['taactl expiry export --out renewal-{today}.pem'],
   },
   byHand: {
     advice: {
@@ -158,7 +158,7 @@ function remedyOf(
 
 const MAX_NAMED = 5;
 
-export const dateOf = (time: PosixSeconds): string => posixLabel(time).slice(0, 10);
+export const dateOf = (time: PosixSeconds): string => posixLabel(Math.floor(time)).slice(0, 10);
 
 function endText(entries: readonly [Expiry, ...Expiry[]], now: PosixSeconds): Text {
   const [{ kind, source, until }] = entries;
@@ -241,7 +241,9 @@ export function warningsOf(list: readonly Expiry[], now: PosixSeconds): readonly
       first.until === 0
         ? countTexts(first)
         : { problem: endText(entries, now), ...remedies[remedyOf(first, now)] };
-    return { topic, urgency, entries, ...texts };
+    // The file of last year's renewal may still be there.
+    const commands = texts.commands.map((line) => line.replace('{today}', dateOf(now)));
+    return { topic, urgency, entries, ...texts, commands };
   }).sort((a, b) => rankOf(b) - rankOf(a));
 }
 

@@ -107,7 +107,9 @@ test('taactl writes what a node says, also that none answers, and nothing that v
   };
   const { genesis, admin } = genesisFixture();
   const ours = signGenesis({ ...genesis, trustAnchors: [...genesis.trustAnchors, cluster.rootDer] }, admin);
-  const { chain, key } = cluster.material('auditor', 'status-page');
+  const { chain, key } = cluster.material('auditor', 'status-page', {
+    notAfter: Math.floor(Date.now() / 1000) + 90 * 86_400,
+  });
   const out = join(directory, 'www');
   const flags = [
     ...['service', 'page', '--out', out, '--endpoints', `n1=127.0.0.1:${servers.ports.administration}`],

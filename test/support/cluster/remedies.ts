@@ -51,6 +51,7 @@ const stays = [
   /^amber .*, so they run on the same machine/,
   /^amber +its page is at http:\/\/127\.0\.0\.1/,
   /^amber +fukuoka-2: its \w+ key .* is certified/,
+  /^amber +the certificates? of (node\/fukuoka-2( \(issuing\))?,? )+(are due|expires)/,
   /^amber .*: its tls key .* more than five years/,
   /: checks daily, by a list that ends on/,
   /: it runs (as root|without the limits of its unit)/,

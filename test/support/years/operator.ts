@@ -19,9 +19,8 @@ export class Operator {
     this.#cluster = cluster;
   }
 
-  async beginYear(): Promise<void> {
+  beginYear(): void {
     this.commands = [];
-    await this.#cluster.succeed('rm -rf renewal.pem renewed');
   }
 
   /** Runs a line, and then each line that it prints. */

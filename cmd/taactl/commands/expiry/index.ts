@@ -88,7 +88,7 @@ const exportCommand = command(
     if (file !== null) writeTogether([{ file, contents: blocks.join('') }]);
     const subject = root === undefined ? null : subjectOf(root.der);
     const authority = `--authority CA_DIR --authority-passphrase-file CA_PASSPHRASE_FILE${subject === null ? ' --until-root-ends' : ''}`;
-    const next = `taactl ca renew ${shellQuote(flags.out)} --genesis GENESIS_FILE ${authority} --out renewed`;
+    const next = `taactl ca renew ${shellQuote(flags.out)} --genesis GENESIS_FILE ${authority} --out renewed-${dateOf(Date.now() / 1000)}`;
     print(
       session,
       flags,
