@@ -70,9 +70,10 @@ async function repairs(cluster: LabCluster, since: number): Promise<readonly str
       .filter((record) => record.get('type') === 'storageDamage');
     ways = cluster.names.map((name) => {
       const own = records.filter((record) => record.get('node') === name);
-      return own[0]?.get('phase') === 'found'
-        ? (/in place|by a rebuild/.exec(own.at(-1)?.get('detail') as string)?.[0] ?? '')
-        : '';
+      if (own[0]?.get('phase') !== 'found' || own.at(-1)?.get('phase') !== 'repaired') return '';
+      // A document may be repaired in an incident of its own.
+      const details = own.map((record) => record.get('detail') as string).join();
+      return ['by a rebuild', 'in place'].find((way) => details.includes(way)) ?? '';
     });
     return !ways.includes('');
   });
@@ -145,9 +146,13 @@ for (const engine of diskEngines) {
       ]);
       const connection = cluster.connect(cluster.files.administrator);
       t.teardown(() => connection.close());
-      t.deepEqual(Buffer.from(await fetchDocument(connection, document.hash)), Buffer.from(document.bytes));
       connection.preferNode('tokyo');
       t.regex(Buffer.from((await new LogReader(connection).body(present)).body).toString(), /Present Name/);
+      connection.preferNode('tokyo');
+      t.deepEqual(Buffer.from(await fetchDocument(connection, document.hash)), Buffer.from(document.bytes));
+      await until('tokyo has the document again', () =>
+        cluster.ask('tokyo', (node) => fetchDocument(node, document.hash)).then(() => true),
+      );
       t.deepEqual(await repairs(cluster, since), [valueRepair, 'by a rebuild', 'by a rebuild']);
 
       for (const name of cluster.names) {
