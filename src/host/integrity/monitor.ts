@@ -260,6 +260,8 @@ export class IntegrityMonitor {
   #piecesToExamine(): readonly Piece[] {
     const { suspicions, core } = this.#options;
     const pieces = suspicions.take().filter((piece) => !(nameOf(piece) in this.#state.damaged));
+    // The store has verified the file, and the core may replace it before it is examined here.
+    for (const piece of pieces) if (piece.kind === 'document') this.#noteDamage(piece);
     if (suspicions.isEndSuspect && !suspicions.isSalvaged) {
       pieces.push({ kind: 'state' });
       for (let bundle = Math.max(0, this.#bundles - CHECKED_AT_START); bundle < this.#bundles; bundle++)
@@ -334,15 +336,21 @@ export class IntegrityMonitor {
     await this.#options.store.ledger.databases.exclusively(() => Promise.resolve());
     const named = await this.#repair.check(piece);
     if (named !== null || !this.#isCurrent()) return named;
-    const cause = `damage in ${nameOf(piece)}`;
-    this.#state.damaged[nameOf(piece)] = piece;
-    this.#openIncident(cause);
+    const cause = this.#noteDamage(piece);
     const outcome = this.#mayRepair(piece) ? await this.#repair.repair(piece) : 'pending';
     if (outcome === 'absent') this.#forget(piece);
     if (outcome === 'absent' || outcome === 'pending') return null;
     const repaired = outcome === 'repaired' ? await this.#repair.check(piece) : null;
     if (repaired === null) this.#needRebuild(cause);
     return repaired;
+  }
+
+  /** @returns its description */
+  #noteDamage(piece: Piece): string {
+    const cause = `damage in ${nameOf(piece)}`;
+    this.#state.damaged[nameOf(piece)] = piece;
+    this.#openIncident(cause);
+    return cause;
   }
 
   /** Any write to an old key could make the engine compact the damaged table. */
@@ -402,7 +410,9 @@ export class IntegrityMonitor {
   async #closeIncident(): Promise<void> {
     const { store, suspicions, logger } = this.#options;
     const state = this.#state;
-    if (state.incident === null || this.#damaged.length > 0 || this.#rebuildDelay !== null) return;
+    // A rebuild stops backups and keeps erased data, so it does not wait for documents, which are not in the ledger.
+    const isPending = this.#damaged.some(({ kind }) => kind !== 'document' || !suspicions.isSalvaged);
+    if (state.incident === null || isPending || this.#rebuildDelay !== null) return;
     if (suspicions.isSalvaged) {
       if (state.nextBundle < this.#bundles - 1 || this.#isFetching || !this.#isCurrent()) return;
       suspicions.isSalvaged = false;
@@ -414,6 +424,7 @@ export class IntegrityMonitor {
     Object.assign(state, { incident: null, isAfterRebuild: false });
     logger.notify({ severity: 'info', code: 'LEDGER_DAMAGED', message });
     this.#queueRecord('repaired', message);
+    for (const document of this.#damaged) this.#noteDamage(document);
     await this.#save();
   }
 

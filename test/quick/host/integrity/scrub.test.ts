@@ -1,6 +1,6 @@
 /** The scrub on a real data directory and state machine. The test plays the peers, so that they can lie. */
 
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { encodeBundle } from '../../../../src/audit/tiles.js';
@@ -22,7 +22,7 @@ import {
 } from '../../../../src/node/catch-up/snapshot-messages.js';
 import type { Logger } from '../../../../src/node/environment.js';
 import type { NodeCore } from '../../../../src/node/node.js';
-import { isRebuildRequested } from '../../../../src/store/damage/rebuild.js';
+import { isRebuildRequested, isSalvaged } from '../../../../src/store/damage/rebuild.js';
 import { DocumentFiles } from '../../../../src/store/index.js';
 import { bodyKey, bundleKey, checkpointKey, tileKey } from '../../../../src/store/ledger/values.js';
 import { backupStage } from '../../../support/host/backup-stage.js';
@@ -47,6 +47,10 @@ async function scrubbedNode(t: ExecutionContext, version = 8) {
   let receive: (from: string, message: SnapshotMessage) => void;
   const send = (peer: string, _lane: string, _kind: string, bytes: Uint8Array): boolean => {
     const request = decodeSnapshotMessage(bytes);
+    if (request?.kind === 'askCheckpoints') {
+      receive(peer, { kind: 'repair', id: request.id, parts: [] });
+      return true;
+    }
     if (request?.kind !== 'askBundles') return false;
     peers.asked.push(`${peer} ${request.index}`);
     receive(peer, {
@@ -72,6 +76,7 @@ async function scrubbedNode(t: ExecutionContext, version = 8) {
     impairments: () => [],
     onRepairMessage: (listener: typeof receive) => (receive = listener),
   } as unknown as NodeCore;
+  const suspicions = new Suspicions(logger);
   /** Starts the monitor as a new process would, on this day of its pass, and lets it do what is due. */
   const runOnDay = async (day: number, change: Partial<ScrubState> = {}): Promise<IntegrityMonitor> => {
     await writeScrubState(data, {
@@ -82,7 +87,7 @@ async function scrubbedNode(t: ExecutionContext, version = 8) {
     const monitor = new IntegrityMonitor({
       core,
       store,
-      suspicions: new Suspicions(logger),
+      suspicions,
       periodMs: 30 * DAY_MS,
       logger,
       restart: () => t.fail('no peer has agreed'),
@@ -93,7 +98,7 @@ async function scrubbedNode(t: ExecutionContext, version = 8) {
   };
   const damage = (database: 'tree' | 'index', key: Uint8Array): Promise<void> =>
     store.ledger.databases[database].batch([{ type: 'put', key, value: Buffer.from('damaged') }], false);
-  return { ...stage, documentFile, journal, peers, recorded, runOnDay, damage };
+  return { ...stage, documentFile, journal, peers, recorded, suspicions, runOnDay, damage };
 }
 
 test('the scrub is spread over the month, continues after a restart, and fetches only what is damaged', async (t) => {
@@ -164,4 +169,21 @@ test('after three processes have ended in a read, the node asks for a rebuild; b
   await runOnDay(16, { interruptedReads: 3 });
   t.true(isRebuildRequested(node.directory));
   t.like(readScrubState(data, 0), { nextBundle: 1, unrecorded: [{ phase: 'found' }] });
+});
+
+test('damage of a document goes on record even if the file has been replaced already', async (t) => {
+  const { runOnDay, suspicions, cluster, recorded } = await scrubbedNode(t);
+  for (const hash of cluster.authority.register().documents.keys())
+    suspicions.add({ kind: 'document', hash });
+  t.is((await runOnDay(1)).impairment, null);
+  t.deepEqual(recorded, ['found', 'repaired']);
+});
+
+test('a rebuild ends although no peer supplies a document, whose alarm stays', async (t) => {
+  const { runOnDay, suspicions, node, documentFile } = await scrubbedNode(t);
+  mkdirSync(`${node.directory.ledger}.damaged`);
+  suspicions.isSalvaged = true;
+  flipBit(documentFile, 0);
+  t.regex((await runOnDay(1)).impairment?.detail ?? '', /damage in document .* no other node has supplied/);
+  t.false(isSalvaged(node.directory));
 });
