@@ -172,6 +172,7 @@ function openFailed(name: EngineName, error: unknown): StoreError {
   }
   if (isDiskFull(text)) return new StorageFailedError(`the ${name} database does not open`, error);
   if (isForbidden(text)) return forbidden(`the ${name} database does not open: ${text.trim()}`, error);
+  if (isExhausted(text)) return exhausted(`the ${name} database does not open: ${text.trim()}`, error);
   if (/read-only file system|EROFS/i.test(text)) {
     return new StoreError(
       'DIRECTORY_UNUSABLE',
@@ -196,6 +197,17 @@ const forbidden = (what: string, cause: unknown): StoreError =>
     'DIRECTORY_UNUSABLE',
     what,
     'Give its files to the account that runs the node, or run this as that account (sudo -u)',
+    cause,
+  );
+
+const isExhausted = (text: string): boolean => /too many open files|cannot allocate memory/i.test(text);
+
+/** A lack of resources is not damage either, and must not start a rebuild. */
+const exhausted = (what: string, cause: unknown): StoreError =>
+  new StoreError(
+    'DIRECTORY_UNUSABLE',
+    what,
+    'Raise the limits of this process for open files and memory',
     cause,
   );
 
@@ -303,6 +315,7 @@ class GuardedStore implements KeyValueStore {
         if (error instanceof StoreError) throw error;
         const failed = `the ${this.#engine.name} database cannot read: ${messageOf(error)}`;
         if (isForbidden(failed)) throw forbidden(failed, error);
+        if (isExhausted(failed)) throw exhausted(failed, error);
         throw new StoreError(
           'STORAGE_READ_FAILED',
           failed,

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import test from 'ava';
+import { diagnose } from '../../../src/store/damage/diagnosis.js';
 import { StorageFailedError, StoreError } from '../../../src/store/errors.js';
 import { journalEngine } from '../../../src/store/journal/journal.js';
 import {
@@ -225,4 +226,13 @@ test('a full disk is named with its remedy', (t) => {
   );
   t.true(error instanceof StoreError);
   t.regex(error.message, /^STORAGE_FAILED: .*disk is full.*restart/);
+});
+
+test('a lack of file descriptors is not taken for damage', async (t) => {
+  const fail = (): Promise<never> => Promise.reject(new Error('IO error: 000005.ldb: Too many open files'));
+  const engine = memoryEngine(memoryDisk());
+  await t.throwsAsync(openKeyValueStore({ ...engine, open: fail }), { code: 'DIRECTORY_UNUSABLE' });
+  const store = await openKeyValueStore({ ...engine, get: fail });
+  await t.throwsAsync(diagnose(store, bytes('key')), { code: 'DIRECTORY_UNUSABLE' });
+  await store.close();
 });
