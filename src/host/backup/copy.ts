@@ -32,10 +32,12 @@ import {
 } from '../../store/backup/files.js';
 import { fileNameOf, type SaltedName } from '../../store/backup/head.js';
 import type { Recheck } from '../../store/backup/recheck.js';
+import { unlessDamaged } from '../../store/damage/diagnosis.js';
 import { LedgerDamagedError } from '../../store/errors.js';
 import { Backup, promisifyCall, type BackupWriter } from '../../store/index.js';
 import type { Genesis } from '../../verify/genesis.js';
 import { readCheckpoint } from '../../verify/log/checkpoint.js';
+import { bodiesNamedBy, bodiesOfProposal } from '../integrity/pieces.js';
 import { verifyBackupState, type BackupSource } from './source.js';
 
 /** How many bytes of detached bodies are read at once. */
@@ -133,40 +135,79 @@ async function notesBetween({ store }: BackupSource, after: number, end: number)
 }
 
 /**
- * Copies the node's detached bodies, except erased ones that it has not removed yet.
+ * Copies the node's detached bodies, except erased ones that it has not removed yet. A daily run reads only those that are new or due.
  * @returns in `lost`, those of the bodies that only the backup still has
  */
 export async function copyBodies(run: CopyRun): Promise<Record<'bodies' | 'lost', readonly SaltedName[]>> {
-  const {
-    source: { store, state },
-    writer,
-    recheck,
-  } = run;
+  const { source, writer, recheck } = run;
+  const { state } = source;
+  const { erased, erasure } = state.authority.register().names;
   const before = hashesOf(writer.before?.bodies);
   const names = new Map<string, SaltedName>();
-  const take = async (body: DetachedBody): Promise<void> => {
+  const take = async (body: DetachedBody | null): Promise<void> => {
+    if (body === null) return;
     const { hash, salt, bytes } = body;
-    if (state.authority.register().names.erased.has(hexOf(hash))) return;
+    if (erased.has(hexOf(hash)) || names.has(hexOf(hash))) return;
     if (!checkBody(body)) throw new LedgerDamagedError(`the body ${hexOf(hash)} is not what its hash says`);
     const file = saltedPath('bodies', body);
     if (!recheck.skips(file, hash)) await writer.put(file, bytes, before.has(hexOf(hash)));
     names.set(hexOf(hash), { hash, salt });
   };
-  for (let after: Uint8Array | undefined = new Uint8Array(32); after !== undefined;) {
-    const from: Uint8Array = after;
-    const page = await promisifyCall<readonly DetachedBody[]>((done) =>
-      store.readBodies(from, PAGE_BYTES, done),
-    );
-    for (const body of page) await take(body);
-    after = page.at(-1)?.hash;
-  }
   // The ledger may not have written the newest bodies yet.
-  for (const body of state.bodies) if (!names.has(hexOf(body.hash))) await take(body);
+  for (const body of state.bodies) await take(body);
+  const known = writer.before?.image.size ?? 0;
+  // The state may not list all that was erased since the last run, so after an erasure the node's list decides.
+  if (recheck.isFull || (erasure !== null && erasure.leaf >= known)) {
+    for await (const body of allBodies(source)) await take(body);
+  } else {
+    for (const name of writer.before?.bodies ?? []) {
+      if (recheck.skips(saltedPath('bodies', name), name.hash)) names.set(hexOf(name.hash), name);
+      else await take(await readBody(source, name.hash));
+    }
+    for await (const hash of bodiesNamedSince(source, known)) {
+      if (names.has(hash) || before.has(hash) || erased.has(hash)) continue;
+      const body = await readBody(source, Buffer.from(hash, 'hex'));
+      if (body === null) throw new LedgerDamagedError(`the body ${hash} is missing or damaged`);
+      await take(body);
+    }
+  }
   const lost = await lostBodies(
     run,
     (writer.before?.bodies ?? []).filter(({ hash }) => !names.has(hexOf(hash))),
   );
   return { bodies: [...names.values(), ...lost], lost };
+}
+
+async function* allBodies({ store }: BackupSource): AsyncGenerator<DetachedBody> {
+  for (let after: Uint8Array | undefined = new Uint8Array(32); after !== undefined;) {
+    const from: Uint8Array = after;
+    const page = await promisifyCall<readonly DetachedBody[]>((done) =>
+      store.readBodies(from, PAGE_BYTES, done),
+    );
+    yield* page;
+    after = page.at(-1)?.hash;
+  }
+}
+
+/** Null if it is missing or damaged. */
+const readBody = ({ store }: BackupSource, hash: Uint8Array): Promise<DetachedBody | null> =>
+  unlessDamaged(
+    promisifyCall<DetachedBody | null>((done) => store.readBody(hash, done)),
+    null,
+  );
+
+/** The hexadecimal hashes of the bodies that were stored with the records from `first` on. */
+async function* bodiesNamedSince(source: BackupSource, first: number): AsyncGenerator<string> {
+  const { ledger } = source.state;
+  for (let start = first; start < ledger.size; start += TILE_WIDTH) {
+    const count = Math.min(TILE_WIDTH, ledger.size - start);
+    const leaves = await promisifyCall<readonly Uint8Array[]>((done) => ledger.leaves(start, count, done));
+    for (const { hash, isProposal } of leaves.flatMap(bodiesNamedBy)) {
+      yield hash;
+      const statement = isProposal === true ? await readBody(source, Buffer.from(hash, 'hex')) : null;
+      if (statement !== null) yield* bodiesOfProposal(statement.bytes).map((body) => body.hash);
+    }
+  }
 }
 
 const hashesOf = (names: readonly SaltedName[] = []): ReadonlySet<string> =>

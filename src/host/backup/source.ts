@@ -29,7 +29,7 @@ export class BackupError extends CodedError<
 export interface BackupSource {
   readonly state: PublishedState;
   readonly kept: Uint8Array | null;
-  readonly store: Pick<LedgerStore, 'readCheckpoint' | 'readBodies'>;
+  readonly store: Pick<LedgerStore, 'readCheckpoint' | 'readBody' | 'readBodies'>;
   /** The files that the node has, by hash. */
   readonly documents: ReadonlyMap<string, SaltedName>;
 }

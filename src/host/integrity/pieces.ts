@@ -13,6 +13,8 @@ export interface BodyPiece {
   readonly kind: 'body';
   readonly hash: string;
   readonly isPersonal: boolean;
+  /** Whether it is the statement of a proposed order, which may name a further body. */
+  readonly isProposal?: boolean;
 }
 
 export type Piece =
@@ -51,19 +53,26 @@ export function piecesAt(bundle: number, treeSize: number): readonly Piece[] {
   return [...tiles, { kind: 'bundle', index: bundle }, { kind: 'checkpoints', index: bundle }];
 }
 
-const picker = new CborKeyPicker(['type', 'command', 'statement', ...bodyFields]);
+const picker = new CborKeyPicker(['type', 'statement', ...bodyFields]);
 
 /** The detached bodies that were stored with a record. */
 export function bodiesNamedBy(leaf: Uint8Array): readonly BodyPiece[] {
   const record = picker.pick(leaf);
   const [type, statement] = [record.get('type'), record.get('statement')];
-  const hashes = bodyFields.map((field) => record.get(field));
-  if (type === 'orderProposed' && statement instanceof Uint8Array)
-    hashes.push(orNull(() => detailsOf(decodeOrderStatement(statement).order)));
-  const isPersonal = type === 'subscriber' || record.get('command') === 'setSubscriber';
-  return hashes.flatMap((hash) =>
-    hash instanceof Uint8Array && hash.length === 32
-      ? [{ kind: 'body', hash: hexOf(hash), isPersonal } as const]
-      : [],
-  );
+  const isProposed = type === 'orderProposed';
+  const bodies = bodyFields.flatMap((field): readonly BodyPiece[] => {
+    const hash = record.get(field);
+    if (!(hash instanceof Uint8Array) || hash.length !== 32) return [];
+    return [{ kind: 'body', hash: hexOf(hash), isPersonal: type === 'subscriber', isProposal: isProposed }];
+  });
+  return isProposed && statement instanceof Uint8Array ? bodiesOfProposal(statement) : bodies;
+}
+
+/** The body of an order that waits for approval. No record names it unless the order is approved. */
+export function bodiesOfProposal(statement: Uint8Array): readonly BodyPiece[] {
+  const order = orNull(() => decodeOrderStatement(statement).order);
+  const hash = order && detailsOf(order);
+  return hash === null
+    ? []
+    : [{ kind: 'body', hash: hexOf(hash), isPersonal: order?.command === 'setSubscriber' }];
 }

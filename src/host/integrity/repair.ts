@@ -26,7 +26,7 @@ import { bodyKey, bundleKey, tileKey } from '../../store/ledger/values.js';
 import { durNs } from '../../time/types.js';
 import { readCheckpoint, verifyCheckpoint } from '../../verify/log/checkpoint.js';
 import type { RepairPeers } from './peers.js';
-import { bodiesNamedBy, type BodyPiece, type Piece } from './pieces.js';
+import { bodiesNamedBy, bodiesOfProposal, type BodyPiece, type Piece } from './pieces.js';
 
 type LedgerPiece = Exclude<Piece, { kind: 'document' | 'state' }>;
 
@@ -66,6 +66,7 @@ export class PieceRepair {
    * @throws LedgerError if a tile above it is damaged
    */
   async check(piece: Piece): Promise<readonly Piece[] | null> {
+    if (piece.kind === 'body') return this.#checkBody(piece);
     if (piece.kind !== 'bundle') return (await this.#isIntact(piece)) ? [] : null;
     return (await this.#readLeaves(piece.index))?.flatMap(bodiesNamedBy) ?? null;
   }
@@ -93,6 +94,12 @@ export class PieceRepair {
     return 'repaired';
   }
 
+  async #checkBody(piece: BodyPiece): Promise<readonly Piece[] | null> {
+    const body = await readOrNull<DetachedBody>((done) => this.#store.readBody(hashOf(piece), done));
+    if (body === null || !checkBody(body)) return this.isErased(piece) ? [] : null;
+    return piece.isProposal === true ? bodiesOfProposal(body.bytes) : [];
+  }
+
   async #readLeaves(index: number): Promise<readonly Uint8Array[] | null> {
     const { ledger } = this.#core;
     const first = index * TILE_WIDTH;
@@ -104,7 +111,7 @@ export class PieceRepair {
     return leaves !== null && wrongLeaf(leaves, hashes) === null ? leaves : null;
   }
 
-  async #isIntact(piece: Exclude<Piece, { kind: 'bundle' }>): Promise<boolean> {
+  async #isIntact(piece: Exclude<Piece, { kind: 'bundle' | 'body' }>): Promise<boolean> {
     const { ledger, authority, options } = this.#core;
     switch (piece.kind) {
       case 'tile': {
@@ -115,10 +122,6 @@ export class PieceRepair {
         );
         const hashes = await readOrNull<Uint8Array>((done) => this.#store.readTile(level, index, done));
         return hashes !== null && (await this.#prove(piece, [hashes])) !== null;
-      }
-      case 'body': {
-        const body = await readOrNull<DetachedBody>((done) => this.#store.readBody(hashOf(piece), done));
-        return (body !== null && checkBody(body)) || this.isErased(piece);
       }
       case 'checkpoints': {
         const notes = await readCheckpoints(this.#store.databases, piece.index);

@@ -13,6 +13,7 @@ import { restoreAndVerify } from '../../../../src/drills/restore.js';
 import { openVerifiedBackup } from '../../../../src/host/backup/restore.js';
 import { Recheck, SMALL_LOG } from '../../../../src/store/backup/recheck.js';
 import { promisifyCall } from '../../../../src/store/index.js';
+import { bodyKey } from '../../../../src/store/ledger/values.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
 import { ArchivedLog, filesIn, verified } from '../../../support/archive/archived-log.js';
 import { eventfulLog } from '../../../support/archive/eventful-log.js';
@@ -120,6 +121,34 @@ test.serial(
     await t.throwsAsync(stage.backUp(), { code: 'LEDGER_VALUE_DAMAGED' });
   },
 );
+
+test.serial('a daily backup copies new bodies, and reads old ones only in their turn', async (t) => {
+  const stage = await longBackup(t, SMALL_LOG);
+  const damageBodies = (): Promise<void> =>
+    stage.node.ledger.databases.index.batch(
+      stage.cluster.steps
+        .flatMap(({ bodies }) => bodies)
+        .map(({ hash }) => ({ type: 'put', key: bodyKey(hash), value: Buffer.from('damaged') })),
+      false,
+    );
+  // After a digest, only the ledger supplies the bodies.
+  const register = async (name: string): Promise<void> => {
+    stage.register(name);
+    await stage.commit();
+    stage.digest();
+    await stage.commit();
+  };
+  await damageBodies();
+  await register('second');
+  t.notRegex((await stage.backUp(onDay(0))).warned, /detached bodies/);
+  t.is(filesIn(join(stage.to, 'bodies')).length, 4);
+  const month = [await stage.backUp(onDay(15)), await stage.backUp(onDay(30))];
+  t.regex(month.map(({ warned }) => warned).join(), /tokyo lacks \d detached bodies/);
+  t.is(await requireIntact(t, stage), stage.ledger.size);
+  await register('third');
+  await damageBodies();
+  await t.throwsAsync(stage.backUp(onDay(30)), { message: /the body \w+ is missing or damaged/ });
+});
 
 test.serial('a backup with the shortened names of a disc is restored', async (t) => {
   const stage = await longBackup(t, 1);
