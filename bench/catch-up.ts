@@ -2,11 +2,15 @@
  * Does catching up take more memory when the log is longer? A follower loses its ledger and fetches it again, once for each length. All
  * nodes are restarted first, so that their peaks belong to the transfer. Real audits would take hours, so the log holds laboratory records
  * that are as many and as large, and compress as well.
+ *
+ * The kernel's peak includes the up to 90 tables that LevelDB maps, which are page cache and can be reclaimed. So anonymous memory is
+ * sampled too.
  */
 
 import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { LabCluster } from '../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../src/lab/laboratory.js';
 import { Appender } from '../test/support/cluster/appender.js';
@@ -24,6 +28,7 @@ const RECORD_BYTES = 900;
 const RANDOM_BYTES = 160;
 const AUDITS_PER_ENTRY = 100;
 const TIMEOUT_MS = 3_600_000;
+const SAMPLE_MS = 50;
 
 export async function catchUp(args: readonly string[]): Promise<void> {
   const values = optionsOf(args, { audits: '20000,200000', dir: '/var/tmp' }, USAGE);
@@ -60,14 +65,29 @@ async function measure(cluster: LabCluster): Promise<Readonly<Record<string, num
     rmSync(join(cluster.dataDirectory(fetching), part), { recursive: true, force: true });
   await Promise.all(serving.map((name) => cluster.launch(name).ready(TIMEOUT_MS)));
   const startedMs = performance.now();
-  await cluster.launch(fetching).ready(TIMEOUT_MS);
-  const peakMiB = (name: string): number => {
+  const memoryMiB = (name: string, field: 'VmHWM' | 'RssAnon' | 'RssFile'): number => {
     const status = readFileSync(`/proc/${cluster.process(name).pid}/status`, 'utf8');
-    return Math.round(Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) / 1024);
+    return Math.round(Number(new RegExp(`${field}:\\s*(\\d+)`).exec(status)?.[1]) / 1024);
   };
+  const servingMiB = (field: Parameters<typeof memoryMiB>[1]): number =>
+    Math.max(...serving.map((name) => memoryMiB(name, field)));
+  const anonymous = { fetching: 0, serving: 0 };
+  const ready = cluster
+    .launch(fetching)
+    .ready(TIMEOUT_MS)
+    .then(() => true);
+  for (let isReady = false; !isReady;) {
+    isReady = await Promise.race([ready, sleep(SAMPLE_MS, false)]);
+    anonymous.fetching = Math.max(anonymous.fetching, memoryMiB(fetching, 'RssAnon'));
+    anonymous.serving = Math.max(anonymous.serving, servingMiB('RssAnon'));
+  }
   return {
     seconds: rounded((performance.now() - startedMs) / 1000),
-    fetchingPeakMiB: peakMiB(fetching),
-    servingPeakMiB: Math.max(...serving.map(peakMiB)),
+    fetchingPeakMiB: memoryMiB(fetching, 'VmHWM'),
+    fetchingAnonymousPeakMiB: anonymous.fetching,
+    fetchingMappedMiB: memoryMiB(fetching, 'RssFile'),
+    servingPeakMiB: servingMiB('VmHWM'),
+    servingAnonymousPeakMiB: anonymous.serving,
+    servingMappedMiB: servingMiB('RssFile'),
   };
 }
