@@ -25,6 +25,7 @@ import type { NodeCore } from '../../../../src/node/node.js';
 import { isRebuildRequested, isSalvaged } from '../../../../src/store/damage/rebuild.js';
 import { DocumentFiles } from '../../../../src/store/index.js';
 import { bodyKey, bundleKey, checkpointKey, tileKey } from '../../../../src/store/ledger/values.js';
+import { appoint } from '../../../support/authority/people-story.js';
 import { backupStage } from '../../../support/host/backup-stage.js';
 import { flipBit } from '../../../support/store/bit-flips.js';
 
@@ -186,4 +187,21 @@ test('a rebuild ends although no peer supplies a document, whose alarm stays', a
   flipBit(documentFile, 0);
   t.regex((await runOnDay(1)).impairment?.detail ?? '', /damage in document .* no other node has supplied/);
   t.false(isSalvaged(node.directory));
+});
+
+test('the scrub reads the details of a registration that waits for approval', async (t) => {
+  const { order, register, commit, cluster, damage, runOnDay } = await scrubbedNode(t);
+  for (const name of ['second', 'third']) order(appoint(name, 'admin'));
+  const two = { signatures: 2, roles: ['admin'] } as const;
+  order({
+    command: 'setClusterPolicy',
+    basedOn: 1,
+    change: { audit: {}, approvals: { permits: two, routine: two } },
+  });
+  register('waiting');
+  await commit();
+  t.is(cluster.authority.devices().length, 1);
+  const details = cluster.steps.at(-1)?.bodies[1]?.hash as Uint8Array;
+  await damage('index', bodyKey(details));
+  t.regex((await runOnDay(31)).impairment?.detail ?? '', new RegExp(`damage in body ${hexOf(details)}`));
 });
