@@ -73,7 +73,7 @@ ORDERS = {
     "changeEntry": OrderRule("entryChanged", STAFF, VARIES, not_repeated=("kind",)),
     "closeEntry": OrderRule("entryClosed", STAFF, VARIES, not_repeated=("kind",)),
     "eraseDocument": OrderRule("documentErased", OFFICERS, PERMITS),
-    "addDoubt": OrderRule("doubtAdded", OFFICERS, PERMITS),
+    "addDoubt": OrderRule("doubtAdded", OFFICERS, PERMITS, not_repeated=("node",)),
     "correctDoubt": OrderRule("doubtCorrected", OFFICERS, PERMITS),
     "withdrawDoubt": OrderRule("doubtWithdrawn", OFFICERS, PERMITS),
     "enterDoubts": OrderRule("doubtsEntered", OFFICERS, PERMITS),

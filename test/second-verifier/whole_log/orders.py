@@ -85,6 +85,8 @@ def _require_content(record: Map, order: Order, nonce: bytes) -> None:
         expected = repeated | rule.implied | {"type": rule.record_type}
     if record["type"] == "issuerRenewed":
         expected["renewed"] = order.body.get("node")
+    if record["type"] == "doubtAdded":
+        expected["faulty"] = order.body.get("node")
     if record["type"] == "registration":
         expected["device"] = "d-" + sha256(PREFIX + nonce).hexdigest()[:16]
     require_fields(record, expected, "its {} is not the one that was ordered")

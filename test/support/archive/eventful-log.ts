@@ -2,15 +2,20 @@
 
 import { anchorRequest } from '../../../src/authority/anchors.js';
 import { statementOf, type Order } from '../../../src/authority/orders/index.js';
+import { concat } from '../../../src/base/bytes.js';
+import { sha256 } from '../../../src/base/crypto.js';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
 import { generateKey, softwareSigner, type SynchronousSigner } from '../../../src/pki/signer.js';
 import { durNs, taiNs } from '../../../src/time/types.js';
+import { encodeDeviceReport } from '../../../src/verify/device-reports.js';
+import { encodeUnits } from '../../../src/verify/moment/units.js';
 import { orderToBeSigned } from '../../../src/verify/orders.js';
 import { encodeTimeStampRequest } from '../../../src/verify/token/request.js';
 import { clusterId, MS, S } from '../authority/cluster.js';
 import { TokenAuditedDevice } from '../authority/token-device.js';
 import { DAY } from '../verify/audited-device.js';
+import { born } from '../verify/genesis-fixture.js';
 import { ArchivedLog } from './archived-log.js';
 
 export const outsideUnit = createUnit('Outside', { notBefore: 1_700_000_000, notAfter: 2_100_000_000 });
@@ -78,5 +83,53 @@ export async function eventfulLog(): Promise<ArchivedLog> {
   tsa.order({ command: 'releaseClient', device, reason: 'over' });
   const waiting = tsa.cluster.steps.at(-1)?.records[0]?.get('waiting') as Uint8Array;
   orderAs(log, 'officer', officer, { command: 'approveOrder', waiting });
+  return log.audit(2);
+}
+
+/** It is raised from version 7, and then gets a record of every type that version 8 brings. */
+export function logOfVersion8(): ArchivedLog {
+  const log = new ArchivedLog(7).audit(1);
+  const { tsa } = log;
+  const { cluster, device, key } = tsa;
+  tsa.raiseVersion(8);
+  const byToken = new TokenAuditedDevice(tsa.keyed);
+  tsa.units([byToken.unit.certificate]);
+  for (const offset of [0n, -60n * S, 0n]) {
+    log.audit(1);
+    byToken.audit({ offset });
+  }
+  const [at, salt, body] = [cluster.now, cluster.random.bytes(16), encodeUnits([outsideUnit.certificate])];
+  for (const report of [
+    { report: 'tokenFault', at, from: at - 60n * S, until: at, offset: -S },
+    { report: 'unitReport', at, details: sha256(concat([salt, body])), signerProblem: 'unregistered' },
+  ] as const) {
+    const statement = encodeDeviceReport(clusterId, device, report);
+    cluster.propose('n1', {
+      kind: 'deviceReport',
+      device,
+      statement,
+      signature: key.signNow(statement),
+      salt,
+      body,
+    });
+  }
+  for (const clock of [{ device }, { node: 'n2' }])
+    tsa.order({
+      command: 'addDoubt',
+      ...clock,
+      since: taiNs(at - 9n * S),
+      until: taiNs(at - S),
+      reason: 'found later',
+    });
+  cluster.propose('n2', { kind: 'storageDamage', phase: 'found', detail: 'a tile' });
+  const certificate = tsa.base.authority.issue({
+    identity: { clusterId, role: 'client', name: tsa.name },
+    purpose: 'tls',
+    spki: key.spki,
+    notBefore: born,
+    notAfter: born + 365 * 86_400,
+  });
+  cluster.propose('n1', { kind: 'tlsCertificate', certificate, presented: false });
+  tsa.wait(3n * DAY);
   return log.audit(2);
 }

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { exportArchive } from '../../../../src/auditor/archive/export.js';
 import { orderNames, recordTypeOf } from '../../../../src/authority/orders/index.js';
+import { recordTypes } from '../../../../src/authority/records.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { decode, encode, type CborMap, type CborValue } from '../../../../src/base/cbor.js';
 import { findPackageRoot } from '../../../../src/files/package-root.js';
@@ -24,7 +25,7 @@ import {
   verified,
   type Verified,
 } from '../../../support/archive/archived-log.js';
-import { eventfulLog, outsideUnit } from '../../../support/archive/eventful-log.js';
+import { eventfulLog, logOfVersion8, outsideUnit } from '../../../support/archive/eventful-log.js';
 import { bornAt, clusterId, S } from '../../../support/authority/cluster.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { DAY } from '../../../support/verify/audited-device.js';
@@ -311,6 +312,34 @@ withPython(`both verifiers refuse forged records under a valid checkpoint${witho
   for (const found of [await python(rewritten), await verified(rewritten)])
     t.deepEqual(namedIn(found), [0, 1].map((nth) => `leaf ${leafOf('anchor', nth)}`).sort());
 });
+
+withPython(
+  `both verifiers accept every record type of version 8, but no forged report or doubt${withoutPython}`,
+  async (t) => {
+    t.timeout(240_000);
+    const log = logOfVersion8();
+    const { leaves } = log.tsa.cluster;
+    const records = leaves.map((leaf) => decode(leaf) as CborMap);
+    const leafOf = (type: string): number => records.findIndex((record) => record.get('type') === type);
+    for (const [type, { since }] of Object.entries(recordTypes))
+      if (since === 8) t.not(leafOf(type), -1, type);
+    const path = await log.exported(t);
+    for (const { code, findings } of [await python(path), await verified(path)])
+      t.deepEqual([code, findings], [0, []]);
+
+    const forged = [
+      ['tokenFault', 'offset', plus(1n)],
+      ['unitReport', 'signature', flipped],
+      ['doubtAdded', 'until', plus(1n)],
+    ] as const;
+    for (const [type, field, change] of forged)
+      leaves[leafOf(type)] = encode(changed(records[leafOf(type)], [field], change));
+    const altered = await log.exported(t);
+    for (const found of [await python(altered), await verified(altered)])
+      for (const [type] of forged)
+        t.true(namedIn(found).includes(`leaf ${leafOf(type)}`), `${type}: ${JSON.stringify(found.findings)}`);
+  },
+);
 
 withPython(`the Python verifier reads the tokens of every accepted algorithm${withoutPython}`, async (t) => {
   t.timeout(240_000);
