@@ -9,7 +9,13 @@ import type { CborObject } from '../base/cbor.js';
 import { asText, type CborReader } from '../base/cbor-reader.js';
 import { sha256 } from '../base/crypto.js';
 import type { UnitKey } from '../verify/moment/unit-match.js';
-import { MAX_GROUP, MAX_UNITS, unitCertificatesIn, type SaltedUnits } from '../verify/moment/units.js';
+import {
+  MAX_GROUP,
+  MAX_UNITS,
+  unitCertificatesIn,
+  withoutIssuers,
+  type SaltedUnits,
+} from '../verify/moment/units.js';
 import type { ApplyContext } from './apply-context.js';
 import { recordStanding } from './audits/device-standing.js';
 import { STANDING_VERSION } from './audits/leases.js';
@@ -55,17 +61,16 @@ function certificatesIn(body: Uint8Array, device: Device): readonly RegisteredUn
   const audited =
     device.units?.certificates.filter(({ isAudited }) => isAudited).map(({ key }) => key) ??
     (device.tokenAudit?.keys ?? []).map((spki) => sha256(spki));
-  return listed.map(({ spki, subject, serial, notBefore, notAfter }) => {
+  const units = withoutIssuers(listed);
+  return listed.map((certificate) => {
+    const { spki, serial, notBefore, notAfter } = certificate;
     const key = sha256(spki);
-    const isIssuer = listed.some(
-      (one) => equalBytes(one.issuer, subject) && !equalBytes(one.subject, subject),
-    );
     return {
       key,
       serial,
       notBefore,
       notAfter,
-      isIssuer,
+      isIssuer: !units.includes(certificate),
       isAudited: audited.some((one) => equalBytes(one, key)),
     };
   });

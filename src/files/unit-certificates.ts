@@ -1,6 +1,5 @@
 /** Reads the certificates of time-stamping units from a file, as OpenSSL and Windows write them. */
 
-import { equalBytes } from '../base/bytes.js';
 import { MAX_CERTIFICATE_BYTES } from '../verify/moment/units.js';
 import { readUnitCertificate, type UnitCertificate } from '../verify/time-stamp-token.js';
 import { textOf } from './named-file.js';
@@ -18,10 +17,3 @@ export function unitCertificatesIn(contents: Uint8Array | string): readonly Unit
     ? units
     : null;
 }
-
-/** TSAs keep their certificate in one file with its chain. The authorities in it are no units. */
-export const withoutIssuers = (chain: readonly UnitCertificate[]): readonly UnitCertificate[] =>
-  chain.filter(
-    ({ subject }) =>
-      !chain.some((other) => equalBytes(other.issuer, subject) && !equalBytes(other.subject, subject)),
-  );

@@ -1,8 +1,9 @@
 /** Checks what a program states about its time-stamping units and its tokens. */
 
-import { unitCertificatesIn, withoutIssuers } from '../files/unit-certificates.js';
+import { unitCertificatesIn } from '../files/unit-certificates.js';
+import { HOUR } from '../time/types.js';
 import type { TokenFault } from '../verify/device-reports.js';
-import type { Units } from '../verify/moment/units.js';
+import { withoutIssuers, type Units } from '../verify/moment/units.js';
 import { SdkError } from './errors.js';
 
 /** Each element is the content of a certificate file, in PEM or DER. The authorities of a chain are left out. */
@@ -27,10 +28,16 @@ export function parseUnits(files: UnitFiles): Units {
 export function checkFault({ at, from, until, offset }: TokenFault): TokenFault {
   const isInt64 = (value: unknown): boolean =>
     typeof value === 'bigint' && BigInt.asIntN(64, value) === value;
-  if ([at, from, until, offset].every(isInt64) && at > 0n && from >= 0n && from <= until)
+  if (
+    [at, from, until, offset].every(isInt64) &&
+    at > 0n &&
+    from >= 0n &&
+    from <= until &&
+    until <= at + HOUR
+  )
     return { at, from, until, offset };
   throw new SdkError(
     'OPTIONS_INVALID',
-    'a fault needs `at`, `from`, `until` and `offset` as bigints of 64 bits, with `from` not after `until`',
+    'a fault needs `at`, `from`, `until` and `offset` as bigints of 64 bits, with `from` not after `until`, and `until` at most an hour after `at`; ask the operator of the TAA to put later times in doubt',
   );
 }

@@ -97,6 +97,7 @@ export interface MembersMessage {
 /** What the cluster has on record about the tokens of the device's TSA. Certificates are in DER. */
 export interface DeviceStateMessage {
   readonly kind: 'deviceState';
+  /** Without the authorities of a chain, and without keys that were reported as stolen. */
   readonly registered: readonly Uint8Array[];
   readonly announced: readonly Uint8Array[];
   /** Empty if the device's last report named none. */

@@ -33,7 +33,7 @@ const signerFindings: Partial<Record<SignerVerdict, Finding>> = {
   unregistered: finding(
     'problem',
     'SIGNER_UNREGISTERED',
-    'the TSA signs with a key that is not registered, so these tokens will never get a Yes; go back to the previous unit until the operator of the TAA has approved this one',
+    'the TSA signs with a key that is not registered or was reported as stolen, so these tokens will never get a Yes; sign with another unit, or have the operator of the TAA approve this one if it is new',
   ),
   expired: finding(
     'problem',

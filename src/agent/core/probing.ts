@@ -7,7 +7,7 @@
  */
 
 import { builtinLeapTable, nextLeap } from '../../time/leap-table.js';
-import { NS_PER_S, clamp, taiNs } from '../../time/types.js';
+import { HOUR, NS_PER_S, clamp, taiNs } from '../../time/types.js';
 import type { TokenFault } from '../../verify/device-reports.js';
 import type { Open } from './status.js';
 import { contradiction, offsetBounds, type OffsetBounds, type TokenTime } from './tokens.js';
@@ -152,7 +152,7 @@ export class TsaProbing {
     return {
       at: after.time.earliest,
       from: since - this.#settings.timeout - after.limit - NS_PER_S,
-      until: after.time.latest + after.limit,
+      until: clamp(after.time.latest + after.limit, 0n, after.time.earliest + HOUR),
       offset: clamp(offset, -MAX_OFFSET, MAX_OFFSET),
     };
   }

@@ -41,7 +41,7 @@ export const evidenceGapTexts: Readonly<Record<'en' | 'ja', Readonly<Record<Evid
     noValidUnit:
       'Every registered time-stamping unit has expired, is not valid yet, or was reported as stolen. The owner of the TSA sends a valid certificate, and the TAA registers it.',
     unregisteredSigner:
-      'The TSA signs with a key that is not registered. Its owner confirms that the unit is theirs, and the TAA registers it.',
+      'The TSA signs with a key that is not registered. Its owner confirms that the unit is theirs, and the TAA registers it. A key that was reported as stolen no longer counts, and must be replaced.',
     expiredSigner:
       'The registered certificate of the key with which the TSA signs is not valid now. Its owner sends the renewed certificate, and the TAA registers it.',
     noLease:
@@ -55,7 +55,7 @@ export const evidenceGapTexts: Readonly<Record<'en' | 'ja', Readonly<Record<Evid
     noValidUnit:
       '登録済みのタイムスタンプユニットは、すべて有効期間外か、危殆化が報告されています。TSA の所有者が有効な証明書を送り、TAA が登録します。',
     unregisteredSigner:
-      'TSA が未登録の鍵で署名しています。所有者のユニットであることを確認したうえで、TAA が登録します。',
+      'TSA が未登録の鍵で署名しています。所有者のユニットであることを確認したうえで、TAA が登録します。盗難が報告された鍵は登録済みとして扱われないため、交換が必要です。',
     expiredSigner:
       'TSA が署名に使っている鍵の登録済み証明書が、有効期間外です。所有者が更新後の証明書を送り、TAA が登録します。',
     noLease: 'この TSA の監査ポリシーにはリースがなく、発行が許可されません。TAA がリースを設定します。',

@@ -8,7 +8,8 @@ import { checkDeviceReport } from '../../authority/audits/device-reports.js';
 import { hexOf } from '../../base/bytes.js';
 import { taiNs } from '../../time/types.js';
 import type { SignedDeviceReport } from '../../verify/device-reports.js';
-import { decodeUnits, type Units } from '../../verify/moment/units.js';
+import { decodeUnits, withoutIssuers, type Units } from '../../verify/moment/units.js';
+import { readUnitCertificate } from '../../verify/time-stamp-token.js';
 import type { SessionResponse } from '../../wire/messages.js';
 import type { Environment } from '../environment.js';
 import type { NodeCommands } from '../proposing/node-commands.js';
@@ -16,7 +17,7 @@ import type { NodeCommands } from '../proposing/node-commands.js';
 export interface ReportsNode {
   readonly env: Pick<Environment, 'clockReading' | 'storage' | 'verifier'>;
   readonly cluster: string;
-  readonly authority: Pick<Authority, 'device' | 'stateMachineVersion'>;
+  readonly authority: Pick<Authority, 'device' | 'isKeyRetired' | 'stateMachineVersion'>;
   readonly nodeCommands: Pick<NodeCommands, 'deviceReport'>;
 }
 
@@ -26,6 +27,8 @@ export class SessionReports {
   readonly #send: (message: SessionResponse) => void;
   /** Identifies the state that was sent last. */
   #sentKey = '';
+  /** The keys of the list that was read last. The report of a theft leaves the list and its hash as they are. */
+  #unitKeys: readonly Uint8Array[] = [];
   #isReading = false;
   #isProposing = false;
 
@@ -37,19 +40,27 @@ export class SessionReports {
 
   /** Sends the state if it has changed. If a body cannot be read yet, the next call tries again. */
   update(): void {
-    const device = this.#node.authority.device(this.#device);
+    const { authority } = this.#node;
+    const device = authority.device(this.#device);
     if (device === undefined || this.#isReading) return;
     const { unitReport, tokenFault } = device;
     const units = device.standing?.units ?? null;
     const takesReports = this.#takesReports;
-    const key = [units && hexOf(units), unitReport?.leaf, tokenFault?.leaf, takesReports].join();
-    if (key === this.#sentKey) return;
+    const stolen = (): readonly boolean[] => this.#unitKeys.map((spki) => authority.isKeyRetired(spki));
+    const key = (): string =>
+      [units && hexOf(units), ...stolen(), unitReport?.leaf, tokenFault?.leaf, takesReports].join();
+    if (key() === this.#sentKey) return;
     this.#isReading = true;
-    this.#readUnits(units, (registered) =>
+    this.#readUnits(units, (listed) =>
       this.#readUnits(unitReport?.details ?? null, (announced) => {
         this.#isReading = false;
-        if (registered === null || announced === null) return;
-        this.#sentKey = key;
+        if (listed === null || announced === null) return;
+        const certificates = listed.flatMap((der) => readUnitCertificate(der) ?? []);
+        this.#unitKeys = certificates.map(({ spki }) => spki.slice());
+        this.#sentKey = key();
+        const registered = withoutIssuers(certificates)
+          .filter(({ spki }) => !authority.isKeyRetired(spki))
+          .map(({ der }) => der);
         const [signerProblem, lastFault] = [unitReport?.signerProblem ?? '', taiNs(tokenFault?.at ?? 0n)];
         this.#send({ kind: 'deviceState', registered, announced, signerProblem, lastFault, takesReports });
         this.update();

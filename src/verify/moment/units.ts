@@ -55,3 +55,10 @@ export const unitCertificatesIn = (body: Uint8Array): readonly UnitCertificate[]
 /** Decodes the certificates if they match the hash from a record; otherwise null. */
 export const unitsOf = (hash: Uint8Array, { salt, body }: SaltedUnits): Units | null =>
   equalBytes(sha256(concat([salt, body])), hash) ? decodeUnits(body) : null;
+
+/** TSAs keep their certificate in one file with its chain. The authorities in it are no units. */
+export const withoutIssuers = (chain: readonly UnitCertificate[]): readonly UnitCertificate[] =>
+  chain.filter(
+    ({ subject }) =>
+      !chain.some((other) => equalBytes(other.issuer, subject) && !equalBytes(other.subject, subject)),
+  );
