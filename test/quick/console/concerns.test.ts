@@ -355,3 +355,26 @@ test('a laboratory says why its criteria are red', (t) => {
   t.regex(textOf(redExplanation(criteria, true, 'en')), /^Red is expected in a laboratory.*papers/);
   t.is(textOf(redExplanation(criteria, false, 'en')), '');
 });
+
+test.serial(
+  'client list and the console name a TSA whose tokens would get no Yes, and the remedy',
+  async (t) => {
+    const world = withStolenUnit(8);
+    const node = await nodeOf(t, world);
+    const { admin } = node.node.backend;
+    const { authority } = world.cluster;
+    const clients = admin
+      .clients(null)
+      .map((view) => ({ ...view, evidenceGap: authority.evidenceGap(view.device.id) }));
+    admin.clients = () => clients;
+    t.regex(
+      (await commandLine(t, node)('client', 'list')).out,
+      new RegExp(`would not get a Yes: ${world.device}\\. Every registered.*taactl client add-unit`),
+    );
+    for (const role of ['admin', 'subscriber'] as const) {
+      const { said } = await overviewOf(t, world, role, node);
+      t.regex(said(), /would not get a Yes.*Every registered time-stamping unit/);
+      t.regex(said('ja'), /「はい」と判定されません/);
+    }
+  },
+);

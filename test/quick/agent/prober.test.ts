@@ -1,0 +1,72 @@
+/** The settings of `gate.probe`, from the configuration file to the request that the TSA gets. */
+
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import test, { type ExecutionContext } from 'ava';
+import { parseAgentConfig, type GateConfig } from '../../../src/agent/config.js';
+import { statusAt } from '../../../src/agent/core/status.js';
+import { Prober, readProbeHeaders } from '../../../src/agent/tokens/prober.js';
+import { oid } from '../../../src/base/der.js';
+import { oids, taaOids } from '../../../src/base/oids.js';
+import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
+import { createUnit } from '../../../src/lab/rfc3161/unit.js';
+import { NS_PER_MS } from '../../../src/time/types.js';
+import { NOON_MS, clocksAt, snapshotOf } from '../../support/agent/snapshots.js';
+import { until } from '../../support/cluster/until.js';
+import { directoryFor } from '../../support/directory-for.js';
+
+function gateWith(t: ExecutionContext, tsa: string, probe: string, headers = ''): GateConfig {
+  const directory = directoryFor(t, 'taa-prober-');
+  writeFileSync(join(directory, 'headers'), headers);
+  const text = `gate: { listen: 127.0.0.1:1, tsa: '${tsa}', timeout: 60s, probe: { ${probe} } }`;
+  return parseAgentConfig(join(directory, 'agent.yaml'), text).gate as GateConfig;
+}
+
+test('a probe has the configured path, hash, policy and headers, and its token confirms the clock', async (t) => {
+  const tsa = createServer();
+  await once(tsa.listen(0, '127.0.0.1'), 'listening');
+  t.teardown(() => tsa.close().closeAllConnections());
+  const config = gateWith(
+    t,
+    `http://127.0.0.1:${(tsa.address() as AddressInfo).port}`,
+    `path: '/tsa?worker=2', hash: sha512, policy: ${taaOids.testPolicy}, headersFile: headers`,
+    '\ufeffAuthorization: Bearer a:b\r\n\r\nX-Tenant:acme\r\n',
+  );
+  const clocks = clocksAt(0);
+  const snapshot = snapshotOf(clocks);
+  const prober = new Prober(config, {
+    shared: { observe: () => ({ clocks, snapshot, status: statusAt(snapshot, clocks) }) },
+    log: ({ message }) => t.log(message),
+    probing: { isClosed: true, trustedAt: null },
+    onGateUpdate: () => undefined,
+  });
+  t.teardown(() => prober.stop());
+  prober.poll();
+  const [request, response] = (await once(tsa, 'request')) as [IncomingMessage, ServerResponse];
+  const query = await buffer(request);
+  t.is(request.url, '/tsa?worker=2');
+  t.like(request.headers, { authorization: 'Bearer a:b', 'x-tenant': 'acme' });
+  for (const id of [oids.sha512, taaOids.testPolicy]) t.true(query.includes(Buffer.from(oid(id))), id);
+  response.end(answerTimeStampRequest(query, createUnit('TSU'), BigInt(NOON_MS + 1) * NS_PER_MS));
+  await until('the end of the round', () => prober.check.probing.lastResult !== null);
+  t.is(prober.check.probing.lastResult, 'good');
+});
+
+test('a wrong setting of the probes is refused with its cause', (t) => {
+  const mistakes = [
+    ['', 'path: tsa', /not the path of a URL/],
+    ['/tsa', 'path: /other', /another URL/],
+    ['', 'hash: sha1', /sha256/],
+    ['', 'policy: default', /not an OID/],
+    ['', 'headersFile: absent', /absent/],
+    ['', 'headersFile: headers', /line 2 of .* is not an HTTP header/],
+  ] as const;
+  for (const [path, probe, message] of mistakes)
+    t.throws(() => readProbeHeaders(gateWith(t, `http://127.0.0.1:2${path}`, probe, 'A: b\nsecret').probe), {
+      message,
+    });
+});

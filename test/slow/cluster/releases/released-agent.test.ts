@@ -1,0 +1,64 @@
+/** The released agent, which knows neither units nor probes, with nodes at the newest state machine version. */
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { TIME_NOT_AVAILABLE } from '../../../../src/agent/core/tokens.js';
+import { LabCluster } from '../../../../src/lab/lab-cluster.js';
+import { freePorts } from '../../../../src/lab/ports.js';
+import { startTimeStampServer } from '../../../../src/lab/rfc3161/server.js';
+import { encodeTimeStampRequest } from '../../../../src/verify/token/request.js';
+import { AgentProcess, post, writeAgentFiles } from '../../../support/agent/setup.js';
+import { commandLine } from '../../../support/cluster/command-line.js';
+import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
+import { until } from '../../../support/cluster/until.js';
+import { directoryFor } from '../../../support/directory-for.js';
+
+test(`the agent of ${RELEASES[7]} passes tokens that are covered, and obeys a stop`, async (t) => {
+  t.timeout(600_000);
+  const program = join((await releasedProgram(RELEASES[7])).directory, 'dist', 'cmd', 'taa-agent.js');
+  const directory = directoryFor(t, 'taa-released-agent-');
+  const file = (name: string): string => join(directory, name);
+  const cluster = await LabCluster.start({
+    directory: file('cluster'),
+    sites: ['tokyo', 'osaka'],
+    policy: new Map(),
+  });
+  t.teardown(() => cluster.close());
+  const tsa = await startTimeStampServer();
+  t.teardown(() => tsa.close());
+  const admin = commandLine(cluster);
+  const { files, pem: tls } = cluster.files.enrol('client', 'tsa-1');
+  await admin(
+    'client',
+    'register',
+    '--client-cert',
+    files.certificate,
+    '--subscriber',
+    's-1',
+    '--lease',
+    '10m',
+  );
+  const [port = 0] = await freePorts(1);
+  const config = writeAgentFiles(
+    file('agent'),
+    { trust: cluster.files.genesis, tls, endpoints: cluster.clientEndpoints() },
+    { gate: { listen: `127.0.0.1:${port}`, tsa: tsa.url } },
+  );
+  const agent = new AgentProcess(config, { command: [process.execPath, program] });
+  t.teardown(() => agent.kill());
+  await agent.logged('OPEN');
+
+  writeFileSync(file('unit.der'), tsa.unit.certificate);
+  t.is((await admin('client', 'add-unit', 'tsa-1', file('unit.der'))).code, 0);
+  const stamp = (): Promise<Buffer> =>
+    post(`http://127.0.0.1:${port}/`, encodeTimeStampRequest({ digest: new Uint8Array(32), nonce: 1n }));
+  await until('a token that is covered', async () => {
+    const token = file(`${Date.now()}.tsr`);
+    writeFileSync(token, await stamp());
+    return (await admin('cert', 'get', '--token', token, '-o', 'json')).json()['answer'] === 'provisional';
+  });
+  await admin('client', 'stop', 'tsa-1', '--reason', 'drill');
+  await agent.logged('STOPPED');
+  await until('the rejection', async () => (await stamp()).equals(TIME_NOT_AVAILABLE));
+});
