@@ -19,6 +19,7 @@ const browserCrypto = {
 const entries = {
   'public/bundles/verify-page': 'public/verify-page.js',
   'public/bundles/status-page': 'public/status-page.js',
+  'public/bundles/check-page': 'public/check-page.js',
   'public/bundles/page': 'public/page.css',
   'console/view/log/verifier': 'console/record-proof.ts',
 };

@@ -33,6 +33,7 @@ const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   archive: async () => (await import('./commands/archive/index.js')).archiveCommands,
   check: async () => (await import('./commands/check/index.js')).checkCommand,
   cert: async () => (await import('./commands/cert/index.js')).certCommands,
+  coverage: async () => (await import('./commands/coverage/index.js')).coverageCommands,
   ca: async () => (await import('./commands/ca/index.js')).caCommands,
   completion: async () => (await import('./commands/completion/index.js')).completionCommand,
 };

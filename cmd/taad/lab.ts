@@ -144,6 +144,8 @@ async function runUntilStopped(directory: string, stopped: AbortSignal): Promise
       'starting the laboratory (Ctrl-C stops it); its TSAs are audited every second, and only changes are printed …',
     );
     await startLaboratory(lab);
+    await lab.site.start();
+    print(`anybody can check the documents of tsa-honest at ${lab.site.url}`);
     const sample = await lab.stampSample(stopped);
     if (sample !== null) terminal.print(`a time-stamped PDF to try:  taactl check ${shellQuote(sample)}`);
     await interrupted;

@@ -89,6 +89,8 @@ const modules = {
     'authority',
     'wire',
     'operator',
+    'auditor',
+    'procedures',
     'console',
   ],
   procedures: [
@@ -99,6 +101,7 @@ const modules = {
     'authority',
     'register',
     'practice',
+    'public',
     'operator',
     'auditor',
   ],

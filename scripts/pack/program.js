@@ -76,7 +76,13 @@ function copyTaad(home, arch) {
 const products = {
   taad: {
     copy: copyTaad,
-    units: ['taad.service', 'taad-backup.service', 'taad-backup.timer'],
+    units: [
+      'taad.service',
+      'taad-backup.service',
+      'taad-backup.timer',
+      'taa-coverage.service',
+      'taa-coverage.timer',
+    ],
     files: {},
     command: ['--config', '/etc/taad/taad.yaml'],
   },

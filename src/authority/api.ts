@@ -19,6 +19,7 @@ import type { ExpiryView } from './expiry/view.js';
 import type { FormerMember, Member, Membership } from '../verify/members/membership.js';
 import type { RecoveryView } from './recovery/history.js';
 import type { RegisterState } from './entries/register-state.js';
+import type { DueCoverage } from './subscribers/coverage.js';
 import type { DoubtState } from './doubts.js';
 import type { ReportsState } from './subscribers/reports.js';
 import type { People } from '../verify/members/people.js';
@@ -235,6 +236,8 @@ export interface Authority {
   reports(): ReportsState;
   /** Empty before version 7. */
   doubts(): DoubtState;
+  /** The coverage statements that nodes should derive now, if any. */
+  dueCoverage(): DueCoverage | null;
   /** By node. */
   backups(): ReadonlyMap<string, LastBackup>;
   people(): People;

@@ -10,6 +10,7 @@
  *  - A command that is committed twice takes effect once.
  */
 
+import { dueCoverage, type DueCoverage } from './subscribers/coverage.js';
 import type { UnitKey } from '../verify/moment/unit-match.js';
 import { unitsInForce } from './units.js';
 import type { EvidenceGap } from './audits/conditions.js';
@@ -374,6 +375,10 @@ class StateMachine implements Authority {
 
   doubts(): State['doubts'] {
     return this.#state.doubts;
+  }
+
+  dueCoverage(): DueCoverage | null {
+    return dueCoverage(this.#state);
   }
 
   backups(): State['backups'] {

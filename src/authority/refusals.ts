@@ -142,6 +142,9 @@ export const refusalReasons = {
   REPORT_MADE: 'There is a report of this number already, or the one before it waits to be confirmed.',
   REPORT_OUTDATED: 'The report was not derived from a log that holds the one before it.',
   REPORT_UNKNOWN: 'The month has no report of this number.',
+  COVERAGE_UNCHANGED: 'The device has made this choice about public evidence already.',
+  COVERAGE_FULL: 'At most 64 devices can have public evidence; taactl coverage disable makes room.',
+  COVERAGE_NOT_DUE: 'These are not the coverage statements of the day and the devices that are due.',
   REPORT_SAME_SITE: 'A report is confirmed by a node of another site than the one that made it.',
   REPORT_NOTE_TOO_LONG: 'A special note has some text, and at most 4,000 bytes.',
 } as const;

@@ -12,6 +12,7 @@ import { membershipOfGenesis } from '../verify/members/membership.js';
 import { readSignedOrder } from '../verify/orders.js';
 import { earliestDeadline } from './audits/apply.js';
 import { auditBody, deviceEncoder, readAudit, readDevice } from './audits/snapshot.js';
+import { coverageBody, readCoverage } from './subscribers/coverage.js';
 import { initialDoubts, doubtStateBody, readDoubtState } from './doubts.js';
 import { AuthorityError, malformedState, olderVersion } from './errors.js';
 import { asMap, leafOrNull, orNull, readMapOf } from './snapshot-readers.js';
@@ -103,6 +104,7 @@ export function encodeState(state: State, clusterId: string): Uint8Array {
     distrustedRoots: distrustedRootsBody(state.distrustedRoots),
     tlsKeys: tlsKeysBody(state.tlsKeys),
     certificates: certificatesBody(state.certificates),
+    coverage: coverageBody(state),
     doubts: doubtStateBody(state.doubts),
     backups: backupsBody(state.backups),
     recoveries: recoveriesBody(state.recoveries),
@@ -213,6 +215,7 @@ function readState(reader: CborReader, genesis: Genesis): State {
     spentKeys: reader.has('spentKeys')
       ? readRetiredKeys(reader.value('spentKeys'))
       : new Map<string, never>(),
+    ...readCoverage(reader),
     doubts: (version < 7 ? undefined : reader.optionalMap('doubts', readDoubtState)) ?? initialDoubts,
     backups: reader.has('backups') ? readBackups(reader.value('backups')) : new Map<string, never>(),
     interruptions: reader.has('interruptions')

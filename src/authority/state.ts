@@ -9,6 +9,7 @@ import { durNs, type TaiNs } from '../time/types.js';
 import { concat, equalBytes, hexOf } from '../base/bytes.js';
 import type { SignedOrder } from '../verify/orders.js';
 import type { Backups } from './members/backups.js';
+import type { CoverageState } from './subscribers/coverage.js';
 import type { DoubtState } from './doubts.js';
 import type { MembersState } from './members/members.js';
 import type { ApprovedLeap, Audit, AuditPolicy, ClockRelease, ClusterPolicy, Device } from './model.js';
@@ -156,6 +157,7 @@ export interface State {
   tlsKeys: readonly PersonTlsKey[];
   readonly certificates: CertificatesState;
   doubts: DoubtState;
+  coverage?: CoverageState;
   readonly backups: Backups;
   /** The planned, active and final interruptions of the service, in the order in which they last changed. */
   interruptions: readonly Interruption[];

@@ -24,6 +24,7 @@ import { DiskMonitor, diskSpace } from './monitors/disk-space.js';
 import { NodeBackendAdapter } from './backends/node.js';
 import { LeapList, readApprovedList } from './timekeeping/leap-list.js';
 import { coreSnapshot } from './metrics/index.js';
+import { DailyCoverage } from './reporting/daily-coverage.js';
 import { MonthlyReports } from './reporting/monthly-reports.js';
 import { NtpService } from './ntp/service.js';
 import { NodeHistory } from './backends/node-history.js';
@@ -177,6 +178,7 @@ export function openComponents(
       ),
     ),
   );
+  closers.add(new DailyCoverage(core));
   closers.add(new BackupRecorder(config.dataDirectory, core));
   const staff = new StaffReminders(config.notices, logger);
   const compliance = closers.add(

@@ -9,6 +9,7 @@ import {
   type ControlNarration,
 } from '../console/view/lab/api.js';
 import { NS_PER_MS } from '../time/types.js';
+import { skipUntilCovered } from './coverage/skip-days.js';
 import type { Laboratory } from './laboratory.js';
 import { hasRoomForLeap, passLeapSecond } from './leap-second.js';
 import { endMonth } from './month-end.js';
@@ -85,6 +86,7 @@ export class LabControls {
       isReferenceMoved ? 'restore-reference' : 'move-reference',
       'leap-second',
       'end-month',
+      'skip-days',
       ...(heldClocks(observation).length > 0 ? (['release-clocks'] as const) : []),
     ];
     return levers.map((lever) => ({ lever, hindrance: this.#hindrance(lever, observation) }));
@@ -135,7 +137,8 @@ export class LabControls {
   /** Never rejects. */
   async #follow(lever: LabControl, before: LabObservation, signal: AbortSignal): Promise<void> {
     try {
-      if (lever === 'leap-second' || lever === 'end-month') await this.#skip(lever, signal);
+      if (lever === 'leap-second' || lever === 'end-month' || lever === 'skip-days')
+        await this.#skip(lever, signal);
       else await this.#plain(lever, before, signal);
     } catch (error) {
       const { message } = error as Error;
@@ -166,6 +169,7 @@ export class LabControls {
     const signal = AbortSignal.any([ended, AbortSignal.timeout(SKIP_TIMEOUT_MS)]);
     const tell = (step: LabMessage): void => this.#add({ ending: 'watching', sentences: [step] });
     if (lever === 'end-month') this.#add(await endMonth(this.#lab, { tell, signal }));
+    else if (lever === 'skip-days') this.#add(await skipUntilCovered(this.#lab, { tell, signal }));
     else this.#add(narrateLeapSecond(await passLeapSecond(this.#lab, { tell, signal })));
   }
 

@@ -15,6 +15,7 @@ import { formatUtc } from '../time/utc-label.js';
 import { trustOfGenesis } from '../verify/certificate/bundle.js';
 import { verifyGenesis } from '../verify/genesis.js';
 import { readOutline } from './cluster-files.js';
+import { LabSite } from './coverage/site.js';
 import { GatedTsa } from './gated-tsa.js';
 import { LabCluster } from './lab-cluster.js';
 import { LabLink } from './lab-link.js';
@@ -63,6 +64,8 @@ export class Laboratory {
   readonly honest: LabTsa;
   /** The RFC 3161 service of the honest TSA. */
   readonly gate: GatedTsa;
+  /** The public page of the honest TSA. */
+  readonly site: LabSite;
   readonly wrong: LabTsa;
   /** When the laboratory and its certificates were created. */
   readonly createdAt: TaiNs;
@@ -74,10 +77,10 @@ export class Laboratory {
     cluster: LabCluster,
     time: LabTime,
     link: LabLink,
-    gate: GatedTsa,
+    [gatePort = 0, sitePort = 0]: readonly number[],
     print: (line: string) => void,
   ) {
-    this.gate = gate;
+    this.gate = new GatedTsa(gatePort, print);
     this.cluster = cluster;
     this.time = time;
     this.link = link;
@@ -87,6 +90,7 @@ export class Laboratory {
     const label = (instant: TaiNs): string => formatUtc(instant, time.table);
     const environment = { trust: trustOfGenesis(genesis), label, print };
     this.honest = new LabTsa('tsa-honest', environment);
+    this.site = new LabSite(cluster, sitePort, this.honest.observation.name);
     this.wrong = new LabTsa('tsa-wrong', environment);
   }
 
@@ -106,10 +110,10 @@ export class Laboratory {
         peerAddress,
         clockAddress,
       };
-      const [gatePort = 0] = await freePorts(1);
+      const ports = await freePorts(2);
       const cluster = await LabCluster.prepare(options);
       time.attachReference(cluster.reference);
-      return new Laboratory(cluster, time, link, new GatedTsa(gatePort, print), print);
+      return new Laboratory(cluster, time, link, ports, print);
     } catch (error) {
       await link.close();
       throw error;
@@ -214,6 +218,7 @@ export class Laboratory {
 
   /** Idempotent. */
   async close(): Promise<void> {
+    this.site.close();
     await Promise.all([this.gate.close(), this.wrong.close()]);
     await this.cluster.close();
     await this.link.close();

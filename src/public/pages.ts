@@ -1,10 +1,11 @@
-/** Builds the two public pages as self-contained HTML files, whose content security policy forbids all network access. */
+/** Builds the public pages as self-contained HTML files, whose content security policy forbids all network access. */
 
 import { readFileSync } from 'node:fs';
 import { toBase64 } from '../base/base64.js';
 import { bytesOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import { joinSentences } from '../verify/answer/text.js';
+import { checkWords } from './check-messages.js';
 import { statusWords, verifyWords } from './page-messages.js';
 import { statusSentences } from './status-messages.js';
 import type { PublicStatus } from './status.js';
@@ -14,6 +15,8 @@ const readBundle = (name: string): string =>
 
 const cspHash = (text: string): string => `'sha256-${toBase64(sha256(bytesOf(text)))}'`;
 
+const needsScript =
+  '<noscript><div><p>Allow this page to run its script.</p><p lang="ja">このページのスクリプトの実行を許可してください。</p></div></noscript>';
 const answer = '<div id="verdict" role="status"></div>\n<div id="sections"></div>';
 
 /** @param body markup from this file; external data may be included only as Base64 */
@@ -52,7 +55,7 @@ export const verifyPage = (): string =>
     'verify-page.js',
     '<p data-words="about"></p>',
     `<main>
-<noscript><div><p>Allow this page to run its script.</p><p lang="ja">このページのスクリプトの実行を許可してください。</p></div></noscript>
+${needsScript}
 <form>
 <div class="drop"><p data-words="drop"></p><label class="choose"><span data-words="choose"></span><input id="chosen" type="file" multiple></label></div>
 <ul id="files"></ul>
@@ -84,3 +87,30 @@ ${answer}
 <footer hidden><p data-words="check"></p><a href="status.json" download>status.json</a> <a href="verify.html" download>verify.html</a></footer>`,
   );
 }
+
+const dayField = (name: 'from' | 'until'): string =>
+  `<div><label for="${name}" data-words="${name}"></label><input id="${name}" type="date" max="2200-01-01"></div>`;
+
+/**
+ * The page of one TSA, on which anybody checks documents.
+ * @param evidence its evidence file
+ * @param genesis the signed genesis file
+ */
+export const checkPage = (evidence: Uint8Array, genesis: Uint8Array): string =>
+  page(
+    checkWords.title.en,
+    'check-page.js',
+    '<p data-words="about"></p>',
+    `<main data-evidence="${Buffer.from(evidence).toString('base64')}" data-genesis="${toBase64(genesis)}">
+${needsScript}
+<form>
+<div class="drop"><p data-words="drop"></p><label class="choose"><span data-words="choose"></span><input id="chosen" type="file" multiple></label>
+<label class="choose"><span data-words="chooseFolder"></span><input id="folder" type="file" webkitdirectory></label></div>
+<div class="fields">${dayField('from')}${dayField('until')}</div>
+</form>
+<div id="verdict" role="status"></div>
+<section id="result" hidden><p id="shortened" data-words="shortened"></p><table id="rows"></table>
+<p data-words="notJudged"></p><button id="save" data-words="save"></button></section>
+<div id="sections"></div>
+</main>`,
+  );

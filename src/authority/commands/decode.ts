@@ -3,6 +3,7 @@
  * every later sum of instants and durations within 64 bits, and every record within one leaf.
  */
 
+import { readStatements } from '../../verify/coverage/tree.js';
 import { clockStates, leapStates, peerVerdicts } from '../../time/types.js';
 import { CborError, type CborValue } from '../../base/cbor.js';
 import { asBytes, type CborReader } from '../../base/cbor-reader.js';
@@ -213,6 +214,7 @@ const readers: {
     salt: reader.bytes('salt', { length: 16 }),
     body: reader.bytes('body', { max: MAX_UNITS_BYTES }),
   }),
+  coverage: (reader) => ({ kind: 'coverage', statements: readStatements(reader) }),
   stateDigest: () => ({ kind: 'stateDigest' }),
   labAppend: (reader) => ({ kind: 'labAppend', items: reader.array('items', readLabItem, MAX_LAB_ITEMS) }),
 };

@@ -2,6 +2,7 @@
 
 import { taiNs, MINUTE } from '../../time/types.js';
 import { compareKeys } from '../../base/cbor.js';
+import { settleCoveredDevices } from '../subscribers/coverage.js';
 import { recordIdleStandings } from '../audits/device-standing.js';
 import { recordDailyDoubtRoot } from '../doubts.js';
 import { accept, type CommandOutcome } from '../refusals.js';
@@ -58,6 +59,7 @@ export function runMinutelyTasks(context: ApplyContext): void {
   recordDailyDoubtRoot(context, state.minute * MINUTE);
   notifyOfExpiries(context, state.minute * MINUTE);
   recordIdleStandings(context);
+  settleCoveredDevices(context);
   state.minute = minute;
   forgetExpired(state.statements, time);
   if (state.people.waiting.size > 0) expireWaitingOrders(context);

@@ -27,6 +27,7 @@ import { applyRecovery } from '../members/recoveries.js';
 import { applyTlsCertificate } from '../expiry/commands.js';
 import { applyNtpKeyIssued, applyNtpServed } from '../ntp.js';
 import { accept, refuse, type CommandOutcome } from '../refusals.js';
+import { applyCoverage } from '../subscribers/coverage.js';
 import { applyReport, applyReportDerived } from '../subscribers/reports.js';
 import { enterUnits } from '../units.js';
 import { applySigned } from '../approval/signed-orders.js';
@@ -108,6 +109,8 @@ export function dispatch(context: ApplyContext, command: Command): CommandOutcom
       return attestMembership(context, command);
     case 'doubtRoot':
       return renewDoubtRoot(context);
+    case 'coverage':
+      return applyCoverage(context, command.statements);
     case 'enterUnits':
       return enterUnits(context, command);
     case 'checkpoint':

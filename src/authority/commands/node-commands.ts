@@ -188,6 +188,8 @@ export type NodeCommand =
       readonly salt: Uint8Array;
       readonly body: Uint8Array;
     }
+  /** The coverage statements of the day that is due, as this node derived them. */
+  | { readonly kind: 'coverage'; readonly statements: readonly Uint8Array[] }
   /** Laboratories only: each item becomes a record of its own. */
   | { readonly kind: 'labAppend'; readonly items: readonly Uint8Array[] };
 
@@ -262,6 +264,7 @@ export const nodeCommandKinds = [
   'deviceReport',
   'tlsCertificate',
   'enterUnits',
+  'coverage',
 ] as const satisfies readonly NodeCommandKind[];
 
 /** The first state machine version of each kind that version 5 does not know. */
@@ -282,6 +285,7 @@ export const nodeCommandSince: Partial<Record<NodeCommandKind, number>> = {
   deviceReport: 8,
   tlsCertificate: 8,
   enterUnits: 8,
+  coverage: 8,
 };
 
 export const damagePhases = ['found', 'repaired'] as const;

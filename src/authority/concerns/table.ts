@@ -110,6 +110,9 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   report: NOBODY,
   reportConfirmed: NOBODY,
   reportDisputed: NOBODY,
+  coverageChoice: NOBODY,
+  coverageDerived: NOBODY,
+  coverageRoot: NOBODY,
   reportNote: NOBODY,
 
   // The operation of the cluster. Where it affects subscribers, people open an incident that names them.

@@ -1,5 +1,6 @@
 import { orderFormat, reason } from '../../verify/order-fields.js';
 import { accept, refuse } from '../refusals.js';
+import { optOut } from '../subscribers/coverage.js';
 import { removeSubscriberIfUnused } from '../subscribers/subscribers.js';
 import { device } from './fields.js';
 import { orderKind } from './kind.js';
@@ -25,6 +26,7 @@ export const deregisterClient = orderKind(orderFormat('deregisterClient', { devi
     if (known.credentials.some(({ compromised }) => compromised))
       return refuse('KEY_COMPROMISED', 'a key of it is refused for ever, so that it stays on the register');
     const leaf = record();
+    optOut(context.state, known.id);
     devices.delete(known.id);
     identities.delete(known.identity);
     context.state.certificates.delete(known.id);

@@ -62,6 +62,7 @@ import { resumeService } from './resume-service.js';
 import { rotatePerson } from './rotate-person.js';
 import { sendNotice } from './send-notice.js';
 import { setClusterPolicy } from './set-cluster-policy.js';
+import { setCoverage } from './set-coverage.js';
 import { setDevicePolicy } from './set-device-policy.js';
 import { setNoticeText } from './set-notice-text.js';
 import { setPersonTlsKey } from './set-person-tls-key.js';
@@ -130,6 +131,7 @@ const kinds = {
   recordCeremony,
   setPersonTlsKey,
   addDoubt,
+  setCoverage,
 };
 
 type Values = { [N in keyof typeof kinds]: (typeof kinds)[N] extends OrderKind<N, infer V> ? V : never };

@@ -11,6 +11,7 @@ const scope = map('The part of the service that is affected.', {
 });
 const service = uint('The leaf of the order that interrupts or ends the service.');
 const month = text('The month in UTC, as `YYYY-MM`.');
+const day = uint('The day of TAI, counted from 1970.');
 const report = {
   subscriber,
   month,
@@ -141,6 +142,26 @@ export const subscriberRecords = {
   ),
   reportConfirmed: evidence(6, 'A node of another site derived the same report.', secondDerivation),
   reportDisputed: evidence(6, 'A node derived another file for a report.', secondDerivation),
+  coverageChoice: ordered(8, 'A device opted in to public coverage statements, or out of them.', {
+    device,
+    choice: text('The choice: `public` or `private`.'),
+    reason,
+  }),
+  coverageDerived: evidence(
+    8,
+    'A node derived the coverage statements of a day, which await a second node.',
+    {
+      day,
+      hash: bytes('The SHA-256 hash of the CBOR array of the statements.'),
+    },
+  ),
+  coverageRoot: evidence(8, 'A second node derived the same coverage statements; the root of their tree.', {
+    day,
+    root: bytes('The root of the tree of salted statements.'),
+    size: uint('The number of statements.'),
+    lists: bytes('The salted hash of the statements and their seed, which are a detached body.'),
+    derived: uint('The leaf of the first node’s `coverageDerived`.'),
+  }),
   reportNote: ordered(6, 'A special note for the reports on one month; its text is the detached body.', {
     subscriber: text('The subscriber whose report gets the note; empty for all.'),
     month,

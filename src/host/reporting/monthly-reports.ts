@@ -60,7 +60,7 @@ export class MonthlyReports {
   #next(): ReportTask | undefined {
     const { authority, options, clusterTimeNow } = this.#core;
     const { environment, genesis, node } = options;
-    if (authority.stateMachineVersion() < 6 || !this.#isUpToDate()) return undefined;
+    if (authority.stateMachineVersion() < 6 || !isUpToDate(this.#core)) return undefined;
     const now = taiNs(clusterTimeNow);
     const tasks = reportTasks({
       reports: authority.reports(),
@@ -75,12 +75,6 @@ export class MonthlyReports {
     return tasks.find(
       (task) => (this.#retryAt.get(nameOf(task)) ?? 0) <= at && isScheduledFor(node, task, now),
     );
-  }
-
-  /** Whether this node's log matches the cluster's, and the node can commit commands. */
-  #isUpToDate(): boolean {
-    const away = ['CATCHING_UP', 'LEDGER_DIVERGED', 'LOG_SUSPECT', 'SHUTTING_DOWN', 'NO_QUORUM'];
-    return this.#core.impairments().every((reason) => !away.includes(reason));
   }
 
   async #run(task: ReportTask): Promise<void> {
@@ -149,6 +143,12 @@ export class MonthlyReports {
     const message = `the report of ${task.subscriber} on ${formatMonth(task.month)} cannot be made here: ${reason}`;
     this.#core.options.environment.logger.notify({ severity: 'warning', code: 'REPORT_FAILED', message });
   }
+}
+
+/** Whether this node's log matches the cluster's, and the node can commit commands. */
+export function isUpToDate(core: NodeCore): boolean {
+  const away = ['CATCHING_UP', 'LEDGER_DIVERGED', 'LOG_SUSPECT', 'SHUTTING_DOWN', 'NO_QUORUM'];
+  return core.impairments().every((reason) => !away.includes(reason));
 }
 
 /** Whether to make the report. After a confirmed report, a new one is made only if its contents differ. */

@@ -333,6 +333,11 @@ export class NodeCommands {
     this.#propose({ kind: 'enterUnits', device, salt, body }, COMMAND_TIMEOUT, ignoreResult);
   }
 
+  /** Needs state machine version 8. */
+  coverage(statements: readonly Uint8Array[], done: Done): void {
+    this.#propose({ kind: 'coverage', statements }, RECORD_TIMEOUT, done);
+  }
+
   labAppend(items: readonly Uint8Array[], done: Done): void {
     this.#propose({ kind: 'labAppend', items }, COMMAND_TIMEOUT, done);
   }

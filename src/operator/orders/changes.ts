@@ -43,6 +43,14 @@ export async function changesOf(connection: Connection, order: Order): Promise<r
       ];
     case 'distrustRoot':
       return [{ what: `root with the key ${hexOf(order.key)}`, from: 'trusted', to: 'distrusted for good' }];
+    case 'setCoverage':
+      return [
+        {
+          what: `gaps and doubts of ${order.device}`,
+          from: order.choice === 'public' ? 'private' : 'public',
+          to: order.choice,
+        },
+      ];
     case 'promoteNode':
       return [{ what: `node ${order.node}`, from: 'standby', to: 'full' }];
     case 'preferSite': {

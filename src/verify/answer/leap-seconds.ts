@@ -40,7 +40,7 @@ export function labelOf({ read, isLeapSecond }: UtcMoment): string {
 }
 
 /** POSIX seconds at which the UTC month of the measurement began. */
-const monthOf = ({ measuredAt: { utc } }: Audit): bigint =>
+export const monthOf = ({ measuredAt: { utc } }: Audit): bigint =>
   BigInt(daysFromCivil(Number(utc.slice(0, 4)), Number(utc.slice(5, 7)), 1)) * 86_400n;
 
 const sortByTime = (audits: readonly Audit[]): readonly Audit[] =>

@@ -3,6 +3,7 @@
  * published, because it holds no offset, no reason and no name (docs/reference/coverage.md).
  */
 
+import { posixLabel } from '../../base/calendar.js';
 import { CborError, encode, type CborValue } from '../../base/cbor.js';
 import { asBytes, asText, asUint, decodeMap, type CborReader } from '../../base/cbor-reader.js';
 import { DAY, HOUR, NS_PER_MS, NS_PER_S, taiNs, type TaiInterval, type TaiNs } from '../../time/types.js';
@@ -15,6 +16,8 @@ export const MAX_MOMENT = 4n * NS_PER_S;
 
 /** Days of TAI, counted from 1970. */
 export const dayOf = (time: bigint): number => Number(time / DAY);
+
+export const formatDay = (day: number): string => posixLabel(day * 86_400).slice(0, 10);
 
 /** It overlaps the day before, so that a moment around midnight lies inside one statement. */
 export const windowOf = (day: number): TaiInterval => ({
@@ -50,6 +53,12 @@ export interface CoverageStatement {
   /** What the audits state for the UTC month that begins at the POSIX second `month`. A verifier may not know the latest leap second. */
   readonly offsets: readonly { readonly month: number; readonly taiMinusUtc: number }[];
   readonly units: readonly UnitCoverage[];
+}
+
+export interface CoverageTask {
+  readonly day: number;
+  /** Sorted. A device in a group is covered only if all members are among them. */
+  readonly devices: readonly string[];
 }
 
 const roundDown = (ns: bigint): number => Number(ns / NS_PER_MS);

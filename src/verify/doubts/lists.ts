@@ -143,7 +143,7 @@ export class DoubtTree {
 }
 
 /** A last node without a sibling moves up unchanged, which gives the tree of RFC 6962 §2.1. */
-function parentsOf(level: readonly Uint8Array[]): Uint8Array[] {
+export function parentsOf(level: readonly Uint8Array[]): Uint8Array[] {
   const parents: Uint8Array[] = [];
   for (let i = 0; i < level.length; i += 2) {
     const [left, right] = [level[i] as Uint8Array, level[i + 1]];

@@ -116,7 +116,7 @@ function bestAudits({ evidence, moment, tokenKey, signer }: DeviceCase) {
 }
 
 /** The audits on which the answer rests. A doubt about one of them is a doubt about the moment. */
-function reliedAudits(around: AuditsAround, { evidence, moment }: DeviceCase): readonly PassedAudit[] {
+export function reliedAudits(around: AuditsAround, { evidence, moment }: DeviceCase): readonly PassedAudit[] {
   const { inForce, before, after } = around;
   if (before?.tokenAudit != null) return after === null ? [before] : [before, after];
   const audits = passesBetween(evidence, inForce ?? before, after);

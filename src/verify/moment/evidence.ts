@@ -269,7 +269,11 @@ export const hasGap = (passes: readonly Pick<PassedAudit, 'sequence' | 'leaf' | 
     return first?.recoveries === next.recoveries && next.sequence - first.sequence > next.leaf - first.leaf;
   });
 
-function areReadingsSigned(measurement: Uint8Array, spki: Uint8Array, verifier: SignatureVerifier): boolean {
+export function areReadingsSigned(
+  measurement: Uint8Array,
+  spki: Uint8Array,
+  verifier: SignatureVerifier,
+): boolean {
   const record = recordOf(measurement);
   const [statement, signature] = [record?.get('clientStatement'), record?.get('clientSignature')];
   return (

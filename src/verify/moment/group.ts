@@ -112,7 +112,7 @@ function clearanceOf(asked: DeviceCase): Clearance {
 }
 
 /** The moment, divided where the interlock may have opened or closed, so that a host that starts or ends does not spoil the others' tokens. */
-function periodsOf({ evidence, moment: { earliest, latest } }: DeviceCase): readonly TaiInterval[] {
+export function periodsOf({ evidence, moment: { earliest, latest } }: DeviceCase): readonly TaiInterval[] {
   const edges = evidence.passes.flatMap(({ issued, leaseEnd, tokenAudit }) =>
     tokenAudit === null ? [issued, leaseEnd + 1n] : [],
   );

@@ -26,6 +26,7 @@ ORDERS = {
     "registerTokenClient": OrderRule("registration", OPERATORS, ROUTINE, {"method": "token"}, ("identity", "url")),
     "deregisterClient": OrderRule("deregistration", ADMIN, ROUTINE),
     "setDevicePolicy": OrderRule("devicePolicy", OPERATORS, PERMITS),
+    "setCoverage": OrderRule("coverageChoice", OPERATORS, PERMITS),
     "setTokenUrl": OrderRule("tokenUrl", OPERATORS, PERMITS),
     "stopClient": OrderRule("stopOrder", STAFF, ONE),
     "releaseClient": OrderRule("stopRelease", ADMIN, PERMITS),

@@ -79,9 +79,10 @@ unitTest(`a unit without its protections is above the threshold${reason}`, (t) =
   t.not(status, 0);
 });
 
-unitTest(`the backup's timer and service are accepted, and as little exposed${reason}`, (t) => {
-  const [service = '', timer = ''] = ['service', 'timer'].map((kind) => join(unit, `../taad-backup.${kind}`));
-  const verified = analyse('verify', '--recursive-errors=yes', '--man=no', service, timer);
-  t.is(verified.status, 0, verified.output);
-  t.is(analyse('security', '--offline=true', '--threshold=20', service).status, 0);
-});
+for (const name of ['taad-backup', 'taa-coverage'])
+  unitTest(`the timer and service ${name} are accepted, and as little exposed${reason}`, (t) => {
+    const [service = '', timer = ''] = ['service', 'timer'].map((kind) => join(unit, `../${name}.${kind}`));
+    const verified = analyse('verify', '--recursive-errors=yes', '--man=no', service, timer);
+    t.is(verified.status, 0, verified.output);
+    t.is(analyse('security', '--offline=true', '--threshold=20', service).status, 0);
+  });

@@ -8,6 +8,8 @@ import { orNull } from '../../../src/base/cbor-reader.js';
 import { bytesOf, concat, equalBytes } from '../../../src/base/bytes.js';
 import { CborError } from '../../../src/base/cbor.js';
 import { bitString, DerReader, integer, sequence, Tag, utf8String } from '../../../src/base/der.js';
+import { decodeEvidenceFile, encodeEvidenceFile, SALT_BYTES } from '../../../src/verify/coverage/file.js';
+import { decodeCoverageStatement, encodeCoverageStatement } from '../../../src/verify/coverage/statement.js';
 import { looksLikeToken } from '../../../src/verify/file-kinds.js';
 import {
   checkSignature,
@@ -96,4 +98,27 @@ const foreignTokens: FuzzTarget = {
   run: runToken,
 };
 
-export const evidenceTargets: readonly FuzzTarget[] = [bracketFiles, supplements, tokens, foreignTokens];
+const evidenceFile = file('formats/coverage/tsa.evidence');
+
+const coverage: FuzzTarget = {
+  name: 'coverage',
+  corpus: [
+    evidenceFile,
+    ...decodeEvidenceFile(evidenceFile).days.map(({ statement }) => statement.leaf.slice(SALT_BYTES)),
+  ],
+  run: (input) => {
+    const again =
+      orNull(() => encodeEvidenceFile(decodeEvidenceFile(input))) ??
+      orNull(() => encodeCoverageStatement(decodeCoverageStatement(input)));
+    must(again === null || equalBytes(again, input), 'one encoding');
+    return again === null ? 'refused' : 'whole';
+  },
+};
+
+export const evidenceTargets: readonly FuzzTarget[] = [
+  coverage,
+  bracketFiles,
+  supplements,
+  tokens,
+  foreignTokens,
+];

@@ -15,6 +15,7 @@ export const controlSlots = {
   'restore-reference': 'reference',
   'leap-second': 'leap',
   'end-month': 'month',
+  'skip-days': 'coverage',
   'release-clocks': 'release',
 } as const;
 

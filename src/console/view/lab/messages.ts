@@ -49,6 +49,7 @@ export const messages = bilingual({
       reference: 'What if the source of time itself is wrong?',
       leap: 'What happens at 23:59:60? This takes half a minute.',
       month: 'What does a subscriber receive when the month is over?',
+      coverage: 'When can anybody check today’s documents, without an account?',
       release: 'Clocks that distrust their reference wait for a person.',
     },
     levers: {
@@ -62,6 +63,7 @@ export const messages = bilingual({
       'restore-reference': 'Move the reference back',
       'leap-second': 'Insert a leap second',
       'end-month': 'End the month',
+      'skip-days': 'Skip three days',
       'release-clocks': 'Release the clocks',
     },
     endings: {
@@ -114,6 +116,7 @@ export const messages = bilingual({
       reference: '時刻源そのものが誤っていたら？',
       leap: '23:59:60 には何が起きる？30 秒ほどかかります。',
       month: '月が終わると、加入者には何が届く？',
+      coverage: '今日の文書を、誰でもアカウントなしで検証できるのはいつ？',
       release: '基準を信用できなくなった時計は、人の判断を待ちます。',
     },
     levers: {
@@ -127,6 +130,7 @@ export const messages = bilingual({
       'restore-reference': '基準を元に戻す',
       'leap-second': 'うるう秒を入れる',
       'end-month': '月を終わらせる',
+      'skip-days': '3 日進める',
       'release-clocks': '時計を解除する',
     },
     endings: {

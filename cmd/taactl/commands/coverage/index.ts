@@ -1,0 +1,115 @@
+/** `taactl coverage`: evidence with which anybody can check the tokens of a TSA, without an account. */
+
+import type { VerifiedDay } from '../../../../src/auditor/coverage/verify.js';
+import type { BracketSource } from '../../../../src/auditor/evidence/bracket.js';
+import { exitCodes, notFoundError } from '../../../../src/operator/errors.js';
+import { readGenesisFile } from '../../../../src/operator/trust.js';
+import { MINUTE } from '../../../../src/time/types.js';
+import { trustOfGenesis } from '../../../../src/verify/certificate/bundle.js';
+import { dayOf, formatDay } from '../../../../src/verify/coverage/statement.js';
+import { optionalString } from '../../../shared/options.js';
+import { renderTable } from '../../../shared/output/table.js';
+import { command, group, reason, withDryRun } from '../../cli/options.js';
+import { periodOf, periodOptions } from '../../cli/period.js';
+import {
+  deviceId,
+  print,
+  requireSetting,
+  resolveFlags,
+  warnerOf,
+  withConnection,
+} from '../../cli/settings.js';
+import { submitOrder } from '../../order/submit.js';
+import { publishCommand } from './publish.js';
+
+const consequences = {
+  public: [
+    ['becomes public', 'the name, id and unit certificates of the device, and which devices share a unit'],
+    ['', 'every gap in which its tokens get no Yes, from today on, without the reason'],
+    ['', 'all its doubts, past and future: stolen keys and wrong times, with their periods'],
+    ['stays private', 'offsets, audits, reasons for stops, and names of people'],
+    ['next', 'enable every device that shares a unit with it, and run taactl coverage publish by a timer'],
+  ],
+  private: [['next', 'taactl coverage publish removes its files; copies that people hold stay readable']],
+} as const;
+
+const choiceCommand = (name: string, describe: string, choice: keyof typeof consequences) =>
+  command(
+    `${name} <device>`,
+    describe,
+    (sub) => withDryRun(sub).positional('device', deviceId).option('reason', reason),
+    (flags, session) =>
+      submitOrder(
+        flags,
+        session,
+        { command: 'setCoverage', device: flags.device, choice, reason: flags.reason },
+        null,
+        consequences[choice],
+      ),
+  );
+
+const verify = command(
+  'verify',
+  'derive the recorded coverage statements again from the log, and compare them',
+  (sub) =>
+    periodOptions(sub).option(
+      'data-dir',
+      optionalString('from an archive, a backup or a copied data directory'),
+    ),
+  async (flags, session) => {
+    const { verifyCoverage } = await import('../../../../src/auditor/coverage/verify.js');
+    const { LogReader } = await import('../../../../src/operator/log-reader.js');
+    const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
+    const { from, to } = periodOf(flags);
+    // A day of UTC ends some seconds into the next day of TAI.
+    const range = { first: dayOf(from ?? 0n), last: to === null ? Infinity : dayOf(to - MINUTE) };
+    const { genesis } = readGenesisFile(
+      requireSetting(resolveFlags(flags, session), 'genesis', 'the certificates are verified with it'),
+    );
+    const days: VerifiedDay[] = [];
+    const read = async (log: BracketSource): Promise<void> => {
+      for await (const day of verifyCoverage(log, trustOfGenesis(genesis), range))
+        if (days.push(day) % 10 === 0) warnerOf(session)(`derived up to ${formatDay(day.day)}`);
+    };
+    if (flags.dataDir !== undefined) await withDirectoryLog(flags.dataDir, read);
+    else await withConnection(flags, session, ({ connection }) => read(new LogReader(connection)));
+    if (days.length === 0)
+      throw notFoundError(
+        'the log holds no coverage statements for that period; a day is recorded on the third day after it',
+      );
+    const rows = days.map((one) => ({
+      ...one,
+      day: formatDay(one.day),
+      leaf: String(one.leaf),
+      faults: [...one.faults],
+    }));
+    print(session, flags, { days: rows }, () =>
+      renderTable(
+        [
+          { title: 'day', value: ({ day }) => day },
+          { title: 'leaf', value: ({ leaf }) => leaf, right: true },
+          { title: 'statements', value: ({ statements }) => String(statements), right: true },
+          { title: 'result', value: ({ faults }) => faults.join('; ') || 'ok' },
+        ],
+        rows,
+      ),
+    );
+    if (days.some(({ faults }) => faults.length > 0)) session.exitCode = exitCodes.verificationFailed;
+  },
+);
+
+export const coverageCommands = group(
+  'coverage',
+  'publish evidence with which anybody can check the tokens of a TSA',
+  'enable, disable, publish, verify',
+  [
+    choiceCommand(
+      'enable',
+      'opt a TSA in to public evidence, which makes its gaps and doubts public',
+      'public',
+    ),
+    choiceCommand('disable', 'end the public evidence of a TSA', 'private'),
+    publishCommand,
+    verify,
+  ],
+);

@@ -1,0 +1,52 @@
+/** `taactl coverage publish`: writes an evidence file and a page for each TSA that has opted in. */
+
+import { exitCodes } from '../../../../src/operator/errors.js';
+import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
+import { requiredString } from '../../../shared/options.js';
+import { renderTable } from '../../../shared/output/table.js';
+import { command } from '../../cli/options.js';
+import { print, requireSetting, resolveFlags, warnerOf, withConnection } from '../../cli/settings.js';
+
+export const publishCommand = command(
+  'publish',
+  'write the evidence file and the page of each TSA that has opted in, for a web server; run it every few hours',
+  (sub) =>
+    sub.option(
+      'out',
+      requiredString('directory; NAME.html and NAME.evidence of each TSA in it are replaced'),
+    ),
+  async (flags, session) => {
+    const { publishCoverage } = await import('../../../../src/procedures/coverage-publication.js');
+    const path = requireSetting(resolveFlags(flags, session), 'genesis', 'it is built into the pages');
+    const { genesis } = readGenesisFile(path);
+    const site = { directory: flags.out, genesis, genesisFile: readFileOf('--genesis', path) };
+    const published = await withConnection(flags, session, ({ connection }) =>
+      publishCoverage(connection, site),
+    );
+    print(session, flags, { published: published.map((one) => ({ ...one })) }, () =>
+      published.length === 0
+        ? 'No TSA has opted in. To opt one in: taactl coverage enable DEVICE --reason TEXT\n'
+        : renderTable(
+            [
+              { title: 'name', value: ({ name }) => name },
+              { title: 'days', value: ({ days }) => String(days), right: true },
+              { title: 'last day', value: ({ lastDay }) => lastDay ?? '-' },
+              { title: 'page', value: ({ page }) => page },
+            ],
+            published,
+          ),
+    );
+    const warn = warnerOf(session);
+    for (const { name, lastDay, isLastDayEmpty, isOverdue } of published) {
+      if (isLastDayEmpty)
+        warn(
+          `nothing of ${name} is covered on ${lastDay}; it needs passed audits and a registered unit, and every device that shares the unit must opt in`,
+        );
+      if (!isOverdue) continue;
+      warn(
+        `the statements of ${name} are overdue; nodes at two sites must derive them, so look for COVERAGE_FAILED and COVERAGE_DIFFERS in their logs`,
+      );
+      session.exitCode = exitCodes.notFullyChecked;
+    }
+  },
+);

@@ -1,0 +1,83 @@
+/** Keeps a directory of public evidence up to date: a file and a page for each TSA that has opted in, and none for one that has opted out. */
+
+import { existsSync } from 'node:fs';
+import { mkdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { evidenceAssembler } from '../auditor/coverage/evidence-files.js';
+import { coverageChoices } from '../auditor/coverage/records.js';
+import { ProofError } from '../auditor/evidence/leaf-proof.js';
+import { bytesOf } from '../base/bytes.js';
+import { nodeVerifier } from '../base/crypto.js';
+import { writeFileAtomically } from '../files/atomic-file.js';
+import type { Connection } from '../operator/connection.js';
+import { nameOf } from '../operator/device-lookup.js';
+import { fetchDoubtsFile } from '../operator/doubts.js';
+import { LogReader } from '../operator/log-reader.js';
+import { checkPage } from '../public/pages.js';
+import { HOUR } from '../time/types.js';
+import { trustOfGenesis } from '../verify/certificate/bundle.js';
+import { verifyEvidenceFile } from '../verify/coverage/file.js';
+import { dueAt, formatDay } from '../verify/coverage/statement.js';
+import type { Genesis } from '../verify/genesis.js';
+
+/** Nodes need minutes. This still leaves half a day before a token is four days old. */
+const OVERDUE_AFTER = 6n * HOUR;
+const READABLE_FOR_ALL = 0o644;
+
+export interface CoverageSite {
+  readonly directory: string;
+  readonly genesis: Genesis;
+  readonly genesisFile: Uint8Array;
+}
+
+export interface PublishedCoverage {
+  readonly device: string;
+  readonly name: string;
+  /** The paths of the two files. */
+  readonly page: string;
+  readonly evidence: string;
+  readonly days: number;
+  readonly lastDay: string | null;
+  readonly isLastDayEmpty: boolean;
+  /** The cluster should have recorded a later day by now. */
+  readonly isOverdue: boolean;
+}
+
+/** Each file is verified first and replaced atomically, so a failure leaves the earlier one. @throws RpcError; ProofError */
+export async function publishCoverage(
+  connection: Connection,
+  { directory, genesis, genesisFile }: CoverageSite,
+): Promise<readonly PublishedCoverage[]> {
+  await connection.askNewest();
+  const log = new LogReader(connection);
+  const choices = await coverageChoices(log);
+  const assemble = await evidenceAssembler(log, (device) => fetchDoubtsFile(connection, device));
+  if (!existsSync(directory)) await mkdir(directory);
+  const published: PublishedCoverage[] = [];
+  for (const client of (await connection.call('ListClients', { device: '' })).value.clients) {
+    const [{ device }, name, choice] = [client, nameOf(client), choices.get(client.device)];
+    const [page, evidence] = [join(directory, `${name}.html`), join(directory, `${name}.evidence`)];
+    if (choice === undefined) continue;
+    if (!choice.isPublic) {
+      await Promise.all([page, evidence].map((path) => rm(path, { force: true })));
+      continue;
+    }
+    const { file, statements } = await assemble(device);
+    const verified = verifyEvidenceFile(file, trustOfGenesis(genesis), nodeVerifier);
+    if (!verified.ok)
+      throw new ProofError(
+        `the evidence of ${name} does not verify with this genesis, and is not published: ${verified.message}`,
+      );
+    await writeFileAtomically(evidence, file, READABLE_FOR_ALL);
+    await writeFileAtomically(page, bytesOf(checkPage(file, genesisFile)), READABLE_FOR_ALL);
+    const last = statements.at(-1);
+    const nextDay = Math.max(choice.day, last === undefined ? 0 : last.day + 1);
+    published.push({
+      ...{ device, name, page, evidence, days: statements.length },
+      lastDay: last === undefined ? null : formatDay(last.day),
+      isLastDayEmpty: last?.units.length === 0,
+      isOverdue: verified.doubts.some(({ asOf }) => asOf > dueAt(nextDay) + OVERDUE_AFTER),
+    });
+  }
+  return published;
+}

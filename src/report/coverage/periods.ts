@@ -1,0 +1,180 @@
+/**
+ * Finds the periods in which a token gets a final yes, by asking the verifier. The day is cut into slices at each instant where an answer
+ * can change. A yes for two neighbouring slices is not yet a yes for a moment that spans both, so those moments are asked about too.
+ */
+
+import { taiNs, type TaiInterval } from '../../time/types.js';
+import type { DoubtSources } from '../../verify/answer/findings.js';
+import { auditsAround, reachOf } from '../../verify/moment/audits.js';
+import { judgeDevice, reliedAudits, type DeviceCase } from '../../verify/moment/device.js';
+import type { Evidence } from '../../verify/moment/evidence.js';
+import { devicesLinkedTo, judgeGroup, periodsOf } from '../../verify/moment/group.js';
+import type { JudgedMoment } from '../../verify/moment/index.js';
+import { standingsDuring, type Standing } from '../../verify/moment/standing.js';
+import type { UnitCertificate } from '../../verify/time-stamp-token.js';
+import type { DeviceHistory } from './device-history.js';
+import { MAX_MOMENT, type CoveredPeriod, type UnitCoverage } from '../../verify/coverage/statement.js';
+
+/** The tokens of one key, asked about in the name of one device. */
+export interface Subject {
+  readonly device: string;
+  /** Of the device, and of those that may be in its group. */
+  readonly histories: readonly DeviceHistory[];
+  /** Any certificate of the key. Whether one was valid is decided for each token. */
+  readonly unit: UnitCertificate;
+  readonly isRegisteredIn: (standing: Standing) => boolean;
+}
+
+type FinalYes = Pick<UnitCoverage, 'withoutInterlock' | 'group'> & Pick<CoveredPeriod, 'distance'>;
+export type FoundPeriod = FinalYes & TaiInterval;
+
+export const kindOf = ({ withoutInterlock, group }: FinalYes): string => [withoutInterlock, ...group].join();
+
+/** Every slice is judged as a whole, so an instant that is missing here can only shorten a period. */
+export function slicesOf(
+  evidence: readonly Evidence[],
+  { earliest, latest }: TaiInterval,
+): readonly TaiInterval[] {
+  const inside = [...new Set(evidence.flatMap(edgesOf))].filter((edge) => earliest < edge && edge <= latest);
+  const starts = [earliest, ...inside.sort((a, b) => (a < b ? -1 : 1))];
+  return starts.map((start, i) => ({
+    earliest: taiNs(start),
+    latest: taiNs((starts[i + 1] ?? latest + 1n) - 1n),
+  }));
+}
+
+function edgesOf({
+  passes,
+  failures,
+  restrictions,
+  standings,
+  acknowledgements,
+}: Evidence): readonly bigint[] {
+  const limits = [...new Set(passes.map(({ bundle }) => bundle.statement.limits.offset))];
+  return [
+    ...passes.flatMap(({ measured, issued, leaseEnd, bundle }) => [
+      measured.earliest,
+      measured.latest + 1n,
+      issued,
+      leaseEnd + 1n,
+      bundle.statement.validity.to.tai,
+    ]),
+    ...failures.flatMap(({ time }) => time ?? []),
+    ...restrictions.flatMap(({ from }) => limits.map((limit) => from - limit)),
+    ...[...standings.filter(({ isChange }) => isChange), ...acknowledgements].map(({ time }) => time),
+  ];
+}
+
+const greater = (a: bigint, b: bigint): bigint => (a > b ? a : b);
+
+/** The periods may overlap. @param pause awaited after each slice */
+export async function coveredPeriods(
+  subject: Subject,
+  slices: readonly TaiInterval[],
+  pause: () => Promise<void>,
+): Promise<readonly FoundPeriod[]> {
+  const periods: FoundPeriod[] = [];
+  // The slices of the last period in which a moment may begin that ends in the present slice.
+  let starts: FoundPeriod[] = [];
+  for (const slice of slices) {
+    await pause();
+    const own = finalYes(subject, slice);
+    if (own === null) {
+      starts = [];
+      continue;
+    }
+    const { latest } = slice;
+    starts = starts.filter(
+      (start) => start.latest >= slice.earliest - MAX_MOMENT && kindOf(start) === kindOf(own),
+    );
+    const longest = longestYes(subject, starts, { ...slice, ...own });
+    const continued = longest.earliest === starts[0]?.earliest ? periods.pop() : undefined;
+    starts = [...starts.filter(({ earliest }) => earliest >= longest.earliest), { ...slice, ...own }];
+    const distance = [continued ?? own, longest, ...starts].map((one) => one.distance).reduce(greater);
+    periods.push({ ...(continued ?? longest), latest, distance });
+  }
+  return periods;
+}
+
+/** The longest moment from one of the starts to the end of the slice that gets the same yes as the slice. */
+function longestYes(subject: Subject, starts: readonly TaiInterval[], slice: FoundPeriod): FoundPeriod {
+  for (const { earliest } of starts) {
+    const moment = { earliest, latest: slice.latest };
+    const yes = finalYes(subject, moment);
+    if (yes !== null && kindOf(yes) === kindOf(slice)) return { ...moment, ...yes };
+  }
+  return slice;
+}
+
+/** Doubts can be added and withdrawn for years, so they are applied when a token is judged. */
+const NO_DOUBTS: DoubtSources = {
+  file: {
+    ok: true,
+    device: '',
+    doubts: [],
+    asOf: taiNs(1n << 62n),
+    complete: true,
+    leaf: Infinity,
+    recoveries: [],
+  },
+  inLog: [],
+};
+
+function caseFor({ unit, isRegisteredIn }: Subject, evidence: Evidence, moment: TaiInterval): DeviceCase {
+  const around = auditsAround(evidence.passes, moment);
+  const standings = standingsDuring(evidence.standings, around, moment);
+  const isRegistered =
+    around.before !== null && standings.during.length > 0 && standings.during.every(isRegisteredIn);
+  return {
+    evidence,
+    doubts: NO_DOUBTS,
+    moment,
+    standings,
+    signer: isRegistered
+      ? { registered: true, unit }
+      : { registered: false, because: 'REGISTRATION_UNCLEAR' },
+    tokenKey: unit.spki,
+  };
+}
+
+function finalYes(subject: Subject, moment: TaiInterval): FinalYes | null {
+  const cases = subject.histories.map((history) => caseFor(subject, history.evidenceAround(moment), moment));
+  const caseOf = (device: string) => cases.find(({ evidence }) => evidence.device === device) as DeviceCase;
+  const linked = devicesLinkedTo(subject.device, cases);
+  const judged = linked.length > 1 ? judgeGroup(linked, cases) : judgeDevice(caseOf(subject.device));
+  if (judged.answer !== 'yes' && judged.answer !== 'yesWithoutInterlock') return null;
+  const vouched =
+    linked.length > 1
+      ? judged.group.flatMap((member) => (member.state === 'vouched' ? (member.judged ?? []) : []))
+      : [judged];
+  const distances = vouched
+    .flatMap((one) => auditTimes(caseOf(one.device), one))
+    .map(({ earliest, latest }) => greater(moment.latest - earliest, latest - moment.earliest));
+  return {
+    withoutInterlock: judged.withoutInterlock,
+    group: linked.filter((device) => device !== subject.device),
+    distance: distances.reduce(greater, 0n),
+  };
+}
+
+/** When the audits were measured about which a doubt would take the yes away. */
+function auditTimes(asked: DeviceCase, judged: JudgedMoment): readonly TaiInterval[] {
+  const { passes } = asked.evidence;
+  // Another device made the token, and this one is vouched for only while its interlock was open.
+  if (!judged.covered)
+    return periodsOf(asked).flatMap((moment) => {
+      const part = { ...asked, moment, signer: null };
+      const ofPart = judgeDevice(part);
+      return ofPart.covered ? auditTimes(part, ofPart) : [];
+    });
+  const [before = null, after = null, inForce = null] = [judged.before, judged.after, judged.inForce].map(
+    (bundle) => passes.find((pass) => pass.bundle === bundle),
+  );
+  const isRollOver = 'rollOver' in judged.clock;
+  // At a roll-over, a doubt also counts where a further audit of the former unit could have been.
+  return reliedAudits({ before, after, inForce }, asked).map((audit) =>
+    isRollOver && audit === before
+      ? { ...audit.measured, latest: taiNs(audit.measured.latest + reachOf(audit)) }
+      : audit.measured,
+  );
+}

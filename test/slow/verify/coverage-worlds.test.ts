@@ -1,0 +1,9 @@
+import test from 'ava';
+import { CoverageComparison } from '../../support/answers/coverage.js';
+
+test('an evidence file gives no Yes that the bracket does not give, and 99 % of those that it gives', async (t) => {
+  t.timeout(900_000);
+  const comparison = new CoverageComparison();
+  for (let seed = 1; seed <= 12; seed++) await comparison.addWorld(seed);
+  t.deepEqual(comparison.failures, [], comparison.report());
+});

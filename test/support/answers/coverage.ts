@@ -1,0 +1,108 @@
+/** Runs a world whose TSA has opted in to public evidence, and compares the answer of the evidence file with that of the bracket. */
+
+import { evidenceAssembler } from '../../../src/auditor/coverage/evidence-files.js';
+import { coverageLogOf } from '../../../src/auditor/coverage/records.js';
+import { doubtsFileFromLog } from '../../../src/auditor/evidence/doubts-from-log.js';
+import { deriveCoverage } from '../../../src/report/coverage/derive.js';
+import { evidenceJudge, type EvidenceJudge } from '../../../src/verify/coverage/judge.js';
+import { isCovered } from '../../../src/verify/documents/rows.js';
+import { readTimeStampToken } from '../../../src/verify/time-stamp-token.js';
+import { S } from '../simulation/units.js';
+import { trust } from './cluster.js';
+import { describeSeed } from './description.js';
+import { fetchFiles, isFinalYes, judge, summarise } from './evidence.js';
+import { history } from './history.js';
+import type { LogCopy } from './log-copy.js';
+import { clearCaches } from './memoise.js';
+import { verifier } from './signatures.js';
+import { formatInstant, type Story } from './timeline.js';
+import { World } from './world.js';
+
+const LEAST_SHARE = 0.99;
+/** With the pause of the history, this makes less than four days. */
+const FURTHER_PAUSE = 8 * 3600 * S;
+
+export class CoverageComparison {
+  readonly #violations: string[] = [];
+  readonly #misses: string[] = [];
+  #tokens = 0;
+  /** The tokens that get a final Yes from their bracket, in worlds without doubts. */
+  #expected = 0;
+
+  get failures(): readonly string[] {
+    return this.#share >= LEAST_SHARE
+      ? this.#violations
+      : [...this.#violations, 'too few tokens are covered'];
+  }
+
+  get #share(): number {
+    return 1 - this.#misses.length / this.#expected;
+  }
+
+  report(): string {
+    const share = `without doubts, ${(100 * this.#share).toFixed(2)} % of ${this.#expected} Yes are covered`;
+    return [
+      ...this.#misses,
+      ...this.failures,
+      `${this.#tokens} tokens, ${this.#violations.length} violations; ${share}`,
+    ].join('\n');
+  }
+
+  async addWorld(seed: number): Promise<void> {
+    clearCaches();
+    const world = new World(describeSeed(seed));
+    const log = await runUntilCovered(world);
+    const judges = await judgesOf(world, log);
+    const hasDoubts = log.authority.doubts().doubts.length > 0;
+    for (const { bytes, madeAt } of world.facts.tokens) {
+      const evidence = world.prng.pick(judges);
+      const bracket = judge(await fetchFiles(log, evidence.device, bytes), bytes);
+      const token = readTimeStampToken(bytes);
+      const answer = (token && evidence.judge(token))?.answer ?? 'noEvidence';
+      const isSame = bracket.ok && bracket.answer === answer;
+      const line = `seed ${seed}: the token made at ${formatInstant(madeAt)} gets ${answer}, and from its bracket ${summarise(bracket)}`;
+      this.#tokens += 1;
+      if ((isCovered(answer) || answer === 'altered') && !isSame)
+        this.#violations.push(`VIOLATION in ${line}`);
+      if (hasDoubts || !isFinalYes(bracket)) continue;
+      this.#expected += 1;
+      if (!isSame) this.#misses.push(line);
+    }
+  }
+}
+
+async function runUntilCovered(world: World): Promise<LogCopy> {
+  const { time, cluster } = world;
+  time.start(optIn(world));
+  time.run(history(world));
+  const log = coverageLogOf(time.run(pause(world)));
+  for (let due = cluster.authority.dueCoverage(); due !== null; due = cluster.authority.dueCoverage()) {
+    const { day } = due;
+    const statements = await deriveCoverage(log, due, trust, verifier);
+    for (const { core } of cluster.nodes) core.nodeCommands.coverage(statements, () => undefined);
+    time.run(time.expect('the day is recorded', () => cluster.authority.dueCoverage()?.day !== day));
+  }
+  return time.run(cluster.copyLog());
+}
+
+function* optIn(world: World): Story {
+  yield () => world.hosts.every(({ device }) => device !== '');
+  for (const device of world.devices)
+    yield* world.cluster.order({ command: 'setCoverage', device, choice: 'public', reason: '' });
+}
+
+function* pause({ time, cluster, hosts, strangers }: World): Story<LogCopy> {
+  for (const host of [...hosts, ...strangers]) host.stop();
+  for (const { life } of cluster.nodes) life.pausedUntil = time.now + FURTHER_PAUSE;
+  yield FURTHER_PAUSE + 8 * S;
+  return yield* cluster.copyLog();
+}
+
+async function judgesOf({ devices, time }: World, log: LogCopy): Promise<readonly EvidenceJudge[]> {
+  const assemble = await evidenceAssembler(log, (device) => doubtsFileFromLog(log, device));
+  return (await Promise.all(devices.map(assemble))).map(({ file }) => {
+    const evidence = evidenceJudge(file, trust, verifier, time.tai());
+    if (!evidence.ok) throw new Error(evidence.message);
+    return evidence;
+  });
+}

@@ -1,0 +1,43 @@
+/** Does for a device in a test log what people, two nodes and the publishing command do for its public evidence. */
+
+import { evidenceAssembler } from '../../../src/auditor/coverage/evidence-files.js';
+import { coverageLogOf } from '../../../src/auditor/coverage/records.js';
+import { nodeVerifier } from '../../../src/base/crypto.js';
+import { deriveCoverage } from '../../../src/report/coverage/derive.js';
+import { dayOf, dueAt } from '../../../src/verify/coverage/statement.js';
+import type { AuditedDevice } from './audited-device.js';
+
+export const optIn = (tsa: AuditedDevice): void =>
+  tsa.order({ command: 'setCoverage', device: tsa.device, choice: 'public', reason: 'test' });
+
+/** Lets the time pass until today is due. */
+export function waitUntilDue({ cluster }: AuditedDevice): void {
+  cluster.now = dueAt(dayOf(cluster.now));
+  cluster.propose('n1', { kind: 'checkpoint' });
+}
+
+/** Null if no day is due. */
+export async function dueStatements(tsa: AuditedDevice): Promise<readonly Uint8Array[] | null> {
+  const due = tsa.cluster.authority.dueCoverage();
+  return due && (await deriveCoverage(coverageLogOf(tsa.log()), due, tsa.trust, nodeVerifier));
+}
+
+/** With the days that are recorded, and the present doubts. */
+export async function evidenceFileOf(tsa: AuditedDevice): Promise<Uint8Array> {
+  const assemble = await evidenceAssembler(tsa.log(), async (device) => ({
+    ok: true,
+    file: await tsa.doubtsFile(device),
+  }));
+  return (await assemble(tsa.device)).file;
+}
+
+/** The evidence file for every day up to today, three days later. */
+export async function publishedEvidence(tsa: AuditedDevice): Promise<Uint8Array> {
+  waitUntilDue(tsa);
+  for (let statements = await dueStatements(tsa); statements !== null; statements = await dueStatements(tsa))
+    for (const node of ['n1', 'n2']) {
+      const step = tsa.cluster.propose(node, { kind: 'coverage', statements });
+      if (!step.accepted) throw new Error(step.reason);
+    }
+  return evidenceFileOf(tsa);
+}
