@@ -53,7 +53,7 @@ export const unitsInForce = (state: State, { tokenAudit, units }: Device): reado
       ...units?.certificates[i],
       spki,
     }))
-    .filter(({ spki }) => !isKeyRetired(state, spki));
+    .filter(({ spki, isIssuer }) => isIssuer !== true && !isKeyRetired(state, spki));
 
 function certificatesIn(body: Uint8Array, device: Device): readonly RegisteredUnit[] {
   const listed = unitCertificatesIn(body);

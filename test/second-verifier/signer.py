@@ -107,7 +107,7 @@ def judge_signer(claim: Claim, evidence: Evidence, changes: Changes, moment: Mom
         return ALTERED if _is_judged(named[0].key) else NOT_SHOWN
     if audits_around(evidence.audits, moment).before is None or any(one and one not in evidence.units for one in hashes):
         return NOT_SHOWN
-    units = [claim.unit_among(certificates) for certificates in lists]
+    units = [claim.unit_among(_without_issuers(certificates)) for certificates in lists]
     unit = last(filter(None, units))
     if unit is None:
         return NO if changes.proven and any(hashes) else NOT_SHOWN
@@ -122,3 +122,7 @@ def _is_judged(spki: bytes) -> bool:
     except ValueError:
         return False
     return not isinstance(key, keys.RsaKey) or 2048 <= key.modulus.bit_length() <= 16384
+
+
+def _without_issuers(chain: list[Certificate]) -> list[Certificate]:
+    return [one for one in chain if not any(other.issuer == one.subject != other.subject for other in chain)]

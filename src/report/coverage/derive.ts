@@ -12,7 +12,7 @@ import type { BundleTrust } from '../../verify/certificate/bundle.js';
 import { integerOf } from '../../verify/log/audit-records.js';
 import type { Evidence } from '../../verify/moment/evidence.js';
 import type { Standing } from '../../verify/moment/standing.js';
-import { unitCertificatesIn } from '../../verify/moment/units.js';
+import { unitCertificatesIn, withoutIssuers } from '../../verify/moment/units.js';
 import type { UnitCertificate } from '../../verify/time-stamp-token.js';
 import { DeviceHistory, headPicker } from './device-history.js';
 import { coveredPeriods, kindOf, slicesOf } from './periods.js';
@@ -145,12 +145,7 @@ async function listsDuring(
 }
 
 /** The certificates in a list of units, without the authorities that people register along with them. */
-export function signersIn(list: Uint8Array): readonly UnitCertificate[] {
-  const all = unitCertificatesIn(list);
-  return all.filter(
-    ({ subject }) => !all.some((one) => equalBytes(one.issuer, subject) && !equalBytes(one.subject, subject)),
-  );
-}
+export const signersIn = (list: Uint8Array): readonly UnitCertificate[] => withoutIssuers(unitCertificatesIn(list));
 
 /** Joins the lists that follow each other, or that several devices have, if they agree about this key. */
 function registrationsIn(

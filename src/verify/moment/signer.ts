@@ -11,7 +11,7 @@ import {
 } from '../time-stamp-token.js';
 import type { Standing, StandingsDuring } from './standing.js';
 import { matchUnit } from './unit-match.js';
-import { unitCertificatesIn, unitsOf, type SaltedUnits } from './units.js';
+import { unitCertificatesIn, unitsOf, withoutIssuers, type SaltedUnits } from './units.js';
 
 export type SignerAnswer =
   /** `renewed`: the token names another certificate of the unit's key, which is not registered. */
@@ -68,7 +68,8 @@ export function judgeSigner(
 ): SignerAnswer {
   const distinct = new Map(standings?.during.map((standing) => [standing.units?.join(), standing]));
   const registered = [...distinct.values()].map((standing) => unitsIn(standing, lists));
-  const matches = registered.map((units) => matchUnit(token.signer, token.seconds, units ?? [], verifier));
+  // An authority of a chain links no devices and may be another subscriber's, so its key must not count as a unit.
+  const matches = registered.map((units) => matchUnit(token.signer, token.seconds, withoutIssuers(units ?? []), verifier));
   const match = matches.findLast((one) => one !== null);
   // Check the signature first, because no further evidence could change these answers.
   const signature =

@@ -26,12 +26,14 @@ const time = (text: string): Uint8Array => der.encode(Tag.generalizedTime, bytes
 export interface CertificateOptions {
   readonly serial?: number;
   readonly notAfter?: string;
+  /** A DER Name. By default it is the issuer's. */
+  readonly subject?: Uint8Array;
 }
 
 /** Its own signature is empty: whoever registers a unit vouches for it. */
 export function unitCertificate(
   key: KeyObject,
-  { serial = SERIAL, notAfter = '20600101000000Z' }: CertificateOptions = {},
+  { serial = SERIAL, notAfter = '20600101000000Z', subject = NAME }: CertificateOptions = {},
 ): Uint8Array {
   const algorithm = sequence(oid(oids.ecdsaSha256));
   const validity = sequence(der.encode(Tag.utcTime, bytesOf('200101000000Z')), time(notAfter));
@@ -43,7 +45,7 @@ export function unitCertificate(
     algorithm,
     NAME,
     validity,
-    NAME,
+    subject,
     spki,
     extensions,
   );

@@ -17,6 +17,7 @@ import { AuditedDevice, DAY, LEASE } from './audited-device.js';
 import { makeToken, unitCertificate, type TokenOptions } from './token-maker.js';
 
 export const UNIT = unitCertificate(unitKey);
+const ISSUED_BY_UNIT = unitCertificate(generateKey('ecdsa-p256'), { subject: Uint8Array.of(0x30, 0) });
 const OTHER_UNIT = unitCertificate(generateKey('ecdsa-p256'));
 const WRONG = 700n * MS;
 
@@ -206,6 +207,7 @@ const ofOneHost: Readonly<Record<string, Story>> = {
   'the unit was added within the accuracy': ['notShown', /whole moment/, replaced([OTHER_UNIT], 0, [UNIT])],
   'the unit was added later': ['no', /no registered/, replaced([OTHER_UNIT], 10, [UNIT])],
   'the unit had just been removed': ['no', /no registered/, replaced([UNIT], -10, [OTHER_UNIT])],
+  'its key is listed only as the authority of a chain': ['no', /no registered/, replaced([UNIT], -10, [UNIT, ISSUED_BY_UNIT])],
   'the unit was removed later': ['yes', YES, replaced([UNIT], 10, [OTHER_UNIT])],
   'the certificate was renewed for the same key': [
     'yes',
