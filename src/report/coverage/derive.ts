@@ -145,7 +145,8 @@ async function listsDuring(
 }
 
 /** The certificates in a list of units, without the authorities that people register along with them. */
-export const signersIn = (list: Uint8Array): readonly UnitCertificate[] => withoutIssuers(unitCertificatesIn(list));
+export const signersIn = (list: Uint8Array): readonly UnitCertificate[] =>
+  withoutIssuers(unitCertificatesIn(list));
 
 /** Joins the lists that follow each other, or that several devices have, if they agree about this key. */
 function registrationsIn(

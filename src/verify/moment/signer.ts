@@ -69,7 +69,9 @@ export function judgeSigner(
   const distinct = new Map(standings?.during.map((standing) => [standing.units?.join(), standing]));
   const registered = [...distinct.values()].map((standing) => unitsIn(standing, lists));
   // An authority of a chain links no devices and may be another subscriber's, so its key must not count as a unit.
-  const matches = registered.map((units) => matchUnit(token.signer, token.seconds, withoutIssuers(units ?? []), verifier));
+  const matches = registered.map((units) =>
+    matchUnit(token.signer, token.seconds, withoutIssuers(units ?? []), verifier),
+  );
   const match = matches.findLast((one) => one !== null);
   // Check the signature first, because no further evidence could change these answers.
   const signature =

@@ -226,7 +226,8 @@ test.serial('a signed fork contradicts the state, which is kept as the proof', a
   const logWith = (details: readonly string[]): RemoteLog => {
     const tree = new NaiveTree();
     tree.push(cluster.leaves[0] as Uint8Array);
-    for (const detail of details) tree.push(encode({ v: 1, type: 'clockAnomaly', index: 1, time: 0, detail }));
+    for (const detail of details)
+      tree.push(encode({ v: 1, type: 'clockAnomaly', index: 1, time: 0, detail }));
     const size = tree.leaves.length;
     const note = fixture.note(cluster.authority.checkpointPolicy(size), size, tree.root(size), ['n1', 'n2']);
     return {

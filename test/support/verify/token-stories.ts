@@ -207,7 +207,11 @@ const ofOneHost: Readonly<Record<string, Story>> = {
   'the unit was added within the accuracy': ['notShown', /whole moment/, replaced([OTHER_UNIT], 0, [UNIT])],
   'the unit was added later': ['no', /no registered/, replaced([OTHER_UNIT], 10, [UNIT])],
   'the unit had just been removed': ['no', /no registered/, replaced([UNIT], -10, [OTHER_UNIT])],
-  'its key is listed only as the authority of a chain': ['no', /no registered/, replaced([UNIT], -10, [UNIT, ISSUED_BY_UNIT])],
+  'its key is listed only as the authority of a chain': [
+    'no',
+    /no registered/,
+    replaced([UNIT], -10, [UNIT, ISSUED_BY_UNIT]),
+  ],
   'the unit was removed later': ['yes', YES, replaced([UNIT], 10, [OTHER_UNIT])],
   'the certificate was renewed for the same key': [
     'yes',
@@ -285,14 +289,12 @@ const ofPairs: Readonly<Record<string, Story>> = {
     'inDoubt',
     /key of the device/,
     paired(passAt(-40), (partner, scene) => {
-      scene
-        .at(20)
-        .order({
-          command: 'revokeCredential',
-          device: partner.device,
-          spki: partner.key.spki,
-          reason: 'stolen',
-        });
+      scene.at(20).order({
+        command: 'revokeCredential',
+        device: partner.device,
+        spki: partner.key.spki,
+        reason: 'stolen',
+      });
     }),
   ],
   'a failing partner joined and left between two audits': [
