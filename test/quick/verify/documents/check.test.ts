@@ -159,11 +159,11 @@ test('a flip of a stamped byte of a PDF is an alteration, unless it hides the st
 });
 
 test('a range that leaves out more than the /Contents string gets no yes, although its digest is right', async (t) => {
-  const answerFor = (start: number, gapEnd: number, key = '/Contents'): Promise<string> => {
+  const answerFor = (start: number, gapEnd: number, key = '/Contents', hashedFrom = start): Promise<string> => {
     const head =
       `%PDF-1.7\n1 0 obj << /ByteRange [${start} 100 ${gapEnd} ${4_200 - gapEnd}]`.padEnd(91) + key;
     const text = `${head}<${'0'.repeat(3_998)}>`.padEnd(4_200);
-    const response = readTimeStampResponse(responseFor(joined(text.slice(start, 100), text.slice(gapEnd))));
+    const response = readTimeStampResponse(responseFor(joined(text.slice(hashedFrom, 100), text.slice(gapEnd))));
     const file = joined(text);
     if (response?.status === 'granted') file.write(Buffer.from(response.token).toString('hex'), 101);
     return answersOf({ 'a.pdf': file });
@@ -177,6 +177,7 @@ test('a range that leaves out more than the /Contents string gets no yes, althou
     ],
     ['yes', 'altered', 'altered', 'noStamp'],
   );
+  t.is(await answerFor(9, 4_100, '/Contents', 0), 'altered');
 });
 
 test('the row of an earlier revision says that the file was extended', async (t) => {
