@@ -10,6 +10,7 @@ import { audit } from './audit.js';
 import { backups } from './aging/backups.js';
 import { beside } from './beside.js';
 import { catchUp } from './catch-up.js';
+import { check } from './check/index.js';
 import { clock } from './clock.js';
 import { compaction } from './compaction.js';
 import { consoleBench } from './console.js';
@@ -32,6 +33,7 @@ const benches: Readonly<Record<string, (args: readonly string[]) => Promise<void
   backups,
   beside,
   'catch-up': catchUp,
+  check,
   clock,
   compaction,
   console: consoleBench,

@@ -5,9 +5,10 @@ import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
 import * as browser from '../../../../src/public/crypto.js';
 import { taiNs } from '../../../../src/time/types.js';
+import { forgedToken } from '../../../../src/verify/documents/judge.js';
 import { readSignedData, readSignerInfo } from '../../../../src/verify/documents/signed-data.js';
 import { CHUNK_BYTES } from '../../../../src/verify/documents/source.js';
-import { blobSource, checkDocuments, rowCells } from '../../../../src/verify/index.js';
+import { blobSource, checkDocuments, combineJudges, rowCells, type Answer, type TokenJudge } from '../../../../src/verify/index.js';
 import { encodeTimeStampRequest } from '../../../../src/verify/token/request.js';
 import { readTimeStampResponse } from '../../../../src/verify/token/response.js';
 import { runs } from '../../../support/runs.js';
@@ -205,6 +206,14 @@ test('a period hides only sound stamps of a known TSA', async (t) => {
     'contentMissing unstampedBytes altered noStamp unreadable',
   );
   t.is(await answersOf({ 'a.pdf': pdf }, { from: next }, () => null), 'noEvidence');
+});
+
+test('among several judges a doubt outranks a yes, and a yes outranks a gap', async (t) => {
+  const judgeOf = (answer: Answer | null): TokenJudge => () => answer && { ...forgedToken, answer };
+  const combined = (...answers: readonly (Answer | null)[]): Promise<string> => answersOf({ 'a.pdf': pdf }, {}, combineJudges(answers.map(judgeOf)));
+  t.is(await combined('yes', 'inDoubt', 'yes'), 'inDoubt');
+  t.is(await combined('notShown', 'yes', 'provisional', null), 'yes');
+  t.is(await combined(null, null), 'noEvidence');
 });
 
 test('a large PDF is read in chunks, and its range is found across their border', async (t) => {

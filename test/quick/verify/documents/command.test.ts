@@ -4,7 +4,9 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
+import { coveredTsa } from '../../../support/verify/covered-tsa.js';
 import { replaced, sample, type Files } from '../../../support/verify/documents.js';
 
 function folderWith(t: ExecutionContext, files: Files): string {
@@ -68,6 +70,26 @@ test('check prints one line for each stamp, and CSV in Japanese with the totals 
     /^\ufeffファイル,時刻（日本時間）,.*\r\n"[^"]+",[-\d]+ [:\d]+,tsa\.example,証拠なし,.*\r\n$/,
   );
   t.regex(csv.err, /1 ファイル：証拠なし 1 件/);
+});
+
+test('check answers from an evidence file, but only under its own genesis', async (t) => {
+  const folder = folderWith(t, { 'foreign.pdf': pdf });
+  const [own, foreign] = [join(folder, 'own.pdf'), join(folder, 'foreign.pdf')];
+  const { ask, flags } = await coveredTsa(folder);
+  const other = await coveredTsa(join(folder, 'inner'));
+  writeFileSync(own, (await stampedPdf(ask)) ?? '');
+  const evidence = flags.slice(0, 2);
+  for (const [args, exitCode, text] of [
+    [[...flags, ...evidence, own], 0, /Example TSA +(Yes|Provisional) /],
+    [[own, foreign, ...flags, '--until', '2020-01'], 6, /2 files: 1 No evidence\./],
+    [[own, ...evidence], 2, /--genesis is missing/],
+    [[own, '--evidence', own, ...flags.slice(2)], 2, /EVIDENCE_UNREADABLE/],
+    [[own, ...evidence, ...other.flags.slice(2)], 4, /EVIDENCE_NOT_PROVEN/],
+  ] as const) {
+    const { code, out, err } = await taactl(['check', ...args]);
+    t.regex(out + err, text);
+    t.is(code, exitCode);
+  }
 });
 
 test('check refuses a wrong command line with one sentence', async (t) => {

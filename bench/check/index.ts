@@ -1,0 +1,122 @@
+/**
+ * `taactl check` on PDFs with P-256 tokens: its time beside `sha256sum` with an evidence file, its memory for a tenth of the files and
+ * for one large PDF, and its time with a cluster.
+ */
+
+import { spawn } from 'node:child_process';
+import { createHash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout as delay } from 'node:timers/promises';
+import { hexOf } from '../../src/base/bytes.js';
+import { Laboratory } from '../../src/lab/laboratory.js';
+import { stampedPdf } from '../../src/lab/rfc3161/sample-pdf.js';
+import { encodeTimeStampRequest } from '../../src/verify/token/request.js';
+import { readTimeStampResponse } from '../../src/verify/token/response.js';
+import { coveredTsa, type CoveredTsa } from '../../test/support/verify/covered-tsa.js';
+import { BenchError } from '../support/errors.js';
+import { whenInterrupted } from '../support/interrupt.js';
+import { optionsOf, positive } from '../support/options.js';
+import { print } from '../support/print.js';
+import { rounded } from '../support/statistics.js';
+
+const USAGE = '--files 10000, --large-mb 1000, --cluster-files 300 (0 leaves a part out), --dir /var/tmp';
+/** With the invoice and its stamp, this makes 100 kB. */
+const FILLER_BYTES = 90_800;
+
+export async function check(args: readonly string[]): Promise<void> {
+  const values = optionsOf(args, { files: '10000', 'large-mb': '1000', 'cluster-files': '300', dir: '/var/tmp' }, USAGE);
+  const [files = 0, megabytes = 0, clusterFiles = 0] = (['files', 'large-mb', 'cluster-files'] as const).map((name) => Math.floor(positive(name, values[name], 0, USAGE)));
+  const folder = mkdtempSync(resolve(values.dir, 'taa-check-'));
+  whenInterrupted(() => rmSync(folder, { recursive: true, force: true }));
+  const tsa = await coveredTsa(folder);
+  if (files > 0) await measureMany(join(folder, 'many'), files, tsa);
+  if (megabytes > 0) {
+    const path = join(folder, 'large.pdf');
+    writeLargePdf(path, megabytes, tsa);
+    print({ bench: 'check', of: 'one large PDF', megabytes, ...(await timedCheck(path, 1, tsa.flags)) });
+  }
+  if (clusterFiles > 0) await measureCluster(folder, clusterFiles);
+}
+
+async function measureMany(folder: string, files: number, { ask, flags }: CoveredTsa): Promise<void> {
+  const tenth = Math.ceil(files / 10);
+  await writePdfs(join(folder, 'tenth'), tenth, ask);
+  await writePdfs(folder, files - tenth, ask);
+  const few = await timedCheck(join(folder, 'tenth'), tenth, flags);
+  const hashing = await timed('find', [folder, '-type', 'f', '-exec', 'sha256sum', '{}', '+']);
+  const all = await timedCheck(folder, files, flags);
+  print({
+    bench: 'check', of: 'an evidence file', files, ...all, sha256sumSeconds: hashing.seconds,
+    timeRatio: rounded(all.seconds / hashing.seconds), tenthPeakMiB: few.peakMiB, memoryRatio: rounded(all.peakMiB / few.peakMiB),
+  });
+}
+
+async function measureCluster(folder: string, files: number): Promise<void> {
+  const lab = await Laboratory.prepare(join(folder, 'lab'), () => undefined);
+  const awaitAudits = async (): Promise<void> => {
+    const before = lab.honest.observation.certificates;
+    while (lab.honest.observation.certificates < before + 2) await delay(100);
+  };
+  try {
+    await lab.startNodes();
+    await lab.startTsas();
+    await lab.firstCertificate();
+    await awaitAudits();
+    await writePdfs(join(folder, 'cluster'), files, (request) => lab.gate.ask(request, AbortSignal.timeout(60_000)));
+    await awaitAudits();
+    const { authority, certificate, key } = lab.cluster.files.administrator.files;
+    const endpoints = [...lab.cluster.ports].map(([name, { administration }]) => `${name}=127.0.0.1:${administration}`).join();
+    const run = await timedCheck(join(folder, 'cluster'), files, ['--endpoints', endpoints, '--ca', authority, '--cert', certificate, '--key', key, '--genesis', lab.cluster.files.genesisFile]);
+    print({ bench: 'check', of: 'a cluster', files, ...run, msPerFile: rounded((1000 * run.seconds) / files) });
+  } finally {
+    await lab.close();
+  }
+}
+
+async function writePdfs(folder: string, count: number, ask: Parameters<typeof stampedPdf>[0]): Promise<void> {
+  mkdirSync(folder, { recursive: true });
+  for (let written = 0; written < count; ) {
+    const pdf = await stampedPdf(ask, randomBytes(FILLER_BYTES * 0.75).toString('base64'));
+    // The gate of a laboratory may be closed for a moment.
+    if (pdf === null) await delay(100);
+    else writeFileSync(join(folder, `${written++}.pdf`), pdf);
+  }
+}
+
+/** Only a stream and the stamp, written in pieces, because a string cannot hold a gigabyte. */
+function writeLargePdf(path: string, megabytes: number, { ask }: CoveredTsa): void {
+  const [hash, filler, digits] = [createHash('sha256'), randomBytes(1e6), 8_192];
+  const head = `%PDF-1.7\n1 0 obj << /Length ${megabytes * 1e6} >> stream\n`;
+  let size = 0;
+  for (const piece of [head, ...Array<Buffer>(megabytes).fill(filler), '\nendstream endobj\n2 0 obj << /Contents ']) {
+    appendFileSync(path, piece);
+    hash.update(piece);
+    size += piece.length;
+  }
+  const tail = `/ByteRange [0 ${size} ${size + digits + 2} 100] >> endobj\n%%EOF`.padStart(100);
+  const response = readTimeStampResponse(ask(encodeTimeStampRequest({ digest: hash.update(tail).digest(), nonce: 1n })));
+  if (response?.status !== 'granted') throw new BenchError('the TSA refused to stamp the large PDF');
+  appendFileSync(path, `<${hexOf(response.token).padEnd(digits, '0')}>${tail}`);
+}
+
+async function timed(program: string, args: readonly string[]): Promise<{ readonly seconds: number; readonly output: string }> {
+  const begun = performance.now();
+  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const orderly = whenInterrupted(() => child.kill());
+  const [output] = await Promise.all([text(child.stdout), once(child, 'exit')]);
+  orderly();
+  if (child.exitCode !== 0) throw new BenchError(`${program} exited with ${String(child.exitCode)}: ${output.slice(-1_000)}`);
+  return { seconds: rounded((performance.now() - begun) / 1000), output };
+}
+
+/** @throws BenchError unless every file was vouched for */
+async function timedCheck(path: string, files: number, flags: readonly string[]): Promise<{ readonly seconds: number; readonly cpuSeconds: number; readonly peakMiB: number }> {
+  const probe = new URL('usage-probe.js', import.meta.url).href;
+  const { seconds, output } = await timed(process.execPath, ['--import', probe, join(import.meta.dirname, '../../cmd/taactl.js'), 'check', path, ...flags]);
+  if (!new RegExp(`: ${files} (Yes|Provisional)\\.`).test(output)) throw new BenchError(`not every file was checked: ${output.slice(-1_000)}`);
+  const [cpuMicroseconds = 0, peakKiB = 0] = output.slice(output.lastIndexOf('\n')).split(' ').map(Number);
+  return { seconds, cpuSeconds: rounded(cpuMicroseconds / 1e6), peakMiB: rounded(peakKiB / 1024) };
+}
