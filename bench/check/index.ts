@@ -27,8 +27,14 @@ const USAGE = '--files 10000, --large-mb 1000, --cluster-files 300 (0 leaves a p
 const FILLER_BYTES = 90_800;
 
 export async function check(args: readonly string[]): Promise<void> {
-  const values = optionsOf(args, { files: '10000', 'large-mb': '1000', 'cluster-files': '300', dir: '/var/tmp' }, USAGE);
-  const [files = 0, megabytes = 0, clusterFiles = 0] = (['files', 'large-mb', 'cluster-files'] as const).map((name) => Math.floor(positive(name, values[name], 0, USAGE)));
+  const values = optionsOf(
+    args,
+    { files: '10000', 'large-mb': '1000', 'cluster-files': '300', dir: '/var/tmp' },
+    USAGE,
+  );
+  const [files = 0, megabytes = 0, clusterFiles = 0] = (['files', 'large-mb', 'cluster-files'] as const).map(
+    (name) => Math.floor(positive(name, values[name], 0, USAGE)),
+  );
   const folder = mkdtempSync(resolve(values.dir, 'taa-check-'));
   whenInterrupted(() => rmSync(folder, { recursive: true, force: true }));
   const tsa = await coveredTsa(folder);
@@ -49,8 +55,14 @@ async function measureMany(folder: string, files: number, { ask, flags }: Covere
   const hashing = await timed('find', [folder, '-type', 'f', '-exec', 'sha256sum', '{}', '+']);
   const all = await timedCheck(folder, files, flags);
   print({
-    bench: 'check', of: 'an evidence file', files, ...all, sha256sumSeconds: hashing.seconds,
-    timeRatio: rounded(all.seconds / hashing.seconds), tenthPeakMiB: few.peakMiB, memoryRatio: rounded(all.peakMiB / few.peakMiB),
+    bench: 'check',
+    of: 'an evidence file',
+    files,
+    ...all,
+    sha256sumSeconds: hashing.seconds,
+    timeRatio: rounded(all.seconds / hashing.seconds),
+    tenthPeakMiB: few.peakMiB,
+    memoryRatio: rounded(all.peakMiB / few.peakMiB),
   });
 }
 
@@ -65,20 +77,45 @@ async function measureCluster(folder: string, files: number): Promise<void> {
     await lab.startTsas();
     await lab.firstCertificate();
     await awaitAudits();
-    await writePdfs(join(folder, 'cluster'), files, (request) => lab.gate.ask(request, AbortSignal.timeout(60_000)));
+    await writePdfs(join(folder, 'cluster'), files, (request) =>
+      lab.gate.ask(request, AbortSignal.timeout(60_000)),
+    );
     await awaitAudits();
     const { authority, certificate, key } = lab.cluster.files.administrator.files;
-    const endpoints = [...lab.cluster.ports].map(([name, { administration }]) => `${name}=127.0.0.1:${administration}`).join();
-    const run = await timedCheck(join(folder, 'cluster'), files, ['--endpoints', endpoints, '--ca', authority, '--cert', certificate, '--key', key, '--genesis', lab.cluster.files.genesisFile]);
-    print({ bench: 'check', of: 'a cluster', files, ...run, msPerFile: rounded((1000 * run.seconds) / files) });
+    const endpoints = [...lab.cluster.ports]
+      .map(([name, { administration }]) => `${name}=127.0.0.1:${administration}`)
+      .join();
+    const run = await timedCheck(join(folder, 'cluster'), files, [
+      '--endpoints',
+      endpoints,
+      '--ca',
+      authority,
+      '--cert',
+      certificate,
+      '--key',
+      key,
+      '--genesis',
+      lab.cluster.files.genesisFile,
+    ]);
+    print({
+      bench: 'check',
+      of: 'a cluster',
+      files,
+      ...run,
+      msPerFile: rounded((1000 * run.seconds) / files),
+    });
   } finally {
     await lab.close();
   }
 }
 
-async function writePdfs(folder: string, count: number, ask: Parameters<typeof stampedPdf>[0]): Promise<void> {
+async function writePdfs(
+  folder: string,
+  count: number,
+  ask: Parameters<typeof stampedPdf>[0],
+): Promise<void> {
   mkdirSync(folder, { recursive: true });
-  for (let written = 0; written < count; ) {
+  for (let written = 0; written < count;) {
     const pdf = await stampedPdf(ask, randomBytes(FILLER_BYTES * 0.75).toString('base64'));
     // The gate of a laboratory may be closed for a moment.
     if (pdf === null) await delay(100);
@@ -91,32 +128,54 @@ function writeLargePdf(path: string, megabytes: number, { ask }: CoveredTsa): vo
   const [hash, filler, digits] = [createHash('sha256'), randomBytes(1e6), 8_192];
   const head = `%PDF-1.7\n1 0 obj << /Length ${megabytes * 1e6} >> stream\n`;
   let size = 0;
-  for (const piece of [head, ...Array<Buffer>(megabytes).fill(filler), '\nendstream endobj\n2 0 obj << /Contents ']) {
+  for (const piece of [
+    head,
+    ...Array<Buffer>(megabytes).fill(filler),
+    '\nendstream endobj\n2 0 obj << /Contents ',
+  ]) {
     appendFileSync(path, piece);
     hash.update(piece);
     size += piece.length;
   }
   const tail = `/ByteRange [0 ${size} ${size + digits + 2} 100] >> endobj\n%%EOF`.padStart(100);
-  const response = readTimeStampResponse(ask(encodeTimeStampRequest({ digest: hash.update(tail).digest(), nonce: 1n })));
+  const response = readTimeStampResponse(
+    ask(encodeTimeStampRequest({ digest: hash.update(tail).digest(), nonce: 1n })),
+  );
   if (response?.status !== 'granted') throw new BenchError('the TSA refused to stamp the large PDF');
   appendFileSync(path, `<${hexOf(response.token).padEnd(digits, '0')}>${tail}`);
 }
 
-async function timed(program: string, args: readonly string[]): Promise<{ readonly seconds: number; readonly output: string }> {
+async function timed(
+  program: string,
+  args: readonly string[],
+): Promise<{ readonly seconds: number; readonly output: string }> {
   const begun = performance.now();
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   const orderly = whenInterrupted(() => child.kill());
   const [output] = await Promise.all([text(child.stdout), once(child, 'exit')]);
   orderly();
-  if (child.exitCode !== 0) throw new BenchError(`${program} exited with ${String(child.exitCode)}: ${output.slice(-1_000)}`);
+  if (child.exitCode !== 0)
+    throw new BenchError(`${program} exited with ${String(child.exitCode)}: ${output.slice(-1_000)}`);
   return { seconds: rounded((performance.now() - begun) / 1000), output };
 }
 
 /** @throws BenchError unless every file was vouched for */
-async function timedCheck(path: string, files: number, flags: readonly string[]): Promise<{ readonly seconds: number; readonly cpuSeconds: number; readonly peakMiB: number }> {
+async function timedCheck(
+  path: string,
+  files: number,
+  flags: readonly string[],
+): Promise<{ readonly seconds: number; readonly cpuSeconds: number; readonly peakMiB: number }> {
   const probe = new URL('usage-probe.js', import.meta.url).href;
-  const { seconds, output } = await timed(process.execPath, ['--import', probe, join(import.meta.dirname, '../../cmd/taactl.js'), 'check', path, ...flags]);
-  if (!new RegExp(`: ${files} (Yes|Provisional)\\.`).test(output)) throw new BenchError(`not every file was checked: ${output.slice(-1_000)}`);
+  const { seconds, output } = await timed(process.execPath, [
+    '--import',
+    probe,
+    join(import.meta.dirname, '../../cmd/taactl.js'),
+    'check',
+    path,
+    ...flags,
+  ]);
+  if (!new RegExp(`: ${files} (Yes|Provisional)\\.`).test(output))
+    throw new BenchError(`not every file was checked: ${output.slice(-1_000)}`);
   const [cpuMicroseconds = 0, peakKiB = 0] = output.slice(output.lastIndexOf('\n')).split(' ').map(Number);
   return { seconds, cpuSeconds: rounded(cpuMicroseconds / 1e6), peakMiB: rounded(peakKiB / 1024) };
 }

@@ -1,5 +1,6 @@
 /** `taactl check`: checks time-stamped documents, and the clocks that stamped them, in one step. */
 
+import { setFlagsFromString } from 'node:v8';
 import { languages } from '../../../../src/base/language.js';
 import { documentFiles } from '../../../../src/files/document-files.js';
 import { exitCodes, usageError } from '../../../../src/operator/errors.js';
@@ -58,6 +59,8 @@ export const checkCommand = command(
     if (paths.includes('')) throw usageError('a path is empty; name a file or a folder');
     const period = periodOf({ since: flags.from, until: flags.until }, undefined, '--from');
     await withEvidence(flags, session, async ({ judge, genesis }) => {
+      // Each file leaves only short-lived garbage. In a long run V8 would let its young generation grow by 30 MB for it.
+      setFlagsFromString('--semi-space-growth-factor=1');
       const files = documentFiles(paths);
       const fileCount = files.filter(({ isNeighbour }) => isNeighbour !== true).length;
       const options = {
@@ -72,6 +75,8 @@ export const checkCommand = command(
         countRow(totals, row);
       }
       printReport(session, csv ? 'csv' : output, language, { rows, totals, fileCount, period, genesis });
+      // Back to the default, for whatever else runs in this process.
+      setFlagsFromString('--semi-space-growth-factor=2');
       session.exitCode = {
         yes: exitCodes.ok,
         provisional: flags.final ? exitCodes.notFullyChecked : exitCodes.ok,

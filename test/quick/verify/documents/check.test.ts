@@ -8,7 +8,14 @@ import { taiNs } from '../../../../src/time/types.js';
 import { forgedToken } from '../../../../src/verify/documents/judge.js';
 import { readSignedData, readSignerInfo } from '../../../../src/verify/documents/signed-data.js';
 import { CHUNK_BYTES } from '../../../../src/verify/documents/source.js';
-import { blobSource, checkDocuments, combineJudges, rowCells, type Answer, type TokenJudge } from '../../../../src/verify/index.js';
+import {
+  blobSource,
+  checkDocuments,
+  combineJudges,
+  rowCells,
+  type Answer,
+  type TokenJudge,
+} from '../../../../src/verify/index.js';
 import { encodeTimeStampRequest } from '../../../../src/verify/token/request.js';
 import { readTimeStampResponse } from '../../../../src/verify/token/response.js';
 import { runs } from '../../../support/runs.js';
@@ -160,11 +167,18 @@ test('a flip of a stamped byte of a PDF is an alteration, unless it hides the st
 });
 
 test('a range that leaves out more than the /Contents string gets no yes, although its digest is right', async (t) => {
-  const answerFor = (start: number, gapEnd: number, key = '/Contents', hashedFrom = start): Promise<string> => {
+  const answerFor = (
+    start: number,
+    gapEnd: number,
+    key = '/Contents',
+    hashedFrom = start,
+  ): Promise<string> => {
     const head =
       `%PDF-1.7\n1 0 obj << /ByteRange [${start} 100 ${gapEnd} ${4_200 - gapEnd}]`.padEnd(91) + key;
     const text = `${head}<${'0'.repeat(3_998)}>`.padEnd(4_200);
-    const response = readTimeStampResponse(responseFor(joined(text.slice(hashedFrom, 100), text.slice(gapEnd))));
+    const response = readTimeStampResponse(
+      responseFor(joined(text.slice(hashedFrom, 100), text.slice(gapEnd))),
+    );
     const file = joined(text);
     if (response?.status === 'granted') file.write(Buffer.from(response.token).toString('hex'), 101);
     return answersOf({ 'a.pdf': file });
@@ -209,8 +223,12 @@ test('a period hides only sound stamps of a known TSA', async (t) => {
 });
 
 test('among several judges a doubt outranks a yes, and a yes outranks a gap', async (t) => {
-  const judgeOf = (answer: Answer | null): TokenJudge => () => answer && { ...forgedToken, answer };
-  const combined = (...answers: readonly (Answer | null)[]): Promise<string> => answersOf({ 'a.pdf': pdf }, {}, combineJudges(answers.map(judgeOf)));
+  const judgeOf =
+    (answer: Answer | null): TokenJudge =>
+    () =>
+      answer && { ...forgedToken, answer };
+  const combined = (...answers: readonly (Answer | null)[]): Promise<string> =>
+    answersOf({ 'a.pdf': pdf }, {}, combineJudges(answers.map(judgeOf)));
   t.is(await combined('yes', 'inDoubt', 'yes'), 'inDoubt');
   t.is(await combined('notShown', 'yes', 'provisional', null), 'yes');
   t.is(await combined(null, null), 'noEvidence');
