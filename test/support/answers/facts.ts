@@ -14,7 +14,7 @@ export interface Period {
 /** An event that the log should hold. */
 export type Fact = { readonly at: number; readonly device: string; lostAt?: number } & (
   | { readonly kind: 'stopped' | 'released' | 'held' | 'holdReleased' | 'failed' | 'keyRevoked' }
-  | { readonly kind: 'certified'; readonly leaseEnd: number }
+  | { readonly kind: 'certified'; readonly node: string; readonly leaseEnd: number }
   | { readonly kind: 'units'; readonly units: readonly Unit[] }
 );
 
@@ -40,6 +40,8 @@ export interface Theft {
   /** `lost`: a recovery lost the report, and nobody has a copy. */
   report: 'none' | 'recorded' | 'lost';
   reportedAt: number;
+  /** The stolen node, if it is one. */
+  node?: string;
   /** The order that reported it. */
   order?: Order<'compromiseKey' | 'revokeCredential'>;
 }

@@ -275,6 +275,7 @@ function* stolenNode(world: World): Story {
   const [theft, since] = [newTheft(world), time.tai()];
   const [error, length] = [description.limit + 1200 * MS, world.intervals(2, 4)];
   world.disturb({ from: time.now, to: Infinity });
+  theft.node = node.id;
   node.clockError = error;
   for (const host of world.hosts) {
     host.theft = theft;

@@ -99,9 +99,10 @@ export class Oracle {
   #restsOnTheft({ theft, fault, written, device }: Token): boolean {
     if (theft === null || fault === null || written.from >= fault.to) return false;
     const stolen = { from: fault.from + CERTIFIED_WITHIN, to: written.from };
-    return this.#facts.events.some(
+    const last = this.#facts.events.findLast(
       (fact) => fact.kind === 'certified' && fact.device === device && contains(stolen, fact.at),
     );
+    return last?.kind === 'certified' && last.node === (theft.node ?? last.node);
   }
 
   /** A clock that drifts on after the last proof has a larger error than was proved. */

@@ -161,7 +161,7 @@ export class World {
       const sent = bestSample(event.audit.facts.samples)?.t1 ?? 0n;
       // An audit by token gives no lease, so nobody waits for its certificate.
       const at = this.description.method === 'byToken' ? time.instantOf(sent) : time.now;
-      facts.add({ kind: 'certified', at, device, leaseEnd: time.instantOf(sent + policy.lease) });
+      facts.add({ kind: 'certified', node, at, device, leaseEnd: time.instantOf(sent + policy.lease) });
     } else time.trace(`${device} audit ${sequence} by ${node}: ${judgement.verdict} ${judgement.reason}`);
   }
 
