@@ -21,7 +21,7 @@ export function renews(der: Uint8Array, chain: Chain, roots: Chain): boolean {
   return isRenewalOf(candidate, present, roots, Date.now() / 1000, nodeVerifier);
 }
 
-/** The chain to present. A file that is missing, damaged or for another key is ignored, because it can be fetched again. */
+/** The chain to present. A file that is missing, damaged or for another key is ignored, and the configured chain applies. */
 export function withRenewal(configured: Chain, file: string, roots: Chain): Chain {
   try {
     const der = new Uint8Array(new X509Certificate(readNamedFile(file, fileKinds.pem)).raw);

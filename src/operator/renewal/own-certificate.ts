@@ -48,7 +48,7 @@ export class OwnCertificate {
     throw new CliError(
       exitCodes.denied,
       'CERTIFICATE_EXPIRED',
-      `your certificate expired on ${posixLabel(notAfter)}, unless this machine's clock is wrong; have ${configuredFile} renewed at the root with taactl ca renew, and put the result in its place`,
+      `your certificate expired on ${posixLabel(notAfter)}, unless this machine's clock is wrong, and no later one can be read from ${this.#file}; replace ${configuredFile} by your file from the last renewal, or have it renewed with taactl ca renew`,
     );
   }
 

@@ -55,6 +55,7 @@ export function planRenewals(
     if (fault !== null)
       throw new IssueRefusedError(`the certificate of ${label} ${fault}; nothing was signed`);
     const wanted = renewedEnd(certificate, days, now);
+    // One that already ends with the root gains nothing, but must not keep the others from being renewed.
     const mayEndWithRoot = untilRootEnds && root.notAfter >= Math.max(now, certificate.notAfter);
     if (wanted > root.notAfter && !mayEndWithRoot) throw rootEndsFirst(root, roots, label, wanted);
     const name = `${isIssuing ? 'issuing' : identity.role}-${identity.name}`;

@@ -107,9 +107,7 @@ test('taactl writes what a node says, also that none answers, and nothing that v
   };
   const { genesis, admin } = genesisFixture();
   const ours = signGenesis({ ...genesis, trustAnchors: [...genesis.trustAnchors, cluster.rootDer] }, admin);
-  const { chain, key } = cluster.material('auditor', 'status-page', {
-    notAfter: Math.floor(Date.now() / 1000) + 90 * 86_400,
-  });
+  const { chain, key } = cluster.material('auditor', 'status-page');
   const out = join(directory, 'www');
   const flags = [
     ...['service', 'page', '--out', out, '--endpoints', `n1=127.0.0.1:${servers.ports.administration}`],
@@ -120,18 +118,24 @@ test('taactl writes what a node says, also that none answers, and nothing that v
   ];
   const write = (trust: Uint8Array, ...more: readonly string[]) =>
     taactl([...flags, '--genesis', file('genesis', trust), ...more]);
+  const writeQuietly = async (): Promise<void> => {
+    const { code, err } = await write(ours);
+    t.is(code, 0);
+    // The certificates of these tests last one day.
+    t.regex(err, /^taactl: your certificate expires on .*\n$/);
+  };
   const written = () =>
     verifyStatus(readFileSync(join(out, 'status.json')), verifyGenesis(ours, nodeVerifier));
 
   t.regex((await write(genesisFile)).err, /^taactl: .*must be of one cluster\n$/);
   t.regex((await write(ours, '--stale-after', '2d')).err, /from 1min to 1d/);
   t.false(existsSync(out));
-  t.like(await write(ours), { code: 0, err: '' });
+  await writeQuietly();
   t.deepEqual(readdirSync(out).sort(), ['index.html', 'status.json', 'verify.html']);
   t.like(written(), { service: 'operating', sites: [{ site: 'tokyo', state: 'measuring' }] });
   node.backend.admin.status = () => {
     throw new RpcError('SHUTTING_DOWN');
   };
-  t.like(await write(ours), { code: 0, err: '' });
+  await writeQuietly();
   t.like(written(), { service: 'unreachable' });
 });

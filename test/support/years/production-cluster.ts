@@ -72,7 +72,8 @@ export class ProductionCluster {
     });
     mkdirSync(cluster.path('bin'));
     for (const name of ['taad', 'taactl', 'taa-agent']) {
-      const script = `#!/bin/sh\nexec '${process.execPath}' '${build.directory}/dist/cmd/${name}.js' "$@"\n`;
+      // No shell loads libfaketime: at `exec` it would leave a semaphore behind, on which the next process with that id fails.
+      const script = `#!/bin/sh\nexport LD_PRELOAD=$TAA_TEST_PRELOAD\nexec '${process.execPath}' '${build.directory}/dist/cmd/${name}.js' "$@"\n`;
       writeFileSync(cluster.path(`bin/${name}`), script, { mode: 0o755 });
     }
     if (birth !== undefined) cluster.#setDate(birth);
@@ -166,7 +167,7 @@ export class ProductionCluster {
       TAACTL_COLUMNS: '1000',
       ...(existsSync(context) && { TAACTL_CONFIG: context }),
       ...(offset !== 0 && {
-        LD_PRELOAD: libfaketime,
+        TAA_TEST_PRELOAD: libfaketime,
         FAKETIME: `${offset > 0 ? '+' : ''}${offset}`,
         FAKETIME_DONT_FAKE_MONOTONIC: '1',
         FAKETIME_FORCE_MONOTONIC_FIX: '0',
