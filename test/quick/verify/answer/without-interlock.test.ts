@@ -83,7 +83,7 @@ test('a failure that was recorded late is named as such, and leaves other times 
   t.is((await answerAbout(story)).answer, 'yesWithoutInterlock');
   t.regex(
     lineOf(await answerAbout(story, instant(time)), 'clock') ?? '',
-    /^Not shown: audit 4 failed, and its node began it before it knew of audit 3\. The failure was recorded late/,
+    /^No: audit 4 failed, and its node began it before it knew of audit 3\. The failure was recorded late/,
   );
 });
 
