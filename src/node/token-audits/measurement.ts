@@ -18,7 +18,13 @@ import type { SignatureVerifier } from '../../base/crypto.js';
 import { posixSeconds } from '../../base/calendar.js';
 import { matchUnit, type UnitKey } from '../../verify/moment/unit-match.js';
 import { unjudgedKey } from '../../verify/token/algorithms.js';
-import { readingsOfStamp, requestOf, type TokenBinding, type TokenFacts } from '../../verify/token/audit.js';
+import {
+  readingsOfStamp,
+  requestOf,
+  resolutionOf,
+  type TokenBinding,
+  type TokenFacts,
+} from '../../verify/token/audit.js';
 import { encodeTimeStampRequest, type TimeStampRequest } from '../../verify/token/request.js';
 import {
   answersRequest,
@@ -146,9 +152,12 @@ export class TokenAuditRun {
     }
     const { binding, hash, policy } = this.#plan;
     const request = { ...requestOf(binding, this.#requests, hash), policy };
-    const samples = this.#series.find(({ isComplete }) => !isComplete)?.samples ?? [];
+    // A unit that is still sought probably has the resolution of the others, and fine tokens need no aiming.
+    const aimed =
+      this.#series.find(({ isComplete }) => !isComplete) ??
+      this.#series.find(({ samples }) => resolutionOf(samples) < NS_PER_S);
     const bytes = encodeTimeStampRequest(request);
-    const wait = waitBeforeRequest(this.#plan, samples, this.#env.clockReading().best);
+    const wait = waitBeforeRequest(this.#plan, aimed?.samples ?? [], this.#env.clockReading().best);
     const cancelTimer = this.#env.timers.after(durNs(wait), () => {
       this.#requests += 1;
       const sent = this.#env.clockReading();
