@@ -2,17 +2,35 @@
 import test from 'ava';
 import { loadBuild } from '../../support/answers/builds.js';
 import type { Sample } from '../../support/answers/check.js';
+import { describeSeed, type Description } from '../../support/answers/description.js';
 import { answerMutants } from '../../support/answers/mutants.js';
 import { compareWithPython } from '../../support/answers/python.js';
 import { emptySummary, failuresOf } from '../../support/answers/summary.js';
 import { hasPython, withoutPython } from '../../support/verify/second-verifier.js';
 
+/** A change of the product's timing can change a world, so the hunt goes on in worlds of the same kind. */
+function* seedsLike(first: number): Generator<number> {
+  const kindOf = ({ method, decimals, faults, changes }: Description): string =>
+    [method, decimals, faults.length > 0 ? faults : changes].join();
+  const kind = kindOf(describeSeed(first));
+  for (let seed = first, left = 30; left > 0; seed++)
+    if (kindOf(describeSeed(seed)) === kind) {
+      left -= 1;
+      yield seed;
+    }
+}
+
 for (const mutant of answerMutants)
   test.serial(`"${mutant.property}" is violated if ${mutant.bug}`, async (t) => {
     t.timeout(600_000);
     const [checkWorld, summary] = [await loadBuild([mutant]), emptySummary()];
-    await checkWorld(mutant.seed, summary);
-    t.regex(failuresOf(summary).join('\n'), new RegExp(`violates "${mutant.property}"`));
+    const isFound = (): boolean =>
+      failuresOf(summary).some((line) => line.includes(`violates "${mutant.property}"`));
+    for (const seed of seedsLike(mutant.seed)) {
+      await checkWorld(seed, summary);
+      if (isFound()) break;
+    }
+    t.true(isFound());
   });
 
 (hasPython ? test.serial : test.serial.skip)(

@@ -7,7 +7,7 @@ export interface AnswerMutant extends Alteration {
   readonly id: string;
   readonly bug: string;
   readonly property: Property;
-  /** If this world has changed, `npm run answers -- --mutant ID` finds another. */
+  /** Where the hunt begins. `npm run answers -- --mutant ID` finds others. */
   readonly seed: number;
 }
 
@@ -34,7 +34,7 @@ export const answerMutants: readonly AnswerMutant[] = [
     id: 'unreviewed',
     bug: 'doubts count as complete before a recovery is reviewed',
     property: 'no false Yes',
-    seed: 179,
+    seed: 1630,
     file: 'src/verify/doubts/causes.js',
     find: 'unknownUntil === null && awaitsReview !== true',
     replace: 'unknownUntil === null',
