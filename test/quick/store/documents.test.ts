@@ -64,13 +64,15 @@ test('what is not what its hash says is not taken, and can be sent again', async
   });
 });
 
-test('a file that was damaged on disk counts as missing', async (t) => {
+test('a file that was damaged on disk counts as missing, and stays until it is erased', async (t) => {
   const { directory, store } = await storeIn(t);
   const { hash, ...document } = documentOf('plan', 1000);
   await promisifyCall((done) => store.put(hash, document, done));
   writeFileSync(join(directory, readdirSync(directory)[0] ?? ''), 'x');
   t.is(await promisifyCall((done) => store.get(hash, done)), null);
   t.false(store.has(hash));
+  t.is(readdirSync(directory).length, 1, 'it may be the last copy');
+  await promisifyCall((done) => store.erase(hash, done));
   t.deepEqual(readdirSync(directory), []);
 });
 

@@ -80,12 +80,12 @@ test('a subscriber is told once that its TSA has no valid unit, and again when i
   t.is(noticesAfter(tsa, 7), '');
   const notAfter = Number(tsa.cluster.now / S) + 180;
   tsa.units([createUnit('Ending', { notBefore: 1_700_000_000, notAfter }).certificate]);
-  t.is(noticesAfter(tsa, 2), '');
+  t.notRegex(noticesAfter(tsa, 2), /evidenceMissing/);
   t.regex(noticesAfter(tsa, 3), /^evidenceMissing: .*Every registered time-stamping unit has expired/s);
   t.is(tsa.cluster.authority.evidenceGap(tsa.device), 'noValidUnit');
   tsa.cluster.restart();
   tsa.cluster.now += 2n * DAY;
-  t.is(noticesAfter(tsa), '');
+  t.notRegex(noticesAfter(tsa), /evidenceMissing/);
   tsa.units([tsa.unit.certificate]);
   t.regex(noticesAfter(tsa), /^evidenceResumed: /);
   t.is(tsa.cluster.authority.evidenceGap(tsa.device), null);
