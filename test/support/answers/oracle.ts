@@ -62,8 +62,10 @@ export class Oracle {
     const around = { from: madeAt - TOLERANCE, to: madeAt + TOLERANCE };
     // A registration, or an audit of a TSA without an interlock, is no permission. It speaks of the time that a token names.
     const ofNamedTime = this.#hasInterlock ? ['unregistered'] : ['unregistered', 'failed', 'awaitsAudit'];
+    const named = { from: token.claimed.from - TOLERANCE, to: token.claimed.to + TOLERANCE };
     const holds = (prohibition: Prohibition): boolean =>
-      !ofNamedTime.includes(prohibition) || this.prohibitions(token, token.device).includes(prohibition);
+      !ofNamedTime.includes(prohibition) ||
+      this.#throughout(named, token.device, token, false).includes(prohibition);
     const recorded = this.#throughout(around, token.device, token, false).find(holds);
     const ordered = recorded ?? this.#throughout(around, token.device, token, true).find(holds);
     if (ordered === undefined) return null;
