@@ -10,10 +10,14 @@
 import type { Authority, IssuanceStep } from '../api.js';
 import type { Audit, ConfirmBy, MeasurementFacts } from '../model.js';
 import { equalBytes } from '../../base/bytes.js';
+import { isBackdated } from '../../verify/certificate/dating.js';
+import { bestSample, measuredAt } from './verdict.js';
 
 /** The present state of the node's clock. */
 export interface IssuingClock {
   readonly run: Uint8Array;
+  /** TAI, ns. */
+  readonly now: bigint;
   readonly epoch: number;
   /** Accepted reference samples since start. */
   readonly samples: number;
@@ -63,6 +67,7 @@ function stepOf(
       const { facts } = audit;
       if (!equalBytes(facts.run, clock.run)) return { kind: 'void', audit, reason: 'NOT_CONFIRMED' };
       if (facts.clockEpoch !== clock.epoch) return { kind: 'void', audit, reason: 'CLOCK_DISRUPTED' };
+      if (isRecordedTooLate(audit, clock)) return { kind: 'void', audit, reason: 'NOT_ISSUED_IN_TIME' };
       const by = confirmedBy(authority.policy().confirmBy, facts, clock);
       return clock.mayIssue && by !== null ? { kind: 'confirm', audit } : null;
     }
@@ -76,4 +81,10 @@ function stepOf(
     case 'issued':
       return null;
   }
+}
+
+/** A long pause may lie between a measurement and its record. Verifiers would refuse its certificate, and all evidence that holds it. */
+function isRecordedTooLate({ facts, deadline, policy }: Audit, { now }: IssuingClock): boolean {
+  const best = bestSample(facts.samples);
+  return best !== null && isBackdated(measuredAt(facts, best), deadline - policy.voidAfter, now);
 }

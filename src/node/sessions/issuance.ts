@@ -64,6 +64,7 @@ export class Issuance {
     const reading = this.#env.clockReading();
     const clock = {
       run: this.#run,
+      now: reading.best,
       epoch: reading.epoch,
       samples: reading.samples,
       peerRounds: reading.peerRounds,

@@ -47,3 +47,10 @@ for (const mutant of answerMutants)
     t.true(summary.compared > answerMutants.length);
   },
 );
+
+test.serial('a measurement that reaches the log days late spoils no evidence (seed 988)', async (t) => {
+  t.timeout(600_000);
+  const [checkWorld, summary] = [await loadBuild(), emptySummary()];
+  await checkWorld(988, summary);
+  t.deepEqual(failuresOf(summary), []);
+});

@@ -225,7 +225,14 @@ test('what leaves an audit alone: another node’s trouble, and after confirmati
   cluster.confirm(cluster.audit(device, 1));
   started(cluster, 'n1', 'second');
   t.is(cluster.audit(device, 1).stage, 'confirmed');
-  const clock = { run: runOf('second'), epoch: 7, samples: 1, peerRounds: 0, mayIssue: true };
+  const clock = {
+    run: runOf('second'),
+    now: cluster.now,
+    epoch: 7,
+    samples: 1,
+    peerRounds: 0,
+    mayIssue: true,
+  };
   t.like(
     nextSteps(cluster.authority, 'n1', clock, () => false),
     [{ kind: 'sign' }],
@@ -238,7 +245,14 @@ test('next steps are derived from the state: confirm, void, sign, each once, old
   const device = cluster.device('tsa1');
   for (const request of [1, 2, 3]) cluster.measure('n1', factsOf(device, 'tsa1', request, 0n));
   cluster.confirm(cluster.audit(device, 2));
-  const clock: IssuingClock = { run: runOf('n1'), epoch: 1, samples: 11, peerRounds: 4, mayIssue: true };
+  const clock: IssuingClock = {
+    run: runOf('n1'),
+    now: cluster.now,
+    epoch: 1,
+    samples: 11,
+    peerRounds: 4,
+    mayIssue: true,
+  };
   const kinds = (changes: Partial<IssuingClock>, asked: readonly string[] = []) =>
     nextSteps(cluster.authority, 'n1', { ...clock, ...changes }, (audit, kind) =>
       asked.includes(`${audit.sequence} ${kind}`),
@@ -330,3 +344,13 @@ test('a disruption that is on record late takes with it what was measured before
 
 const started = (cluster: Cluster, node: string, run: string) =>
   cluster.propose(node, { kind: 'nodeStarted', run: runOf(run), version: '0.1.0', supports: 1 });
+
+test('a node voids a measurement that was recorded too late to verify, unless only cluster time is ahead', (t) => {
+  const cluster = new Cluster();
+  const [device, measured] = [cluster.device('tsa'), cluster.now];
+  cluster.now += 601n * S;
+  cluster.measure('n1', factsOf(device, 'tsa', 0, 0n));
+  const clock = { run: runOf('n1'), epoch: 1, samples: 11, peerRounds: 4, mayIssue: true };
+  const stepAt = (now: bigint) => nextSteps(cluster.authority, 'n1', { ...clock, now }, () => false)[0]?.kind;
+  t.deepEqual([stepAt(cluster.now), stepAt(measured)], ['void', 'confirm']);
+});
