@@ -146,7 +146,8 @@ tests:
       - eval_time: 1m
         alertname: TaaAgentTokensWithoutEvidence
         exp_alerts:
-          - exp_labels: { job: tsa-agent, instance: ill, severity: critical, code: NO_VALID_UNIT, level: problem }
+          - exp_labels:
+              { job: tsa-agent, instance: ill, severity: critical, code: NO_VALID_UNIT, level: problem }
             exp_annotations:
               summary: Tokens that the TSA signs now would get no Yes, or may be wrong. Run taa-agent check.
       - eval_time: 65m
