@@ -26,6 +26,7 @@ export const evidenceGaps = [
   'unregisteredSigner',
   'expiredSigner',
   'noLease',
+  'stoppedPartner',
   'inconclusive',
 ] as const;
 export type EvidenceGap = (typeof evidenceGaps)[number];
@@ -46,6 +47,8 @@ export const evidenceGapTexts: Readonly<Record<'en' | 'ja', Readonly<Record<Evid
       'The registered certificate of the key with which the TSA signs is not valid now. Its owner sends the renewed certificate, and the TAA registers it.',
     noLease:
       'The audit policy of the TSA grants no lease, so it is never permitted to issue. The TAA sets a lease.',
+    stoppedPartner:
+      'The TSA shares a unit with a stopped device that has no interlock, and so may have made any of its tokens. The TAA releases that device, or removes the unit from it.',
     inconclusive:
       'The last three audits were inconclusive. The history shows whether the round trip was too long, or the clock was unsteady or near the limit. The TAA can allow a longer round trip.',
   },
@@ -59,6 +62,8 @@ export const evidenceGapTexts: Readonly<Record<'en' | 'ja', Readonly<Record<Evid
     expiredSigner:
       'TSA が署名に使っている鍵の登録済み証明書が、有効期間外です。所有者が更新後の証明書を送り、TAA が登録します。',
     noLease: 'この TSA の監査ポリシーにはリースがなく、発行が許可されません。TAA がリースを設定します。',
+    stoppedPartner:
+      'インターロックのない停止中の機器とユニットを共有しているため、どのトークンもその機器が発行した可能性があります。TAA がその機器の停止を解除するか、その機器からユニットを削除します。',
     inconclusive:
       '直近 3 回の監査が判定不能でした。往復遅延が長すぎたのか、時計が不安定または規格値の近くにあるのかは、履歴で確認できます。往復遅延の上限は TAA が変更できます。',
   },

@@ -25,6 +25,7 @@ export function evidenceGapOf(state: State, { device, recent }: DeviceState): Ev
   // Cluster time is zero until a clock has synchronised.
   if (state.minute > 0n && !hasValidUnit(state, device, Number(state.minute) * 60 - TAI_MINUS_UTC))
     return 'noValidUnit';
+  if (hasStoppedPartner(state, device)) return 'stoppedPartner';
   const last = recent
     .slice(-UNDECIDED_AUDITS)
     .filter(({ judgement }) => undecided.includes(judgement.reason));
@@ -37,3 +38,10 @@ const hasValidUnit = ({ spentKeys }: State, { units }: Device, seconds: number):
     ({ key, isIssuer, notBefore, notAfter }) =>
       !isIssuer && notBefore <= seconds + 60 && seconds <= notAfter && !spentKeys.has(hexOf(key)),
   ) ?? true;
+
+/** A stopped device without interlock is neither audited nor closed, so its group gets no Yes. */
+const hasStoppedPartner = ({ devices }: State, { units }: Device): boolean =>
+  (units?.group ?? []).some((id) => {
+    const partner = devices.get(id)?.device;
+    return partner?.tokenAudit !== undefined && partner.stop !== null;
+  });

@@ -115,3 +115,14 @@ for (const version of [7, 8])
     t.is(tsa.cluster.authority.evidenceGap(tsa.device), 'inconclusive');
     t.regex(noticesAfter(tsa), version < 8 ? /^$/ : /^evidenceMissing: .*three audits were inconclusive/s);
   });
+
+test('a subscriber is told when a stopped partner without interlock takes the Yes from its TSA', (t) => {
+  const tsa = new TokenAuditedDevice(keyedCluster(8));
+  const partner = new TokenAuditedDevice(tsa.keyed, 'partner');
+  partner.units([tsa.unit.certificate]);
+  t.is(noticesAfter(tsa), '');
+  tsa.keyed.order({ command: 'stopClient', device: partner.device, reason: 'retired' });
+  t.regex(noticesAfter(tsa), /^evidenceMissing: .*shares a unit with a stopped device/s);
+  partner.units([partner.unit.certificate]);
+  t.regex(noticesAfter(tsa), /^evidenceResumed: /);
+});

@@ -113,7 +113,8 @@ export interface Client {
    */
   'tokenAudit'?: (_taa_v1_TokenAudit | null);
   /**
-   * Why the tokens that it issues now would get no Yes: noUnit, noValidUnit, unregisteredSigner, expiredSigner, noLease or inconclusive. Otherwise empty.
+   * Why the tokens that it issues now would get no Yes: noUnit, noValidUnit, unregisteredSigner, expiredSigner, noLease,
+   * stoppedPartner or inconclusive. Otherwise empty.
    */
   'evidenceGap'?: (string);
   /**
@@ -228,7 +229,8 @@ export interface Client__Output {
    */
   'tokenAudit': (_taa_v1_TokenAudit__Output | null);
   /**
-   * Why the tokens that it issues now would get no Yes: noUnit, noValidUnit, unregisteredSigner, expiredSigner, noLease or inconclusive. Otherwise empty.
+   * Why the tokens that it issues now would get no Yes: noUnit, noValidUnit, unregisteredSigner, expiredSigner, noLease,
+   * stoppedPartner or inconclusive. Otherwise empty.
    */
   'evidenceGap': (string);
   /**
