@@ -32,6 +32,7 @@ import { DAY } from '../../../support/verify/audited-device.js';
 import { fixture } from '../../../support/verify/fixtures.js';
 import { hasPython, SecondVerifier, withoutPython } from '../../../support/verify/second-verifier.js';
 import { inBer, makeToken, type TokenOptions } from '../../../support/verify/token-maker.js';
+import { optIn, publishedEvidence } from '../../../support/verify/coverage.js';
 
 const GOPATH = '/usr/share/gocode';
 const hasGo =
@@ -318,6 +319,8 @@ withPython(
   async (t) => {
     t.timeout(240_000);
     const log = logOfVersion8();
+    optIn(log.tsa);
+    await publishedEvidence(log.audit(2).tsa);
     const { leaves } = log.tsa.cluster;
     const records = leaves.map((leaf) => decode(leaf) as CborMap);
     const leafOf = (type: string): number => records.findIndex((record) => record.get('type') === type);
