@@ -14,7 +14,7 @@ import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import { recordedEngine } from '../../../../src/store/index.js';
 import { Appender, append } from '../../../support/cluster/appender.js';
 import { nodeBinary, runBy } from '../../../support/cluster/node-binary.js';
-import { leaderOf, statusOf, wholeLog } from '../../../support/cluster/one-node.js';
+import { handLeadershipTo, leaderOf, statusOf, wholeLog } from '../../../support/cluster/one-node.js';
 import { EAGER_TRIMMING, trimPast } from '../../../support/cluster/trimming.js';
 import { until } from '../../../support/cluster/until.js';
 
@@ -143,7 +143,14 @@ test.serial(
     t.timeout(600_000);
     const cluster = await trimmedCluster('at-once');
     const records = await sameLogs(cluster);
-    await Promise.all(cluster.names.map((name) => cluster.process(name).stop()));
+    const [first, second, third] = cluster.names as [string, string, string];
+    // A peer can fetch only from a node whose ledger and snapshot are not behind its own, and stops at the same moment leave that to chance.
+    // So the node that is moved by the command goes on past the second one; those two then have a quorum for whatever the third has.
+    await handLeadershipTo(cluster, first);
+    await cluster.process(second).stop();
+    await append(cluster, first, 1, 600);
+    await trimPast(cluster, Number((await statusOf(cluster, first)).appliedIndex));
+    await Promise.all([first, third].map((name) => cluster.process(name).stop()));
     for (const name of cluster.names) cluster.launch(name, after);
     const remedy =
       /"code":"CATCHING_UP".*no other node has answered that it has all of its records; nothing was changed or lost.*taad\.js move-ledger/;
@@ -152,7 +159,6 @@ test.serial(
       t.is(await recordedEngine(cluster.dataDirectory(name)), 'rocksdb');
       t.false(existsSync(oldLedger(cluster, name)));
     }
-    const [first, ...others] = cluster.names as [string, string, string];
     await cluster.process(first).stop();
     const configuration = cluster.files.configurations.get(first) as string;
     const said = execFileSync(older, [program, 'move-ledger', '--config', configuration], {
@@ -163,7 +169,7 @@ test.serial(
       /was moved from rocksdb to leveldb, read back and compared: \d+ values, .* in .* s\. Start the node/,
     );
     await cluster.startNode(first, after);
-    for (const name of others) await until(`${name} has moved`, () => isMoved(cluster, name));
+    for (const name of [second, third]) await until(`${name} has moved`, () => isMoved(cluster, name));
     await append(cluster, await leaderOf(cluster), 5, 600);
     t.true((await sameLogs(cluster)).startsWith(records));
     await cluster.close();
