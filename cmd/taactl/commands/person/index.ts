@@ -10,6 +10,7 @@ import {
 } from '../../../../src/verify/members/person-orders.js';
 import type { Person__Output } from '../../../../src/wire/gen/taa/v1/Person.js';
 import { rotateToCard, setTlsKeyCommand } from './card.js';
+import { enrolCommand, requestCommand } from './join.js';
 import { yesNo } from '../../cli/answers.js';
 import { unconfirmedFields } from '../../order/approvers.js';
 import { submitOrder } from '../../order/submit.js';
@@ -189,9 +190,11 @@ async function readPersonCertificate(file: string): Promise<CertifiedPerson> {
 export const personCommands = group(
   'person',
   'the people of the TAA and of its subscribers, their roles and keys',
-  'list, register, suspend, restore, rotate, set-tls-key',
+  'list, request, enrol, register, suspend, restore, rotate, set-tls-key',
   [
     list,
+    requestCommand,
+    enrolCommand,
     register,
     personStateCommand('suspend', 'suspendPerson', 'revoke all rights of a person, effective at once'),
     personStateCommand('restore', 'restorePerson', 'give a suspended person the rights back'),
