@@ -54,6 +54,8 @@ export function nodeStatus(
     membershipAwaits: core.members.awaited ?? '',
     membershipProblem: core.members.problem ?? '',
     criticalSites: currentCriticalSites(core),
+    links: [],
+    brokenLinks: [],
     preferredSite: view.preferredSite ?? '',
     stateMachineVersion: core.authority.stateMachineVersion(),
     supportsVersion: SUPPORTED_VERSION,

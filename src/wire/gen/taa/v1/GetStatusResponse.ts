@@ -3,6 +3,8 @@
 import type { RaftRole as _taa_v1_RaftRole, RaftRole__Output as _taa_v1_RaftRole__Output } from '../../taa/v1/RaftRole.js';
 import type { ClockState as _taa_v1_ClockState, ClockState__Output as _taa_v1_ClockState__Output } from '../../taa/v1/ClockState.js';
 import type { NodeStatus as _taa_v1_NodeStatus, NodeStatus__Output as _taa_v1_NodeStatus__Output } from '../../taa/v1/NodeStatus.js';
+import type { LinkStatus as _taa_v1_LinkStatus, LinkStatus__Output as _taa_v1_LinkStatus__Output } from '../../taa/v1/LinkStatus.js';
+import type { BrokenLink as _taa_v1_BrokenLink, BrokenLink__Output as _taa_v1_BrokenLink__Output } from '../../taa/v1/BrokenLink.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetStatusResponse {
@@ -107,8 +109,8 @@ export interface GetStatusResponse {
    */
   'membershipAwaits'?: (string);
   /**
-   * Sites whose loss would stop the service, because too few members would be left to commit, to publish or to measure. Only the
-   * leader takes into account which members are down already.
+   * Sites whose loss would stop the service, because too few members would be left to commit, to publish or to measure, or they
+   * could not reach each other. Only the leader takes into account which members are down already.
    */
   'criticalSites'?: (string)[];
   /**
@@ -131,6 +133,14 @@ export interface GetStatusResponse {
    * On the leader: why the ordered change of the members cannot be carried out; empty if it can.
    */
   'membershipProblem'?: (string);
+  /**
+   * What it receives from each other member. Empty from a program older than 0.4.0.
+   */
+  'links'?: (_taa_v1_LinkStatus)[];
+  /**
+   * The links of the whole cluster that it knows to be broken, from its own checks and from the reports of the members that it hears.
+   */
+  'brokenLinks'?: (_taa_v1_BrokenLink)[];
   /**
    * Name of the Time Assessment Authority on monthly reports (`notices.issuer`); empty if this node has none.
    */
@@ -239,8 +249,8 @@ export interface GetStatusResponse__Output {
    */
   'membershipAwaits': (string);
   /**
-   * Sites whose loss would stop the service, because too few members would be left to commit, to publish or to measure. Only the
-   * leader takes into account which members are down already.
+   * Sites whose loss would stop the service, because too few members would be left to commit, to publish or to measure, or they
+   * could not reach each other. Only the leader takes into account which members are down already.
    */
   'criticalSites': (string)[];
   /**
@@ -263,6 +273,14 @@ export interface GetStatusResponse__Output {
    * On the leader: why the ordered change of the members cannot be carried out; empty if it can.
    */
   'membershipProblem': (string);
+  /**
+   * What it receives from each other member. Empty from a program older than 0.4.0.
+   */
+  'links': (_taa_v1_LinkStatus__Output)[];
+  /**
+   * The links of the whole cluster that it knows to be broken, from its own checks and from the reports of the members that it hears.
+   */
+  'brokenLinks': (_taa_v1_BrokenLink__Output)[];
   /**
    * Name of the Time Assessment Authority on monthly reports (`notices.issuer`); empty if this node has none.
    */

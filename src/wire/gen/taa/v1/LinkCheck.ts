@@ -1,0 +1,23 @@
+// Original file: proto/taa/v1/admin.proto
+
+export const LinkCheck = {
+  /**
+   * Not known: it could not be tried yet, or the peer's program is too old to take part.
+   */
+  LINK_CHECK_UNSPECIFIED: 'LINK_CHECK_UNSPECIFIED',
+  LINK_CHECK_OK: 'LINK_CHECK_OK',
+  LINK_CHECK_FAILED: 'LINK_CHECK_FAILED',
+} as const;
+
+export type LinkCheck =
+  /**
+   * Not known: it could not be tried yet, or the peer's program is too old to take part.
+   */
+  | 'LINK_CHECK_UNSPECIFIED'
+  | 0
+  | 'LINK_CHECK_OK'
+  | 1
+  | 'LINK_CHECK_FAILED'
+  | 2
+
+export type LinkCheck__Output = typeof LinkCheck[keyof typeof LinkCheck]
