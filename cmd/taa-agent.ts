@@ -8,6 +8,7 @@ import { packageVersion } from '../src/host/process/version.js';
 
 const USAGE = `taa-agent request --name NAME    make the key of this TSA, and a request for the operator of the TAA
   [--unit FILE]...               the certificates with which the TSA signs tokens
+  [--out FILE]                   also write the request to this file, which everybody may read
 taa-agent enrol FILE             take the file with which the operator has answered
   [--genesis-hash HEX]           refuse it unless its genesis has this hash
 taa-agent announce FILE...       ask the TAA to register the certificate of the TSA's next time-stamping unit
@@ -30,6 +31,7 @@ function commandLine() {
         directory: { type: 'string' },
         name: { type: 'string' },
         unit: { type: 'string', multiple: true },
+        out: { type: 'string' },
         'genesis-hash': { type: 'string' },
         help: { type: 'boolean' },
         version: { type: 'boolean' },
@@ -52,14 +54,19 @@ async function main(): Promise<number | null> {
   const { name, 'genesis-hash': genesisHash, directory } = values;
   const config = () => readAgentConfig(values.config ?? null, directory);
   if (directory === '') throw new UsageError('--directory is empty');
-  for (const [option, owner] of Object.entries({ name: 'request', unit: 'request', 'genesis-hash': 'enrol' }))
+  for (const [option, owner] of Object.entries({
+    name: 'request',
+    unit: 'request',
+    out: 'request',
+    'genesis-hash': 'enrol',
+  }))
     if (option in values && command !== owner) throw new UsageError(`--${option} belongs to ${owner}`);
   if (!['enrol', 'announce'].includes(command) && files.length > 0)
     throw new UsageError('only enrol and announce take a file');
   switch (command) {
     case 'request':
       if (name === undefined) throw new UsageError('give the name of this TSA, such as --name tsa-1');
-      (await import('./taa-agent/join.js')).requestCommand(config(), name, values.unit ?? []);
+      (await import('./taa-agent/join.js')).requestCommand(config(), name, values.unit ?? [], values.out);
       return 0;
     case 'enrol':
       if (files[0] === undefined || files.length > 1)

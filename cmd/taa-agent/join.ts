@@ -1,6 +1,7 @@
 /** `taa-agent request`, `enrol` and `announce`: the TSA's steps of joining, and of adding a unit (docs/guides/tsa/joining.md). */
 
-import { existsSync, lchownSync, statSync } from 'node:fs';
+import { existsSync, lchownSync, readFileSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { AgentConfig } from '../../src/agent/config.js';
 import { passphraseOf } from '../../src/agent/identity.js';
 import { AgentError } from '../../src/agent/log.js';
@@ -12,7 +13,10 @@ import {
 } from '../../src/agent/tokens/files.js';
 import { safeLines } from '../../src/base/safe-text.js';
 import { subjectOf } from '../../src/files/certificate-chain.js';
+import { replaceFile } from '../../src/sdk/enrolment/files.js';
 import { enrol, requestEnrolment } from '../../src/sdk/index.js';
+
+const REQUEST_HEADER = '-----BEGIN CERTIFICATE REQUEST-----';
 
 const print = (...lines: readonly string[]): void =>
   void process.stdout.write(safeLines(`${lines.join('\n')}\n`));
@@ -54,15 +58,30 @@ export function announceCommand(config: AgentConfig, files: readonly string[]): 
   );
 }
 
-export function requestCommand(config: AgentConfig, name: string, unitFiles: readonly string[]): void {
+/** The agent's directory is closed to the person who ran sudo, and who has to send the request. */
+function copyRequest(request: string, out: string): void {
+  if (existsSync(out) && !(statSync(out).isFile() && readFileSync(out, 'latin1').startsWith(REQUEST_HEADER)))
+    throw new AgentError('CONFIG_INVALID', `${out} exists and is not a request; give --out another file`);
+  const umask = process.umask(0o022);
+  replaceFile(out, readFileSync(request, 'utf8'));
+  process.umask(umask);
+}
+
+export function requestCommand(
+  config: AgentConfig,
+  name: string,
+  unitFiles: readonly string[],
+  out?: string,
+): void {
   const units = unitFiles.flatMap(readUnitFile);
   const { key, request, fingerprint, created } = requestEnrolment({ ...optionsOf(config), name, units });
   handOver(config.directory, request, ...(created ? [key] : []));
   // The agent announces them too, in case that the operator has registered the TSA without them.
   storeUnits(config, units);
+  if (out !== undefined && resolve(out) !== resolve(request)) copyRequest(request, out);
   print(
     created ? `The new private key is ${key}. It never leaves this host.` : `The private key ${key} is kept.`,
-    `Send ${request} to the operator of the TAA, and compare this fingerprint by another channel:`,
+    `Send ${out ?? request} to the operator of the TAA, and compare this fingerprint by another channel:`,
     fingerprint,
     units.length === 0
       ? 'The request names no time-stamping unit, so no token would get a Yes. Repeat it with --unit FILE, the certificate with which the TSA signs.'

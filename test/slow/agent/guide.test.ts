@@ -115,7 +115,7 @@ test.serial('a TSA that joins by the guide has its unit registered', async (t) =
   const enrolled = await operator(
     'client',
     'enrol',
-    file('state/tsa.csr'),
+    file('tsa.csr'),
     '--subscriber',
     'acme',
     '--authority',
