@@ -179,6 +179,22 @@ chronyScene(
   },
 );
 
+test.serial(
+  'the lines for NTPsec have its key format, trust each key, and name the redirected port',
+  async (t) => {
+    const all = await servers();
+    const lines = (await fetchKeys('--ntpsec')).out.split('\n');
+    t.true(lines.includes(`trustedkey ${all.map(({ keyId }) => keyId).join(' ')}`));
+    for (const { keyId, key, port } of all) {
+      t.true(lines.includes(`${keyId} AES-128 ${key}`));
+      t.regex(
+        lines[lines.indexOf(`server 127.0.0.1 key ${keyId} iburst`) - 1] ?? '',
+        new RegExp(`123 to ${port}\\.$`),
+      );
+    }
+  },
+);
+
 test.serial('a renewed key replaces the old one, and a request without a key gets no time', async (t) => {
   const [old] = await servers();
   const renewed = await servers('--renew');

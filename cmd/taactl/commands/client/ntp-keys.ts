@@ -1,4 +1,4 @@
-/** `taactl client ntp-keys`: fetches a device's NTP key from every node, and prints the lines for chrony. */
+/** `taactl client ntp-keys`: fetches a device's NTP key from every node, and prints the lines for chrony or NTPsec. */
 
 import { lookUpDevice } from '../../../../src/operator/device-lookup.js';
 import { exitCodes } from '../../../../src/operator/errors.js';
@@ -13,6 +13,7 @@ export const ntpKeysCommand = command(
   (sub) =>
     sub
       .positional('device', deviceId)
+      .option('ntpsec', flag('print the lines for NTPsec instead of chrony'))
       .option('renew', flag('replace the keys; the old ones stop working at once')),
   (flags, session) =>
     withConnection(flags, session, async (access) => {
@@ -23,7 +24,9 @@ export const ntpKeysCommand = command(
         flags.renew,
         warnerOf(session),
       );
-      print(session, flags, { device, servers, failed }, () => chronyLines(servers));
+      print(session, flags, { device, servers, failed }, () =>
+        (flags.ntpsec ? ntpsecLines : chronyLines)(servers),
+      );
       if (failed.length > 0) session.exitCode = exitCodes.notFullyChecked;
     }),
 );
@@ -35,5 +38,25 @@ const chronyLines = (servers: readonly NtpSource[]): string =>
     '',
     `# For chrony.conf, in place of all other sources: ${servers.map(({ node }) => node).join(', ')}.`,
     ...servers.map(({ host, port, keyId }) => `server ${host} port ${port} key ${keyId} iburst`),
+    '',
+  ].join('\n');
+
+const NTP_PORT = 123;
+
+/** NTPsec 1.2.2, which Debian 12 has, sends only to port 123. */
+const ntpsecLines = (servers: readonly NtpSource[]): string =>
+  [
+    '# For the key file of NTPsec (/etc/ntpsec/ntp.keys). These lines are secret.',
+    ...servers.map(({ keyId, key }) => `${keyId} AES-128 ${key}`),
+    '',
+    `# For ntp.conf, in place of all other sources: ${servers.map(({ node }) => node).join(', ')}.`,
+    'keys /etc/ntpsec/ntp.keys',
+    `trustedkey ${servers.map(({ keyId }) => keyId).join(' ')}`,
+    ...servers.flatMap(({ host, port, keyId }) => [
+      ...(port === NTP_PORT
+        ? []
+        : [`# The firewall of ${host} must redirect UDP port ${NTP_PORT} to ${port}.`]),
+      `server ${host} key ${keyId} iburst`,
+    ]),
     '',
   ].join('\n');
