@@ -6,7 +6,11 @@ import { allowsRecovery } from '../backup/keys.js';
 export function recoverabilityWarnings({ signer, authority }: NodeCore): readonly string[] {
   if (!signer.status().some(({ key }) => key === 'log')) return [];
   const { current } = authority.membership();
-  const copied = [...authority.backups()].flatMap(([node, { keysCopied }]) => (keysCopied ? [node] : []));
+  const backups = authority.backups();
+  // The log keys of former members and of standby members cannot sign a recovery.
+  const copied = current.members.flatMap(({ id, kind }) =>
+    kind !== 'standby' && backups.get(id)?.keysCopied === true ? [id] : [],
+  );
   if (allowsRecovery(current, copied)) return [];
   const known =
     copied.length === 0 ? 'no copy is on record' : `copies are on record only for ${copied.join(', ')}`;
