@@ -25,6 +25,8 @@ taad backup --config FILE --to DIR            bring the backup in DIR up to date
   [--full]                                    check all old files, not only those whose monthly turn has come
   [--keys-passphrase-file FILE]               with the keys of the node, encrypted with this passphrase
   [--spare-log-key URI]                       with a reference to its log key on a spare PKCS#11 token
+taad offsite --data-dir DIR --from DIR        copy a backup into the restic repository that RESTIC_REPOSITORY names
+  --keep-days DAYS                            remove older snapshots with their data, so that erasures reach the repository
 taad restore --config FILE --from DIR         make the data directory of a new member, or for a recovery, from a backup
   [--checkpoint FILE…]                        compare it with checkpoints, receipts or other backups, and name what is lost
 taad recover --config FILE                    what is to be ordered so that this node can go on alone
@@ -44,6 +46,7 @@ const tools: Readonly<Record<string, (args: readonly string[]) => Promise<number
   },
   ready: async (args) => (await import('./taad/ready.js')).readyCommand(args),
   backup: async (args) => (await import('./taad/backup.js')).backupCommand(args),
+  offsite: async (args) => (await import('./taad/backup.js')).offsiteCommand(args),
   restore: async (args) => (await import('./taad/backup.js')).restoreCommand(args),
   completion: async (args) => (await import('./taad/completion.js')).printCompletion(args, USAGE),
   'build-rocksdb': (args) => {
@@ -71,7 +74,8 @@ async function main(): Promise<void> {
   // By default SIGUSR1 opens Node's debugger to every user of this host, and this process holds decrypted keys.
   process.on('SIGUSR1', () => undefined);
   const [first = '', ...rest] = process.argv.slice(2);
-  const isHelp = ['ready', 'backup', 'restore', 'completion'].includes(first) && rest.includes('--help');
+  const isHelp =
+    ['ready', 'backup', 'offsite', 'restore', 'completion'].includes(first) && rest.includes('--help');
   const tool = Object.hasOwn(tools, first) && !isHelp ? tools[first] : undefined;
   // Exit explicitly, because a laboratory may leave connections and timers behind.
   if (tool !== undefined) process.exit(await tool(rest));

@@ -1,7 +1,8 @@
-/** `taad backup` and `taad restore`: their options, and what they print. */
+/** `taad backup`, `taad offsite` and `taad restore`: their options, and what they print. */
 
 import { constants, setPriority } from 'node:os';
 import { backUp, type BackupOutput } from '../../src/host/backup/index.js';
+import { copyOffsite } from '../../src/host/backup/offsite.js';
 import { restore } from '../../src/host/backup/restore.js';
 import { parseOptions, usageError } from './options.js';
 
@@ -44,6 +45,20 @@ export async function backupCommand(args: readonly string[]): Promise<number> {
   setPriority(constants.priority.PRIORITY_LOW);
   await backUp(
     { configFile: config, to, keysPassphraseFile: passphrase ?? null, spareLogKey, full },
+    createProgressReporter(),
+  );
+  return 0;
+}
+
+export async function offsiteCommand(args: readonly string[]): Promise<number> {
+  const options = { 'data-dir': file, from: file, 'keep-days': { type: 'string' } } as const;
+  const { values } = parseOptions({ args: [...args], options });
+  const { 'data-dir': dataDirectory, from, 'keep-days': days } = values;
+  if (!dataDirectory || !from || days === undefined)
+    throw usageError('give taad offsite --data-dir DIRECTORY --from DIRECTORY --keep-days DAYS');
+  if (!/^[1-9]\d{0,3}$/.test(days)) throw usageError('--keep-days must be a whole number from 1 to 9999');
+  await copyOffsite(
+    { dataDirectory, from, keepDays: Number(days), environment: process.env },
     createProgressReporter(),
   );
   return 0;

@@ -239,3 +239,19 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has not finished the monthly reading of its stored data. Look at taactl status and its journal.'
           runbook: docs/guides/troubleshooting.md#damaged-data
+
+      - alert: TaaBackupFailed
+        expr: taa_storage_backup_failed == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The last {{ $labels.kind }} backup of {{ $labels.instance }} failed. taactl status says why.'
+          runbook: docs/guides/troubleshooting.md#alarms
+      # Also if nothing fails, because nothing runs.
+      - alert: TaaBackupOverdue
+        expr: taa_storage_backup_age_seconds > 2 * 86400
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The last {{ $labels.kind }} backup of {{ $labels.instance }} is more than two days old. Check taad-backup.timer there.'
+          runbook: docs/guides/troubleshooting.md#alarms

@@ -6,6 +6,11 @@ tests:
     interval: 1m
     input_series:
       - { series: 'up{job="taa",instance="tokyo"}', values: '1x120' }
+      - { series: 'taa_storage_backup_failed{job="taa",instance="tokyo",kind="local"}', values: '0x120' }
+      - {
+          series: 'taa_storage_backup_age_seconds{job="taa",instance="tokyo",kind="local"}',
+          values: '90000+60x120',
+        }
       - { series: 'taa_node_waiting_orders{job="taa",instance="tokyo"}', values: '0x120' }
       - {
           series: 'taa_node_oldest_waiting_notice_age_seconds{job="taa",instance="tokyo"}',
@@ -136,6 +141,8 @@ tests:
       - { alertname: TaaDiskNearlyFull, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaStorageDamaged, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaScrubOverdue, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaBackupFailed, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaBackupOverdue, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaOrderWaits, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNoticeWaits, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaNoticesBlocked, eval_time: 2h, exp_alerts: [] }
@@ -585,3 +592,32 @@ tests:
             exp_annotations:
               summary: tokyo has not finished the monthly reading of its stored data. Look at taactl status and its journal.
               runbook: docs/guides/troubleshooting.md#damaged-data
+
+  - name: an off-site backup fails until it is repaired, and the timer of another site is off
+    interval: 1m
+    input_series:
+      - {
+          series: 'taa_storage_backup_failed{job="taa",instance="tokyo",kind="offsite"}',
+          values: '1x10 0x10',
+        }
+      - {
+          series: 'taa_storage_backup_age_seconds{job="taa",instance="osaka",kind="local"}',
+          values: '172200+60x20',
+        }
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: TaaBackupFailed
+        exp_alerts:
+          - exp_labels: { severity: warning, job: taa, instance: tokyo, kind: offsite }
+            exp_annotations:
+              summary: The last offsite backup of tokyo failed. taactl status says why.
+              runbook: docs/guides/troubleshooting.md#alarms
+      - { eval_time: 12m, alertname: TaaBackupFailed, exp_alerts: [] }
+      - { eval_time: 10m, alertname: TaaBackupOverdue, exp_alerts: [] }
+      - eval_time: 18m
+        alertname: TaaBackupOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, job: taa, instance: osaka, kind: local }
+            exp_annotations:
+              summary: The last local backup of osaka is more than two days old. Check taad-backup.timer there.
+              runbook: docs/guides/troubleshooting.md#alarms

@@ -80,6 +80,8 @@ const products = {
       'taad.service',
       'taad-backup.service',
       'taad-backup.timer',
+      'taad-backup-failed@.service',
+      'taad-offsite.service',
       'taa-coverage.service',
       'taa-coverage.timer',
     ],

@@ -8,6 +8,8 @@ import { indexedLog } from '../report/indexed.js';
 import { memberOf, type Member } from '../verify/members/membership.js';
 import type { NodeCore } from '../node/node.js';
 import type { AlarmAges } from './metrics/alarm-ages.js';
+import { posixOf } from './backup/last-runs.js';
+import { BackupMonitor } from './monitors/backups.js';
 import { BackupRecorder } from './backup/records.js';
 import { ClockEventCounts } from './timekeeping/counts.js';
 import { isLeapListApproved } from './timekeeping/status.js';
@@ -98,6 +100,16 @@ export function openComponents(
       logger,
     ),
   );
+  const backups = closers.add(
+    new BackupMonitor({
+      dataDirectory: config.dataDirectory,
+      recordedUntil: () => {
+        const last = core.authority.backups().get(config.node);
+        return last === undefined ? null : Math.max(0, posixOf(last.until));
+      },
+      logger,
+    }),
+  );
   const integrity = new IntegrityMonitor({
     core,
     store: hostEnvironment.store,
@@ -159,6 +171,7 @@ export function openComponents(
       expiry,
       roots,
       disk,
+      backups,
       peers: hostEnvironment.peerWatch,
       administrationOf: (peer) => hostEnvironment.network.administrationOf(peer),
       clocks: records,
@@ -196,6 +209,7 @@ export function openComponents(
     useTls,
     ends: expiries,
     disk,
+    backups,
     history,
     integrity,
     served,
@@ -206,7 +220,7 @@ export function openComponents(
 
 export function renderMetrics(
   { core, hostEnvironment, alarms }: RunningNode,
-  { records, counts, leap, ends, disk, integrity, served, compliance, ntp }: Components,
+  { records, counts, leap, ends, disk, backups, integrity, served, compliance, ntp }: Components,
 ): Promise<string> {
   const reading = hostEnvironment.clock.reading();
   const { host } = records;
@@ -221,6 +235,7 @@ export function renderMetrics(
     expiries: served.backend.expiry.list(),
     alarmAges: alarms.ages,
     space: disk.space,
+    backups: backups.states,
     integrity: integrity.figures,
     devices: countDevices(core.authority, now),
     oldestWaitingNoticeNs: oldestWaitingAge(core.authority, now),

@@ -107,7 +107,7 @@ async function startListeners(node: RunningNode, components: Components): Promis
 /** @returns what they do at a reload */
 function startJobs(
   { options, core, hostEnvironment, closers }: RunningNode,
-  { renewal, ends, history, records, compliance }: Components,
+  { renewal, ends, history, records, compliance, backups }: Components,
 ): Daemon['reload'] {
   const { config, logger } = options;
   closers.add(renewal).start();
@@ -145,6 +145,7 @@ function startJobs(
       core,
       config,
       history,
+      backups,
       logger,
       clock: hostEnvironment.clock,
       host: records.host,

@@ -31,6 +31,22 @@ export interface NodeReport {
   readonly practice?: ExaminedPractice | undefined;
   /** Absent before version 7 of the state machine. */
   readonly safeguards?: Safeguards | undefined;
+  /** Absent before version 8 of the state machine, and if the node has never tried a backup. */
+  readonly backups?: readonly ReportedBackup[] | undefined;
+}
+
+export const BACKUPS_REPORTED_SINCE = 8;
+
+/** `local` is the directory that `taad backup` writes, and `offsite` its copy in a restic repository. */
+export const backupKinds = ['local', 'offsite'] as const;
+export type BackupKind = (typeof backupKinds)[number];
+
+export interface ReportedBackup {
+  readonly kind: BackupKind;
+  /** The time of the last record in the last good backup; absent if there was none. */
+  readonly until?: PosixSeconds | undefined;
+  /** Whether the last run failed. */
+  readonly failed: boolean;
 }
 
 /** The first version of the state machine that records `safeguards`, and the volume of a backup. */
@@ -181,7 +197,7 @@ const texts = (reader: CborReader, key: string): readonly string[] =>
  * @param version the state machine version; an earlier version must refuse the fields that a later one added
  * @throws CborError
  */
-export const readNodeReport = (reader: CborReader, version = SAFEGUARDS_SINCE): NodeReport => ({
+export const readNodeReport = (reader: CborReader, version = BACKUPS_REPORTED_SINCE): NodeReport => ({
   program: reader.map('program', (program) => ({
     version: text(program, 'version'),
     node: text(program, 'node'),
@@ -213,6 +229,15 @@ export const readNodeReport = (reader: CborReader, version = SAFEGUARDS_SINCE): 
   ...(version >= SAFEGUARDS_SINCE && reader.has('safeguards')
     ? { safeguards: reader.map('safeguards', readSafeguards) }
     : {}),
+  ...(version >= BACKUPS_REPORTED_SINCE && reader.has('backups')
+    ? { backups: reader.maps('backups', readBackup, backupKinds.length) }
+    : {}),
+});
+
+const readBackup = (backup: CborReader): ReportedBackup => ({
+  kind: backup.oneOf('kind', backupKinds),
+  until: backup.optionalUint('until'),
+  failed: backup.bool('failed'),
 });
 
 const readTracked = (tracked: CborReader): Tracked => ({

@@ -100,6 +100,15 @@ export const nodeRecords = {
           page: oneOf(['registered', 'other', 'unreachable'], 'Which document its web address served.'),
         }),
       ),
+      backups: optional(
+        array(
+          map('The backups that the node has tried to make, from version 8 on.', {
+            kind: oneOf(['local', 'offsite'], 'A directory, or its copy in a restic repository.'),
+            until: optional(uint('The time of the last record in the last good one, in POSIX seconds.')),
+            failed: bool('True if the last run failed.'),
+          }),
+        ),
+      ),
       safeguards: optional(
         map('How the configuration protects secrets.', {
           passphrase: optional(

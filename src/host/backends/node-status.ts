@@ -18,7 +18,15 @@ const raftRoles = {
 /** The status fields that come from the host rather than from the core. */
 type HostStatus = Pick<
   StatusMessage,
-  'impairments' | 'impairmentDetails' | 'storageEngine' | 'warnings' | 'reportIssuer'
+  | 'impairments'
+  | 'impairmentDetails'
+  | 'storageEngine'
+  | 'warnings'
+  | 'reportIssuer'
+  | 'backups'
+  | 'warningSubjects'
+  | 'diskFreeBytes'
+  | 'diskSizeBytes'
 >;
 
 export function nodeStatus(

@@ -36,6 +36,7 @@ import { NodeDoubtsBackend } from './doubts.js';
 import { createNoticeBackend } from './notices.js';
 import { nodeStatus } from './node-status.js';
 import type { NtpService } from '../ntp/service.js';
+import type { BackupMonitor } from '../monitors/backups.js';
 import type { PeerMonitor } from '../monitors/peers.js';
 import { NodeRegisterBackend } from './register.js';
 import type { ReplicationMonitor } from '../monitors/replication.js';
@@ -54,6 +55,7 @@ export interface NodeBackendOptions {
   readonly expiry: ExpiryBackend;
   readonly roots: { readonly warnings: readonly string[] };
   readonly disk: DiskMonitor;
+  readonly backups: Pick<BackupMonitor, 'states' | 'warnings'>;
   readonly peers: Pick<PeerMonitor, 'warnings'>;
   readonly administrationOf: (peer: string) => string | null;
   /** Warnings for the operator about this node's clocks. */
@@ -292,7 +294,20 @@ export class NodeBackendAdapter {
   }
 
   #nodeStatus(): StatusMessage {
-    const { storageEngine, certificateEnds, disk, peers, clocks, notices } = this.#options;
+    const { storageEngine, certificateEnds, disk, backups, peers, clocks, notices } = this.#options;
+    const warnings = Object.entries<readonly string[]>({
+      member: suspicions(this.#core.raft.status()),
+      certificate: expiryWarnings(certificateEnds()),
+      root: this.#options.roots.warnings,
+      logKey: recoverabilityWarnings(this.#core),
+      disk: disk.warnings,
+      link: peers.warnings,
+      clock: clocks.warnings,
+      backup: backups.warnings,
+      notice: notices.warnings,
+      register: this.#register.warnings,
+      doubt: this.#doubts.warnings,
+    });
     return nodeStatus(
       this.#core,
       {
@@ -300,18 +315,15 @@ export class NodeBackendAdapter {
         impairmentDetails: [...this.impairmentDetails()],
         storageEngine,
         reportIssuer: this.#options.reportIssuer ?? '',
-        warnings: [
-          ...suspicions(this.#core.raft.status()),
-          ...expiryWarnings(certificateEnds()),
-          ...this.#options.roots.warnings,
-          ...recoverabilityWarnings(this.#core),
-          ...disk.warnings,
-          ...peers.warnings,
-          ...clocks.warnings,
-          ...notices.warnings,
-          ...this.#register.warnings,
-          ...this.#doubts.warnings,
-        ],
+        warnings: warnings.flatMap(([, texts]) => texts),
+        warningSubjects: warnings.flatMap(([subject, texts]) => texts.map(() => subject)),
+        backups: backups.states.map(({ kind, ageSeconds, failure }) => ({
+          kind,
+          ageSeconds: String(ageSeconds ?? -1),
+          failed: failure !== null,
+        })),
+        diskFreeBytes: String(disk.space?.free ?? 0),
+        diskSizeBytes: String(disk.space?.total ?? 0),
       },
       this.#options.administrationOf,
     );

@@ -28,7 +28,7 @@ import {
 import { LedgerDamagedError } from '../../store/errors.js';
 import { promisifyCall, BackupWriter, RunningNode } from '../../store/index.js';
 import { builtinLeapTable, taiFromDate } from '../../time/leap-table.js';
-import { NS_PER_S, taiNs } from '../../time/types.js';
+import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';
 import { formatUtc } from '../../time/utc-label.js';
 import { readCheckpoint } from '../../verify/log/checkpoint.js';
 import { verifyGenesis } from '../../verify/genesis.js';
@@ -41,9 +41,10 @@ import {
   tooFewCopiesWarning,
   type KeyCopies,
 } from './keys.js';
+import { withOutcome } from './last-runs.js';
 import { writeBackupMarker, RECORDED_SINCE } from './records.js';
 import { BackupError, verifyBackupState, withBackupSource } from './source.js';
-import { readConfig } from '../config/index.js';
+import { readConfig, type NodeConfig } from '../config/index.js';
 
 /** A node that has a majority records clock comparisons far more often than this. */
 const STALE_AFTER_NS = 3_600n * NS_PER_S;
@@ -75,6 +76,11 @@ export const formatUpTo = ({ image }: PublishedState): string =>
 /** @throws ConfigError, StoreError, BackupError, and errors of key files */
 export async function backUp(options: BackupOptions, output: BackupOutput): Promise<void> {
   const config = readConfig(options.configFile);
+  await withOutcome(config.dataDirectory, 'local', () => writeBackup(config, options, output));
+}
+
+/** @returns the cluster time of the backup's last record */
+async function writeBackup(config: NodeConfig, options: BackupOptions, output: BackupOutput): Promise<TaiNs> {
   const { keysPassphraseFile, recordTimeoutMs = RECORD_TIMEOUT_MS, nowMs = Date.now() } = options;
   // Open the keys first, so that an error shows before a run that may take an hour.
   const keys =
@@ -85,7 +91,7 @@ export async function backUp(options: BackupOptions, output: BackupOutput): Prom
   if (weakness !== null)
     output.warn(`the passphrase in ${keysPassphraseFile} is weak: ${weakness}; use a random one`);
   const { dataDirectory } = config;
-  const { marker, damage } = await RunningNode.withReader(dataDirectory, (node) => {
+  const { marker, damage, until } = await RunningNode.withReader(dataDirectory, (node) => {
     const { genesis } = verifyGenesis(node.genesis, nodeVerifier);
     const place = { path: resolve(options.to), dataDirectory, genesis: node.genesis };
     return BackupWriter.withWriter(place, async (writer) => {
@@ -106,6 +112,7 @@ export async function backUp(options: BackupOptions, output: BackupOutput): Prom
       'BACKUP_NODE_DAMAGED',
       `the backup is sound, but the ledger of this node is not (${damage.message.split(';')[0]}); check the volume of ${dataDirectory}, and keep this backup until the node is mended`,
     );
+  return until;
 }
 
 interface BackupRun extends CopyRun {
@@ -116,6 +123,7 @@ interface BackupRun extends CopyRun {
 }
 
 interface BackupResult {
+  readonly until: TaiNs;
   /** The file that asks the node to record the backup; null if the state machine version has no such record. */
   readonly marker: string | null;
   /** Damage of the node's ledger that did not harm the backup. */
@@ -162,16 +170,17 @@ async function run(context: BackupRun): Promise<BackupResult> {
     );
   else if (keys !== null)
     tell.say(`keys/${nodeId} in it holds the keys of this node; keep the passphrase elsewhere`);
-  if (authority.stateMachineVersion() < RECORDED_SINCE) return { marker: null, damage };
+  const until = taiNs(image.appliedTime);
+  if (authority.stateMachineVersion() < RECORDED_SINCE) return { marker: null, damage, until };
   const marker = await writeBackupMarker(node.directory.path, {
     ...ledger.head(),
-    until: taiNs(image.appliedTime),
+    until,
     documents: documents.length,
     head: sha256(bytes),
     keys: withKeys.includes(nodeId),
     sharesVolume: authority.stateMachineVersion() >= SAFEGUARDS_SINCE ? writer.sharesVolume : undefined,
   });
-  return { marker, damage };
+  return { marker, damage, until };
 }
 
 function checkedText({ recheck, source }: BackupRun, unverified: string): string {

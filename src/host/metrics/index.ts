@@ -19,6 +19,7 @@ import { expiryMetrics } from '../monitors/expiry.js';
 import { clockMetrics, type ClockSnapshot } from './clock.js';
 import type { DeviceCounts } from './device-counts.js';
 import type { IntegrityFigures } from '../integrity/monitor.js';
+import { backupMetrics, type BackupState } from '../monitors/backups.js';
 import type { DiskSpace } from '../monitors/disk-space.js';
 import { currentCriticalSites } from '../backends/node-status.js';
 import { complianceMetrics, type Compliance } from '../monitors/compliance.js';
@@ -40,6 +41,7 @@ export interface MetricsSnapshot {
   readonly alarmAges: Readonly<Record<string, number>>;
   /** Space on the volume of the data directory; null while unknown. */
   readonly space: DiskSpace | null;
+  readonly backups: readonly BackupState[];
   readonly integrity: IntegrityFigures;
   readonly raft: RaftStatus;
   readonly voters: number;
@@ -164,6 +166,7 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
     'Time since the current reading of the whole ledger and all documents began. It should not exceed 30 days.',
     ({ integrity }) => integrity.passAgeSeconds,
   ],
+  ...backupMetrics,
   taa_raft_role: [
     '1 for the current Raft role of the node, 0 for the others.',
     ({ raft }) => raftRoles.map((role) => [{ role }, flag(role === raft.role)] as const),

@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import {
+  BACKUPS_REPORTED_SINCE,
   readNodeReport,
   SAFEGUARDS_SINCE,
   type ComparedClock,
@@ -37,6 +38,7 @@ import type { SigningKey } from '../keys/signing-keys.js';
 import { DailyJob } from './daily-job.js';
 import { operatorMessage } from '../process/failure.js';
 import type { HostClockMonitor } from '../timekeeping/host-clock.js';
+import type { BackupMonitor } from '../monitors/backups.js';
 import { mailProtection, passphraseProtection } from '../monitors/safeguards.js';
 import { volumeEncryption } from '../monitors/volume.js';
 import type { NodeHistory } from '../backends/node-history.js';
@@ -49,6 +51,7 @@ export interface NodeReportDeps {
   readonly clock: ClockService;
   readonly host: HostClockMonitor;
   readonly history: NodeHistory;
+  readonly backups: Pick<BackupMonitor, 'check' | 'states'>;
   readonly practice: Pick<PracticeMonitor, 'examined' | 'url'>;
   readonly tls: () => TlsMaterial;
   readonly keys: Readonly<Record<'issuing' | 'log', Pick<SigningKey, 'place'>>>;
@@ -104,6 +107,7 @@ async function report(node: NodeReportDeps, closed: AbortSignal): Promise<boolea
       core.authority.stateMachineVersion() < SAFEGUARDS_SINCE
         ? undefined
         : await safeguardsOf(node, member, last, now),
+    backups: await backupsOf(node),
   };
   closed.throwIfAborted();
   const result = await new Promise<CommandResult>((resolve) =>
@@ -111,6 +115,16 @@ async function report(node: NodeReportDeps, closed: AbortSignal): Promise<boolea
   );
   if (result.status === 'refused') throw new Error(`it was refused (${result.reason}: ${result.detail})`);
   return result.status === 'accepted';
+}
+
+async function backupsOf({ core, backups }: NodeReportDeps): Promise<NodeReport['backups']> {
+  if (core.authority.stateMachineVersion() < BACKUPS_REPORTED_SINCE) return undefined;
+  // An operator may ask for this report right after a run.
+  await backups.check();
+  const tried = backups.states
+    .filter(({ until, failure }) => until !== null || failure !== null)
+    .map(({ kind, until, failure }) => ({ kind, until: until ?? undefined, failed: failure !== null }));
+  return tried.length === 0 ? undefined : tried;
 }
 
 interface PreviousReport {

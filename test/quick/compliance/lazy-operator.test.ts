@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { overviewOf } from '../../../cmd/taactl/commands/compliance/text.js';
-import type { NodeReport, Safeguards } from '../../../src/authority/members/node-report.js';
+import type { NodeReport, ReportedBackup, Safeguards } from '../../../src/authority/members/node-report.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { isPublic } from '../../../src/compliance/core/addresses.js';
@@ -402,6 +402,23 @@ test('backups on the volume of their node are amber, unless a recent one lies el
     seen.push(await story.colour('O8.2'));
   }
   t.deepEqual(seen, ['green', 'amber']);
+});
+
+test('a failed backup and an off-site backup older than a week are amber', async (t) => {
+  const story = new Story(8);
+  story.backUp();
+  const faultsWith = async (backup: ReportedBackup): Promise<string> => {
+    story.report(() => ({ backups: [backup] }));
+    return (await story.faults('O8.2')).split('\n').findLast((line) => / (last|off-site) /.test(line)) ?? '';
+  };
+  const until = story.now;
+  t.is(await faultsWith({ kind: 'offsite', until, failed: false }), '');
+  t.regex(await faultsWith({ kind: 'local', until, failed: true }), /^amber: .*the last backup failed/);
+  story.passDays(8);
+  t.regex(
+    await faultsWith({ kind: 'offsite', until, failed: false }),
+    /^amber: .*off-site backup goes up to/,
+  );
 });
 
 test('what version 6 does not record is amber there, and the first remedy raises the version', async (t) => {

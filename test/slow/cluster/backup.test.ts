@@ -16,11 +16,13 @@ import { newNode } from '../../support/cluster/new-node.js';
 import { statusOf } from '../../support/cluster/one-node.js';
 import { releasedProgram, RELEASES } from '../../support/cluster/released-program.js';
 import { until } from '../../support/cluster/until.js';
+import { hasRestic, resticRepository } from '../../support/host/restic.js';
 import '../../support/pki/decryption-cache.js';
 import { withShortTimers } from '../../support/cluster/short-timers.js';
 
+const program = join(import.meta.dirname, '../../../cmd/taad.js');
+
 async function taad(...args: string[]): Promise<string> {
-  const program = join(import.meta.dirname, '../../../cmd/taad.js');
   const { stdout, stderr } = await promisify(execFile)(process.execPath, [program, ...args]);
   return stderr + stdout;
 }
@@ -137,6 +139,18 @@ test('a backup brings the authority back when every site is lost', async (t) => 
     async () => Number((await statusOf(cluster, 'tokyo')).publishedSize) >= withUnit,
   );
   const backedUp = Number(/holds (\d+) records/.exec(await backUp('tokyo'))?.[1]);
+  for (const node of ['tokyo', 'osaka'])
+    cpSync(at(`backup-${node}/keys`, node), at('safe', node), { recursive: true });
+  // With restic, the site's backup is lost too, and only the repository and the safe are left.
+  const repository = hasRestic ? await resticRepository(at('repository')) : null;
+  if (repository !== null) {
+    const paths = ['--data-dir', at('nodes/tokyo/data'), '--from', at('backup-tokyo')];
+    await promisify(execFile)(process.execPath, [program, 'offsite', ...paths, '--keep-days', '28'], {
+      env: repository.environment,
+    });
+    for (const lost of ['backup-tokyo', 'backup-osaka', 'repository.cache'])
+      rmSync(at(lost), { recursive: true });
+  }
   for (const order of ['stop', 'release']) await admin('client', order, 'tsa', '--reason', 'a drill');
   // A busy TSA may still be fetching older certificates, so their number says nothing.
   const isLater = ({ serial }: VerifiedCertificate): boolean => serial >= backedUp;
@@ -176,7 +190,8 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   await Promise.all(cluster.names.map((node) => cluster.process(node).kill()));
   for (const node of ['osaka', 'fukuoka']) ports.delete(node);
   for (const name of ['data', 'keys']) rmSync(at('nodes/tokyo', name), { recursive: true });
-  cpSync(at('backup-tokyo/keys/tokyo'), at('nodes/tokyo/keys'), { recursive: true });
+  cpSync(at('safe/tokyo'), at('nodes/tokyo/keys'), { recursive: true });
+  await repository?.restic('restore', 'latest', '--target', at('backup-tokyo'));
   // Its configuration is made from that of tokyo, whose keys are about to become encrypted.
   const nagoya = await newNode(cluster, 'nagoya', 'nagoya', ['tokyo']);
   const model = parse(readFileSync(at('nodes/tokyo/taad.yaml'), 'utf8')) as object;
@@ -199,7 +214,7 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   writeFileSync(at('outline.yaml'), await taad('recover', ...config('tokyo')));
   await admin('recovery', 'order', at('outline.yaml'), '--reason', 'flood', '--out', at('recovery.taa'));
   for (const node of ['tokyo', 'osaka']) {
-    const safe = ['--keys', at(`backup-${node}/keys`, node), ...withKeys];
+    const safe = ['--keys', at('safe', node), ...withKeys];
     await admin('recovery', 'sign', at('recovery.taa'), '--member', node, ...safe);
   }
   t.regex(await taad('recover', ...config('tokyo'), '--recovery', at('recovery.taa')), /goes on alone/);

@@ -79,6 +79,14 @@ unitTest(`a unit without its protections is above the threshold${reason}`, (t) =
   t.not(status, 0);
 });
 
+for (const name of ['taad-offsite', 'taad-backup-failed@'])
+  unitTest(`the service ${name} is accepted, and its exposure is below 2.0${reason}`, (t) => {
+    const service = join(unit, `../${name}.service`);
+    const verified = analyse('verify', '--recursive-errors=yes', '--man=no', service);
+    t.is(verified.status, 0, verified.output);
+    t.is(analyse('security', '--offline=true', '--threshold=20', service).status, 0);
+  });
+
 for (const name of ['taad-backup', 'taa-coverage'])
   unitTest(`the timer and service ${name} are accepted, and as little exposed${reason}`, (t) => {
     const [service = '', timer = ''] = ['service', 'timer'].map((kind) => join(unit, `../${name}.${kind}`));

@@ -38,6 +38,10 @@ export const snapshot: MetricsSnapshot = {
   alarmAges: { MEMBER_SUSPECT: 90 },
   integrity: { damagedPieces: 0, damageAgeSeconds: 500_000, passAgeSeconds: 3_600 },
   space: { free: 5_000_000_000, total: 80_000_000_000 },
+  backups: [
+    { kind: 'local', until: 1_800_000_000, ageSeconds: 7_200, failure: null },
+    { kind: 'offsite', until: null, ageSeconds: null, failure: 'OFFSITE_FAILED' },
+  ],
   voters: 3,
   oldestWaitingNoticeNs: 90n * NS_PER_S,
   criticalSites: ['osaka'],

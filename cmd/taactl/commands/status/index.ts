@@ -8,6 +8,7 @@ import { print, withConnection } from '../../cli/settings.js';
 import { warningLine } from '../../../../src/authority/expiry/texts.js';
 import { fetchExpiryWarnings } from '../../../../src/operator/renewal/list.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
+import { backupAges } from '../../../../src/operator/backup-ages.js';
 import { command } from '../../cli/options.js';
 import { exitCodes } from '../../../../src/operator/errors.js';
 import {
@@ -83,6 +84,13 @@ const expiryLines = (connection: Connection): Promise<readonly string[]> =>
 const waitingFields = (count: number): readonly (readonly [string, string])[] =>
   count === 0 ? [] : [['waiting orders', `${count}, for more signatures: taactl approval list`]];
 
+/** A line for each kind of backup that some node has tried to make. */
+const backupFields = (answers: readonly StatusAnswer[]): readonly (readonly [string, string])[] =>
+  Object.entries({ local: 'backups', offsite: 'off-site backups' }).flatMap(([kind, title]) => {
+    const ages = backupAges(answers, kind);
+    return ages === null ? [] : [[title, ages] as const];
+  });
+
 export function statusTable(
   document: {
     readonly cluster: string;
@@ -99,6 +107,7 @@ export function statusTable(
     ['leader', document.leader ?? 'none: nothing can be committed'],
     ...(best === undefined ? [] : preferenceOf(best)),
     ...waitingFields(document.waitingOrders ?? 0),
+    ...backupFields(answers),
   ]);
   const table = renderTable<StatusAnswer>(
     [

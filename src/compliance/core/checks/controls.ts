@@ -18,9 +18,9 @@ import {
   type CheckContext,
 } from '../finding.js';
 import { secondsOf, type PastRecord } from '../past-records.js';
-import { ADD_NODE, BACKUP, REGISTER_ADMIN } from '../remedies.js';
+import { ADD_NODE, BACKUP, REGISTER_ADMIN, REPORT_NOW } from '../remedies.js';
 import { explainedAfter, incidentCommands } from './incidents.js';
-import { withoutSafeguards } from './node-reports.js';
+import { newestReports, withoutSafeguards } from './node-reports.js';
 import { DAY_S } from '../../../time/types.js';
 
 const READ_AS_AUDITOR =
@@ -221,6 +221,28 @@ function backedUpElsewhere(context: CheckContext, newest: PastRecord): Finding {
   );
 }
 
+/** Failed runs, and the age of off-site copies. These are optional, so a node that makes none has no finding about them. */
+const reportedBackups = (context: CheckContext): readonly Finding[] =>
+  newestReports(context).flatMap(({ member: { id, site }, record, report }) =>
+    (report.backups ?? []).flatMap(({ kind, until: end, failed }) => {
+      const [en, ja, unit] =
+        kind === 'local'
+          ? ['backup', 'バックアップ', 'taad-backup']
+          : ['off-site backup', '遠隔バックアップ', 'taad-offsite'];
+      const more = { site, records: [record], remedy: [`sudo systemctl start ${unit}`, REPORT_NOW] };
+      const findings = failed
+        ? [amber(`${id}: the last ${en} failed`, `${id}：直近の${ja}は失敗しました`, more)]
+        : [];
+      if (kind === 'local' || end === undefined) return findings;
+      const colour = context.now - end > BACKUP_AGE.amber ? 'amber' : 'green';
+      const date = dateOf(end);
+      return [
+        ...findings,
+        finding(colour, `${id}: the ${en} goes up to ${date}`, `${id}：${ja}は ${date} までを含みます`, more),
+      ];
+    }),
+  );
+
 /** One node's backup covers the whole log, but each node's keys need their own copy. */
 export const backedUp = sinceVersion6((context) => {
   const { facts, past, now } = context;
@@ -245,6 +267,7 @@ export const backedUp = sinceVersion6((context) => {
       { records: [newest], remedy: [BACKUP] },
     ),
     backedUpElsewhere(context, newest),
+    ...reportedBackups(context),
     ...votersOf(context).map(({ id, site }) => {
       const record = lastOfNode(id);
       const more = { site, records: [record], remedy: [BACKUP_WITH_KEYS] };

@@ -66,3 +66,11 @@ test('version 6 refuses safeguards and the volume of a backup, as its released p
     ],
   );
 });
+
+test('a daily report states the outcomes of backups from version 8 on, and version 7 refuses them', (t) => {
+  const backups = [{ kind: 'offsite', until: 1_800_000_000, failed: true }] as const;
+  const command = { kind: 'nodeReport', report: { ...sample, backups } } as const;
+  t.false(raised(7).propose('n1', command).accepted);
+  const [record] = raised(8).propose('n1', command).records;
+  t.deepEqual(readNodeReport(new CborReader(record ?? new Map(), 'record')).backups, backups);
+});

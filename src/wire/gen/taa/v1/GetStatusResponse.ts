@@ -5,6 +5,7 @@ import type { ClockState as _taa_v1_ClockState, ClockState__Output as _taa_v1_Cl
 import type { NodeStatus as _taa_v1_NodeStatus, NodeStatus__Output as _taa_v1_NodeStatus__Output } from '../../taa/v1/NodeStatus.js';
 import type { LinkStatus as _taa_v1_LinkStatus, LinkStatus__Output as _taa_v1_LinkStatus__Output } from '../../taa/v1/LinkStatus.js';
 import type { BrokenLink as _taa_v1_BrokenLink, BrokenLink__Output as _taa_v1_BrokenLink__Output } from '../../taa/v1/BrokenLink.js';
+import type { BackupStatus as _taa_v1_BackupStatus, BackupStatus__Output as _taa_v1_BackupStatus__Output } from '../../taa/v1/BackupStatus.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetStatusResponse {
@@ -145,6 +146,23 @@ export interface GetStatusResponse {
    * Name of the Time Assessment Authority on monthly reports (`notices.issuer`); empty if this node has none.
    */
   'reportIssuer'?: (string);
+  /**
+   * Its local and its off-site backup. Empty before release 0.4.0.
+   */
+  'backups'?: (_taa_v1_BackupStatus)[];
+  /**
+   * For each of `warnings`, what it is about: member, certificate, root, logKey, disk, link, clock, backup, notice, register or doubt.
+   * Empty before release 0.4.0.
+   */
+  'warningSubjects'?: (string)[];
+  /**
+   * Free space for its data directory. Unit: bytes.
+   */
+  'diskFreeBytes'?: (number | string | Long);
+  /**
+   * Size of the volume with its data directory. Unit: bytes; 0 if the space is unknown.
+   */
+  'diskSizeBytes'?: (number | string | Long);
 }
 
 export interface GetStatusResponse__Output {
@@ -285,4 +303,21 @@ export interface GetStatusResponse__Output {
    * Name of the Time Assessment Authority on monthly reports (`notices.issuer`); empty if this node has none.
    */
   'reportIssuer': (string);
+  /**
+   * Its local and its off-site backup. Empty before release 0.4.0.
+   */
+  'backups': (_taa_v1_BackupStatus__Output)[];
+  /**
+   * For each of `warnings`, what it is about: member, certificate, root, logKey, disk, link, clock, backup, notice, register or doubt.
+   * Empty before release 0.4.0.
+   */
+  'warningSubjects': (string)[];
+  /**
+   * Free space for its data directory. Unit: bytes.
+   */
+  'diskFreeBytes': (string);
+  /**
+   * Size of the volume with its data directory. Unit: bytes; 0 if the space is unknown.
+   */
+  'diskSizeBytes': (string);
 }

@@ -1,0 +1,106 @@
+/** Watches the local and the off-site backup of this node. Both are made by other processes, whose failure nobody would notice otherwise. */
+
+import { backupKinds, type BackupKind } from '../../authority/members/node-report.js';
+import type { PosixSeconds } from '../../base/calendar.js';
+import type { Logger } from '../../node/environment.js';
+import { DAY_S } from '../../time/types.js';
+import { backupUnits, readLastRuns, type LastRuns } from '../backup/last-runs.js';
+import { flag, perItem, type PulledMetrics } from '../metrics/pulled-metric.js';
+
+const CHECK_MS = 5_000;
+/** Daily runs are at most 27 hours apart. The alert TaaBackupOverdue has the same limit. */
+const OVERDUE_AFTER_S = 2 * DAY_S;
+
+export interface BackupState extends LastRuns {
+  readonly kind: BackupKind;
+  /** The time since `until`. */
+  readonly ageSeconds: number | null;
+}
+
+const names = { local: 'backup', offsite: 'off-site backup' } as const;
+
+/** What is wrong with a backup, by alarm code. One that was never made is not overdue, because each is optional. */
+const problems = {
+  BACKUP_FAILED: ({ kind, failure }: BackupState): string | null =>
+    failure === null
+      ? null
+      : `the last ${names[kind]} failed: ${failure}. See journalctl -u ${backupUnits[kind]}, and then run sudo systemctl start ${backupUnits[kind]}`,
+  BACKUP_OVERDUE: ({ kind, ageSeconds }: BackupState): string | null =>
+    ageSeconds === null || ageSeconds <= OVERDUE_AFTER_S
+      ? null
+      : `the last ${names[kind]} is ${Math.floor(ageSeconds / DAY_S)} days old. Check that taad-backup.timer is enabled, and see journalctl -u ${backupUnits[kind]}`,
+};
+
+export interface BackupMonitorOptions {
+  readonly dataDirectory: string;
+  /** The end of this node's last backup on record, which an earlier release may have made. */
+  readonly recordedUntil: () => PosixSeconds | null;
+  readonly logger: Logger;
+  readonly nowMs?: () => number;
+}
+
+export class BackupMonitor {
+  readonly #options: BackupMonitorOptions;
+  readonly #timer: NodeJS.Timeout;
+  #states: readonly BackupState[] = [];
+  /** The messages of the alarms that are raised, by code. */
+  readonly #alarms = new Map<string, readonly string[]>();
+
+  constructor(options: BackupMonitorOptions) {
+    this.#options = options;
+    this.#timer = setInterval(() => void this.check(), CHECK_MS);
+    void this.check();
+  }
+
+  /** One for each kind; empty before the first check. */
+  get states(): readonly BackupState[] {
+    return this.#states;
+  }
+
+  get warnings(): readonly string[] {
+    return [...this.#alarms].flatMap(([code, messages]) => messages.map((message) => `${code}: ${message}`));
+  }
+
+  async check(): Promise<void> {
+    this.#states = await Promise.all(backupKinds.map((kind) => this.#read(kind)));
+    const { logger } = this.#options;
+    for (const [code, problemOf] of Object.entries(problems)) {
+      const before = this.#alarms.get(code) ?? [];
+      const messages = this.#states.flatMap((state) => problemOf(state) ?? []);
+      this.#alarms.set(code, messages);
+      for (const message of messages)
+        if (!before.includes(message)) logger.notify({ severity: 'alarm', code, message });
+      if (before.length > 0 && messages.length === 0)
+        logger.notify({ severity: 'info', code, message: 'a backup has succeeded again' });
+    }
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+
+  async #read(kind: BackupKind): Promise<BackupState> {
+    const { dataDirectory, recordedUntil, nowMs = Date.now } = this.#options;
+    const last = await readLastRuns(dataDirectory, kind);
+    const until = last.until ?? (kind === 'local' ? recordedUntil() : null);
+    const ageSeconds = until === null ? null : Math.max(0, Math.floor(nowMs() / 1000) - until);
+    return { kind, until, ageSeconds, failure: last.failure };
+  }
+}
+
+interface WithBackups {
+  readonly backups: readonly BackupState[];
+}
+
+export const backupMetrics: PulledMetrics<WithBackups> = perItem(['kind'], ({ backups }: WithBackups) =>
+  backups.map((state) => [{ kind: state.kind }, state] as const),
+)({
+  taa_storage_backup_age_seconds: [
+    'Age of the newest record in the last good backup of this node (local or offsite); absent if none was made.',
+    ({ ageSeconds }) => ageSeconds,
+  ],
+  taa_storage_backup_failed: [
+    '1 if the last run of this backup (local or offsite) failed.',
+    ({ failure }) => flag(failure !== null),
+  ],
+});

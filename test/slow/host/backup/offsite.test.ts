@@ -1,0 +1,78 @@
+/** `taad offsite` with the real restic. test/slow/cluster/backup.test.ts restores a cluster from a repository. */
+
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import test from 'ava';
+import { readLastRuns } from '../../../../src/host/backup/last-runs.js';
+import { copyOffsite } from '../../../../src/host/backup/offsite.js';
+import { backupStage, requireIntact } from '../../../support/host/backup-stage.js';
+import { hasRestic, resticRepository, WITHOUT_RESTIC } from '../../../support/host/restic.js';
+
+const resticTest = hasRestic ? test : test.skip;
+const silent = { say: (): void => undefined };
+
+resticTest(
+  `an erased document leaves the repository with the last snapshot that had it${WITHOUT_RESTIC}`,
+  async (t) => {
+    t.timeout(300_000);
+    const stage = await backupStage(t);
+    const { restic, environment } = await resticRepository(stage.at('repository'));
+    const document = stage.document('the address of a person');
+    stage.records(600);
+    await stage.commit();
+    await stage.backUp();
+    const sha256OfDocument = createHash('sha256').update('the address of a person').digest('hex');
+    // As a node that has been replaced since would have left it, and one of somebody else.
+    const old = ['backup', '--time', '2020-01-01 00:00:00', '--host', 'former'];
+    await restic(...old, '--tag', 'taa:taa.backup.test', stage.to);
+    await restic(...old, stage.configFile);
+    t.true((await restic('list', 'blobs')).includes(sha256OfDocument));
+
+    document.erase();
+    await stage.commit();
+    await stage.backUp();
+    mkdirSync(join(stage.to, 'keys'));
+    writeFileSync(join(stage.to, 'keys/log.key'), 'a key');
+    await copyOffsite({ dataDirectory: stage.data, from: stage.to, keepDays: 28, environment }, silent);
+    t.false((await restic('list', 'blobs')).includes(sha256OfDocument));
+    t.like(JSON.parse(await restic('snapshots', '--json')), [
+      { paths: [stage.configFile] },
+      { hostname: 'tokyo' },
+    ]);
+    t.deepEqual(await readLastRuns(stage.data, 'offsite'), await readLastRuns(stage.data, 'local'));
+
+    await restic('restore', 'latest', '--target', stage.at('restored'));
+    t.is(await requireIntact(t, stage, stage.at('restored')), stage.ledger.size);
+    t.false(existsSync(stage.at('restored/keys')));
+  },
+);
+
+resticTest(
+  `an off-site backup that cannot be made names the cause, also to the node${WITHOUT_RESTIC}`,
+  async (t) => {
+    t.timeout(300_000);
+    const stage = await backupStage(t);
+    await stage.commit();
+    await stage.backUp();
+    const { environment } = await resticRepository(stage.at('repository'));
+    for (const [from, change, cause] of [
+      [stage.to, { RESTIC_PASSWORD: 'another' }, /wrong password/],
+      [stage.to, { RESTIC_REPOSITORY: stage.at('unmounted') }, /unable to open config file|does not exist/],
+      [stage.to, { PATH: stage.to }, /restic cannot be started/],
+      [stage.at('nodes'), {}, /BACKUP_NOT_FOUND/],
+    ] as const) {
+      const options = {
+        dataDirectory: stage.data,
+        from,
+        keepDays: 28,
+        environment: { ...environment, ...change },
+      };
+      await t.throwsAsync(copyOffsite(options, silent));
+      const { until, failure } = await readLastRuns(stage.data, 'offsite');
+      t.is(until, null);
+      t.regex(failure ?? '', cause);
+    }
+    t.false(existsSync(stage.at('unmounted')));
+  },
+);

@@ -1,0 +1,27 @@
+/** The real restic, with a repository in a directory. */
+
+import { execFile, spawnSync } from 'node:child_process';
+import { promisify } from 'node:util';
+
+export const hasRestic = spawnSync('restic', ['version']).status === 0;
+/** For the title of a test that is skipped. */
+export const WITHOUT_RESTIC = hasRestic ? '' : ' (restic is absent: install the package restic)';
+
+export interface ResticRepository {
+  readonly environment: NodeJS.ProcessEnv;
+  /** @returns the standard output */
+  readonly restic: (...args: string[]) => Promise<string>;
+}
+
+export async function resticRepository(directory: string): Promise<ResticRepository> {
+  const environment = {
+    PATH: process.env['PATH'],
+    RESTIC_REPOSITORY: directory,
+    RESTIC_PASSWORD: 'the password of the repository',
+    RESTIC_CACHE_DIR: `${directory}.cache`,
+  };
+  const restic = async (...args: string[]): Promise<string> =>
+    (await promisify(execFile)('restic', args, { env: environment })).stdout;
+  await restic('init');
+  return { environment, restic };
+}
