@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hexOf } from '../src/base/bytes.js';
 import { hostClock, type LabCluster } from '../src/lab/lab-cluster.js';
-import { documentOf, sendDocument } from '../src/operator/documents.js';
+import { documentOf, sendDocument } from '../src/client/documents.js';
 import { signAndSubmit } from '../src/operator/submit-order.js';
 import { MAX_DOCUMENT } from '../src/store/documents.js';
 import { connection } from '../test/support/cluster/command-line.js';

@@ -3,7 +3,7 @@
 
 import { packageVersion } from '../src/host/process/version.js';
 import type * as Program from './taactl/program.js';
-import type { exitCodes } from '../src/operator/errors.js';
+import type { exitCodes } from '../src/client/errors.js';
 
 const USAGE: typeof exitCodes.usage = 2;
 

@@ -57,7 +57,7 @@ const sharedProcesses = {
   'quick nodes': /^test\/quick\/(node|simulation)\//,
   'quick algorithms': /^test\/quick\/(audit|base|fuzz|histories|raft|time)\//,
   'quick host': /^test\/quick\/(deploy|files|host|lab|pki)\//,
-  'quick commands': /^test\/quick\/(console|operator|public|taactl)\//,
+  'quick commands': /^test\/quick\/(client|console|operator|public|taactl)\//,
   'quick network': /^test\/quick\/(agent|ntp|rpc|sdk|wire)\//,
   'slow shared cluster': /^test\/slow\/cluster\/shared\//,
   'slow cluster faults': /^test\/slow\/cluster\/(commands|faults)\//,

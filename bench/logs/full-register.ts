@@ -10,7 +10,7 @@ import { MAX_OPENED } from '../../src/authority/orders/open-entry.js';
 import type { NewEntry } from '../../src/authority/entries/register.js';
 import { hexOf } from '../../src/base/bytes.js';
 import type { LabCluster } from '../../src/lab/lab-cluster.js';
-import { documentOf } from '../../src/operator/documents.js';
+import { documentOf } from '../../src/client/documents.js';
 import { signAndSubmit } from '../../src/operator/submit-order.js';
 import { entryKindNames, entryKinds, stagesOf } from '../../src/register/kinds.js';
 import { encodeTexts } from '../../src/register/texts.js';

@@ -6,7 +6,7 @@
 import { operatorMessage } from '../../src/host/process/failure.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import type { ErrorReason } from '../../src/wire/reasons.js';
-import { exitCodes, type ExitCode, CliError, isDenied } from '../../src/operator/errors.js';
+import { exitCodes, type ExitCode, CliError, isDenied } from '../../src/client/errors.js';
 
 const unreachable: readonly ErrorReason[] = [
   'UNREACHABLE',

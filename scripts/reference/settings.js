@@ -395,12 +395,12 @@ const exitMeanings = {
 };
 
 export async function exitCodes() {
-  const codes = (await compiled('operator/errors.js')).exitCodes;
+  const codes = (await compiled('client/errors.js')).exitCodes;
   requireSame('exit codes', Object.keys(codes), Object.keys(exitMeanings));
   const rows = Object.entries(codes).map(([name, value]) => [value, exitMeanings[name]]);
   return `# Exit codes
 
-${made('src/operator/errors.ts` and `scripts/reference/settings.js')}
+${made('src/client/errors.ts` and `scripts/reference/settings.js')}
 
 Scripts can rely on these codes: their meanings never change.
 

@@ -3,13 +3,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ExportSource } from './export/write.js';
 import { hexOf } from '../base/bytes.js';
-import { conditionFactsIn } from '../operator/devices/condition.js';
+import { conditionFactsIn } from '../client/device-condition.js';
 import { type ClusterFacts, factsOf } from '../compliance/core/cluster-facts.js';
 import { type FindRecords, gather } from '../compliance/gather.js';
-import type { Connection } from '../operator/connection.js';
-import { fetchSalted } from '../operator/documents.js';
+import type { Connection } from '../client/connection.js';
+import { fetchSalted } from '../client/documents.js';
 import { fetchExpiries } from '../operator/renewal/list.js';
-import { LogReader } from '../operator/log-reader.js';
+import { LogReader } from '../client/log-reader.js';
 import { drillDaysIn } from '../register/drills.js';
 import { RpcError } from '../wire/rpc-error.js';
 import { fetchEntries, type EntryWithTexts } from '../operator/register/entries.js';

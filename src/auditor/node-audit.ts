@@ -26,8 +26,8 @@ import {
   type AuditReport,
 } from './audit-report.js';
 import { KeptCheckpoints, type KeptCheckpoint } from './checks/kept-checkpoints.js';
-import type { LogReader } from '../operator/log-reader.js';
-import { membersOf } from '../operator/checkpoint-members.js';
+import type { LogReader } from '../client/log-reader.js';
+import { membersOf } from '../client/checkpoint-members.js';
 import type { ProgressCallback } from './progress.js';
 import { RecordChecks } from './checks/record-checks.js';
 import type { Precheck } from './checks/precheck.js';

@@ -1,8 +1,8 @@
 /** Chooses the node whose log is downloaded, and those that it is compared with. */
 
-import type { Connection, Endpoint } from '../operator/connection.js';
-import { usageError } from '../operator/errors.js';
-import { LogReader } from '../operator/log-reader.js';
+import type { Connection, Endpoint } from '../client/connection.js';
+import { usageError } from '../client/errors.js';
+import { LogReader } from '../client/log-reader.js';
 
 interface NodeLog {
   readonly node: string;

@@ -2,7 +2,7 @@
 
 import { statSync } from 'node:fs';
 import { fileKinds } from '../files/named-file.js';
-import { usageError } from '../operator/errors.js';
+import { usageError } from '../client/errors.js';
 import { readFileOf } from '../operator/trust.js';
 import type { Genesis } from '../verify/genesis.js';
 import { logOrigin } from '../verify/log/checkpoint-policy.js';

@@ -3,7 +3,7 @@
 import { fromBase64 } from '../base/base64.js';
 import { hexOf } from '../base/bytes.js';
 import { nodeVerifier } from '../base/crypto.js';
-import { membersOf } from '../operator/checkpoint-members.js';
+import { membersOf } from '../client/checkpoint-members.js';
 import { GenesisError, verifyGenesis } from '../verify/genesis.js';
 import { verifyLeaves } from '../verify/log/receipt.js';
 import type { Proof, ProofVerdict } from './view/log/api.js';

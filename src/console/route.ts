@@ -1,7 +1,7 @@
 /** Types and helpers for the server side of a page: handlers that return JSON, serve files or propose orders. */
 
 import type { Order } from '../authority/orders/index.js';
-import type { ClusterAccess } from '../operator/connection.js';
+import type { ClusterAccess } from '../client/connection.js';
 import type { Details } from '../operator/submit-order.js';
 import type { Role } from '../verify/identity.js';
 import type { EncodedFile, FlatJson, OrderResult, PageEntry, Route } from './view/api.js';

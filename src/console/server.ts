@@ -12,7 +12,7 @@ import { signIfConfirmed, type Terminal } from './signing.js';
 import { session, type Failure, type FailureKind } from './view/api.js';
 import { statusCodes } from '../wire/reasons.js';
 import { RpcError } from '../wire/rpc-error.js';
-import type { ClusterAccess } from '../operator/connection.js';
+import type { ClusterAccess } from '../client/connection.js';
 
 const unreachable = ['UNREACHABLE', 'DEADLINE_EXCEEDED', 'NOT_LEADER', 'NO_QUORUM', 'SHUTTING_DOWN'];
 const denials: readonly number[] = [statusCodes.PERMISSION_DENIED, statusCodes.UNAUTHENTICATED];

@@ -4,7 +4,7 @@ import { mayOrder, versionFor } from '../authority/orders/index.js';
 import { prepareOrder, submitSigned } from '../operator/submit-order.js';
 import { Refusal, type Proposal } from './route.js';
 import type { OrderResult } from './view/api.js';
-import type { ClusterAccess } from '../operator/connection.js';
+import type { ClusterAccess } from '../client/connection.js';
 
 export interface SigningPrompt extends Proposal {
   /** The person whose key will sign. */

@@ -17,11 +17,11 @@ import {
   type EntryWithTexts,
 } from '../operator/register/entries.js';
 import { fetchOpenedNumbers } from '../operator/register/steps.js';
-import type { ClusterAccess } from '../operator/connection.js';
-import { CliError, exitCodes, usageError } from '../operator/errors.js';
+import type { ClusterAccess } from '../client/connection.js';
+import { CliError, exitCodes, usageError } from '../client/errors.js';
 import { sendDocuments, textsDocument } from '../operator/register/entry-documents.js';
-import { requireVersion } from '../operator/answers.js';
-import type { DocumentMaker } from '../operator/documents.js';
+import { requireVersion } from '../client/answers.js';
+import type { DocumentMaker } from '../client/documents.js';
 
 /** The connection and helpers that a running drill uses. */
 export interface DrillContext extends ClusterAccess {

@@ -13,7 +13,7 @@ import { passLeapSecond } from '../lab/leap-second.js';
 import { narrateLeapSecond } from '../lab/narration.js';
 import { joinMessages, type LabMessage } from '../lab/messages.js';
 import { verifyGenesis } from '../verify/genesis.js';
-import type { ClusterAccess } from '../operator/connection.js';
+import type { ClusterAccess } from '../client/connection.js';
 import { drillFailed, type Drill, type DrillContext } from './entry.js';
 
 export async function leapSecondDrill({ connection }: ClusterAccess, withinMs: number): Promise<Drill> {

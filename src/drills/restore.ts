@@ -9,7 +9,7 @@ import { nodeVerifier } from '../base/crypto.js';
 import { allowsRecovery } from '../host/backup/keys.js';
 import { formatUpTo } from '../host/backup/index.js';
 import { openVerifiedBackup, restoreInto } from '../host/backup/restore.js';
-import { LogReader } from '../operator/log-reader.js';
+import { LogReader } from '../client/log-reader.js';
 import { readLogKey } from '../operator/recovery-file.js';
 import { keyDamageText, verifyKeyFiles } from '../store/backup-key-files.js';
 import { chooseEngine, isBackup, type Backup } from '../store/index.js';
@@ -18,8 +18,8 @@ import { readCheckpoint } from '../verify/log/checkpoint.js';
 import { verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
 import type { Membership } from '../verify/members/membership.js';
 import { verifyConsistency } from '../verify/log/merkle.js';
-import type { ClusterAccess } from '../operator/connection.js';
-import { usageError } from '../operator/errors.js';
+import type { ClusterAccess } from '../client/connection.js';
+import { usageError } from '../client/errors.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 
 export interface RestoreDrillOptions {

@@ -4,12 +4,12 @@
  */
 
 import type { Order } from '../authority/orders/index.js';
-import { LogReader } from '../operator/log-reader.js';
+import { LogReader } from '../client/log-reader.js';
 import { recordOf } from '../verify/log/audit-records.js';
-import { lookUpDevice } from '../operator/device-lookup.js';
+import { lookUpDevice } from '../client/device-lookup.js';
 import { fetchEntry } from '../operator/register/entries.js';
-import type { ClusterAccess } from '../operator/connection.js';
-import { CliError, exitCodes } from '../operator/errors.js';
+import type { ClusterAccess } from '../client/connection.js';
+import { CliError, exitCodes } from '../client/errors.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 import { recordAs } from '../authority/records/index.js';
 

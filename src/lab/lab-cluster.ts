@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { makeDirectorySync } from '../files/new-file.js';
 import { signAndSubmit } from '../operator/submit-order.js';
-import { Connection } from '../operator/connection.js';
+import { Connection } from '../client/connection.js';
 import type { AuditPolicy } from '../authority/model.js';
 import type { GetStatusResponse__Output } from '../wire/gen/taa/v1/GetStatusResponse.js';
 import { connect, type ConnectOptions, type TsaClient } from '../sdk/index.js';

@@ -3,7 +3,7 @@
  * reference announces the second and inserts it. No node is told anything else. Only the days until the end of the month are skipped.
  */
 
-import { LogReader } from '../operator/log-reader.js';
+import { LogReader } from '../client/log-reader.js';
 import type { LeapEntry, LeapTable } from '../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../time/types.js';
 import { formatUtc } from '../time/utc-label.js';

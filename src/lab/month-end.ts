@@ -5,7 +5,7 @@
 
 import { recordAs } from '../authority/records/index.js';
 import type { Narration } from '../console/view/lab/api.js';
-import { LogReader } from '../operator/log-reader.js';
+import { LogReader } from '../client/log-reader.js';
 import { posixNsFromTai, taiFromPosixNs } from '../time/leap-table.js';
 import { beginningOf, formatMonth, monthAt } from '../time/month.js';
 import { NS_PER_S, SECONDS_PER_DAY } from '../time/types.js';

@@ -27,8 +27,7 @@ import {
 import { formatIdentity, isIdentityName, parseIdentity } from '../verify/identity.js';
 import { isNodeName, MAX_VOTERS, type Member } from '../verify/members/membership.js';
 import { CertificateError, checkChain, parseCertificate, type Certificate } from '../base/x509.js';
-import type { Person } from './submit-order.js';
-import { certificatesIn, readCertificateFile } from './credentials.js';
+import { certificatesIn, readCertificateFile, type Person } from '../client/credentials.js';
 
 /** An input file of the genesis is wrong. */
 export class GenesisInputError extends Error {

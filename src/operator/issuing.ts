@@ -19,7 +19,7 @@ import { isTokenUri, openSigner, tokenKeyAt } from '../pki/signers/index.js';
 import { formatIdentity, type Identity } from '../verify/identity.js';
 import type { MemberRole } from '../verify/members/membership.js';
 import { certificateRequestIn } from './enrolment/certificate-request.js';
-import { certificatesIn, CredentialError } from './credentials.js';
+import { certificatesIn, CredentialError } from '../client/credentials.js';
 import { refuseExisting, writeTogether, type NewFile } from './new-files.js';
 import { withNewKeys, type NewKey, type TokenChoice } from './keys/new-keys.js';
 import { DAY_S } from '../time/types.js';

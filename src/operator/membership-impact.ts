@@ -13,9 +13,9 @@ import {
   type Membership,
 } from '../verify/members/membership.js';
 import { RpcError } from '../wire/rpc-error.js';
-import type { Connection } from './connection.js';
-import { LogReader } from './log-reader.js';
-import { membersOf } from './checkpoint-members.js';
+import type { Connection } from '../client/connection.js';
+import { LogReader } from '../client/log-reader.js';
+import { membersOf } from '../client/checkpoint-members.js';
 
 export interface MembershipChange {
   readonly before: Membership;

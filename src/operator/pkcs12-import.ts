@@ -5,7 +5,7 @@ import { requireIssuer } from '../pki/ca.js';
 import { encodePem } from '../pki/pem.js';
 import { readPkcs12 } from '../pki/pkcs12.js';
 import { equalBytes } from '../base/bytes.js';
-import { identityOf } from './credentials.js';
+import { identityOf } from '../client/credentials.js';
 import { refuseExisting, writeTogether } from './new-files.js';
 
 export interface Pkcs12Import {

@@ -5,8 +5,8 @@ import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../time/types.js';
 import type { GetStatusResponse__Output as View } from '../wire/gen/taa/v1/GetStatusResponse.js';
 import type { Interruption__Output as Interruption } from '../wire/gen/taa/v1/Interruption.js';
-import type { Connection } from './connection.js';
-import { usageError } from './errors.js';
+import type { Connection } from '../client/connection.js';
+import { usageError } from '../client/errors.js';
 
 export interface CollectedStatus {
   /** The members in force. */

@@ -5,6 +5,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import type { Person } from '../client/credentials.js';
 import { verifyChecksums } from '../files/checksums.js';
 import { readYaml, YamlError } from '../files/yaml-text.js';
 import { KeyProtectionError } from '../pki/key-protection.js';
@@ -25,7 +26,6 @@ import {
   type Recovery,
   type RecoveryOrder,
 } from '../verify/members/recovery.js';
-import type { Person } from './submit-order.js';
 
 /** By how much the survivor's clock may be ahead of the administrator's. */
 const CLOCK_TOLERANCE_MS = 300_000;

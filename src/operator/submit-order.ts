@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import { statementOf, type Order } from '../authority/orders/index.js';
 import { deviceIdOf } from '../authority/orders/register-client.js';
-import type { SynchronousSigner } from '../pki/signer.js';
+import type { Person } from '../client/credentials.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../time/types.js';
 import { taiFromDate } from '../time/leap-table.js';
 import { concat } from '../base/bytes.js';
@@ -11,7 +11,7 @@ import { sha256 } from '../base/crypto.js';
 import { orderToBeSigned } from '../verify/orders.js';
 import type { WaitingOrder__Output } from '../wire/gen/taa/v1/WaitingOrder.js';
 import { RpcError } from '../wire/rpc-error.js';
-import { mayHaveActed, type Connection } from './connection.js';
+import { mayHaveActed, type Connection } from '../client/connection.js';
 
 /** An order that is not committed within this time has no effect. */
 const VALID_FOR = 600n * NS_PER_S;
@@ -24,12 +24,6 @@ const KEEPALIVE_TIMEOUT_MS = 5_000;
 
 const OUTCOME_UNKNOWN_MESSAGE =
   'A node may have accepted the order, but none confirms that it is committed: it may still take effect';
-
-export interface Person {
-  /** Name under which the cluster knows the key. */
-  readonly name: string;
-  readonly signer: SynchronousSigner;
-}
 
 /** A file kept beside the log, which names it by hash. It is never erased. */
 export interface Details {

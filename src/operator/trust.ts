@@ -3,7 +3,7 @@
 import { fileKinds, NamedFileError, readNamedFile, type FileKind } from '../files/named-file.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { GenesisError, verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
-import { CliError, exitCodes, usageError } from './errors.js';
+import { CliError, exitCodes, usageError } from '../client/errors.js';
 
 /** @throws CliError usage if the file is not a genesis, verificationFailed if the genesis does not verify */
 export function readGenesisFile(file: string): VerifiedGenesis {

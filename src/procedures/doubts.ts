@@ -3,19 +3,19 @@
 import { isSameDoubt } from '../verify/doubts/causes.js';
 import { AWAITS_REVIEW } from '../wire/doubts.js';
 import { type Doubt, doubtBody } from '../verify/doubts/doubt.js';
-import type { ClusterAccess, Connection } from '../operator/connection.js';
-import { type CliError, usageError, notFoundError } from '../operator/errors.js';
+import type { ClusterAccess, Connection } from '../client/connection.js';
+import { type CliError, usageError, notFoundError } from '../client/errors.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS, periodText } from '../operator/orders/doubt-changes.js';
-import { requireVersion, fetchGenesisMembers } from '../operator/answers.js';
+import { requireVersion, fetchGenesisMembers } from '../client/answers.js';
 import type { DoubtsInLog } from '../verify/doubts/doubts-in-log.js';
-import { listDoubts } from '../operator/doubts.js';
+import { listDoubts } from '../client/doubts.js';
 import type { TaiNs } from '../time/types.js';
 import type { LeapTable } from '../time/leap-table.js';
 import type { Order } from '../authority/orders/index.js';
 import { MAX_ENTERED } from '../authority/orders/enter-doubts.js';
 import { encode } from '../base/cbor.js';
 import { MAX_STATEMENT } from '../verify/orders.js';
-import { LogReader } from '../operator/log-reader.js';
+import { LogReader } from '../client/log-reader.js';
 
 /**
  * The doubts in the log of the most up-to-date node, and the size of that log.

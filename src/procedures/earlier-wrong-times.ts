@@ -3,9 +3,9 @@
 import { pastAudits, pastRecords } from '../auditor/evidence/history-queries.js';
 import { fieldsOf } from '../authority/records/index.js';
 import { nodeVerifier } from '../base/crypto.js';
-import type { Connection } from '../operator/connection.js';
-import { listDoubts } from '../operator/doubts.js';
-import { LogReader } from '../operator/log-reader.js';
+import type { Connection } from '../client/connection.js';
+import { listDoubts } from '../client/doubts.js';
+import { LogReader } from '../client/log-reader.js';
 import { taiNs, type TaiNs } from '../time/types.js';
 import { DATING_TOLERANCE } from '../verify/certificate/dating.js';
 import { WRONG_TIME_VERSION } from '../verify/doubts/causes.js';

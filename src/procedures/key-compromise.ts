@@ -11,9 +11,9 @@ import type { TaiNs } from '../time/types.js';
 import { DOUBTS_VERSION, type KeyUses } from '../verify/doubts/causes.js';
 import type { Doubt } from '../verify/doubts/doubt.js';
 import { RpcError } from '../wire/rpc-error.js';
-import type { ClusterAccess } from '../operator/connection.js';
-import { CliError, exitCodes, usageError } from '../operator/errors.js';
-import { fingerprintOf, fetchGenesisMembers } from '../operator/answers.js';
+import type { ClusterAccess } from '../client/connection.js';
+import { CliError, exitCodes, usageError } from '../client/errors.js';
+import { fingerprintOf, fetchGenesisMembers } from '../client/answers.js';
 import { fetchUnits } from '../operator/units.js';
 import { DOUBTS_NOT_KEPT, UNKNOWN_DOUBTS } from '../operator/orders/doubt-changes.js';
 
@@ -161,7 +161,7 @@ async function usesOf(
 ): Promise<KeyUses> {
   const { keyUsesFromIndex } = await import('../auditor/evidence/doubts-from-log.js');
   const { MAX_UNIT_DEVICES } = await import('../authority/orders/compromise-key.js');
-  const { LogReader } = await import('../operator/log-reader.js');
+  const { LogReader } = await import('../client/log-reader.js');
   const log = new LogReader(connection);
   const found = await keyUsesFromIndex(
     log,
@@ -311,7 +311,7 @@ export async function findingsOf(
 ): Promise<KeyFindings | null> {
   const { certificatesInDoubt } = await import('../auditor/evidence/certificates-in-doubt.js');
   const { doubtsFromIndex } = await import('../auditor/evidence/doubts-from-log.js');
-  const { LogReader } = await import('../operator/log-reader.js');
+  const { LogReader } = await import('../client/log-reader.js');
   await connection.askNewest();
   const log = new LogReader(connection);
   const found = await (async () =>

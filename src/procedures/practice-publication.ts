@@ -3,7 +3,7 @@
 import type { Order } from '../authority/orders/index.js';
 import { bytesOf } from '../base/bytes.js';
 import { dayText } from '../files/written-day.js';
-import { type DocumentMaker, fetchDocument } from '../operator/documents.js';
+import { type DocumentMaker, fetchDocument } from '../client/documents.js';
 import { pageName, pageOf } from '../practice/page.js';
 import type { PracticeTerms } from '../practice/terms.js';
 import {
@@ -24,8 +24,8 @@ import {
   type PracticeSource,
   fetchVersions,
 } from './practice-versions.js';
-import type { ClusterAccess } from '../operator/connection.js';
-import { usageError } from '../operator/errors.js';
+import type { ClusterAccess } from '../client/connection.js';
+import { usageError } from '../client/errors.js';
 import { sendDocuments, textsDocument } from '../operator/register/entry-documents.js';
 import { existsSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
 import { readNamedText } from '../files/named-file.js';
-import { fetchDocument } from '../operator/documents.js';
+import { fetchDocument } from '../client/documents.js';
 import { faultsOf, MAX_SOURCE_BYTES, readSource } from '../practice/source.js';
 import type { PracticeTerms } from '../practice/terms.js';
 import { decodeVersion, type PracticeText, type RegisteredVersion } from '../practice/version.js';
 import { fetchNewestEntries, type EntryWithTexts } from '../operator/register/entries.js';
-import type { ClusterAccess } from '../operator/connection.js';
-import { CliError, exitCodes, usageError, notFoundError } from '../operator/errors.js';
+import type { ClusterAccess } from '../client/connection.js';
+import { CliError, exitCodes, usageError, notFoundError } from '../client/errors.js';
 import type { Language } from '../base/language.js';
 
 export type PracticeSource = Omit<PracticeText, 'text'>;

@@ -9,7 +9,7 @@ import { Document, visit } from 'yaml';
 import { needsEscape, safeJson, safeLines } from '../../../src/base/safe-text.js';
 import { writeFileAtomically } from '../../../src/files/atomic-file.js';
 import { withPlainNumbers } from './plain-numbers.js';
-import { usageError } from '../../../src/operator/errors.js';
+import { usageError } from '../../../src/client/errors.js';
 
 export const outputFormats = ['table', 'wide', 'json', 'yaml'] as const;
 export type OutputFormat = (typeof outputFormats)[number];

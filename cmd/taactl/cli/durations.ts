@@ -5,7 +5,7 @@ import { readDuration } from '../../../src/files/written-duration.js';
 import { WrittenValueError } from '../../../src/files/written-value.js';
 import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import type { DurNs, TaiNs } from '../../../src/time/types.js';
-import { usageError } from '../../../src/operator/errors.js';
+import { usageError } from '../../../src/client/errors.js';
 
 /** @param name the flag or key, for the message @throws CliError usage */
 export const parseDuration = (name: string, text: string): DurNs =>

@@ -1,6 +1,6 @@
 /** Discovers all nodes from one address: the node that answers reports its name and the addresses of the others. */
 
-import type { Connection, Endpoint } from '../../../src/operator/connection.js';
+import type { Connection, Endpoint } from '../../../src/client/connection.js';
 import { parseHostPort } from '../../../src/wire/host-port.js';
 
 /**

@@ -1,6 +1,6 @@
 /** Streams the log of one node as it grows. */
 
-import type { Connection } from '../../../src/operator/connection.js';
+import type { Connection } from '../../../src/client/connection.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 
 const CANCELLED = 1;

@@ -6,7 +6,7 @@ import { readDuration } from '../../../src/files/written-duration.js';
 import { builtinLeapTable, taiFromDate } from '../../../src/time/leap-table.js';
 import { taiNs, type TaiNs } from '../../../src/time/types.js';
 import { parseArgument } from './durations.js';
-import { usageError } from '../../../src/operator/errors.js';
+import { usageError } from '../../../src/client/errors.js';
 import { utc } from '../../../src/operator/time-text.js';
 import { optionalString } from '../../shared/options.js';
 

@@ -2,7 +2,7 @@
 
 import { isUnconfirmed } from '../../../src/authority/approval/approvals.js';
 import type { Approvals } from '../../../src/authority/model.js';
-import type { Connection } from '../../../src/operator/connection.js';
+import type { Connection } from '../../../src/client/connection.js';
 import type { People } from '../../../src/verify/members/people.js';
 import type { PersonOrder } from '../../../src/verify/members/person-orders.js';
 import type { Session } from '../cli/settings.js';

@@ -13,8 +13,8 @@ import { changesOf } from '../../../src/operator/orders/changes.js';
 import { fileFields, statementFields, type Fields } from '../../../src/operator/orders/text.js';
 import { print, type GlobalFlags, type Session } from '../cli/settings.js';
 import { renderFields } from '../../shared/output/table.js';
-import type { ClusterAccess } from '../../../src/operator/connection.js';
-import { CliError, exitCodes } from '../../../src/operator/errors.js';
+import type { ClusterAccess } from '../../../src/client/connection.js';
+import { CliError, exitCodes } from '../../../src/client/errors.js';
 import { fetchApprovals, fetchPeople } from '../../../src/operator/orders/approvers.js';
 import { requireAccepted, checkOrder } from '../../../src/operator/orders/acceptance.js';
 

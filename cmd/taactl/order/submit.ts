@@ -2,13 +2,13 @@
 
 import type { Order } from '../../../src/authority/orders/index.js';
 import type { Details } from '../../../src/operator/submit-order.js';
-import type { ClusterAccess, Connection } from '../../../src/operator/connection.js';
-import { lookUpDevice, isDeviceId } from '../../../src/operator/device-lookup.js';
+import type { ClusterAccess, Connection } from '../../../src/client/connection.js';
+import { lookUpDevice, isDeviceId } from '../../../src/client/device-lookup.js';
 import type { printPlanned } from './dry-run.js';
 import { print, withConnection, type GlobalFlags, type Session, warnerOf } from '../cli/settings.js';
 import { renderFields } from '../../shared/output/table.js';
 import { noteWaiting } from './waiting.js';
-import { requireVersion } from '../../../src/operator/answers.js';
+import { requireVersion } from '../../../src/client/answers.js';
 import type { Fields } from '../../../src/operator/orders/text.js';
 
 /**

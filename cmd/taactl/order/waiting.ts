@@ -3,7 +3,7 @@
 import type { CommittedOrder } from '../../../src/operator/submit-order.js';
 import type { Json } from '../../shared/output/output.js';
 import type { Session } from '../cli/settings.js';
-import { exitCodes } from '../../../src/operator/errors.js';
+import { exitCodes } from '../../../src/client/errors.js';
 import {
   missingSignatures,
   waitsUntilText,

@@ -5,7 +5,7 @@ import { equalBytes, hexOf } from '../../base/bytes.js';
 import { posixLabel, type PosixSeconds } from '../../base/calendar.js';
 import type { TokenHash } from '../../base/crypto.js';
 import { DerError } from '../../base/der.js';
-import { CliError, exitCodes, usageError } from '../../operator/errors.js';
+import { CliError, exitCodes, usageError } from '../../client/errors.js';
 import {
   planRenewal,
   recordHashes,

@@ -19,8 +19,8 @@ import {
 import { FullTile } from '../../audit/tree.js';
 import { concat, equalBytes } from '../../base/bytes.js';
 import { nodeVerifier } from '../../base/crypto.js';
-import { CliError, exitCodes, usageError } from '../../operator/errors.js';
-import type { LogReader } from '../../operator/log-reader.js';
+import { CliError, exitCodes, usageError } from '../../client/errors.js';
+import type { LogReader } from '../../client/log-reader.js';
 import { exportPath, partialBundlePath, partialTilePath } from '../../store/archive/layout.js';
 import type { Archive } from '../../store/archive/reader.js';
 import { ArchiveWriter } from '../../store/archive/writer.js';

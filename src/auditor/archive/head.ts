@@ -1,7 +1,7 @@
 /** The end of an archive: a checkpoint, with the membership changes that show who had to sign it. */
 
 import { nodeVerifier } from '../../base/crypto.js';
-import { membersOf } from '../../operator/checkpoint-members.js';
+import { membersOf } from '../../client/checkpoint-members.js';
 import { exportPath } from '../../store/archive/layout.js';
 import type { Archive } from '../../store/archive/reader.js';
 import { GenesisError, verifyGenesis, type Genesis, type VerifiedGenesis } from '../../verify/genesis.js';

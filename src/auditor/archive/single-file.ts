@@ -1,7 +1,7 @@
 /** The evidence record of a single file, such as a bracket, and of its time-stamp token. */
 
 import { existsSync, statSync } from 'node:fs';
-import { usageError } from '../../operator/errors.js';
+import { usageError } from '../../client/errors.js';
 import { readFileOf } from '../../operator/trust.js';
 import { isArchive } from '../../store/archive/reader.js';
 import { EMPTY_RECORD, readEvidenceRecord } from '../../verify/renewal/evidence-record.js';

@@ -1,8 +1,8 @@
 /** The sources of an export: a running cluster, or a backup, a copied data directory or another archive. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Connection } from '../../operator/connection.js';
-import { LogReader } from '../../operator/log-reader.js';
+import type { Connection } from '../../client/connection.js';
+import { LogReader } from '../../client/log-reader.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { ExportSource } from './export.js';
 

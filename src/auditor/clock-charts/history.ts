@@ -6,7 +6,7 @@
 import { posixLabel } from '../../base/calendar.js';
 import { firstAt, timeAt } from '../evidence/receipt.js';
 import { decideLeap, indicatorVotes, listVotes, operatorVotes } from '../../time/leap-votes.js';
-import type { LogReader } from '../../operator/log-reader.js';
+import type { LogReader } from '../../client/log-reader.js';
 import { viewRecord, type RecordJson, type RecordView } from '../record-view.js';
 import { builtinLeapTable, taiFromPosixNs } from '../../time/leap-table.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../../time/types.js';

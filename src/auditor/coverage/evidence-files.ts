@@ -2,8 +2,8 @@
 
 import { hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
-import type { FetchedDoubts } from '../../operator/doubts.js';
-import { notFoundError } from '../../operator/errors.js';
+import type { FetchedDoubts } from '../../client/doubts.js';
+import { notFoundError } from '../../client/errors.js';
 import { signersIn } from '../../report/coverage/derive.js';
 import {
   certificatesIn,

@@ -2,7 +2,7 @@
 
 import { commonOf } from '../../authority/records/index.js';
 import type { CborMap } from '../../base/cbor.js';
-import type { LogReader } from '../../operator/log-reader.js';
+import type { LogReader } from '../../client/log-reader.js';
 import { DAY, HOUR, type TaiInterval } from '../../time/types.js';
 import { readSignedData } from '../../verify/certificate/cms.js';
 import { decodeStatement, type TimeAuditStatement } from '../../verify/certificate/statement.js';

@@ -6,7 +6,7 @@
 
 import { hexOf } from '../../base/bytes.js';
 import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
-import type { LogReader } from '../../operator/log-reader.js';
+import type { LogReader } from '../../client/log-reader.js';
 import type { TaiInterval } from '../../time/types.js';
 import { taiOf, type UtcMoment } from '../../verify/answer/leap-seconds.js';
 import { readMeasurementRecord } from '../../verify/log/audit-records.js';

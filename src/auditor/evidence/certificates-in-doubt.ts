@@ -1,7 +1,7 @@
 /** Lists the certificates to which doubts apply, from the past audits that a running node has indexed. */
 
-import type { Connection } from '../../operator/connection.js';
-import { LogReader } from '../../operator/log-reader.js';
+import type { Connection } from '../../client/connection.js';
+import { LogReader } from '../../client/log-reader.js';
 import { doubtsOfAudit } from '../../history/audit-row.js';
 import { HOUR, taiNs, type TaiNs } from '../../time/types.js';
 import { DATING_TOLERANCE } from '../../verify/certificate/dating.js';

@@ -5,8 +5,8 @@
 
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
-import { NOT_KEPT, type FetchedDoubts } from '../../operator/doubts.js';
-import type { LogReader } from '../../operator/log-reader.js';
+import { NOT_KEPT, type FetchedDoubts } from '../../client/doubts.js';
+import type { LogReader } from '../../client/log-reader.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { DOUBTS_VERSION, type KeyUses, type KnownDoubts } from '../../verify/doubts/causes.js';
 import { doubtRecordTypes, DoubtsInLog } from '../../verify/doubts/doubts-in-log.js';

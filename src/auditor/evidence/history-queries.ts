@@ -13,7 +13,7 @@ import {
 } from '../../history/audit-row.js';
 import type { Period } from '../../history/segment.js';
 import { matchesFilter, subjectOf, type RecordFilter } from '../../history/subject.js';
-import type { LogReader } from '../../operator/log-reader.js';
+import type { LogReader } from '../../client/log-reader.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { DATING_TOLERANCE } from '../../verify/certificate/dating.js';
 import { RpcError } from '../../wire/rpc-error.js';

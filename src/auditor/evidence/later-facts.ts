@@ -4,7 +4,7 @@
  */
 
 import { clockFactsOf, type CorrectionFact } from '../clock-charts/history.js';
-import type { LogReader } from '../../operator/log-reader.js';
+import type { LogReader } from '../../client/log-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { findingsOfCertificate, newestDoubts, type Findings } from '../../verify/answer/findings.js';
 import type { BundleTrust } from '../../verify/certificate/bundle.js';

@@ -7,8 +7,8 @@ import type { Genesis } from '../../verify/genesis.js';
 import { inclusionRoot, leafHash } from '../../verify/log/merkle.js';
 import type { ProvenLeaf } from '../../verify/log/receipt.js';
 import { formatTlogProof } from '../../verify/log/tlog-proof.js';
-import type { LogReader } from '../../operator/log-reader.js';
-import { membersOf } from '../../operator/checkpoint-members.js';
+import type { LogReader } from '../../client/log-reader.js';
+import { membersOf } from '../../client/checkpoint-members.js';
 
 /** A proof that a node gave does not verify. */
 export class ProofError extends Error {

@@ -16,8 +16,8 @@ import { decodeMembershipSteps } from '../../verify/members/membership-chain.js'
 import { encodeReceipt } from '../../verify/log/receipt.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { checkpointIn, fetchProvenLeaf, type ProofSource } from './leaf-proof.js';
-import type { LogReader } from '../../operator/log-reader.js';
-import type { SubscriberLogReader } from '../../operator/subscriber-log-reader.js';
+import type { LogReader } from '../../client/log-reader.js';
+import type { SubscriberLogReader } from '../../client/subscriber-log-reader.js';
 import { viewRecord } from '../record-view.js';
 import { commonOf } from '../../authority/records/index.js';
 

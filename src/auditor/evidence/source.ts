@@ -2,10 +2,10 @@
 
 import { orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
-import type { Connection } from '../../operator/connection.js';
-import { fetchDoubtsFile } from '../../operator/doubts.js';
-import { LogReader } from '../../operator/log-reader.js';
-import { SubscriberLogReader } from '../../operator/subscriber-log-reader.js';
+import type { Connection } from '../../client/connection.js';
+import { fetchDoubtsFile } from '../../client/doubts.js';
+import { LogReader } from '../../client/log-reader.js';
+import { SubscriberLogReader } from '../../client/subscriber-log-reader.js';
 import { decodeBracket, encodeBracket } from '../../verify/moment/bracket.js';
 import { trustOfGenesis, type BundleTrust } from '../../verify/certificate/bundle.js';
 import type { Doubt } from '../../verify/doubts/doubt.js';
@@ -26,7 +26,7 @@ import { anchorsFileFromLog } from './anchors.js';
 import { momentFilesFromLog, type BracketOptions, type BracketSource, type MomentFiles } from './bracket.js';
 import { doubtsFileFromLog, doubtsFromLog } from './doubts-from-log.js';
 import { receiptFromLog, receiptOf, type LogSource } from './receipt.js';
-import { nameOf } from '../../operator/device-lookup.js';
+import { nameOf } from '../../client/device-lookup.js';
 
 /** Without an index, a log is searched for doubts only if it can be read in about a minute. */
 const MAX_SEARCHED_LEAVES = 500_000;

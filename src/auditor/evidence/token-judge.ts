@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { nodeVerifier } from '../../base/crypto.js';
 import { cachingVerifier } from '../../base/signature-cache.js';
-import { CliError } from '../../operator/errors.js';
+import { CliError } from '../../client/errors.js';
 import { bilingual, type Bilingual } from '../../verify/answer/text.js';
 import type { BundleTrust } from '../../verify/certificate/bundle.js';
 import {

@@ -3,10 +3,10 @@
 import { recordAs } from '../../authority/records/index.js';
 import { hexOf } from '../../base/bytes.js';
 import { nodeVerifier, type SignatureVerifier } from '../../base/crypto.js';
-import { fetchClients } from '../../operator/answers.js';
-import type { ClusterAccess } from '../../operator/connection.js';
-import { CliError, exitCodes, usageError } from '../../operator/errors.js';
-import { LogReader } from '../../operator/log-reader.js';
+import { fetchClients } from '../../client/answers.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { CliError, exitCodes, usageError } from '../../client/errors.js';
+import { LogReader } from '../../client/log-reader.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { unitCertificatesIn } from '../../verify/moment/units.js';
 import { matchUnit } from '../../verify/moment/unit-match.js';

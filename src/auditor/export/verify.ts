@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
 import { changeIn, lengthIn, readManifest, type FileChange } from '../../compliance/core/manifest.js';
-import { membersOf } from '../../operator/checkpoint-members.js';
+import { membersOf } from '../../client/checkpoint-members.js';
 import { MAX_DOCUMENT } from '../../store/documents.js';
 import { verifyCheckpoint, type Checkpoint } from '../../verify/log/checkpoint.js';
 import type { Genesis } from '../../verify/genesis.js';

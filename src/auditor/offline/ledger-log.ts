@@ -1,7 +1,7 @@
 /** Reads the leaves and proofs of a stored tree through the interface of a running node's log. */
 
 import type { Ledger } from '../../audit/ledger.js';
-import type { LogReader } from '../../operator/log-reader.js';
+import type { LogReader } from '../../client/log-reader.js';
 import { promisifyCall } from '../../store/index.js';
 
 /** Leaves that are read at once. */

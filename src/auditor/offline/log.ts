@@ -17,7 +17,7 @@ import { RpcError } from '../../wire/rpc-error.js';
 import { copyInto, requireDataDirectory } from './copy.js';
 import { addLastRecords, type LedgerState } from './last-records.js';
 import { checkpointIn } from '../evidence/leaf-proof.js';
-import type { LogReader } from '../../operator/log-reader.js';
+import type { LogReader } from '../../client/log-reader.js';
 import type { LogSource } from '../evidence/receipt.js';
 import { isArchive } from '../../store/archive/reader.js';
 import { openArchiveLog } from '../archive/log.js';

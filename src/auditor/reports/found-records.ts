@@ -1,6 +1,6 @@
 /** Finds records by type through a node's history index. Scanning the whole log would take hours after some years. */
 
-import type { LogReader } from '../../operator/log-reader.js';
+import type { LogReader } from '../../client/log-reader.js';
 import type { PlacedLeaf, ReportLog } from '../../report/derive.js';
 import { firstAt } from '../../report/scan.js';
 import { RpcError } from '../../wire/rpc-error.js';

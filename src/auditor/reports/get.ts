@@ -6,8 +6,8 @@ import type { DerivedReport } from '../../report/derive.js';
 import { formatMonth } from '../../time/month.js';
 import type { Genesis } from '../../verify/genesis.js';
 import type { ReportFileOptions, RenderedReport } from './file.js';
-import type { ClusterAccess } from '../../operator/connection.js';
-import { CliError, exitCodes } from '../../operator/errors.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { CliError, exitCodes } from '../../client/errors.js';
 import { listReportRecords, type ReportRecord, type ReportSource } from './log.js';
 import { ownNames, ownReport, type WantedReport } from './own-reports.js';
 

@@ -8,7 +8,7 @@ import type { ReadBody } from '../../report/log-names.js';
 import type { Month } from '../../time/month.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { DirectoryLog } from '../offline/log.js';
-import type { Connection } from '../../operator/connection.js';
+import type { Connection } from '../../client/connection.js';
 
 export interface ReportSource {
   readonly size: number;
@@ -25,8 +25,8 @@ const PAGE = 256;
 
 export async function clusterReportSource(connection: Connection): Promise<ReportSource> {
   await connection.askNewest();
-  const { LogReader } = await import('../../operator/log-reader.js');
-  const { fetchDocument } = await import('../../operator/documents.js');
+  const { LogReader } = await import('../../client/log-reader.js');
+  const { fetchDocument } = await import('../../client/documents.js');
   const { withIndexedRecords } = await import('./found-records.js');
   const reader = new LogReader(connection);
   const scanned = await scannedReportSource(reader);

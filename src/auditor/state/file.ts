@@ -15,7 +15,7 @@ import { encode } from '../../base/cbor.js';
 import { sha256 } from '../../base/crypto.js';
 import { writeFileAtomically } from '../../files/atomic-file.js';
 import { findPackageRoot } from '../../files/package-root.js';
-import { usageError } from '../../operator/errors.js';
+import { usageError } from '../../client/errors.js';
 import { readFileOf } from '../../operator/trust.js';
 import { HASH_BYTES } from '../../verify/log/merkle.js';
 

@@ -1,9 +1,10 @@
 /** Computes the overview's health verdict and concerns from the nodes' answers. */
 
 import { evidenceGaps } from '../../authority/audits/conditions.js';
+import type { Device } from '../../client/device-summary.js';
 import { isErrorReason, reasonInfo } from '../../wire/reasons.js';
 import type { ClockLimits } from '../view/clock-state.js';
-import { alertStates, type Device } from '../view/devices.js';
+import { alertStates } from '../view/devices.js';
 import type { Matter } from '../view/matters.js';
 import type { ExpiryWarning } from '../../authority/expiry/texts.js';
 import type {
@@ -17,7 +18,7 @@ import type {
 } from '../view/overview/api.js';
 import { clockNowOf } from './clock-state.js';
 import { label } from './instants.js';
-import { nodeNames, servesTime, type SurveyedNode, type Survey } from './survey.js';
+import { nodeNames, servesTime, type SurveyedNode, type Survey } from '../../client/survey.js';
 
 /** The facts that only TAA staff can see. */
 export interface StaffOverviewFacts {

@@ -2,13 +2,13 @@
 
 import { clockFactsOf, type ClockHistoryFact } from '../../auditor/clock-charts/history.js';
 import { firstAt } from '../../auditor/evidence/receipt.js';
-import type { Connection } from '../../operator/connection.js';
-import { LogReader } from '../../operator/log-reader.js';
+import type { Connection } from '../../client/connection.js';
+import { LogReader } from '../../client/log-reader.js';
 import type { RequestFields } from '../route.js';
 import type { ClockEvent, ClockHistory, ClockPoint } from '../view/clocks/api.js';
 import { MINUTE, type Window } from '../view/window.js';
 import { label, posixMs } from './instants.js';
-import { nodeNames, survey } from './survey.js';
+import { nodeNames, survey } from '../../client/survey.js';
 import { gridOf, NS_PER_MS, periodOf, placeOf, trendOf } from './trend.js';
 
 /** The most reference comparisons that are fetched individually. */

@@ -1,9 +1,9 @@
 /** A node's clock and its limits, for the pages. */
 
-import type { Connection } from '../../operator/connection.js';
+import type { Connection } from '../../client/connection.js';
 import { clockStates } from '../../wire/common-mapping.js';
 import type { ClockLimits, ClockNow } from '../view/clock-state.js';
-import { servesTime, type Clock } from './survey.js';
+import { servesTime, type Clock } from '../../client/survey.js';
 
 export function clockNowOf(clock: Clock): ClockNow {
   const { now } = clock;

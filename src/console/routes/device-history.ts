@@ -1,9 +1,9 @@
 /** Reads one device's audit history for a period: aggregates for the plot, and the newest audits as rows. */
 
 import { doubtsOfAudit, instantOf, reasonOf, resultOf } from '../../history/audit-row.js';
-import type { Connection } from '../../operator/connection.js';
-import { listDoubts } from '../../operator/doubts.js';
-import { LogReader } from '../../operator/log-reader.js';
+import type { Connection } from '../../client/connection.js';
+import { listDoubts } from '../../client/doubts.js';
+import { LogReader } from '../../client/log-reader.js';
 import { reportMessagesIn } from '../../report/rendering/messages.js';
 import { concernsDevice, isWithdrawn, type Doubt } from '../../verify/doubts/doubt.js';
 import type { TrendStep__Output } from '../../wire/gen/taa/v1/TrendStep.js';
@@ -14,7 +14,7 @@ import type { Audit, DeviceHistory } from '../view/tsas/api.js';
 import type { Window } from '../view/window.js';
 import { label, posixMs } from './instants.js';
 import { matterOfDoubt } from './matters.js';
-import { survey } from './survey.js';
+import { survey } from '../../client/survey.js';
 import { gridOf, NS_PER_MS, periodOf, placeOf, slicesOf, trendOf } from './trend.js';
 
 const MOST_ROWS = 12;

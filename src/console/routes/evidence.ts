@@ -4,7 +4,7 @@ import { freeTextIn } from '../../auditor/evidence/free-text.js';
 import { clusterSource, evidenceOfMoment } from '../../auditor/evidence/source.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { readInstant } from '../../files/written-instant.js';
-import type { Connection } from '../../operator/connection.js';
+import type { Connection } from '../../client/connection.js';
 import { builtinLeapTable } from '../../time/leap-table.js';
 import { labelOf, parseTypedMoment, utcMomentOf } from '../../verify/answer/leap-seconds.js';
 import { describeAnchors } from '../../verify/answer/anchor-messages.js';
@@ -15,7 +15,7 @@ import { judgeAnchors, readAnchorsFile } from '../../verify/moment/anchors.js';
 import { judgeMoment } from '../../verify/moment/index.js';
 import { jsonHandler, Refusal, fileHandler, type RequestFields, type Handler } from '../route.js';
 import * as api from '../view/tsas/evidence-api.js';
-import { clientOf } from './devices.js';
+import { clientOf } from '../../client/devices.js';
 
 type Roots = readonly Uint8Array[] | null;
 

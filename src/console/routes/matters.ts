@@ -2,8 +2,8 @@
 
 import { viewRecord, type RecordView } from '../../auditor/record-view.js';
 import { concernTitle } from '../../authority/concerns/titles.js';
-import type { Connection } from '../../operator/connection.js';
-import { LogReader } from '../../operator/log-reader.js';
+import type { Connection } from '../../client/connection.js';
+import { LogReader } from '../../client/log-reader.js';
 import { EVERYBODY } from '../../register/entry.js';
 import type { Doubt } from '../../verify/doubts/doubt.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
@@ -11,7 +11,7 @@ import type { Concern__Output } from '../../wire/gen/taa/v1/Concern.js';
 import type { Bilingual } from '../view/language.js';
 import type { Matter } from '../view/matters.js';
 import { label } from './instants.js';
-import { nameOf } from '../../operator/device-lookup.js';
+import { nameOf } from '../../client/device-lookup.js';
 
 /** The names of devices by their ids. */
 export type DeviceNames = ReadonlyMap<string, string>;

@@ -1,9 +1,9 @@
 /** The server side of the Overview page. */
 
 import { clockFactsOf } from '../../auditor/clock-charts/history.js';
-import type { Connection } from '../../operator/connection.js';
-import { listDoubts, type DoubtsOfNode } from '../../operator/doubts.js';
-import { LogReader } from '../../operator/log-reader.js';
+import type { Connection } from '../../client/connection.js';
+import { listDoubts, type DoubtsOfNode } from '../../client/doubts.js';
+import { LogReader } from '../../client/log-reader.js';
 import { isWithdrawn } from '../../verify/doubts/doubt.js';
 import type { RegisterEntry__Output } from '../../wire/gen/taa/v1/RegisterEntry.js';
 import { RpcError } from '../../wire/rpc-error.js';
@@ -20,7 +20,7 @@ import {
   type SubscriberOverviewFacts,
 } from './assessment.js';
 import { limitsOf } from './clock-state.js';
-import { listClients, deviceOf } from './devices.js';
+import { listClients, deviceOf } from '../../client/devices.js';
 import {
   deviceNames,
   mattersOfConcerns,
@@ -28,7 +28,7 @@ import {
   matterOfIncident,
   type DeviceNames,
 } from './matters.js';
-import { survey } from './survey.js';
+import { survey } from '../../client/survey.js';
 
 /** For how long a disruption of a clock is shown. Unit: ns. */
 const DISRUPTION_SHOWN = 86_400_000_000_000n;

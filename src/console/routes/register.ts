@@ -18,7 +18,7 @@ import { label, posixMs } from './instants.js';
 import { deviceNames, matterOfIncident } from './matters.js';
 import * as api from '../view/register/api.js';
 import { dayText } from '../../files/written-day.js';
-import { fetchDocument } from '../../operator/documents.js';
+import { fetchDocument } from '../../client/documents.js';
 import { UNREGISTERED_PERSON } from '../../register/entry.js';
 import { entryKinds } from '../../register/kinds.js';
 import { unmetDemandsOf, lastDay, entryStatusOf } from '../../register/entry-status.js';
@@ -31,7 +31,7 @@ import {
 } from '../../operator/orders/votes.js';
 import { clusterComplianceSource } from '../../auditor/compliance-source.js';
 import { isBeforeFirstTime, missingSignatures } from '../../operator/orders/waiting.js';
-import type { ClusterAccess } from '../../operator/connection.js';
+import type { ClusterAccess } from '../../client/connection.js';
 
 async function fetchWaitingOrders({ connection }: ClusterAccess): Promise<readonly api.WaitingOrderView[]> {
   return (await connection.call('ListWaitingOrders', {})).value.orders.map((waiting) => {

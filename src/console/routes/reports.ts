@@ -15,7 +15,7 @@ import {
   type Notice,
   type Report,
 } from '../view/reports/api.js';
-import { LogReader } from '../../operator/log-reader.js';
+import { LogReader } from '../../client/log-reader.js';
 import { formatMonth, parseMonth } from '../../time/month.js';
 import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
 import { decodeMembershipSteps } from '../../verify/members/membership-chain.js';
@@ -28,7 +28,7 @@ import {
   requireSigned,
   type WantedReport,
 } from '../../auditor/reports/own-reports.js';
-import type { ClusterAccess } from '../../operator/connection.js';
+import type { ClusterAccess } from '../../client/connection.js';
 
 const NOTICES = 20;
 

@@ -1,14 +1,14 @@
 /** The server side of the TSAs page. */
 
-import type { Connection } from '../../operator/connection.js';
+import type { Connection } from '../../client/connection.js';
 import { jsonHandler, orderHandler, Refusal, type ConsolePage, type Handler } from '../route.js';
 import * as api from '../view/tsas/api.js';
 import { readDeviceHistory } from './device-history.js';
 import { evidenceRoutes } from './evidence.js';
-import { clientOf, listClients, deviceOf } from './devices.js';
+import { clientOf, listClients, deviceOf } from '../../client/devices.js';
 import { label } from './instants.js';
-import { SURVEY_TIMEOUT_MS, survey } from './survey.js';
-import { nameOf } from '../../operator/device-lookup.js';
+import { SURVEY_TIMEOUT_MS, survey } from '../../client/survey.js';
+import { nameOf } from '../../client/device-lookup.js';
 
 /** Unit: bytes. */
 const MAX_REASON_BYTES = 256;

@@ -5,6 +5,7 @@ import {
   type DeviceCondition,
   type EvidenceGap,
 } from '../../authority/audits/conditions.js';
+import type { Device } from '../../client/device-summary.js';
 import { length, signed } from './format.js';
 import type { Child, Tag } from './html.js';
 import { bilingual, type Language } from './language.js';
@@ -48,24 +49,6 @@ export type DeviceState = DeviceCondition;
 
 export const isAlertState = (state: DeviceState): state is AlertState =>
   alertStates.some((troubled) => troubled === state);
-
-export interface Device {
-  readonly id: string;
-  readonly name: string;
-  readonly subscriber: string;
-  readonly state: DeviceState;
-  /** Why its tokens would get no Yes, whatever its state. */
-  readonly evidenceGap: EvidenceGap | null;
-  /** It is audited by its time-stamp tokens, and so has no interlock and no lease. */
-  readonly byToken: boolean;
-  /** Age of its last audit, whatever the verdict. Null if there was none, or the node is too old to tell. */
-  readonly auditAgeS: number | null;
-  readonly certificate: { readonly sequence: number; readonly at: string; readonly ageS: number } | null;
-  /** Null unless it may issue. */
-  readonly leaseLeftS: number | null;
-  /** TSA − UTC(NICT) by the last audit. Unit: ns. */
-  readonly found: { readonly low: number; readonly high: number } | null;
-}
 
 export const deviceTones: Readonly<Record<DeviceState, Tone>> = {
   compromised: 'bad',

@@ -2,7 +2,7 @@
 
 import { recordsOfType } from '../../auditor/coverage/records.js';
 import type { Narration } from '../../console/view/lab/api.js';
-import { LogReader } from '../../operator/log-reader.js';
+import { LogReader } from '../../client/log-reader.js';
 import { HOUR, taiNs } from '../../time/types.js';
 import { dayOf, dueAt, formatDay, MAX_MOMENT } from '../../verify/coverage/statement.js';
 import { neverExpiring } from '../lab-time.js';

@@ -1,13 +1,13 @@
 /** Finds the device for a new key, and the key of a device by its fingerprint. */
 
 import type { Order } from '../../authority/orders/index.js';
-import { lookUpDevice } from '../device-lookup.js';
-import type { ClusterAccess } from '../connection.js';
-import { usageError } from '../errors.js';
-import { fetchClients, fingerprintOf } from '../answers.js';
+import { lookUpDevice } from '../../client/device-lookup.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { usageError } from '../../client/errors.js';
+import { fetchClients, fingerprintOf } from '../../client/answers.js';
 
 export async function addKeyOrder(connected: ClusterAccess, file: string): Promise<Order> {
-  const { readCertificateFile } = await import('../credentials.js');
+  const { readCertificateFile } = await import('../../client/credentials.js');
   const { formatIdentity } = await import('../../verify/identity.js');
   const { certificate, identity } = readCertificateFile(file);
   const { requireTrustedIssuer } = await import('../orders/root-checks.js');

@@ -1,12 +1,12 @@
 /** Fetches a device's NTP key from every node. */
 
 import { hexOf } from '../../base/bytes.js';
-import type { NodeAnswer } from '../answers.js';
-import { CliError, exitCodes, isDenied } from '../errors.js';
+import type { NodeAnswer } from '../../client/answers.js';
+import { CliError, exitCodes, isDenied } from '../../client/errors.js';
 import type { IssueNtpKeyResponse__Output } from '../../wire/gen/taa/v1/IssueNtpKeyResponse.js';
 import { parseHostPort } from '../../wire/host-port.js';
 import type { RpcError } from '../../wire/rpc-error.js';
-import type { Connection } from '../connection.js';
+import type { Connection } from '../../client/connection.js';
 
 /** A type, not an interface, so that it is assignable to JSON. */
 export type NtpSource = Readonly<{ node: string; host: string; port: number; keyId: number; key: string }>;

@@ -5,7 +5,7 @@ import { DerError, DerReader, Tag, context, decodeUtf8 } from '../../base/der.js
 import { oids } from '../../base/oids.js';
 import { textOf } from '../../files/named-file.js';
 import { decodePem } from '../../pki/pem.js';
-import { usageError } from '../errors.js';
+import { usageError } from '../../client/errors.js';
 
 export interface CertificateRequest {
   /** DER SubjectPublicKeyInfo. */

@@ -18,11 +18,11 @@ import type { UnitCertificate } from '../../verify/time-stamp-token.js';
 import { resolveAnnouncedAddress } from '../../wire/announced-address.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import { parseHostPort } from '../../wire/host-port.js';
-import { bestView, fetchAllStatuses } from '../answers.js';
+import { bestView, fetchAllStatuses } from '../../client/answers.js';
 import { certificateRequestIn } from './certificate-request.js';
-import type { Connection } from '../connection.js';
-import { readCertificateFile } from '../credentials.js';
-import { CliError, exitCodes, usageError } from '../errors.js';
+import type { Connection } from '../../client/connection.js';
+import { readCertificateFile } from '../../client/credentials.js';
+import { CliError, exitCodes, usageError } from '../../client/errors.js';
 import { readFileOf } from '../trust.js';
 import { readRequestedUnits } from '../units.js';
 

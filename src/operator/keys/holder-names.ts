@@ -3,7 +3,7 @@
 import { isClusterId, isIdentityName } from '../../verify/identity.js';
 import { isNodeName } from '../../verify/members/membership.js';
 import { endsInNumber } from '../../wire/host-port.js';
-import { usageError } from '../errors.js';
+import { usageError } from '../../client/errors.js';
 
 /** @throws CliError usage */
 export function requireNodeName(name: string): void {

@@ -2,7 +2,7 @@
 
 import { basename } from 'node:path';
 import { importSigner, moveToToken, type StoredKey } from '../../pki/signers/index.js';
-import { usageError } from '../errors.js';
+import { usageError } from '../../client/errors.js';
 
 /** A TLS key whose file was destroyed could never be used again. */
 const MOVABLE = /^(ca|log|(.+-)?issuing(\.next)?)\.key$/;

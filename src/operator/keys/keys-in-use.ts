@@ -10,11 +10,11 @@ import { verifyGenesis, type Genesis } from '../../verify/genesis.js';
 import { recordOf } from '../../verify/log/audit-records.js';
 import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
 import { trustedRoots } from '../../verify/roots.js';
-import { fingerprintOf } from '../answers.js';
-import { membersOf } from '../checkpoint-members.js';
-import type { ClusterAccess } from '../connection.js';
-import { CliError, exitCodes } from '../errors.js';
-import { LogReader } from '../log-reader.js';
+import { fingerprintOf } from '../../client/answers.js';
+import { membersOf } from '../../client/checkpoint-members.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { CliError, exitCodes } from '../../client/errors.js';
+import { LogReader } from '../../client/log-reader.js';
 import { fetchChains } from '../orders/root-checks.js';
 
 type Use = readonly [spki: Uint8Array | null | undefined, use: string];

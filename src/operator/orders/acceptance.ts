@@ -1,7 +1,7 @@
 /** Asks a node whether the cluster would accept an order, so that its author finds out now instead of the approver days later. */
 
 import type { Order } from '../../authority/orders/index.js';
-import type { Connection } from '../connection.js';
+import type { Connection } from '../../client/connection.js';
 import { prepareOrder, type Details } from '../submit-order.js';
 import type { CheckOrderResponse__Output } from '../../wire/gen/taa/v1/CheckOrderResponse.js';
 import { RpcError } from '../../wire/rpc-error.js';

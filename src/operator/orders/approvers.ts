@@ -2,7 +2,7 @@
 
 import { canApprove } from '../../authority/approval/approvals.js';
 import type { Approval, Approvals } from '../../authority/model.js';
-import type { Connection } from '../connection.js';
+import type { Connection } from '../../client/connection.js';
 import type { Role } from '../../verify/identity.js';
 import type { People } from '../../verify/members/people.js';
 

@@ -3,7 +3,7 @@
  * names the former members, which after a recovery must never run again.
  */
 
-import { bestView, isLeader, type StatusAnswer, enumLabel } from '../answers.js';
+import { bestView, isLeader, type StatusAnswer, enumLabel } from '../../client/answers.js';
 
 /** States in which a clock serves time, and its node can sign the time of a checkpoint. */
 const serving: readonly unknown[] = ['synchronised', 'holdover'];

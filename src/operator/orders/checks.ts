@@ -6,9 +6,9 @@
 import type { Order } from '../../authority/orders/index.js';
 import type { Fields } from './text.js';
 import { requireHarmless, requireHarmlessFor } from './policy-gaps.js';
-import type { ClusterAccess } from '../connection.js';
+import type { ClusterAccess } from '../../client/connection.js';
 import { checkMembershipOrder } from './membership-checks.js';
-import { fetchLeapStatus } from '../clocks.js';
+import { fetchLeapStatus } from '../../client/clocks.js';
 import { checkLeapEntry, checkLeapListApproval } from './leap-checks.js';
 import { parseLeapTable } from '../../time/leap-table.js';
 

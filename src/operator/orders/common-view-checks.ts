@@ -3,7 +3,7 @@
 import { parseCggtts, type CggttsFile } from '../../time/cggtts.js';
 import { commonView, isMeanOfSeveral, type CommonView } from '../../time/common-view.js';
 import { TimeTransferError, type FileRules } from '../../time/transfer-text.js';
-import { usageError } from '../errors.js';
+import { usageError } from '../../client/errors.js';
 
 /** Rejects swapped files, which would record the correction permanently with the wrong sign. */
 function requireNotSwapped(own: CggttsFile, nict: CggttsFile): void {

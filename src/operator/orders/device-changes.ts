@@ -2,11 +2,11 @@
 
 import type { Order } from '../../authority/orders/index.js';
 import { equalBytes } from '../../base/bytes.js';
-import type { Connection } from '../connection.js';
+import type { Connection } from '../../client/connection.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
 import type { OrderChange } from './changes.js';
 import { formatNs } from '../../time/duration-text.js';
-import { fingerprintOf } from '../answers.js';
+import { fingerprintOf } from '../../client/answers.js';
 
 export async function deviceChanges(connection: Connection, order: Order): Promise<readonly OrderChange[]> {
   if (order.command === 'registerClient')

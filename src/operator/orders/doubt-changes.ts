@@ -2,8 +2,8 @@
 
 import { doubtCauseTitles } from '../../authority/concerns/titles.js';
 import type { Order } from '../../authority/orders/index.js';
-import { approvedLeapTable } from '../approved-leap-table.js';
-import type { Connection } from '../connection.js';
+import { approvedLeapTable } from '../../client/approved-leap-table.js';
+import type { Connection } from '../../client/connection.js';
 import type { LeapTable } from '../../time/leap-table.js';
 import { formatUtc } from '../../time/utc-label.js';
 import { amendmentKindOf, isWithdrawn, type Doubt, type DoubtPeriod } from '../../verify/doubts/doubt.js';
@@ -41,7 +41,7 @@ export async function doubtChanges(
       from: null,
       to: doubtSentence(doubt, leap),
     }));
-  const { listDoubts } = await import('../doubts.js');
+  const { listDoubts } = await import('../../client/doubts.js');
   const { doubts = [], proposed = [] } = (await listDoubts(connection)) ?? {};
   const known = [...doubts, ...proposed].filter(({ id }) => id === order.doubt);
   return known.map((doubt) => ({

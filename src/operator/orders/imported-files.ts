@@ -7,8 +7,8 @@ import { fileRulesOf, maxBodyOf, MAX_BODY } from '../../authority/file-rules.js'
 import { fileKinds, readNamedFile } from '../../files/named-file.js';
 import { LeapTableError } from '../../time/leap-table.js';
 import { TimeTransferError, type FileRules } from '../../time/transfer-text.js';
-import type { ClusterAccess } from '../connection.js';
-import { CliError, exitCodes, usageError } from '../errors.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { CliError, exitCodes, usageError } from '../../client/errors.js';
 
 /** The first state machine version that accepts the files as they occur in practice. */
 const TOLERANT_PARSING_VERSION = 6;

@@ -3,8 +3,8 @@
 import { posixLabel } from '../../base/calendar.js';
 import { monthEndsBetween } from '../../time/leap-renewal.js';
 import type { LeapChange } from '../../time/leap-votes.js';
-import { usageError } from '../errors.js';
-import type { NodeLeap } from '../clocks.js';
+import { usageError } from '../../client/errors.js';
+import type { NodeLeap } from '../../client/clocks.js';
 
 export const day = (posix: string | undefined): string =>
   posix === undefined || posix === '0' ? '-' : posixLabel(Number(posix)).slice(0, 10);

@@ -1,11 +1,17 @@
 /** Whether the cluster can go on after a change of its members. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Connection } from '../connection.js';
+import type { Connection } from '../../client/connection.js';
 import type { MembershipOrder } from '../../verify/members/membership-orders.js';
 import { awaitedAttestation } from './attestation.js';
-import { CliError, exitCodes, usageError } from '../errors.js';
-import { bestView, isLeader, fetchAllStatuses, type StatusAnswer, explainMissingLeader } from '../answers.js';
+import { CliError, exitCodes, usageError } from '../../client/errors.js';
+import {
+  bestView,
+  isLeader,
+  fetchAllStatuses,
+  type StatusAnswer,
+  explainMissingLeader,
+} from '../../client/answers.js';
 
 /** An election takes less than this, unless a majority is down. */
 const ELECTION_TIMEOUT_MS = 5_000;

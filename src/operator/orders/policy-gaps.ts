@@ -5,13 +5,13 @@ import type { PolicyChange } from '../../authority/policy.js';
 import type { DurNs } from '../../time/types.js';
 import { auditPolicyFromProto } from '../../wire/common-mapping.js';
 import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
-import { lookUpDevice } from '../device-lookup.js';
-import type { ClusterAccess } from '../connection.js';
-import { usageError } from '../errors.js';
+import { lookUpDevice } from '../../client/device-lookup.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { usageError } from '../../client/errors.js';
 import { formatNs } from '../../time/duration-text.js';
 import { formatSpan } from '../time-text.js';
-import { fetchClients, enumLabel } from '../answers.js';
-import { fetchClockBounds } from '../clocks.js';
+import { fetchClients, enumLabel } from '../../client/answers.js';
+import { fetchClockBounds } from '../../client/clocks.js';
 
 /** @throws CliError usage for a change that would stop TSAs or most clocks */
 export async function requireHarmless(

@@ -7,11 +7,11 @@ import { type CborMap, decode } from '../../base/cbor.js';
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
 import type { Order } from '../../authority/orders/index.js';
-import type { Connection, ClusterAccess } from '../connection.js';
+import type { Connection, ClusterAccess } from '../../client/connection.js';
 import { isSignedBy, readSignedOrder, type SignedOrder } from '../../verify/orders.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { CliError, exitCodes } from '../errors.js';
-import { fingerprintOf } from '../answers.js';
+import { CliError, exitCodes } from '../../client/errors.js';
+import { fingerprintOf } from '../../client/answers.js';
 import { commonOf } from '../../authority/records/index.js';
 import { CborReader, isMap } from '../../base/cbor-reader.js';
 
@@ -39,7 +39,7 @@ export async function fetchProposal(connection: Connection, leaf: number): Promi
       'NOT_WAITING',
       `leaf ${leaf} is no order that waits for signatures; taactl approval list shows their numbers`,
     );
-  const { LogReader } = await import('../log-reader.js');
+  const { LogReader } = await import('../../client/log-reader.js');
   const { decodeOrderStatement } = await import('../../authority/orders/index.js');
   const record = new CborReader(map, 'orderProposed');
   const hash = record.optionalBytes('statementHash');
@@ -95,7 +95,7 @@ async function signerKeyOf(connection: Connection, signed: SignedOrder): Promise
  */
 export async function fetchAttachment(connection: Connection, order: Order): Promise<Uint8Array | null> {
   const { detailsOf } = await import('../../authority/orders/index.js');
-  const { LogReader } = await import('../log-reader.js');
+  const { LogReader } = await import('../../client/log-reader.js');
   const hash = detailsOf(order);
   if (hash === null) return null;
   try {
@@ -113,7 +113,7 @@ export async function fetchAttachment(connection: Connection, order: Order): Pro
 }
 
 export async function fetchRecord(connection: Connection, leaf: number): Promise<CborMap> {
-  const { LogReader } = await import('../log-reader.js');
+  const { LogReader } = await import('../../client/log-reader.js');
   const [bytes] = await new LogReader(connection).page(leaf, 1);
   const record = bytes === undefined ? null : decode(bytes);
   if (record !== null && isMap(record)) return record;

@@ -6,9 +6,9 @@ import { verifyGenesis } from '../../verify/genesis.js';
 import { formatIdentity } from '../../verify/identity.js';
 import { isIssuedUnder, rootKeyHash, trustedRoots } from '../../verify/roots.js';
 import type { GetGenesisResponse__Output } from '../../wire/gen/taa/v1/GetGenesisResponse.js';
-import type { ClusterAccess, Connection } from '../connection.js';
-import { readCertificateFile } from '../credentials.js';
-import { CliError, exitCodes, usageError } from '../errors.js';
+import type { ClusterAccess, Connection } from '../../client/connection.js';
+import { readCertificateFile } from '../../client/credentials.js';
+import { CliError, exitCodes, usageError } from '../../client/errors.js';
 import type { Fields } from './text.js';
 
 /** So many names are printed in one list. */

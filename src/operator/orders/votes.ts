@@ -7,8 +7,8 @@ import { consequencesOf } from './checks.js';
 import { fileFields, statementFields, type Fields } from './text.js';
 import { fetchAttachment, fetchProposal, type Proposal } from './proposal.js';
 import { fetchOrderTexts } from '../register/steps.js';
-import type { ClusterAccess } from '../connection.js';
-import { wholeNumber, CliError, exitCodes } from '../errors.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { wholeNumber, CliError, exitCodes } from '../../client/errors.js';
 import { checkStatement, refusalText } from './acceptance.js';
 
 interface InspectedOrder {

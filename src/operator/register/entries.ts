@@ -6,8 +6,8 @@ import { entryKindNames } from '../../register/kinds.js';
 import { decodeTexts } from '../../register/texts.js';
 import type { RegisterEntry__Output } from '../../wire/gen/taa/v1/RegisterEntry.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import type { ClusterAccess } from '../connection.js';
-import { CliError, exitCodes, usageError, notFoundError } from '../errors.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { CliError, exitCodes, usageError, notFoundError } from '../../client/errors.js';
 import { dayText, readDay } from '../../files/written-day.js';
 import { WrittenValueError } from '../../files/written-value.js';
 
@@ -99,7 +99,7 @@ export async function withTexts(
   entry: EntryWithTexts,
 ): Promise<EntryWithTexts> {
   if (!entry.textsMissing || entry.texts === null) return entry;
-  const { fetchDocument } = await import('../documents.js');
+  const { fetchDocument } = await import('../../client/documents.js');
   const texts = await fetchDocument(connection, entry.texts).then(decodeTexts, (error: unknown) => {
     if (RpcError.from(error).reason === 'NOT_FOUND') return null;
     throw error;

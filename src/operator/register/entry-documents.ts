@@ -1,10 +1,10 @@
 /** The documents that an order about an entry names, and how they reach the nodes. */
 
-import type { Document, DocumentMaker } from '../documents.js';
+import type { Document, DocumentMaker } from '../../client/documents.js';
 import { MAX_FILES } from '../../register/entry.js';
 import { encodeTexts, MAX_NOTE, MAX_TITLE, type EntryTexts } from '../../register/texts.js';
-import type { ClusterAccess } from '../connection.js';
-import { usageError, CliError, exitCodes, notFoundError } from '../errors.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { usageError, CliError, exitCodes, notFoundError } from '../../client/errors.js';
 import { basename } from 'node:path';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { fileKinds, readNamedFile } from '../../files/named-file.js';
@@ -55,7 +55,7 @@ export async function sendDocuments(
   documents: readonly (Document | DocumentFile)[],
 ): Promise<void> {
   if (connected.connection.isReadOnly) return;
-  const { sendDocument } = await import('../documents.js');
+  const { sendDocument } = await import('../../client/documents.js');
   for (const document of documents)
     await sendDocument(connected.connection, 'readAgain' in document ? document.readAgain() : document);
 }

@@ -6,7 +6,7 @@
 import { UNREGISTERED_PERSON, EVERYBODY, MAX_SITES, MAX_SUBSCRIBERS, NAME } from '../../register/entry.js';
 import { plain, type CellFault } from '../../register/entry-list.js';
 import type { EntryKind } from '../../register/kinds.js';
-import type { ClusterAccess } from '../connection.js';
+import type { ClusterAccess } from '../../client/connection.js';
 
 export interface KnownNames {
   readonly people: readonly string[];

@@ -1,15 +1,15 @@
 /** Builds the orders that open, change and close one entry of the register, and sends their documents to the nodes. */
 
 import type { EntryFields, Entry } from '../../register/entry.js';
-import { usageError } from '../errors.js';
+import { usageError } from '../../client/errors.js';
 import { USE_PRACTICE_PUBLISH } from '../../register/entry-list.js';
 import { entryKinds, type EntryKind } from '../../register/kinds.js';
 import { isDrill } from '../../register/drills.js';
 import { today, withTexts, fetchEntry, keptDocuments, nextStepOf } from './entries.js';
-import type { ClusterAccess } from '../connection.js';
+import type { ClusterAccess } from '../../client/connection.js';
 import { fetchKnownNames, resolveSites, resolveSubscribers, resolveResponsible } from './entry-names.js';
 import { type DocumentFile, textsDocument, sendDocuments, warnOfFiles } from './entry-documents.js';
-import type { DocumentMaker } from '../documents.js';
+import type { DocumentMaker } from '../../client/documents.js';
 import type { Order } from '../../authority/orders/index.js';
 
 /** What a person says of an entry. Whatever is undefined stays as it is, or empty in a new entry. */

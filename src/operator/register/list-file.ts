@@ -4,7 +4,7 @@ import { textOf } from '../../files/named-file.js';
 import { readTable, TableError, type TableRow } from '../../files/written-table.js';
 import { readYaml, YamlError } from '../../files/yaml-text.js';
 import { columnNamed, columnNames, type Cells, type EntryColumn } from '../../register/entry-list.js';
-import { usageError, type CliError } from '../errors.js';
+import { usageError, type CliError } from '../../client/errors.js';
 
 export interface EntryListRow {
   readonly line: number;

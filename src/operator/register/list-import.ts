@@ -6,7 +6,7 @@ import { openEntry, MAX_OPENED } from '../../authority/orders/open-entry.js';
 import type { NewEntry } from '../../authority/entries/register.js';
 import { hexOf } from '../../base/bytes.js';
 import { encode } from '../../base/cbor.js';
-import type { Document, DocumentMaker } from '../documents.js';
+import type { Document, DocumentMaker } from '../../client/documents.js';
 import type { Entry, EntryFields } from '../../register/entry.js';
 import { entryOf, meansNone, type ListedEntry } from '../../register/entry-list.js';
 import { MAX_STATEMENT } from '../../verify/orders.js';
@@ -19,10 +19,10 @@ import {
 } from './entry-names.js';
 import { parseDay, fetchEntries } from './entries.js';
 import { faultAt, type EntryListRow, parseEntryList } from './list-file.js';
-import { usageError } from '../errors.js';
+import { usageError } from '../../client/errors.js';
 import { readDocument, textsDocument, type DocumentFile, sendDocuments } from './entry-documents.js';
 import { readNamedFile, fileKinds } from '../../files/named-file.js';
-import type { ClusterAccess } from '../connection.js';
+import type { ClusterAccess } from '../../client/connection.js';
 import type { Order } from '../../authority/orders/index.js';
 
 /** The most bytes that an order needs beside its fields, for example for the cluster id. */

@@ -2,9 +2,9 @@
 
 import { dayText } from '../../files/written-day.js';
 import { DAY_S } from '../../time/types.js';
-import type { ClusterAccess } from '../connection.js';
-import type { DocumentMaker } from '../documents.js';
-import { usageError } from '../errors.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import type { DocumentMaker } from '../../client/documents.js';
+import { usageError } from '../../client/errors.js';
 import { signAndSubmit, type CommittedOrder } from '../submit-order.js';
 import { fetchEntry, withTexts, type EntryWithTexts } from './entries.js';
 import { sendDocuments, textsDocument } from './entry-documents.js';

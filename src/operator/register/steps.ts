@@ -2,7 +2,7 @@
 
 import type { Order } from '../../authority/orders/index.js';
 import { taiNs } from '../../time/types.js';
-import type { Connection, ClusterAccess } from '../connection.js';
+import type { Connection, ClusterAccess } from '../../client/connection.js';
 import { fetchRecord } from '../orders/proposal.js';
 import type { EntryWithTexts } from './entries.js';
 import { utc } from '../time-text.js';
@@ -75,7 +75,7 @@ export async function fetchOrderTexts(
         : [];
   const named = hashes.filter((hash) => hash != null);
   if (named.length === 0) return [];
-  const { fetchDocument } = await import('../documents.js');
+  const { fetchDocument } = await import('../../client/documents.js');
   const { decodeTexts } = await import('../../register/texts.js');
   return Promise.all(
     named.map(async (hash, n) => {

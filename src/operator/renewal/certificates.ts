@@ -11,8 +11,8 @@ import { holdersIn } from '../../files/certificate-chain.js';
 import { certificatesOf, explainWrongFile } from '../../pki/foreign-files.js';
 import { DAY_S } from '../../time/types.js';
 import type { Identity } from '../../verify/identity.js';
-import { identityOf } from '../credentials.js';
-import { usageError } from '../errors.js';
+import { identityOf } from '../../client/credentials.js';
+import { usageError } from '../../client/errors.js';
 import { readFileOf } from '../trust.js';
 
 /** Room for a certificate of every device and person that can be registered. */

@@ -4,7 +4,7 @@ import { expiryKinds, type Expiry } from '../../authority/expiry/expiry.js';
 import { warningsOf, type ExpiryWarning } from '../../authority/expiry/texts.js';
 import type { Expiry__Output } from '../../wire/gen/taa/v1/Expiry.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import type { Connection } from '../connection.js';
+import type { Connection } from '../../client/connection.js';
 
 const fromProto = (entries: readonly Expiry__Output[]): readonly Expiry[] =>
   entries.flatMap((entry) => {

@@ -6,10 +6,10 @@ import { posixLabel } from '../../base/calendar.js';
 import { parseCertificate, type Certificate } from '../../base/x509.js';
 import { renews, storeRenewal, withRenewal } from '../../files/renewed-certificate.js';
 import { daysLeft, WARNING_DAYS } from '../../verify/certificate-expiry.js';
-import { fingerprintOf } from '../answers.js';
-import type { Connection } from '../connection.js';
-import type { Credentials } from '../credentials.js';
-import { CliError, exitCodes } from '../errors.js';
+import { fingerprintOf } from '../../client/answers.js';
+import type { Connection } from '../../client/connection.js';
+import type { Credentials } from '../../client/credentials.js';
+import { CliError, exitCodes } from '../../client/errors.js';
 
 const DEADLINE_MS = 2_000;
 

@@ -5,8 +5,8 @@ import type { ListNoticesResponse__Output } from '../../wire/gen/taa/v1/ListNoti
 import type { NodeStatus__Output } from '../../wire/gen/taa/v1/NodeStatus.js';
 import type { TestMailResponse__Output } from '../../wire/gen/taa/v1/TestMailResponse.js';
 import type { RpcError } from '../../wire/rpc-error.js';
-import type { NodeAnswer } from '../answers.js';
-import { isDenied } from '../errors.js';
+import type { NodeAnswer } from '../../client/answers.js';
+import { isDenied } from '../../client/errors.js';
 
 type Result = Readonly<Record<'notice' | 'outcome' | 'reply', string>>;
 

@@ -9,8 +9,8 @@ import {
   encodeDetails,
 } from '../../authority/subscribers/details.js';
 import type { Subscriber__Output } from '../../wire/gen/taa/v1/Subscriber.js';
-import type { ClusterAccess } from '../connection.js';
-import { usageError } from '../errors.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { usageError } from '../../client/errors.js';
 import { domainToASCII } from 'node:url';
 import type { Order } from '../../authority/orders/index.js';
 import type { Details } from '../submit-order.js';

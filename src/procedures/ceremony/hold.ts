@@ -10,7 +10,7 @@ import { bytesOf, equalBytes, hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
 import type { Language } from '../../base/language.js';
 import { fileKinds, readNamedFile, textOf } from '../../files/named-file.js';
-import { CliError, exitCodes, usageError } from '../../operator/errors.js';
+import { CliError, exitCodes, usageError } from '../../client/errors.js';
 import { refuseExisting } from '../../operator/new-files.js';
 import { KeyProtectionError } from '../../pki/key-protection.js';
 import { readPassphrase } from '../../pki/key-store.js';

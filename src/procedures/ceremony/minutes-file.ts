@@ -4,7 +4,7 @@ import { bytesOf, equalBytes } from '../../base/bytes.js';
 import { orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
 import { writeFileAtomically } from '../../files/atomic-file.js';
-import { usageError } from '../../operator/errors.js';
+import { usageError } from '../../client/errors.js';
 import { readFileOf } from '../../operator/trust.js';
 import type { SynchronousSigner } from '../../pki/signer.js';
 import {

@@ -7,7 +7,7 @@ import { pastRecords } from '../../auditor/evidence/history-queries.js';
 import { equalBytes } from '../../base/bytes.js';
 import { orNull } from '../../base/cbor-reader.js';
 import { nodeVerifier } from '../../base/crypto.js';
-import type { LogReader } from '../../operator/log-reader.js';
+import type { LogReader } from '../../client/log-reader.js';
 import type { TaiNs } from '../../time/types.js';
 import { readDeviceHistory, readMeasurementRecord, recordOf } from '../../verify/log/audit-records.js';
 import { trustOfGenesis, verifyCertificateBundle } from '../../verify/certificate/bundle.js';
@@ -15,7 +15,7 @@ import { decodeReceipt, type ReceiptBundle } from '../../verify/log/receipt.js';
 import { readRestrictionNumber } from '../../verify/moment/restriction.js';
 import { readFileOf } from '../../operator/trust.js';
 import type { KeptFiles } from './kept-files.js';
-import { CliError, exitCodes, usageError } from '../../operator/errors.js';
+import { CliError, exitCodes, usageError } from '../../client/errors.js';
 
 /** The certified audits of one device that have a receipt and are not in the log. */
 export interface LostAudits {

@@ -6,14 +6,14 @@ import { HOLD_REASON } from '../../authority/recovery/hold.js';
 import { readDeviceList } from '../../files/device-list.js';
 import { fileKinds } from '../../files/named-file.js';
 import { TableError } from '../../files/written-table.js';
-import type { DocumentMaker } from '../../operator/documents.js';
+import type { DocumentMaker } from '../../client/documents.js';
 import { signAndSubmit } from '../../operator/submit-order.js';
 import { EVERYBODY } from '../../register/entry.js';
 import { readFileOf } from '../../operator/trust.js';
 import { type DeviceFindings, type RecoveryFindings, lostPeriod, reasonToStopAgain } from './findings.js';
 import { isEnterable } from './reentry.js';
-import type { ClusterAccess } from '../../operator/connection.js';
-import { usageError, CliError, exitCodes } from '../../operator/errors.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { usageError, CliError, exitCodes } from '../../client/errors.js';
 import { sendDocuments, textsDocument } from '../../operator/register/entry-documents.js';
 import { RpcError } from '../../wire/rpc-error.js';
 

@@ -13,7 +13,7 @@ import {
   readClockHistory,
   type ClockHistoryFact,
 } from '../../../src/auditor/clock-charts/history.js';
-import type { LogReader } from '../../../src/operator/log-reader.js';
+import type { LogReader } from '../../../src/client/log-reader.js';
 import { clockPlot, type ClockPlotInput } from '../../../src/auditor/clock-charts/plot.js';
 import { taiNs } from '../../../src/time/types.js';
 import { encode, type CborInput } from '../../../src/base/cbor.js';

@@ -1,13 +1,13 @@
 import test from 'ava';
+import type { Device } from '../../../src/client/device-summary.js';
 import type { HostClockCode } from '../../../src/clock/chronyd/host-check.js';
 import type { AnomalyCode } from '../../../src/clock/core/events.js';
 import type { TransitionReason } from '../../../src/clock/core/machine.js';
 import { assess, type StaffOverviewFacts } from '../../../src/console/routes/assessment.js';
-import { deviceOf } from '../../../src/console/routes/devices.js';
-import { surveyOf, type Clock, type SurveyedNode, type Status } from '../../../src/console/routes/survey.js';
+import { deviceOf } from '../../../src/client/devices.js';
+import { surveyOf, type Clock, type SurveyedNode, type Status } from '../../../src/client/survey.js';
 import { anomalies, transitionReasons } from '../../../src/console/view/clocks/events.js';
 import { clocksView, eventTable } from '../../../src/console/view/clocks/page.js';
-import type { Device } from '../../../src/console/view/devices.js';
 import { length, momentText, signed, span, time } from '../../../src/console/view/format.js';
 import { flat, h, textOf, type Child, type Tag } from '../../../src/console/view/html.js';
 import { newExpiry } from '../../../src/authority/expiry/expiry.js';

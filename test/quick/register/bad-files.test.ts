@@ -3,7 +3,7 @@
 import { appendFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { documentOf } from '../../../src/operator/documents.js';
+import { documentOf } from '../../../src/client/documents.js';
 import { MAX_DOCUMENT } from '../../../src/store/documents.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { readDocument } from '../../../src/operator/register/entry-documents.js';

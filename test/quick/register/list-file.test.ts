@@ -8,7 +8,7 @@ import {
 } from '../../../src/operator/register/entry-names.js';
 import { plainFields } from '../../../cmd/taactl/commands/register/entry-options.js';
 import { parseEntryList } from '../../../src/operator/register/list-file.js';
-import { documentOf } from '../../../src/operator/documents.js';
+import { documentOf } from '../../../src/client/documents.js';
 import { entryOf } from '../../../src/register/entry-list.js';
 import { decodeTexts, MAX_NOTE } from '../../../src/register/texts.js';
 import { text } from '../../support/verify/random.js';

@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { withTexts } from '../../../src/operator/register/entries.js';
-import { documentOf } from '../../../src/operator/documents.js';
+import { documentOf } from '../../../src/client/documents.js';
 import { encodeTexts } from '../../../src/register/texts.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 

@@ -3,7 +3,7 @@
 import test, { type ExecutionContext } from 'ava';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { NodeDoubtsBackend } from '../../../src/host/backends/doubts.js';
-import { fetchDoubtsFile, listDoubts } from '../../../src/operator/doubts.js';
+import { fetchDoubtsFile, listDoubts } from '../../../src/client/doubts.js';
 import { verifyDoubts } from '../../../src/verify/doubts/file.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { MS, registration, runOf, S, START } from '../../support/authority/cluster.js';

@@ -15,7 +15,7 @@ import { renderFields, renderTable, widthOf } from '../../../cmd/shared/output/t
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { taactl } from '../../support/taactl/run.js';
 import { directoryFor } from '../../support/directory-for.js';
-import { CliError } from '../../../src/operator/errors.js';
+import { CliError } from '../../../src/client/errors.js';
 import { formatNs, formatDurationsInText } from '../../../src/time/duration-text.js';
 import { formatSpan } from '../../../src/operator/time-text.js';
 

@@ -10,7 +10,7 @@ import { findPackageRoot } from '../../../src/files/package-root.js';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
 import { freePorts } from '../../../src/lab/ports.js';
-import { LogReader } from '../../../src/operator/log-reader.js';
+import { LogReader } from '../../../src/client/log-reader.js';
 import { signAndSubmit } from '../../../src/operator/submit-order.js';
 import { durNs } from '../../../src/time/types.js';
 import { readMeasurementRecord, readCertificateRecord } from '../../../src/verify/log/audit-records.js';

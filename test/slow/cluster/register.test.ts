@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { LabCluster } from '../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../src/lab/laboratory.js';
-import { fetchSalted, sendDocument } from '../../../src/operator/documents.js';
+import { fetchSalted, sendDocument } from '../../../src/client/documents.js';
 import { filledIn } from '../../support/practice/samples.js';
 import { unhex } from '../../support/verify/random.js';
 import { commandLine } from '../../support/cluster/command-line.js';

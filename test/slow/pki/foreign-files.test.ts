@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { publicKeyIn } from '../../../src/operator/issuing.js';
-import { certificatesIn } from '../../../src/operator/credentials.js';
+import { certificatesIn } from '../../../src/client/credentials.js';
 import { explainWrongFile, type ExpectedContent } from '../../../src/pki/foreign-files.js';
 import { readKeyFile } from '../../../src/pki/key-store.js';
 import { spkiOf } from '../../../src/pki/signer.js';

@@ -6,7 +6,7 @@ import { bracketFromLog } from '../../../src/auditor/evidence/bracket.js';
 import { receiptFromLog } from '../../../src/auditor/evidence/receipt.js';
 import { bytesOf, hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
-import { SubscriberLogReader } from '../../../src/operator/subscriber-log-reader.js';
+import { SubscriberLogReader } from '../../../src/client/subscriber-log-reader.js';
 import type { TlsMaterial } from '../../../src/pki/tls.js';
 import { listenerNames, type ListenerName } from '../../../src/rpc/access.js';
 import { MAX_SEARCH_LEAVES } from '../../../src/rpc/services/own-evidence.js';

@@ -17,7 +17,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { checkConfiguration } from '../../../src/host/config/check.js';
-import { readCredentials } from '../../../src/operator/credentials.js';
+import { readCredentials } from '../../../src/client/credentials.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';

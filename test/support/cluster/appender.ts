@@ -2,7 +2,7 @@
 
 import { randomBytes } from 'node:crypto';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import type { Connection } from '../../../src/operator/connection.js';
+import type { Connection } from '../../../src/client/connection.js';
 import type { LabAcknowledgement } from '../../../src/wire/lab-messages.js';
 
 const RECORDS_AN_ENTRY = 8;

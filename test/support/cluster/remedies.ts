@@ -20,7 +20,7 @@ import { filledIn } from '../practice/samples.js';
 import { taactl, type Ran } from '../taactl/run.js';
 import { commandLine, connection } from './command-line.js';
 import { until } from './until.js';
-import { exitCodes } from '../../../src/operator/errors.js';
+import { exitCodes } from '../../../src/client/errors.js';
 
 const execute = promisify(execFile);
 

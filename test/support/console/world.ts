@@ -19,7 +19,7 @@ import {
 import { lastResultsOf } from '../../../src/authority/audits/device-condition.js';
 import { NodeRegisterBackend } from '../../../src/host/backends/register.js';
 import type { NodeCore } from '../../../src/node/node.js';
-import { Connection } from '../../../src/operator/connection.js';
+import { Connection } from '../../../src/client/connection.js';
 import { softwareSigner } from '../../../src/pki/signer.js';
 import type { Role } from '../../../src/verify/identity.js';
 import { cluster as pki, clusterId, startFake, type TestServers } from '../rpc/fake-node.js';

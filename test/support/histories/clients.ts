@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientDuplexStream } from '@grpc/grpc-js';
 import type { LabCluster } from '../../../src/lab/lab-cluster.js';
-import type { Connection } from '../../../src/operator/connection.js';
+import type { Connection } from '../../../src/client/connection.js';
 import { decode } from '../../../src/base/cbor.js';
 import type { CborMap } from '../../../src/base/cbor.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';

@@ -9,7 +9,7 @@ import { bytesOf, concat, hexOf } from '../../../src/base/bytes.js';
 import { sha256 } from '../../../src/base/crypto.js';
 import { SubscriberIndex } from '../../../src/host/backends/subscriber-index.js';
 import { admissionRefusal } from '../../../src/node/sessions/admission.js';
-import { Connection } from '../../../src/operator/connection.js';
+import { Connection } from '../../../src/client/connection.js';
 import { parseCertificate } from '../../../src/base/x509.js';
 import { generateKey, spkiOf } from '../../../src/pki/signer.js';
 import type { TlsMaterial } from '../../../src/pki/tls.js';

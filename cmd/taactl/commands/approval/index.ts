@@ -17,8 +17,8 @@ import {
   inspectOrder,
   inspectedOrderFields,
 } from '../../../../src/operator/orders/votes.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { notFoundError } from '../../../../src/operator/errors.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
+import { notFoundError } from '../../../../src/client/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
 import { missingSignatures, waitsUntilText } from '../../../../src/operator/orders/waiting.js';

@@ -4,7 +4,7 @@ import { exportArchive, type ExportSource } from '../../../../src/auditor/archiv
 import { clusterExportSource, withDirectorySource } from '../../../../src/auditor/archive/sources.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { sizeText } from '../../../../src/files/named-file.js';
-import { exitCodes } from '../../../../src/operator/errors.js';
+import { exitCodes } from '../../../../src/client/errors.js';
 import { skippedText } from '../../../../src/store/backup/recheck.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 import { renderFields } from '../../../shared/output/table.js';

@@ -12,7 +12,7 @@ import { renewArchive } from '../../../../src/auditor/archive/renew.js';
 import { readSingleFile, renewSingleFile } from '../../../../src/auditor/archive/single-file.js';
 import { isTsaUrl } from '../../../../src/authority/token-audits/policy.js';
 import { TsaClient } from '../../../../src/host/tsa/client.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import { usageError } from '../../../../src/client/errors.js';
 import { fetchRenewalEntry, orderNextRenewal } from '../../../../src/operator/register/renewal.js';
 import { encodeEvidenceRecord, recordHashes } from '../../../../src/verify/renewal/evidence-record.js';
 import { optionalString, requiredString } from '../../../shared/options.js';

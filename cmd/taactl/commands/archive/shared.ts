@@ -5,7 +5,7 @@ import type { Target } from '../../../../src/auditor/archive/single-file.js';
 import { progressText, throttleProgress, type ProgressCallback } from '../../../../src/auditor/progress.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { fileKinds } from '../../../../src/files/named-file.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import { usageError } from '../../../../src/client/errors.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { certificatesOf, explainWrongFile } from '../../../../src/pki/foreign-files.js';
 import type { VerifiedGenesis } from '../../../../src/verify/genesis.js';

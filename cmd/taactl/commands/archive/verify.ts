@@ -12,7 +12,7 @@ import { omittedChecks, verifyArchive, type ArchiveReport } from '../../../../sr
 import { verdictOf, type AuditFinding, type AuditReport } from '../../../../src/auditor/audit-report.js';
 import { throttleProgress } from '../../../../src/auditor/progress.js';
 import { hexOf } from '../../../../src/base/bytes.js';
-import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { exitCodes, usageError } from '../../../../src/client/errors.js';
 import { flag, optionalString } from '../../../shared/options.js';
 import type { Json } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';

@@ -19,7 +19,7 @@ import { print, resolveFlags, withConnection, type GlobalFlags, type Session } f
 import { flattenFields, renderFields, renderTable, type TableColumn } from '../../../shared/output/table.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { command, group } from '../../cli/options.js';
-import { lookUpDevice, selectDevice } from '../../../../src/operator/device-lookup.js';
+import { lookUpDevice, selectDevice } from '../../../../src/client/device-lookup.js';
 import { periodOf, periodOptions, type PeriodFlags } from '../../cli/period.js';
 import {
   wholeNumber,
@@ -27,7 +27,7 @@ import {
   exitCodes,
   usageError,
   notFoundError,
-} from '../../../../src/operator/errors.js';
+} from '../../../../src/client/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { flag, optionalString, requiredNumber } from '../../../shared/options.js';
 import { proveLeaf } from '../../../../src/auditor/evidence/leaf-proof.js';
@@ -116,7 +116,7 @@ export async function withLog<T>(
       work(log, (typed) => Promise.resolve(selectDevice(log.devices, typed).device)),
     );
   }
-  const { LogReader } = await import('../../../../src/operator/log-reader.js');
+  const { LogReader } = await import('../../../../src/client/log-reader.js');
   return withConnection(flags, session, async (connected) => {
     await connected.connection.askNewest();
     await warnOfStaleLeapTable(connected, session);
@@ -224,7 +224,7 @@ async function follow(
   session: Session,
   beginning: (size: number) => number,
 ): Promise<void> {
-  const { LogReader } = await import('../../../../src/operator/log-reader.js');
+  const { LogReader } = await import('../../../../src/client/log-reader.js');
   await withConnection(flags, session, async (connected) => {
     const { connection } = connected;
     await connection.askNewest();

@@ -22,7 +22,7 @@ import {
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { command } from '../../cli/options.js';
-import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { exitCodes, usageError } from '../../../../src/client/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { optionalString } from '../../../shared/options.js';
 import { describeAnchors, tsaRootsOption } from './anchors.js';

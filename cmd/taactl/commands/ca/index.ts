@@ -26,7 +26,7 @@ import { print, printFields, requireSetting, resolveFlags, type Session } from '
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { command, group } from '../../cli/options.js';
-import { wholeNumber, usageError } from '../../../../src/operator/errors.js';
+import { wholeNumber, usageError } from '../../../../src/client/errors.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 import { authorityKeyOption, existingKeysFlag, tokenChoice, tokenKeyOption } from './token-keys.js';
 
@@ -46,7 +46,7 @@ async function readKeyPassphrase(
   if (file === undefined) {
     throw usageError(`${flag} is missing: keys are encrypted; only a laboratory may say --lab instead`);
   }
-  const { readPassphrase } = await import('../../../../src/operator/credentials.js');
+  const { readPassphrase } = await import('../../../../src/client/credentials.js');
   return readPassphrase(file);
 }
 
@@ -201,7 +201,7 @@ const importKey = command(
       .option('lab', labFlag),
   async (flags, session) => {
     const passphrase = await readNewKeyPassphrase(flags, session);
-    const { readPassphrase } = await import('../../../../src/operator/credentials.js');
+    const { readPassphrase } = await import('../../../../src/client/credentials.js');
     const { importPkcs12 } = await import('../../../../src/operator/pkcs12-import.js');
     const filePassphrase = readPassphrase(flags.importPassphraseFile);
     printFields(session, flags, {
@@ -245,7 +245,7 @@ const genesis = command(
     const resolved = resolveFlags(flags, session);
     const certificate = requireSetting(resolved, 'cert', 'an admin signs the genesis');
     const authority = requireSetting(resolved, 'ca', 'its root becomes the trust anchor');
-    const { readCredentials } = await import('../../../../src/operator/credentials.js');
+    const { readCredentials } = await import('../../../../src/client/credentials.js');
     const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
     const { policyOfGenesis } = await import('../../../../src/authority/policy.js');
     const { makeGenesis, subjectOf } = await import('../../../../src/operator/genesis-making.js');

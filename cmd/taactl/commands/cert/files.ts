@@ -18,10 +18,10 @@ import {
 import { isSignedData, isSupplement } from '../../../../src/verify/file-kinds.js';
 import { readAnchorsFile, type ProvingAnchor } from '../../../../src/verify/moment/anchors.js';
 import { isDoubtsFile, openMomentFile } from '../../../../src/verify/moment/files.js';
-import { isDeviceId } from '../../../../src/operator/device-lookup.js';
+import { isDeviceId } from '../../../../src/client/device-lookup.js';
 import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
 import { readFileOf } from '../../../../src/operator/trust.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import { usageError } from '../../../../src/client/errors.js';
 
 export { isBracket, isSignedData, isSupplement } from '../../../../src/verify/file-kinds.js';
 

@@ -22,7 +22,7 @@ import { decodeReceipt } from '../../../../src/verify/log/receipt.js';
 import type { TimeStampToken } from '../../../../src/verify/time-stamp-token.js';
 import { readEvidenceFile } from './files.js';
 import { answerMoment, momentFromFlags, finalFlag } from './verify.js';
-import { lookUpDevice, selectDevice } from '../../../../src/operator/device-lookup.js';
+import { lookUpDevice, selectDevice } from '../../../../src/client/device-lookup.js';
 import { printAnswer, type Fields } from './moment-text.js';
 import { command } from '../../cli/options.js';
 import { replaceFile } from '../../../shared/output/output.js';
@@ -36,7 +36,7 @@ import {
 } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { CliError, exitCodes, usageError } from '../../../../src/client/errors.js';
 import { flag, optionalString } from '../../../shared/options.js';
 import { tsaRootsOption } from '../audit/anchors.js';
 import { readRoots } from '../archive/shared.js';

@@ -26,14 +26,14 @@ import { pageCommand } from './page.js';
 import { verifyCommand } from './verify.js';
 import { factJson, factTable } from '../clock/history.js';
 import { confirmationFields, confirmations } from './confirmation-text.js';
-import { lookUpDevice } from '../../../../src/operator/device-lookup.js';
+import { lookUpDevice } from '../../../../src/client/device-lookup.js';
 import { findingsJson, lineFields, printFirstLine, methodFields } from './moment-text.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, resolveFlags, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { flattenFields, renderFields } from '../../../shared/output/table.js';
 import { command, group } from '../../cli/options.js';
-import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { exitCodes, usageError } from '../../../../src/client/errors.js';
 import { formatNs } from '../../../../src/time/duration-text.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
@@ -127,7 +127,7 @@ async function fetchLaterFindings(
 ): Promise<LaterFindings> {
   const { serial, audited, sequence, auditor, measuredAt } = statement;
   const { device } = audited;
-  const { LogReader } = await import('../../../../src/operator/log-reader.js');
+  const { LogReader } = await import('../../../../src/client/log-reader.js');
   const { readLaterFacts, laterFindings } = await import('../../../../src/auditor/evidence/later-facts.js');
   const { clusterSource, currentDoubts } = await import('../../../../src/auditor/evidence/source.js');
   const given = resolveFlags(flags, session).genesis;

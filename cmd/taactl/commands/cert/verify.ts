@@ -60,7 +60,7 @@ import { recoveryJson, recoveryText } from '../recovery/answers.js';
 import { print, requireSetting, resolveFlags, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
-import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { exitCodes, usageError } from '../../../../src/client/errors.js';
 import { formatNs } from '../../../../src/time/duration-text.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 

@@ -2,7 +2,7 @@
 
 import { equalBytes, hexOf } from '../../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { CliError, exitCodes } from '../../../../src/operator/errors.js';
+import { CliError, exitCodes } from '../../../../src/client/errors.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { taiFromDate } from '../../../../src/time/leap-table.js';
 import { trustOfGenesis, type BundleTrust } from '../../../../src/verify/certificate/bundle.js';

@@ -3,7 +3,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { languages } from '../../../../src/base/language.js';
 import { documentFiles } from '../../../../src/files/document-files.js';
-import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { exitCodes, usageError } from '../../../../src/client/errors.js';
 import { checkDocuments } from '../../../../src/verify/documents/check.js';
 import {
   countRow,

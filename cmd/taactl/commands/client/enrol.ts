@@ -3,10 +3,10 @@
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { formatEnrolment, type EnrolmentFile } from '../../../../src/files/enrolment-file.js';
-import { fetchClients, fingerprintOf, requireVersion } from '../../../../src/operator/answers.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
+import { fetchClients, fingerprintOf, requireVersion } from '../../../../src/client/answers.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
 import type { Applicant } from '../../../../src/operator/enrolment/enrol.js';
-import { usageError, wholeNumber } from '../../../../src/operator/errors.js';
+import { usageError, wholeNumber } from '../../../../src/client/errors.js';
 import type { Details } from '../../../../src/operator/submit-order.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { describeUnit, prepareUnitsChange, withUnits } from '../../../../src/operator/units.js';
@@ -204,7 +204,7 @@ async function chainOf(
     );
   if (passphraseFile === undefined && !isLab)
     throw usageError('--authority-passphrase-file is missing: only a laboratory keeps its keys in the clear');
-  const { readPassphrase } = await import('../../../../src/operator/credentials.js');
+  const { readPassphrase } = await import('../../../../src/client/credentials.js');
   const { openAuthorityDirectory } = await import('../../../../src/operator/issuing.js');
   const { certify } = await import('../../../../src/operator/enrolment/enrol.js');
   const days = wholeNumber('--days', flags.days, 1, 3653);

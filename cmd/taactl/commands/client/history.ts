@@ -15,12 +15,12 @@ import { taiNs, type TaiNs, DAY } from '../../../../src/time/types.js';
 import { formatJstOf, formatUtcOf } from '../../../../src/time/utc-label.js';
 import { isErrorReason, reasonInfo } from '../../../../src/wire/reasons.js';
 import type { PastAuditQuery } from '../../../../src/auditor/evidence/history-queries.js';
-import type { Connection } from '../../../../src/operator/connection.js';
-import type { ListedDoubts } from '../../../../src/operator/doubts.js';
+import type { Connection } from '../../../../src/client/connection.js';
+import type { ListedDoubts } from '../../../../src/client/doubts.js';
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
 import { dataDir, warnOfLogScan, type LogFlags } from '../audit/index.js';
 import { warnOfStaleLeapTable } from '../clock/answers.js';
-import { lookUpDevice, selectDevice } from '../../../../src/operator/device-lookup.js';
+import { lookUpDevice, selectDevice } from '../../../../src/client/device-lookup.js';
 import { periodOf, periodOptions } from '../../cli/period.js';
 import type { Json } from '../../../shared/output/output.js';
 import { deviceId, print, withConnection, type Session } from '../../cli/settings.js';
@@ -88,7 +88,7 @@ interface DeviceHistory {
 const fromCluster = (flags: LogFlags, session: Session, query: PastAuditQuery): Promise<DeviceHistory> =>
   withConnection(flags, session, async (connected) => {
     const { connection } = connected;
-    const { listDoubts } = await import('../../../../src/operator/doubts.js');
+    const { listDoubts } = await import('../../../../src/client/doubts.js');
     await connection.askNewest();
     await warnOfStaleLeapTable(connected, session);
     const { device, tokenAudit } = await lookUpDevice(connected, query.device);
@@ -103,10 +103,10 @@ async function fetchAudits(
 ): Promise<readonly AuditRow[]> {
   // A subscriber cannot scan the log, and so depends on a node's history index.
   if (connection.isOfSubscriber) {
-    const { SubscriberLogReader } = await import('../../../../src/operator/subscriber-log-reader.js');
+    const { SubscriberLogReader } = await import('../../../../src/client/subscriber-log-reader.js');
     return new SubscriberLogReader(connection, query.device).audits(query);
   }
-  const { LogReader } = await import('../../../../src/operator/log-reader.js');
+  const { LogReader } = await import('../../../../src/client/log-reader.js');
   const { pastAudits } = await import('../../../../src/auditor/evidence/history-queries.js');
   return pastAudits(new LogReader(connection), query, () => warnOfLogScan(session));
 }

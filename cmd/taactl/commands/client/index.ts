@@ -17,7 +17,7 @@ import { unitCommands } from './units.js';
 import { requireHarmlessFor } from '../../../../src/operator/orders/policy-gaps.js';
 import { deviceId } from '../../cli/settings.js';
 import { command, group, publicReason, type Command, withDryRun } from '../../cli/options.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import { usageError } from '../../../../src/client/errors.js';
 import { flag, requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import { maxTokensIn, registerByUrl, setUrlCommand } from './token-audits.js';
 import { formatIdentity, parseIdentity } from '../../../../src/verify/identity.js';
@@ -134,7 +134,7 @@ async function deviceKey(flags: {
   readonly publicKey?: string | undefined;
 }): Promise<{ readonly identity: string; readonly spki: Uint8Array }> {
   if (flags.clientCert !== undefined) {
-    const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
+    const { readCertificateFile } = await import('../../../../src/client/credentials.js');
     const { certificate, identity } = readCertificateFile(flags.clientCert);
     return { identity: formatIdentity(identity), spki: certificate.spki };
   }

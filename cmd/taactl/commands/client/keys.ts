@@ -6,7 +6,7 @@
 import { submitOrder } from '../../order/submit.js';
 import { deviceId } from '../../cli/settings.js';
 import { command, publicReason, type Command, withDryRun } from '../../cli/options.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import { usageError } from '../../../../src/client/errors.js';
 import { requiredString } from '../../../shared/options.js';
 import { addKeyOrder, lookUpDeviceKey } from '../../../../src/operator/devices/keys.js';
 

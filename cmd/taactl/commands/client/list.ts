@@ -1,10 +1,11 @@
 /** `taactl client list` and `show`: the audited devices as the cluster knows them. */
 
 import { evidenceGaps } from '../../../../src/authority/audits/conditions.js';
+import type { Device } from '../../../../src/client/device-summary.js';
 import type { AuditPolicy__Output } from '../../../../src/wire/gen/taa/v1/AuditPolicy.js';
 import type { Client__Output } from '../../../../src/wire/gen/taa/v1/Client.js';
-import { deviceOf } from '../../../../src/console/routes/devices.js';
-import { survey } from '../../../../src/console/routes/survey.js';
+import { deviceOf } from '../../../../src/client/devices.js';
+import { survey } from '../../../../src/client/survey.js';
 import {
   deviceAdvice,
   deviceMessages,
@@ -13,20 +14,19 @@ import {
   isAlertState,
   noInterlockMessage,
   alertStates,
-  type Device,
 } from '../../../../src/console/view/devices.js';
 import { span } from '../../../../src/console/view/format.js';
 import { textOf } from '../../../../src/console/view/html.js';
 import { jsonOf } from '../../cli/answers.js';
-import { nameOf, lookUpDevice } from '../../../../src/operator/device-lookup.js';
+import { nameOf, lookUpDevice } from '../../../../src/client/device-lookup.js';
 import type { Json } from '../../../shared/output/output.js';
 import { deviceId, print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { formatNs } from '../../../../src/time/duration-text.js';
 import { formatSpan } from '../../../../src/operator/time-text.js';
-import { fingerprintOf, enumLabel, fetchClients } from '../../../../src/operator/answers.js';
+import { fingerprintOf, enumLabel, fetchClients } from '../../../../src/client/answers.js';
 import { fetchUnits, describeUnit } from '../../../../src/operator/units.js';
 
 /** A device with the nodes that have a session with it; each node only knows its own sessions. */

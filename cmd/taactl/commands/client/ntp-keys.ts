@@ -1,7 +1,7 @@
 /** `taactl client ntp-keys`: fetches a device's NTP key from every node, and prints the lines for chrony or NTPsec. */
 
-import { lookUpDevice } from '../../../../src/operator/device-lookup.js';
-import { exitCodes } from '../../../../src/operator/errors.js';
+import { lookUpDevice } from '../../../../src/client/device-lookup.js';
+import { exitCodes } from '../../../../src/client/errors.js';
 import { flag } from '../../../shared/options.js';
 import { command } from '../../cli/options.js';
 import { deviceId, print, withConnection, warnerOf } from '../../cli/settings.js';

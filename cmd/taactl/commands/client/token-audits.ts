@@ -4,8 +4,8 @@ import type { AuditPolicy } from '../../../../src/authority/model.js';
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { isTsaUrl, MAX_TOKENS, MAX_URL_LENGTH } from '../../../../src/authority/token-audits/policy.js';
 import { bytesOf } from '../../../../src/base/bytes.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
+import { usageError } from '../../../../src/client/errors.js';
 import { formatIdentity, isIdentityName } from '../../../../src/verify/identity.js';
 import { encodeUnits, MAX_UNITS } from '../../../../src/verify/moment/units.js';
 import { unjudgedKey } from '../../../../src/verify/token/algorithms.js';
@@ -62,7 +62,7 @@ export async function registerByUrl(
       `give --unit FILE with the certificate that signs the TSA's tokens, at most ${MAX_UNITS}`,
     );
   const { detailsOf, signAndSubmit } = await import('../../../../src/operator/submit-order.js');
-  const { lookUpDevice } = await import('../../../../src/operator/device-lookup.js');
+  const { lookUpDevice } = await import('../../../../src/client/device-lookup.js');
   const identityIn = ({ connection }: ClusterAccess): string =>
     formatIdentity({ clusterId: connection.cluster, role: 'client', name });
   const registration = (connected: ClusterAccess): Promise<Order> =>

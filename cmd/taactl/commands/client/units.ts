@@ -13,8 +13,8 @@ import type { Units } from '../../../../src/verify/moment/units.js';
 import { submitOrder } from '../../order/submit.js';
 import { deviceId, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { type Command, withDryRun, command } from '../../cli/options.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
+import { usageError } from '../../../../src/client/errors.js';
 import {
   fetchAnnouncedUnit,
   readUnitCertificates,

@@ -3,9 +3,9 @@
 import { builtinLeapTable, taiMinusUtcAt } from '../../../../src/time/leap-table.js';
 import { taiNs } from '../../../../src/time/types.js';
 import type { Session } from '../../cli/settings.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { exitCodes } from '../../../../src/operator/errors.js';
-import { type ClockAnswer, askAll } from '../../../../src/operator/clocks.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
+import { exitCodes } from '../../../../src/client/errors.js';
+import { type ClockAnswer, askAll } from '../../../../src/client/clocks.js';
 
 /** Every node's clock. @throws RpcError of the last node when none answers */
 export async function fetchClocks(

@@ -12,8 +12,8 @@ import type { Json } from '../../../shared/output/output.js';
 import { print, printFields, withConnection, type Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command } from '../../cli/options.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
+import { usageError } from '../../../../src/client/errors.js';
 import { formatNs, formatDurationsInText } from '../../../../src/time/duration-text.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
@@ -127,7 +127,7 @@ async function fetchHistory(
   flags: PeriodFlags,
   isWanted: (fact: ClockHistoryFact) => boolean,
 ): Promise<{ readonly period: Period; readonly facts: readonly ClockHistoryFact[] }> {
-  const { LogReader } = await import('../../../../src/operator/log-reader.js');
+  const { LogReader } = await import('../../../../src/client/log-reader.js');
   const { newestTime, readClockHistory } = await import('../../../../src/auditor/clock-charts/history.js');
   await connected.connection.askNewest();
   await warnOfStaleLeapTable(connected, session);

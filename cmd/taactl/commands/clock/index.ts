@@ -17,10 +17,10 @@ import { print, printFields, withConnection, type Session } from '../../cli/sett
 import { answerJson, answerCell } from '../status/index.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { command, group } from '../../cli/options.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { formatNs } from '../../../../src/time/duration-text.js';
-import { fetchAllStatuses, enumLabel } from '../../../../src/operator/answers.js';
-import { boundOf, type ClockAnswer } from '../../../../src/operator/clocks.js';
+import { fetchAllStatuses, enumLabel } from '../../../../src/client/answers.js';
+import { boundOf, type ClockAnswer } from '../../../../src/client/clocks.js';
 import { requiredString } from '../../../shared/options.js';
 import { refusalReasons } from '../../../../src/clock/core/sources/refusal-reasons.js';
 

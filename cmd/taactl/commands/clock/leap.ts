@@ -14,8 +14,8 @@ import { answerJson, answerCell } from '../status/index.js';
 import { submitOrder } from '../../order/submit.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { command, type Command, withDryRun } from '../../cli/options.js';
-import { usageError } from '../../../../src/operator/errors.js';
-import { fetchLeapStatus, type ClockAnswer, type NodeLeap } from '../../../../src/operator/clocks.js';
+import { usageError } from '../../../../src/client/errors.js';
+import { fetchLeapStatus, type ClockAnswer, type NodeLeap } from '../../../../src/client/clocks.js';
 import {
   day,
   checkLeapListApproval,

@@ -19,7 +19,7 @@ import {
   withConnection,
 } from '../../cli/settings.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
-import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { exitCodes, usageError } from '../../../../src/client/errors.js';
 import type { ComplianceSource } from '../../../../src/auditor/compliance-source.js';
 import { requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import { HOUR_S } from '../../../../src/time/types.js';

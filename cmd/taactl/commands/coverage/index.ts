@@ -2,7 +2,7 @@
 
 import type { VerifiedDay } from '../../../../src/auditor/coverage/verify.js';
 import type { BracketSource } from '../../../../src/auditor/evidence/bracket.js';
-import { exitCodes, notFoundError } from '../../../../src/operator/errors.js';
+import { exitCodes, notFoundError } from '../../../../src/client/errors.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { MINUTE } from '../../../../src/time/types.js';
 import { trustOfGenesis } from '../../../../src/verify/certificate/bundle.js';
@@ -58,7 +58,7 @@ const verify = command(
     ),
   async (flags, session) => {
     const { verifyCoverage } = await import('../../../../src/auditor/coverage/verify.js');
-    const { LogReader } = await import('../../../../src/operator/log-reader.js');
+    const { LogReader } = await import('../../../../src/client/log-reader.js');
     const { withDirectoryLog } = await import('../../../../src/auditor/offline/log.js');
     const { from, to } = periodOf(flags);
     // A day of UTC ends some seconds into the next day of TAI.

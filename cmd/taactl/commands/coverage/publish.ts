@@ -1,6 +1,6 @@
 /** `taactl coverage publish`: writes an evidence file and a page for each TSA that has opted in. */
 
-import { exitCodes } from '../../../../src/operator/errors.js';
+import { exitCodes } from '../../../../src/client/errors.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { requiredString } from '../../../shared/options.js';
 import { renderTable } from '../../../shared/output/table.js';

@@ -79,7 +79,7 @@ const get = command(
       .option('out', optionalString('new file for it; else its name, in this directory')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
-      const { fetchDocument } = await import('../../../../src/operator/documents.js');
+      const { fetchDocument } = await import('../../../../src/client/documents.js');
       const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
       const found = await lookUpDocument(connected, flags.hash);
       const contents = await fetchDocument(connected.connection, new Uint8Array(found.hash));

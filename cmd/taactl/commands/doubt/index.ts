@@ -1,7 +1,7 @@
 /** `taactl doubt`: what puts certificates and moments in doubt, and the orders that add, confirm, correct, withdraw or enter it. */
 
 import type { Order } from '../../../../src/authority/orders/index.js';
-import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
+import { approvedLeapTable } from '../../../../src/client/approved-leap-table.js';
 import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import type { Doubt } from '../../../../src/verify/doubts/doubt.js';
@@ -10,11 +10,11 @@ import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
+import { exitCodes, usageError } from '../../../../src/client/errors.js';
 import { doubtSentence, periodText } from '../../../../src/operator/orders/doubt-changes.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
-import { nameOf } from '../../../../src/operator/device-lookup.js';
+import { nameOf } from '../../../../src/client/device-lookup.js';
 import {
   fetchDoubtListing,
   doubtStateOf,

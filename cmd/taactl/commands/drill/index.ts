@@ -4,11 +4,11 @@ import { parseDuration } from '../../cli/durations.js';
 import { command, group } from '../../cli/options.js';
 import { deviceId, type GlobalFlags, type Session, withConnection, print } from '../../cli/settings.js';
 import { requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
 import type { Drill } from '../../../../src/drills/entry.js';
 import { printable } from '../../../../src/report/rendering/font.js';
 import { messageOf } from '../../../shared/outcome.js';
-import { exitCodes } from '../../../../src/operator/errors.js';
+import { exitCodes } from '../../../../src/client/errors.js';
 import { requireWritable } from '../../../shared/output/output.js';
 import { renderFields } from '../../../shared/output/table.js';
 

@@ -5,7 +5,7 @@ import { dateOf, warningLine, warningsOf } from '../../../../src/authority/expir
 import { hexOf } from '../../../../src/base/bytes.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { subjectOf } from '../../../../src/files/certificate-chain.js';
-import { exitCodes } from '../../../../src/operator/errors.js';
+import { exitCodes } from '../../../../src/client/errors.js';
 import { refuseExisting, writeTogether } from '../../../../src/operator/new-files.js';
 import { fetchFreshExpiries } from '../../../../src/operator/renewal/list.js';
 import { shellQuote } from '../../../../src/pki/foreign-files.js';

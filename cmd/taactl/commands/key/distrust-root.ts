@@ -1,6 +1,6 @@
 /** `taactl key distrust-root`: ends the trust in a root of the genesis whose key somebody else may have. */
 
-import { usageError } from '../../../../src/operator/errors.js';
+import { usageError } from '../../../../src/client/errors.js';
 import { flag, requiredString } from '../../../shared/options.js';
 import { command, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
@@ -16,7 +16,7 @@ export const distrustRootCommand = command(
       .option('reason', reason)
       .option('force', flag('order it even if TLS certificates still need this root')),
   async (flags, session) => {
-    const { certificatesIn } = await import('../../../../src/operator/credentials.js');
+    const { certificatesIn } = await import('../../../../src/client/credentials.js');
     const { checkRootDistrust } = await import('../../../../src/operator/orders/root-checks.js');
     const { rootKeyHash } = await import('../../../../src/verify/roots.js');
     const [root, another] = certificatesIn(flags.root);

@@ -3,7 +3,7 @@
  * lists the certificates in doubt, and writes a revocation request for a certificate of another CA.
  */
 
-import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
+import { approvedLeapTable } from '../../../../src/client/approved-leap-table.js';
 import type { LeapTable } from '../../../../src/time/leap-table.js';
 import type { TaiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
@@ -20,7 +20,7 @@ import { command, group, publicReason, withDryRun } from '../../cli/options.js';
 import { printDryRun } from '../../order/submit.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { fingerprintOf } from '../../../../src/operator/answers.js';
+import { fingerprintOf } from '../../../../src/client/answers.js';
 import { doubtSentence } from '../../../../src/operator/orders/doubt-changes.js';
 import {
   type GivenKey,

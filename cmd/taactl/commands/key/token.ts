@@ -1,7 +1,7 @@
 /** `taactl key show` and `key import`: keys on PKCS#11 tokens. They run where the key is, and need no cluster. */
 
 import type { StoredKey } from '../../../../src/pki/signers/index.js';
-import { fingerprintOf } from '../../../../src/operator/answers.js';
+import { fingerprintOf } from '../../../../src/client/answers.js';
 import { command } from '../../cli/options.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';

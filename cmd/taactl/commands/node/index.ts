@@ -15,7 +15,7 @@ import {
   warnerOf,
 } from '../../cli/settings.js';
 import { dateFault } from '../../../../src/files/renewed-certificate.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import { usageError } from '../../../../src/client/errors.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { noteWaiting } from '../../order/waiting.js';
 import { command, group, publicReason, withDryRun } from '../../cli/options.js';
@@ -23,7 +23,7 @@ import {
   checkMembershipOrder,
   requireTransferPossible,
 } from '../../../../src/operator/orders/membership-checks.js';
-import { fetchAllStatuses } from '../../../../src/operator/answers.js';
+import { fetchAllStatuses } from '../../../../src/client/answers.js';
 import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';
 
 /** Covers an election, and the time that the old leader waits for it. */
@@ -35,7 +35,7 @@ const renewIssuing = command(
   (sub) =>
     withDryRun(sub).positional('certificate', requiredString('PEM certificate of taactl ca renew-issuing')),
   async (flags, session) => {
-    const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
+    const { readCertificateFile } = await import('../../../../src/client/credentials.js');
     const { certificate, identity } = readCertificateFile(flags.certificate);
     const fault = dateFault(certificate.der);
     if (fault !== null) throw usageError(`${flags.certificate} cannot be put in force, because ${fault}`);

@@ -6,7 +6,7 @@ import { jsonOf } from '../../cli/answers.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { CliError, exitCodes, usageError } from '../../../../src/client/errors.js';
 import { requiredString } from '../../../shared/options.js';
 import { command } from '../../cli/options.js';
 

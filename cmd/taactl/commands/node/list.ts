@@ -14,7 +14,7 @@ import {
   isLeader,
   fetchAllStatuses,
   type StatusAnswer,
-} from '../../../../src/operator/answers.js';
+} from '../../../../src/client/answers.js';
 
 export const listCommand = command(
   'list',

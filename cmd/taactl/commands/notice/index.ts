@@ -12,7 +12,7 @@ import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
-import { wholeNumber, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { wholeNumber, exitCodes, usageError } from '../../../../src/client/errors.js';
 import { optionalString, requiredNumber } from '../../../shared/options.js';
 import { emailOf } from '../../../../src/operator/subscribers/details.js';
 import { mailTestRows } from '../../../../src/operator/subscribers/deliveries.js';

@@ -16,8 +16,8 @@ import { submitOrder } from '../../order/submit.js';
 import { print, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { group, publicReason, type Command, withDryRun, command } from '../../cli/options.js';
-import { usageError } from '../../../../src/operator/errors.js';
-import { fingerprintOf } from '../../../../src/operator/answers.js';
+import { usageError } from '../../../../src/client/errors.js';
+import { fingerprintOf } from '../../../../src/client/answers.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 
 // ---- list ----------------------------------------------------------------------------------------------------------
@@ -175,7 +175,7 @@ interface CertifiedPerson {
 const rolesOfPeople = [...personRoles, 'subscriber'] as const;
 
 async function readPersonCertificate(file: string): Promise<CertifiedPerson> {
-  const { readCertificateFile } = await import('../../../../src/operator/credentials.js');
+  const { readCertificateFile } = await import('../../../../src/client/credentials.js');
   const { certificate, identity } = readCertificateFile(file);
   const role = rolesOfPeople.find((candidate) => candidate === identity.role);
   if (role === undefined) {

@@ -14,7 +14,7 @@ import { signaturesText } from '../../../../src/operator/orders/changes.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { command, group, withDryRun } from '../../cli/options.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { CliError, exitCodes, usageError } from '../../../../src/client/errors.js';
 import { formatNs } from '../../../../src/time/duration-text.js';
 import { formatSpan } from '../../../../src/operator/time-text.js';
 import { fetchPeople } from '../../../../src/operator/orders/approvers.js';

@@ -8,7 +8,7 @@ import { command, group, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, printFields, withConnection, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { printable, renderTable } from '../../../shared/output/table.js';
-import { wholeNumber, notFoundError } from '../../../../src/operator/errors.js';
+import { wholeNumber, notFoundError } from '../../../../src/client/errors.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 
 const directory = requiredString('directory with policy.ja.md, policy.en.md, or both');

@@ -1,6 +1,6 @@
 /** `taactl recovery review`, `reenter` and `release`: bring a recovered cluster, which holds every device, back into service. */
 
-import { selectDevice } from '../../../../src/operator/device-lookup.js';
+import { selectDevice } from '../../../../src/client/device-lookup.js';
 import { command, publicReason, withDryRun } from '../../cli/options.js';
 import { printDryRun } from '../../order/submit.js';
 import {
@@ -14,8 +14,8 @@ import {
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import type { RecoveryFindings } from '../../../../src/procedures/recovery/findings.js';
 import type { KeptFiles } from '../../../../src/procedures/recovery/kept-files.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { exitCodes, usageError } from '../../../../src/operator/errors.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
+import { exitCodes, usageError } from '../../../../src/client/errors.js';
 import type { ReleasePlan } from '../../../../src/procedures/recovery/release.js';
 import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
 

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import type { Order } from '../../../../src/authority/orders/index.js';
 import { namesIn } from '../../../../src/files/device-list.js';
 import { signAndSubmit } from '../../../../src/operator/submit-order.js';
-import { selectDevice } from '../../../../src/operator/device-lookup.js';
+import { selectDevice } from '../../../../src/client/device-lookup.js';
 import type { Session } from '../../cli/settings.js';
 import { printable } from '../../../shared/output/table.js';
 import { noteWaiting } from '../../order/waiting.js';
@@ -15,8 +15,8 @@ import {
   reasonToStopAgain,
 } from '../../../../src/procedures/recovery/findings.js';
 import { devicesText, peopleText, summaryText } from './text.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
+import { CliError, exitCodes, usageError } from '../../../../src/client/errors.js';
 import {
   readListedDevices,
   planRelease,

@@ -19,7 +19,7 @@ import { print, requireSetting, resolveFlags, type GlobalFlags, type Session } f
 import { renderFields } from '../../../shared/output/table.js';
 import { readGenesisFile } from '../../../../src/operator/trust.js';
 import { command, group, publicReason } from '../../cli/options.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import { usageError } from '../../../../src/client/errors.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 
 /** The recovery file is private: together with the survivor's log key, it could publish a second history that verifies. */
@@ -35,7 +35,7 @@ const order = command(
       .option('out', requiredString('the recovery file')),
   async (flags, session) => {
     const resolved = resolveFlags(flags, session);
-    const { readCredentials } = await import('../../../../src/operator/credentials.js');
+    const { readCredentials } = await import('../../../../src/client/credentials.js');
     const { orderRecovery, readOutline } = await import('../../../../src/operator/recovery-file.js');
     const { refuseExisting } = await import('../../../../src/operator/new-files.js');
     refuseExisting([flags.out]);

@@ -11,7 +11,7 @@ import {
 } from '../../../../src/procedures/recovery/findings.js';
 import { isEnterable, type Reentry } from '../../../../src/procedures/recovery/reentry.js';
 import { utc } from '../../../../src/operator/time-text.js';
-import { fingerprintOf } from '../../../../src/operator/answers.js';
+import { fingerprintOf } from '../../../../src/client/answers.js';
 import type { ReleaseResult } from '../../../../src/procedures/recovery/release.js';
 
 /** A prefix of the fingerprint, which `taactl key compromise` accepts. */

@@ -1,6 +1,6 @@
 /** `taactl register incident`: reads from the log an incident's timeline, and the certificates that it puts in doubt. */
 
-import { approvedLeapTable } from '../../../../src/operator/approved-leap-table.js';
+import { approvedLeapTable } from '../../../../src/client/approved-leap-table.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { formatUtc } from '../../../../src/time/utc-label.js';
 import { searchResultTable, recordJson, warnOfLogScan, decodeLeaf } from '../audit/index.js';
@@ -8,7 +8,7 @@ import { certificatesJson, scopeFields, certificatesTable, doubtJson } from '../
 import { command } from '../../cli/options.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
-import { exitCodes } from '../../../../src/operator/errors.js';
+import { exitCodes } from '../../../../src/client/errors.js';
 import { doubtSentence } from '../../../../src/operator/orders/doubt-changes.js';
 import { incidentCauses } from '../../../../src/register/kinds.js';
 import { requiredNumber } from '../../../shared/options.js';

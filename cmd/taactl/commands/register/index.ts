@@ -24,8 +24,8 @@ import {
 import { fetchOpenedNumbers, stepsOf } from '../../../../src/operator/register/steps.js';
 import { print, withConnection, warnerOf } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
+import { usageError } from '../../../../src/client/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { warnOfFiles, readDocument } from '../../../../src/operator/register/entry-documents.js';
 import { flag, requiredString, optionalString, requiredNumber } from '../../../shared/options.js';

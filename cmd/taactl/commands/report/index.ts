@@ -28,7 +28,7 @@ import {
 } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
-import { wholeNumber, CliError, exitCodes, usageError } from '../../../../src/operator/errors.js';
+import { wholeNumber, CliError, exitCodes, usageError } from '../../../../src/client/errors.js';
 import {
   listReportRecords,
   type ReportSource,
@@ -43,7 +43,7 @@ import {
 } from '../../../../src/auditor/reports/own-reports.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { verifyGenesis } from '../../../../src/verify/genesis.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 
 const subscriber = requiredString('opaque id of the subscriber, as its devices are registered with it');

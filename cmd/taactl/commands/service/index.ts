@@ -3,15 +3,15 @@
 import type { Argv } from 'yargs';
 import { taiNs, type TaiNs } from '../../../../src/time/types.js';
 import type { Interruption__Output } from '../../../../src/wire/gen/taa/v1/Interruption.js';
-import { lookUpDevice } from '../../../../src/operator/device-lookup.js';
+import { lookUpDevice } from '../../../../src/client/device-lookup.js';
 import { parseInstant } from '../../cli/durations.js';
 import { command, group, publicReason, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { pageCommand } from './page.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderTable } from '../../../shared/output/table.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { wholeNumber, usageError } from '../../../../src/operator/errors.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
+import { wholeNumber, usageError } from '../../../../src/client/errors.js';
 import { utc } from '../../../../src/operator/time-text.js';
 import { flag, optionalString, requiredNumber } from '../../../shared/options.js';
 import type { ServiceScope } from '../../../../src/authority/subscribers/interruption-state.js';

@@ -11,7 +11,7 @@ import { command } from '../../cli/options.js';
 import { publicStatusOf, collectStatus } from '../../../../src/operator/public-status.js';
 import { printFields, requireSetting, resolveFlags, withConnection } from '../../cli/settings.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
-import { usageError } from '../../../../src/operator/errors.js';
+import { usageError } from '../../../../src/client/errors.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 import { writeFileAtomically } from '../../../../src/files/atomic-file.js';
 

@@ -3,21 +3,21 @@
 import { RpcError } from '../../../../src/wire/rpc-error.js';
 import type { GetStatusResponse__Output } from '../../../../src/wire/gen/taa/v1/GetStatusResponse.js';
 import { jsonOf } from '../../cli/answers.js';
-import type { Connection } from '../../../../src/operator/connection.js';
+import type { Connection } from '../../../../src/client/connection.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { warningLine } from '../../../../src/authority/expiry/texts.js';
 import { fetchExpiryWarnings } from '../../../../src/operator/renewal/list.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { backupAges } from '../../../../src/operator/backup-ages.js';
 import { command } from '../../cli/options.js';
-import { exitCodes } from '../../../../src/operator/errors.js';
+import { exitCodes } from '../../../../src/client/errors.js';
 import {
   enumLabel,
   type NodeAnswer,
   fetchAllStatuses,
   type StatusAnswer,
   bestView,
-} from '../../../../src/operator/answers.js';
+} from '../../../../src/client/answers.js';
 
 /** The preferred site of the leader, if one was ordered. */
 export function preferenceOf({

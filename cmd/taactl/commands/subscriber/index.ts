@@ -8,8 +8,8 @@ import { command, group, reason, withDryRun } from '../../cli/options.js';
 import { submitOrder } from '../../order/submit.js';
 import { print, withConnection } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
-import { wholeNumber, notFoundError } from '../../../../src/operator/errors.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
+import { wholeNumber, notFoundError } from '../../../../src/client/errors.js';
 import { flag, requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import {
   emailOf,

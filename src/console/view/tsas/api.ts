@@ -1,5 +1,5 @@
+import type { Device } from '../../../client/device-summary.js';
 import { orderRoute, route, type EmptyQuery } from '../api.js';
-import type { Device } from '../devices.js';
 import type { Bilingual } from '../language.js';
 import type { Matter } from '../matters.js';
 import type { HistoryAnswer } from '../history-panel.js';

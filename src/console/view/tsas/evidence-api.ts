@@ -1,7 +1,7 @@
 /** The API of the evidence page. The server supplies the wording of an answer, from src/verify/answer. */
 
+import type { Device } from '../../../client/device-summary.js';
 import { fileRoute, route } from '../api.js';
-import type { Device } from '../devices.js';
 import type { Bilingual } from '../language.js';
 import type { Tone } from '../components.js';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { runTaactl } from '../../../../cmd/taactl/program.js';
 import { momentFilesFromLog } from '../../../../src/auditor/evidence/bracket.js';
-import { SubscriberLogReader } from '../../../../src/operator/subscriber-log-reader.js';
+import { SubscriberLogReader } from '../../../../src/client/subscriber-log-reader.js';
 import { withDoubt } from '../../../../src/auditor/evidence/source.js';
 import { receiptFromLog } from '../../../../src/auditor/evidence/receipt.js';
 import { bytesOf } from '../../../../src/base/bytes.js';

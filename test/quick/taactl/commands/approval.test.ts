@@ -8,7 +8,7 @@ import { statementOf, type Order } from '../../../../src/authority/orders/index.
 import { hexOf } from '../../../../src/base/bytes.js';
 import { encode } from '../../../../src/base/cbor.js';
 import { sha256 } from '../../../../src/base/crypto.js';
-import type { Connection } from '../../../../src/operator/connection.js';
+import type { Connection } from '../../../../src/client/connection.js';
 import { generateKey, softwareSigner } from '../../../../src/pki/signer.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { orderToBeSigned } from '../../../../src/verify/orders.js';

@@ -1,8 +1,8 @@
 /** What an order about leap seconds leads to is said with it. */
 
 import test from 'ava';
-import { CliError } from '../../../../src/operator/errors.js';
-import type { NodeLeap } from '../../../../src/operator/clocks.js';
+import { CliError } from '../../../../src/client/errors.js';
+import type { NodeLeap } from '../../../../src/client/clocks.js';
 import {
   checkLeapAnnouncement,
   checkLeapEntry,

@@ -11,7 +11,7 @@ import {
 import { parseCggtts } from '../../../../src/time/cggtts.js';
 import { cggtts, type Track } from '../../../support/time/transfer-files.js';
 import { directoryFor } from '../../../support/directory-for.js';
-import type { ClusterAccess } from '../../../../src/operator/connection.js';
+import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { compareFiles, warningsOf } from '../../../../src/operator/orders/common-view-checks.js';
 
 const clusterAt = (stateMachineVersion: number): ClusterAccess =>

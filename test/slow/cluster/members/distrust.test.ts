@@ -8,7 +8,7 @@ import test from 'ava';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
 import { LabCluster } from '../../../../src/lab/lab-cluster.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
-import { certificatesIn } from '../../../../src/operator/credentials.js';
+import { certificatesIn } from '../../../../src/client/credentials.js';
 import { connect, enrol, enrolledOptions, requestEnrolment } from '../../../../src/sdk/index.js';
 import type { ConnectOptions, Notice, SdkError, TsaClient } from '../../../../src/sdk/index.js';
 import { trustOfGenesis, verifyCertificateBundle } from '../../../../src/verify/certificate/bundle.js';

@@ -1,15 +1,17 @@
 /** Derives a device's current state from a node's ListClients answer. */
 
-import { asEvidenceGap } from '../../authority/audits/conditions.js';
-import type { Connection } from '../../operator/connection.js';
-import { conditionOf } from '../../authority/audits/device-condition.js';
-import type { Client__Output } from '../../wire/gen/taa/v1/Client.js';
-import { RpcError } from '../../wire/rpc-error.js';
-import type { Device } from '../view/devices.js';
-import { label } from './instants.js';
+import { asEvidenceGap } from '../authority/audits/conditions.js';
+import { builtinLeapTable } from '../time/leap-table.js';
+import { taiNs } from '../time/types.js';
+import { formatUtc } from '../time/utc-label.js';
+import type { Connection } from './connection.js';
+import { conditionOf } from '../authority/audits/device-condition.js';
+import type { Client__Output } from '../wire/gen/taa/v1/Client.js';
+import { RpcError } from '../wire/rpc-error.js';
+import type { Device } from './device-summary.js';
 import type { Survey } from './survey.js';
-import { conditionFactsIn } from '../../operator/devices/condition.js';
-import { nameOf } from '../../operator/device-lookup.js';
+import { conditionFactsIn } from './device-condition.js';
+import { nameOf } from './device-lookup.js';
 
 type Present = Pick<Survey, 'now' | 'isCurrent'>;
 
@@ -20,7 +22,7 @@ export function deviceOf(client: Client__Output, present: Present): Device {
   const facts = conditionFactsIn(client);
   const state = conditionOf(facts, now, present.isCurrent);
   const audited = facts.lastAuditAt;
-  const [sequence, at] = [Number(client.certifiedSequence), BigInt(client.certifiedTaiNs)];
+  const [sequence, at] = [Number(client.certifiedSequence), taiNs(BigInt(client.certifiedTaiNs))];
   const found = { low: Number(client.lastLowNs), high: Number(client.lastHighNs) };
   return {
     id: client.device,
@@ -30,7 +32,8 @@ export function deviceOf(client: Client__Output, present: Present): Device {
     evidenceGap: asEvidenceGap(client.evidenceGap),
     byToken: client.tokenAudit != null,
     auditAgeS: audited === null ? null : seconds(now - audited),
-    certificate: sequence === 0 ? null : { sequence, at: label(at), ageS: seconds(now - at) },
+    certificate:
+      sequence === 0 ? null : { sequence, at: formatUtc(at, builtinLeapTable), ageS: seconds(now - at) },
     leaseLeftS: state === 'certified' ? seconds(BigInt(client.leaseEndTaiNs) - now) : null,
     // A real measurement never has zero width, so [0, 0] means that there is none.
     found: found.low === 0 && found.high === 0 ? null : found,

@@ -9,19 +9,24 @@ import { fileKinds, readNamedFile } from '../files/named-file.js';
 import { certificatesOf, encryptCommand, explainWrongFile } from '../pki/foreign-files.js';
 import { readKeyFile, readPassphrase } from '../pki/key-store.js';
 import { encodePem } from '../pki/pem.js';
-import { softwareSigner } from '../pki/signer.js';
+import { softwareSigner, type SynchronousSigner } from '../pki/signer.js';
 import { openSigner } from '../pki/signers/index.js';
 import type { TlsMaterial } from '../pki/tls.js';
 import { equalBytes } from '../base/bytes.js';
 import { parseIdentity, type Identity } from '../verify/identity.js';
 import { parseCertificate, type Certificate } from '../base/x509.js';
-import type { Person } from './submit-order.js';
 
 export { readPassphrase };
 
 /** Unencrypted keys are for laboratories only: anybody who can read the file can act as that person. */
 export const notEncrypted = (file: string): string =>
   `${file} is not encrypted, which only a laboratory allows; give --passphrase-file after you have encrypted it: ${encryptCommand(file)}`;
+
+export interface Person {
+  /** Name under which the cluster knows the key. */
+  readonly name: string;
+  readonly signer: SynchronousSigner;
+}
 
 export interface CredentialFiles {
   /** PEM: the cluster's root certificate. */

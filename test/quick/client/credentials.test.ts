@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { certificatesIn, readCertificateFile, readCredentials } from '../../../src/operator/credentials.js';
+import { certificatesIn, readCertificateFile, readCredentials } from '../../../src/client/credentials.js';
 import { initAuthority, issueHolder, openAuthorityDirectory } from '../../../src/operator/issuing.js';
 import { importPkcs12 } from '../../../src/operator/pkcs12-import.js';
 import { hasOpenssl } from '../../support/openssl.js';
