@@ -10,7 +10,7 @@ import { exportArchive } from '../../src/auditor/archive/export.js';
 import { withDirectorySource } from '../../src/auditor/archive/sources.js';
 import { readStateFile } from '../../src/auditor/state/file.js';
 import { nodeVerifier } from '../../src/base/crypto.js';
-import { restoreAndVerify } from '../../src/drills/restore.js';
+import { restoreAndVerify } from '../../src/procedures/drills/restore.js';
 import { backUp } from '../../src/host/backup/index.js';
 import { openVerifiedBackup, restoreInto } from '../../src/host/backup/restore.js';
 import { clusterFiles } from '../../src/lab/cluster-files.js';

@@ -109,18 +109,9 @@ const modules = {
     'client',
     'operator',
     'auditor',
-  ],
-  drills: [
-    ...foundation,
-    'wire',
-    'authority',
-    'register',
+    // The restore drill opens and restores a backup as taad does.
     'store',
-    'client',
-    'operator',
-    'auditor',
     'host',
-    'lab',
   ],
 };
 

@@ -5,7 +5,7 @@ import { command, group } from '../../cli/options.js';
 import { deviceId, type GlobalFlags, type Session, withConnection, print } from '../../cli/settings.js';
 import { requiredString, optionalString, optionalStrings } from '../../../shared/options.js';
 import type { ClusterAccess } from '../../../../src/client/connection.js';
-import type { Drill } from '../../../../src/drills/entry.js';
+import type { Drill } from '../../../../src/procedures/drills/entry.js';
 import { printable } from '../../../../src/report/rendering/font.js';
 import { messageOf } from '../../../shared/outcome.js';
 import { exitCodes } from '../../../../src/client/errors.js';
@@ -29,7 +29,7 @@ async function holdInTerminal(
   plan: (connected: ClusterAccess) => Promise<Drill>,
 ): Promise<void> {
   const { documentMaker } = await import('../register/entry-options.js');
-  const { runDrill } = await import('../../../../src/drills/run.js');
+  const { runDrill } = await import('../../../../src/procedures/drills/run.js');
   const make = await documentMaker(flags, session);
   await withConnection(flags, session, async (connected) => {
     const drill = await plan(connected);
@@ -74,7 +74,7 @@ const restore = command(
       )
       .option('entry', entry),
   async (flags, session) => {
-    const { restoreDrill } = await import('../../../../src/drills/restore.js');
+    const { restoreDrill } = await import('../../../../src/procedures/drills/restore.js');
     const { from, keys = [], keysPassphraseFile: passphraseFiles = [], state: stateFile } = flags;
     if (stateFile !== undefined) requireWritable('--state', stateFile);
     await holdInTerminal(flags, session, (connected) =>
@@ -89,7 +89,7 @@ const stop = command(
   (sub) => sub.positional('device', deviceId).option('within', within('5m')).option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { stopDrill } = await import('../../../../src/drills/stop.js');
+    const { stopDrill } = await import('../../../../src/procedures/drills/stop.js');
     await holdInTerminal(flags, session, (connected) => stopDrill(connected, flags.device, withinMs));
   },
 );
@@ -104,7 +104,7 @@ const siteLoss = command(
       .option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { siteLossDrill } = await import('../../../../src/drills/site-loss.js');
+    const { siteLossDrill } = await import('../../../../src/procedures/drills/site-loss.js');
     await holdInTerminal(flags, session, (connected) => siteLossDrill(connected, flags.site, withinMs));
   },
 );
@@ -116,7 +116,7 @@ const leapSecond = command(
     sub.option('within', { ...within('10m'), describe: 'how long it may take' }).option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { leapSecondDrill } = await import('../../../../src/drills/leap-second.js');
+    const { leapSecondDrill } = await import('../../../../src/lab/leap-second-drill.js');
     await holdInTerminal(flags, session, (connected) => leapSecondDrill(connected, withinMs));
   },
 );

@@ -9,7 +9,7 @@ import { exportArchive, type ExportSource } from '../../../../src/auditor/archiv
 import { readStateFile } from '../../../../src/auditor/state/file.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../../src/base/crypto.js';
-import { restoreAndVerify } from '../../../../src/drills/restore.js';
+import { restoreAndVerify } from '../../../../src/procedures/drills/restore.js';
 import { openVerifiedBackup } from '../../../../src/host/backup/restore.js';
 import { Recheck, SMALL_LOG } from '../../../../src/store/backup/recheck.js';
 import { promisifyCall } from '../../../../src/store/index.js';

@@ -3,15 +3,15 @@
  * order, then with an emergency stop of its service.
  */
 
-import type { Order } from '../authority/orders/index.js';
-import { LogReader } from '../client/log-reader.js';
-import { recordOf } from '../verify/log/audit-records.js';
-import { lookUpDevice } from '../client/device-lookup.js';
-import { fetchEntry } from '../operator/register/entries.js';
-import type { ClusterAccess } from '../client/connection.js';
-import { CliError, exitCodes } from '../client/errors.js';
+import type { Order } from '../../authority/orders/index.js';
+import { LogReader } from '../../client/log-reader.js';
+import { recordOf } from '../../verify/log/audit-records.js';
+import { lookUpDevice } from '../../client/device-lookup.js';
+import { fetchEntry } from '../../operator/register/entries.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { CliError, exitCodes } from '../../client/errors.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
-import { recordAs } from '../authority/records/index.js';
+import { recordAs } from '../../authority/records/index.js';
 
 const reason = 'drill';
 

@@ -1,7 +1,7 @@
 /** Runs a drill from the opening of its register entry to its closing, and keeps its protocol. */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ClusterAccess } from '../client/connection.js';
+import type { ClusterAccess } from '../../client/connection.js';
 import {
   type Drill,
   openDrillEntry,
@@ -11,12 +11,12 @@ import {
   type DrillContext,
   drillFailed,
 } from './entry.js';
-import type { DocumentMaker } from '../client/documents.js';
-import type { Order } from '../authority/orders/index.js';
-import { type CommittedOrder, signAndSubmit } from '../operator/submit-order.js';
-import { requireVersion } from '../client/answers.js';
-import { missingSignaturesText } from '../operator/orders/waiting.js';
-import { RpcError } from '../wire/rpc-error.js';
+import type { DocumentMaker } from '../../client/documents.js';
+import type { Order } from '../../authority/orders/index.js';
+import { type CommittedOrder, signAndSubmit } from '../../operator/submit-order.js';
+import { requireVersion } from '../../client/answers.js';
+import { missingSignaturesText } from '../../operator/orders/waiting.js';
+import { RpcError } from '../../wire/rpc-error.js';
 
 const POLL_INTERVAL_MS = 500;
 

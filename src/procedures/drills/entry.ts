@@ -3,25 +3,25 @@
  * transcript (its "protocol") becomes the entry's document. Only a drill that passed reaches the stage `held` and is closed.
  */
 
-import type { Order } from '../authority/orders/index.js';
-import { bytesOf } from '../base/bytes.js';
-import type { CommittedOrder } from '../operator/submit-order.js';
-import { PASSED, protocolName } from '../register/drills.js';
-import type { EntryKind } from '../register/kinds.js';
-import { taiFromDate } from '../time/leap-table.js';
+import type { Order } from '../../authority/orders/index.js';
+import { bytesOf } from '../../base/bytes.js';
+import type { CommittedOrder } from '../../operator/submit-order.js';
+import { PASSED, protocolName } from '../../register/drills.js';
+import type { EntryKind } from '../../register/kinds.js';
+import { taiFromDate } from '../../time/leap-table.js';
 import {
   fetchEntry,
   keptDocuments,
   today,
   withTexts,
   type EntryWithTexts,
-} from '../operator/register/entries.js';
-import { fetchOpenedNumbers } from '../operator/register/steps.js';
-import type { ClusterAccess } from '../client/connection.js';
-import { CliError, exitCodes, usageError } from '../client/errors.js';
-import { sendDocuments, textsDocument } from '../operator/register/entry-documents.js';
-import { requireVersion } from '../client/answers.js';
-import type { DocumentMaker } from '../client/documents.js';
+} from '../../operator/register/entries.js';
+import { fetchOpenedNumbers } from '../../operator/register/steps.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { CliError, exitCodes, usageError } from '../../client/errors.js';
+import { sendDocuments, textsDocument } from '../../operator/register/entry-documents.js';
+import { requireVersion } from '../../client/answers.js';
+import type { DocumentMaker } from '../../client/documents.js';
 
 /** The connection and helpers that a running drill uses. */
 export interface DrillContext extends ClusterAccess {

@@ -3,12 +3,12 @@
  * status, that the site is really gone, that the others certify without it, and that it comes back.
  */
 
-import type { Connection, ClusterAccess } from '../client/connection.js';
-import { LogReader } from '../client/log-reader.js';
-import { readCertificateRecord } from '../verify/log/audit-records.js';
-import type { GetStatusResponse__Output as Status } from '../wire/gen/taa/v1/GetStatusResponse.js';
-import { resolveSites, fetchKnownNames } from '../operator/register/entry-names.js';
-import { CliError, exitCodes, usageError } from '../client/errors.js';
+import type { Connection, ClusterAccess } from '../../client/connection.js';
+import { LogReader } from '../../client/log-reader.js';
+import { readCertificateRecord } from '../../verify/log/audit-records.js';
+import type { GetStatusResponse__Output as Status } from '../../wire/gen/taa/v1/GetStatusResponse.js';
+import { resolveSites, fetchKnownNames } from '../../operator/register/entry-names.js';
+import { CliError, exitCodes, usageError } from '../../client/errors.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 
 /** A site that is cut off does not refuse connections, so calls to it must time out. */

@@ -7,14 +7,14 @@ import { DirectoryAuditor } from '../auditor/offline/auditor.js';
 import { withScratch } from '../auditor/offline/scratch.js';
 import { nodeVerifier } from '../base/crypto.js';
 import { packageVersion } from '../host/process/version.js';
-import type { LabCluster } from '../lab/lab-cluster.js';
-import { Laboratory } from '../lab/laboratory.js';
-import { passLeapSecond } from '../lab/leap-second.js';
-import { narrateLeapSecond } from '../lab/narration.js';
-import { joinMessages, type LabMessage } from '../lab/messages.js';
+import type { LabCluster } from './lab-cluster.js';
+import { Laboratory } from './laboratory.js';
+import { passLeapSecond } from './leap-second.js';
+import { narrateLeapSecond } from './narration.js';
+import { joinMessages, type LabMessage } from './messages.js';
 import { verifyGenesis } from '../verify/genesis.js';
 import type { ClusterAccess } from '../client/connection.js';
-import { drillFailed, type Drill, type DrillContext } from './entry.js';
+import { drillFailed, type Drill, type DrillContext } from '../procedures/drills/entry.js';
 
 export async function leapSecondDrill({ connection }: ClusterAccess, withinMs: number): Promise<Drill> {
   const { nodes } = (await connection.call('GetStatus', {})).value;

@@ -1,25 +1,25 @@
 /** The restore drill: does all that `taad restore` does, into a temporary directory on which no node is ever started. */
 
 import { join, resolve } from 'node:path';
-import { DirectoryAuditor } from '../auditor/offline/auditor.js';
-import { withScratch } from '../auditor/offline/scratch.js';
-import { readStateFile, type StateFile } from '../auditor/state/file.js';
-import { bytesOf, hexOf } from '../base/bytes.js';
-import { nodeVerifier } from '../base/crypto.js';
-import { allowsRecovery } from '../host/backup/keys.js';
-import { formatUpTo } from '../host/backup/index.js';
-import { openVerifiedBackup, restoreInto } from '../host/backup/restore.js';
-import { LogReader } from '../client/log-reader.js';
-import { readLogKey } from '../operator/recovery-file.js';
-import { keyDamageText, verifyKeyFiles } from '../store/backup-key-files.js';
-import { chooseEngine, isBackup, type Backup } from '../store/index.js';
-import { ed25519Spki } from '../verify/log/checkpoint-policy.js';
-import { readCheckpoint } from '../verify/log/checkpoint.js';
-import { verifyGenesis, type VerifiedGenesis } from '../verify/genesis.js';
-import type { Membership } from '../verify/members/membership.js';
-import { verifyConsistency } from '../verify/log/merkle.js';
-import type { ClusterAccess } from '../client/connection.js';
-import { usageError } from '../client/errors.js';
+import { DirectoryAuditor } from '../../auditor/offline/auditor.js';
+import { withScratch } from '../../auditor/offline/scratch.js';
+import { readStateFile, type StateFile } from '../../auditor/state/file.js';
+import { bytesOf, hexOf } from '../../base/bytes.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { allowsRecovery } from '../../host/backup/keys.js';
+import { formatUpTo } from '../../host/backup/index.js';
+import { openVerifiedBackup, restoreInto } from '../../host/backup/restore.js';
+import { LogReader } from '../../client/log-reader.js';
+import { readLogKey } from '../../operator/recovery-file.js';
+import { keyDamageText, verifyKeyFiles } from '../../store/backup-key-files.js';
+import { chooseEngine, isBackup, type Backup } from '../../store/index.js';
+import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
+import { readCheckpoint } from '../../verify/log/checkpoint.js';
+import { verifyGenesis, type VerifiedGenesis } from '../../verify/genesis.js';
+import type { Membership } from '../../verify/members/membership.js';
+import { verifyConsistency } from '../../verify/log/merkle.js';
+import type { ClusterAccess } from '../../client/connection.js';
+import { usageError } from '../../client/errors.js';
 import { drillFailed, stopwatch, type Drill, type DrillContext } from './entry.js';
 
 export interface RestoreDrillOptions {
