@@ -10,17 +10,17 @@ const browserCrypto = {
   name: 'browser-crypto',
   setup(build) {
     build.onResolve({ filter: /^((\.\.\/)+base|\.)\/crypto\.js$/ }, () => ({
-      path: join(root, 'src', 'public', 'crypto.ts'),
+      path: join(root, 'src', 'public-pages', 'crypto.ts'),
     }));
   },
 };
 
 /** Maps output paths below dist/src to their sources below src. */
 const entries = {
-  'public/bundles/verify-page': 'public/verify-page.js',
-  'public/bundles/status-page': 'public/status-page.js',
-  'public/bundles/check-page': 'public/check-page.js',
-  'public/bundles/page': 'public/page.css',
+  'public-pages/bundles/verify-page': 'public-pages/verify-page.js',
+  'public-pages/bundles/status-page': 'public-pages/status-page.js',
+  'public-pages/bundles/check-page': 'public-pages/check-page.js',
+  'public-pages/bundles/page': 'public-pages/page.css',
   'console/view/log/verifier': 'console/record-proof.ts',
 };
 

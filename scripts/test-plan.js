@@ -57,7 +57,7 @@ const sharedProcesses = {
   'quick nodes': /^test\/quick\/(node|simulation)\//,
   'quick algorithms': /^test\/quick\/(audit|base|fuzz|histories|raft|time)\//,
   'quick host': /^test\/quick\/(deploy|files|host|lab|pki)\//,
-  'quick commands': /^test\/quick\/(client|console|operator|public|taactl)\//,
+  'quick commands': /^test\/quick\/(client|console|operator|public-pages|taactl)\//,
   'quick network': /^test\/quick\/(agent|ntp|rpc|sdk|wire)\//,
   'slow shared cluster': /^test\/slow\/cluster\/shared\//,
   'slow cluster faults': /^test\/slow\/cluster\/(commands|faults)\//,
@@ -68,7 +68,7 @@ const sharedProcesses = {
   'slow storage': /^test\/slow\/(store|host\/backup)\//,
   'slow clock': /^test\/slow\/clock\//,
   'slow network': /^test\/slow\/(host|node|rpc|sdk)\//,
-  'slow deployment': /^test\/slow\/(deploy|lint|public)\//,
+  'slow deployment': /^test\/slow\/(deploy|lint|public-pages)\//,
 };
 
 function processOf(file) {

@@ -49,7 +49,7 @@ const modules = {
   // Of `host` only files that load no node: the agent's package has no native code.
   agent: [...foundation, 'files', 'wire', 'sdk', 'clock', 'ntp', 'pki', 'host'],
   client: [...foundation, 'files', 'wire', 'authority', 'pki'],
-  operator: [...foundation, 'files', 'wire', 'client', 'authority', 'register', 'pki', 'public'],
+  operator: [...foundation, 'files', 'wire', 'client', 'authority', 'register', 'pki', 'public-pages'],
   auditor: [
     ...foundation,
     'files',
@@ -80,7 +80,7 @@ const modules = {
     'operator',
     'auditor',
   ],
-  public: [...foundation, 'files'],
+  'public-pages': [...foundation, 'files'],
   lab: [
     ...foundation,
     'files',
@@ -105,7 +105,7 @@ const modules = {
     'authority',
     'register',
     'practice',
-    'public',
+    'public-pages',
     'client',
     'operator',
     'auditor',

@@ -1,6 +1,6 @@
 /**
  * The only place where the pure parts use node:crypto: hashing and signature verification. Both are deterministic functions
- * of their arguments; nothing else of node:crypto may be used here. In a browser src/public/crypto.ts takes its place.
+ * of their arguments; nothing else of node:crypto may be used here. In a browser src/public-pages/crypto.ts takes its place.
  */
 
 import { constants, createHash, createPublicKey, hash, verify, type KeyObject } from 'node:crypto';

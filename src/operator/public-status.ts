@@ -1,6 +1,6 @@
 /** Reduces the nodes' answers to the public status: sites and their states, and nothing about a TSA or a subscriber. */
 
-import type { PublicStatus, ServiceState, SiteState } from '../public/status.js';
+import type { PublicStatus, ServiceState, SiteState } from '../public-pages/status.js';
 import { builtinLeapTable, posixNsFromTai } from '../time/leap-table.js';
 import { NS_PER_S, taiNs } from '../time/types.js';
 import type { GetStatusResponse__Output as View } from '../wire/gen/taa/v1/GetStatusResponse.js';

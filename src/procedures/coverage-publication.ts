@@ -13,7 +13,7 @@ import type { Connection } from '../client/connection.js';
 import { nameOf } from '../client/device-lookup.js';
 import { fetchDoubtsFile } from '../client/doubts.js';
 import { LogReader } from '../client/log-reader.js';
-import { checkPage } from '../public/pages.js';
+import { checkPage } from '../public-pages/pages.js';
 import { HOUR } from '../time/types.js';
 import { trustOfGenesis } from '../verify/certificate/bundle.js';
 import { verifyEvidenceFile } from '../verify/coverage/file.js';

@@ -8,7 +8,7 @@ import { bytesOf, concat, hexOf } from '../../../src/base/bytes.js';
 import * as ofNode from '../../../src/base/crypto.js';
 import { bitString, integer, octetString, oid, sequence, utf8String } from '../../../src/base/der.js';
 import { oids } from '../../../src/base/oids.js';
-import * as ofBrowser from '../../../src/public/crypto.js';
+import * as ofBrowser from '../../../src/public-pages/crypto.js';
 import { NS_PER_S } from '../../../src/time/types.js';
 import { readSignedData } from '../../../src/verify/certificate/cms.js';
 import { looksLikeToken } from '../../../src/verify/file-kinds.js';

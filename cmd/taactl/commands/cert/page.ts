@@ -11,7 +11,7 @@ export const pageCommand = command(
   'write one HTML file that verifies certificates in a browser, offline, in English and Japanese',
   (sub) => sub.option('out', { ...optionalString('the file'), default: 'verify.html' }),
   async (flags, session) => {
-    const { verifyPage } = await import('../../../../src/public/pages.js');
+    const { verifyPage } = await import('../../../../src/public-pages/pages.js');
     const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
     const contents = bytesOf(verifyPage());
     refuseExisting([flags.out]);

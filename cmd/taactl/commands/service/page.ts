@@ -28,8 +28,9 @@ export const pageCommand = command(
         default: '15min',
       }),
   async (flags, session) => {
-    const { MAX_FRESH_SECONDS, signStatus, verifyStatus } = await import('../../../../src/public/status.js');
-    const { statusPage, verifyPage } = await import('../../../../src/public/pages.js');
+    const { MAX_FRESH_SECONDS, signStatus, verifyStatus } =
+      await import('../../../../src/public-pages/status.js');
+    const { statusPage, verifyPage } = await import('../../../../src/public-pages/pages.js');
     const fresh = Number(parseDuration('--stale-after', flags.staleAfter) / NS_PER_S);
     if (fresh < LEAST_FRESH_SECONDS || fresh > MAX_FRESH_SECONDS)
       throw usageError('--stale-after is from 1min to 1d');

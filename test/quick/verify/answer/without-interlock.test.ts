@@ -4,8 +4,8 @@ import test from 'ava';
 import { receiptFromLog } from '../../../../src/auditor/evidence/receipt.js';
 import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
 import { createUnit, type TimeStampingUnit } from '../../../../src/lab/rfc3161/unit.js';
-import { examine, recognise } from '../../../../src/public/examination.js';
-import { answerOf } from '../../../../src/public/outcome-messages.js';
+import { examine, recognise } from '../../../../src/public-pages/examination.js';
+import { answerOf } from '../../../../src/public-pages/outcome-messages.js';
 import { taiNs } from '../../../../src/time/types.js';
 import {
   describeCertificate,

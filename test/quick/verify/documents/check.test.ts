@@ -3,7 +3,7 @@ import { createHasher, sha256 } from '../../../../src/base/crypto.js';
 import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
 import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
-import * as browser from '../../../../src/public/crypto.js';
+import * as browser from '../../../../src/public-pages/crypto.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { forgedToken } from '../../../../src/verify/documents/judge.js';
 import { readSignedData, readSignerInfo } from '../../../../src/verify/documents/signed-data.js';

@@ -7,7 +7,7 @@ import test from 'ava';
 import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { stampedPdf } from '../../../src/lab/rfc3161/sample-pdf.js';
 import { createUnit } from '../../../src/lab/rfc3161/unit.js';
-import { checkPage } from '../../../src/public/pages.js';
+import { checkPage } from '../../../src/public-pages/pages.js';
 import { DAY_MS, NS_PER_MS } from '../../../src/time/types.js';
 import { barriersOf, startBrowser } from '../../support/browser.js';
 import { directoryFor } from '../../support/directory-for.js';

@@ -4,12 +4,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import test from 'ava';
-import { statusPage } from '../../../src/public/pages.js';
+import { statusPage } from '../../../src/public-pages/pages.js';
 import { barriersOf, startBrowser } from '../../support/browser.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { taactl } from '../../support/taactl/run.js';
 import { fixture } from '../../support/verify/fixtures.js';
-import { signingCluster } from '../../support/public/signed-status.js';
+import { signingCluster } from '../../support/public-pages/signed-status.js';
 
 const TIMEOUT_MS = 100_000;
 

@@ -3,7 +3,7 @@
 import { hexOf } from '../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { generateKey, softwareSigner } from '../../../src/pki/signer.js';
-import { signStatus, type PublicStatus } from '../../../src/public/status.js';
+import { signStatus, type PublicStatus } from '../../../src/public-pages/status.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import type { Role } from '../../../src/verify/identity.js';
 import { born, clusterId, genesisFixture, signGenesis } from '../verify/genesis-fixture.js';

@@ -12,7 +12,7 @@ import * as ofNode from '../../../src/base/crypto.js';
 import { bitString, derNull, integer, octetString, oid, sequence } from '../../../src/base/der.js';
 import { oids } from '../../../src/base/oids.js';
 import { generateKey, spkiOf } from '../../../src/pki/signer.js';
-import * as ofBrowser from '../../../src/public/crypto.js';
+import * as ofBrowser from '../../../src/public-pages/crypto.js';
 import { trustOfGenesis, verifyCertificateBundle } from '../../../src/verify/certificate/bundle.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { judgeMoment } from '../../../src/verify/moment/index.js';

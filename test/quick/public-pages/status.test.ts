@@ -9,8 +9,8 @@ import { bytesOf } from '../../../src/base/bytes.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { protectKey } from '../../../src/pki/key-protection.js';
 import { encodePem } from '../../../src/pki/pem.js';
-import { statusAnswer } from '../../../src/public/status-messages.js';
-import { verifyStatus } from '../../../src/public/status.js';
+import { statusAnswer } from '../../../src/public-pages/status-messages.js';
+import { verifyStatus } from '../../../src/public-pages/status.js';
 import { taiFromDate } from '../../../src/time/leap-table.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
@@ -19,7 +19,7 @@ import { cluster, startFake } from '../../support/rpc/fake-node.js';
 import { taactl } from '../../support/taactl/run.js';
 import { fixture } from '../../support/verify/fixtures.js';
 import { born, genesisFixture, signGenesis } from '../../support/verify/genesis-fixture.js';
-import { signingCluster } from '../../support/public/signed-status.js';
+import { signingCluster } from '../../support/public-pages/signed-status.js';
 
 const { genesisFile, trusted, status, signed } = signingCluster();
 
