@@ -3,8 +3,8 @@
 
 import { parseArgs } from 'node:util';
 import { readAgentConfig } from '../src/agent/config.js';
-import { operatorMessage, stackOf } from '../src/host/process/failure.js';
-import { packageVersion } from '../src/host/process/version.js';
+import { operatorMessage, stackOf } from '../src/daemon/failure.js';
+import { packageVersion } from '../src/daemon/version.js';
 
 const USAGE = `taa-agent request --name NAME    make the key of this TSA, and a request for the operator of the TAA
   [--unit FILE]...               the certificates with which the TSA signs tokens

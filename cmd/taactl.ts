@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** The operator's and auditor's program: `taactl --help`. */
 
-import { packageVersion } from '../src/host/process/version.js';
+import { packageVersion } from '../src/daemon/version.js';
 import type * as Program from './taactl/program.js';
 import type { exitCodes } from '../src/client/errors.js';
 

@@ -8,8 +8,8 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { findPackageRoot } from '../src/files/package-root.js';
-import { operatorMessage, stackOf } from '../src/host/process/failure.js';
-import { packageVersion } from '../src/host/process/version.js';
+import { operatorMessage, stackOf } from '../src/daemon/failure.js';
+import { packageVersion } from '../src/daemon/version.js';
 import { parseOptions, usageError } from './taad/options.js';
 import type * as Run from './taad/run.js';
 

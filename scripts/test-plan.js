@@ -56,7 +56,7 @@ const sharedProcesses = {
   'quick auditing': /^test\/quick\/(auditor|compliance|report|verify)\//,
   'quick nodes': /^test\/quick\/(node|simulation)\//,
   'quick algorithms': /^test\/quick\/(audit|base|fuzz|histories|raft|time)\//,
-  'quick host': /^test\/quick\/(deploy|files|host|lab|pki)\//,
+  'quick host': /^test\/quick\/(daemon|deploy|files|host|lab|pki)\//,
   'quick commands': /^test\/quick\/(client|console|operator|public-pages|taactl)\//,
   'quick network': /^test\/quick\/(agent|ntp|rpc|sdk|wire)\//,
   'slow shared cluster': /^test\/slow\/cluster\/shared\//,

@@ -3,7 +3,7 @@
  * codes, so their meaning never changes.
  */
 
-import { operatorMessage } from '../../src/host/process/failure.js';
+import { operatorMessage } from '../../src/daemon/failure.js';
 import { RpcError } from '../../src/wire/rpc-error.js';
 import type { ErrorReason } from '../../src/wire/reasons.js';
 import { exitCodes, type ExitCode, CliError, isDenied } from '../../src/client/errors.js';

@@ -10,7 +10,7 @@ import type { RunningConsole } from '../../src/console/server.js';
 import { Laboratory } from '../../src/lab/laboratory.js';
 import { whenNpmEnds } from '../../src/lab/npm-watch.js';
 import { shellCommand } from '../../src/lab/shell-command.js';
-import { operatorMessage } from '../../src/host/process/failure.js';
+import { operatorMessage } from '../../src/daemon/failure.js';
 import { flag } from '../shared/options.js';
 import { shellQuote } from '../../src/pki/foreign-files.js';
 

@@ -25,9 +25,11 @@ const modules = {
   wire: [...foundation, 'files'],
   node: [...foundation, 'authority', 'register', 'notices', 'raft', 'clock', 'audit', 'wire'],
   rpc: [...foundation, 'node', 'authority', 'register', 'history', 'wire', 'pki'],
+  daemon: [...foundation, 'files', 'wire'],
   host: [
     ...foundation,
     'files',
+    'daemon',
     'node',
     'notices',
     'rpc',
@@ -46,8 +48,8 @@ const modules = {
     'wire',
   ],
   sdk: [...foundation, 'files', 'wire'],
-  // Of `host` only files that load no node: the agent's package has no native code.
-  agent: [...foundation, 'files', 'wire', 'sdk', 'clock', 'ntp', 'pki', 'host'],
+  // Neither `host` nor `store`: the agent's package has no native code.
+  agent: [...foundation, 'files', 'wire', 'sdk', 'clock', 'ntp', 'pki', 'daemon'],
   client: [...foundation, 'files', 'wire', 'authority', 'pki'],
   operator: [...foundation, 'files', 'wire', 'client', 'authority', 'register', 'pki', 'public-pages'],
   auditor: [
@@ -84,6 +86,7 @@ const modules = {
   lab: [
     ...foundation,
     'files',
+    'daemon',
     'sdk',
     'agent',
     'clock',
@@ -122,6 +125,12 @@ const forPrograms = [
   ...Object.keys(modules).filter((name) => !hiddenFromPrograms.includes(name)),
 ];
 
+/** The agent's program, and the code that it shares with the others, stay as free of a node as its module is. */
+const forParts = {
+  'cmd/taa-agent': ['cmd/shared', 'agent', ...modules.agent],
+  'cmd/shared': forPrograms.filter((name) => name !== 'host' && name !== 'store'),
+};
+
 /** `raft` for src/raft/log.ts; `cmd/taad` for cmd/taad.ts and for cmd/taad/run.ts. */
 function moduleOf(file) {
   const [top, name = ''] = file.replace(/\.[jt]s$/, '').split('/');
@@ -132,7 +141,7 @@ export const boundaries = {
   create(context) {
     const file = relative(context.cwd, context.filename).replaceAll(sep, '/');
     const own = moduleOf(file);
-    const allowed = own.startsWith('cmd/') ? forPrograms : (modules[own] ?? []);
+    const allowed = own.startsWith('cmd/') ? (forParts[own] ?? forPrograms) : (modules[own] ?? []);
     const check = (node) => {
       const specifier = node.source?.value;
       if (typeof specifier !== 'string' || !specifier.startsWith('.')) return;

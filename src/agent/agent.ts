@@ -7,7 +7,7 @@
  */
 
 import { X509Certificate } from 'node:crypto';
-import { packageVersion } from '../host/process/version.js';
+import { packageVersion } from '../daemon/version.js';
 import { CertificateStore, InterlockClosedError, connect } from '../sdk/index.js';
 import type { TsaClient, TsaClock, VerifiedCertificate } from '../sdk/index.js';
 import { monotonicNow } from '../sdk/local-clocks.js';

@@ -5,7 +5,7 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import type { TokenHash } from '../base/crypto.js';
 import { fileKinds, readNamedText } from '../files/named-file.js';
-import { rootSection, type Section } from '../host/config/section.js';
+import { rootSection, type Section } from '../daemon/config-section.js';
 import type { Endpoint } from '../sdk/index.js';
 import { DAY_S } from '../time/types.js';
 import { addressText, type HostPort } from '../wire/host-port.js';

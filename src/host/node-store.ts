@@ -1,8 +1,8 @@
 /** Opens the configured data directory, and extracts what the node's core and clock need to know about it. */
 
+import { asError } from '../base/thrown.js';
 import type { SuspectLog, Logger } from '../node/environment.js';
 import type { DamageListener } from '../store/damage/rebuild.js';
-import { asError } from '../store/errors.js';
 import {
   chooseEngine,
   openDataDirectory,

@@ -7,9 +7,9 @@ import { constants } from 'node:fs';
 import { open, readFile, rename, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { asError, codeOf, messageOf } from '../base/thrown.js';
 import { syncDirectory } from '../files/atomic-file.js';
 import { makeDirectorySync } from '../files/new-file.js';
-import { asError, codeOf, messageOf } from '../store/errors.js';
 import type { SpoolStore } from '../node/environment.js';
 
 const MAGIC = Buffer.from('TSP1', 'ascii');

@@ -6,7 +6,7 @@
 import { DirectoryAuditor } from '../auditor/offline/auditor.js';
 import { withScratch } from '../auditor/offline/scratch.js';
 import { nodeVerifier } from '../base/crypto.js';
-import { packageVersion } from '../host/process/version.js';
+import { packageVersion } from '../daemon/version.js';
 import type { LabCluster } from './lab-cluster.js';
 import { Laboratory } from './laboratory.js';
 import { passLeapSecond } from './leap-second.js';

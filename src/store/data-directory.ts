@@ -16,7 +16,9 @@ import { randomBytes } from 'node:crypto';
 import { chmod, mkdir, readdir, rm } from 'node:fs/promises';
 import { equalBytes } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
+import { codeOf } from '../base/thrown.js';
 import { makeDirectory, syncDirectory, writeFileAtomically } from '../files/atomic-file.js';
+import { isDiskFull } from '../files/disk-full.js';
 import {
   encodeIdentity,
   layoutOf,
@@ -33,14 +35,7 @@ import {
 } from './directory-files.js';
 import { openOrRebuild, type DamageListener } from './damage/rebuild.js';
 import { engineAt, type DiskEngine } from './engines/engine.js';
-import {
-  codeOf,
-  isDiskFull,
-  LedgerDamagedError,
-  LogDamagedError,
-  StorageFailedError,
-  StoreError,
-} from './errors.js';
+import { LedgerDamagedError, LogDamagedError, StorageFailedError, StoreError } from './errors.js';
 import { createGuard, openGuard } from './raft-log/guard.js';
 import { journalEngine } from './journal/journal.js';
 import { openKeyValueStore, type Engine, type KeyValueStore } from './engines/kv.js';

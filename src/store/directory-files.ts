@@ -9,9 +9,10 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
+import { codeOf, messageOf } from '../base/thrown.js';
 import { writeFileAtomically } from '../files/atomic-file.js';
 import type { DiskEngine } from './engines/engine.js';
-import { codeOf, messageOf, REPLACE_NODE_REMEDY, StorageFailedError, StoreError } from './errors.js';
+import { REPLACE_NODE_REMEDY, StorageFailedError, StoreError } from './errors.js';
 
 /**
  * Versions 1 and 2 were never released. A directory begins with version 3, and has version 4 as soon as its ledger may hold compressed

@@ -2,10 +2,11 @@
 
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { codeOf } from '../base/thrown.js';
 import { makeDirectory } from '../files/atomic-file.js';
 import { unusable, type DirectoryLayout } from './directory-files.js';
 import { engineAt } from './engines/engine.js';
-import { codeOf, StoreError } from './errors.js';
+import { StoreError } from './errors.js';
 import { openKeyValueStore, type KeyValueStore } from './engines/kv.js';
 
 /** Root could open the directory, but would leave files in it that the node's own account cannot read. */

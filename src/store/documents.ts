@@ -11,9 +11,10 @@ import { createHash } from 'node:crypto';
 import { open, readdir, rename, stat, statfs, unlink, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hexOf } from '../base/bytes.js';
+import { codeOf } from '../base/thrown.js';
 import { makeDirectory, syncDirectory } from '../files/atomic-file.js';
 import { deliver } from './promisify.js';
-import { codeOf, StoreError } from './errors.js';
+import { StoreError } from './errors.js';
 
 /** The largest document, in bytes. */
 export const MAX_DOCUMENT = 20_000_000;

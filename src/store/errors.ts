@@ -3,6 +3,9 @@
  * operator should do.
  */
 
+import { messageOf } from '../base/thrown.js';
+import { isDiskFull } from '../files/disk-full.js';
+
 export type StoreErrorCode =
   /** A write, sync or flush failed, now or earlier. What is on disk beyond the last acknowledged write is unknown. */
   | 'STORAGE_FAILED'
@@ -138,29 +141,8 @@ export class WitnessError extends StoreError {
   }
 }
 
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
-/** For interfaces that must report an Error. */
-export function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error(String(error));
-}
-
-/** Whether the volume is full, which is a temporary condition and not damage. */
-export function isDiskFull(cause: unknown): boolean {
-  if (/No space left|ENOSPC|EDQUOT|quota/i.test(`${messageOf(cause)} ${codeOf(cause)}`)) return true;
-  // Engines wrap the system's error.
-  return cause instanceof Error && cause.cause !== undefined && isDiskFull(cause.cause);
-}
-
 function remedyForWrite(cause: unknown): string {
   return isDiskFull(cause)
     ? 'The disk is full: free space on the volume of the data directory and restart the node; nothing acknowledged is lost'
     : 'Check the volume of the data directory (kernel log, SMART, mount), then restart the node; a restart verifies what is on disk';
-}
-
-/** The `code` of a Node error, or an empty string. */
-export function codeOf(error: unknown): string {
-  return error instanceof Error && 'code' in error && typeof error.code === 'string' ? error.code : '';
 }

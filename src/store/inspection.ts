@@ -6,6 +6,7 @@
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { WitnessState } from '../audit/storage.js';
+import { messageOf } from '../base/thrown.js';
 import type { Entry, HardState, LogIndex } from '../raft/types.js';
 import { sha256 } from '../base/crypto.js';
 import {
@@ -16,7 +17,7 @@ import {
   type DirectoryIdentity,
 } from './directory-files.js';
 import { promisifyCall } from './promisify.js';
-import { withRestartRemedy, LogDamagedError, messageOf, StoreError } from './errors.js';
+import { withRestartRemedy, LogDamagedError, StoreError } from './errors.js';
 import { checkAgainstGuard, openGuard, type GuardState } from './raft-log/guard.js';
 import type { LedgerExtent } from './ledger/idle-ledger.js';
 import { journalEngine } from './journal/journal.js';

@@ -8,6 +8,7 @@ import { existsSync } from 'node:fs';
 import { rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { makeDirectory, syncDirectory } from '../files/atomic-file.js';
+import { isDiskFull } from '../files/disk-full.js';
 import { listDirectory } from './backup/files.js';
 import {
   ALLOWED_INITIAL_ENTRIES,
@@ -17,7 +18,7 @@ import {
 } from './data-directory.js';
 import { layoutOf, unusable } from './directory-files.js';
 import { withLock } from './directory-lock.js';
-import { isDiskFull, StoreError } from './errors.js';
+import { StoreError } from './errors.js';
 
 const STAGING_DIRECTORY = 'restoring';
 const RESTORED_ENTRIES = ['identity', 'genesis', 'guard', 'witness', 'raft', 'ledger', 'documents'];

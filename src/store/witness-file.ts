@@ -7,7 +7,8 @@
 
 import type { WitnessState, WitnessStore } from '../audit/storage.js';
 import { equalBytes, hexOf } from '../base/bytes.js';
-import { messageOf, StorageFailedError, StoreError, WitnessError } from './errors.js';
+import { messageOf } from '../base/thrown.js';
+import { StorageFailedError, StoreError, WitnessError } from './errors.js';
 import { readUint53, writeUint53 } from './raft-log/block.js';
 import { deliver } from './promisify.js';
 import { createSlotFile, openSlotFile, type SlotFile, type SlotFileOptions } from './slot-file.js';

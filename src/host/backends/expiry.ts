@@ -22,7 +22,7 @@ import { parseIdentity } from '../../verify/identity.js';
 import { peerOf } from '../../verify/peer.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { CredentialsRenewal } from '../keys/credentials-renewal.js';
-import { operatorMessage } from '../process/failure.js';
+import { operatorMessage } from '../../daemon/failure.js';
 
 const REFRESH_MS = 30_000;
 /** More than all devices and people that can be registered. */

@@ -14,12 +14,12 @@ import {
 } from '../../verify/members/membership.js';
 import { addressText, type HostPort } from '../../wire/host-port.js';
 import { certificateExpiries, expiryWarnings } from '../keys/certificate-expiry.js';
-import { ConfigError } from './section.js';
+import { ConfigError } from '../../daemon/config-section.js';
 import { readConfig, type NodeConfig } from './index.js';
 import { checkTokenKeys } from '../keys/token-check.js';
 import { openCredentials } from '../keys/credentials.js';
 import { unusableFiles } from '../delivery/secrets.js';
-import { operatorMessage } from '../process/failure.js';
+import { operatorMessage } from '../../daemon/failure.js';
 import { readGenesis, requireConfigFitsGenesis } from './genesis-file.js';
 import { readLeapList } from '../timekeeping/leap-list.js';
 import { noticeConfigWarnings } from './notices.js';

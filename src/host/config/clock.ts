@@ -17,7 +17,7 @@ import {
 import { fileKinds, NamedFileError, readNamedFile, readNamedText, textOf } from '../../files/named-file.js';
 import { isPrivate } from '../../pki/key-store.js';
 import { endsInNumber, parseHostPort, type HostPort } from '../../wire/host-port.js';
-import type { Section } from './section.js';
+import type { Section } from '../../daemon/config-section.js';
 
 export interface HostClockConfig {
   /** Command interface of the host's chronyd. */

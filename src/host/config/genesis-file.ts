@@ -7,8 +7,8 @@ import { nodeVerifier } from '../../base/crypto.js';
 import { NS_PER_S } from '../../time/types.js';
 import { GenesisError, verifyGenesis, type Genesis, type VerifiedGenesis } from '../../verify/genesis.js';
 import type { NodeConfig } from './index.js';
-import { ConfigError } from './section.js';
-import { operatorMessage } from '../process/failure.js';
+import { ConfigError } from '../../daemon/config-section.js';
+import { operatorMessage } from '../../daemon/failure.js';
 
 /** The longest time allowed between the genesis and the first start of its members. */
 const BOOTSTRAP_WITHIN_DAYS = 30;

@@ -9,7 +9,7 @@ import { fileKinds, NamedFileError, readNamedText } from '../../files/named-file
 import { TokenError } from '../../pki/signers/pkcs11/errors.js';
 import { parseTokenUri, type TokenUri } from '../../pki/signers/pkcs11/uri.js';
 import { readClock, type ClockConfig } from './clock.js';
-import { ConfigError, rootSection, type Section } from './section.js';
+import { ConfigError, rootSection, type Section } from '../../daemon/config-section.js';
 import { readNotices, type NoticeConfig } from './notices.js';
 import type { HostPort } from '../../wire/host-port.js';
 import { readTsaAccess, type TsaAccess } from './tsa-access.js';

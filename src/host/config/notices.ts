@@ -2,7 +2,7 @@
 
 import { contactFault } from '../../authority/subscribers/details.js';
 import type { HostPort } from '../../wire/host-port.js';
-import type { Section } from './section.js';
+import type { Section } from '../../daemon/config-section.js';
 
 /** The client credentials grant of OAuth 2.0, for AUTH XOAUTH2. */
 export interface OAuth2Config {

@@ -5,7 +5,7 @@ import { isOid } from '../../base/der.js';
 import { MAX_SPACING_S } from '../../node/token-audits/measurement.js';
 import type { RequestProfile } from '../../node/token-audits/transport.js';
 import { NS_PER_S } from '../../time/types.js';
-import type { Section } from './section.js';
+import type { Section } from '../../daemon/config-section.js';
 
 /** All values but the URL and the profile are paths of files. */
 export interface TsaAccess {

@@ -7,7 +7,7 @@ import { rootCertificates } from 'node:tls';
 import { fileKinds, readNamedFile, readNamedText } from '../../files/named-file.js';
 import { certificatesOf, explainWrongFile } from '../../pki/foreign-files.js';
 import { encodePem } from '../../pki/pem.js';
-import { ConfigError } from '../config/section.js';
+import { ConfigError } from '../../daemon/config-section.js';
 import type { NoticeConfig } from '../config/notices.js';
 import { errorText } from './network-errors.js';
 

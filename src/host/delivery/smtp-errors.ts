@@ -6,7 +6,7 @@
 
 import { NamedFileError } from '../../files/named-file.js';
 import { addressText } from '../../wire/host-port.js';
-import { ConfigError } from '../config/section.js';
+import { ConfigError } from '../../daemon/config-section.js';
 import type { SmtpConfig } from '../config/notices.js';
 import { errorText, networkErrorSummary } from './network-errors.js';
 import { TokenError } from './oauth2.js';

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { safeText } from '../../base/safe-text.js';
 import type { Logger } from '../../node/environment.js';
 import type { Compliance, DueEntry } from '../monitors/compliance.js';
-import { operatorMessage } from '../process/failure.js';
+import { operatorMessage } from '../../daemon/failure.js';
 import type { ExpiryWarning } from '../../authority/expiry/texts.js';
 import type { NoticeConfig, SmtpConfig } from '../config/notices.js';
 import { SmtpClient } from './smtp-client.js';

@@ -11,6 +11,7 @@ import { LedgerError } from '../../audit/errors.js';
 import { TILE_WIDTH } from '../../audit/tiles.js';
 import type { StorageDamage } from '../../authority/commands/node-commands.js';
 import { hexOf } from '../../base/bytes.js';
+import { messageOf } from '../../base/thrown.js';
 import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
 import {
@@ -19,7 +20,6 @@ import {
   removeDamagedLedger,
   requestRebuild,
 } from '../../store/damage/rebuild.js';
-import { messageOf } from '../../store/errors.js';
 import { promisifyCall, type DataDirectory } from '../../store/index.js';
 import { votersOf } from '../../verify/members/membership.js';
 import type { Refusal } from '../../wire/messages.js';

@@ -23,7 +23,7 @@ import type {
   IssuingAnswer,
   IssuingKeysRequest,
 } from './credentials-worker.js';
-import { operatorMessage } from '../process/failure.js';
+import { operatorMessage } from '../../daemon/failure.js';
 
 const POLL_MS = 5_000;
 /** Refused credentials are retried, because a certificate may become valid only seconds later by this host's clock. */

@@ -8,7 +8,7 @@ import type { TlsMaterial } from '../../pki/tls.js';
 import type { Genesis } from '../../verify/genesis.js';
 import type { NodeConfig } from '../config/index.js';
 import { readIssuingFiles, openCredentials, openKeys, type IssuingFiles } from './credentials.js';
-import { operatorMessage } from '../process/failure.js';
+import { operatorMessage } from '../../daemon/failure.js';
 
 export interface CredentialsRequest {
   readonly config: NodeConfig;

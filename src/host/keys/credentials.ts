@@ -20,7 +20,7 @@ import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
 import { peerOf } from '../../verify/peer.js';
 import { CertificateError, checkChain, parseCertificate } from '../../base/x509.js';
 import type { NodeConfig } from '../config/index.js';
-import { operatorMessage } from '../process/failure.js';
+import { operatorMessage } from '../../daemon/failure.js';
 import { readKeySource, type KeySource, type SigningKeyName } from './signing-keys.js';
 
 export type CredentialErrorCode = 'TLS_CERTIFICATE_UNUSABLE' | 'KEY_NOT_OF_MEMBER';

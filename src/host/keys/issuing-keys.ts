@@ -14,7 +14,7 @@ import type { IssuingAnswer } from './credentials-worker.js';
 import { fingerprintOf, openKeysInWorker } from './credentials-renewal.js';
 import type { KeyPlace, SigningKey, SigningKeys } from './signing-keys.js';
 import type { NodeConfig } from '../config/index.js';
-import { operatorMessage } from '../process/failure.js';
+import { operatorMessage } from '../../daemon/failure.js';
 import { DAY_MS } from '../../time/types.js';
 
 const POLL_MS = 5_000;

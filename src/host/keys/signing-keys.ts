@@ -17,7 +17,7 @@ import {
 import { readKeyReference, type TokenKeyName } from '../../pki/signers/pkcs11/reference.js';
 import { formatTokenUri, tokenName } from '../../pki/signers/pkcs11/uri.js';
 import type { NodeConfig } from '../config/index.js';
-import { operatorMessage } from '../process/failure.js';
+import { operatorMessage } from '../../daemon/failure.js';
 
 export type SigningKeyName = 'issuing' | 'issuing.next' | 'log';
 

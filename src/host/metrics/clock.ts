@@ -8,7 +8,7 @@ import {
   type ClockReading,
 } from '../../time/types.js';
 import type { ClockStatus, PeerStatus, SourceStatus } from '../../clock/index.js';
-import { flag, perItem, seconds, type PulledMetrics, type Sample } from './pulled-metric.js';
+import { flag, perItem, seconds, type PulledMetrics, type Sample } from '../../daemon/pulled-metric.js';
 
 /** Event counts since the start of the process. The keys come from fixed lists. */
 export interface ClockCounts {

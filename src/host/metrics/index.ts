@@ -24,7 +24,7 @@ import type { DiskSpace } from '../monitors/disk-space.js';
 import { currentCriticalSites } from '../backends/node-status.js';
 import { complianceMetrics, type Compliance } from '../monitors/compliance.js';
 import type { NtpCounts } from '../ntp/worker-protocol.js';
-import { flag, perItem, seconds, type PulledMetrics, type Sample } from './pulled-metric.js';
+import { flag, perItem, seconds, type PulledMetrics, type Sample } from '../../daemon/pulled-metric.js';
 import { tsaFailures } from '../../verify/token/audit.js';
 
 /** What a scrape reads from the node. Counters start at 0 with the process. */

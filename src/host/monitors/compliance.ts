@@ -10,10 +10,10 @@ import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
 import { promisifyCall } from '../../store/index.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { operatorMessage } from '../process/failure.js';
+import { operatorMessage } from '../../daemon/failure.js';
 import { DocumentSizes } from './document-sizes.js';
 import type { NodeHistory } from '../backends/node-history.js';
-import type { PulledMetrics } from '../metrics/pulled-metric.js';
+import type { PulledMetrics } from '../../daemon/pulled-metric.js';
 
 /** Long enough for nodes that start together to record their first daily reports. */
 const FIRST_DELAY_MS = 120_000;

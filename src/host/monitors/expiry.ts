@@ -3,7 +3,7 @@
 import { expiryKinds, urgencies, urgencyOf, type Expiry } from '../../authority/expiry/expiry.js';
 import { warningLine, warningsOf } from '../../authority/expiry/texts.js';
 import type { Logger } from '../../node/environment.js';
-import type { PulledMetrics, Sample } from '../metrics/pulled-metric.js';
+import type { PulledMetrics, Sample } from '../../daemon/pulled-metric.js';
 import { DailyJob } from '../reporting/daily-job.js';
 
 export const startExpiryLog = (list: () => readonly Expiry[], logger: Logger): DailyJob =>

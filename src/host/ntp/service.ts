@@ -23,7 +23,7 @@ import { clockReason, DAY, NS_PER_S } from '../../time/types.js';
 import { personNamed } from '../../verify/members/people.js';
 import type { HostPort } from '../../wire/host-port.js';
 import { RpcError } from '../../wire/rpc-error.js';
-import { operatorMessage } from '../process/failure.js';
+import { operatorMessage } from '../../daemon/failure.js';
 import { readNtpKeys, writeNtpKeys, type NtpKeyFile } from './key-file.js';
 import { generateDeviceKey, type DeviceKey } from './keys.js';
 import { decodeUsage, encodeUsage, NtpUsage } from './usage.js';

@@ -36,7 +36,7 @@ import { RpcError } from '../../wire/rpc-error.js';
 import type { NodeConfig } from '../config/index.js';
 import type { SigningKey } from '../keys/signing-keys.js';
 import { DailyJob } from './daily-job.js';
-import { operatorMessage } from '../process/failure.js';
+import { operatorMessage } from '../../daemon/failure.js';
 import type { HostClockMonitor } from '../timekeeping/host-clock.js';
 import type { BackupMonitor } from '../monitors/backups.js';
 import { mailProtection, passphraseProtection } from '../monitors/safeguards.js';

@@ -8,6 +8,7 @@ import { latin1 } from '../../authority/file-rules.js';
 import type { ApprovedLeap, ApprovedLeapTable } from '../../authority/model.js';
 import { commonOf } from '../../authority/records/index.js';
 import type { DetachedBody } from '../../audit/types.js';
+import { messageOf } from '../../base/thrown.js';
 import { coveredDaysLeft } from '../../clock/core/leap/leap-policy.js';
 import type { ClockService, LeapKnowledge } from '../../clock/index.js';
 import { writeFileAtomically } from '../../files/atomic-file.js';
@@ -15,7 +16,6 @@ import { fileKinds, NamedFileError, readNamedFile } from '../../files/named-file
 import type { LeapListHolder } from '../../node/cluster-time/leap-table-monitor.js';
 import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
-import { messageOf } from '../../store/errors.js';
 import { promisifyCall } from '../../store/index.js';
 import { deriveLeapList } from '../../time/leap-renewal.js';
 import {
@@ -29,7 +29,7 @@ import {
 } from '../../time/leap-table.js';
 import type { LeapState, TaiNs } from '../../time/types.js';
 import { recordOf } from '../../verify/log/audit-records.js';
-import { ConfigError } from '../config/section.js';
+import { ConfigError } from '../../daemon/config-section.js';
 
 const POLL_MS = 2_000;
 

@@ -5,7 +5,7 @@ import { createSecureContext, type SecureContext, type SecureContextOptions } fr
 import { fileKinds, readNamedFile, readNamedText, textOf } from '../../files/named-file.js';
 import { certificatesOf, explainWrongFile } from '../../pki/foreign-files.js';
 import { encodePem } from '../../pki/pem.js';
-import { ConfigError } from '../config/section.js';
+import { ConfigError } from '../../daemon/config-section.js';
 import type { TsaAccess } from '../config/tsa-access.js';
 import { errorText } from '../delivery/network-errors.js';
 import { readAccount, trustedRoots } from '../delivery/secrets.js';

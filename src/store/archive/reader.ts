@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { codeOf } from '../../base/thrown.js';
 import {
   hashPrefixOf,
   listDirectory,
@@ -11,7 +12,7 @@ import {
   saltedPath,
 } from '../backup/files.js';
 import type { SaltedName } from '../backup/head.js';
-import { codeOf, StoreError } from '../errors.js';
+import { StoreError } from '../errors.js';
 import {
   BODY_NAMES,
   checksumOf,

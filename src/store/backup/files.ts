@@ -22,11 +22,12 @@ import { concat, equalBytes } from '../../base/bytes.js';
 import { asBytes, decodeMap, orNull } from '../../base/cbor-reader.js';
 import { encode } from '../../base/cbor.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
+import { codeOf, messageOf } from '../../base/thrown.js';
 import { syncDirectory } from '../../files/atomic-file.js';
 import { readCheckpoint } from '../../verify/log/checkpoint.js';
 import { verifyGenesis } from '../../verify/genesis.js';
 import { fileNameOf, type SaltedName } from './head.js';
-import { codeOf, messageOf, StoreError } from '../errors.js';
+import { StoreError } from '../errors.js';
 
 export const FORMAT = 'taa-backup 1\n';
 

@@ -8,7 +8,9 @@
 import { rename, stat, statfs } from 'node:fs/promises';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { bytesOf, equalBytes } from '../../base/bytes.js';
+import { codeOf, messageOf } from '../../base/thrown.js';
 import { makeDirectory, syncDirectory, writeFileAtomically } from '../../files/atomic-file.js';
+import { isDiskFull } from '../../files/disk-full.js';
 import {
   backupDamaged,
   readFileIfPresent,
@@ -23,7 +25,7 @@ import {
 import { decodeHead, encodeHead, fileNameOf, type BackupHead } from './head.js';
 import { Backup } from './reader.js';
 import { withLock } from '../directory-lock.js';
-import { codeOf, isDiskFull, messageOf, StoreError } from '../errors.js';
+import { StoreError } from '../errors.js';
 
 /** Bytes that a backup leaves free on the node's volume, because a node exits if it cannot write its log. */
 const RESERVE = 512 * 1024 * 1024;

@@ -12,9 +12,10 @@ import { mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { WitnessState } from '../../audit/storage.js';
 import { fullTiles } from '../../audit/tiles.js';
+import { messageOf } from '../../base/thrown.js';
 import { syncDirectory } from '../../files/atomic-file.js';
 import { ledgerDatabases, type DirectoryLayout } from '../directory-files.js';
-import { LedgerDamagedError, messageOf, StorageFailedError, StoreError } from '../errors.js';
+import { LedgerDamagedError, StorageFailedError, StoreError } from '../errors.js';
 import {
   createLedger,
   discardLedger,

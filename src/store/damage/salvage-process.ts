@@ -9,10 +9,11 @@ import { openSync, writeSync } from 'node:fs';
 import { decodeKeptSnapshot } from '../../audit/kept-snapshot.js';
 import { fullTiles, tilesWith } from '../../audit/tiles.js';
 import { equalBytes } from '../../base/bytes.js';
+import { messageOf } from '../../base/thrown.js';
 import { ledgerDatabases } from '../directory-files.js';
 import { engineAt, type DiskEngine } from '../engines/engine.js';
 import { openKeyValueStore, type KeyRange, type KeyValueStore, type Operation } from '../engines/kv.js';
-import { messageOf, StoreError } from '../errors.js';
+import { StoreError } from '../errors.js';
 import type { LedgerDatabases } from '../ledger/check.js';
 import {
   bundleKey,

@@ -11,14 +11,9 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import {
-  StorageClosedError,
-  StorageFailedError,
-  StoreError,
-  isDiskFull,
-  messageOf,
-  REPLACE_NODE_REMEDY,
-} from '../errors.js';
+import { messageOf } from '../../base/thrown.js';
+import { isDiskFull } from '../../files/disk-full.js';
+import { StorageClosedError, StorageFailedError, StoreError, REPLACE_NODE_REMEDY } from '../errors.js';
 
 export type Operation =
   | { readonly type: 'put'; readonly key: Uint8Array; readonly value: Uint8Array }

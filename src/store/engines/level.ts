@@ -6,10 +6,11 @@
 import { cp, link, open, opendir, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { ClassicLevel } from 'classic-level';
+import { codeOf, messageOf } from '../../base/thrown.js';
 import { syncDirectory } from '../../files/atomic-file.js';
 import { bufferOf, rangeOf, toBinding } from './binding.js';
 import { linkable } from '../ledger/database-copy.js';
-import { codeOf, messageOf, StoreError } from '../errors.js';
+import { StoreError } from '../errors.js';
 import { ALL_KEYS, type Engine, type IterateOptions, type KeyValueVisitor } from './kv.js';
 import { OPEN_TABLES, WRITE_BUFFER_BYTES } from './rocksdb.js';
 import { openScratch, type Scratch } from '../scratch.js';

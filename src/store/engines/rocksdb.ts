@@ -4,8 +4,8 @@
  */
 
 import type { RocksDB } from 'rocksdb';
+import { asError } from '../../base/thrown.js';
 import { bufferOf, rangeOf, toBinding } from './binding.js';
-import { asError } from '../errors.js';
 import type { Engine, IterateOptions, Operation } from './kv.js';
 
 /**

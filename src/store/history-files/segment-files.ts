@@ -5,6 +5,7 @@
 
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { codeOf } from '../../base/thrown.js';
 import {
   readSegmentOutline,
   StoredSegment,
@@ -14,7 +15,6 @@ import {
 import type { SegmentBuilder } from '../../history/segment.js';
 import { equalBytes } from '../../base/bytes.js';
 import { CborError } from '../../base/cbor.js';
-import { codeOf } from '../errors.js';
 import { PartsDamagedError, PartsFile, writeParts } from './parts-file.js';
 
 export const historyDirectoryOf = (dataDirectory: string): string => join(dataDirectory, 'history');

@@ -11,6 +11,7 @@
 
 import { lstat, mkdir, readdir, realpath, rename, rm, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { codeOf } from '../../base/thrown.js';
 import { syncDirectory, writeFileAtomically } from '../../files/atomic-file.js';
 import {
   encodeIdentity,
@@ -20,7 +21,7 @@ import {
   type DirectoryLayout,
 } from '../directory-files.js';
 import { engineAt, type DiskEngine } from '../engines/engine.js';
-import { codeOf, StoreError } from '../errors.js';
+import { StoreError } from '../errors.js';
 import type { Guard } from '../raft-log/guard.js';
 import { ALL_KEYS, openKeyValueStore, type Engine, type Operation } from '../engines/kv.js';
 import { INCARNATION_KEY } from '../raft-log/outline.js';

@@ -11,6 +11,7 @@
 import { createHash } from 'node:crypto';
 import { mkdir, rename, rm } from 'node:fs/promises';
 import { syncDirectory } from '../../files/atomic-file.js';
+import { isDiskFull } from '../../files/disk-full.js';
 import {
   layoutOf,
   ledgerDatabases,
@@ -21,7 +22,7 @@ import {
 } from '../directory-files.js';
 import { explainLockFailure, requireOwnership } from '../directory-lock.js';
 import { engineAt, type DiskEngine } from '../engines/engine.js';
-import { isDiskFull, LedgerDamagedError, StorageFailedError, StoreError } from '../errors.js';
+import { LedgerDamagedError, StorageFailedError, StoreError } from '../errors.js';
 import { openGuard } from '../raft-log/guard.js';
 import { extentOf, withLedger, type LedgerExtent } from './idle-ledger.js';
 import { openKeyValueStore, withStore, type KeyValueStore, type Operation } from '../engines/kv.js';

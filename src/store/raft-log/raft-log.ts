@@ -8,6 +8,7 @@
  * 4. `done` is called. The guard's last index follows within 100 ms.
  */
 
+import { asError } from '../../base/thrown.js';
 import {
   requireBelowLast,
   requireContiguous,
@@ -19,13 +20,7 @@ import {
 import type { Entry, HardState, LogIndex, Term } from '../../raft/types.js';
 import { equalBytes } from '../../base/bytes.js';
 import { deliver } from '../promisify.js';
-import {
-  asError,
-  withReadFailure,
-  withRestartRemedy,
-  LogDamagedError,
-  StorageClosedError,
-} from '../errors.js';
+import { withReadFailure, withRestartRemedy, LogDamagedError, StorageClosedError } from '../errors.js';
 import { checkAgainstGuard, type Guard } from './guard.js';
 import type { KeyValueStore, Operation } from '../engines/kv.js';
 import { planBatch, type LogState } from './batch.js';

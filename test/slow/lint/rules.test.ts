@@ -55,6 +55,9 @@ const importViolations: readonly (readonly [file: string, code: string])[] = [
   ['src/client/connection.ts', "export { print } from '../../cmd/taactl/cli/settings.js';"],
   ['src/client/connection.ts', "export const later = () => import('../host/serve.js');"],
   ['src/sdk/index.ts', "export * from '../../src/pki/ca.js';"],
+  ['src/agent/agent.ts', "import '../host/serve.js';"],
+  ['cmd/taa-agent/run.ts', "import '../../src/host/serve.js';"],
+  ['cmd/shared/outcome.ts', "import '../../src/host/serve.js';"],
   ['cmd/taad.ts', "export { command } from './taactl/cli/options.js';"],
   ['cmd/shared/options.ts', "export { command } from '../taactl/cli/options.js';"],
 ];

@@ -3,7 +3,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
 import type { ClockConfig } from '../../../../src/host/config/clock.js';
-import { ConfigError } from '../../../../src/host/config/section.js';
+import { ConfigError } from '../../../../src/daemon/config-section.js';
 import { parseConfig } from '../../../../src/host/config/index.js';
 import { directoryFor } from '../../../support/directory-for.js';
 

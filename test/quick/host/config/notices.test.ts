@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
-import { ConfigError, rootSection } from '../../../../src/host/config/section.js';
+import { ConfigError, rootSection } from '../../../../src/daemon/config-section.js';
 import { unusableFiles } from '../../../../src/host/delivery/secrets.js';
 import { noticeConfigWarnings, readNotices } from '../../../../src/host/config/notices.js';
 import { directoryFor } from '../../../support/directory-for.js';

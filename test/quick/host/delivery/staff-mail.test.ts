@@ -2,7 +2,7 @@
 
 import test from 'ava';
 import { ComplianceMonitor } from '../../../../src/host/monitors/compliance.js';
-import { rootSection } from '../../../../src/host/config/section.js';
+import { rootSection } from '../../../../src/daemon/config-section.js';
 import { readNotices } from '../../../../src/host/config/notices.js';
 import { StaffReminders } from '../../../../src/host/delivery/staff-mail.js';
 import { newExpiry } from '../../../../src/authority/expiry/expiry.js';

@@ -8,7 +8,7 @@ import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import { readConfig, type NodeConfig } from '../../../../src/host/config/index.js';
 import { openCredentials } from '../../../../src/host/keys/credentials.js';
 import { credentialsFingerprint, CredentialsRenewal } from '../../../../src/host/keys/credentials-renewal.js';
-import { operatorMessage } from '../../../../src/host/process/failure.js';
+import { operatorMessage } from '../../../../src/daemon/failure.js';
 import { readGenesis } from '../../../../src/host/config/genesis-file.js';
 import { generateKey, spkiOf } from '../../../../src/pki/signer.js';
 import type { TlsMaterial } from '../../../../src/pki/tls.js';

@@ -9,7 +9,7 @@ import type { NodeConfig } from '../../../../src/host/config/index.js';
 import { readIssuingFiles, openKeys } from '../../../../src/host/keys/credentials.js';
 import { IssuingKeys } from '../../../../src/host/keys/issuing-keys.js';
 import { SigningKeys } from '../../../../src/host/keys/signing-keys.js';
-import { operatorMessage } from '../../../../src/host/process/failure.js';
+import { operatorMessage } from '../../../../src/daemon/failure.js';
 import { openKeyDirectory, rotateKeyFile } from '../../../../src/pki/key-store.js';
 import { directoryFor } from '../../../support/directory-for.js';
 

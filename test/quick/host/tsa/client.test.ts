@@ -6,7 +6,7 @@ import { createServer as createHttpsServer, type ServerOptions } from 'node:http
 import type { AddressInfo, Socket } from 'node:net';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { rootSection } from '../../../../src/host/config/section.js';
+import { rootSection } from '../../../../src/daemon/config-section.js';
 import { readTsaAccess } from '../../../../src/host/config/tsa-access.js';
 import { MAX_RESPONSE_BYTES, TsaClient, TsaError } from '../../../../src/host/tsa/client.js';
 import { tsaAccessWarnings } from '../../../../src/host/tsa/credentials.js';

@@ -27,7 +27,7 @@ import { clusterFiles } from '../../../../src/lab/cluster-files.js';
 import type { ClusterFiles } from '../../../../src/lab/cluster-files.js';
 import { LAB_POLICY } from '../../../../src/lab/laboratory.js';
 import { checkConfiguration } from '../../../../src/host/config/check.js';
-import { operatorMessage, stackOf } from '../../../../src/host/process/failure.js';
+import { operatorMessage, stackOf } from '../../../../src/daemon/failure.js';
 import { freePorts } from '../../../../src/lab/ports.js';
 import { encodePem, pemContents } from '../../../../src/pki/pem.js';
 import { openAuthority } from '../../../../src/pki/ca.js';

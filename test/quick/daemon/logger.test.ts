@@ -2,9 +2,9 @@
 
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import test from 'ava';
-import { formatLogLine, isJournaldStream } from '../../../../src/host/process/logger.js';
-import { LeaderMonitor } from '../../../../src/host/monitors/leader.js';
-import { nodeId, term } from '../../../../src/raft/types.js';
+import { formatLogLine, isJournaldStream } from '../../../src/daemon/logger.js';
+import { LeaderMonitor } from '../../../src/host/monitors/leader.js';
+import { nodeId, term } from '../../../src/raft/types.js';
 
 test('a line begins as it always did, and ends with level and node', (t) => {
   t.is(

@@ -3,8 +3,8 @@
  * program.
  */
 
-import { fileProblem } from '../../files/named-file.js';
-import { isDiskFull } from '../../store/errors.js';
+import { isDiskFull } from '../files/disk-full.js';
+import { fileProblem } from '../files/named-file.js';
 
 export function operatorMessage(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
