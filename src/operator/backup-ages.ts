@@ -1,7 +1,7 @@
 /** The ages of the nodes' backups, as people read them. */
 
 import type { BackupStatus__Output } from '../wire/gen/taa/v1/BackupStatus.js';
-import type { StatusAnswer } from './answers.js';
+import type { StatusAnswer } from '../client/answers.js';
 
 function formatAge(seconds: number): string {
   if (seconds < 2 * 3_600) return `${Math.floor(seconds / 60)} min`;

@@ -17,7 +17,7 @@ import { layoutOf } from '../../store/directory-files.js';
 import { requireOwnership } from '../../store/directory-lock.js';
 import { builtinLeapTable, taiMinusUtcAt } from '../../time/leap-table.js';
 import type { TaiNs } from '../../time/types.js';
-import { operatorMessage } from '../process/failure.js';
+import { operatorMessage } from '../../daemon/failure.js';
 
 export const backupUnits = { local: 'taad-backup', offsite: 'taad-offsite' } as const;
 

@@ -5,7 +5,7 @@ import type { PosixSeconds } from '../../base/calendar.js';
 import type { Logger } from '../../node/environment.js';
 import { DAY_S } from '../../time/types.js';
 import { backupUnits, readLastRuns, type LastRuns } from '../backup/last-runs.js';
-import { flag, perItem, type PulledMetrics } from '../metrics/pulled-metric.js';
+import { flag, perItem, type PulledMetrics } from '../../daemon/pulled-metric.js';
 
 const CHECK_MS = 5_000;
 /** Daily runs are at most 27 hours apart. The alert TaaBackupOverdue has the same limit. */
