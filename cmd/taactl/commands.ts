@@ -8,6 +8,7 @@ import type { Command } from './cli/options.js';
 /** In the order of --help. */
 const loaders: Readonly<Record<string, () => Promise<Command>>> = {
   status: async () => (await import('./commands/status/index.js')).statusCommand,
+  doctor: async () => (await import('./commands/doctor/index.js')).doctorCommand,
   console: async () => (await import('./commands/console/index.js')).consoleCommand,
   node: async () => (await import('./commands/node/index.js')).nodeCommands,
   clock: async () => (await import('./commands/clock/index.js')).clockCommands,

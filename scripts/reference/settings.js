@@ -383,7 +383,7 @@ ${sections.join('\n')}`;
 const exitMeanings = {
   ok: 'The command succeeded. A provisional answer also exits with 0, unless you give `--final`.',
   failed:
-    'The command was understood and failed, or `compliance status` has a red row. The message says why.',
+    'The command was understood and failed, `compliance status` has a red row, or `doctor` found a problem. The message says why.',
   usage: 'The command line, a file that it names, or the configuration is wrong.',
   notReachable: 'No node could be reached, or too few nodes to commit.',
   verificationFailed: 'The evidence does not verify: it is altered, damaged or from another cluster.',

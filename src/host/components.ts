@@ -53,7 +53,7 @@ export const participantOf = (core: NodeCore): NodeCore['raft'] | null =>
   core.impairments().some((reason) => ['SHUTTING_DOWN', 'LOG_SUSPECT'].includes(reason)) ? null : core.raft;
 
 export function openComponents(
-  { options, core, hostEnvironment, closers }: RunningNode,
+  { options, core, hostEnvironment, alarms, closers }: RunningNode,
   renewListeners: (tls: TlsMaterial) => void,
 ) {
   const { config, logger } = options;
@@ -170,6 +170,7 @@ export function openComponents(
       certificateEnds: expiries,
       expiry,
       roots,
+      alarms,
       disk,
       backups,
       peers: hostEnvironment.peerWatch,

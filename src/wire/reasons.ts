@@ -400,3 +400,8 @@ export type ErrorReason = keyof typeof reasons;
 export const isErrorReason = (text: string): text is ErrorReason => Object.hasOwn(reasons, text);
 
 export const reasonInfo = (reason: ErrorReason): ReasonInfo => reasons[reason];
+
+/** The sentence of `details` that begins with a node's impairment, or else its general meaning and remedy. */
+export const explainReason = (reason: string, details: readonly string[]): string =>
+  details.find((detail) => detail.startsWith(reason)) ??
+  (isErrorReason(reason) ? `${reason}: ${reasons[reason].meaning} ${reasons[reason].remedy}` : reason);

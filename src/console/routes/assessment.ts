@@ -2,7 +2,7 @@
 
 import { evidenceGaps } from '../../authority/audits/conditions.js';
 import type { Device } from '../../client/device-summary.js';
-import { isErrorReason, reasonInfo } from '../../wire/reasons.js';
+import { explainReason } from '../../wire/reasons.js';
 import type { ClockLimits } from '../view/clock-state.js';
 import { alertStates } from '../view/devices.js';
 import type { Matter } from '../view/matters.js';
@@ -208,14 +208,9 @@ function clockConcerns(seen: readonly SurveyedNode[], limits: ClockLimits | null
 function impairmentsOf({ node, status, clock }: SurveyedNode, isLed: boolean): readonly NodeMessage[] {
   const isReported = (reason: string): boolean =>
     (!isLed && reason === 'NO_QUORUM') || (clockNowOf(clock).bound === null && reason.startsWith('CLOCK_'));
-  const explained = (reason: string): string =>
-    status.impairmentDetails.find((detail) => detail.startsWith(reason)) ??
-    (isErrorReason(reason)
-      ? `${reason}: ${reasonInfo(reason).meaning} ${reasonInfo(reason).remedy}`
-      : reason);
   return status.impairments
     .filter((reason) => !isReported(reason))
-    .map((reason) => ({ node, says: explained(reason) }));
+    .map((reason) => ({ node, says: explainReason(reason, status.impairmentDetails) }));
 }
 
 /** Makes one concern for all nodes whose messages differ only in the node name and in numbers. */

@@ -24,6 +24,7 @@ type HostStatus = Pick<
   | 'warnings'
   | 'reportIssuer'
   | 'backups'
+  | 'alarms'
   | 'warningSubjects'
   | 'diskFreeBytes'
   | 'diskSizeBytes'

@@ -36,6 +36,7 @@ import { NodeDoubtsBackend } from './doubts.js';
 import { createNoticeBackend } from './notices.js';
 import { nodeStatus } from './node-status.js';
 import type { NtpService } from '../ntp/service.js';
+import type { AlarmAges } from '../metrics/alarm-ages.js';
 import type { BackupMonitor } from '../monitors/backups.js';
 import type { PeerMonitor } from '../monitors/peers.js';
 import { NodeRegisterBackend } from './register.js';
@@ -54,6 +55,7 @@ export interface NodeBackendOptions {
   readonly certificateEnds: () => readonly CertificateExpiry[];
   readonly expiry: ExpiryBackend;
   readonly roots: { readonly warnings: readonly string[] };
+  readonly alarms: Pick<AlarmAges, 'ages'>;
   readonly disk: DiskMonitor;
   readonly backups: Pick<BackupMonitor, 'states' | 'warnings'>;
   readonly peers: Pick<PeerMonitor, 'warnings'>;
@@ -321,6 +323,10 @@ export class NodeBackendAdapter {
           kind,
           ageSeconds: String(ageSeconds ?? -1),
           failed: failure !== null,
+        })),
+        alarms: Object.entries(this.#options.alarms.ages).map(([code, age]) => ({
+          code,
+          ageSeconds: String(Math.floor(age)),
         })),
         diskFreeBytes: String(disk.space?.free ?? 0),
         diskSizeBytes: String(disk.space?.total ?? 0),

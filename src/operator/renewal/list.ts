@@ -6,7 +6,7 @@ import type { Expiry__Output } from '../../wire/gen/taa/v1/Expiry.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import type { Connection } from '../../client/connection.js';
 
-const fromProto = (entries: readonly Expiry__Output[]): readonly Expiry[] =>
+export const expiriesFromProto = (entries: readonly Expiry__Output[]): readonly Expiry[] =>
   entries.flatMap((entry) => {
     const kind = expiryKinds.find((known) => known === entry.kind);
     if (kind === undefined) return [];
@@ -25,7 +25,7 @@ const fromProto = (entries: readonly Expiry__Output[]): readonly Expiry[] =>
 /** Empty if the node is of a release that has no such list. */
 export async function fetchExpiries(connection: Connection, dueOnly = false): Promise<readonly Expiry[]> {
   try {
-    return fromProto((await connection.call('ListExpiries', { dueOnly })).value.expiries);
+    return expiriesFromProto((await connection.call('ListExpiries', { dueOnly })).value.expiries);
   } catch (error) {
     if (error instanceof RpcError && error.reason === 'METHOD_UNKNOWN') return [];
     throw error;
@@ -39,5 +39,5 @@ export const fetchExpiryWarnings = async (connection: Connection): Promise<reado
 export async function fetchFreshExpiries(connection: Connection): Promise<readonly Expiry[]> {
   await connection.callAll('ListExpiries', { refresh: true, dueOnly: true });
   await connection.askNewest();
-  return fromProto((await connection.call('ListExpiries', {})).value.expiries);
+  return expiriesFromProto((await connection.call('ListExpiries', {})).value.expiries);
 }

@@ -101,6 +101,20 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   t.regex(await admin('audit', 'tail', '--type', 'backupMade'), /backupMade/);
   t.regex(await admin('audit', 'verify', '--data-dir', at('backup-osaka')), /intact[^]*from the snapshot/);
 
+  await t.throwsAsync(taad('backup', ...config('osaka'), '--to', at('unmounted/backup')));
+  await until('the alarm about the failed backup', async () =>
+    /^backups .*osaka \d+ min \(the last run failed\)[^]*osaka: BACKUP_FAILED: .*BACKUP_PLACE_UNFIT/m.test(
+      await admin('status'),
+    ),
+  );
+  const metrics = await fetch(`http://127.0.0.1:${ports.get('osaka')?.metrics}/metrics`);
+  t.regex(await metrics.text(), /^taa_storage_backup_failed\{kind="local"\} 1$/m);
+  const doctor = await run('doctor', '--bundle', at('support.json'));
+  t.log(doctor.out);
+  t.is(doctor.code, 1, doctor.err);
+  t.regex(doctor.out, /^backups +PROBLEM[^]*^\[backups\] osaka: BACKUP_FAILED/m);
+  t.notRegex(readFileSync(at('support.json'), 'utf8'), /127\.0\.0\.1|unmounted|-sdk|BEGIN/);
+
   const safes = ['tokyo', 'osaka'].map((node) => at(`backup-${node}/keys`, node));
   const drill = ['drill', 'restore', '--from', at('backup-osaka'), ...withKeys];
   const failed = await run(...drill, '--keys', ...safes.slice(1));

@@ -27,6 +27,7 @@ export function doorsOf({ core }: SmallNode): NodeBackend {
     expiry: noExpiries,
     certificateEnds: () => [],
     roots: { warnings: [] },
+    alarms: { ages: {} },
     backups: { states: [], warnings: [] },
     disk,
     peers: { warnings: [] },

@@ -127,7 +127,7 @@ export function fakeNode(lab: LabBackend | null = null): FakeNode {
         deliveries: () => Promise.resolve({ latest: [], undelivered: [] }),
       },
       doubts: { known: () => null, file: (id) => Promise.resolve(Buffer.from(`doubts of ${id}`)) },
-      expiry: noExpiries,
+      expiry: { ...noExpiries },
       register: {
         entries: () => Promise.resolve([]),
         documents: () => Promise.resolve([]),

@@ -145,7 +145,7 @@ export function survivalOf(view: GetStatusResponse__Output): string {
 }
 
 /** The version in force, and what prevents raising it. */
-function stateMachine({ stateMachineVersion, nodes }: GetStatusResponse__Output): string {
+export function stateMachine({ stateMachineVersion, nodes }: GetStatusResponse__Output): string {
   const next = stateMachineVersion + 1;
   const behind = nodes.filter(({ supportsVersion }) => supportsVersion < next).map(({ node }) => node);
   const supported = Math.min(...nodes.map(({ supportsVersion }) => supportsVersion));

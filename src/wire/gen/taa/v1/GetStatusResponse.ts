@@ -6,6 +6,7 @@ import type { NodeStatus as _taa_v1_NodeStatus, NodeStatus__Output as _taa_v1_No
 import type { LinkStatus as _taa_v1_LinkStatus, LinkStatus__Output as _taa_v1_LinkStatus__Output } from '../../taa/v1/LinkStatus.js';
 import type { BrokenLink as _taa_v1_BrokenLink, BrokenLink__Output as _taa_v1_BrokenLink__Output } from '../../taa/v1/BrokenLink.js';
 import type { BackupStatus as _taa_v1_BackupStatus, BackupStatus__Output as _taa_v1_BackupStatus__Output } from '../../taa/v1/BackupStatus.js';
+import type { AlarmStatus as _taa_v1_AlarmStatus, AlarmStatus__Output as _taa_v1_AlarmStatus__Output } from '../../taa/v1/AlarmStatus.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetStatusResponse {
@@ -163,6 +164,10 @@ export interface GetStatusResponse {
    * Size of the volume with its data directory. Unit: bytes; 0 if the space is unknown.
    */
   'diskSizeBytes'?: (number | string | Long);
+  /**
+   * The alarms in its journal since its start that it has not called off. Empty before release 0.4.0.
+   */
+  'alarms'?: (_taa_v1_AlarmStatus)[];
 }
 
 export interface GetStatusResponse__Output {
@@ -320,4 +325,8 @@ export interface GetStatusResponse__Output {
    * Size of the volume with its data directory. Unit: bytes; 0 if the space is unknown.
    */
   'diskSizeBytes': (string);
+  /**
+   * The alarms in its journal since its start that it has not called off. Empty before release 0.4.0.
+   */
+  'alarms': (_taa_v1_AlarmStatus__Output)[];
 }

@@ -1,0 +1,61 @@
+/** `taactl doctor`: all checks of the nodes in one place, and a file for somebody who helps from afar. */
+
+import { supportBundle } from '../../../../src/operator/doctor/bundle.js';
+import { areas, diagnose, stateOf, viewsOf } from '../../../../src/operator/doctor/findings.js';
+import { observe } from '../../../../src/operator/doctor/observe.js';
+import { CliError, exitCodes } from '../../../../src/client/errors.js';
+import { refuseExisting, writeTogether } from '../../../../src/operator/new-files.js';
+import { command } from '../../cli/options.js';
+import { print, withConnection } from '../../cli/settings.js';
+import { doctorText } from './text.js';
+
+export const doctorCommand = command(
+  'doctor',
+  'Check links, clocks, signers, disks, backups and versions',
+  (sub) =>
+    sub.option('bundle', {
+      type: 'string',
+      requiresArg: true,
+      describe:
+        'also write this new file for a remote helper; it holds no secrets and no data of subscribers',
+    }),
+  (flags, session) =>
+    withConnection(flags, session, async ({ connection }) => {
+      if (connection.isOfSubscriber)
+        throw new CliError(
+          exitCodes.denied,
+          'STAFF_ONLY',
+          'only the staff of the TAA may check its nodes; ask them',
+        );
+      const { bundle = null } = flags;
+      if (bundle !== null) refuseExisting([bundle]);
+      const observations = await observe(connection);
+      const { statuses } = observations;
+      const findings = diagnose(observations);
+      if (bundle !== null) {
+        const contents = {
+          v: 1,
+          written: new Date().toISOString(),
+          ...supportBundle(observations, findings),
+        };
+        writeTogether([{ file: bundle, contents: `${JSON.stringify(contents, null, 2)}\n` }]);
+      }
+      const state = stateOf(findings);
+      const states = areas.map(
+        (area) => [area, stateOf(findings.filter((each) => each.area === area))] as const,
+      );
+      const document = {
+        cluster: connection.cluster,
+        state,
+        areas: Object.fromEntries(states),
+        findings: findings.map((finding) => ({ ...finding })),
+        bundle,
+      };
+      print(session, flags, document, () => doctorText(statuses, findings));
+      // If no node has answered, the error decides the exit code, as with every other command.
+      const [first] = statuses;
+      if (viewsOf(statuses).length === 0 && first !== undefined && 'error' in first) throw first.error;
+      if (state !== 'ok')
+        session.exitCode = state === 'problem' ? exitCodes.failed : exitCodes.notFullyChecked;
+    }),
+);

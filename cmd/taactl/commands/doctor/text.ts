@@ -1,0 +1,59 @@
+/** The output of `taactl doctor` for people: a line for each area, and below them every cause with its remedy. */
+
+import { bestView, type StatusAnswer } from '../../../../src/client/answers.js';
+import { backupAges } from '../../../../src/operator/backup-ages.js';
+import {
+  areas,
+  stateOf,
+  viewsOf,
+  type Area,
+  type Finding,
+} from '../../../../src/operator/doctor/findings.js';
+import { safeText } from '../../../../src/base/safe-text.js';
+import { renderTable } from '../../../shared/output/table.js';
+import { stateMachine } from '../node/list.js';
+
+const stateTexts = { ok: 'ok', problem: 'PROBLEM', notChecked: 'not checked' } as const;
+
+/** What each area covers, with the figures that the nodes have reported. */
+function subjectsOf(statuses: readonly StatusAnswer[]): Readonly<Record<Area, string>> {
+  const best = bestView(statuses);
+  const free = viewsOf(statuses)
+    .filter(({ diskSizeBytes }) => diskSizeBytes !== '0')
+    .map(({ node, diskFreeBytes }) => `${node} ${(Number(diskFreeBytes) / 2 ** 30).toFixed(1)} GiB`);
+  const ages = (kind: string): string => backupAges(statuses, kind) ?? 'none reported';
+  return {
+    cluster: 'leader, members, and whether one site may fail',
+    links: 'TCP, large messages and UDP between all members',
+    clocks: 'clocks and their time sources',
+    signers: 'issuing and log keys',
+    disks: free.length === 0 ? '' : `free: ${free.join(', ')}`,
+    backups: `local: ${ages('local')}; off-site: ${ages('offsite')}`,
+    versions: best === undefined ? '' : `state machine ${stateMachine(best)}`,
+    expiry: 'certificates, the leap-second list and caps',
+    service: 'notices, the register and doubts',
+  };
+}
+
+export function doctorText(statuses: readonly StatusAnswer[], findings: readonly Finding[]): string {
+  const subjects = subjectsOf(statuses);
+  const table = renderTable<Area>(
+    [
+      { title: 'area', value: (area) => area },
+      { title: 'state', value: (area) => stateTexts[stateOf(findings.filter((each) => each.area === area))] },
+      { title: 'covers', value: (area) => subjects[area] },
+    ],
+    areas,
+  );
+  // One cause, such as a node that does not answer, may leave many areas unchecked.
+  const lines = new Map<string, readonly Area[]>();
+  for (const wanted of ['problem', 'notChecked'] as const)
+    for (const { area, node, message } of findings.filter(({ state }) => state === wanted)) {
+      const line = safeText(`${node ?? 'cluster'}: ${wanted === 'problem' ? '' : 'not checked: '}${message}`);
+      lines.set(line, [...(lines.get(line) ?? []), area]);
+    }
+  const below = [...lines].map(
+    ([line, where]) => `[${where.length === areas.length ? 'all' : where.join(', ')}] ${line}\n`,
+  );
+  return below.length === 0 ? table : `${table}\n${below.join('')}`;
+}

@@ -1,0 +1,268 @@
+/**
+ * Sorts what the nodes report into the areas of `taactl doctor`. The nodes do the checking; this file probes
+ * nothing. Whatever a node did not report is `notChecked`, and never `ok`.
+ */
+
+import { warningLine, type ExpiryWarning } from '../../authority/expiry/texts.js';
+import { DAY_S } from '../../time/types.js';
+import type { GetClockResponse__Output } from '../../wire/gen/taa/v1/GetClockResponse.js';
+import type { GetStatusResponse__Output } from '../../wire/gen/taa/v1/GetStatusResponse.js';
+import { explainReason } from '../../wire/reasons.js';
+import {
+  bestView,
+  enumLabel,
+  explainMissingLeader,
+  isLeader,
+  type NodeAnswer,
+  type StatusAnswer,
+} from '../../client/answers.js';
+
+type Status = GetStatusResponse__Output;
+
+export const areas = [
+  'cluster',
+  'links',
+  'clocks',
+  'signers',
+  'disks',
+  'backups',
+  'versions',
+  'expiry',
+  'service',
+] as const;
+export type Area = (typeof areas)[number];
+
+export interface Observations {
+  readonly statuses: readonly StatusAnswer[];
+  readonly clocks: readonly NodeAnswer<GetClockResponse__Output>[];
+  /** Null if no node has supplied the list. */
+  readonly expiry: readonly ExpiryWarning[] | null;
+}
+
+export interface Finding {
+  readonly area: Area;
+  /** Null if it concerns the whole cluster. */
+  readonly node: string | null;
+  readonly state: 'problem' | 'notChecked';
+  /** An error reason, the subject of a node's warning, or a word of this file. It never holds data of subscribers. */
+  readonly code: string;
+  /** Cause and remedy. It may name subscribers. */
+  readonly message: string;
+}
+
+export type State = Finding['state'] | 'ok';
+
+export const stateOf = (findings: readonly Finding[]): State =>
+  findings.some(({ state }) => state === 'problem') ? 'problem' : findings.length > 0 ? 'notChecked' : 'ok';
+
+const findingOf =
+  (state: Finding['state']) =>
+  (area: Area, node: string | null, code: string, message: string): Finding => ({
+    area,
+    node,
+    state,
+    code,
+    message,
+  });
+const problem = findingOf('problem');
+const notChecked = findingOf('notChecked');
+
+export const viewsOf = (statuses: readonly StatusAnswer[]): readonly Status[] =>
+  statuses.flatMap((answer) => ('value' in answer ? [answer.value] : []));
+
+/** In the order of the areas. */
+export function diagnose({ statuses, clocks, expiry }: Observations): readonly Finding[] {
+  const views = viewsOf(statuses);
+  const best = bestView(statuses);
+  const unasked = (best?.nodes ?? []).filter(({ node }) => statuses.every((answer) => answer.node !== node));
+  const findings = [
+    ...statuses.flatMap((answer) => {
+      if ('value' in answer) return nodeFindings(answer.value, clocks);
+      const { node, error } = answer;
+      return [
+        problem('cluster', node, error.reason, error.message),
+        ...unknownAt(node, 'noAnswer', 'the node does not answer'),
+      ];
+    }),
+    ...unasked.flatMap(({ node }) =>
+      unknownAt(
+        node,
+        'notAsked',
+        `add ${node}=HOST:PORT, its administration listener, to --endpoints or the context`,
+      ),
+    ),
+    ...(best === undefined ? [] : clusterFindings(best, statuses)),
+    ...missingBackup(views, statuses.length + unasked.length),
+    ...mixedVersions(views),
+    ...(expiry?.map((warning) => problem('expiry', null, 'EXPIRY_DUE', warningLine(warning))) ?? [
+      notChecked('expiry', null, 'noAnswer', 'no node supplies the list of taactl expiry'),
+    ]),
+  ];
+  return areas.flatMap((area) => findings.filter((finding) => finding.area === area));
+}
+
+const unknownAt = (node: string, code: string, why: string, where: readonly Area[] = areas): Finding[] =>
+  where.map((area) => notChecked(area, node, code, why));
+
+const UPGRADE = 'its program is too old to report this; upgrade it';
+
+const subjectAreas = new Map<string, Area>([
+  ['member', 'cluster'],
+  ['link', 'links'],
+  ['clock', 'clocks'],
+  ['logKey', 'signers'],
+  ['disk', 'disks'],
+  ['backup', 'backups'],
+  ['certificate', 'expiry'],
+  ['root', 'expiry'],
+  ['notice', 'service'],
+  ['register', 'service'],
+  ['doubt', 'service'],
+]);
+
+const reasonAreas: readonly (readonly [RegExp, Area])[] = [
+  [/^(CLOCK|LEAP)_/, 'clocks'],
+  [/^(SIGNER_|SIGNING_|NO_ISSUING_KEY|ISSUING_)/, 'signers'],
+  [/^(LEDGER|LOG|SPOOL|STORAGE)_/, 'disks'],
+  [/^LINK_/, 'links'],
+  [/^BACKUP_/, 'backups'],
+  [/^(CERTIFICATE|ROOT|EXPIRY)_/, 'expiry'],
+  [/^NOTICE/, 'service'],
+];
+
+const areaOf = (code: string): Area => reasonAreas.find(([pattern]) => pattern.test(code))?.[1] ?? 'cluster';
+
+/** An alarm about a single event, such as a forged measurement, is never called off. Like the alert rules, this shows it for a day. */
+function alarmFindings({ node, alarms, impairments, warnings }: Status): readonly Finding[] {
+  const isExplained = (code: string): boolean =>
+    impairments.includes(code) || warnings.some((warning) => warning.startsWith(code));
+  return alarms
+    .filter(({ code, ageSeconds }) => Number(ageSeconds) < DAY_S && !isExplained(code))
+    .map(({ code, ageSeconds }) => {
+      const message = `${code} was raised ${Math.floor(Number(ageSeconds) / 60)} min ago; journalctl -u taad -g ${code} there gives cause and remedy`;
+      return problem(areaOf(code), node, code, message);
+    });
+}
+
+function nodeFindings(status: Status, clocks: Observations['clocks']): readonly Finding[] {
+  const { node, impairments, impairmentDetails, warnings, warningSubjects, backups, links } = status;
+  const clock = clocks.find((answer) => answer.node === node);
+  const isOld = backups.length === 0;
+  return [
+    ...impairments.map((reason) =>
+      problem(areaOf(reason), node, reason, explainReason(reason, impairmentDetails)),
+    ),
+    ...alarmFindings(status),
+    ...warnings.flatMap((message, i) => {
+      if (links.some((link) => link.problem === message)) return [];
+      const subject = warningSubjects[i] ?? '';
+      const area = subjectAreas.get(subject);
+      return problem(area ?? 'cluster', node, area === undefined ? 'warning' : subject, message);
+    }),
+    // An older program reports neither its links, alarms, backups and disk, nor what its warnings are about.
+    ...(isOld
+      ? unknownAt(
+          node,
+          'tooOld',
+          UPGRADE,
+          areas.filter((area) => area !== 'versions'),
+        )
+      : []),
+    ...(!isOld && status.diskSizeBytes === '0'
+      ? [notChecked('disks', node, 'spaceUnknown', 'its volume does not report the free space; use df there')]
+      : []),
+    ...(isOld ? [] : linkFindings(status)),
+    ...(clock !== undefined && 'value' in clock
+      ? clockFindings(status, clock.value)
+      : unknownAt(node, 'noAnswer', 'the node does not answer', ['clocks'])),
+  ];
+}
+
+const linkChecks = [
+  ['connection', 'TCP'],
+  ['largeMessages', 'large messages'],
+  ['clockDatagrams', 'UDP'],
+] as const;
+
+function linkFindings({ node, nodes, links }: Status): readonly Finding[] {
+  const peers = nodes.filter((peer) => peer.node !== node);
+  return peers.flatMap(({ node: peer }) => {
+    const link = links.find((each) => each.peer === peer);
+    if (link !== undefined && linkChecks.some(([check]) => link[check] === 'LINK_CHECK_FAILED'))
+      return problem('links', node, 'link', link.problem);
+    const untried = linkChecks.flatMap(([check, name]) => (link?.[check] === 'LINK_CHECK_OK' ? [] : [name]));
+    if (untried.length === 0) return [];
+    const message = `the link from ${peer} has not been tried with ${untried.join(' or ')}; ask again in a minute, or upgrade ${peer} if its program is older`;
+    return notChecked('links', node, 'untried', message);
+  });
+}
+
+function clockFindings({ node, nodes }: Status, clock: GetClockResponse__Output): readonly Finding[] {
+  const findings: Finding[] = [];
+  const add = (code: string, message: string): number =>
+    findings.push(problem('clocks', node, code, message));
+  const state = enumLabel(clock.state) ?? 'unknown';
+  const kind = nodes.find((member) => member.node === node)?.kind;
+  // A witness or a standby needs no clock to be healthy.
+  if (state !== 'synchronised' && kind !== 'witness' && kind !== 'standby')
+    add(
+      'clockState',
+      `its clock is in the state ${state}; taactl clock status and taactl clock sources say why`,
+    );
+  for (const { name, verdict } of clock.clockPeers)
+    if (verdict === 'disagree')
+      add(
+        'peerDisagrees',
+        `its clock contradicts that of ${name}; compare their references with taactl clock sources`,
+      );
+  for (const { name, reach, unanswered, rejected } of clock.sources) {
+    if (reach !== 0) continue;
+    if (unanswered === '0' && rejected === '0')
+      findings.push(
+        notChecked('clocks', node, 'untried', `the source ${name} has not answered yet; ask again later`),
+      );
+    else
+      add(
+        'sourceUnusable',
+        `the source ${name} gave no usable answer to its last queries; check the server and the firewall, and see taactl clock sources`,
+      );
+  }
+  return findings;
+}
+
+function clusterFindings(best: Status, statuses: readonly StatusAnswer[]): readonly Finding[] {
+  if (!isLeader(best)) {
+    const why = explainMissingLeader(best, statuses);
+    return why === null
+      ? [problem('cluster', null, 'NO_QUORUM', explainReason('NO_QUORUM', []))]
+      : [notChecked('cluster', null, 'noLeaderAnswer', why)];
+  }
+  const { criticalSites, membershipProblem } = best;
+  return [
+    criticalSites.length > 0 &&
+      problem(
+        'cluster',
+        null,
+        'criticalSites',
+        `the loss of ${criticalSites.join(' or ')} would stop the service; bring back the nodes and links that are down, or add a site`,
+      ),
+    membershipProblem !== '' &&
+      problem('cluster', null, 'membership', `the change of the members waits: ${membershipProblem}`),
+  ].filter((finding) => finding !== false);
+}
+
+/** One node's backup covers the whole log, so a backup is missing only if every member says that it has none. */
+function missingBackup(views: readonly Status[], members: number): readonly Finding[] {
+  const without = views.filter(({ backups }) =>
+    backups.some(({ kind, ageSeconds }) => kind === 'local' && Number(ageSeconds) < 0),
+  );
+  const message = 'no node has made a backup; make one, and enable taad-backup.timer (docs/guides/backup.md)';
+  return without.length === members ? [problem('backups', null, 'noBackup', message)] : [];
+}
+
+function mixedVersions(views: readonly Status[]): readonly Finding[] {
+  if (new Set(views.map(({ version }) => version)).size <= 1) return [];
+  const programs = views.map(({ node, version }) => `${node} ${version}`).join(', ');
+  const message = `the nodes run different programs (${programs}); finish the upgrade, one node at a time`;
+  return [problem('versions', null, 'mixedVersions', message)];
+}
