@@ -10,6 +10,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
+import { asError } from '../base/thrown.js';
 import { makeDirectory, writeFileAtomically } from '../files/atomic-file.js';
 import { bytesOf } from '../base/bytes.js';
 import { decodeMemory, encodeMemory, freshMemory, type ClockMemory } from './core/memory.js';
@@ -195,7 +196,7 @@ export class MemoryWriter {
       try {
         await writeFileAtomically(this.#path, bytesOf(memoryText(memory, this.#identity)));
       } catch (error) {
-        failure = error instanceof Error ? error : new Error(String(error));
+        failure = asError(error);
       }
       this.#onWritten(failure);
     }

@@ -5,6 +5,7 @@
 
 import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
+import { messageOf } from '../base/thrown.js';
 import type { ClockInput, WithoutInputTime } from './core/inputs.js';
 import type { ClockProfile } from './core/profile.js';
 import { sendNtpRequest } from './exchange.js';
@@ -80,7 +81,7 @@ export class AddressResolver {
       if (generation !== this.#generation) return;
       // The addresses known so far stay in use: a failing name server must not stop the clock.
       again = RESOLVE_RETRY_MS;
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = messageOf(error);
       const detail = `the name ${names.join(', ')} has no address (${reason}); check it and the host's name servers`;
       this.#host.handle({ kind: 'trouble', source: this.#source, code: 'sourceUnresolved', detail });
     }

@@ -21,6 +21,7 @@ import {
 } from 'node:fs';
 import { randomBytes, type KeyObject } from 'node:crypto';
 import { dirname, join } from 'node:path';
+import { messageOf } from '../base/thrown.js';
 import { encodePem } from './pem.js';
 import { openKey, protectKey } from './key-protection.js';
 import { fileKinds, NamedFileError, readNamedFile, textOf, type FileKind } from '../files/named-file.js';
@@ -236,5 +237,3 @@ export function readPassphrase(file: string): Uint8Array {
   }
   return new Uint8Array(passphrase);
 }
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

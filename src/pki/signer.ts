@@ -5,6 +5,7 @@
 
 import { createPublicKey, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
 import type { SignatureAlgorithm } from '../base/crypto.js';
+import { asError } from '../base/thrown.js';
 import { keyAlgorithm } from '../base/x509.js';
 
 export type SignDone = (error: Error | null, signature?: Uint8Array) => void;
@@ -64,7 +65,7 @@ export function synchronousSigner(
       try {
         signature = signNow(message);
       } catch (error) {
-        done(error instanceof Error ? error : new Error(String(error)));
+        done(asError(error));
         return;
       }
       done(null, signature);

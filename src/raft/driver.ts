@@ -12,6 +12,7 @@
  * No promises and no clock of its own: the simulator runs this very code on virtual time.
  */
 
+import { asError } from '../base/thrown.js';
 import { durNs } from '../time/types.js';
 import { equalBytes } from '../base/bytes.js';
 import { clusterTag, decodeMessage, type ClusterTag } from './codec.js';
@@ -36,7 +37,7 @@ import { Outbox } from './outbox.js';
 import { PendingCalls } from './pending-calls.js';
 import { statusOf } from './status.js';
 import { logIndex, type Incarnation, type LogIndex, type NodeId } from './types.js';
-import { asError, StorageFailure } from './storage.js';
+import { StorageFailure } from './storage.js';
 
 /** @throws RaftConfigError for options that cannot work */
 export function createRaft(options: RaftOptions): Raft {

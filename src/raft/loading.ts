@@ -6,11 +6,12 @@
  * write. After a crash the next start finds either the old log, and does the same again, or the new one.
  */
 
+import { asError } from '../base/thrown.js';
 import type { LoadedCore } from './core/state.js';
 import type { RaftOptions } from './driver-api.js';
 import { decodeMembership, type MembershipAt } from './membership.js';
 import { lacksEntry, restartAfter } from './restart.js';
-import { asError, StorageFailure, type LogBase, type StoredLog } from './storage.js';
+import { StorageFailure, type LogBase, type StoredLog } from './storage.js';
 import { logIndex, type Entry, type LogIndex } from './types.js';
 
 /** The most bytes that one read fetches during a start. */

@@ -95,7 +95,3 @@ export class StorageFailure extends Error {
     this.name = 'StorageFailure';
   }
 }
-
-export function asError(thrown: unknown): Error {
-  return thrown instanceof Error ? thrown : new Error(String(thrown));
-}

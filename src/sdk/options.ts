@@ -1,6 +1,7 @@
 /** The options of `connect`. Whatever can be checked without a network is checked before the first connection. */
 
 import { join } from 'node:path';
+import { messageOf } from '../base/thrown.js';
 import { RENEWED_CERTIFICATE } from '../files/renewed-certificate.js';
 import { type DurNs, type TaiNs, NS_PER_MS, durNs } from '../time/types.js';
 import { equalBytes } from '../base/bytes.js';
@@ -177,7 +178,7 @@ export function openGenesis(file: Uint8Array): OpenedGenesis {
     cachedGenesis = { file: file.slice(), hash, genesis, trust: trustOfGenesis(genesis) };
     return cachedGenesis;
   } catch (cause) {
-    throw new SdkError('GENESIS_INVALID', cause instanceof Error ? cause.message : String(cause), { cause });
+    throw new SdkError('GENESIS_INVALID', messageOf(cause), { cause });
   }
 }
 

@@ -6,6 +6,7 @@
 import { constants, createPrivateKey, createPublicKey, sign, type KeyObject } from 'node:crypto';
 import { createSecureContext, type DetailedPeerCertificate, type SecureContext } from 'node:tls';
 import { credentials, type ChannelCredentials, type ClientOptions } from '@grpc/grpc-js';
+import { messageOf } from '../base/thrown.js';
 import { ownChain } from '../files/certificate-chain.js';
 import { nodeVerifier, type SignatureAlgorithm } from '../base/crypto.js';
 import { equalBytes } from '../base/bytes.js';
@@ -60,7 +61,7 @@ export function openCredential(
     return open(options, cluster, roots, renewedFile);
   } catch (cause) {
     if (cause instanceof SdkError) throw cause;
-    throw invalid(cause instanceof Error ? cause.message : String(cause), cause);
+    throw invalid(messageOf(cause), cause);
   }
 }
 

@@ -7,6 +7,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
+import { messageOf } from '../../base/thrown.js';
 import { changeIn, lengthIn, readManifest, type FileChange } from '../../compliance/core/manifest.js';
 import { membersOf } from '../../client/checkpoint-members.js';
 import { MAX_DOCUMENT } from '../../store/documents.js';
@@ -95,7 +96,7 @@ function faultOf(file: string, check: () => string | null): readonly ExportFault
     const problem = check();
     return problem === null ? [] : [{ file, problem }];
   } catch (error) {
-    return [{ file, problem: error instanceof Error ? error.message : String(error) }];
+    return [{ file, problem: messageOf(error) }];
   }
 }
 

@@ -1,6 +1,7 @@
 /** The child process in which ./auditor.ts verifies directories. */
 
 import { rmSync } from 'node:fs';
+import { messageOf } from '../../base/thrown.js';
 import { auditDirectory } from './audit.js';
 import type { AuditorResponse, AuditorRequest, AuditorProgress } from './auditor.js';
 import { throttleProgress } from '../progress.js';
@@ -14,7 +15,7 @@ process.on('message', ({ options, scratch }: AuditorRequest) => {
   const progress = throttleProgress((now) => answer({ progress: now }));
   auditDirectory(options, progress).then(
     (report) => answer({ report }),
-    (error: unknown) => answer({ failure: error instanceof Error ? error.message : String(error) }),
+    (error: unknown) => answer({ failure: messageOf(error) }),
   );
 });
 // The parent process was killed: nobody waits for the answer, and nobody else would remove the copy, which may hold personal data.

@@ -4,6 +4,7 @@
  * changes nothing.
  */
 
+import { messageOf, asError } from '../../base/thrown.js';
 import { maxCoveredSlewPpm } from '../core/host-clock/chrony-conf.js';
 import {
   checkHostSync,
@@ -95,7 +96,7 @@ function configurationFindings({
       {
         code: 'hostSlewUnbounded',
         detail:
-          `the slew bound of chronyd is not known: ${error instanceof Error ? error.message : String(error)}; ` +
+          `the slew bound of chronyd is not known: ${messageOf(error)}; ` +
           `name its file in clock.hostClock.configuration, make it readable and ${remedy}`,
       },
     ];
@@ -135,7 +136,7 @@ async function queryWithRetries({ address, port }: HostClockOptions): Promise<Ch
     try {
       return await queryChronyd(address, port, WINDOW_MS).view;
     } catch (error) {
-      failure = error instanceof Error ? error : new Error(String(error));
+      failure = asError(error);
     }
   }
   return failure;

@@ -4,6 +4,7 @@
  */
 
 import { parentPort, workerData } from 'node:worker_threads';
+import { messageOf } from '../../base/thrown.js';
 import { queryAudits, forEachAudit } from '../../history/past-audits.js';
 import { queryClocks } from '../../history/past-clocks.js';
 import { queryRecords } from '../../history/past-records.js';
@@ -84,7 +85,7 @@ parentPort?.on('message', (message: ToHistoryWorker) => {
   try {
     receive(message);
   } catch (error) {
-    const problem = error instanceof Error ? error.message : String(error);
+    const problem = messageOf(error);
     if (message.kind === 'ask') post({ kind: 'failed', id: message.id, problem });
     else requestNextBundle(problem);
   }

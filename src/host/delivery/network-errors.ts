@@ -1,6 +1,7 @@
 /** Describes failed connections for the audit log and the logger. */
 
 import { safeText } from '../../base/safe-text.js';
+import { messageOf } from '../../base/thrown.js';
 
 /** Matched against the error's code and message: nodemailer replaces the code, and keeps the message of Node or OpenSSL. */
 const summaries: readonly (readonly [RegExp, string])[] = [
@@ -25,7 +26,7 @@ export function networkErrorSummary(error: unknown): string {
 /** When all addresses of a name fail, Node throws an AggregateError whose own message is empty. */
 export function errorText(error: unknown): string {
   if (error instanceof AggregateError) return (error.errors as unknown[]).map(errorText).join(', ');
-  return oneLine(error instanceof Error ? error.message : String(error));
+  return oneLine(messageOf(error));
 }
 
 const MAX_QUOTED = 500;

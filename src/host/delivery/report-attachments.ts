@@ -4,6 +4,7 @@ import type { DetachedBody } from '../../audit/types.js';
 import type { SubscriberDetails } from '../../authority/subscribers/details.js';
 import { hexOf } from '../../base/bytes.js';
 import { CborReader } from '../../base/cbor-reader.js';
+import { messageOf } from '../../base/thrown.js';
 import type { Document } from '../../node/environment.js';
 import type { RenderedNotice } from '../../node/sessions/notice-renderer.js';
 import type { NodeCore } from '../../node/node.js';
@@ -92,7 +93,7 @@ export class ReportAttachments {
         { name: `${name}.csv`, type: 'text/csv; charset=utf-8', bytes: csv },
       ];
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = messageOf(error);
       const message = `${name} is sent without its pages, which cannot be made here (${why}); taactl report get writes them`;
       const { logger } = this.#core.options.environment;
       if (!this.#isClosed) logger.notify({ severity: 'warning', code: 'REPORT_FAILED', message });

@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { DetachedBody } from '../../audit/types.js';
 import type { DueCoverage } from '../../authority/subscribers/coverage.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
+import { messageOf } from '../../base/thrown.js';
 import type { NodeCore } from '../../node/node.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import { firstAt } from '../../report/scan.js';
@@ -111,7 +112,7 @@ export class DailyCoverage {
   }
 
   #onFailure({ day }: DueCoverage, error: unknown): null {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     const message = `the coverage statements for ${formatDay(day)} cannot be derived here: ${reason}; this node tries again in an hour`;
     if (!this.#closed.signal.aborted)
       this.#core.options.environment.logger.notify({ severity: 'warning', code: 'COVERAGE_FAILED', message });

@@ -7,6 +7,7 @@ import { DEFAULT_REPORT_DAY } from '../../authority/policy.js';
 import { reportKey, type ReportOnRecord } from '../../authority/subscribers/reports.js';
 import { concat, equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
+import { messageOf } from '../../base/thrown.js';
 import type { NodeCore } from '../../node/node.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
 import { isScheduledFor, reportTasks, type ReportTask } from '../../node/report-schedule.js';
@@ -139,7 +140,7 @@ export class MonthlyReports {
       return;
     }
     this.#retryAt.set(nameOf(task), performance.now() + RETRY_MS);
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     const message = `the report of ${task.subscriber} on ${formatMonth(task.month)} cannot be made here: ${reason}`;
     this.#core.options.environment.logger.notify({ severity: 'warning', code: 'REPORT_FAILED', message });
   }

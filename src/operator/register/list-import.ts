@@ -6,6 +6,7 @@ import { openEntry, MAX_OPENED } from '../../authority/orders/open-entry.js';
 import type { NewEntry } from '../../authority/entries/register.js';
 import { hexOf } from '../../base/bytes.js';
 import { encode } from '../../base/cbor.js';
+import { messageOf } from '../../base/thrown.js';
 import type { Document, DocumentMaker } from '../../client/documents.js';
 import type { Entry, EntryFields } from '../../register/entry.js';
 import { entryOf, meansNone, type ListedEntry } from '../../register/entry-list.js';
@@ -62,7 +63,7 @@ function atLine<T>(file: string, line: number, read: () => T): T {
   try {
     return read();
   } catch (cause) {
-    throw faultAt(file, line, cause instanceof Error ? cause.message : String(cause), cause);
+    throw faultAt(file, line, messageOf(cause), cause);
   }
 }
 

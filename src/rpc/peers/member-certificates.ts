@@ -13,6 +13,7 @@ import type { PeerCertificate, TLSSocket } from 'node:tls';
 import { equalBytes } from '../../base/bytes.js';
 import { posixLabel } from '../../base/calendar.js';
 import { nodeVerifier } from '../../base/crypto.js';
+import { asError } from '../../base/thrown.js';
 import { peerOf, PeerRefusedError, type Peer } from '../../verify/peer.js';
 import {
   CertificateError,
@@ -104,7 +105,7 @@ export class MemberCertificates {
       this.#requireKnown(peer);
       return null;
     } catch (error) {
-      return error instanceof Error ? error : new Error(String(error));
+      return asError(error);
     }
   }
 

@@ -3,6 +3,7 @@
  * without evidence on disk.
  */
 
+import { messageOf } from '../../base/thrown.js';
 import { type DurNs, type MonoNs, NS_PER_S, durNs, monoNs } from '../../time/types.js';
 import type { OutcomeMessage } from '../../wire/messages.js';
 import type { RequestedAudit } from './audit-schedule.js';
@@ -48,7 +49,7 @@ export class PassEvidence {
       if (lost !== null) this.#reportDropped(lost.certificate);
       return true;
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
+      const reason = messageOf(cause);
       this.#interlock.verificationFailed(`the receipt of audit ${sequence} does not verify: ${reason}`);
       this.#effects.error('VERIFICATION_FAILED', reason, false, cause);
       return false;
@@ -69,7 +70,7 @@ export class PassEvidence {
     const lost = this.#certificates.notStored(now).map(({ certificate }) => certificate);
     const [first] = lost;
     if (first === undefined) {
-      const why = `the certificate could not be stored: ${cause instanceof Error ? cause.message : String(cause)}`;
+      const why = `the certificate could not be stored: ${messageOf(cause)}`;
       if (this.#certificates.holds(this.#interlock.epoch)) this.#interlock.passNotStored(why);
       this.#effects.error('CERTIFICATE_NOT_STORED', why, true, cause);
       return;

@@ -2,6 +2,7 @@
 
 import { renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { messageOf } from '../../base/thrown.js';
 import { TEMPORARY_SUFFIX } from '../../files/atomic-file.js';
 import { NamedFileError, fileKinds, readNamedText } from '../../files/named-file.js';
 import { makeDirectorySync, syncDirectorySync, writeNewFile } from '../../files/new-file.js';
@@ -45,7 +46,7 @@ function writing(file: string, write: () => void): void {
     makeDirectorySync(dirname(file));
     write();
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = messageOf(cause);
     throw new SdkError('STORE_UNUSABLE', `${file} cannot be written: ${why}`, { cause });
   }
 }

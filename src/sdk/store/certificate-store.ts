@@ -8,6 +8,7 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
+import { messageOf } from '../../base/thrown.js';
 import { builtinLeapTable } from '../../time/leap-table.js';
 import { utcParts } from '../../time/utc-label.js';
 import { bytesOf, hexOf } from '../../base/bytes.js';
@@ -68,7 +69,7 @@ export class CertificateStore {
       await writeDurably(file, certificate.receipt);
     } catch (cause) {
       // The system's message names the errno, but often no path, and a TSA has more than one disk.
-      const why = cause instanceof Error ? cause.message : String(cause);
+      const why = messageOf(cause);
       throw new Error(`${this.directory} cannot be written: ${why}`, { cause });
     }
     return file;

@@ -1,5 +1,6 @@
 /** The directory in which a client keeps its files. Writes run in the background, and each reports its result as an event or an error. */
 
+import { messageOf } from '../../base/thrown.js';
 import { probeDirectory } from './durable-file.js';
 import { SdkError } from '../errors.js';
 import type { ClientEvent, VerifiedCertificate, VerdictEvent } from '../core/events.js';
@@ -147,7 +148,7 @@ function requireWritable(directory: string): void {
     probeDirectory(directory);
   } catch (cause) {
     // The system's message names the errno and the path.
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = messageOf(cause);
     throw new SdkError('STORE_UNUSABLE', `${directory} cannot be written: ${why}`, { cause });
   }
 }

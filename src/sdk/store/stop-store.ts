@@ -9,6 +9,7 @@ import { equalBytes } from '../../base/bytes.js';
 import { decodeMap } from '../../base/cbor-reader.js';
 import { encode } from '../../base/cbor.js';
 import { sha256 } from '../../base/crypto.js';
+import { messageOf } from '../../base/thrown.js';
 import type { Stop, StoredStop } from '../core/interlock.js';
 import { isMissing, removeDurably, writeDurably } from './durable-file.js';
 
@@ -36,7 +37,7 @@ export class StopStore {
     try {
       return { kind: 'stop', stop: this.#decode(bytes) };
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = messageOf(error);
       return { kind: 'damaged', detail: `${this.file} is not what was stored: ${why}` };
     }
   }

@@ -1,5 +1,6 @@
 /** Holds the lock of a store (./store-lock.ts) while a client runs, and reports when another program has it. */
 
+import { messageOf } from '../../base/thrown.js';
 import type { StoreLock } from './store-lock.js';
 
 export class StoreLockHolder {
@@ -47,7 +48,7 @@ export class StoreLockHolder {
     try {
       other = await this.#lock.take(this.#closing.signal);
     } catch (error) {
-      other = `another program, as far as this one can tell (${error instanceof Error ? error.message : String(error)}),`;
+      other = `another program, as far as this one can tell (${messageOf(error)}),`;
     }
     this.#setOtherHolder(other);
     if (other === null && !this.#closed) this.#onAcquired();

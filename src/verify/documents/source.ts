@@ -1,6 +1,7 @@
 /** Access to the bytes of a document. It is read in chunks, so its size does not decide how much memory a check takes. */
 
 import { createHasher, type HashName } from '../../base/crypto.js';
+import { messageOf } from '../../base/thrown.js';
 
 export interface ByteSource {
   readonly size: number;
@@ -42,7 +43,7 @@ async function reading<T>(access: () => Promise<T>): Promise<T> {
   try {
     return await access();
   } catch (cause) {
-    throw new ReadError(cause instanceof Error ? cause.message : String(cause), { cause });
+    throw new ReadError(messageOf(cause), { cause });
   }
 }
 
