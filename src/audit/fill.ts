@@ -6,8 +6,8 @@
  * of its leaves; a body is named by its own hash. So everything that is stored was proven against the root of the tree.
  */
 
-import { concat, equalBytes } from '../base/bytes.js';
-import { sha256 } from '../base/crypto.js';
+import { equalBytes } from '../base/bytes.js';
+import { saltedHash } from '../base/salted-hash.js';
 import { HASH_BYTES } from '../verify/log/merkle.js';
 import type { Ledger } from './ledger.js';
 import type { FillPosition } from './storage.js';
@@ -88,4 +88,4 @@ export function checkBundle(
 }
 
 export const checkBody = ({ hash, salt, bytes }: DetachedBody): boolean =>
-  equalBytes(sha256(concat([salt, bytes])), hash);
+  equalBytes(saltedHash(salt, bytes), hash);

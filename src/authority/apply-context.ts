@@ -5,9 +5,9 @@
 
 import { MAX_LEAF_BYTES } from '../audit/tiles.js';
 import type { DetachedBody, LeafIndex } from '../audit/types.js';
+import { saltedHash } from '../base/salted-hash.js';
 import type { TaiNs } from '../time/types.js';
-import { concat } from '../base/bytes.js';
-import { sha256, type SignatureVerifier } from '../base/crypto.js';
+import type { SignatureVerifier } from '../base/crypto.js';
 import type { Genesis } from '../verify/genesis.js';
 import type { AppliedEntry, AuthorityEvent } from './api.js';
 import type { Happened } from './commands/commands.js';
@@ -74,7 +74,7 @@ export class ApplyContext {
   /** Wraps data that a record names only by its salted hash, so that the data is stored outside the log and can be erased. */
   detached(bytes: Uint8Array): DetachedBody {
     const salt = this.digest.slice(16);
-    return { hash: sha256(concat([salt, bytes])), salt, bytes };
+    return { hash: saltedHash(salt, bytes), salt, bytes };
   }
 
   /** Position that the next record will have. */

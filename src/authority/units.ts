@@ -4,10 +4,11 @@
  * record, from which it counts.
  */
 
-import { concat, equalBytes } from '../base/bytes.js';
+import { equalBytes } from '../base/bytes.js';
 import type { CborObject } from '../base/cbor.js';
 import { asText, type CborReader } from '../base/cbor-reader.js';
 import { sha256 } from '../base/crypto.js';
+import { saltedHash } from '../base/salted-hash.js';
 import type { UnitKey } from '../verify/moment/unit-match.js';
 import {
   MAX_GROUP,
@@ -150,7 +151,7 @@ export function enterUnits(
   const entry = context.state.devices.get(device);
   if (entry === undefined) return refuse('DEVICE_UNKNOWN');
   const hash = unitsToEnter(entry.device);
-  if (hash === null || !equalBytes(hash, sha256(concat([salt, body])))) return refuse('UNITS_CHANGED');
+  if (hash === null || !equalBytes(hash, saltedHash(salt, body))) return refuse('UNITS_CHANGED');
   const refusal = refusalOfGroup(context.state, entry.device, body);
   if (refusal !== null) return refusal;
   const leaf = context.nextLeaf;

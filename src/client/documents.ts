@@ -2,6 +2,7 @@
 
 import { concat, hexOf } from '../base/bytes.js';
 import { sha256 } from '../base/crypto.js';
+import { saltedHash } from '../base/salted-hash.js';
 import { RpcError } from '../wire/rpc-error.js';
 import type { Connection } from './connection.js';
 
@@ -28,7 +29,7 @@ export type DocumentMaker = (bytes: Uint8Array) => Document;
 export function documentOf(secret: Uint8Array, bytes: Uint8Array): Document {
   const domain = new TextEncoder().encode('taa document salt v1\0');
   const salt = sha256(concat([domain, sha256(secret), sha256(bytes)])).slice(0, 16);
-  return { salt, bytes, hash: sha256(concat([salt, bytes])) };
+  return { salt, bytes, hash: saltedHash(salt, bytes) };
 }
 
 /** Resolves when a majority of the nodes has it on disk. @throws RpcError DOCUMENT_NOT_TAKEN, DOCUMENT_NOT_SPREAD */
@@ -66,7 +67,7 @@ export async function fetchSalted(connection: Connection, hash: Uint8Array): Pro
     at += data.length;
     if (at < Number(size) && data.length > 0) continue;
     const bytes = concat(parts);
-    if (hexOf(sha256(concat([new Uint8Array(salt), bytes]))) === hexOf(hash))
+    if (hexOf(saltedHash(new Uint8Array(salt), bytes)) === hexOf(hash))
       return { salt: new Uint8Array(salt), bytes };
     throw new RpcError(
       'NOT_FOUND',

@@ -3,11 +3,10 @@
 import { randomBytes } from 'node:crypto';
 import { statementOf, type Order } from '../authority/orders/index.js';
 import { deviceIdOf } from '../authority/orders/register-client.js';
+import { saltedHash } from '../base/salted-hash.js';
 import type { Person } from '../client/credentials.js';
 import { NS_PER_S, taiNs, type TaiNs } from '../time/types.js';
 import { taiFromDate } from '../time/leap-table.js';
-import { concat } from '../base/bytes.js';
-import { sha256 } from '../base/crypto.js';
 import { orderToBeSigned } from '../verify/orders.js';
 import type { WaitingOrder__Output } from '../wire/gen/taa/v1/WaitingOrder.js';
 import { RpcError } from '../wire/rpc-error.js';
@@ -46,7 +45,7 @@ export interface CommittedOrder {
 
 export function detailsOf(bytes: Uint8Array): Details {
   const salt = new Uint8Array(randomBytes(16));
-  return { salt, bytes, hash: sha256(concat([salt, bytes])) };
+  return { salt, bytes, hash: saltedHash(salt, bytes) };
 }
 
 /**

@@ -3,8 +3,8 @@
  * show.
  */
 
-import { concat, equalBytes, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { saltedHash } from '../../base/salted-hash.js';
 import { NOT_KEPT, type FetchedDoubts } from '../../client/doubts.js';
 import type { LogReader } from '../../client/log-reader.js';
 import { recordOf } from '../../verify/log/audit-records.js';
@@ -136,6 +136,6 @@ async function indexedRecords(
 
 export async function bodyOf(log: Pick<Log, 'body'>, hash: Uint8Array): Promise<Uint8Array> {
   const { salt, body } = await log.body(hash);
-  if (equalBytes(sha256(concat([salt, body])), hash)) return body;
+  if (equalBytes(saltedHash(salt, body), hash)) return body;
   throw new ProofError(`the detached body ${hexOf(hash)} does not have this hash; use another node or copy`);
 }

@@ -5,8 +5,9 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { concat, equalBytes, hexOf } from '../../base/bytes.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
+import { saltedHash } from '../../base/salted-hash.js';
 import { messageOf } from '../../base/thrown.js';
 import { changeIn, lengthIn, readManifest, type FileChange } from '../../compliance/core/manifest.js';
 import { membersOf } from '../../client/checkpoint-members.js';
@@ -157,7 +158,7 @@ function recordFault(name: string, read: Read, { size, root }: Checkpoint): stri
 function documentFault(listed: ListedDocument | undefined, read: Read): string | null {
   if (listed === undefined) return 'documents.json does not name it';
   const salt = Buffer.from(listed.salt, 'hex');
-  const hash = sha256(concat([salt, read(listed.path)]));
+  const hash = saltedHash(salt, read(listed.path));
   // A longer salt could swallow the beginning of the document.
   const isNamed =
     salt.length === 16 && Buffer.from(read(`records/${listed.record}.cbor`)).includes(Buffer.from(hash));

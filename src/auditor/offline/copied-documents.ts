@@ -2,8 +2,8 @@
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { concat, equalBytes, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { saltedHash } from '../../base/salted-hash.js';
 import { RpcError } from '../../wire/rpc-error.js';
 
 /** @returns a function that gives a document's size in bytes, or 0 if it is missing */
@@ -27,7 +27,7 @@ export function keptDocuments(directory: string) {
     const name = hexOf(hash);
     const salt = Buffer.from(salts.get(name) ?? '', 'hex');
     const bytes = salts.has(name) ? readFileSync(join(folder, `${name}.${hexOf(salt)}`)) : null;
-    if (bytes !== null && equalBytes(sha256(concat([salt, bytes])), hash)) return { salt, bytes };
+    if (bytes !== null && equalBytes(saltedHash(salt, bytes), hash)) return { salt, bytes };
     throw new RpcError(
       'NOT_FOUND',
       `the document ${name} is missing or damaged in ${folder}; copy that of another node`,

@@ -3,8 +3,9 @@
  */
 
 import { decodeDetails } from '../../authority/subscribers/details.js';
-import { concat, equalBytes, hexOf } from '../../base/bytes.js';
-import { nodeVerifier, sha256 } from '../../base/crypto.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
+import { nodeVerifier } from '../../base/crypto.js';
+import { saltedHash } from '../../base/salted-hash.js';
 import type { MonthlyReport } from '../../report/core/format.js';
 import type { DeviceNames, ReportNames } from '../../report/rendering/names.js';
 import { formatMonth, parseMonth, type Month } from '../../time/month.js';
@@ -119,7 +120,7 @@ export async function ownNames(
 async function bodyOf({ connection }: ClusterAccess, hash: Uint8Array): Promise<Uint8Array | null> {
   try {
     const { value, node } = await connection.call('GetBody', { hash });
-    if (equalBytes(sha256(concat([value.salt, value.body])), hash)) return new Uint8Array(value.body);
+    if (equalBytes(saltedHash(value.salt, value.body), hash)) return new Uint8Array(value.body);
     throw new CliError(
       exitCodes.verificationFailed,
       'BODY_DIFFERS',

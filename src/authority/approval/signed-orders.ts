@@ -3,9 +3,10 @@
  * only before it expires, and only if the signer's role allows it.
  */
 
+import { saltedHash } from '../../base/salted-hash.js';
 import { taiNs, NS_PER_S, type TaiInterval, type TaiNs } from '../../time/types.js';
 import { isAllowed } from '../../base/allow-list.js';
-import { concat, equalBytes } from '../../base/bytes.js';
+import { equalBytes } from '../../base/bytes.js';
 import { parse } from '../../base/cbor-reader.js';
 import { sha256, type SignatureAlgorithm, type SignatureVerifier } from '../../base/crypto.js';
 import type { Genesis } from '../../verify/genesis.js';
@@ -195,7 +196,7 @@ function authoriseAndApply(
 function hasDetails(order: Order, { body, bodySalt }: OrderCommand): boolean {
   const named = detailsOf(order);
   if (named === null) return body.length === 0 && bodySalt.length === 0;
-  return bodySalt.length === 16 && equalBytes(sha256(concat([bodySalt, body])), named);
+  return bodySalt.length === 16 && equalBytes(saltedHash(bodySalt, body), named);
 }
 
 const toSubmittedOrder = (

@@ -1,5 +1,5 @@
-import { concat, hexOf } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { hexOf } from '../../base/bytes.js';
+import { saltedHash } from '../../base/salted-hash.js';
 import { orderFormat, reason, text } from '../../verify/order-fields.js';
 import { erasePersonalData } from '../subscribers/personal-data.js';
 import { accept, refuse } from '../refusals.js';
@@ -36,5 +36,5 @@ export const eraseSubscriber = orderKind(
 const inUse = ({ outbox, people }: State): ReadonlySet<string> =>
   new Set([
     ...[...outbox.subscribers.values()].flatMap(({ details }) => (details === null ? [] : [hexOf(details)])),
-    ...[...people.waiting.values()].map(({ bodySalt, body }) => hexOf(sha256(concat([bodySalt, body])))),
+    ...[...people.waiting.values()].map(({ bodySalt, body }) => hexOf(saltedHash(bodySalt, body))),
   ]);

@@ -5,8 +5,9 @@
 
 import { DEFAULT_REPORT_DAY } from '../../authority/policy.js';
 import { reportKey, type ReportOnRecord } from '../../authority/subscribers/reports.js';
-import { concat, equalBytes } from '../../base/bytes.js';
+import { equalBytes } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
+import { saltedHash } from '../../base/salted-hash.js';
 import { messageOf } from '../../base/thrown.js';
 import type { NodeCore } from '../../node/node.js';
 import type { CommandResult } from '../../node/proposing/proposals.js';
@@ -123,7 +124,7 @@ export class MonthlyReports {
   /** Stores the report as a document, which every node keeps once it is recorded. @returns the document's hash */
   async #store({ file, report }: DerivedReport): Promise<Uint8Array> {
     const salt = saltOf(report.log.last);
-    const hash = sha256(concat([salt, file]));
+    const hash = saltedHash(salt, file);
     const { documents } = this.#core.options.environment;
     if (documents !== undefined)
       await promisifyCall<undefined>((done) =>

@@ -4,9 +4,10 @@
  */
 
 import { type CborMap, decode } from '../../base/cbor.js';
-import { concat, equalBytes, hexOf } from '../../base/bytes.js';
+import { equalBytes, hexOf } from '../../base/bytes.js';
 import { nodeVerifier, sha256 } from '../../base/crypto.js';
 import type { Order } from '../../authority/orders/index.js';
+import { saltedHash } from '../../base/salted-hash.js';
 import type { Connection, ClusterAccess } from '../../client/connection.js';
 import { isSignedBy, readSignedOrder, type SignedOrder } from '../../verify/orders.js';
 import { RpcError } from '../../wire/rpc-error.js';
@@ -100,7 +101,7 @@ export async function fetchAttachment(connection: Connection, order: Order): Pro
   if (hash === null) return null;
   try {
     const { salt, body } = await new LogReader(connection).body(hash);
-    if (equalBytes(sha256(concat([salt, body])), hash)) return body;
+    if (equalBytes(saltedHash(salt, body), hash)) return body;
   } catch (error) {
     if (RpcError.from(error).reason === 'NOT_FOUND') return null;
     throw error;

@@ -3,8 +3,8 @@
  * and sends the difference until there is none. So a lost message, a change of node or a cluster that is not upgraded yet only delay it.
  */
 
-import { concat, equalBytes } from '../../base/bytes.js';
-import { sha256 } from '../../base/crypto.js';
+import { equalBytes } from '../../base/bytes.js';
+import { saltedHash } from '../../base/salted-hash.js';
 import { NS_PER_S, type MonoNs, type TaiNs } from '../../time/types.js';
 import { MAX_ANNOUNCED_UNITS, encodeDeviceReport } from '../../verify/device-reports.js';
 import type { DeviceReport, SignerProblem, TokenFault } from '../../verify/device-reports.js';
@@ -83,7 +83,7 @@ export class DeviceReports {
     if (announced.length === 0) send(report);
     else {
       const [salt, body] = [this.#ports.random(16), encodeUnits(announced)];
-      send({ ...report, details: sha256(concat([salt, body])) }, salt, body);
+      send({ ...report, details: saltedHash(salt, body) }, salt, body);
     }
   }
 }

@@ -3,10 +3,10 @@
  * name the TSA. Records hold only SHA-256(salt ‖ body).
  */
 
-import { concat, equalBytes } from '../../base/bytes.js';
+import { equalBytes } from '../../base/bytes.js';
 import { encode } from '../../base/cbor.js';
 import { asBytes, decodeMap, parse } from '../../base/cbor-reader.js';
-import { sha256 } from '../../base/crypto.js';
+import { saltedHash } from '../../base/salted-hash.js';
 import { readUnitCertificate, type UnitCertificate } from '../time-stamp-token.js';
 
 /** Maximum units of one device at a time: those in use, those about to be, and a few that have expired. */
@@ -54,7 +54,7 @@ export const unitCertificatesIn = (body: Uint8Array): readonly UnitCertificate[]
 
 /** Decodes the certificates if they match the hash from a record; otherwise null. */
 export const unitsOf = (hash: Uint8Array, { salt, body }: SaltedUnits): Units | null =>
-  equalBytes(sha256(concat([salt, body])), hash) ? decodeUnits(body) : null;
+  equalBytes(saltedHash(salt, body), hash) ? decodeUnits(body) : null;
 
 /** TSAs keep their certificate in one file with its chain. The authorities in it are no units. */
 export const withoutIssuers = (chain: readonly UnitCertificate[]): readonly UnitCertificate[] =>
