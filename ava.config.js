@@ -7,7 +7,13 @@ export default {
   timeout: '120s',
   workerThreads: false,
   // Tests run much code briefly, so inlining it costs more than it saves. Other test processes already use the other processors.
-  nodeArguments: ['--no-turbo-inlining', '--single-threaded-gc', '--min-semi-space-size=16'],
+  // The mock timers of node:test, which two test files use, would print an ExperimentalWarning.
+  nodeArguments: [
+    '--disable-warning=ExperimentalWarning',
+    '--no-turbo-inlining',
+    '--single-threaded-gc',
+    '--min-semi-space-size=16',
+  ],
   ...(entry === undefined
     ? { files: ['dist/test/**/*.test.js'], concurrency: 2 }
     : { files: [relative('.', entry)], require: ['./scripts/test-setup.js'], cache: false }),

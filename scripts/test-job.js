@@ -1,4 +1,4 @@
-// Runs one job of test-plan.js with ava, and prints each failed or skipped test as one block.
+// Runs one job of test-plan.js with ava, and prints each failed test as one block.
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { SourceMap } from 'node:module';
@@ -56,7 +56,8 @@ function readResults(output, { name, files, showsLogs, report }) {
       if (title !== undefined) {
         finish();
         const outcome = skip ? 'skipped' : failure ? 'failed' : 'passed';
-        const show = outcome !== 'passed' || Boolean(process.env.TAA_TEST_VERBOSE);
+        const isListed = outcome === 'skipped' && Boolean(process.env.TAA_TEST_LIST_SKIPS);
+        const show = outcome === 'failed' || isListed || Boolean(process.env.TAA_TEST_VERBOSE);
         const place = (failure && sourceOf(title)) ?? name;
         block = { lines: [`${failure ?? ''}ok - ${place} › ${title}${skip ?? ''}`], show, outcome };
         report(outcome, title);

@@ -14,13 +14,15 @@ const usage = `usage: npm test [-- [--all | --rest | --skipped LOG] [--profile] 
   PATH           a source or a folder, such as test/quick/raft/core/log.test.ts or test/slow/store
   --all          both tiers (or the named files), and every seed of the property tests; this is npm run test:all
   --rest         the slow tier, and the quick files that have more seeds than npm test runs
-  --skipped LOG  only the tests that were skipped in this output of an earlier run
+  --skipped LOG  only the tests that were skipped in this output of an earlier run, which had TAA_TEST_LIST_SKIPS=1
   --profile      print the seconds of each file, and keep them in test/durations.json, so that long files start first`;
 const flag = { type: 'boolean' };
 const options = { all: flag, rest: flag, skipped: { type: 'string' }, profile: flag };
 const { values, positionals: paths } = readCommandLine(usage, options);
 const root = join(import.meta.dirname, '..');
 const totals = { passed: 0, failed: 0, skipped: 0 };
+/** How many tests were skipped for each reason. */
+const skips = new Map();
 const seconds = () => process.uptime().toFixed(0);
 
 const PROGRESS_INTERVAL_MS = 20_000;
@@ -38,6 +40,15 @@ const skippedIn = (log) =>
     ([, title]) => title,
   );
 
+function countSkip(title) {
+  const reason = / \(((?:[^()]|\([^()]*\))*)\)$/.exec(title)?.[1] ?? 'this machine cannot run it';
+  skips.set(reason, (skips.get(reason) ?? 0) + 1);
+}
+
+function reportSkips() {
+  for (const [reason, count] of skips) console.log(`# ${count} skipped: ${reason}`);
+}
+
 /** @param beginnings of the titles to run; none for all. It is a failure if one of them belongs to no test. */
 async function runFiles(files, beginnings = []) {
   const reported = [];
@@ -48,6 +59,7 @@ async function runFiles(files, beginnings = []) {
     report: (outcome, title) => {
       totals[outcome] += 1;
       reported.push(title);
+      if (outcome === 'skipped') countSkip(title);
     },
   };
   const jobs = jobsFor(files);
@@ -101,6 +113,16 @@ const missing = paths.find((path) => !existsSync(join(root, path)));
 if (missing !== undefined) wrongUse(usage, `there is no ${missing}`);
 if (values.skipped !== undefined && !existsSync(values.skipped))
   wrongUse(usage, `there is no ${values.skipped}`);
+// Otherwise the skipped tests would never run, and nobody would notice.
+if (
+  values.skipped !== undefined &&
+  skippedIn(values.skipped).length === 0 &&
+  /, [1-9]\d* skipped$/m.test(readFileSync(values.skipped, 'utf8'))
+)
+  wrongUse(
+    usage,
+    `${values.skipped} does not list its skipped tests; repeat that run with TAA_TEST_LIST_SKIPS=1`,
+  );
 const files = chosenFiles();
 if (files.length === 0) wrongUse(usage, `there is no test file in ${paths.join(' ')}`);
 // npm may end while this compiles.
@@ -125,6 +147,7 @@ else {
 }
 clearInterval(progress);
 if (values.profile) reportProfile(process.env.TAA_TEST_PROFILE);
+reportSkips();
 console.log(`# all: ${seconds()} s`);
 console.log(`${totals.passed} passed, ${totals.failed} failed, ${totals.skipped} skipped`);
 process.exitCode = totals.failed > 0 ? 1 : 0;

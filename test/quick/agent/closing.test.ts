@@ -8,6 +8,7 @@ import { readAgentConfig } from '../../../src/agent/config.js';
 import type { AgentEvent } from '../../../src/agent/log.js';
 import { SignServerStandIn } from '../../support/agent/sign-server.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { needs } from '../../support/needs.js';
 
 /** An agent has started with a closing command that writes the line `old`. */
 async function afterStart(t: ExecutionContext, more: object = {}) {
@@ -57,7 +58,7 @@ test('a damaged note of the outputs is logged, and the configuration is closed a
   t.regex(events[0]?.message ?? '', /last start are not known/);
 });
 
-(process.getuid?.() === 0 ? test : test.skip)(
+(process.getuid?.() === 0 ? test : needs('the root account', test.skip))(
   'root runs no command that another account could have noted',
   async (t) => {
     for (const name of ['outputs.json', '.']) {

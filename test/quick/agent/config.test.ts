@@ -11,6 +11,7 @@ import { agentMetrics } from '../../../src/agent/outputs/metrics.js';
 import { gateOutcomes } from '../../../src/agent/shared-state.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { needs } from '../../support/needs.js';
 
 const read = (path: string): string => readFileSync(join(findPackageRoot(), path), 'utf8');
 const parse = (text: string) => parseAgentConfig('/etc/agent.yaml', text);
@@ -108,7 +109,7 @@ test('check finds commands that cannot run, and an agent that stops nothing', (t
   t.deepEqual(problems(t, slow, { status: undefined }), ['NO_OUTPUT']);
 });
 
-(existsSync('/proc/net/tcp') ? test : test.skip)(
+(existsSync('/proc/net/tcp') ? test : needs('Linux', test.skip))(
   'check finds a TSA that can be reached past the gate',
   async (t) => {
     const withTsa = (address: string): readonly string[] =>

@@ -8,6 +8,7 @@ import test from 'ava';
 import { certificatesIn, readCertificateFile, readCredentials } from '../../../src/client/credentials.js';
 import { initAuthority, issueHolder, openAuthorityDirectory } from '../../../src/operator/issuing.js';
 import { importPkcs12 } from '../../../src/operator/pkcs12-import.js';
+import { needs } from '../../support/needs.js';
 import { hasOpenssl } from '../../support/openssl.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-credentials-'));
@@ -76,7 +77,7 @@ test('text around PEM, line ends and encodings make no difference', (t) => {
   }
 });
 
-(hasOpenssl ? test : test.skip)(
+(hasOpenssl ? test : needs('openssl', test.skip))(
   `a root without keyUsage was imported, and could never issue${hasOpenssl ? '' : ' (package openssl is not installed)'}`,
   (t) => {
     const run = (command: string) => execFileSync('bash', ['-c', command], { cwd: directory, stdio: 'pipe' });

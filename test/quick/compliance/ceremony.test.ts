@@ -30,6 +30,7 @@ import {
 import { keyOf, sign } from '../../support/authority/cluster.js';
 import { sound, Story } from '../../support/compliance/story.js';
 import { directoryFor } from '../../support/directory-for.js';
+import { needs } from '../../support/needs.js';
 import { generateSigner } from '../../support/pki/generate-signer.js';
 import { taactl } from '../../support/taactl/run.js';
 import { genesisFixture } from '../../support/verify/genesis-fixture.js';
@@ -218,7 +219,7 @@ test('a destruction that was killed gets its minutes when it is repeated, and ta
   t.deepEqual([existsSync(at('made.key')), existsSync(at('ada.key'))], [false, true]);
 });
 
-(existsSync('/dev/shm') ? test : test.skip)(
+(existsSync('/dev/shm') ? test : needs('Linux', test.skip))(
   'without a TPM, a passphrase in a systemd credential lies where the secret of the host does',
   (t) => {
     const root = directoryFor(t);

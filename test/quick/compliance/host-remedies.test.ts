@@ -9,12 +9,13 @@ import type { NodeReport } from '../../../src/authority/members/node-report.js';
 import { passphraseProtection } from '../../../src/host/monitors/safeguards.js';
 import { openKeyDirectory, readPassphrase } from '../../../src/pki/key-store.js';
 import { sound, Story } from '../../support/compliance/story.js';
+import { needs } from '../../support/needs.js';
 
 const hasTools = ['openssl', 'shred'].every(
   (tool) => spawnSync('sh', ['-c', `command -v ${tool}`]).status === 0,
 );
 
-(hasTools ? test : test.skip)(
+(hasTools ? test : needs('openssl', test.skip))(
   'the printed lines encrypt a key, give it a strong passphrase, and move that',
   async (t) => {
     const home = mkdtempSync(join(tmpdir(), 'taa-host-remedies-'));

@@ -8,6 +8,7 @@ import { builtinLeapTable } from '../../../src/time/leap-table.js';
 import { taiNs } from '../../../src/time/types.js';
 import { formatNs } from '../../../src/time/duration-text.js';
 import { formatSpan, utc } from '../../../src/operator/time-text.js';
+import { needs } from '../../support/needs.js';
 
 const lengths: Readonly<Record<string, bigint>> = {
   '500ms': 500_000_000n,
@@ -106,7 +107,7 @@ test('an instant that could be two is refused, and one that never was', (t) => {
 });
 
 const hasDate = spawnSync('date', ['-d', '@0', '-Is']).status === 0;
-(hasDate ? test : test.skip)(
+(hasDate ? test : needs('GNU date', test.skip))(
   `whatever date prints is read${hasDate ? '' : ' (GNU date is not installed)'}`,
   (t) => {
     for (const TZ of ['UTC', 'Asia/Tokyo'])

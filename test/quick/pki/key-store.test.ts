@@ -24,6 +24,7 @@ import {
 import { encodePem } from '../../../src/pki/pem.js';
 import { generateKey, rawEd25519, softwareSigner, spkiOf, type Signer } from '../../../src/pki/signer.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
+import { needs } from '../../support/needs.js';
 import { hasOpenssl } from '../../support/openssl.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-keys-'));
@@ -108,7 +109,7 @@ test('secrets that Kubernetes and systemd mount behind links were refused', (t) 
 });
 
 const isRoot = process.getuid?.() === 0;
-(isRoot ? test : test.skip)(
+(isRoot ? test : needs('the root account', test.skip))(
   `root hands a secret to the account of a service${isRoot ? '' : ' (only root can try it)'}`,
   (t) => {
     const module = new URL('../../../src/pki/key-store.js', import.meta.url).href;
@@ -205,7 +206,7 @@ test('only an Ed25519 key has the raw form of a log key', (t) => {
 
 if (!hasOpenssl)
   console.log('skipped: the exchange of key files with openssl (package openssl is not installed)');
-(hasOpenssl ? test : test.skip)('openssl reads our key files and we read its', (t) => {
+(hasOpenssl ? test : needs('openssl', test.skip))('openssl reads our key files and we read its', (t) => {
   const key = generateKey('ecdsa-p384');
   const ours = fresh('ours.pem');
   writeFileSync(ours, protectKey(key, passphrase));
@@ -230,7 +231,7 @@ if (!hasOpenssl)
 });
 
 const hasLimits = spawnSync('prlimit', ['--version']).status === 0;
-(hasLimits ? test : test.skip)(
+(hasLimits ? test : needs('prlimit', test.skip))(
   `a key was kept in half when the disk was full, and called durable${hasLimits ? '' : ' (package util-linux is not installed)'}`,
   (t) => {
     const module = new URL('../../../src/pki/key-store.js', import.meta.url).href;

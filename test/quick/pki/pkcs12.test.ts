@@ -6,9 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
 import { readPkcs12 } from '../../../src/pki/pkcs12.js';
+import { needs } from '../../support/needs.js';
 import { hasOpenssl } from '../../support/openssl.js';
 
-const withOpenssl = hasOpenssl ? test : test.skip;
+const withOpenssl = hasOpenssl ? test : needs('openssl', test.skip);
 
 const directory = mkdtempSync(join(tmpdir(), 'taa-pkcs12-'));
 // Not a hook: ava runs none when every test of the file is skipped.

@@ -11,6 +11,7 @@ import { textOf } from '../../../src/report/rendering/page.js';
 import { pdfOf } from '../../../src/report/rendering/pdf.js';
 import { reportPage } from '../../../src/report/rendering/report-page.js';
 import { durNs } from '../../../src/time/types.js';
+import { needs } from '../../support/needs.js';
 import { withoutNames, awkward, exampleReport, isSha256 } from '../../support/report/example.js';
 import type { Language } from '../../../src/base/language.js';
 
@@ -112,7 +113,7 @@ test('the font has every character of the pages themselves', async (t) => {
 
 const hasPdftotext = spawnSync('pdftotext', ['-v']).error === undefined;
 
-(hasPdftotext ? test : test.skip)(
+(hasPdftotext ? test : needs('pdftotext', test.skip))(
   'the PDF says what it prints in place of such a character (needs pdftotext)',
   async (t) => {
     const { derived, names } = await example;

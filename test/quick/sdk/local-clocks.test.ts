@@ -3,9 +3,10 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import test from 'ava';
+import { needs } from '../../support/needs.js';
 
 const isLinux = process.platform === 'linux';
-const linuxTest = isLinux ? test : test.skip;
+const linuxTest = isLinux ? test : needs('Linux', test.skip);
 const elsewhere = isLinux ? '' : ' (only Linux has /proc/uptime)';
 
 linuxTest(

@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import test from 'ava';
 import { encodePem } from '../../../src/pki/pem.js';
 import { CertificateStore, connect } from '../../../src/sdk/index.js';
+import { needs } from '../../support/needs.js';
 import { until } from '../../support/rpc/fake-node.js';
 import { taactl } from '../../support/taactl/run.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
@@ -13,7 +14,7 @@ import { hasOpenssl } from '../../support/openssl.js';
 
 if (!hasOpenssl) console.log('skipped: what the SDK writes for OpenSSL (package openssl is not installed)');
 
-(hasOpenssl ? test.serial : test.serial.skip)(
+(hasOpenssl ? test.serial : needs('openssl', test.serial.skip))(
   'each pair is verified by the command that `taactl cert show --export` prints, and the store reads as without them',
   async (t) => {
     const { cluster, options } = await startCluster(t, ['n1']);

@@ -24,6 +24,7 @@ import { openDataDirectory, openForInspection, recordedEngine } from '../../../s
 import { chooseEngine, engineLoads } from '../../../src/store/engines/engine.js';
 import { openGuard } from '../../../src/store/raft-log/guard.js';
 import { openWitnessFile } from '../../../src/store/witness-file.js';
+import { needs } from '../../support/needs.js';
 import {
   asked,
   diskEngines,
@@ -155,7 +156,7 @@ test('refusals: another cluster, node, genesis, format; missing and damaged file
 });
 
 const isRoot = process.getuid?.() === 0;
-const rootTest = isRoot ? test : test.skip;
+const rootTest = isRoot ? test : needs('the root account', test.skip);
 
 rootTest(
   `the administrator's account does not write into a node's directory${isRoot ? '' : ' (run it as root, who could)'}`,

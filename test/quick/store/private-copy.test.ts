@@ -17,6 +17,7 @@ import { dirname, join } from 'node:path';
 import test from 'ava';
 import { openKeyValueStore } from '../../../src/store/engines/kv.js';
 import { levelEngine } from '../../../src/store/engines/level.js';
+import { needs } from '../../support/needs.js';
 import { temporaryDirectory } from '../../support/store/harness.js';
 
 const key = Uint8Array.of(1);
@@ -73,7 +74,7 @@ const elsewhere = '/dev/shm';
 const twoVolumes = existsSync(elsewhere) && statSync(elsewhere).dev !== statSync(temporaryDirectory()).dev;
 
 const reason = twoVolumes ? '' : ` (${elsewhere} is no other volume here)`;
-(twoVolumes ? test : test.skip)(
+(twoVolumes ? test : needs('a second volume', test.skip))(
   `tables that cannot be linked are not copied beside them${reason}`,
   async (t) => {
     const other = mkdtempSync(join(elsewhere, 'taa-copy-'));

@@ -5,6 +5,7 @@ import { dirname, join, relative } from 'node:path';
 import test from 'ava';
 import { encodePem } from '../../../src/pki/pem.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
+import { needs } from '../../support/needs.js';
 import { commandsIn, refusalOf } from '../../support/taactl/documented-commands.js';
 import { runInShell, runnableBlocks } from '../../support/taactl/documents.js';
 import { directoryFor } from '../../support/directory-for.js';
@@ -147,7 +148,7 @@ test('the pages about formats name the golden files: each one or, of a folder, s
 
 if (!hasOpenssl) console.log('skipped: what an auditor does with openssl (package openssl is not installed)');
 
-(hasOpenssl ? test : test.skip)(
+(hasOpenssl ? test : needs('openssl', test.skip))(
   'docs/guides/audit/auditor.md: OpenSSL verifies a certificate at the time of its measurement, and not after its signer’s end',
   (t) => {
     const directory = directoryFor(t, 'taa-auditor-');

@@ -8,6 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import test from 'ava';
 import { encodePem } from '../../../src/pki/pem.js';
+import { needs } from '../../support/needs.js';
 import { testCluster } from '../../support/pki/material.js';
 import { copiedDirectory } from '../../support/taactl/copied-directory.js';
 import { isOneSentence } from '../../support/taactl/run.js';
@@ -16,7 +17,7 @@ import { directoryFor } from '../../support/directory-for.js';
 const program = join(import.meta.dirname, '../../../cmd/taactl.js');
 
 const hasFull = existsSync('/dev/full');
-(hasFull ? test : test.skip)(
+(hasFull ? test : needs('/dev/full', test.skip))(
   `a script that keeps the output on a full disk is told so${hasFull ? '' : ' (this system has no /dev/full)'}`,
   (t) => {
     const full = openSync('/dev/full', 'w');
@@ -30,7 +31,7 @@ const hasFull = existsSync('/dev/full');
   },
 );
 
-(hasFull ? test : test.skip)(
+(hasFull ? test : needs('/dev/full', test.skip))(
   `a full disk left the private copy of a ledger behind${hasFull ? '' : ' (this system has no /dev/full)'}`,
   async (t) => {
     const scratch = directoryFor(t, 'taactl-scratch-');

@@ -16,6 +16,7 @@ import {
 } from '../../../src/time/leap-table.js';
 import { formatUtc, parseUtc } from '../../../src/time/utc-label.js';
 import { taiNs } from '../../../src/time/types.js';
+import { needs } from '../../support/needs.js';
 import { leapSecondsList as print } from '../../support/time/transfer-files.js';
 
 test('the built-in table says 37 s since 2017 and expires on 2027-06-28', (t) => {
@@ -65,10 +66,13 @@ test('a printed table is read back, also when #h words lost their leading zeros'
 
 const systemFile = '/usr/share/zoneinfo/leap-seconds.list';
 
-(existsSync(systemFile) ? test : test.skip)('the file of the package tzdata has a good check word', (t) => {
-  const table = parseLeapTable(readFileSync(systemFile, 'utf8'), systemFile);
-  t.is(taiMinusUtcAt(parseUtc('2026-01-01T00:00:00Z', table) ?? taiNs(0n), table), 37);
-});
+(existsSync(systemFile) ? test : needs('tzdata', test.skip))(
+  'the file of the package tzdata has a good check word',
+  (t) => {
+    const table = parseLeapTable(readFileSync(systemFile, 'utf8'), systemFile);
+    t.is(taiMinusUtcAt(parseUtc('2026-01-01T00:00:00Z', table) ?? taiNs(0n), table), 37);
+  },
+);
 
 test('damage is refused with a reason', (t) => {
   const good = print(builtinLeapTable);

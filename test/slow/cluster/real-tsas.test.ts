@@ -19,6 +19,7 @@ import { decodeStatement, type TimeAuditStatement } from '../../../src/verify/in
 import { AgentProcess, writeAgentFiles } from '../../support/agent/setup.js';
 import { commandLine, connection } from '../../support/cluster/command-line.js';
 import { until } from '../../support/cluster/until.js';
+import { needs } from '../../support/needs.js';
 import { hasOpenssl } from '../../support/openssl.js';
 import { runInShell, runnableBlocks } from '../../support/taactl/documents.js';
 import {
@@ -40,7 +41,7 @@ const hasTools = hasOpenssl && spawnSync('curl', ['--version']).status === 0;
 const hasJava = hasTools && hasBouncyCastle();
 // The tests mostly wait for audits, and a waiting cluster takes processor time too. So they wait together.
 const needsTools = hasTools ? test : test.skip;
-const needsJava = hasJava ? test : test.skip;
+const needsJava = hasJava ? test : needs('Java', test.skip);
 
 let directory: string;
 let cluster: LabCluster;
@@ -233,7 +234,7 @@ needsJava(
 const DEVICES = 25;
 const AUDITS = 200;
 
-(hasJava ? test.serial : test.serial.skip)(
+(hasJava ? test.serial : needs('Java', test.serial.skip))(
   'the planted offset lies inside the certified interval in each of 200 audits by token',
   async (t) => {
     t.timeout(600_000);

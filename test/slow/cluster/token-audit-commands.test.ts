@@ -21,6 +21,7 @@ import { LogReader } from '../../../src/client/log-reader.js';
 import { commandLine } from '../../support/cluster/command-line.js';
 import { wholeLog } from '../../support/cluster/one-node.js';
 import { until } from '../../support/cluster/until.js';
+import { needs } from '../../support/needs.js';
 import { hasOpenssl } from '../../support/openssl.js';
 
 const PASSWORD = 'only-in-the-files-of-the-nodes';
@@ -173,9 +174,12 @@ test.serial(
   },
 );
 
-(hasOpenssl ? test.serial : test.serial.skip)('openssl verifies the anchor in the archive', (t) => {
-  const cwd = join(directory, 'archive', 'anchors');
-  const [note = '', token = ''] = readdirSync(cwd).sort();
-  const check = ['ts', '-verify', '-token_in', '-in', token, '-data', note, '-CAfile', '../../roots.pem'];
-  t.regex(execFileSync('openssl', check, { cwd, encoding: 'utf8', stdio: 'pipe' }), /Verification: OK/);
-});
+(hasOpenssl ? test.serial : needs('openssl', test.serial.skip))(
+  'openssl verifies the anchor in the archive',
+  (t) => {
+    const cwd = join(directory, 'archive', 'anchors');
+    const [note = '', token = ''] = readdirSync(cwd).sort();
+    const check = ['ts', '-verify', '-token_in', '-in', token, '-data', note, '-CAfile', '../../roots.pem'];
+    t.regex(execFileSync('openssl', check, { cwd, encoding: 'utf8', stdio: 'pipe' }), /Verification: OK/);
+  },
+);

@@ -10,6 +10,7 @@ import { certificatesIn } from '../../../src/client/credentials.js';
 import { explainWrongFile, type ExpectedContent } from '../../../src/pki/foreign-files.js';
 import { readKeyFile } from '../../../src/pki/key-store.js';
 import { spkiOf } from '../../../src/pki/signer.js';
+import { needs } from '../../support/needs.js';
 
 const has = (program: string): boolean => spawnSync('sh', ['-c', `command -v ${program}`]).status === 0;
 const directory = mkdtempSync(join(tmpdir(), "taa foreign's-"));
@@ -106,7 +107,7 @@ withOpenssl('a public key is taken out of whatever holds it', (t) => {
 });
 
 const hasSsh = ready && has('ssh-keygen');
-(hasSsh ? test : test.skip)(
+(hasSsh ? test : needs('ssh-keygen', test.skip))(
   `keys of OpenSSH and PuTTY are recognised${hasSsh ? '' : ' (package openssh-client is not installed)'}`,
   (t) => {
     run('ssh-keygen -q -t ecdsa -N "" -C yamada -f ssh');

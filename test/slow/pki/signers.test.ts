@@ -20,10 +20,11 @@ import { openTokenKey } from '../../../src/pki/signers/pkcs11/index.js';
 import { parseTokenUri } from '../../../src/pki/signers/pkcs11/uri.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { hasSoftHsm, SoftHsm, SOFTHSM_LIBRARY } from '../../support/hsm/softhsm.js';
+import { needs } from '../../support/needs.js';
 import { generateSigner } from '../../support/pki/generate-signer.js';
 import { taactl } from '../../support/taactl/run.js';
 
-const withToken = hasSoftHsm ? test.serial : test.serial.skip;
+const withToken = hasSoftHsm ? test.serial : needs('SoftHSM', test.serial.skip);
 const withOpenSc = hasSoftHsm && existsSync('/usr/bin/pkcs11-tool') ? test.serial : test.serial.skip;
 const message = new Uint8Array(100_000).fill(7);
 

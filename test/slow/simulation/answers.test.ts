@@ -6,6 +6,7 @@ import { describeSeed, type Description } from '../../support/answers/descriptio
 import { answerMutants } from '../../support/answers/mutants.js';
 import { compareWithPython } from '../../support/answers/python.js';
 import { emptySummary, failuresOf } from '../../support/answers/summary.js';
+import { needs } from '../../support/needs.js';
 import { hasPython, withoutPython } from '../../support/verify/second-verifier.js';
 
 /** A change of the product's timing can change a world, so the hunt goes on in worlds of the same kind. */
@@ -33,7 +34,7 @@ for (const mutant of answerMutants)
     t.true(isFound());
   });
 
-(hasPython ? test.serial : test.serial.skip)(
+(hasPython ? test.serial : needs('python3', test.serial.skip))(
   `without the bugs, these worlds get true answers from both verifiers${withoutPython}`,
   async (t) => {
     t.timeout(600_000);

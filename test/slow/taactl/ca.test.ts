@@ -21,6 +21,7 @@ import { readCredentials } from '../../../src/client/credentials.js';
 import { nodeVerifier } from '../../../src/base/crypto.js';
 import { findPackageRoot } from '../../../src/files/package-root.js';
 import { verifyGenesis } from '../../../src/verify/genesis.js';
+import { needs } from '../../support/needs.js';
 import { marks, runInShell, runnableBlocks } from '../../support/taactl/documents.js';
 import { isOneSentence, taactl, type Ran } from '../../support/taactl/run.js';
 import { hasOpenssl } from '../../support/openssl.js';
@@ -438,52 +439,55 @@ test.serial('a file where a directory should be made is told as such', async (t)
 
 if (!hasOpenssl) console.log('skipped: a PKCS#12 file is taken over (package openssl is not installed)');
 
-(hasOpenssl ? test.serial : test.skip)('a PKCS#12 file of another program is taken over', async (t) => {
-  writeFileSync(file('p12.pass'), 'secret\n', { mode: 0o600 });
-  const exported = (name: string, path: string, passphrase: string): string => {
-    const [key, certificate, p12] = [`${path}.key`, `${path}.crt`, file(`${name}.p12`)];
-    const holds = ['-inkey', key, '-passin', `file:${file(passphrase)}`, '-in', certificate];
-    const root = ['-certfile', file('ca', 'ca.crt'), '-passout', `file:${file('p12.pass')}`];
-    execFileSync('openssl', ['pkcs12', '-export', ...holds, ...root, '-out', p12]);
-    return p12;
-  };
-  const imported = (p12: string, passphrase = 'p12.pass'): Promise<Ran> =>
-    taactl([
-      ...['ca', 'import', p12, '--import-passphrase-file', file(passphrase)],
-      ...['--out', file('imported'), '--passphrase-file', file('keys-tokyo.pass')],
+(hasOpenssl ? test.serial : needs('openssl', test.skip))(
+  'a PKCS#12 file of another program is taken over',
+  async (t) => {
+    writeFileSync(file('p12.pass'), 'secret\n', { mode: 0o600 });
+    const exported = (name: string, path: string, passphrase: string): string => {
+      const [key, certificate, p12] = [`${path}.key`, `${path}.crt`, file(`${name}.p12`)];
+      const holds = ['-inkey', key, '-passin', `file:${file(passphrase)}`, '-in', certificate];
+      const root = ['-certfile', file('ca', 'ca.crt'), '-passout', `file:${file('p12.pass')}`];
+      execFileSync('openssl', ['pkcs12', '-export', ...holds, ...root, '-out', p12]);
+      return p12;
+    };
+    const imported = (p12: string, passphrase = 'p12.pass'): Promise<Ran> =>
+      taactl([
+        ...['ca', 'import', p12, '--import-passphrase-file', file(passphrase)],
+        ...['--out', file('imported'), '--passphrase-file', file('keys-tokyo.pass')],
+      ]);
+
+    const person = exported('yamada', file('people', 'yamada'), 'yamada.pass');
+    t.is((await imported(person)).code, 0);
+    t.is(
+      readFileSync(file('imported', 'yamada.crt'), 'utf8'),
+      readFileSync(file('people', 'yamada.crt'), 'utf8'),
+    );
+    const { isKeyEncrypted, identity } = readCredentials({
+      ca: file('ca', 'ca.crt'),
+      cert: file('imported', 'yamada.crt'),
+      key: file('imported', 'yamada.key'),
+      passphraseFile: file('keys-tokyo.pass'),
+    });
+    t.true(isKeyEncrypted);
+    t.is(identity.name, 'yamada');
+    t.regex((await imported(person)).err, /exists and is not overwritten/);
+    const wrong = await imported(person, 'keys-tokyo.pass');
+    t.true(isOneSentence(wrong.err), wrong.err);
+    t.regex(wrong.err, /PKCS12_UNREADABLE.*passphrase is wrong/);
+
+    t.is((await imported(exported('root', file('ca', 'ca'), 'ca.pass'))).code, 0);
+    const issued = await taactl([
+      ...[
+        'ca',
+        'issue',
+        '--authority',
+        file('imported'),
+        '--authority-passphrase-file',
+        file('keys-tokyo.pass'),
+      ],
+      ...['--cluster', 'taa.example.jp', '--role', 'auditor', '--name', 'sato', '--out', file('people')],
+      ...['--passphrase-file', file('keys-tokyo.pass')],
     ]);
-
-  const person = exported('yamada', file('people', 'yamada'), 'yamada.pass');
-  t.is((await imported(person)).code, 0);
-  t.is(
-    readFileSync(file('imported', 'yamada.crt'), 'utf8'),
-    readFileSync(file('people', 'yamada.crt'), 'utf8'),
-  );
-  const { isKeyEncrypted, identity } = readCredentials({
-    ca: file('ca', 'ca.crt'),
-    cert: file('imported', 'yamada.crt'),
-    key: file('imported', 'yamada.key'),
-    passphraseFile: file('keys-tokyo.pass'),
-  });
-  t.true(isKeyEncrypted);
-  t.is(identity.name, 'yamada');
-  t.regex((await imported(person)).err, /exists and is not overwritten/);
-  const wrong = await imported(person, 'keys-tokyo.pass');
-  t.true(isOneSentence(wrong.err), wrong.err);
-  t.regex(wrong.err, /PKCS12_UNREADABLE.*passphrase is wrong/);
-
-  t.is((await imported(exported('root', file('ca', 'ca'), 'ca.pass'))).code, 0);
-  const issued = await taactl([
-    ...[
-      'ca',
-      'issue',
-      '--authority',
-      file('imported'),
-      '--authority-passphrase-file',
-      file('keys-tokyo.pass'),
-    ],
-    ...['--cluster', 'taa.example.jp', '--role', 'auditor', '--name', 'sato', '--out', file('people')],
-    ...['--passphrase-file', file('keys-tokyo.pass')],
-  ]);
-  t.is(issued.code, 0, issued.err);
-});
+    t.is(issued.code, 0, issued.err);
+  },
+);

@@ -14,6 +14,7 @@ import { answerTimeStampRequest } from '../../../src/lab/rfc3161/responder.js';
 import { judgeAnchors, judgeMoment, readAnchorsFile } from '../../../src/verify/index.js';
 import { anchor, outsideUnit } from '../../support/archive/eventful-log.js';
 import { S } from '../../support/authority/cluster.js';
+import { needs } from '../../support/needs.js';
 import { reportClockFault, thefts, unitKey } from '../../support/verify/answer-stories.js';
 import { minuteBehind } from '../../support/verify/wrong-clock-story.js';
 import { unitCertificate } from '../../support/verify/token-maker.js';
@@ -30,7 +31,7 @@ import { directoryFor } from '../../support/directory-for.js';
 
 const python = new SecondVerifier();
 test.after.always(() => python.close());
-const needsPython = hasPython ? test.serial : test.serial.skip;
+const needsPython = hasPython ? test.serial : needs('python3', test.serial.skip);
 
 const stories: Readonly<Record<string, (tsa: AuditedDevice) => void>> = {
   'nothing happened': (tsa) => tsa.wait(100n * S),

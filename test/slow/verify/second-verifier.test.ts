@@ -8,6 +8,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
+import { needs } from '../../support/needs.js';
 import {
   byToken,
   cluster,
@@ -26,7 +27,7 @@ import { directoryFor } from '../../support/directory-for.js';
 
 const python = new SecondVerifier();
 test.after.always(() => python.close());
-const needsPython = hasPython ? test.serial : test.serial.skip;
+const needsPython = hasPython ? test.serial : needs('python3', test.serial.skip);
 
 interface Report {
   readonly verdict: 'verified' | 'refused';

@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import test from 'ava';
+import { needs } from '../../../support/needs.js';
 
 const module = new URL('../../../../src/host/process/cpu-priority.js', import.meta.url).href;
 const program = `import { readFileSync } from 'node:fs';
@@ -20,7 +21,7 @@ function niceOfSession(nice: number, own: boolean): number {
 
 const isPossible = existsSync('/proc/self/autogroup') && process.getuid?.() === 0;
 
-(isPossible ? test : test.skip)(
+(isPossible ? test : needs('the root account on Linux', test.skip))(
   'the priority of a service counted for nothing against other services',
   (t) => {
     t.is(niceOfSession(-10, true), -10);

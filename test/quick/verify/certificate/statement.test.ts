@@ -27,6 +27,7 @@ import {
   type TimeAuditStatement,
 } from '../../../../src/verify/certificate/statement.js';
 import { parseCertificate } from '../../../../src/base/x509.js';
+import { needs } from '../../../support/needs.js';
 import { born, clusterId, genesisFixture } from '../../../support/verify/genesis-fixture.js';
 import { Random } from '../../../support/verify/random.js';
 import { ms, statement } from '../../../support/verify/statement-fixture.js';
@@ -339,47 +340,50 @@ test('any change of a byte is refused, and garbage never throws', (t) => {
 
 if (!hasOpenssl) console.log('skipped: verification by openssl cms (package openssl is not installed)');
 
-(hasOpenssl ? test : test.skip)('openssl verifies a statement and gives back its exact content', (t) => {
-  const directory = mkdtempSync(join(tmpdir(), 'taa-cms-'));
-  t.teardown(() => {
-    rmSync(directory, { recursive: true });
-  });
-  const path = (name: string): string => join(directory, name);
-  writeFileSync(path('statement.der'), cms);
-  writeFileSync(path('ca.pem'), encodePem('CERTIFICATE', rootDer));
-  const verify = (...more: string[]) =>
-    spawnSync('openssl', [
-      ...['cms', '-verify', '-binary', '-inform', 'DER', '-in', path('statement.der')],
-      ...[
-        '-CAfile',
-        path('ca.pem'),
-        '-purpose',
-        'any',
-        '-attime',
-        String(born + 3600),
-        '-out',
-        path('content.der'),
-      ],
-      ...more,
-    ]);
-  t.is(verify().status, 0);
-  t.deepEqual(new Uint8Array(readFileSync(path('content.der'))), encodeStatement(statement));
-  t.is(verify('-cades').status, 0, 'the signing-certificate attribute is checked as well');
+(hasOpenssl ? test : needs('openssl', test.skip))(
+  'openssl verifies a statement and gives back its exact content',
+  (t) => {
+    const directory = mkdtempSync(join(tmpdir(), 'taa-cms-'));
+    t.teardown(() => {
+      rmSync(directory, { recursive: true });
+    });
+    const path = (name: string): string => join(directory, name);
+    writeFileSync(path('statement.der'), cms);
+    writeFileSync(path('ca.pem'), encodePem('CERTIFICATE', rootDer));
+    const verify = (...more: string[]) =>
+      spawnSync('openssl', [
+        ...['cms', '-verify', '-binary', '-inform', 'DER', '-in', path('statement.der')],
+        ...[
+          '-CAfile',
+          path('ca.pem'),
+          '-purpose',
+          'any',
+          '-attime',
+          String(born + 3600),
+          '-out',
+          path('content.der'),
+        ],
+        ...more,
+      ]);
+    t.is(verify().status, 0);
+    t.deepEqual(new Uint8Array(readFileSync(path('content.der'))), encodeStatement(statement));
+    t.is(verify('-cades').status, 0, 'the signing-certificate attribute is checked as well');
 
-  const listing = execFileSync('openssl', [
-    'asn1parse',
-    '-inform',
-    'DER',
-    '-in',
-    path('content.der'),
-  ]).toString();
-  t.regex(listing, /UTF8STRING\s+:2026-11-18T11:07:30\.000000001Z/);
+    const listing = execFileSync('openssl', [
+      'asn1parse',
+      '-inform',
+      'DER',
+      '-in',
+      path('content.der'),
+    ]).toString();
+    t.regex(listing, /UTF8STRING\s+:2026-11-18T11:07:30\.000000001Z/);
 
-  const damaged = Uint8Array.from(cms);
-  damaged[damaged.length - 1] = (damaged.at(-1) ?? 0) ^ 1;
-  writeFileSync(path('statement.der'), damaged);
-  t.not(verify().status, 0);
-});
+    const damaged = Uint8Array.from(cms);
+    damaged[damaged.length - 1] = (damaged.at(-1) ?? 0) ^ 1;
+    writeFileSync(path('statement.der'), damaged);
+    t.not(verify().status, 0);
+  },
+);
 
 test('what is signed is the attributes as a SET, whose digest is that of the content', (t) => {
   const content = encodeStatement(statement);

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
+import { needs } from '../../../support/needs.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 import { coveredTsa } from '../../../support/verify/covered-tsa.js';
 import { replaced, sample, type Files } from '../../../support/verify/documents.js';
@@ -51,11 +52,14 @@ test('check finds the token of a named document, and the document of a named tok
   t.deepEqual(await check(folder, 'inner'), [6]);
 });
 
-(process.platform === 'linux' ? test : test.skip)('check reads file names in Shift_JIS', async (t) => {
-  const folder = folderWith(t, {});
-  writeFileSync(Buffer.concat([Buffer.from(`${folder}/`), Buffer.from('90bf8b812e706466', 'hex')]), pdf);
-  t.deepEqual(await check(folder, '.'), [6, '請求.pdf noEvidence']);
-});
+(process.platform === 'linux' ? test : needs('Linux', test.skip))(
+  'check reads file names in Shift_JIS',
+  async (t) => {
+    const folder = folderWith(t, {});
+    writeFileSync(Buffer.concat([Buffer.from(`${folder}/`), Buffer.from('90bf8b812e706466', 'hex')]), pdf);
+    t.deepEqual(await check(folder, '.'), [6, '請求.pdf noEvidence']);
+  },
+);
 
 test('check prints one line for each stamp, and CSV in Japanese with the totals apart', async (t) => {
   const folder = folderWith(t, { 'a,\n\x1b.pdf': pdf });

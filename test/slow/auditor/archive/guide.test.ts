@@ -13,10 +13,11 @@ import { encodePem } from '../../../../src/pki/pem.js';
 import { commandLine, connection } from '../../../support/cluster/command-line.js';
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
+import { needs } from '../../../support/needs.js';
 import { runnableBlocks } from '../../../support/taactl/documents.js';
 import { hasPython, withoutPython } from '../../../support/verify/second-verifier.js';
 
-(hasPython ? test.serial : test.serial.skip)(
+(hasPython ? test.serial : needs('python3', test.serial.skip))(
   `the guide exports a running cluster, verifies and renews the archive, and the register knows when it is due${withoutPython}`,
   async (t) => {
     t.timeout(240_000);

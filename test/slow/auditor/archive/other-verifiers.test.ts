@@ -27,6 +27,7 @@ import {
 } from '../../../support/archive/archived-log.js';
 import { eventfulLog, logOfVersion8, outsideUnit } from '../../../support/archive/eventful-log.js';
 import { bornAt, clusterId, S } from '../../../support/authority/cluster.js';
+import { needs } from '../../../support/needs.js';
 import { taactl } from '../../../support/taactl/run.js';
 import { DAY } from '../../../support/verify/audited-device.js';
 import { fixture } from '../../../support/verify/fixtures.js';
@@ -38,8 +39,8 @@ const GOPATH = '/usr/share/gocode';
 const hasGo =
   spawnSync('go', ['version']).status === 0 && existsSync(`${GOPATH}/src/golang.org/x/mod/sumdb/tlog`);
 const [withPython, withGo] = [
-  hasPython ? test.serial : test.serial.skip,
-  hasGo ? test.serial : test.serial.skip,
+  hasPython ? test.serial : needs('python3', test.serial.skip),
+  hasGo ? test.serial : needs('Go', test.serial.skip),
 ];
 const withoutGo = hasGo ? '' : ' (Debian: apt install golang-go golang-golang-x-mod-dev)';
 

@@ -13,10 +13,11 @@ import { newNode } from '../../../support/cluster/new-node.js';
 import { releasedProgram, RELEASES } from '../../../support/cluster/released-program.js';
 import { until } from '../../../support/cluster/until.js';
 import { SoftHsm, hasSoftHsm } from '../../../support/hsm/softhsm.js';
+import { needs } from '../../../support/needs.js';
 import { generateSigner } from '../../../support/pki/generate-signer.js';
 import type { Ran } from '../../../support/taactl/run.js';
 
-const withCards = hasSoftHsm ? test : test.skip;
+const withCards = hasSoftHsm ? test : needs('SoftHSM', test.skip);
 
 function succeeded(ran: Ran): Ran {
   if (ran.code !== 0) throw new Error(ran.err + ran.out);

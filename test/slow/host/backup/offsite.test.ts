@@ -8,8 +8,9 @@ import { readLastRuns } from '../../../../src/host/backup/last-runs.js';
 import { copyOffsite } from '../../../../src/host/backup/offsite.js';
 import { backupStage, requireIntact } from '../../../support/host/backup-stage.js';
 import { hasRestic, resticRepository, WITHOUT_RESTIC } from '../../../support/host/restic.js';
+import { needs } from '../../../support/needs.js';
 
-const resticTest = hasRestic ? test : test.skip;
+const resticTest = hasRestic ? test : needs('restic', test.skip);
 const silent = { say: (): void => undefined };
 
 resticTest(
