@@ -1,10 +1,9 @@
 /** Puts the TAA's notices and monthly reports into a folder, from which people or programs may take them away. */
 
-import { renameSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { safeJson, safeLines, safeText } from '../base/safe-text.js';
-import { TEMPORARY_SUFFIX } from '../files/atomic-file.js';
-import { makeDirectorySync, syncDirectorySync, writeNewFile } from '../files/new-file.js';
+import { makeDirectorySync, writeFileAtomicallySync } from '../files/new-file.js';
 import { listDirectory } from '../sdk/store/certificate-store.js';
 import type { Notice, TsaClient } from '../sdk/index.js';
 import { errorText, type Log } from './log.js';
@@ -85,10 +84,6 @@ export class Inbox {
 
 /** Durable, and never visible in part. */
 function writeFileDurablySync(file: string, contents: string | Uint8Array): void {
-  const temporary = `${file}${TEMPORARY_SUFFIX}`;
   makeDirectorySync(dirname(file));
-  rmSync(temporary, { force: true });
-  writeNewFile(temporary, contents, 0o640);
-  renameSync(temporary, file);
-  syncDirectorySync(dirname(file));
+  writeFileAtomicallySync(file, contents, 0o640);
 }

@@ -1,7 +1,18 @@
-/** Synchronously creates files and directories. They are complete and durable on return, and never replace existing ones. */
+/** Synchronously creates files and directories. They are complete and durable on return, and only `writeFileAtomicallySync` replaces one. */
 
-import { closeSync, fsyncSync, mkdirSync, openSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  renameSync,
+  rmSync,
+  statSync,
+  unlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname } from 'node:path';
+import { TEMPORARY_SUFFIX } from './atomic-file.js';
 
 /**
  * On failure no partial file is left behind.
@@ -20,6 +31,15 @@ export function writeNewFile(file: string, contents: string | Uint8Array, mode: 
     closeSync(descriptor);
     if (!isDurable) unlinkSync(file);
   }
+}
+
+/** Synchronous version of `writeFileAtomically` in ./atomic-file.ts: after a crash, the file has either its old or its new contents. */
+export function writeFileAtomicallySync(file: string, contents: string | Uint8Array, mode: number): void {
+  const temporary = `${file}${TEMPORARY_SUFFIX}`;
+  rmSync(temporary, { force: true });
+  writeNewFile(temporary, contents, mode);
+  renameSync(temporary, file);
+  syncDirectorySync(dirname(file));
 }
 
 /**

@@ -1,11 +1,9 @@
 /** The directory in which a TSA keeps its identity: private key, certificate request and enrolment file. */
 
-import { renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { messageOf } from '../../base/thrown.js';
-import { TEMPORARY_SUFFIX } from '../../files/atomic-file.js';
 import { NamedFileError, fileKinds, readNamedText } from '../../files/named-file.js';
-import { makeDirectorySync, syncDirectorySync, writeNewFile } from '../../files/new-file.js';
+import { makeDirectorySync, writeNewFile, writeFileAtomicallySync } from '../../files/new-file.js';
 import { SdkError, type SdkErrorCode } from '../errors.js';
 
 export const filesIn = (directory: string) => ({
@@ -33,13 +31,7 @@ export const createSecret = (file: string, text: string): void =>
 
 /** After a crash, the file has either its old or its new content. @throws SdkError STORE_UNUSABLE */
 export const replaceFile = (file: string, text: string): void =>
-  writing(file, () => {
-    const unfinished = file + TEMPORARY_SUFFIX;
-    rmSync(unfinished, { force: true });
-    writeNewFile(unfinished, text, 0o644);
-    renameSync(unfinished, file);
-    syncDirectorySync(dirname(file));
-  });
+  writing(file, () => writeFileAtomicallySync(file, text, 0o644));
 
 function writing(file: string, write: () => void): void {
   try {
