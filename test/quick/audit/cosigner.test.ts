@@ -535,7 +535,7 @@ test('under steady load without faults every boundary is published soon, and far
   t.true(worstLag < 120);
 });
 
-test('records that nobody waited for were cosigned one by one, while a certificate waited', (t) => {
+test('records that nobody waits for are cosigned together, and at once when a certificate waits', (t) => {
   const desk = new Desk({ onDemand: true });
   t.deepEqual(desk.step(boundary(10)), []);
   t.deepEqual(desk.step(boundary(11)), []);

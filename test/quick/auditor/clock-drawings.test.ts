@@ -158,7 +158,7 @@ function boundsOf(story: readonly (readonly [second: number, fact: object])[]): 
   );
 }
 
-test('over a restart the bound was drawn as if the clock had known the time', (t) => {
+test('the plot draws no bound across a restart', (t) => {
   const compared = (second: number, state = 'synchronised') =>
     [
       second,
@@ -359,7 +359,7 @@ test('what could be recorded only later stands where it happened, in the period 
   t.like(timeless, { time: null, committed: taiNs(5_000n * S), delayed: true });
 });
 
-test('the clocks of all nodes over years were kept in memory before one of them was picked out', async (t) => {
+test('the clock history filters each record as it reads it', async (t) => {
   const leaves = [
     record(1_000n * S, 'first'),
     record(2_000n * S, 'unwanted'),

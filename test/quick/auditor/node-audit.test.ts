@@ -93,7 +93,7 @@ test('a log that is shorter than a checkpoint of before is told as one that may 
   t.regex(shorter.findings[0]?.detail ?? '', /only 2: n1 is behind, or the log was rolled back/);
 });
 
-test('all nodes rolled back behind a kept checkpoint looked like one that could not be reached', async (t) => {
+test('nodes that are all behind a kept checkpoint are reported as rolled back', async (t) => {
   const { audit } = threeNodes();
   const rolledBack = await audit(2, 2, 1);
   t.is(rolledBack.verdict, 'damaged');
@@ -108,14 +108,14 @@ test('all nodes rolled back behind a kept checkpoint looked like one that could 
   }
 });
 
-test('a node that went away at the end cost the whole report of its log', async (t) => {
+test('a node that goes away at the end of a verification leaves an incomplete report', async (t) => {
   const { verdict, findings, head } = await threeNodes().unproven();
   t.is(verdict, 'incomplete');
   t.is(head.size, 3);
   t.like(findings, [{ code: 'notReached', where: 'n1: proofs' }]);
 });
 
-test('a node that keeps leaves back was called intact, and its checkpoint was saved', async (t) => {
+test('a node that withholds leaves gets the verdict incomplete, and its checkpoint is not saved', async (t) => {
   const { withheld } = threeNodes();
   for (const given of [0, 1, 2]) {
     const { verdict, findings, checkpoint } = await withheld(given);
@@ -125,7 +125,7 @@ test('a node that keeps leaves back was called intact, and its checkpoint was sa
   }
 });
 
-test('running nodes were called intact without a look at what lies beside their log', async (t) => {
+test('the verification of running nodes finds bodies that all of them withhold', async (t) => {
   const { beside, bodyOf } = threeNodes();
   const nothing = (): undefined => undefined;
   const other = (hash: Uint8Array): Body => ({ salt: bodyOf(hash)?.salt ?? hash, body: new Uint8Array(9) });
@@ -142,7 +142,7 @@ test('running nodes were called intact without a look at what lies beside their 
   t.like(forged.findings, [{ code: 'bodyMismatch' }]);
 });
 
-test('nobody asked running nodes whether a registration was signed by who could order it', async (t) => {
+test('the verification of running nodes checks who signed each registration', async (t) => {
   const { beside, bodyOf } = threeNodes((leaf) => {
     const record = decode(leaf);
     if (!isMap(record) || record.get('type') !== 'registration') return leaf;

@@ -257,7 +257,7 @@ test('credentials: added with overlap, suspended at commit, restored', (t) => {
   );
 });
 
-test('a TSA with a new key every year had no more to come in the ninth; a suspended key stays known for good', (t) => {
+test('a device can have 256 keys in turn, and a suspended key cannot be added again', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   const renew = (year: number): boolean => {
@@ -360,7 +360,7 @@ test('a flood of different identities stays bounded and is counted as others', (
   t.deepEqual([others?.get('reason'), others?.get('count')], ['OTHERS', 88]);
 });
 
-test('a count of denials beyond every number stays at the greatest one: no node could write its state any more', (t) => {
+test('a count of denials stops at the greatest safe integer, and the state can be read back', (t) => {
   const cluster = new Cluster();
   const deny = (identity: string) =>
     cluster.propose('n1', { kind: 'accessDenied', identity, reason: 'NOBODY', count: 0xffff_ffff });

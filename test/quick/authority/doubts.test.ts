@@ -194,7 +194,7 @@ test('the reading of a faulty clock lengthens its doubt by ten minutes at most',
   t.like(doubtsOf(cluster), [{ since: START - 600n * S, until: START + 600n * S }]);
 });
 
-test('a doubt before any clock had served made a state that no node could read again', (t) => {
+test('a doubt from before any clock has served leaves a state that can be read back', (t) => {
   const cluster = bornAt(7);
   cluster.now = 0n;
   fault(cluster, 'acquiring', 'disrupted', 'outvoted');
@@ -323,7 +323,7 @@ test('a raised cluster says "unknown" until an order covers the record that rais
   t.is(rootIn(askRoot(bornAt(7)))?.get('complete'), true, 'a cluster born at 7 needs no such order');
 });
 
-test('the check before an order to enter doubts took the log for empty, and refused it', (t) => {
+test('the dry run of an order to enter doubts knows the size of the log', (t) => {
   const cluster = raised(7);
   const logSize = cluster.leaves.length;
   const { statement, body, signer } = cluster.signed('ada', { command: 'enterDoubts', doubts: [], logSize });

@@ -206,7 +206,7 @@ test('refusals name what was wrong as far as it could be read, and never echo th
   }
 });
 
-test('a program that words a refusal differently would have made another tree; now its text is for the proposer alone', (t) => {
+test('the wording of a refusal goes to the proposer only, and into neither log nor state', (t) => {
   const cluster = new Cluster();
   const misfit = cluster.signed('ada', {
     command: 'addNode',

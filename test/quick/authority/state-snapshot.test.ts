@@ -4,7 +4,7 @@ import type { AuditSummary } from '../../../src/authority/audits/summary.js';
 import { decodeState, encodeState } from '../../../src/authority/snapshot.js';
 import { Cluster, clusterId, factsOf, genesisOf } from '../../support/authority/cluster.js';
 
-test('a node with a thousand devices stood still for a third of a second whenever it wrote an image', (t) => {
+test('the image of the state stays small however many audits a device has had', (t) => {
   const cluster = new Cluster({ ...genesisOf(), stateMachineVersion: 5 });
   const device = cluster.device('a');
   const sizeAfter = (requests: number): number => {

@@ -5,7 +5,7 @@ import { cachingVerifier } from '../../../src/base/signature-cache.js';
 
 const bytes = (...values: number[]): Uint8Array => Uint8Array.from(values);
 
-test('the signature of a checkpoint was verified again for every receipt', (t) => {
+test('a valid signature is verified only once, and a wrong one each time', (t) => {
   let checked = 0;
   const verifier = cachingVerifier({
     verify: (_algorithm, _key, _message, signature) => {

@@ -57,7 +57,7 @@ test('a log is followed from a record that the first node is still fetching', as
   t.deepEqual(followed, [7]);
 });
 
-test('one answer that got lost ended the reading of a log that takes hours', async (t) => {
+test('the reading of a log goes on after a lost answer', async (t) => {
   const endpoints = [{ node: 'n0', address: '127.0.0.1:1' }];
   const connection = new Connection({ cluster: clusterId, endpoints, tls });
   t.teardown(() => connection.close());
@@ -77,7 +77,7 @@ test('one answer that got lost ended the reading of a log that takes hours', asy
   await t.throwsAsync(reading, { code: 'DEADLINE_EXCEEDED' }, 'whoever never answered is not waited for');
 });
 
-test('a node that was cut off said that there was no certificate, which the others had issued', async (t) => {
+test('a receipt that a cut-off node lacks is fetched from another node', async (t) => {
   const sizes = [7, null, 9];
   const endpoints = sizes.map((_, i) => ({ node: `n${i}`, address: '127.0.0.1:1' }));
   const connection = new Connection({ cluster: clusterId, endpoints, tls });
@@ -157,7 +157,7 @@ test('an order that one node may have taken has an unknown outcome, whatever the
   t.is(await orderWhere(refused, suspended), 'CREDENTIAL_SUSPENDED');
 });
 
-test('behind a node that stood still for a day every order had expired, also the one that replaces it', async (t) => {
+test('an order does not expire at once when cluster time has stood still for a day', async (t) => {
   const now = taiFromPosixNs(BigInt(Date.now()) * 1_000_000n, builtinLeapTable);
   const day = 86_400n * NS_PER_S;
   const times = [now - 3n * day, now - NS_PER_S, now - 2n * NS_PER_S];

@@ -42,7 +42,7 @@ const withCertificates = (content: string | Uint8Array) => {
   return readCredentials(files);
 };
 
-test('with the root before the own certificate, the key was "not the key of" the file', (t) => {
+test('the own certificate is found wherever it stands in its file', (t) => {
   const [own, root] = [textIn('yamada.crt'), textIn('ca.crt')];
   const wanted = [...certificatesIn(file('yamada.crt')), ...certificatesIn(file('ca.crt'))];
   t.deepEqual(withCertificates(root + own).tls.chain, wanted);
@@ -78,7 +78,7 @@ test('text around PEM, line ends and encodings make no difference', (t) => {
 });
 
 (hasOpenssl ? test : needs('openssl', test.skip))(
-  `a root without keyUsage was imported, and could never issue${hasOpenssl ? '' : ' (package openssl is not installed)'}`,
+  `a root without keyUsage is refused at import${hasOpenssl ? '' : ' (package openssl is not installed)'}`,
   (t) => {
     const run = (command: string) => execFileSync('bash', ['-c', command], { cwd: directory, stdio: 'pipe' });
     const subject = "/O=O'Hara \\/ Sons/CN=Root ü";

@@ -188,7 +188,7 @@ test('its role follows what it has selected', (t) => {
   }
 });
 
-test('what chronyd had averaged with other servers was taken for UTC(NICT) by the name of the selected one', (t) => {
+test('a chronyd that combines UTC(NICT) with other servers is only a monitor', (t) => {
   const [ours, spare, foreign] = ['192.0.2.7', '192.0.2.8', '198.51.100.3'].map((address): ChronydSource => ({
     ...selected,
     mode: 'client',
@@ -512,22 +512,19 @@ async function untilFails(commandPort: number, test: HostSyncTest): Promise<stri
   return `${finding?.code ?? 'no finding'}: ${finding?.detail ?? ''}`;
 }
 
-chronyTest(
-  'a chronyd in local mode was taken for a disciplined clock and for a source: it follows nothing',
-  async (t) => {
-    const { commandPort } = await chronydWith(t, 'local stratum 10');
-    const { tracking: told } = await viewOf(commandPort);
-    t.like(told, { leap: 0, refid: 0x7f7f0101, address: null, rootDelay: 0, rootDispersion: 0 });
-    t.regex(
-      await untilFails(commandPort, 'hostFollowsSource'),
-      /hostClockUnsynchronised: .*follows only the clock of this host, .*"local"/,
-    );
-    const { clock, events } = await following(t, commandPort, ['127.0.0.1', '127.127.1.1']);
-    await until('refusals', () => events.filter((e) => e.kind === 'sampleRejected').length >= 3);
-    t.is(clock.reading().samples, 0);
-    t.false(events.some((e) => e.kind === 'comparison'));
-  },
-);
+chronyTest('a chronyd in local mode is reported as unsynchronised, and gives no samples', async (t) => {
+  const { commandPort } = await chronydWith(t, 'local stratum 10');
+  const { tracking: told } = await viewOf(commandPort);
+  t.like(told, { leap: 0, refid: 0x7f7f0101, address: null, rootDelay: 0, rootDispersion: 0 });
+  t.regex(
+    await untilFails(commandPort, 'hostFollowsSource'),
+    /hostClockUnsynchronised: .*follows only the clock of this host, .*"local"/,
+  );
+  const { clock, events } = await following(t, commandPort, ['127.0.0.1', '127.127.1.1']);
+  await until('refusals', () => events.filter((e) => e.kind === 'sampleRejected').length >= 3);
+  t.is(clock.reading().samples, 0);
+  t.false(events.some((e) => e.kind === 'comparison'));
+});
 
 chronyTest(
   'a chronyd whose source is too far away for "distance" reports its own clock, although that source is selected',

@@ -25,7 +25,7 @@ function at(label: string): TaiNs {
   return tai;
 }
 
-test('a smear that began only at midnight was followed after a disruption, and served for hours a second off', (t) => {
+test('a smear that begins only at midnight is detected, and not followed', (t) => {
   const addresses = ['192.0.2.1', '192.0.2.2'];
   const midnight = at('2027-07-01T00:00:00Z');
   /** As chronyd smears with its manual's example: over 62,500 s, slowly first and last. */

@@ -22,7 +22,7 @@ test('the machine-id of an image is no identity', (t) => {
   }
 });
 
-test('two hosts with an empty machine-id were taken for one, and shared a drift', (t) => {
+test('a host with an empty machine-id does not use a stored drift', (t) => {
   const memory = { ...freshMemory, driftPpb: 12_000, quarantined: true };
   for (const [writer, reader, problem] of [
     [unknown, unknown, /\/etc\/machine-id names none .* drift was dropped/],

@@ -410,53 +410,50 @@ ntsTest('chronyd with NTS is an authenticated monitor, and again after it has lo
   t.true((status.find(({ name }) => name === 'nts')?.rejectedBy['authentic'] ?? 0) >= 1);
 });
 
-ntsTest(
-  'one name, two servers with keys of their own: half of the requests failed, and each failure fetched new keys',
-  async (t) => {
-    const first = await chronydServer(t, true);
-    const { port, ntsPort } = first;
-    const second = await chronydServer(t, true, { address: '127.0.0.2', port, ntsPort });
-    const servers = { server: 'localhost', port: ntsPort, ca: `${first.certificate}\n${second.certificate}` };
-    const asked: string[] = [];
-    const inputs: Parameters<LinkHost['handle']>[0][] = [];
-    let turn = 0;
-    // A late answer must not count as lost. A server that is gone is found at once, by its closed port.
-    const patient = { ...profiles.lab, windowNs: 20_000_000_000n };
-    const link = new NtsLink('nts', patient, {
-      handle: (input) => inputs.push(input),
-      later: (ms, task) => void setTimeout(task, Math.min(ms, 100)).unref(),
-      establish: () =>
-        void establishKeys(servers, turn++, () => Promise.resolve(['127.0.0.1', '127.0.0.2'])).then(
-          (result) => link.established(result),
-        ),
-    });
-    t.teardown(() => link.close());
-    link.start();
-    /** The addresses that the source has now, as the clock would take turns with them. */
-    const addresses = (): readonly string[] =>
-      inputs.flatMap((input) => (input.kind === 'addresses' ? [input.addresses] : [])).at(-1) ?? [];
-    const authentic = (): number =>
-      inputs.filter((input) => input.kind === 'answer' && input.exchange.authentication === 'good').length;
-    const exchange = async (): Promise<void> => {
-      await until('keys', () => addresses().length > 0);
-      const before = inputs.length;
-      const address = addresses()[asked.length % addresses().length] ?? '';
-      asked.push(address);
-      link.ask(address);
-      await until('an answer, or none', () => inputs.length > before);
-    };
-    for (let i = 0; i < 20; i++) await exchange();
-    t.is(authentic(), 20);
-    t.is(turn, 1, 'keys are established once');
-    t.deepEqual(new Set(asked), new Set(['127.0.0.1']));
-    // That server is lost, with its keys: the other one takes over.
-    await first.stop();
-    const before = authentic();
-    for (let i = 0; i < 40 && authentic() < before + 3; i++) await exchange();
-    t.true(authentic() >= before + 3);
-    t.is(asked.at(-1), '127.0.0.2');
-  },
-);
+ntsTest('of two NTS servers under one name, the one that gave the keys is asked', async (t) => {
+  const first = await chronydServer(t, true);
+  const { port, ntsPort } = first;
+  const second = await chronydServer(t, true, { address: '127.0.0.2', port, ntsPort });
+  const servers = { server: 'localhost', port: ntsPort, ca: `${first.certificate}\n${second.certificate}` };
+  const asked: string[] = [];
+  const inputs: Parameters<LinkHost['handle']>[0][] = [];
+  let turn = 0;
+  // A late answer must not count as lost. A server that is gone is found at once, by its closed port.
+  const patient = { ...profiles.lab, windowNs: 20_000_000_000n };
+  const link = new NtsLink('nts', patient, {
+    handle: (input) => inputs.push(input),
+    later: (ms, task) => void setTimeout(task, Math.min(ms, 100)).unref(),
+    establish: () =>
+      void establishKeys(servers, turn++, () => Promise.resolve(['127.0.0.1', '127.0.0.2'])).then((result) =>
+        link.established(result),
+      ),
+  });
+  t.teardown(() => link.close());
+  link.start();
+  /** The addresses that the source has now, as the clock would take turns with them. */
+  const addresses = (): readonly string[] =>
+    inputs.flatMap((input) => (input.kind === 'addresses' ? [input.addresses] : [])).at(-1) ?? [];
+  const authentic = (): number =>
+    inputs.filter((input) => input.kind === 'answer' && input.exchange.authentication === 'good').length;
+  const exchange = async (): Promise<void> => {
+    await until('keys', () => addresses().length > 0);
+    const before = inputs.length;
+    const address = addresses()[asked.length % addresses().length] ?? '';
+    asked.push(address);
+    link.ask(address);
+    await until('an answer, or none', () => inputs.length > before);
+  };
+  for (let i = 0; i < 20; i++) await exchange();
+  t.is(authentic(), 20);
+  t.is(turn, 1, 'keys are established once');
+  t.deepEqual(new Set(asked), new Set(['127.0.0.1']));
+  // That server is lost, with its keys: the other one takes over.
+  await first.stop();
+  const before = authentic();
+  for (let i = 0; i < 40 && authentic() < before + 3; i++) await exchange();
+  t.true(authentic() >= before + 3);
+  t.is(asked.at(-1), '127.0.0.2');
+});
 
 ntsTest('a server that nobody vouches for gives no keys: told once, with the reason', async (t) => {
   const [server, other] = [await chronydServer(t, true), await chronydServer(t, true)];

@@ -231,7 +231,7 @@ test('a kiss counts only if it answers our question, and its time stamps are nev
   t.is(unsigned.kind === 'rejected' ? unsigned.failed : null, 'authentic');
 });
 
-test('an unsynchronised server was taken for one that refuses service: stratum 0 without a kiss code is no kiss', (t) => {
+test('stratum 0 without a kiss code means an unsynchronised server, not a refusal of service', (t) => {
   const silent = { stratum: 0, leap: 3, refid: 0, receive: 0n, transmit: 0n, reference: 0n };
   const outcome = (packet: Partial<NtpPacket>): string => {
     const judgement = validateResponse(exchangeOf({ ...silent, ...packet }), limits);

@@ -414,29 +414,32 @@ test('only an authentic question that was not seen before is answered; an answer
   );
 });
 
-test.serial('a question that comes again from port 0 ended the node; the true one is answered', async (t) => {
-  const { createSocket: original } = dgram;
-  const made: Socket[] = [];
-  dgram.createSocket = ((...args: Parameters<typeof original>) => {
-    const socket = original(...args);
-    made.push(socket);
-    return socket;
-  }) as typeof original;
-  syncBuiltinESMExports();
-  const { socket, port } = await node(t, 0n);
-  dgram.createSocket = original;
-  syncBuiltinESMExports();
-  const key = { id: 5, incoming: goldenKey, outgoing: goldenKey, shared: true };
-  socket.setKeys('b', [key]);
-  const question = sealed({ ...packet, kind: 'request', keyId: key.id, number: 1n }, goldenKey);
-  const from = { address: '127.0.0.1', family: 'IPv4', port: 0, size: question.length } as const;
-  t.notThrows(() => made.at(-1)?.emit('message', Buffer.from(question), from));
-  const asker = createSocket('udp4');
-  t.teardown(() => asker.close());
-  const answered = new Promise((resolve) => asker.once('message', resolve));
-  asker.send(question, port, '127.0.0.1');
-  t.truthy(await answered);
-});
+test.serial(
+  'a question that is replayed from port 0 does no harm, and the true one is answered',
+  async (t) => {
+    const { createSocket: original } = dgram;
+    const made: Socket[] = [];
+    dgram.createSocket = ((...args: Parameters<typeof original>) => {
+      const socket = original(...args);
+      made.push(socket);
+      return socket;
+    }) as typeof original;
+    syncBuiltinESMExports();
+    const { socket, port } = await node(t, 0n);
+    dgram.createSocket = original;
+    syncBuiltinESMExports();
+    const key = { id: 5, incoming: goldenKey, outgoing: goldenKey, shared: true };
+    socket.setKeys('b', [key]);
+    const question = sealed({ ...packet, kind: 'request', keyId: key.id, number: 1n }, goldenKey);
+    const from = { address: '127.0.0.1', family: 'IPv4', port: 0, size: question.length } as const;
+    t.notThrows(() => made.at(-1)?.emit('message', Buffer.from(question), from));
+    const asker = createSocket('udp4');
+    t.teardown(() => asker.close());
+    const answered = new Promise((resolve) => asker.once('message', resolve));
+    asker.send(question, port, '127.0.0.1');
+    t.truthy(await answered);
+  },
+);
 
 test('an answer counts once, to its own question, and not after a second', async (t) => {
   const { socket, got } = await receiver(t);

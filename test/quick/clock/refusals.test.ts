@@ -18,7 +18,7 @@ const told = ({ events }: SimulatedWorld): readonly string[] =>
       : [];
   });
 
-test('a reference in local mode gave time without a word; now the journal learns why it gives none', (t) => {
+test('the journal says why a reference in local mode gives no time', (t) => {
   const world = new SimulatedWorld({ seed: 8, profile: profiles.leased });
   t.true(world.runUntil(() => world.reading().state === 'synchronised'));
   // What ntpd and Windows say once they follow nothing but themselves.
@@ -35,7 +35,7 @@ test('a reference in local mode gave time without a word; now the journal learns
   t.is(told(world).length, 2);
 });
 
-test('an unsynchronised server was on record as one that refuses service, at each of its answers', (t) => {
+test('an unsynchronised server is reported once, as unsynchronised', (t) => {
   const world = new SimulatedWorld({ seed: 9, profile: profiles.leased });
   Object.assign(world.server(), { stratum: 0, leap: 3, refid: '' });
   world.run(5n * MINUTE);

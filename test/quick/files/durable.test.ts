@@ -41,12 +41,12 @@ async function syncedBy(work: () => unknown): Promise<readonly string[]> {
   return synced;
 }
 
-test.serial('a genesis was whole on disk, but a power cut could take its name', async (t) => {
+test.serial('a new file is synced together with its directory', async (t) => {
   const file = join(root, 'genesis');
   t.deepEqual(await syncedBy(() => writeNewFile(file, 'signed', 0o644)), [file, root]);
 });
 
-test.serial('a data directory was durable, but not the directories that lead to it', async (t) => {
+test.serial('each directory that leads to a new one is synced', async (t) => {
   for (const [volume, make] of [
     ['one', makeDirectory],
     ['two', makeDirectorySync],
@@ -59,7 +59,7 @@ test.serial('a data directory was durable, but not the directories that lead to 
   }
 });
 
-test('a directory that nobody can make, as below /proc, kept commands busy until they were killed', async (t) => {
+test('a directory that nobody can make, as below /proc, gives an error at once', async (t) => {
   const place = '/proc/taa/new';
   await t.throwsAsync(makeDirectory(place), { message: /ENOENT|EACCES/ });
   for (const [program, ...args] of [

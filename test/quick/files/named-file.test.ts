@@ -15,7 +15,7 @@ const named = (name: string, content: string | Uint8Array = ''): string => {
 };
 const receipt: FileKind = { name: 'a receipt', most: 100_000 };
 
-test('a file of 600 MB was read whole before anybody looked at it', (t) => {
+test('a file of 600 MB is refused without being read', (t) => {
   const file = named('disk.img');
   truncateSync(file, 600_000_000);
   const before = process.memoryUsage.rss();

@@ -24,7 +24,7 @@ test('values and their lines', (t) => {
     t.deepEqual(readYaml(`a: 1${end}b: |${end}  x${end}`).value, { a: 1, b: 'x\n' });
 });
 
-test('aliases of aliases ended in a stack trace', (t) => {
+test('YAML aliases that stand for too many values are refused with a message', (t) => {
   const nine = (word: string): string => `[${Array(9).fill(word).join(', ')}]`;
   const lines = Array.from({ length: 9 }, (_, i) => `a${i}: &a${i} ${nine(i === 0 ? 'x' : `*a${i - 1}`)}`);
   t.regex(fault(lines.join('\n')), /aliases \(\*name\) stand for too many values/);
@@ -32,7 +32,7 @@ test('aliases of aliases ended in a stack trace', (t) => {
   t.regex(fault('a: *nobody\n'), /nobody/);
 });
 
-test('twenty thousand brackets ended the process', (t) => {
+test('YAML with twenty thousand nested brackets is refused with its line', (t) => {
   for (const text of ['['.repeat(20_000), '{a: '.repeat(20_000), '- '.repeat(20_000)])
     t.is(
       fault(`# title\n\nkey:\n  ${text}`),
@@ -42,7 +42,7 @@ test('twenty thousand brackets ended the process', (t) => {
   t.is(fault(`- "${'['.repeat(1_000)}" # ${'['.repeat(1_000)}\n`), 'none');
 });
 
-test('a map of many keys took minutes', (t) => {
+test('a YAML map of many keys is read quickly', (t) => {
   const cost = relativeCost(() => {
     t.is(fault(Array.from({ length: 20_000 }, (_, i) => `key${i}: value`).join('\n')), 'none');
   });

@@ -54,7 +54,7 @@ store: { ${store} }
 `,
   ).maintenance;
 
-test('a number in quotes was "not possible", though it was in the range that the message named', (t) => {
+test('a number in quotes is refused with the advice to remove the quotes', (t) => {
   const says = (store: string, message: RegExp) => t.throws(() => withStore(store), { message }, store);
   says(
     'keepEntries: "20000"',
@@ -81,7 +81,7 @@ test('seconds may be written as a length of time', (t) => {
   t.throws(() => withStore('trimSeconds: "3600"'), { message: /remove the quotes: trimSeconds: 3600/ });
 });
 
-test('an address with a number forgotten led to another one', (t) => {
+test('an IPv4 address with a missing number is refused', (t) => {
   const says = (address: string, message: RegExp) =>
     t.throws(withListeners(`peers: "${address}", clients: "192.0.2.1:1", administration: "192.0.2.1:2"`), {
       message,

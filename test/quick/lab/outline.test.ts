@@ -6,7 +6,7 @@ import test from 'ava';
 import { readOutline } from '../../../src/lab/cluster-files.js';
 import { directoryFor } from '../../support/directory-for.js';
 
-test('a directory that is a file, or of another program, gave "EEXIST" and "Cannot read properties"', (t) => {
+test('a laboratory directory that is a file, or belongs to another program, is refused with the remedy', (t) => {
   const folder = directoryFor(t, 'taa-outline-');
   t.is(readOutline(folder), null);
   t.is(readOutline(join(folder, 'new')), null);

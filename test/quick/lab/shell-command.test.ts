@@ -8,7 +8,7 @@ import { shellCommand } from '../../../src/lab/shell-command.js';
 import { directoryFor } from '../../support/directory-for.js';
 import { shellQuote } from '../../../src/pki/foreign-files.js';
 
-test('a path with a blank was two words for the shell', (t) => {
+test('a path with a blank is quoted as one word for the shell', (t) => {
   for (const text of [
     '/srv/taa/ca.crt',
     '/home/yamada/my lab/ca.crt',

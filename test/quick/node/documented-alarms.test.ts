@@ -37,7 +37,7 @@ const complete = [
 ];
 
 for (const guide of ['guides/troubleshooting.md', 'ja/troubleshooting.md']) {
-  test(`alarms that ${guide} did not name left the operator alone`, (t) => {
+  test(`${guide} names every alarm`, (t) => {
     t.true(codes.size > 20, [...codes].join());
     const text = read('docs', guide);
     t.deepEqual(

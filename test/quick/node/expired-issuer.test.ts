@@ -8,7 +8,7 @@ import { WORLD_START_TAI } from '../../support/simulation/units.js';
 import { S, SmallCluster, type SmallNode } from '../../support/node/small-cluster.js';
 import { tsaOf } from '../../support/node/small-tsa.js';
 
-test('a node went on measuring when its issuing certificate had expired; it stops before, and says so', (t) => {
+test('a node stops measuring before its issuing certificate expires, and says so', (t) => {
   const genesis = makeGenesis(3);
   const [n1] = genesis.members;
   // An audit may take 3 s here: the last one begins 57 s after the start.

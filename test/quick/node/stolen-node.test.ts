@@ -8,7 +8,7 @@ import { S, SmallCluster } from '../../support/node/small-cluster.js';
 import { device, tsaOf } from '../../support/node/small-tsa.js';
 import { isWhole } from '../../../src/authority/audits/summary.js';
 
-test('with the keys of one node a device could be kept from being audited by all others', (t) => {
+test('the keys of one node cannot keep a device from being audited by the others', (t) => {
   const cluster = new SmallCluster(5);
   cluster.begin();
   const [honest, stolen] = [cluster.node('n1'), cluster.node('n2')];
@@ -34,7 +34,7 @@ test('with the keys of one node a device could be kept from being audited by all
   t.deepEqual(cluster.fatal, []);
 });
 
-test('with the keys of one node another one was brought to sign what it had never measured', (t) => {
+test('the keys of one node cannot make another one sign what it never measured', (t) => {
   const cluster = new SmallCluster(7);
   cluster.until(() => cluster.leader !== undefined, 10n * S, 'a leader');
   const [honest, stolen] = [cluster.node('n1'), cluster.node('n2')];

@@ -8,7 +8,7 @@ import { initAuthority, issueNode, openAuthorityDirectory } from '../../../src/o
 const directory = mkdtempSync(join(tmpdir(), 'taa-member-'));
 test.after.always(() => rmSync(directory, { recursive: true }));
 
-test('a second spelling of a site would have counted as a second site', (t) => {
+test('a second spelling of a site is refused', (t) => {
   initAuthority({ directory, commonName: 'Root', organization: null, years: 1, passphrase: null });
   const { member } = issueNode({
     authority: openAuthorityDirectory(directory, null),

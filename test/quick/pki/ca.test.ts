@@ -108,7 +108,7 @@ test('a chain leads from the leaf to the trust anchor', (t) => {
   t.deepEqual(path[1]?.der, rootDer);
 });
 
-test('an expired root beside its renewal under the same key ended the chain', (t) => {
+test('a chain is valid if a renewed root stands beside the expired one with the same key', (t) => {
   const validity = { notBefore: now - 2 * year, notAfter: now - year };
   const expired = createRoot({ commonName: 'Test Root', organization: 'Test', ...validity }, rootSigner);
   const trustAnchors = [expired, rootDer].map(parseCertificate);

@@ -87,7 +87,7 @@ test('a key file that others could read is refused, with the remedy', (t) => {
   t.notThrows(() => openKeyDirectory(options).signer('tls'));
 });
 
-test('secrets that Kubernetes and systemd mount behind links were refused', (t) => {
+test('secrets that Kubernetes and systemd mount behind links are accepted', (t) => {
   const options = { directory: fresh('mounted'), passphrase: null };
   const store = openKeyDirectory({ directory: fresh('mounted/..2026_11_24'), passphrase: null });
   const spki = store.generate('tls', 'ecdsa-p256');
@@ -204,8 +204,6 @@ test('only an Ed25519 key has the raw form of a log key', (t) => {
   t.throws(() => rawEd25519(softwareSigner(generateKey('ecdsa-p256')).spki));
 });
 
-if (!hasOpenssl)
-  console.log('skipped: the exchange of key files with openssl (package openssl is not installed)');
 (hasOpenssl ? test : needs('openssl', test.skip))('openssl reads our key files and we read its', (t) => {
   const key = generateKey('ecdsa-p384');
   const ours = fresh('ours.pem');
@@ -232,7 +230,7 @@ if (!hasOpenssl)
 
 const hasLimits = spawnSync('prlimit', ['--version']).status === 0;
 (hasLimits ? test : needs('prlimit', test.skip))(
-  `a key was kept in half when the disk was full, and called durable${hasLimits ? '' : ' (package util-linux is not installed)'}`,
+  `a full disk leaves no partial key file${hasLimits ? '' : ' (package util-linux is not installed)'}`,
   (t) => {
     const module = new URL('../../../src/pki/key-store.js', import.meta.url).href;
     const file = fresh('half.key');

@@ -39,7 +39,7 @@ const schemes = {
   'no MAC': ['-nomac'],
 } as const;
 
-withOpenssl('a passphrase that is not ASCII opened no file with AES', (t) => {
+withOpenssl('a passphrase that is not ASCII opens a PKCS#12 file with AES', (t) => {
   for (const passphrase of ['café', 'パスワード１', 'correct horse']) {
     for (const [scheme, how] of Object.entries(schemes)) {
       const { key, certificate } = readPkcs12(exported(passphrase, ...how), Buffer.from(passphrase), 'a.p12');

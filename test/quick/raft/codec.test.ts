@@ -97,7 +97,7 @@ test('an append that no honest leader sends is malformed', (t) => {
   t.false(decodes({ ...append(4), entries: [members] } as Message), 'members that cannot be read');
 });
 
-test('a stolen leader ended every node for good with a membership that can be read and cannot be', (t) => {
+test('a well-formed but impossible membership is refused when it is decoded', (t) => {
   const one = { site: '', incarnation: incarnationOf(incarnation) };
   const voter = (id: string): Voter => ({ ...one, id: nodeId(id), kind: 'full', priority: 0 });
   const standby = (at: number): Learner => ({ ...one, id: nodeId(`s${at}`), kind: 'standby' });

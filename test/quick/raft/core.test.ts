@@ -53,7 +53,7 @@ for (const [who, leaders, divergent] of [
   });
 }
 
-test('one message could use up all terms, so that nobody could ever lead again', (t) => {
+test('one message can raise the term only by a limited step', (t) => {
   const world = new ScriptWorld();
   play(world, 'cluster 3', 'start', 'timeout n1', 'settle');
   const core = world.core('n2');
@@ -70,7 +70,7 @@ test('one message could use up all terms, so that nobody could ever lead again',
   t.is(core.term, term(5000));
 });
 
-test('a stolen member ended the process of whomever it contradicted', (t) => {
+test('a message that contradicts a node is reported as impossible, and does not end it', (t) => {
   const world = new ScriptWorld();
   play(world, 'cluster 3', 'start', 'timeout n1', 'settle');
   const hears = (node: string, from: string, message: Message): string[] => {
@@ -97,7 +97,7 @@ function speakAsN3(world: ScriptWorld, to: string, message: Message): string[] {
   return effects.map((effect) => (effect.kind === 'event' ? effect.event.kind : effect.kind));
 }
 
-test('one message of a stolen member to each of the others, and nobody could be elected until they were restarted', (t) => {
+test('a leader is elected although a stolen member tells each node that it has lost entries', (t) => {
   const world = new ScriptWorld();
   play(world, 'cluster 3', 'start', 'timeout n1', 'settle');
   const lost = { kind: 'tailLost', term: term(2), lastIndex: logIndex(1e9), lastTerm: term(2) } as const;
@@ -110,7 +110,7 @@ for (const [what, prevTerm, entryTerm, time] of [
   ['an earlier time', 1, 2, 0n],
   ['an earlier term', 0, 0, 1n << 40n],
 ] as const) {
-  test(`an entry with ${what} than the one before it ended the process of whoever was sent it`, (t) => {
+  test(`an entry with ${what} than the one before it is refused as impossible`, (t) => {
     const world = new ScriptWorld();
     play(
       world,
@@ -138,7 +138,7 @@ for (const [what, prevTerm, entryTerm, time] of [
   });
 }
 
-test('a stolen member that replaced what it had sent in the same term ended the process of whoever believed it', (t) => {
+test('a member cannot replace entries that it sent in the same term', (t) => {
   const world = new ScriptWorld();
   play(world, 'cluster 3', 'start', 'timeout n1', 'settle');
   const append = (entryTerm: number, count: number, commit: number): string[] => {
@@ -161,7 +161,7 @@ test('a stolen member that replaced what it had sent in the same term ended the 
   t.deepEqual(append(1, 1, 4), ['impossible']);
 });
 
-test('a follower that applies more slowly than it receives kept all of it in memory', (t) => {
+test('a follower that applies more slowly than it receives keeps little in memory', (t) => {
   const world = new ScriptWorld();
   play(world, 'cluster 3', 'start', 'timeout n1', 'settle');
   const core = world.core('n2');

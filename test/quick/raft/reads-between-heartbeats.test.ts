@@ -39,7 +39,7 @@ test('a lost tail is noticed by an answer that many reads have overtaken', (t) =
   t.regex(world.run('deliver n2>n1'), /n1 sees the log of n2 go back from 2 to 1/);
 });
 
-test('a read waited for ever at a new leader whose followers answer heartbeats, but whose disks hang', (t) => {
+test('a read at a new leader times out if the disks of its followers hang', (t) => {
   const world = new ScriptWorld();
   for (const line of ['cluster 3', 'start', 'timeout n1', 'persist n1', 'deliver n1>n2', 'deliver n2>n1'])
     world.run(line);

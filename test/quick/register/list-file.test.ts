@@ -15,7 +15,7 @@ import { text } from '../../support/verify/random.js';
 import { textsDocument } from '../../../src/operator/register/entry-documents.js';
 import { parseDay } from '../../../src/operator/register/entries.js';
 
-test('of two columns with one meaning, the last one won', (t) => {
+test('two columns with one meaning are refused', (t) => {
   t.throws(() => parseEntryList('a.csv', text('種類,件名,発行日,開始日\ntraining,研修,2026-04-01,\n')), {
     message: 'a.csv, line 1: "発行日" and "開始日" both mean from; keep one of them',
   });
@@ -28,7 +28,7 @@ test('of two columns with one meaning, the last one won', (t) => {
   ]);
 });
 
-test('a comma in a title cut it short', (t) => {
+test('an unquoted comma in a title is refused with its line', (t) => {
   t.throws(() => parseEntryList('a.csv', text('kind,title\ntraining,A\ntraining,Course, spring\n')), {
     message: /^a\.csv, line 3: it has more cells than the 2 of the header; put quotes/,
   });
@@ -60,7 +60,7 @@ test('a paper may be valid without an end', (t) => {
     t.deepEqual(plainFields({ until }), { until: null });
 });
 
-test('a long note was taken, and then the entry had neither note nor title', (t) => {
+test('a note that is too long to read back is refused', (t) => {
   const make = (bytes: Uint8Array) => documentOf(new Uint8Array(32), bytes);
   const longest = '長'.repeat(MAX_NOTE);
   const files = Array.from({ length: 64 }, () => '名'.repeat(255));
@@ -79,7 +79,7 @@ test('a day that an entry cannot hold is refused with what to do', (t) => {
   });
 });
 
-test('a day that was set could not be taken back', (t) => {
+test('a day that was set can be cleared', (t) => {
   t.deepEqual(plainFields({ from: '2026-04-01', until: 'なし', due: 'None' }), {
     from: 20_544,
     until: null,
@@ -87,13 +87,13 @@ test('a day that was set could not be taken back', (t) => {
   });
 });
 
-test('a change could empty the title that an opening demands', (t) => {
+test('a change cannot empty the title of an entry', (t) => {
   t.throws(() => plainFields({ title: ' ' }), { message: /--title is empty/ });
 });
 
 const known = { people: ['suzuki', 'Ito', 'ITO'], sites: ['tokyo'], subscribers: ['s-1'] };
 
-test('a registered person in other letters was taken for an outsider, whom nobody tells', (t) => {
+test('a registered person is recognised in other letter case', (t) => {
   t.deepEqual(resolveResponsible('Suzuki', known), { responsible: 'suzuki', people: '' });
   t.deepEqual(resolveResponsible('ITO', known), { responsible: 'ITO', people: '' });
   t.deepEqual(resolveResponsible('ito', known), { responsible: '-', people: 'ito' });

@@ -13,7 +13,7 @@ const entry = { ...blank, texts: hash, textsMissing: true, documents: [new Uint8
 
 const where = (call: () => Promise<unknown>) => withTexts({ connection: { call } } as never, entry as never);
 
-test('title and note were replaced by nothing: they come from another node', async (t) => {
+test('title and note are fetched from another node before an entry is changed', async (t) => {
   t.like(await where(() => Promise.resolve({ value: { salt, size: bytes.length, data: bytes } })), texts);
 });
 

@@ -134,7 +134,7 @@ test.serial(
   },
 );
 
-test.serial('half of a character in a refusal ended the node', async (t) => {
+test.serial('half of a character in a refusal does not end the node', async (t) => {
   const fake = await startFake(t);
   const client = rawClient(t, fake, 'clients', 'client');
   for (const detail of [`${'a'.repeat(599)}😀`, '\ud83d and more', 'well \ude00'])

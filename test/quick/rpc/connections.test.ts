@@ -56,7 +56,7 @@ test('whoever holds one certificate cannot take the connections of all others', 
   t.false(other.destroyed || again.destroyed, 'room for others, and for it again');
 });
 
-test('a connection that could not be accepted ended the whole node', async (t) => {
+test('a connection that cannot be accepted is reported once, and the node goes on', async (t) => {
   const told: string[] = [];
   const { servers } = await startFake(t, {
     onAcceptError: (listener, { message }) => told.push(`${listener}: ${message}`),
@@ -110,7 +110,7 @@ test('a peer may answer a ping late, because a window of data stands before it; 
   t.false(peer.readableEnded || peer.destroyed);
 });
 
-test('the handshake of a client that had given up was begun all the same', async (t) => {
+test('no handshake is begun for a client that has given up', async (t) => {
   const listener = new NetServer({ allowHalfOpen: true });
   const begun: number[] = [];
   listener.on('connection', (socket) => {

@@ -102,19 +102,16 @@ async function twoPorts(): Promise<ReadonlyMap<string, number>> {
   ]);
 }
 
-test.serial(
-  'after a pause of seconds a node with an expired certificate never came back, and the second cost the quorum',
-  async (t) => {
-    const ports = await twoPorts();
-    const [key1, key2] = [keyOf('n1'), keyOf('n2')];
-    // As after a restart of all: every certificate has ended, and nobody is connected.
-    const n1 = await startNode(t, { name: 'n1', ports, tls: key1(ended), met: [['n2', key2(ended)]] });
-    const n2 = await startNode(t, { name: 'n2', ports, tls: key2(ended), met: [['n1', key1(ended)]] });
-    await until(() => n1.isConnected() && n2.isConnected(), 'all streams');
-    const told = n1.events.find((event) => event.kind === 'subscribed');
-    t.like(told, { peer: 'n2', expired: ended.notAfter }, 'which is told');
-  },
-);
+test.serial('a member with an expired certificate is let back in, and the expiry is reported', async (t) => {
+  const ports = await twoPorts();
+  const [key1, key2] = [keyOf('n1'), keyOf('n2')];
+  // As after a restart of all: every certificate has ended, and nobody is connected.
+  const n1 = await startNode(t, { name: 'n1', ports, tls: key1(ended), met: [['n2', key2(ended)]] });
+  const n2 = await startNode(t, { name: 'n2', ports, tls: key2(ended), met: [['n1', key1(ended)]] });
+  await until(() => n1.isConnected() && n2.isConnected(), 'all streams');
+  const told = n1.events.find((event) => event.kind === 'subscribed');
+  t.like(told, { peer: 'n2', expired: ended.notAfter }, 'which is told');
+});
 
 const strangers: readonly (readonly [what: string, tls: TlsMaterial])[] = [
   ['another key than the one that is known', keyOf('n2')(ended)],

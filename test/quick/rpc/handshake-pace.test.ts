@@ -42,7 +42,7 @@ test('a few connections begin at once', (t) => {
   t.deepEqual(begun, Array<number>(16).fill(0));
 });
 
-test('a crowd of handshakes held up the heartbeats for as long as all of them took', (t) => {
+test('a crowd of handshakes is paced, so that heartbeats get their turn', (t) => {
   const { begun, connect, run } = thread(2);
   for (let i = 0; i < 500; i += 1) connect();
   run(10_000);

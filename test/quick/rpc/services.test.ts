@@ -45,24 +45,21 @@ test.serial('the log is read: entries, proofs, tiles; what is not there has a re
   t.is((body as RpcError).detail, 'the body was erased');
 });
 
-test.serial(
-  'as many leaves as may be asked for were more than a gRPC client accepts in one message',
-  async (t) => {
-    const { node, client } = await startFake(t);
-    const log = client('taa.v1.LogService', 'administration', ['auditor', 'eve']);
-    for (let i = 0; i < 100; i += 1) node.append(new Uint8Array(65_000));
-    const answers: number[] = [];
-    for (let start = 0; start < 103; start += answers.at(-1) ?? 0) {
-      const answer = await answerOf<GetEntriesResponse__Output>((done) =>
-        log.GetEntries({ start, count: 1_024 }, done),
-      );
-      if (answer instanceof RpcError) throw answer;
-      t.true(answer.leaves.reduce((sum, leaf) => sum + leaf.length, 0) < 4 * 1024 * 1024);
-      answers.push(answer.leaves.length);
-    }
-    t.deepEqual(answers, [51, 48, 4], 'all of them, in several answers');
-  },
-);
+test.serial('many large leaves come in several answers that a gRPC client accepts', async (t) => {
+  const { node, client } = await startFake(t);
+  const log = client('taa.v1.LogService', 'administration', ['auditor', 'eve']);
+  for (let i = 0; i < 100; i += 1) node.append(new Uint8Array(65_000));
+  const answers: number[] = [];
+  for (let start = 0; start < 103; start += answers.at(-1) ?? 0) {
+    const answer = await answerOf<GetEntriesResponse__Output>((done) =>
+      log.GetEntries({ start, count: 1_024 }, done),
+    );
+    if (answer instanceof RpcError) throw answer;
+    t.true(answer.leaves.reduce((sum, leaf) => sum + leaf.length, 0) < 4 * 1024 * 1024);
+    answers.push(answer.leaves.length);
+  }
+  t.deepEqual(answers, [51, 48, 4], 'all of them, in several answers');
+});
 
 test.serial('a linearizable read waits until the node is current; any other does not', async (t) => {
   const { node, client } = await startFake(t);

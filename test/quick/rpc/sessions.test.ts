@@ -115,26 +115,23 @@ test.serial(
   },
 );
 
-test.serial(
-  'sessions opened one after the other filled the log of every site: each is a record for ever',
-  async (t) => {
-    const { node, client } = await startFake(t, { limits: { sessionBurst: 2, sessionsPerSecond: 0.001 } });
-    const open = async (name: string) => {
-      const before = node.sessions.length;
-      const stream = client('taa.v1.TimeService', 'clients', ['client', name]).Session();
-      stream.write(requestToProto(hello));
-      const ended = endOf(stream);
-      await Promise.race([ended, until(() => node.sessions.length > before, 'the session')]);
-      stream.end();
-      return ended;
-    };
-    t.is(await open('tsa-1'), null);
-    t.is(await open('tsa-1'), null);
-    t.is((await open('tsa-1'))?.reason, 'RATE_LIMITED');
-    t.is(await open('tsa-2'), null, 'nobody else is kept waiting');
-    t.is(node.sessions.length, 3);
-  },
-);
+test.serial('an identity that opens one session after another is rate-limited', async (t) => {
+  const { node, client } = await startFake(t, { limits: { sessionBurst: 2, sessionsPerSecond: 0.001 } });
+  const open = async (name: string) => {
+    const before = node.sessions.length;
+    const stream = client('taa.v1.TimeService', 'clients', ['client', name]).Session();
+    stream.write(requestToProto(hello));
+    const ended = endOf(stream);
+    await Promise.race([ended, until(() => node.sessions.length > before, 'the session')]);
+    stream.end();
+    return ended;
+  };
+  t.is(await open('tsa-1'), null);
+  t.is(await open('tsa-1'), null);
+  t.is((await open('tsa-1'))?.reason, 'RATE_LIMITED');
+  t.is(await open('tsa-2'), null, 'nobody else is kept waiting');
+  t.is(node.sessions.length, 3);
+});
 
 test.serial(
   'an unregistered client is refused with PERMISSION_DENIED, and that is put on record',

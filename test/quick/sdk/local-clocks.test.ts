@@ -10,7 +10,7 @@ const linuxTest = isLinux ? test : needs('Linux', test.skip);
 const elsewhere = isLinux ? '' : ' (only Linux has /proc/uptime)';
 
 linuxTest(
-  `a process without a file descriptor left took its machine for one that had jumped${elsewhere}`,
+  `a process without a free file descriptor does not take that for a jump of its machine${elsewhere}`,
   (t) => {
     const source = join(import.meta.dirname, '../../../src/sdk');
     const program = `

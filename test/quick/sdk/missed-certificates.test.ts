@@ -65,7 +65,7 @@ test('an audit that did not pass is not asked for, nor one that nodes have forgo
   t.deepEqual(await comes(67), [60, 61, 62, 63, 64, 65, 66]);
 });
 
-test('one audit whose receipt no node could give kept those after it from being fetched', async (t) => {
+test('a receipt that no node can give does not keep later ones from being fetched', async (t) => {
   const { state, stored, comes } = tsa(new Set([2, 3, 4]));
   state.refused = 2;
   await comes(1);

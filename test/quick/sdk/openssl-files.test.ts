@@ -12,8 +12,6 @@ import { taactl } from '../../support/taactl/run.js';
 import { startCluster } from '../../support/sdk/real-cluster.js';
 import { hasOpenssl } from '../../support/openssl.js';
 
-if (!hasOpenssl) console.log('skipped: what the SDK writes for OpenSSL (package openssl is not installed)');
-
 (hasOpenssl ? test.serial : needs('openssl', test.serial.skip))(
   'each pair is verified by the command that `taactl cert show --export` prints, and the store reads as without them',
   async (t) => {

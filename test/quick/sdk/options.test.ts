@@ -201,7 +201,7 @@ for (const { what, change, code, says } of wrong) {
   });
 }
 
-test('the largest rate error that the message names was refused', async (t) => {
+test('the largest rate error that the message names is accepted', async (t) => {
   await t.notThrowsAsync(() => connect({ ...clientOptions(t, cluster, nowhere), rateErrorPpb: 1e8 }).close());
 });
 
@@ -216,7 +216,7 @@ test('a full disk is told by connect, with path and cause, not by audits that pe
   t.deepEqual(readdirSync(good.store), [], 'nothing is left behind');
 });
 
-test('connect never came back from a store where no directory can be made', (t) => {
+test('connect refuses a store where no directory can be made', (t) => {
   const options = { ...clientOptions(t, cluster, nowhere), store: '/proc/store' };
   t.is(t.throws(() => connect(options), { instanceOf: SdkError }).code, 'STORE_UNUSABLE');
 });
@@ -229,7 +229,7 @@ test('a store that is a file is refused', (t) => {
   t.is(error.code, 'STORE_UNUSABLE');
 });
 
-test('with the authority before its own certificate, a TSA was told that the key was another', (t) => {
+test('a TSA may have the authority before its own certificate in the file', (t) => {
   const material = cluster.material('client', 'tsa-1');
   const { cert, key } = pemOf(material);
   const roots = material.trustAnchors;

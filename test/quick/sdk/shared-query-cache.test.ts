@@ -1,7 +1,7 @@
 import test from 'ava';
 import { SharedQueryCache } from '../../../src/sdk/shared-query-cache.js';
 
-test('hundreds of clients of one program asked each node the same question', async (t) => {
+test('the clients of one program share one question to each node', async (t) => {
   const answers = new SharedQueryCache<number>();
   let asked = 0;
   const ask = (): Promise<number> => Promise.resolve((asked += 1));

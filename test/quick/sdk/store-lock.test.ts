@@ -32,7 +32,7 @@ function keepAlive(lock: StoreLock): () => Promise<unknown> {
   };
 }
 
-test('two programs opened one store without a word', async (t) => {
+test('a second program cannot take a store that is in use', async (t) => {
   const place = directoryFor(t);
   const first = lockOf(t, place);
   const second = lockOf(t, place);
@@ -75,7 +75,7 @@ test('a program in another container has the store for as long as it counts', as
   t.is(await here.beat(), null);
 });
 
-test('a client that was closed went on watching a program that had died elsewhere, for 6 s', async (t) => {
+test('a closed client stops watching the holder of the lock, and leaves the lock alone', async (t) => {
   const place = directoryFor(t);
   await lockOf(t, place, QUICK, elsewhere('gone')).take();
   const before = readFileSync(join(place, 'LOCK'), 'utf8');

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import test from 'ava';
 import { directoryFor } from '../../support/directory-for.js';
 
-test('the collector closed guard and witness of a start that had failed, with a warning or an error of its own', (t) => {
+test('a failed start closes guard and witness, so that the garbage collector warns of nothing', (t) => {
   const module = new URL('../../../src/store/slot-file.js', import.meta.url).href;
   const program = `
     import { createSlotFile, openSlotFile } from ${JSON.stringify(module)};

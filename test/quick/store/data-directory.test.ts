@@ -172,26 +172,23 @@ rootTest(
   },
 );
 
-test.serial(
-  'what another account made its own was taken for damaged, and the node was to be replaced for it',
-  async (t) => {
-    const path = temporaryDirectory();
-    await (await openNode(path, engine)).close();
-    const files = ['guard', 'witness'].map((name) => join(path, name));
-    for (const file of [path, ...files]) chmodSync(file, file === path ? 0o755 : 0);
-    // Nothing is closed to root.
-    if (isRoot) process.seteuid?.(61_234);
-    try {
-      for (const [i, openFile] of [openGuard, openWitnessFile].entries())
-        await t.throwsAsync(openFile(files[i] as string, new Uint8Array(16), { readOnly: false }), {
-          code: 'DIRECTORY_UNUSABLE',
-          message: /belongs to the user who runs the node/,
-        });
-    } finally {
-      if (isRoot) process.seteuid?.(0);
-    }
-  },
-);
+test.serial('a file that another account owns is reported as such, not as damaged', async (t) => {
+  const path = temporaryDirectory();
+  await (await openNode(path, engine)).close();
+  const files = ['guard', 'witness'].map((name) => join(path, name));
+  for (const file of [path, ...files]) chmodSync(file, file === path ? 0o755 : 0);
+  // Nothing is closed to root.
+  if (isRoot) process.seteuid?.(61_234);
+  try {
+    for (const [i, openFile] of [openGuard, openWitnessFile].entries())
+      await t.throwsAsync(openFile(files[i] as string, new Uint8Array(16), { readOnly: false }), {
+        code: 'DIRECTORY_UNUSABLE',
+        message: /belongs to the user who runs the node/,
+      });
+  } finally {
+    if (isRoot) process.seteuid?.(0);
+  }
+});
 
 test('a changed identity is noticed even where it still reads well', async (t) => {
   const path = temporaryDirectory();

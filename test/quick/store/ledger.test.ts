@@ -169,7 +169,7 @@ for (const database of ['tree', 'index']) {
 }
 
 withRocksdb(
-  `rocksdb: one flipped bit in the index took two of three bodies with it, and nobody noticed${noRocksdb}`,
+  `rocksdb: one flipped bit that loses a write of the index is reported as damage${noRocksdb}`,
   async (t) => {
     const path = temporaryDirectory();
     const node = await openNode(path, 'rocksdb');
@@ -447,7 +447,7 @@ test('while it lacks what a snapshot left out, the ledger starts from what was s
   t.is(await startsAt(), 20);
 });
 
-test('a body that waited behind a sync was not told to whoever fills a ledger, who never got it', async (t) => {
+test('a body that waits behind a sync is given to a peer that fills its ledger', async (t) => {
   const ledger = await openLedgerStore(await databasesOn(), noGuard);
   const body = { hash: hash(8), salt: new Uint8Array(16).fill(7), bytes: Uint8Array.of(5) };
   const synced = asked((done) => ledger.sync(done));

@@ -54,7 +54,7 @@ test('a copy beside the database links its tables, and is gone after close', asy
   t.deepEqual(beside(location), []);
 });
 
-test('the engine on a copy wrote, through a link, into a table that the node was still writing', async (t) => {
+test('the engine on a copy never writes into a table that the node is still writing', async (t) => {
   const location = await database(join(temporaryDirectory(), 'index'));
   const node = await openKeyValueStore(levelEngine(location));
   await node.batch([{ type: 'put', key, value: new Uint8Array(10) }], true);

@@ -51,7 +51,7 @@ test('several devices that a text may mean are listed, a crowd not to its end', 
   t.throws(() => selectDevice(crowd, 'clock'), { message: /clock-7 \(d-7\) and 492 more;/ });
 });
 
-test('commands about one device knew only opaque ids', async (t) => {
+test('commands about one device accept its name', async (t) => {
   const { first, ask } = await twoNodes(t);
   const orders: Uint8Array[] = [];
   first.submit = ({ statement }) => {

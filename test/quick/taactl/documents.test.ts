@@ -146,8 +146,6 @@ test('the pages about formats name the golden files: each one or, of a folder, s
   );
 });
 
-if (!hasOpenssl) console.log('skipped: what an auditor does with openssl (package openssl is not installed)');
-
 (hasOpenssl ? test : needs('openssl', test.skip))(
   'docs/guides/audit/auditor.md: OpenSSL verifies a certificate at the time of its measurement, and not after its signer’s end',
   (t) => {

@@ -36,13 +36,13 @@ test('columns stay straight with wide characters, and a server cannot steer the 
   t.is(widthOf('か\u3099'), 2, 'a combining mark takes no column');
 });
 
-test('the history of some months could not be shown: it has more rows than a call takes arguments', (t) => {
+test('a table can have more rows than a call takes arguments', (t) => {
   const rows = Array.from({ length: 200_000 }, (_, i) => String(i));
   const table = renderTable([{ title: 'leaf', value: (row: string) => row, right: true }], rows);
   t.true(table.endsWith('\n199999\n'));
 });
 
-test('a stolen node could steer the terminal with a remark below a table, a field name or an error', async (t) => {
+test('a node cannot steer the terminal with a remark below a table, a field name or an error', async (t) => {
   let shown = '';
   const sink = { write: (text: string) => (shown += text) };
   printDocument(sink, 'table', null, () => 'NODE\nosaka: \u001b[2J\u0007\n');
@@ -52,7 +52,7 @@ test('a stolen node could steer the terminal with a remark below a table, a fiel
   t.regex(err, /Unknown argument: \ufffd\[2J/);
 });
 
-test('in JSON and YAML a stolen node could still steer it, with the control characters that these do not escape', (t) => {
+test('JSON and YAML output escapes every control character', (t) => {
   const value = { 'key\u009b': ['\u009b2J', 'two\nlines \u0085 \u007f', 'plain'] };
   for (const format of ['json', 'yaml'] as const)
     for (const show of [printDocument, printStreamed]) {
@@ -237,7 +237,7 @@ test('a command line that cannot be understood: exit code 2 and what was meant',
   t.is((await taactl(['--version'])).out, '0.0.0-test\n');
 });
 
-test('an option given twice was merged with itself, or passed over: a policy without its limit was ordered', async (t) => {
+test('an option that is given twice is refused, unless it is a list', async (t) => {
   const limits = ['--limit', '250ms', '--limit', '500ms'];
   const table: readonly (readonly [readonly string[], string])[] = [
     [['client', 'set-policy', 'd-0', ...limits], 'limit'],

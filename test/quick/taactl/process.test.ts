@@ -32,7 +32,7 @@ const hasFull = existsSync('/dev/full');
 );
 
 (hasFull ? test : needs('/dev/full', test.skip))(
-  `a full disk left the private copy of a ledger behind${hasFull ? '' : ' (this system has no /dev/full)'}`,
+  `a full disk leaves no private copy of a ledger behind${hasFull ? '' : ' (this system has no /dev/full)'}`,
   async (t) => {
     const scratch = directoryFor(t, 'taactl-scratch-');
     const { path } = await copiedDirectory({ hasImage: true });

@@ -4,7 +4,7 @@ import test from 'ava';
 import { genesisFixture, signGenesis } from '../../support/verify/genesis-fixture.js';
 import { twoNodes } from '../../support/taactl/two-nodes.js';
 
-test('a log could not be verified while the first node was still fetching old records, which the others have', async (t) => {
+test('a log is verified from another node while the first is still fetching old records', async (t) => {
   const { first, ask, file } = await twoNodes(t);
   const status = { ...first.backend.admin.status(), impairments: ['CATCHING_UP'] };
   first.backend.admin.status = () => status;
@@ -14,7 +14,7 @@ test('a log could not be verified while the first node was still fetching old re
   t.like(verified.json(), { downloadedFrom: 'n2', comparedWith: ['n1'] });
 });
 
-test('the first node was believed even if it was cut off, and knew nothing of what the others had on record', async (t) => {
+test('a first node that is cut off does not hide what the others have on record', async (t) => {
   const { first, second, ask } = await twoNodes(t);
   second.append(Uint8Array.of(4));
   const { admin } = first.backend;

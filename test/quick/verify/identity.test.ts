@@ -92,7 +92,7 @@ test('a public key tells its algorithm', (t) => {
   t.throws(() => keyAlgorithm(secp256k1), { instanceOf: CertificateError, code: 'ALGORITHM_NOT_ALLOWED' });
 });
 
-test('a key that was suspended passed for a new one when it was written in another way', (t) => {
+test('a key that is encoded in another way is refused, so that it cannot pass for a new one', (t) => {
   const signer = softwareSigner(generateKey('ecdsa-p256'));
   const point = signer.spki.slice(-65);
   const sign = (point[64] ?? 0) & 1;

@@ -56,7 +56,7 @@ test('two passes vouch for the time between them; permission is the lease, and p
   t.deepEqual(ended.judged.issuing, { permitted: false, because: 'LEASE_ENDED', restriction: null });
 });
 
-test('a device was stopped, and its last receipt said "verified" for a time hours later', async (t) => {
+test('the last receipt of a stopped device covers no time beyond its lease', async (t) => {
   const { tsa, first } = await ask(later(MINUTE), 0n);
   const receipt = await receiptFromLog(tsa.log(), tsa.device, 2);
   const at = (after: bigint): JudgedMoment => {
@@ -213,7 +213,7 @@ async function judged(
   return answer;
 }
 
-test('a stop that was recorded only after the next audit was never found: "permitted", for ever', async (t) => {
+test('a stop that is recorded only after the next audit is found', async (t) => {
   for (const version of [5, 6]) {
     const tsa = new AuditedDevice(version);
     const first = tsa.audit();
@@ -251,7 +251,7 @@ test('a node that never knew the time cannot say when it stopped a TSA: nobody i
   });
 });
 
-test('a planned stop on the next day left the answer provisional for good', async (t) => {
+test('a planned stop on the next day does not keep the answer provisional', async (t) => {
   const tsa = new AuditedDevice();
   const first = tsa.audit();
   for (let hour = 0; hour < 72; hour++) {

@@ -98,7 +98,7 @@ test('the golden bracket answers for the golden token, under its genesis', (t) =
   });
 });
 
-test('a token of one TSA was "verified" with a receipt of another: nothing tied it to a device', async (t) => {
+test('a token is covered only by evidence of the device whose unit signed it', async (t) => {
   const response = file('rsa.tsr');
   const judged = async (certificates: readonly string[], late = 0n) => {
     const tsa = new AuditedDevice();

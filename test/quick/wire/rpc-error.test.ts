@@ -87,7 +87,7 @@ for (const [what, caught, reason] of [
   });
 }
 
-test('a connection that failed ended in a note of the resolver that said nothing', (t) => {
+test('the error of a failed connection has no empty note of the resolver', (t) => {
   const details =
     'No connection established. Last error: connect ECONNREFUSED 127.0.0.1:1. Resolution note: ';
   const { detail } = RpcError.from({ code: 14, details });

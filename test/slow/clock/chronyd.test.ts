@@ -221,7 +221,7 @@ chronyTest(
   },
 );
 
-chronyTest('the smoothed time of a chronyd was taken for that of its reference', async (t) => {
+chronyTest('the smoothed time of a chronyd is refused', async (t) => {
   const server = await chronydServer(t);
   const port = await freePort();
   await chronydWith(

@@ -157,7 +157,7 @@ test('a served time is never before one that was served, nor before the high-wat
   }
 });
 
-test('a clean stop writes the last served time: up to 100 ms of it were missing from the high-water mark', async (t) => {
+test('a clean stop writes a high-water mark that covers the last served time', async (t) => {
   const memoryPath = join(directoryFor(t), 'clock-memory');
   const { clock } = await laboratory(t, { memoryPath });
   await until('synchronised', inState(clock, 'synchronised'));
@@ -167,7 +167,7 @@ test('a clean stop writes the last served time: up to 100 ms of it were missing 
   t.true(mark >= best, `${(best - mark).toString()} ns above the mark were served`);
 });
 
-test('a clock address that another program holds is reported at the start: the event came before anybody could listen', async (t) => {
+test('a clock address that another program holds is reported at the start', async (t) => {
   const holder = createSocket('udp4');
   await new Promise<void>((resolve) => holder.bind(0, '127.0.0.1', resolve));
   t.teardown(() => holder.close());
@@ -272,7 +272,7 @@ test('a worker that ends by itself says where it failed', async (t) => {
   t.regex(ends()[0] ?? '', /^the clock worker ended by itself.* TypeError: .*null.*\n +at .*worker\.[jt]s/);
 });
 
-test('a stop does not wait for a name server that is silent: the node was killed before its store was closed', async (t) => {
+test('a stop does not wait for a name server that is silent', async (t) => {
   const clock = await startClock({
     sources: [{ name: 'lab', host: '127.0.0.1', port: 9, role: 'reference' }],
     profile: 'lab',

@@ -102,51 +102,48 @@ test.serial(
   },
 );
 
-test.serial(
-  'a stolen key was refused for one device only; now one command refuses it everywhere',
-  async (t) => {
-    const asAdmin = commandLine(cluster);
-    const tsa = cluster.files.enrol('client', 'tsa-1').files.certificate;
-    const mika = cluster.files.enrol('operator', 'mika').files.certificate;
-    const unit = ['-keyout', file('unit.key'), '-out', file('unit.pem'), '-subj', '/CN=Time-stamping unit 7'];
-    execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', ...unit], { stdio: 'ignore' });
-    chmodSync(file('unit.key'), 0o600);
-    t.is((await asAdmin('client', 'register', '--client-cert', tsa, '--subscriber', 's-1')).code, 0);
-    t.is((await asAdmin('client', 'add-unit', 'tsa-1', file('unit.pem'))).code, 0);
-    t.is((await asAdmin('person', 'register', mika)).code, 0);
-    const report = (key: string, ...more: readonly string[]) =>
-      asAdmin('key', 'compromise', key, '--reason', 'the safe was open', '-o', 'json', ...more);
+test.serial('one command refuses a stolen key everywhere', async (t) => {
+  const asAdmin = commandLine(cluster);
+  const tsa = cluster.files.enrol('client', 'tsa-1').files.certificate;
+  const mika = cluster.files.enrol('operator', 'mika').files.certificate;
+  const unit = ['-keyout', file('unit.key'), '-out', file('unit.pem'), '-subj', '/CN=Time-stamping unit 7'];
+  execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', ...unit], { stdio: 'ignore' });
+  chmodSync(file('unit.key'), 0o600);
+  t.is((await asAdmin('client', 'register', '--client-cert', tsa, '--subscriber', 's-1')).code, 0);
+  t.is((await asAdmin('client', 'add-unit', 'tsa-1', file('unit.pem'))).code, 0);
+  t.is((await asAdmin('person', 'register', mika)).code, 0);
+  const report = (key: string, ...more: readonly string[]) =>
+    asAdmin('key', 'compromise', key, '--reason', 'the safe was open', '-o', 'json', ...more);
 
-    const out = file('requests');
-    const ofUnit = await report(file('unit.pem'), '--private-key', file('unit.key'), '--out', out);
-    t.is(ofUnit.code, 0, ofUnit.err);
-    t.is(readdirSync(out).length, 2, 'a letter and a proof for the authority that issued it');
-    t.deepEqual(ofUnit.json()['notAppliedYet'], []);
-    t.regex((await asAdmin('client', 'add-unit', 'tsa-1', file('unit.pem'))).err, /KEY_COMPROMISED/);
+  const out = file('requests');
+  const ofUnit = await report(file('unit.pem'), '--private-key', file('unit.key'), '--out', out);
+  t.is(ofUnit.code, 0, ofUnit.err);
+  t.is(readdirSync(out).length, 2, 'a letter and a proof for the authority that issued it');
+  t.deepEqual(ofUnit.json()['notAppliedYet'], []);
+  t.regex((await asAdmin('client', 'add-unit', 'tsa-1', file('unit.pem'))).err, /KEY_COMPROMISED/);
 
-    const ofDevice = await report(tsa, '--since', '2026-01-01');
-    t.is(ofDevice.code, 0, ofDevice.err);
-    const commands = (ran: typeof ofDevice) =>
-      (ran.json()['orders'] as readonly { readonly command: string }[]).map(({ command }) => command);
-    t.deepEqual(commands(ofDevice), ['revokeCredential', 'compromiseKey']);
-    t.deepEqual(ofDevice.json()['revocationRequest'], [], 'the cluster’s own authority issued it');
-    const again = await report(tsa);
-    t.is(again.code, 0, 'whoever was interrupted gives it again');
+  const ofDevice = await report(tsa, '--since', '2026-01-01');
+  t.is(ofDevice.code, 0, ofDevice.err);
+  const commands = (ran: typeof ofDevice) =>
+    (ran.json()['orders'] as readonly { readonly command: string }[]).map(({ command }) => command);
+  t.deepEqual(commands(ofDevice), ['revokeCredential', 'compromiseKey']);
+  t.deepEqual(ofDevice.json()['revocationRequest'], [], 'the cluster’s own authority issued it');
+  const again = await report(tsa);
+  t.is(again.code, 0, 'whoever was interrupted gives it again');
 
-    t.deepEqual(commands(await report(mika)), ['compromiseKey', 'suspendPerson']);
-    t.regex((await asAdmin('person', 'restore', 'mika', '--reason', 'back')).err, /KEY_COMPROMISED/);
+  t.deepEqual(commands(await report(mika)), ['compromiseKey', 'suspendPerson']);
+  t.regex((await asAdmin('person', 'restore', 'mika', '--reason', 'back')).err, /KEY_COMPROMISED/);
 
-    const [name = ''] = cluster.names;
-    const key = readFileSync(join(file('cluster'), 'nodes', name, 'keys', 'issuing.key'));
-    const publicKey = createPublicKey(createPrivateKey(key)).export({ type: 'spki', format: 'pem' });
-    writeFileSync(file('present.pub'), publicKey);
-    const ofNode = await report(file('present.pub'));
-    t.is(ofNode.code, 0, ofNode.err);
-    t.regex((await asAdmin('status')).out, /NO_ISSUING_KEY/);
-    t.is((await report('no-such-file')).code, 2);
-    t.regex((await report(tsa, '--since', '2999-01-01')).err, /--since/);
-  },
-);
+  const [name = ''] = cluster.names;
+  const key = readFileSync(join(file('cluster'), 'nodes', name, 'keys', 'issuing.key'));
+  const publicKey = createPublicKey(createPrivateKey(key)).export({ type: 'spki', format: 'pem' });
+  writeFileSync(file('present.pub'), publicKey);
+  const ofNode = await report(file('present.pub'));
+  t.is(ofNode.code, 0, ofNode.err);
+  t.regex((await asAdmin('status')).out, /NO_ISSUING_KEY/);
+  t.is((await report('no-such-file')).code, 2);
+  t.regex((await report(tsa, '--since', '2999-01-01')).err, /--since/);
+});
 
 test.serial(
   'an order waits for the other administrator, who sees what it would change, and signs or rejects it',

@@ -18,7 +18,7 @@ const TIMEOUT_MS = 180_000;
  */
 const isService = process.platform === 'linux' && process.getuid?.() === 0;
 
-test.serial('a crowd of TSAs that connected at once cost the cluster its leader', async (t) => {
+test.serial('a crowd of TSAs that connect at once causes no election', async (t) => {
   t.timeout(2 * TIMEOUT_MS);
   const directory = directoryFor(t, 'taa-crowd-');
   const cluster = await LabCluster.start({

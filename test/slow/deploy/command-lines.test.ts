@@ -18,7 +18,7 @@ const programs = Object.entries(scripts).flatMap(([name, command]) => {
 });
 
 for (const [name, program] of programs) {
-  test(`npm run ${name} answered a wrong option, or --help, with a stack or not at all`, (t) => {
+  test(`npm run ${name} answers --help and a wrong option with its usage`, (t) => {
     const run = (option: string) =>
       spawnSync(process.execPath, [join(root, program), option], { cwd: root, encoding: 'utf8' });
     const asked = run('--help');

@@ -73,13 +73,13 @@ async function checkNames(t: ExecutionContext, exprs: readonly string[]): Promis
   }
 }
 
-test('a rule asked for a metric or label that no node exports, and never fired', (t) =>
+test('every rule asks only for metrics and labels that nodes export', (t) =>
   checkNames(
     t,
     rules.map(({ expr }) => expr),
   ));
 
-test('a panel asked for a metric or label that no node exports, and stayed empty', (t) =>
+test('every panel asks only for metrics and labels that nodes export', (t) =>
   checkNames(
     t,
     panels.flatMap(({ targets = [] }) => targets.map(({ expr }) => expr)),

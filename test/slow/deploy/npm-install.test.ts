@@ -63,7 +63,7 @@ import { verifyReceipt } from 'taa/verify';
 console.log(typeof connect, typeof verifyReceipt);
 `;
 
-test.serial('a package from git had no programs and no libraries', async (t) => {
+test.serial('a package from git has the programs and the libraries', async (t) => {
   // Tests and benchmarks are not installed, and compiling them would be half of the build.
   const left = /^(\.git|node_modules|dist|coverage|lab-data|bench|test\/(?!second-verifier).*)$/;
   const clone = join(folder, 'clone');
@@ -78,7 +78,7 @@ test.serial('a package from git had no programs and no libraries', async (t) => 
   t.is(await run(project, process.execPath, 'program.mjs'), 'function function');
 });
 
-test.serial('an installation from git for the whole machine was a link to a deleted folder', async (t) => {
+test.serial('a global installation from git is refused with the reason', async (t) => {
   // Without dependencies, which npm would install before it runs the script that refuses.
   const clone = newFolder('scripts only');
   cpSync(join(root, 'scripts'), join(clone, 'scripts'), { recursive: true });
@@ -91,7 +91,7 @@ test.serial('an installation from git for the whole machine was a link to a dele
   t.regex(refused.message, /npm cannot install from git for the whole machine/);
 });
 
-test.serial('a tarball compiled RocksDB for eleven minutes; now it brings the laboratory, too', async (t) => {
+test.serial('a tarball installs without compiling RocksDB, and brings the laboratory', async (t) => {
   const packed = await run(folder, process.execPath, join(root, 'scripts', 'pack-release.js'), folder);
   const prefix = newFolder('everybody');
   // There on every machine; npm needs it for its question of scripts.

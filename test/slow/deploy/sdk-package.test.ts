@@ -25,7 +25,7 @@ test.before(async () => {
 });
 test.after.always(() => rmSync(folder, { recursive: true, force: true }));
 
-test('a TSA needed 82 packages, 85 MB and 14 native binaries for the SDK', (t) => {
+test('the SDK is one small package without dependencies or native binaries', (t) => {
   const installed = join(project, 'node_modules');
   const names = readdirSync(installed).filter((name) => !name.startsWith('.'));
   t.deepEqual(names, ['taa-sdk']);
@@ -41,7 +41,7 @@ test('a TSA needed 82 packages, 85 MB and 14 native binaries for the SDK', (t) =
     t.regex(notices, new RegExp(`^${name} \\d`, 'm'));
 });
 
-test('the packed guide named modules and pages that only the whole software has', (t) => {
+test('the packed guides name only modules and pages that the package has', (t) => {
   const docs = join(project, 'node_modules', 'taa-sdk', 'docs');
   const names = readdirSync(docs);
   for (const name of names) {
@@ -80,7 +80,7 @@ void (async () => {
 })();
 `;
 
-test('a bundled SDK died in connect(), because proto/ was missing', async (t) => {
+test('a bundled SDK connects without proto/', async (t) => {
   const { options } = await startCluster(t, ['n1', 'n2']);
   const { cluster, endpoints, tls, trust } = options;
   const given = { cluster, endpoints, tls, store: 'store', trust: Buffer.from(trust).toString('base64') };

@@ -32,7 +32,7 @@ test('a silent name server does not keep a node that ended from starting again f
   t.regex(readFileSync(unit, 'utf8'), /^Environment=RES_OPTIONS=timeout:1$/m);
 });
 
-test('a node that ended by an abort left its decrypted keys in a core file', (t) => {
+test('the unit allows no core file, which would hold decrypted keys', (t) => {
   t.regex(readFileSync(unit, 'utf8'), /^LimitCORE=0$/m);
 });
 

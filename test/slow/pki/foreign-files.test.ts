@@ -22,8 +22,7 @@ const run = (command: string): void => {
 };
 
 const ready = has('openssl');
-if (!ready) console.log('skipped: files of other programs (package openssl is not installed)');
-const withOpenssl = ready ? test : test.skip;
+const withOpenssl = ready ? test : needs('openssl', test.skip);
 
 test.before(() => {
   if (!ready) return;

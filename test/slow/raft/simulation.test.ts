@@ -36,11 +36,11 @@ test('no seed breaks an invariant, and every world recovers', (t) => {
   t.true(eventful.length >= 0.8 * SEEDS, `${eventful.length} of ${SEEDS} worlds were eventful`);
 });
 
-test('seed 40040 failed once: a leader was emptied while its departure was not committed yet', (t) => {
+test('a leader that is emptied before its departure is committed breaks no invariant (seed 40040)', (t) => {
   t.deepEqual(runScenario(40_040).violations, []);
 });
 
-test('seeds 1003482 and 1005156 failed once: a leader without a vote, or a witness, was about to hand over', (t) => {
+test('a leader without a vote, or a witness, hands over safely (seeds 1003482 and 1005156)', (t) => {
   for (const seed of [1_003_482, 1_005_156]) t.deepEqual(runScenario(seed).violations, []);
 });
 

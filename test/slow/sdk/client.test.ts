@@ -125,7 +125,7 @@ test.serial(
   },
 );
 
-test.serial('two programs with one store and one certificate both issued, without a word', async (t) => {
+test.serial('a second program with the same store stays closed with STORE_IN_USE', async (t) => {
   const { options } = await startCluster(t);
   const first = open(t, options);
   await first.permitted(60_000);
@@ -328,21 +328,24 @@ test.serial(
   },
 );
 
-test.serial('a directory of certificates that cannot be read ended the process of the TSA', async (t) => {
-  const { cluster, options } = await startCluster(t, ['n1']);
-  const { directory } = new CertificateStore(options.store);
-  mkdirSync(join(directory, 'd-1'), { recursive: true });
-  // A link to itself: nobody can list it, root included.
-  symlinkSync('2099', join(directory, 'd-1', '2099'));
-  // Those before it are looked for in the store.
-  cluster.sequence = 5;
-  const client = open(t, options);
-  t.is(client.lastCertificate(), null);
-  t.is(client.errors.length, 1);
-  await client.permitted(60_000);
-  await until(() => client.errors.length > 1, 'the error of the search');
-  t.deepEqual(new Set(client.errors.map(({ code }) => code)), new Set(['STORE_UNUSABLE']));
-});
+test.serial(
+  'a directory of certificates that cannot be read gives an error event, and the TSA goes on',
+  async (t) => {
+    const { cluster, options } = await startCluster(t, ['n1']);
+    const { directory } = new CertificateStore(options.store);
+    mkdirSync(join(directory, 'd-1'), { recursive: true });
+    // A link to itself: nobody can list it, root included.
+    symlinkSync('2099', join(directory, 'd-1', '2099'));
+    // Those before it are looked for in the store.
+    cluster.sequence = 5;
+    const client = open(t, options);
+    t.is(client.lastCertificate(), null);
+    t.is(client.errors.length, 1);
+    await client.permitted(60_000);
+    await until(() => client.errors.length > 1, 'the error of the search');
+    t.deepEqual(new Set(client.errors.map(({ code }) => code)), new Set(['STORE_UNUSABLE']));
+  },
+);
 
 test.serial('close waits until the certificates that the disk had held up are durable', async (t) => {
   const { cluster, options } = await startCluster(t, ['n1']);
@@ -394,7 +397,7 @@ test.serial(
   },
 );
 
-test.serial('a program that closed its client at the first event never ended', async (t) => {
+test.serial('a program that closes its client at the first event ends', async (t) => {
   const { options } = await startCluster(t, ['n1', 'n2']);
   const program = `
     import { connect } from '${join(import.meta.dirname, '../../../src/sdk/index.js')}';
@@ -409,7 +412,7 @@ test.serial('a program that closed its client at the first event never ended', a
   t.is(result.stderr, '');
 });
 
-test.serial('a client that was closed by a listener told last that it may issue', async (t) => {
+test.serial('a client that a listener closes reports last that it is closed', async (t) => {
   const { options } = await startCluster(t, ['n1']);
   const client = open(t, options);
   const states: string[] = [];
@@ -460,7 +463,7 @@ test.serial('a server that is another node, or no node, is not spoken to', async
   t.is(closedBecause(swapped), 'NOT_CONFIRMED');
 });
 
-test.serial('a message of a newer node, which the SDK could not know, ended the session', async (t) => {
+test.serial('an unknown message of a newer node does not end the session', async (t) => {
   const { cluster, options } = await startCluster(t, []);
   const server = new Server();
   t.teardown(() => server.forceShutdown());

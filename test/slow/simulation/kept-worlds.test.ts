@@ -49,13 +49,13 @@ const keptChanges: readonly number[] = [
 ];
 
 for (const seed of keptSeeds) {
-  test(`seed ${seed} failed once`, (t) => {
+  test(`the kept seed ${seed} breaks no invariant`, (t) => {
     t.is(runWorld(describePlain(seed)).violation, null);
   });
 }
 
 for (const seed of keptChanges) {
-  test(`seed ${seed} failed once, while members changed`, (t) => {
+  test(`the kept seed ${seed} breaks no invariant while members change`, (t) => {
     t.is(runWorld({ ...keptWorld(seed), confirmBy: 'reference' }).violation, null);
   });
 }

@@ -16,15 +16,15 @@ test('a campaign has worlds of every version, raises them, and restores backups 
   t.deepEqual(versionsOf(worlds.filter(({ restores }) => restores !== undefined)), [5, 6, 7, 8]);
 });
 
-test('a certificate was sent before the second member was attested, and did not verify (seed 4)', (t) => {
+test('no certificate is sent before the second member is attested (seed 4)', (t) => {
   t.is(runWorld(describeRecovery(4)).violation, null);
 });
 
-test('two bursts of loss that overlapped never ended, and a new member took too long (seed 2000125)', (t) => {
+test('two overlapping bursts of loss end, and a new member joins in time (seed 2000125)', (t) => {
   t.is(runWorld(describeSeed(2000125)).violation, null);
 });
 
-test('a new member got no snapshot from a survivor that the genesis does not name (seed 121)', (t) => {
+test('a new member gets a snapshot from a survivor that the genesis does not name (seed 121)', (t) => {
   t.is(runWorld(describeRecovery(121)).violation, null);
 });
 

@@ -139,7 +139,7 @@ const UNCHECKED_BYTE_FROM_END = 65;
 const withRocksdb = hasRocksdb ? test : test.skip;
 
 withRocksdb(
-  `a table over which RocksDB ends its process did so at every start: the second one says what to do${noRocksdb}`,
+  `after a table has made RocksDB end its process, the next start says what to do${noRocksdb}`,
   async (t) => {
     const path = temporaryDirectory();
     const checker = new Checker();
@@ -168,25 +168,22 @@ withRocksdb(
   },
 );
 
-withRocksdb(
-  `a table over which RocksDB ends its process ended whoever inspected it, too${noRocksdb}`,
-  async (t) => {
-    const path = temporaryDirectory();
-    await build(path, 'rocksdb');
-    const tree = join(path, 'ledger', 'tree');
-    const table = join(tree, readdirSync(tree).find((name) => name.endsWith('.sst')) ?? '');
-    flip(table, (readFileSync(table).length - UNCHECKED_BYTE_FROM_END) * 8 + 3);
-    const { findings, ledger, log } = await inspectDirectory(path, null);
-    t.regex(
-      findings.join('\n'),
-      /^LEDGER_VALUE_DAMAGED: rocksdb ends every process that reads the ledger .*Assertion/,
-    );
-    t.is(ledger, null);
-    t.not(log, null, 'the rest is shown');
-  },
-);
+withRocksdb(`an inspection survives a table that makes RocksDB end its process${noRocksdb}`, async (t) => {
+  const path = temporaryDirectory();
+  await build(path, 'rocksdb');
+  const tree = join(path, 'ledger', 'tree');
+  const table = join(tree, readdirSync(tree).find((name) => name.endsWith('.sst')) ?? '');
+  flip(table, (readFileSync(table).length - UNCHECKED_BYTE_FROM_END) * 8 + 3);
+  const { findings, ledger, log } = await inspectDirectory(path, null);
+  t.regex(
+    findings.join('\n'),
+    /^LEDGER_VALUE_DAMAGED: rocksdb ends every process that reads the ledger .*Assertion/,
+  );
+  t.is(ledger, null);
+  t.not(log, null, 'the rest is shown');
+});
 
-test('a directory whose genesis is cut short does not open, and was called intact', async (t) => {
+test('an inspection reports a genesis that is cut short as damage', async (t) => {
   const path = temporaryDirectory();
   await build(path, diskEngines[0] as (typeof diskEngines)[number]);
   truncateSync(join(path, 'genesis'), 1);

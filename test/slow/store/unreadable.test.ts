@@ -84,7 +84,7 @@ test.serial('one page of the log that cannot be read is told, and repaired like 
   });
 });
 
-test.serial('a page that the disk cannot read, and the node does not need, was told to nobody', async (t) => {
+test.serial('an unreadable page is reported even if the node does not need it', async (t) => {
   const path = temporaryDirectory();
   let node = await openNode(path, engine);
   const long = new Uint8Array(5 * PAGE).fill(7);
@@ -101,25 +101,22 @@ test.serial('a page that the disk cannot read, and the node does not need, was t
   });
 });
 
-test.serial(
-  'a value that the disk could not read while its file was given up was lost for good',
-  async (t) => {
-    const path = join(temporaryDirectory(), 'journal');
-    const [small, large] = [Uint8Array.of(1), Uint8Array.of(2)];
-    let store = await openKeyValueStore(journalEngine(path));
-    await store.batch([{ type: 'put', key: small, value: Uint8Array.of(7) }], true);
-    // Too much to be written again by the next life.
-    await store.batch([{ type: 'put', key: large, value: new Uint8Array(100_000) }], true);
-    await store.close();
-    const file = join(path, '000000000001.log');
-    store = await openKeyValueStore(journalEngine(path));
-    await store.clear({ gte: large });
-    await withBadPage(file, 0, () => store.compact(ALL_KEYS));
-    t.true(existsSync(file), 'it may be readable later');
-    t.deepEqual(await store.get(small), Buffer.of(7));
-    await store.compact(ALL_KEYS);
-    t.false(existsSync(file));
-    t.deepEqual(await store.get(small), Buffer.of(7));
-    await store.close();
-  },
-);
+test.serial('a file is not given up while one of its values cannot be read', async (t) => {
+  const path = join(temporaryDirectory(), 'journal');
+  const [small, large] = [Uint8Array.of(1), Uint8Array.of(2)];
+  let store = await openKeyValueStore(journalEngine(path));
+  await store.batch([{ type: 'put', key: small, value: Uint8Array.of(7) }], true);
+  // Too much to be written again by the next life.
+  await store.batch([{ type: 'put', key: large, value: new Uint8Array(100_000) }], true);
+  await store.close();
+  const file = join(path, '000000000001.log');
+  store = await openKeyValueStore(journalEngine(path));
+  await store.clear({ gte: large });
+  await withBadPage(file, 0, () => store.compact(ALL_KEYS));
+  t.true(existsSync(file), 'it may be readable later');
+  t.deepEqual(await store.get(small), Buffer.of(7));
+  await store.compact(ALL_KEYS);
+  t.false(existsSync(file));
+  t.deepEqual(await store.get(small), Buffer.of(7));
+  await store.close();
+});

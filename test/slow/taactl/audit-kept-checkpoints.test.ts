@@ -10,7 +10,7 @@ import { policyOfMembership } from '../../../src/verify/members/membership.js';
 import { copiedDirectory } from '../../support/taactl/copied-directory.js';
 import { isOneSentence, taactl } from '../../support/taactl/run.js';
 
-test('checkpoints kept from earlier were passed over when a copied directory was verified', async (t) => {
+test('a copied directory is verified against checkpoints kept from earlier', async (t) => {
   const { file, verify, signed, size, published, kept } = await copiedDirectory();
   const first = await verify('--save-checkpoint', kept);
   t.is(first.code, 0, first.out + first.err);
@@ -46,7 +46,7 @@ test('a copy from before a change of the members is older than the checkpoint, n
   t.like(ran.json(), { findings: [{ code: 'beyondLog' }] });
 });
 
-test('a mistyped --save-checkpoint was noticed only after the hours that a verification takes', async (t) => {
+test('a mistyped --save-checkpoint is refused before the verification begins', async (t) => {
   const { verify, kept } = await copiedDirectory();
   const ran = await verify('--save-checkpoint', join(kept, 'nowhere', 'checkpoint.txt'));
   t.is(ran.code, 2);
@@ -57,7 +57,7 @@ test('a mistyped --save-checkpoint was noticed only after the hours that a verif
   t.is(ran.out + directory.out, '', 'nothing was verified');
 });
 
-test('a file that is no checkpoint made the log look damaged', async (t) => {
+test('a file that is no checkpoint is a usage error', async (t) => {
   const { file, verify } = await copiedDirectory();
   const ran = await verify('--checkpoint', file('letter.txt', 'Dear auditor'));
   t.is(ran.code, 2);
@@ -65,7 +65,7 @@ test('a file that is no checkpoint made the log look damaged', async (t) => {
   t.regex(ran.err, /letter\.txt is not a checkpoint/);
 });
 
-test('the checkpoint that proved a roll-back was overwritten by whoever only saved the new one', async (t) => {
+test('--save-checkpoint does not overwrite a checkpoint that proves a roll-back', async (t) => {
   const { file, verify, signed, size } = await copiedDirectory();
   const [later, other] = [signed(size + 1, new Uint8Array(32)), signed(size, new Uint8Array(32))];
   for (const [proof, code, found] of [
@@ -81,7 +81,7 @@ test('the checkpoint that proved a roll-back was overwritten by whoever only sav
   t.is((await verify('--save-checkpoint', file('empty', ''))).code, 0);
 });
 
-test('a genesis that was named as the file for the checkpoint was lost', async (t) => {
+test('--save-checkpoint does not overwrite a genesis', async (t) => {
   const { path, file, verify } = await copiedDirectory();
   const genesis = file('own-genesis', readFileSync(join(path, 'genesis')));
   const ran = await verify('--save-checkpoint', genesis);
@@ -90,7 +90,7 @@ test('a genesis that was named as the file for the checkpoint was lost', async (
   t.deepEqual(readFileSync(genesis), readFileSync(join(path, 'genesis')));
 });
 
-test('a checkpoint of another cluster made the log look damaged', async (t) => {
+test('a checkpoint of another cluster is a usage error', async (t) => {
   const { file, verify, published } = await copiedDirectory();
   const other = Buffer.from(published).toString('utf8').replaceAll('taa.test/log', 'other.test/log');
   const ran = await verify('--checkpoint', file('other', other));
@@ -104,7 +104,7 @@ test('the report of a log names the genesis by the hash that is published', asyn
   t.is((await verify('-o', 'json')).json()['trustedGenesis'], hash);
 });
 
-test('records that nobody signed made a log that was intact', async (t) => {
+test('a log whose records nobody has signed is not called intact', async (t) => {
   const unpublished = await (await copiedDirectory({ isPublished: false })).verify('-o', 'json');
   t.is(unpublished.code, 6, unpublished.out + unpublished.err);
   t.like(unpublished.json(), { findings: [{ code: 'notPublished', where: 'checkpoint' }] });
@@ -145,7 +145,7 @@ test('a leaf beyond the end of a copied log is told as one', async (t) => {
   t.is(ran.err, `taactl: BEYOND_LOG: there is no leaf 9999 in this log of ${size}\n`);
 });
 
-test('the record of a refused command held a name that only the source explained', async (t) => {
+test('the record of a refused command is shown with the meaning of its reason', async (t) => {
   const refused = encode({ v: 1, type: 'refused', command: 'order', reason: 'OWN_AFFAIRS' });
   const { path, size } = await copiedDirectory({ hasImage: true, records: [refused] });
   const { out } = await taactl(['audit', 'get', String(size - 1), '--data-dir', path]);

@@ -261,7 +261,7 @@ test.serial(
 );
 
 test.serial(
-  'a root given twice, a person as a root, or an administrator under another one, would have been so for ever',
+  'a genesis refuses a root given twice, a person as a root, and an administrator under another root',
   async (t) => {
     const root = readFileSync(file('ca', 'ca.crt'), 'utf8');
     const person = readFileSync(file('people', 'yamada.crt'), 'utf8');
@@ -299,7 +299,7 @@ test.serial(
   },
 );
 
-test.serial('five nodes at three sites could not do without any of the sites, for ever', async (t) => {
+test.serial('five nodes at three sites get a genesis that survives the loss of any site', async (t) => {
   const more = ['tokyo', 'osaka'].map((site) => `${site}-2`);
   for (const name of more) {
     const node = ['--role', 'node', '--name', name, '--site', name.slice(0, 5), '--out', file('more', name)];
@@ -349,22 +349,19 @@ test.serial('a key that was made elsewhere is certified without being seen', asy
   });
 });
 
-test.serial(
-  'a node whose TLS certificate had expired could never start again: the same key gets a new one',
-  async (t) => {
-    const old = new X509Certificate(readFileSync(file('nodes', 'tokyo', 'tls.crt')));
-    writeFileSync(file('tokyo.pub'), old.publicKey.export({ type: 'spki', format: 'pem' }));
-    const node = ['--role', 'node', '--name', 'tokyo', '--public-key', file('tokyo.pub')];
-    const ran = await taactl(issue(...node, '--days', '1400', '--out', file('again')));
-    t.is(ran.code, 0, ran.err);
-    const renewed = new X509Certificate(readFileSync(file('again', 'tokyo.crt')));
-    t.is(renewed.subjectAltName, old.subjectAltName);
-    t.true(renewed.publicKey.equals(old.publicKey));
-    t.true(Date.parse(renewed.validTo) > Date.parse(old.validTo));
-    copyFileSync(file('again', 'tokyo.crt'), file('nodes', 'tokyo', 'tls.crt'));
-    t.regex(await checkConfiguration(file('nodes', 'tokyo', 'taad.yaml')), /node tokyo of cluster/);
-  },
-);
+test.serial('a node whose TLS certificate has expired gets a new one for the same key', async (t) => {
+  const old = new X509Certificate(readFileSync(file('nodes', 'tokyo', 'tls.crt')));
+  writeFileSync(file('tokyo.pub'), old.publicKey.export({ type: 'spki', format: 'pem' }));
+  const node = ['--role', 'node', '--name', 'tokyo', '--public-key', file('tokyo.pub')];
+  const ran = await taactl(issue(...node, '--days', '1400', '--out', file('again')));
+  t.is(ran.code, 0, ran.err);
+  const renewed = new X509Certificate(readFileSync(file('again', 'tokyo.crt')));
+  t.is(renewed.subjectAltName, old.subjectAltName);
+  t.true(renewed.publicKey.equals(old.publicKey));
+  t.true(Date.parse(renewed.validTo) > Date.parse(old.validTo));
+  copyFileSync(file('again', 'tokyo.crt'), file('nodes', 'tokyo', 'tls.crt'));
+  t.regex(await checkConfiguration(file('nodes', 'tokyo', 'taad.yaml')), /node tokyo of cluster/);
+});
 
 test.serial('a person or a node whose certificate ends gets another one over the same key', (t) => {
   const [renewal = ''] = runnableBlocks('guides/certificates.md');
@@ -406,26 +403,23 @@ test.serial('the second root issues beyond the end of the first, and a node runs
   t.regex(await checkConfiguration(file('nodes', 'osaka', 'taad.yaml')), /node osaka of cluster/);
 });
 
-test.serial(
-  'what a full disk left of keys and certificates stood in the way of the next attempt',
-  async (t) => {
-    const lab = ['--lab', '--name', 'x'];
-    const [authority, node] = [file('begun', 'ca'), file('begun', 'node')];
-    const made = (...names: string[]): boolean => existsSync(file('begun', ...names));
-    // The last file of each cannot be written: a link that leads nowhere has its name.
-    mkdirSync(authority, { recursive: true });
-    symlinkSync('nowhere', join(authority, 'ca.crt'));
-    t.is((await taactl(['ca', 'init', '--out', authority, ...lab])).code, 1);
-    t.false(made('ca', 'ca.key'));
-    mkdirSync(node);
-    symlinkSync('nowhere', join(node, 'member.yaml'));
-    const passphrase = ['--passphrase-file', file('keys-tokyo.pass')];
-    const sapporo = ['--role', 'node', '--name', 'sapporo', '--site', 'sapporo', ...passphrase];
-    t.is((await taactl(issue(...sapporo, '--out', node))).code, 1);
-    t.false(made('node', 'keys'));
-    t.false(made('node', 'tls.crt'));
-  },
-);
+test.serial('a full disk leaves no keys or certificates in the way of the next attempt', async (t) => {
+  const lab = ['--lab', '--name', 'x'];
+  const [authority, node] = [file('begun', 'ca'), file('begun', 'node')];
+  const made = (...names: string[]): boolean => existsSync(file('begun', ...names));
+  // The last file of each cannot be written: a link that leads nowhere has its name.
+  mkdirSync(authority, { recursive: true });
+  symlinkSync('nowhere', join(authority, 'ca.crt'));
+  t.is((await taactl(['ca', 'init', '--out', authority, ...lab])).code, 1);
+  t.false(made('ca', 'ca.key'));
+  mkdirSync(node);
+  symlinkSync('nowhere', join(node, 'member.yaml'));
+  const passphrase = ['--passphrase-file', file('keys-tokyo.pass')];
+  const sapporo = ['--role', 'node', '--name', 'sapporo', '--site', 'sapporo', ...passphrase];
+  t.is((await taactl(issue(...sapporo, '--out', node))).code, 1);
+  t.false(made('node', 'keys'));
+  t.false(made('node', 'tls.crt'));
+});
 
 test.serial('a file where a directory should be made is told as such', async (t) => {
   writeFileSync(file('occupied'), '');
@@ -436,8 +430,6 @@ test.serial('a file where a directory should be made is told as such', async (t)
     t.regex(ran.err, /occupied.* cannot be a directory, a file is in its way; choose another --out/);
   }
 });
-
-if (!hasOpenssl) console.log('skipped: a PKCS#12 file is taken over (package openssl is not installed)');
 
 (hasOpenssl ? test.serial : needs('openssl', test.skip))(
   'a PKCS#12 file of another program is taken over',

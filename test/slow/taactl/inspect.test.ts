@@ -119,7 +119,7 @@ const tablesIn = (directory: string): readonly string[] =>
     .filter((name) => /\.(sst|ldb)$/.test(name))
     .map((name) => join(directory, name));
 
-test('a destroyed ledger was called intact: lost databases, lost and changed tables are damage', async (t) => {
+test('an inspection reports lost databases and lost or changed tables as damage', async (t) => {
   const whole = await buildWithLedger();
   t.deepEqual(await inspected(whole), { code: 0, verdict: 'intact', findings: '' });
   const changed = (file: string): void => {
@@ -173,7 +173,7 @@ test('a destroyed ledger was called intact: lost databases, lost and changed tab
 });
 
 ordinaryTest(
-  'a ledger that this account may not read was called damaged, with the advice to move it away',
+  'a ledger that this account may not read is reported as unreadable, not as damaged',
   async (t) => {
     const whole = await buildWithLedger();
     const tree = ['ledger', 'tree'];

@@ -17,7 +17,7 @@ const alone: CheckpointPolicy = checkpointPolicy({
   membership: { version: 1, hash: new Uint8Array(32) },
 });
 
-test('the proof that records were lost was called invalid once others stood in their place', (t) => {
+test('a signed checkpoint of lost records is a mismatch, not invalid, when other records stand in their place', (t) => {
   const head = { origin: ORIGIN, size: 1000, root: new Uint8Array(32) };
   const signed = signedNote(head, ['tokyo', 'osaka'], ['tokyo', 'osaka']);
   const lacking = signedNote(head, ['tokyo'], ['tokyo']);

@@ -17,7 +17,7 @@ import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
 import { born, genesisFixture } from '../../../support/verify/genesis-fixture.js';
 import { statement as template } from '../../../support/verify/statement-fixture.js';
 
-test('bodies beyond the first hundred thousand were never looked for, and nobody was told', (t) => {
+test('bodies beyond the first hundred thousand are counted as not looked for', (t) => {
   const checks = new RecordChecks(genesisFixture().genesis);
   for (let leaf = 1; leaf <= 100_003; leaf += 1) {
     const details = new Uint8Array(32);
@@ -28,7 +28,7 @@ test('bodies beyond the first hundred thousand were never looked for, and nobody
   t.is(checks.furtherBodies, 3);
 });
 
-test('the signed statement of a registration could vanish from beside the log unnoticed', (t) => {
+test('the auditor looks for the signed statement of a registration beside the log', (t) => {
   const checks = new RecordChecks(genesisFixture().genesis);
   const [details, statementHash] = [new Uint8Array(32).fill(1), new Uint8Array(32).fill(2)];
   checks.inspect(1, encode({ v: 1, type: 'registration', details, statementHash }));
@@ -56,7 +56,7 @@ test('the period of a log, and the records of which an auditor asks why, are tol
   t.deepEqual(alarming, [{ leaf: 2, type: 'diverged', node: 'n2' }]);
 });
 
-test('a certificate of other content than its measurement counted as verified; so did one of an old date, without a word', (t) => {
+test('the auditor finds a certificate that contradicts its measurement, or is dated long before its record', (t) => {
   const { genesis, issuing } = genesisFixture();
   const member = genesis.members.find(({ id }) => id === 'n1');
   const signer = issuing.get('n1');
@@ -145,7 +145,7 @@ function auditedLog(version = 5) {
   return { fixture, cluster, device, measure, certify, signed, order, add, newToken, findings };
 }
 
-test('after a node got a new issuing key, whoever had the old one could still add certificates to the log', (t) => {
+test('the auditor finds a certificate that is signed with a replaced or compromised issuing key', (t) => {
   const { fixture, cluster, measure, certify, signed, order, findings } = auditedLog(6);
   const next = softwareSigner(generateKey('ecdsa-p256'));
   const identity = { clusterId, role: 'node', name: 'n1' } as const;
@@ -183,7 +183,7 @@ test('after a node got a new issuing key, whoever had the old one could still ad
   ]);
 });
 
-test('what an honest log said behind missing records was called damaged', (t) => {
+test('missing records do not make the rest of an honest log look damaged', (t) => {
   const { fixture, cluster, device, measure, certify, add, newToken, findings } = auditedLog();
   measure(1);
   add(fixture.n4, ['n1', 'n2', 'n3', 'n4']);
@@ -212,7 +212,7 @@ test('what an honest log said behind missing records was called damaged', (t) =>
   );
 });
 
-test('an audit could be left without any outcome, and nobody was told', (t) => {
+test('the auditor finds an audit that has no outcome after its deadline', (t) => {
   const { cluster, device, measure, certify, findings } = auditedLog();
   const later = (): void => {
     cluster.now += 301n * S;

@@ -60,7 +60,7 @@ function longLog() {
   return { genesis, cluster, device, reader, size, noteAt, read: () => read };
 }
 
-test('evidence could not be had any more once a device had been audited eight times after it', async (t) => {
+test('the receipt of an audit that nodes have forgotten is found without reading the whole log', async (t) => {
   const { genesis, cluster, device, reader, size, read } = longLog();
   t.is(cluster.authority.audit(device, 1), undefined, 'nodes have forgotten it');
   for (const sequence of [1, 2, 35, AUDITS]) {
@@ -81,7 +81,7 @@ test('evidence could not be had any more once a device had been audited eight ti
   }
 });
 
-test('evidence of when one node was alone after a recovery could not be had from a copied log: nobody else had stamped its first checkpoint', async (t) => {
+test('a copied log gives evidence of the time when one node was alone after a recovery', async (t) => {
   const { genesis, device, reader, size, noteAt } = longLog();
   const alone = size - 5;
   const withoutStamp = (note: Uint8Array): Uint8Array =>

@@ -15,7 +15,7 @@ import { asked, hardState, openNode, persist, temporaryDirectory } from '../../.
 import { clusterId, signGenesis } from '../../../support/verify/genesis-fixture.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
-test('a copy that this account may not read was called no data directory', (t) => {
+test('a copy that this account may not read is reported as unreadable, with the remedy', (t) => {
   const parent = directoryFor(t, 'taa-copy-');
   chmodSync(parent, 0o755);
   const copy = join(parent, 'copy');
@@ -38,7 +38,7 @@ test('a copy that this account may not read was called no data directory', (t) =
   }
 });
 
-test('a verification that was interrupted left the copies that LevelDB makes for itself', async (t) => {
+test('an interrupted verification removes the copies that LevelDB makes for itself', async (t) => {
   const [path, scratch] = [temporaryDirectory(), temporaryDirectory()];
   await (await openNode(path, 'leveldb')).close();
   // The joined program, which taactl starts, has to find the storage engine from its own folder.
@@ -55,7 +55,7 @@ test('a verification that was interrupted left the copies that LevelDB makes for
   t.false(existsSync(scratch), 'when its parent is killed, the process removes the copies itself');
 });
 
-test('of a running node, the tree was copied before an index that spoke of more than it held', (t) => {
+test('the index of a running node is copied before its tree', (t) => {
   const path = temporaryDirectory();
   mkdirSync(join(path, 'ledger'));
   // The first that is no directory is named.
@@ -63,7 +63,7 @@ test('of a running node, the tree was copied before an index that spoke of more 
   t.throws(() => copyInto(temporaryDirectory(), path), { message: /ENOTDIR.*ledger\/index/ });
 });
 
-test('a new node that had still to fetch the record of its own addition was called damaged', async (t) => {
+test('a new node that is still fetching the record of its own addition is incomplete, not damaged', async (t) => {
   const { fixture, genesis, cluster, order, attest } = keyedCluster();
   order({ command: 'addNode', member: fixture.n4 });
   cluster.configure(['n1', 'n2', 'n3', 'n4']);

@@ -99,7 +99,7 @@ test('the committed certificate verifies offline and says what was committed', (
   t.is(verified.statement.validity.to.tai - verified.statement.validity.from.tai, 86_400n * S);
 });
 
-test('a node certified on when its own certificate had expired: what it issued was on record for good and never verified', (t) => {
+test('a node issues no certificate after its issuing certificate has expired', (t) => {
   const certified = (ahead: bigint): boolean => {
     const { cluster, device } = realCluster();
     cluster.now += ahead;
@@ -156,7 +156,7 @@ test('a node whose issuing certificate ends gets a new one by an order, and cert
   if (verified.ok) t.deepEqual(verified.signer.der, certificate);
 });
 
-test('cluster time that a false reference took 20 years ahead kept every new node out for as long', (t) => {
+test('a new node can be added although cluster time is 20 years ahead', (t) => {
   const year = 365 * 86_400;
   const refusal = (from: number, to: number, root?: MembersFixture): string => {
     const { fixture: members, cluster, order } = keyedCluster();

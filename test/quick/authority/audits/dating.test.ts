@@ -28,7 +28,7 @@ function refusal(begin: bigint, end = begin, clusterTime?: bigint): string {
   return cluster.measure('n1', shifted(factsOf(device, 'tsa1', 1, 0n), { begin, end })).reason;
 }
 
-test('with the keys of a node and of a TSA a measurement could be dated ahead at will', (t) => {
+test('a measurement that is dated ahead of cluster time is refused', (t) => {
   t.is(refusal(300n * DAY), 'DATED_AHEAD');
   t.is(
     refusal(0n, 300n * DAY),

@@ -21,7 +21,7 @@ import {
   signedFacts,
 } from '../../../support/authority/cluster.js';
 
-test('whoever stole a node could certify devices that it never saw and use up their numbers: now the device must have signed', (t) => {
+test('a measurement counts only if its device has signed it', (t) => {
   const forged = (forge: (facts: MeasurementFacts) => Partial<MeasurementFacts>): string => {
     const cluster = new Cluster();
     const device = cluster.device('tsa1');
@@ -76,7 +76,7 @@ test('what a device signed for one session, device or cluster counts for no othe
   t.is(cluster.measure('n1', { ...facts, ...signed, samples: [] }).reason, 'NOT_SIGNED_BY_DEVICE');
 });
 
-test('what a device signed for one node was of use to every other, for ever', (t) => {
+test('readings that a device signed for one node count for no other node or run', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   const facts = factsOf(device, 'tsa1', 1, 0n);
@@ -86,7 +86,7 @@ test('what a device signed for one node was of use to every other, for ever', (t
   t.is(cluster.measure('n1', facts).reason, '');
 });
 
-test('whoever opened sessions in a device’s name kept all others from auditing it', (t) => {
+test('sessions that others open in the name of a device do not block its audits', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   for (let i = 0; i < 9; i += 1)
@@ -111,7 +111,7 @@ test('a suspended key vouches for nothing more, its successor does', (t) => {
   );
 });
 
-test('of several keys one was suspended, and what it had signed just before was certified all the same', (t) => {
+test('what a key signed just before its suspension is not certified', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   const next = keyOf('tsa1 next');
@@ -141,7 +141,7 @@ test('that a device has stopped is on record by its own signature of this order'
   t.is(acknowledged('tsa1', 0, 'other.test'), 'NOT_SIGNED_BY_DEVICE');
 });
 
-test('what a node said once was said again in its name, dated anew, as soon as it was forgotten', (t) => {
+test('a sealed command that is replayed after it has been forgotten is refused', (t) => {
   const cluster = new Cluster();
   const nonce = new Uint8Array(16);
   const started = { kind: 'nodeStarted', run: runOf('n1'), version: '1', supports: 5 } as const;
@@ -164,7 +164,7 @@ test('that a stop order waited is the word of the node that says so', (t) => {
   t.is(cluster.applyPayload(cluster.sealed(open)).reason, '');
 });
 
-test('every member could speak for every other: now a node signs what it says', (t) => {
+test('a command counts only if the node that it names has signed it', (t) => {
   const cluster = new Cluster();
   const started = { kind: 'nodeStarted', run: runOf('forged'), version: '1', supports: 5 } as const;
   const nonce = new Uint8Array(16);

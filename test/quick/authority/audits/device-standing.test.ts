@@ -101,7 +101,7 @@ test('the certificates of time-stamping units are kept beside the log; state and
   t.is(decodeUnits(new Uint8Array(0)), null);
 });
 
-test('a stolen key was accepted again when one person restored it; now what is compromised stays refused', (t) => {
+test('a compromised key of a device cannot be restored or registered again', (t) => {
   const { cluster, device } = stage();
   const key = { device, spki: keyOf('tsa1') };
   cluster.order('sven', { command: 'suspendCredential', ...key, reason: 'lost' });
@@ -137,7 +137,7 @@ test('nobody acts on a stop order that lives for longer than a day, so that two 
   }
 });
 
-test('a stop that a node had carried out before another one recorded it lost its time; now it is on record, once', (t) => {
+test('a stop that one node carried out before another recorded it gets its earlier time on record, once', (t) => {
   const { cluster, device, measure, said } = stage();
   measure();
   const act: Order = { command: 'stopClient', device, reason: 'no quorum' };
@@ -164,7 +164,7 @@ test('a stop that a node had carried out before another one recorded it lost its
   t.is(cluster.authority.device(device)?.stop, null, 'what was released stays released');
 });
 
-test('a stolen key could come back with a new device, or go on with another one; it is refused for all', (t) => {
+test('a stolen key is refused for every device that has it', (t) => {
   const { cluster, device } = stage();
   const spki = keyOf('tsa1');
   cluster.order('ada', registration('tsa0'));

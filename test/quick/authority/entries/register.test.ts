@@ -137,7 +137,7 @@ test('subscribers hear of an incident that concerns them: its beginning, the exp
   t.deepEqual(typesOf(by('olga', close(1))), ['entryClosed']);
 });
 
-test('subscribers who were added to an incident did not hear that it began, and those taken out not that it ended', (t) => {
+test('a subscriber who is added to an incident is told of it, and cannot be taken out', (t) => {
   const { cluster, change, close, by } = registerOf();
   const told = ({ records }: Step) =>
     records.slice(1).map((notice) => [notice.get('kind'), notice.get('subscribers')]);

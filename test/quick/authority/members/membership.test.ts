@@ -85,7 +85,7 @@ test('a node that is ordered in speaks at once, votes and cosigns when consensus
   t.is(after.previous, before);
 });
 
-test('an attestation with lines of nobody made every later receipt longer, for good', (t) => {
+test('an attestation with signature lines of strangers is refused', (t) => {
   const cluster = new Cluster();
   cluster.order('ada', addNode('n3'));
   cluster.configure(['n1', 'n2', 'w1', 'n3']);

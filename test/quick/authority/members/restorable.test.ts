@@ -17,7 +17,7 @@ import {
 
 const born = (): Cluster => new Cluster({ ...genesisOf(), stateMachineVersion: 6 });
 
-test('the clock of a node that is still joining opened an incident without a site, and no node could start', (t) => {
+test('the clock of a node that is still joining opens no incident', (t) => {
   const cluster = born();
   cluster.order('ada', { command: 'addNode', member: memberOf('n3', 'nagoya') });
   const { now } = cluster;

@@ -149,7 +149,7 @@ test('a key that was reported as compromised comes back in no role, by no order'
   t.is(units.reason, 'KEY_COMPROMISED');
 });
 
-test('a device that lost its key could not use it, but a person could', (t) => {
+test('a stolen key of a device cannot be registered for a person', (t) => {
   const cluster = bornAt(6);
   const device = cluster.device('tsa1');
   const spki = keyOf('tsa1');

@@ -77,7 +77,7 @@ const pass = (cluster: Cluster, device: string, request: number): Step => {
 const fail = (cluster: Cluster, device: string, request: number): Step =>
   cluster.measure('n1', factsOf(device, 'a', request, 700n * MS));
 
-test('nobody heard when a healthy TSA was stopped, or when the limit of all was cut; now their subscribers are told', (t) => {
+test('subscribers are told when their TSA is stopped or released, and when the limit is cut', (t) => {
   const cluster = bornAt(6);
   const a = cluster.device('a');
   cluster.order('ada', { ...registration('b'), subscriber: 's-2', policy: { limit: durNs(50n * MS) } });
@@ -350,7 +350,7 @@ test('whoever comes new is not told what everybody heard before', (t) => {
   t.deepEqual([owed('s-1').length, owed('s-2')], [2, [later + 1]]);
 });
 
-test('a contact that is removed took what the next one still lacked with it; now that gets it', (t) => {
+test('when a contact is removed, the next one is still owed its notices', (t) => {
   const cluster = bornAt(6);
   const device = cluster.device('a');
   const { hash } = setDetails(cluster, yamada);
@@ -368,7 +368,7 @@ test('a contact that is removed took what the next one still lacked with it; now
   );
 });
 
-test('invented subscribers filled the list for good; who is forgotten and has no device leaves it', (t) => {
+test('a subscriber without details and devices leaves the list', (t) => {
   const cluster = bornAt(6);
   const { hash } = setDetails(cluster, yamada);
   t.is(cluster.authority.subscribers().size, 1);
@@ -376,7 +376,7 @@ test('invented subscribers filled the list for good; who is forgotten and has no
   t.is(cluster.authority.subscribers().size, 0);
 });
 
-test('a device got thirty days of old notices if the contacts of its subscriber were there first', (t) => {
+test('a new device is not owed the old notices of its subscriber', (t) => {
   const cluster = bornAt(6);
   setDetails(cluster, yamada);
   const from = taiNs(cluster.now + HOUR);

@@ -101,7 +101,7 @@ async function stage(t: ExecutionContext) {
   return { directory, files, open, append, configuration, genesis, keyOf, ordered };
 }
 
-test('one wrong signature spoiled the file for good: a member signs again, or its signature is taken out', async (t) => {
+test('after a wrong signature of a recovery file, the member signs again or the signature is taken out', async (t) => {
   const { configuration, genesis, keyOf, ordered } = await stage(t);
   const path = await ordered(['osaka']);
   const read = () => decodeRecovery(new Uint8Array(readFileSync(path)));

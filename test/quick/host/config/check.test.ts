@@ -127,7 +127,7 @@ test('peers that share address and port are refused by the check, however the ad
   await t.notThrowsAsync(check(['n1', '127.0.0.1:11'], ['n2', '192.0.2.1:1'], ['n3', '192.0.2.1:2']));
 });
 
-test('where every site had lost its data, the cluster would have begun a second log under its name', (t) => {
+test('an empty data directory under an old genesis is refused, so that no second log begins', (t) => {
   const { directory, files, configuration } = stage(['tokyo', 'osaka', 'fukuoka']);
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
   const verified = verifyGenesis(files.genesis, nodeVerifier);
@@ -192,7 +192,7 @@ test('where there is a data directory its members count: after a recovery the su
   rmSync(directory, { recursive: true, force: true });
 });
 
-test('a start would have refused the storage engine that the check had accepted', async (t) => {
+test('the configuration check refuses a storage engine that the start would refuse', async (t) => {
   const { directory, files, configuration } = stage(['tokyo', 'osaka', 'fukuoka']);
   t.teardown(() => rmSync(directory, { recursive: true, force: true }));
   const path = join(directory, 'nodes/n1/data');

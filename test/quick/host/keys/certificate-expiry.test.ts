@@ -13,7 +13,7 @@ const [member] = genesisFixture().genesis.members;
 const certificate = member?.issuingCertificate ?? new Uint8Array(0);
 const endsOn = (day: number) => certificateExpiries('tokyo', [certificate], certificate, born + day * 86_400);
 
-test('nobody heard of certificates that ended until nothing could be ordered any more', (t) => {
+test('a node warns of its certificates from 60 days before they expire', (t) => {
   const told = (day: number) => expiryWarnings(endsOn(day));
   t.deepEqual(told(0), []);
   t.deepEqual(told(670), []);

@@ -79,7 +79,7 @@ async function world(t: ExecutionContext, change: (config: NodeConfig) => NodeCo
   };
 }
 
-test('a new certificate was only taken up by a restart', async (t) => {
+test('a new TLS certificate is taken up without a restart', async (t) => {
   const { certificate, issue, look, ends, told, used } = await world(t);
   await look();
   t.deepEqual([told, used], [[], []], 'nothing has changed');

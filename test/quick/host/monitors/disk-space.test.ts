@@ -20,7 +20,7 @@ test('little space is less than a tenth, or less than 4 GiB', (t) => {
   t.true(isTold(3.9, 10));
 });
 
-test('disks filled at all sites together, and the first sign was the end of the nodes', async (t) => {
+test('a node warns once a day of a disk that fills up', async (t) => {
   const told: string[] = [];
   let space: DiskSpace | null = { free: 50 * GIB, total: 100 * GIB };
   const watch = new DiskMonitor(
@@ -49,7 +49,7 @@ test('disks filled at all sites together, and the first sign was the end of the 
   t.is(watch.space, null, 'what is not known has no value');
 });
 
-test('a disk began to fail, and the node that went on said nothing of it', async (t) => {
+test('a node that goes on after a read error warns of its disk', async (t) => {
   const told: string[] = [];
   const unreadable: string[] = [];
   const watch = new DiskMonitor(

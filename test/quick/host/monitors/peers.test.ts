@@ -4,7 +4,7 @@ import test from 'ava';
 import { PeerMonitor } from '../../../../src/host/monitors/peers.js';
 import { RpcError } from '../../../../src/wire/rpc-error.js';
 
-test('a firewall between two followers showed nowhere until the leader was lost, and with it the service', (t) => {
+test('a peer from which nothing is heard is reported, and so is its return', (t) => {
   const told: string[] = [];
   let members = ['tokyo', 'osaka'];
   let now = 0;

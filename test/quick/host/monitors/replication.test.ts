@@ -6,7 +6,7 @@ import type { Raft, ReadResult } from '../../../../src/raft/driver-api.js';
 import { logIndex, nodeId } from '../../../../src/raft/types.js';
 import { S, SmallCluster, type SmallNode } from '../../../support/node/small-cluster.js';
 
-test('a node that heard its leader and was not heard was ready for minutes, hundreds of entries behind', (t) => {
+test('a node that hears its leader but is not heard is not ready', (t) => {
   let now = 0;
   let leader: string | null = 'tokyo';
   let answer: ReadResult = { status: 'unknown' };

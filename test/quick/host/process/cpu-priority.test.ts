@@ -22,7 +22,7 @@ function niceOfSession(nice: number, own: boolean): number {
 const isPossible = existsSync('/proc/self/autogroup') && process.getuid?.() === 0;
 
 (isPossible ? test : needs('the root account on Linux', test.skip))(
-  'the priority of a service counted for nothing against other services',
+  'the priority of a service is passed on to its own scheduling group only',
   (t) => {
     t.is(niceOfSession(-10, true), -10);
     t.is(niceOfSession(0, true), 0, 'without a priority there is nothing to pass on');

@@ -25,7 +25,7 @@ test('each process leaves how it ended; one that could say nothing was killed', 
 });
 
 test.serial(
-  'after a power cut soon after a start, the clean stop before it passed for the end',
+  'a start syncs its exit note, so that a power cut does not pass for the clean stop before it',
   async (t) => {
     const place = mkdtempSync(join(directory, 'power-'));
     const first = new LastExitFile(place);

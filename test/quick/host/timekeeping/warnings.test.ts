@@ -17,7 +17,7 @@ const statusOf = ({ discipline }: SimulatedWorld): ClockStatus =>
     delayOfRestartNs: discipline.status().delayOfRestartNs,
   }) as unknown as ClockStatus;
 
-test('the third start within minutes waited for the budget without a word: the second one warns of it', (t) => {
+test('a node warns when a restart would leave it waiting for its query budget', (t) => {
   const options = {
     seed: 4,
     profile: profiles['public-nict'],
@@ -87,7 +87,7 @@ test('a clock that waits for its budget is told in the journal once, a refused s
   t.deepEqual(concerns.warnings, []);
 });
 
-test('a host clock that was an hour ahead was no alarm', (t) => {
+test('a host clock that is far from the TAA clock raises an alarm', (t) => {
   const at = (seconds: number, uncertaintyNs = 1_000_000n) =>
     wrongClockFinding({ offsetNs: BigInt(seconds * 1e3) * 1_000_000n, uncertaintyNs });
   t.is(at(3600)?.code, 'hostClockWrong');

@@ -79,7 +79,7 @@ test('a log is repaired by the one peer that still has the entries, while no sna
   t.true(state.repaired);
 });
 
-test('a stolen peer brought a node that repaired its log to a term in which it deposed every leader of the others', (t) => {
+test('a peer cannot raise the term of a node that repairs its log', (t) => {
   const { repair, state } = damagedLog();
   const { run } = nodeIn({
     repair,

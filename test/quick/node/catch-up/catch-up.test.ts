@@ -138,7 +138,7 @@ test('a node that loses its power again and again while it fetches what it lacks
   expectSameLeaves(t, cluster, away, cluster.leader as SmallNode);
 });
 
-test('while it fetched old records, a node answered INTERNAL to who asked for one, so that nobody asked another node', async (t) => {
+test('a node that is still fetching old records answers CATCHING_UP when asked for one', async (t) => {
   const cluster = new SmallCluster(6, { pullRate: 20_000 });
   const away = leaveBehind(cluster, 1200, 100);
   cluster.boot(away);

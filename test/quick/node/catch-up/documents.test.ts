@@ -138,7 +138,7 @@ test('a full disk at one site holds up no order, is told, and gets its documents
   t.deepEqual([documents.lacking, documents.problem, world.holders(hash)], [0, null, names]);
 });
 
-test('an erasure was overlooked if another document came back at the same moment', (t) => {
+test('a document is erased even if another one comes back at the same moment', (t) => {
   const world = new World();
   const [gone, back] = [documentOf('gone', 10), documentOf('back', 10)];
   const { documents, erased } = world.register;
@@ -197,7 +197,7 @@ test('what is transferred when a node ends is not sent again', (t) => {
   t.true((world.received.get('n1') ?? 0) < 8_000_000 - part + 600_000);
 });
 
-test('a start from an old state would have erased what was added anew since, on all disks at once', (t) => {
+test('a start from an old state does not erase a document that was added again since', (t) => {
   const world = new World();
   const { hash, ...plan } = documentOf('plan', 1000);
   world.register.erased.set(hex(hash), { hash, leaf: 2 });

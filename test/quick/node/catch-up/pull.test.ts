@@ -43,7 +43,7 @@ test('a snapshot that a quorum did not publish is not installed; that of the nex
   t.true(isLarge(state.installed));
 });
 
-test('a stolen member could give a log’s beginning an earlier term, by which the node later dropped what it had acknowledged', (t) => {
+test('a peer cannot give an installed snapshot an earlier term', (t) => {
   const proven = new PublishedLedger({ size: 300, state: text('state'), term: 7 });
   const { catchUp, state, run } = nodeIn({
     image: ownImage,
@@ -77,7 +77,7 @@ test('a snapshot whose peer goes away is fetched on from another one, from where
   );
 });
 
-test('one lost answer made a node begin anew, with the newer snapshot of a peer that had the old one no more', (t) => {
+test('after a lost answer a node goes on fetching the same snapshot', (t) => {
   const newer = new PublishedLedger({ size: 400, state: random.bytes(MIB) });
   let isLost = false;
   const { catchUp, state, run } = nodeIn({
@@ -241,7 +241,7 @@ test('a ledger whose peer goes away is filled on from another one, and no piece 
   t.is(new Set(answered.map((asked) => JSON.stringify(asked))).size, answered.length);
 });
 
-test('one peer said that there are no bodies, and the ledger was called whole', (t) => {
+test('one peer that claims to have no bodies does not end the filling of a ledger', (t) => {
   const node = fillingNode((asked, peer) => {
     const answer = whole.answer(asked);
     return peer === 'n2' && answer.kind === 'bodies' ? { ...answer, bodies: [] } : answer;
@@ -260,7 +260,7 @@ test('whoever can say that there are no more bodies is enough when the others ca
   t.true(holdsAll(node));
 });
 
-test('a peer that gave the same bodies again and again kept a ledger from ever being whole', (t) => {
+test('a ledger becomes whole although one peer repeats the same bodies', (t) => {
   const first = whole.answer({ kind: 'askBodies', after: new Uint8Array(32), size: whole.image.size });
   const node = fillingNode((asked, peer) =>
     peer === 'n2' && asked.kind === 'askBodies' && first.kind === 'bodies'

@@ -100,7 +100,7 @@ test('a snapshot is kept with the proof that it came with', (t) => {
   t.deepEqual(decodeKeptSnapshot(encodeKeptSnapshot({ ...kept, proof })), { ...kept, proof });
 });
 
-test('a step of the members may hold appointments and allowances: no such snapshot could be read', (t) => {
+test('a snapshot whose membership steps hold appointments and allowances reads back', (t) => {
   const order = { statement: hash(1), signature: hash(2), signer: 'ada', algorithm: 'ecdsa-p256-sha256' };
   const allowed = [{ node: 'n1', signature: new Uint8Array(64) }];
   const members = [{ order, note: null, people: [order], allowed }];

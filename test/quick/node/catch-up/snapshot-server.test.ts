@@ -128,7 +128,7 @@ test('a snapshot that another node offered is had here as well, once that node i
   t.deepEqual(state.answers, [{ kind: 'part', digest, at: 60, bytes: bytes.subarray(60) }]);
 });
 
-test('a question for a tile far beyond the tree ended the process of whoever was asked', (t) => {
+test('a request for a tile far beyond the tree is answered with none', (t) => {
   const { server, state } = serverOf([], 0);
   server.receive('n2', { kind: 'askTiles', level: 6, index: Number.MAX_SAFE_INTEGER, count: 1 });
   t.deepEqual(state.answers, [{ kind: 'none', to: 'askTiles' }]);

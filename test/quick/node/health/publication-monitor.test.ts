@@ -23,7 +23,7 @@ test('what is published goes on, however late, is not stalled; what stands still
   t.false(watch.isStalled(300, 300, at(300)));
 });
 
-test('after the first start nobody was named as missing: all had signed, and no clock knew the time yet', (t) => {
+test('when all have signed but no clock has the time, the clocks are named as the cause', (t) => {
   const voter = (name: string, signed: boolean, serves: boolean | null): VoterStatus => ({
     name,
     signed,

@@ -13,7 +13,7 @@ const MEMBER: ReadinessFacts = {
 };
 const NEWCOMER: ReadinessFacts = { ...MEMBER, kind: undefined, publishedSize: 7 };
 
-test('a newcomer whose tree is not the one that the others signed became a voter that never cosigned', (t) => {
+test('a newcomer whose tree differs from the signed one is not ready to vote', (t) => {
   t.true(isReady(NEWCOMER));
   t.false(isReady({ ...NEWCOMER, diverged: true }));
   t.false(isReady({ ...NEWCOMER, publishedSize: 0 }), 'complete, and compared with nothing');

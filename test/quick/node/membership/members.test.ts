@@ -125,7 +125,7 @@ test('a node with a damaged log asks the members of today, and whoever its confi
   );
 });
 
-test('a leader with a backlog to apply took out whom it did not know to be ordered, for good', (t) => {
+test('a leader changes no members while it has a backlog to apply', (t) => {
   const { cluster, keeper, seen } = stage('n1');
   add(cluster);
   seen.shown.add('n3');

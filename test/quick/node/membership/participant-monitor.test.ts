@@ -36,7 +36,7 @@ test('a node whose disk lost what it had acknowledged is to be replaced: its lea
   t.is(criticalSites.length, 2, 'it is not counted any more: neither of the others may fail');
 });
 
-test('an older copy of a directory, and then the newest one, was called a log that had everything and ends there', (t) => {
+test('a node that comes back with an older copy of its directory is told what its log had lost', (t) => {
   const told: string[] = [];
   const watch = new ParticipantMonitor('n1', { notify: ({ message }) => told.push(message) });
   const [acknowledged, older] = [logIndex(2552), logIndex(2310)];

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { PeerAdmission } from '../../../../src/rpc/peers/admission.js';
 
-test('a thief who had the TLS key of a member of the genesis could connect in its name for as long as its certificate lasted', (t) => {
+test('a replaced TLS key of a member of the genesis is no longer admitted', (t) => {
   const admission = new PeerAdmission(['n2']);
   const [stolen, fresh] = [Uint8Array.of(1), Uint8Array.of(2)];
   const member = { node: 'n2', votes: true, address: '', tlsKey: null, incarnation: null };

@@ -4,7 +4,7 @@ import test from 'ava';
 import { doorsOf } from '../../../support/node/served.js';
 import { S, SmallCluster } from '../../../support/node/small-cluster.js';
 
-test('in every ordinary failover linearizable reads failed at once with NO_QUORUM, while appends waited and succeeded', async (t) => {
+test('a linearizable read waits through a failover, and fails only without a quorum', async (t) => {
   const cluster = new SmallCluster(49);
   cluster.until(
     () => cluster.nodes.every((node) => node.ready && node.core?.impairments().length === 0),

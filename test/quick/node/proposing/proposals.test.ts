@@ -45,7 +45,7 @@ const entry = (payload: Uint8Array): { index: LogIndex; payload: Uint8Array } =>
   payload,
 });
 
-test('behind a stuck disk everything waited in memory until its timeout ended', (t) => {
+test('behind a stuck disk, proposals beyond the limit are refused at once', (t) => {
   const bench = new Bench();
   const told: CommandResult['status'][] = [];
   const payload = new Uint8Array(MAX_WAITING_BYTES / 4);
@@ -84,7 +84,7 @@ test('what was refused is proposed again, ever more rarely, until its timeout en
   t.deepEqual(bench.told, [{ at: S, status: 'unknown' }]);
 });
 
-test('what was refused to the end because too much waits is in no log, and was told as an unknown outcome', (t) => {
+test('a proposal that was only ever refused as overloaded is reported so, not as unknown', (t) => {
   const answers = (...given: readonly ProposeResult['status'][]): CommandResult['status'] | undefined => {
     const bench = new Bench();
     bench.submit();
@@ -129,7 +129,7 @@ test('an answer ends the wait once', (t) => {
   t.deepEqual(bench.told, [{ at: 0, status: 'accepted' }]);
 });
 
-test('a stolen leader answered for a command that it kept back, with one of its own under the same nonce', (t) => {
+test('the answer to another command with the same nonce does not end a proposal', (t) => {
   const bench = new Bench();
   const [nonce, said] = [Uint8Array.of(1), Uint8Array.of(0xa5, 7)];
   const seal = (applied: number): Uint8Array =>

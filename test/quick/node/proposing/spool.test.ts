@@ -334,56 +334,50 @@ test.serial('a spool that cannot be opened at the moment keeps what it holds', a
   t.deepEqual(readSpool(new Uint8Array(readFileSync(at)))?.items, [Uint8Array.of(1)]);
 });
 
-test.serial(
-  'after a spool that could not be read, the next record erased all that waited in it',
-  async (t) => {
-    const at = path(t);
-    const first = new SpoolFile(at);
-    await append(first, Uint8Array.of(1));
-    await first.close();
-    const second = new SpoolFile(at);
-    const readFile = (): Promise<never> => Promise.reject(new Error('EIO: i/o error, read'));
-    await withFiles({ readFile }, () =>
-      t.throwsAsync(load(second), {
-        message: /records cannot be read \(EIO.*renamed to .*records\.unread-/,
-      }),
-    );
-    await append(second, Uint8Array.of(2));
-    await clear(second);
-    await append(second, Uint8Array.of(3));
-    await second.close();
-    const found = readdirSync(dirname(at)).map(
-      (name) => readSpool(new Uint8Array(readFileSync(join(dirname(at), name))))?.items,
-    );
-    t.deepEqual(found, [[Uint8Array.of(3)], [Uint8Array.of(1)]]);
-  },
-);
+test.serial('a spool that cannot be read is set aside, not overwritten', async (t) => {
+  const at = path(t);
+  const first = new SpoolFile(at);
+  await append(first, Uint8Array.of(1));
+  await first.close();
+  const second = new SpoolFile(at);
+  const readFile = (): Promise<never> => Promise.reject(new Error('EIO: i/o error, read'));
+  await withFiles({ readFile }, () =>
+    t.throwsAsync(load(second), {
+      message: /records cannot be read \(EIO.*renamed to .*records\.unread-/,
+    }),
+  );
+  await append(second, Uint8Array.of(2));
+  await clear(second);
+  await append(second, Uint8Array.of(3));
+  await second.close();
+  const found = readdirSync(dirname(at)).map(
+    (name) => readSpool(new Uint8Array(readFileSync(join(dirname(at), name))))?.items,
+  );
+  t.deepEqual(found, [[Uint8Array.of(3)], [Uint8Array.of(1)]]);
+});
 
-test.serial(
-  'after a spool was emptied by a sync that failed, later records stood behind a hole',
-  async (t) => {
-    const at = path(t);
-    const spool = new SpoolFile(at);
-    await append(spool, Uint8Array.of(1));
-    await spool.close();
-    const { open } = promises;
-    const failingOnce: typeof open = async (...given) => {
-      const file = await open(...given);
-      const datasync = file.datasync.bind(file);
-      file.datasync = () => {
-        file.datasync = datasync;
-        return Promise.reject(new Error('EIO: i/o error, fdatasync'));
-      };
-      return file;
+test.serial('records that follow a failed emptying of the spool can be read back', async (t) => {
+  const at = path(t);
+  const spool = new SpoolFile(at);
+  await append(spool, Uint8Array.of(1));
+  await spool.close();
+  const { open } = promises;
+  const failingOnce: typeof open = async (...given) => {
+    const file = await open(...given);
+    const datasync = file.datasync.bind(file);
+    file.datasync = () => {
+      file.datasync = datasync;
+      return Promise.reject(new Error('EIO: i/o error, fdatasync'));
     };
-    await withFiles({ open: failingOnce }, () => t.throwsAsync(clear(spool), { message: /EIO/ }));
-    await append(spool, Uint8Array.of(2));
-    await spool.close();
-    t.deepEqual(await load(new SpoolFile(at)), [Uint8Array.of(2)]);
-  },
-);
+    return file;
+  };
+  await withFiles({ open: failingOnce }, () => t.throwsAsync(clear(spool), { message: /EIO/ }));
+  await append(spool, Uint8Array.of(2));
+  await spool.close();
+  t.deepEqual(await load(new SpoolFile(at)), [Uint8Array.of(2)]);
+});
 
-test.serial('each record that a full disk refused left a descriptor open', async (t) => {
+test.serial('a record that a full disk refuses leaves no descriptor open', async (t) => {
   const spool = new SpoolFile(path(t));
   const openFiles = (): number => readdirSync('/proc/self/fd').length;
   await onDiskWith(0, async () => {

@@ -79,7 +79,7 @@ test('who waits too long is told when to come back, and who hangs up meanwhile k
   t.deepEqual(arrivals.counts, { entering: 2, waiting: 0, turnedAway: 1 });
 });
 
-test('a client that can wait is told that it is in line, and was not sent from node to node', (t) => {
+test('a client that can wait is told that it is in line', (t) => {
   const { arrivals, come, pass } = entrance();
   const [first] = [come(), come()];
   const told: number[] = [];
@@ -102,7 +102,7 @@ test('a client that can wait is told that it is in line, and was not sent from n
   t.is(pauses.length, 1, 'unless it would take longer than the client waits');
 });
 
-test('where no session can be opened, whoever was in line stayed there', (t) => {
+test('when no session can be opened, waiting clients are turned away', (t) => {
   const { arrivals, come } = entrance();
   const [, , third] = [come(), come(), come()];
   arrivals.dismiss();
@@ -154,7 +154,7 @@ test('all of a crowd that does as it is told gets in', (t) => {
   t.true(now < 18_000, `${now} ms`);
 });
 
-test('clients whose opening failed at once kept their places for ever', (t) => {
+test('a client whose opening fails at once frees its place', (t) => {
   const { arrivals } = entrance();
   const leaving: (() => void)[] = [];
   // As a session does: it ends, and gives its place back, while it begins.

@@ -64,7 +64,7 @@ test('whoever one person has suspended where two must sign comes in to read and 
   t.is(admissionRefusal(cluster.authority, eve, false)?.reason, 'CREDENTIAL_SUSPENDED');
 });
 
-test('a suspended key of a device is called suspended: the advice was to register it, which is refused', (t) => {
+test('a suspended key of a device is refused as suspended, not as unregistered', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   const spki = keyOf('tsa1');

@@ -152,7 +152,7 @@ test('a reading that no state machine can judge ends the measurement with the re
   t.like(live.said.at(-1), { kind: 'outcome', reason: 'READINGS_INCONSISTENT' });
 });
 
-test('a client that had given up an audit was not heard until the probe had timed out', (t) => {
+test('a new audit request ends the probe of the one that the client gave up', (t) => {
   let now = 1_000_000_000n;
   const { session, said } = liveSession({ taiMinusUtc: 37, epoch: 1 }, { env: { mono: () => monoNs(now) } });
   session.receive({ kind: 'auditRequest', request: 1 });
@@ -182,7 +182,7 @@ test('a device cannot be audited faster by having several streams', (t) => {
   t.is(begun, 11, 'ten a second, the last one a little early');
 });
 
-test('a client that asked every 100 ms by its own clock was refused whenever a request was faster than the one before', (t) => {
+test('a client that asks every 100 ms is not refused because of jitter', (t) => {
   const sent = 1_000_000_000n;
   let now = sent;
   const { session, said } = liveSession({ taiMinusUtc: 37, epoch: 1 }, { env: { mono: () => monoNs(now) } });
@@ -235,7 +235,7 @@ test('a release names the order that it lifts, so that it cannot lift another', 
   t.is(said.length, 2, 'nor does it concern another device');
 });
 
-test('two programs with one certificate were both served without a word', (t) => {
+test('a client is told when another program connects with its certificate', (t) => {
   const { session, said } = liveSession({ taiMinusUtc: 37, epoch: 1 });
   const before = said.length;
   const opened = (id: number, of = device) =>
@@ -325,7 +325,7 @@ for (const [what, found, reason] of [
   ['its key was suspended', { ...device, credentials: [] }, 'CREDENTIAL_SUSPENDED'],
   ['its registration was taken back', undefined, 'CLIENT_NOT_REGISTERED'],
 ] as const) {
-  test(`a client was not told that ${what} while it waited for a place`, (t) => {
+  test(`a client that waits for a place is told that ${what}`, (t) => {
     let isChanged = false;
     let begin = (): void => undefined;
     const { said, ended } = liveSession(
@@ -351,7 +351,7 @@ for (const [verdict, isIn] of [
   ['pass', true],
   ['inconclusive', false],
 ] as const) {
-  test(`the next client ${isIn ? 'waited for the certificate of the one before' : 'waits while the first audit was inconclusive'}`, (t) => {
+  test(`the next client ${isIn ? 'does not wait for the certificate of the one before' : 'waits while the first audit was inconclusive'}`, (t) => {
     let places = 1;
     const audit = { device: device.id, sequence: 1, judgement: { verdict } } as Audit;
     let isMeasured = false;
@@ -396,7 +396,7 @@ for (const [verdict, isIn] of [
   });
 }
 
-test('a client that answers slowly for a moment was measured in vain, and each time all nodes recorded it', (t) => {
+test('a client that answers slowly for a moment gets more probes', (t) => {
   let now = 0n;
   let delay = 150_000_000n;
   const clock = { taiMinusUtc: 37, epoch: 1 };

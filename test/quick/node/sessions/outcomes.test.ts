@@ -14,7 +14,7 @@ const certified = {
   outcome: { kind: 'certified', leaf: 7 },
 } as Audit;
 
-test('after a change of node, a client waited up to two seconds for a certificate that nobody published', (t) => {
+test('a node asks for publication when a client that has changed nodes waits for a certificate', (t) => {
   const told: OutcomeMessage[] = [];
   let published = 7;
   let wanted = 0;

@@ -25,7 +25,7 @@ test('a node knows what it measured until the audit has its outcome, and what wa
   t.true(measured.has(facts(3)));
 });
 
-test('what a client had refused again and again was remembered for a day', (t) => {
+test('a node forgets a measurement that was refused', (t) => {
   const measured = new OwnMeasurements(() => monoNs(0n));
   const submit: Proposals['submit'] = (_nonce, _payload, _patience, done) => done(result);
   const submitBatched: SignedProposals['submitBatched'] = (group) => {

@@ -33,7 +33,7 @@ function logOf(outcome: AuditOutcome | null): LogBackend {
   return served.backend.log;
 }
 
-test('who asked for the receipt of an audit that was not passed was told to try again, for ever', async (t) => {
+test('the receipt of an audit that did not pass is NOT_FOUND', async (t) => {
   const decided: readonly AuditOutcome[] = [
     { kind: 'failed' },
     { kind: 'inconclusive', reason: 'DELAY_TOO_LONG' },

@@ -11,7 +11,7 @@ const all = Array.from({ length: 1_000 }, (_, n) => ({
   ...{ of: '0', sinceTaiNs: '0', expectedTaiNs: '0', closedTaiNs: '0' },
 }));
 
-test('three hundred long notes were more than a client takes: they come in pages, each entry once', async (t) => {
+test('three hundred entries with long notes come in pages, each entry once', async (t) => {
   const register = {
     entries: ({ start = 0 }) => Promise.resolve(all.filter(({ number }) => Number(number) >= start)),
   };

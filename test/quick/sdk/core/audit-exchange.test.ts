@@ -75,7 +75,7 @@ test('a TSA that no node can judge does not go round among them', (t) => {
   t.is(sessions.length, 6, 'after 3, 6, 12 … audits');
 });
 
-test('a TSA whose nearest node had all that it measured refused never opened', (t) => {
+test('a TSA opens through another node if the measurements of the nearest one are refused', (t) => {
   const { cluster, tsa } = scene();
   cluster.policy = { ...policy, interval: durNs(10n * S), lease: durNs(30n * S) };
   cluster.node('n1').isRefused = true;
@@ -93,7 +93,7 @@ test('a TSA whose nearest node had all that it measured refused never opened', (
   );
 });
 
-test('a TSA whose measurements were refused was told to sign a new command', (t) => {
+test('a TSA whose measurement is refused is told that the client tries another node', (t) => {
   const { message, retryable } = new SdkError('COMMAND_REFUSED', 'n1 cannot audit now', { retryable: true });
   t.regex(message, /^COMMAND_REFUSED: n1 cannot audit now\. Do nothing: the client tries another node/);
   t.true(retryable);

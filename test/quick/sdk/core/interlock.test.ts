@@ -175,7 +175,7 @@ for (const { way, closes, code, reopens } of ways) {
   });
 }
 
-test('a tick that was read late passed for a monotonic clock that falls behind', (t) => {
+test('a tick that is read late is not taken for a clock that falls behind', (t) => {
   const story = new Story().opened();
   story.runs(19n * CADENCE);
   // The process loses the processor right before it reads the clocks; the next tick is due at once, and one comes 1 ms early.

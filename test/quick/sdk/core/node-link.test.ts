@@ -105,7 +105,7 @@ test('a TSA goes back to the nearest node after its restart, once, and stays per
   t.is(states.lastIndexOf(false), states.indexOf(true) - 1, 'it never closed');
 });
 
-test('a healthy session was left for a nearer node that no longer answered', (t) => {
+test('a healthy session is not left for a nearer node that no longer answers', (t) => {
   const { cluster, tsa } = scene();
   cluster.policy = rarelyAudited;
   const near = cluster.node('n1');
@@ -128,7 +128,7 @@ test('a healthy session was left for a nearer node that no longer answered', (t)
   t.deepEqual(tsa.errors(), ['SESSION_ENDED', 'SESSION_ENDED'], 'of the two restarts');
 });
 
-test('the node of the session was taken for one that is nearer than itself', (t) => {
+test('the node of the session is not nearer than itself', (t) => {
   const endpoints = new Endpoints(['n1', 'n2'], () => 0);
   for (let i = 0; i < 3; i += 1) {
     // The path was slow, and is not any more.
@@ -231,7 +231,7 @@ test('a node that is busy for long is left for another; if all are, the program 
   t.true(asked <= 30, `${asked} times in 30 s`);
 });
 
-test('a survey that found a busy node fit cancelled the pause that it had asked for', (t) => {
+test('a survey does not cancel the pause that a busy node has asked for', (t) => {
   const cluster = new VirtualCluster();
   const nodes = [...cluster.nodes.values()];
   for (const node of nodes) node.sendsAwayFor = durNs(20n * S);
@@ -266,7 +266,7 @@ test('a busy node is no successor and no nearer node until its pause is over', (
   t.deepEqual(found(20n), ['n1', 'n1', true, 'n1']);
 });
 
-test('a program that had to wait for the processor took its node for a silent one', (t) => {
+test('a program that has to wait for the processor does not take its node for silent', (t) => {
   const cluster = new VirtualCluster();
   for (const node of cluster.nodes.values()) node.commit = (done) => cluster.scheduler.after(4n * S, done);
   const tsa = new VirtualTsa(cluster);
@@ -278,7 +278,7 @@ test('a program that had to wait for the processor took its node for a silent on
   });
 });
 
-test('nodes that all need longer than usual to open a session were asked for ever, and none got to the end', (t) => {
+test('a TSA connects although all nodes need longer than usual to open a session', (t) => {
   const { cluster, tsa } = scene();
   // No commit for so long as it takes a node to work through a crowd.
   for (const node of cluster.nodes.values()) node.commit = (done) => cluster.scheduler.after(5n * S, done);
@@ -288,7 +288,7 @@ test('nodes that all need longer than usual to open a session were asked for eve
   t.true(tsa.notices.some(connected));
 });
 
-test('a TSA that was in line at a busy node went to the next one, which cost both a handshake and had the same crowd', (t) => {
+test('a TSA that is in line at a busy node stays there', (t) => {
   const cluster = new VirtualCluster();
   for (const node of cluster.nodes.values()) node.lineTakes = durNs(8n * S);
   const tsa = new VirtualTsa(cluster);
@@ -304,7 +304,7 @@ test('a TSA that was in line at a busy node went to the next one, which cost bot
   );
 });
 
-test('a node that forgot who was in line was waited for without end', (t) => {
+test('a TSA leaves a node that has forgotten its place in line', (t) => {
   const cluster = new VirtualCluster();
   const forgetful = cluster.node('n1');
   forgetful.lineTakes = durNs(S);

@@ -79,7 +79,7 @@ test('after a node that was ten seconds ahead, a node that is right is believed 
   t.is(tsa.state, 'open');
 });
 
-test('a clock that could not be read any more was vouched for until the lease ended', (t) => {
+test('a clock that can no longer be read closes the interlock at once', (t) => {
   const { cluster, tsa } = scene({ ownOffset: 0n });
   cluster.policy = { ...rarelyAudited, lease: durNs(60n * S) };
   run(cluster, 3n * S);

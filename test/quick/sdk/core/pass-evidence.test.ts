@@ -7,7 +7,7 @@ import { durNs, monoNs } from '../../../../src/time/types.js';
 import { rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualCluster, VirtualTsa, policy, run } from '../../../support/sdk/virtual-cluster.js';
 
-test('with a lease longer than the life of certificates, what was issued at its end was covered by none', (t) => {
+test('a lease ends no later than its certificate', (t) => {
   const { cluster, tsa } = scene();
   cluster.policy = { ...policy, lease: durNs(60n * S), certificateLife: durNs(5n * S) };
   run(cluster, 2n * S);
@@ -149,7 +149,7 @@ test('a disk that stays full costs memory for a thousand certificates, and then 
   t.deepEqual([tried[0], tried.at(-1)], [3, MAX_QUEUED_CERTIFICATES + 2]);
 });
 
-test('a disk that was full until the lease ended passed for nodes that cannot be reached', (t) => {
+test('a lease that ends on a full disk closes with CERTIFICATE_NOT_STORED', (t) => {
   const { cluster, tsa } = scene();
   run(cluster, 3n * S);
   t.is(tsa.state, 'open');

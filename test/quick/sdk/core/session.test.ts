@@ -32,7 +32,7 @@ test('a TSA starts closed, learns the time, is audited and opens within a second
   t.deepEqual(tsa.errors(), []);
 });
 
-test('the clock was corrected in the middle of its first audit, whose readings then contradicted each other', (t) => {
+test('the clock is not corrected in the middle of its first audit', (t) => {
   // Where the way is slow, the next query would be due before the readings are signed.
   for (const latency of [MS, 900n * MS]) {
     const { cluster } = scene();
@@ -47,7 +47,7 @@ test('the clock was corrected in the middle of its first audit, whose readings t
   }
 });
 
-test('a TSA that only waited for the outcome of its audit looked twenty times a second whether there was something to do', (t) => {
+test('a TSA that waits for the outcome of its audit wakes up rarely', (t) => {
   const { cluster, tsa } = scene();
   run(cluster, 300n * MS);
   cluster.halted = true;

@@ -27,7 +27,7 @@ test('a stop that only its node knows of, since it has no quorum, is not lifted 
   t.is(tsa.state, 'open');
 });
 
-test('a stop that only its node knows of was lifted when that node was silent for a few seconds', (t) => {
+test('a stop that only its node knows of stands while that node is silent', (t) => {
   const { cluster, tsa } = scene();
   run(cluster, 2n * S);
   const node = cluster.node('n1');

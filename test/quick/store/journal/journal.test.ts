@@ -380,7 +380,7 @@ async function withFailedWrite<T>(lost: string, work: () => Promise<T>): Promise
 }
 
 test.serial(
-  'a batch that never reached the disk was acknowledged, because zeros took its error',
+  'a batch that never reached the disk fails, even if the write of zeros got its error',
   async (t) => {
     const store = await open(join(temporaryDirectory(), 'journal'));
     await store.batch([put('a', 'a')], true);

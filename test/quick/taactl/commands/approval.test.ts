@@ -59,7 +59,7 @@ test('an order is shown as that of a person only if every node knows the key tha
   });
 });
 
-test('nobody saw whose key an order appoints, nor its other fields', (t) => {
+test('an order is shown with all its fields, and with the hash of the key that it appoints', (t) => {
   const { spki } = mallory;
   const fields = statementFields(
     statementFor({ command: 'registerPerson', name: 'kim', role: 'admin', spki }),
@@ -95,7 +95,7 @@ test('nobody saw whose key an order appoints, nor its other fields', (t) => {
   );
 });
 
-test('the days of an entry were shown to its approver as moments of 1969', (t) => {
+test('the days of an entry are shown to its approver as dates', (t) => {
   const since = taiNs(1_798_761_637_000_000_000n);
   const fields = { from: 20_544, until: 20_908, due: 20_823, since, expected: since };
   const orders: readonly Order[] = [

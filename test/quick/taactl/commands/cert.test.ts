@@ -92,7 +92,7 @@ function evidence() {
   };
 }
 
-test('any file at all was called verified when the receipt beside it was good', async (t) => {
+test('cert verify refuses a file that is not the certificate of the receipt beside it', async (t) => {
   const { file, receipt, other, verify, alone } = evidence();
   const { certificate } = decodeReceipt(receipt);
   // As OpenSSL writes it.
@@ -126,7 +126,7 @@ test('any file at all was called verified when the receipt beside it was good', 
   }
 });
 
-test('a wrong file was told as evidence that does not hold, with the advice to ask for a better one', async (t) => {
+test('a wrong file is a usage error, and damaged evidence a failed verification', async (t) => {
   const { file, receipt, genesis: genesisFile, receiptFile } = evidence();
   const certificate = file('audit.p7m', decodeReceipt(receipt).certificate);
   const [member] = genesis.members;

@@ -57,7 +57,7 @@ test('approving a list names the nodes that have another one and stop issuing', 
   t.regex(said?.join(' ') ?? '', /^NOT ISSUING tokyo, osaka, from now on until this list is installed there/);
 });
 
-test('approving a list before it was installed anywhere stopped every node', (t) => {
+test('the approval of a list is refused if it would stop every node', (t) => {
   const nodes = [node, { ...node, node: 'osaka' }];
   t.throws(() => checkLeapListApproval('b0', nodes), {
     instanceOf: CliError,

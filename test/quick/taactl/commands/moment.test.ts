@@ -59,7 +59,7 @@ async function evidence(name: string, between: (tsa: AuditedDevice) => void) {
   };
 }
 
-test('a receipt alone was "verified" for any time of its day; beyond the lease it now asks for the next audit', async (t) => {
+test('a receipt alone answers provisionally within its lease, and asks for the next audit beyond it', async (t) => {
   const { measured, first, next, verify } = await evidence('lease', (tsa) => tsa.wait(600n * S));
   const within = await verify(first, '--at', label(measured + 60n * S));
   t.is(within.code, 0, within.err);

@@ -31,7 +31,7 @@ test('a node ordered in at an address that is none could never be reached: refus
   t.regex(reachable.err, /--endpoints is missing/, 'the next thing that is looked at');
 });
 
-test('whoever adds a node was advised to give --force, which only node replace and node remove have', async (t) => {
+test('only node replace and node remove advise --force', async (t) => {
   const { first, ask, file } = await twoNodes(t);
   const { base, n4 } = new MembersFixture();
   const genesis = signGenesis(base.genesis, base.admin);
@@ -48,7 +48,7 @@ test('whoever adds a node was advised to give --force, which only node replace a
   t.regex(removed.err, /TOO_FEW_SIGN: .* until n3 is back.*; --force orders it all the same\n$/);
 });
 
-test('while nobody led, a member was removed without a word of those that are down: the command waits for a leader', async (t) => {
+test('a command that removes a member waits for a leader', async (t) => {
   const { first, second, ask } = await twoNodes(t);
   const { base } = new MembersFixture();
   let leader = '';
@@ -71,7 +71,7 @@ test('while nobody led, a member was removed without a word of those that are do
   t.regex((await later).err, /TOO_FEW_SIGN: .* until n3 is back/);
 });
 
-test('after a recovery the next member was refused until nodes are back that must never run again', async (t) => {
+test('after a recovery, a refused addition names what to wait for, and not the lost nodes', async (t) => {
   const { first, ask, file } = await twoNodes(t);
   const { base, n4 } = new MembersFixture();
   first.backend.admin.genesis = () => signGenesis(base.genesis, base.admin);
@@ -104,7 +104,7 @@ test('after a recovery the next member was refused until nodes are back that mus
   t.regex((await add()).err, /takes some seconds; order it again/);
 });
 
-test('a version that is no number was told as an error of the encoding', async (t) => {
+test('a version that is no number is a usage error', async (t) => {
   for (const version of ['abc', '1.5', '0']) {
     const ran = await taactl(['node', 'raise-version', version]);
     t.is(ran.code, 2);
@@ -147,7 +147,7 @@ test('taactl status names a node with a damaged log as such, and says below what
   t.true(shown.includes(`\nosaka: ${found}\n`), shown);
 });
 
-test('without a leader node list said that any one site may fail: only the leader knows who is down', (t) => {
+test('without a leader, node list does not say whether a site may fail', (t) => {
   const view = (role: string, leader: string, criticalSites: readonly string[] = []) =>
     survivalOf({ role, leader, criticalSites } as unknown as GetStatusResponse__Output);
   t.is(view('RAFT_ROLE_CANDIDATE', ''), 'unknown: nobody leads');

@@ -7,7 +7,7 @@ import { readPolicyFile } from '../../../../cmd/taactl/commands/policy/index.js'
 const directory = mkdtempSync(join(tmpdir(), 'taa-policy-'));
 test.after.always(() => rmSync(directory, { recursive: true }));
 
-test('an OID that YAML takes for a number was refused as an unknown key', async (t) => {
+test('an OID that YAML takes for a number is refused with the advice to quote it', async (t) => {
   const file = join(directory, 'policy.yaml');
   writeFileSync(file, 'policyOid: 1.2\n');
   await t.throwsAsync(readPolicyFile(file), {

@@ -15,7 +15,7 @@ import type { ClusterAccess } from '../../../../src/client/connection.js';
 
 const seconds = (count: number) => durNs(BigInt(count) * NS_PER_S);
 
-test('an audit every ten minutes with a lease of three closed every TSA most of the time, without a word', (t) => {
+test('a policy whose lease or certificates end between audits is refused', (t) => {
   const policy = DEFAULT_AUDIT_POLICY;
   t.notThrows(() => requireNoGaps('TSAs', policy));
   t.throws(() => requireNoGaps('TSAs', { ...policy, interval: seconds(600) }), {
@@ -47,7 +47,7 @@ test('taaStop is not put below what most clocks can keep', (t) => {
   t.notThrows(() => requireClocksWithin(durNs(10n * NS_PER_MS), bounds), 'one clock alone may be too wide');
 });
 
-test('a TSA whose own lease was equal to that of the cluster was left behind by a change, and closed between audits', async (t) => {
+test('a change of the cluster policy is checked against a lease that a TSA has of its own', async (t) => {
   const audit = auditPolicyToProto(DEFAULT_AUDIT_POLICY);
   const cluster = (ownPolicy: readonly string[]): ClusterAccess => {
     const answers = {
@@ -64,7 +64,7 @@ test('a TSA whose own lease was equal to that of the cluster was left behind by 
   });
 });
 
-test('a limit of 500us that was meant to be 500ms closed every TSA with its next audit', async (t) => {
+test('a limit that no TSA would pass is refused', async (t) => {
   const offsets = [2n, 3n, 30n].map((milliseconds) => milliseconds * NS_PER_MS);
   t.throws(() => requireOffsetsWithin(durNs(500_000n), offsets), {
     message: /±500 us, 3 of 3 TSAs .* would not pass the next one: .*±30 ms/,
@@ -84,7 +84,7 @@ test('a limit of 500us that was meant to be 500ms closed every TSA with its next
   await t.notThrowsAsync(requireHarmless(cluster({ lastVerdict: 'VERDICT_FAIL' }), change));
 });
 
-test('a limit that one device cannot meet was accepted for it alone, also as the cluster policy that it falls back to', async (t) => {
+test('a limit that a device cannot meet is refused for it, whether it is its own or that of the cluster', async (t) => {
   const audit = (limit: bigint) => auditPolicyToProto({ ...DEFAULT_AUDIT_POLICY, limit: durNs(limit) });
   const clusterWith = (limit: bigint, lastVerdict = 'VERDICT_PASS'): ClusterAccess => {
     const client = {

@@ -39,7 +39,7 @@ test.before(async (t) => {
   writeFileSync(file('outline.yaml'), OUTLINE);
 });
 
-test('signatures of several sites were written over in place: a full stick would have taken them all', async (t) => {
+test('a recovery file is replaced as a whole, and stays private', async (t) => {
   const recovery = file('recovery.taa');
   const ordered = await order(file('outline.yaml'), recovery);
   t.is(ordered.code, 0, ordered.err);
@@ -60,7 +60,7 @@ test('signatures of several sites were written over in place: a full stick would
   }
 });
 
-test('a mistyped --keys made a directory of that name', async (t) => {
+test('a mistyped --keys is refused, and makes no directory', async (t) => {
   const recovery = file('mistyped.taa');
   const ordered = await order(file('outline.yaml'), recovery);
   t.is(ordered.code, 0, ordered.err);

@@ -86,7 +86,7 @@ test('yes takes both audits, the settlement and doubts that are dated after the 
 });
 
 for (const [cause, steal] of Object.entries(thefts))
-  test(`evidence was "vouched for" although its ${cause} had been reported stolen`, async (t) => {
+  test(`evidence is in doubt once its ${cause} has been reported stolen`, async (t) => {
     const tsa = audited(new AuditedDevice(7));
     const [old, receipt] = [await bracketOf(tsa), await receiptFromLog(tsa.log(), tsa.device, 1)];
     const before = await tsa.doubtsFile();
@@ -221,7 +221,7 @@ test('doubts from before version 7 are unknown until they are entered', async (t
   t.like(await answerAt(tsa, made.earliest), { answer: 'yes' });
 });
 
-test('whoever handed over the bracket of an earlier moment chose the answer for a token after a failed audit', async (t) => {
+test('the bracket of an earlier moment gives no yes for a token after a failed audit', async (t) => {
   const tsa = new AuditedDevice(7);
   const first = tsa.audit();
   tsa.wait(60n * S);
@@ -241,7 +241,7 @@ test('whoever handed over the bracket of an earlier moment chose the answer for 
   t.like(await answerAt(tsa, asked.at.earliest), { answer: 'no', failure: { sequence: 3 } });
 });
 
-test('two passes 5.6 days apart vouched for the time after the first certificate had ended', async (t) => {
+test('two passes 5.6 days apart do not vouch for the time after the first certificate ended', async (t) => {
   const tsa = new AuditedDevice(7);
   const first = tsa.audit();
   tsa.wait((56n * DAY) / 10n);
@@ -342,7 +342,7 @@ function aroundNewYear(inserted: boolean) {
   return { midnight, ask };
 }
 
-test('after a leap second that only the cluster knew, brackets lacked the next audit and 23:59:60 did not exist', async (t) => {
+test('a bracket knows a leap second that only the cluster knew, and answers for 23:59:60', async (t) => {
   const { midnight, ask } = aroundNewYear(true);
   for (const [text, tenths, shown = text] of [
     ['2026-12-31 23:59:58.5 UTC', -15n],

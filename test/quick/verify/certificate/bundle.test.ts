@@ -107,7 +107,7 @@ for (const [why, story, codes] of stories) {
   });
 }
 
-test('a node could move the UTC label of a certificate by a quarter of an hour: TAI − UTC is its word alone', (t) => {
+test('a node cannot move the UTC label of a certificate with an implausible TAI − UTC', (t) => {
   const NS = 1_000_000_000n;
   const labelled = (utcLater: number): Story => {
     const { measuredAt, validity } = template;

@@ -338,8 +338,6 @@ test('any change of a byte is refused, and garbage never throws', (t) => {
 
 // ---- openssl -------------------------------------------------------------------------------------------------------
 
-if (!hasOpenssl) console.log('skipped: verification by openssl cms (package openssl is not installed)');
-
 (hasOpenssl ? test : needs('openssl', test.skip))(
   'openssl verifies a statement and gives back its exact content',
   (t) => {

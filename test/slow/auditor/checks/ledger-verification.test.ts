@@ -256,7 +256,7 @@ test('a ledger that its node would replay further is incomplete, not damaged', a
   });
 });
 
-test('an honest node that was killed right after a change of members was called damaged: who signs then is not known yet', async (t) => {
+test('a node that was killed right after a change of members is incomplete, not damaged', async (t) => {
   const membership = { version: 1, hash: new Uint8Array(32) };
   const root = new Uint8Array(32);
   const note = signedNote(
@@ -274,7 +274,7 @@ test('an honest node that was killed right after a change of members was called 
   t.is(report.verdict, 'incomplete');
 });
 
-test('damage behind records that a node had still to fetch was not told, but their absence and their members were', async (t) => {
+test('damage behind records that a node has still to fetch is reported, and their absence is not', async (t) => {
   const others = { ...headOf(700), membership: { version: 1, hash: new Uint8Array(32) } };
   const filling = {
     ...checkpointAs(700, signedNote({ origin: ORIGIN, ...others }, ['tokyo', 'osaka'], ['osaka'])),

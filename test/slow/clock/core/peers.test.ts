@@ -398,7 +398,7 @@ test('one lost datagram changes nothing, three rounds without a majority end the
   t.is(tokyo.reading().state, 'synchronised', 'to be alone is no fault');
 });
 
-test('a stolen node says at every second round that it stopped for a dispute: one lost datagram of the third stopped the others for good', (t) => {
+test('a stolen node that keeps claiming a dispute does not stop the others when a datagram is lost', (t) => {
   const cluster = started(61);
   const [tokyo, osaka] = [cluster.node('tokyo'), cluster.node('osaka')];
   Object.assign(osaka.discipline, {

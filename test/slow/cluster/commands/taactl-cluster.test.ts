@@ -101,7 +101,7 @@ test.serial('status, node list and clock status: one table, one document', async
 });
 
 test.serial(
-  'without the leader among the endpoints the others looked lost: unknown is unknown, and the leader is named',
+  'without the leader among the endpoints, the state of the others is unknown and the leader is named',
   async (t) => {
     const leader = await leaderOf(cluster);
     const others = cluster.names.filter((name) => name !== leader);
@@ -332,37 +332,37 @@ test.serial('a node that is down: the others answer, and the exit code says that
   t.like(verified.json(), { verdict: 'incomplete' });
 });
 
+test.serial('a removal is refused while a member that must sign it is down', async (t) => {
+  const refused = await settled(
+    async () => {
+      // A new leader takes every node for active at first.
+      await until('the leader misses fukuoka', async () => {
+        const { role, nodes } = await statusOf(cluster, await leaderOf(cluster));
+        const missed = nodes.some(({ node, recentlyActive }) => node === 'fukuoka' && !recentlyActive);
+        return role === 'RAFT_ROLE_LEADER' && missed;
+      });
+      return asAdmin('node', 'remove', 'osaka', '--reason', 'the site closes');
+    },
+    ({ err }) => !/NO_QUORUM|until (tokyo or fukuoka|fukuoka or tokyo) is back/.test(err),
+  );
+  t.is(refused.code, 1);
+  t.regex(refused.err, /TOO_FEW_SIGN: no certificate would be issued until fukuoka is back/);
+  t.true(isOneSentence(refused.err));
+});
+
 test.serial(
-  'a removal stopped all certificates, because a member that had to sign it was down',
+  'the removal of one of three voters warns which losses would then stop the service',
   async (t) => {
-    const refused = await settled(
-      async () => {
-        // A new leader takes every node for active at first.
-        await until('the leader misses fukuoka', async () => {
-          const { role, nodes } = await statusOf(cluster, await leaderOf(cluster));
-          const missed = nodes.some(({ node, recentlyActive }) => node === 'fukuoka' && !recentlyActive);
-          return role === 'RAFT_ROLE_LEADER' && missed;
-        });
-        return asAdmin('node', 'remove', 'osaka', '--reason', 'the site closes');
-      },
-      ({ err }) => !/NO_QUORUM|until (tokyo or fukuoka|fukuoka or tokyo) is back/.test(err),
+    const removed = await settled(
+      () => asAdmin('node', 'remove', 'fukuoka', '--reason', 'the site closes', '-o', 'json'),
+      ({ err }) => !/NO_QUORUM|TOO_FEW_SIGN/.test(err),
     );
-    t.is(refused.code, 1);
-    t.regex(refused.err, /TOO_FEW_SIGN: no certificate would be issued until fukuoka is back/);
-    t.true(isOneSentence(refused.err));
+    t.is(removed.code, 0, removed.err);
+    t.like(removed.json(), { command: 'removeNode', node: 'fukuoka' });
+    t.regex(
+      removed.err,
+      /^taactl: once this is in force, the loss of site (tokyo, or of site osaka|osaka, or of site tokyo) stops the service; place voters/,
+    );
+    t.true(isOneSentence(removed.err));
   },
 );
-
-test.serial('three voters were ordered down to two without a word of what that does', async (t) => {
-  const removed = await settled(
-    () => asAdmin('node', 'remove', 'fukuoka', '--reason', 'the site closes', '-o', 'json'),
-    ({ err }) => !/NO_QUORUM|TOO_FEW_SIGN/.test(err),
-  );
-  t.is(removed.code, 0, removed.err);
-  t.like(removed.json(), { command: 'removeNode', node: 'fukuoka' });
-  t.regex(
-    removed.err,
-    /^taactl: once this is in force, the loss of site (tokyo, or of site osaka|osaka, or of site tokyo) stops the service; place voters/,
-  );
-  t.true(isOneSentence(removed.err));
-});

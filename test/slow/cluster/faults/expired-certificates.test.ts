@@ -29,7 +29,7 @@ function metricsOf(port: number): Promise<string> {
   });
 }
 
-test('one node paused for seconds never came back once certificates had ended, and the second pause cost the quorum', async (t) => {
+test('a paused node comes back although the certificates have expired', async (t) => {
   t.timeout(10 * 60_000);
   const directory = mkdtempSync(join(tmpdir(), 'taa-expired-'));
   const cluster = await LabCluster.start({ directory, policy: LAB_POLICY, process: withShortTimers() });

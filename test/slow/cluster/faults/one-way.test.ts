@@ -13,7 +13,7 @@ import { until } from '../../../support/cluster/until.js';
 
 const [TOKYO, OSAKA, FUKUOKA] = ['tokyo', 'osaka', 'fukuoka'] as const;
 
-test('a node whose inbound port is closed hears the leader and was ready for minutes, hundreds of entries behind', async (t) => {
+test('a node whose inbound port is closed is not ready until the port opens', async (t) => {
   t.timeout(10 * 60_000);
   const directory = mkdtempSync(join(tmpdir(), 'taa-one-way-'));
   const targets = new Map<string, number>();

@@ -568,16 +568,13 @@ test.serial('a node is told to reload, or to be debugged: it says what to do, an
   t.notRegex(said, /debugger|inspector/i);
 });
 
-test.serial(
-  'whoever collected what a node says is gone, or its disk full: that ended the node',
-  async (t) => {
-    const node = spawn(process.execPath, [taad, '--config', new Folder().config], {
-      stdio: ['ignore', 'pipe', 'ignore'],
-    });
-    const ended = new Promise<number | null>((resolve) => node.once('exit', resolve));
-    for await (const chunk of node.stdout) if (String(chunk).includes('"STARTED"')) break;
-    // Leaving the loop has closed the pipe, to which a node writes when it stops.
-    node.kill('SIGTERM');
-    t.is(await ended, 0);
-  },
-);
+test.serial('a node goes on when its log output can no longer be written', async (t) => {
+  const node = spawn(process.execPath, [taad, '--config', new Folder().config], {
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
+  const ended = new Promise<number | null>((resolve) => node.once('exit', resolve));
+  for await (const chunk of node.stdout) if (String(chunk).includes('"STARTED"')) break;
+  // Leaving the loop has closed the pipe, to which a node writes when it stops.
+  node.kill('SIGTERM');
+  t.is(await ended, 0);
+});

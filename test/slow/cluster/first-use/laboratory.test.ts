@@ -93,29 +93,26 @@ test.serial(
   },
 );
 
-test.serial(
-  'Ctrl-C while the laboratory starts was an error, and left its keys in the temporary directory',
-  async (t) => {
-    const temporary = mkdtempSync(join(tmpdir(), 'taa-lab-test-'));
-    const laboratory = spawn(process.execPath, [start], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-      env: { ...process.env, TMPDIR: temporary },
-      // A terminal signals the whole process group.
-      detached: true,
-    });
-    const end = ended(laboratory);
-    await until('a node runs', () => processesOf(temporary).length > 0);
-    process.kill(-(laboratory.pid as number), 'SIGINT');
-    const { code, output } = await end;
-    t.is(code, 0, output);
-    t.regex(output, /are deleted; to keep them next time: npm start -- --dir DIRECTORY\n$/);
-    t.deepEqual(readdirSync(temporary), []);
-    t.deepEqual(processesOf(temporary), []);
-    rmSync(temporary, { recursive: true });
-  },
-);
+test.serial('Ctrl-C while the laboratory starts ends it cleanly, and deletes its keys', async (t) => {
+  const temporary = mkdtempSync(join(tmpdir(), 'taa-lab-test-'));
+  const laboratory = spawn(process.execPath, [start], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    env: { ...process.env, TMPDIR: temporary },
+    // A terminal signals the whole process group.
+    detached: true,
+  });
+  const end = ended(laboratory);
+  await until('a node runs', () => processesOf(temporary).length > 0);
+  process.kill(-(laboratory.pid as number), 'SIGINT');
+  const { code, output } = await end;
+  t.is(code, 0, output);
+  t.regex(output, /are deleted; to keep them next time: npm start -- --dir DIRECTORY\n$/);
+  t.deepEqual(readdirSync(temporary), []);
+  t.deepEqual(processesOf(temporary), []);
+  rmSync(temporary, { recursive: true });
+});
 
-test.serial('after the end of npm, the laboratory and its nodes ran on for ever', async (t) => {
+test.serial('the laboratory and its nodes end when npm ends', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'taa-lab-test-'));
   const npm = spawn('npm', ['start', '--silent', '--', '--dir', directory], { stdio: 'ignore' });
   await until('a node runs', () => processesOf(directory).some((line) => line.includes('taad.yaml')));
@@ -125,7 +122,7 @@ test.serial('after the end of npm, the laboratory and its nodes ran on for ever'
   rmSync(directory, { recursive: true });
 });
 
-test.serial('a laboratory that was killed left its nodes behind', async (t) => {
+test.serial('the nodes of a laboratory end when it is killed', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'taa-lab-test-'));
   const laboratory = startOn('--dir', directory);
   await until('a node runs', () => processesOf(directory).some((line) => line.includes('taad.yaml')));

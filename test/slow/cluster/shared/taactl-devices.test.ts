@@ -70,127 +70,114 @@ test.serial('a device that was registered by mistake is taken off the register',
   t.is((await register()).code, 0, 'the name is free again');
 });
 
-test.serial(
-  'a stolen key of a TSA could not be suspended: keys are added, suspended and restored',
-  async (t) => {
-    const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-    writeFileSync(file('next.pub'), publicKey.export({ type: 'spki', format: 'pem' }));
-    const issue = (name: string): Promise<Ran> =>
-      taactl([
-        ...[
-          'ca',
-          'issue',
-          '--authority',
-          cluster.files.plan.directory,
-          '--lab',
-          '--role',
-          'client',
-          '--name',
-          name,
-        ],
-        ...[
-          '--cluster',
-          cluster.files.plan.clusterId,
-          '--public-key',
-          file('next.pub'),
-          '--out',
-          file('next'),
-        ],
-      ]);
-    for (const name of ['tsa-1', 'stranger']) t.is((await issue(name)).code, 0);
-    const unknown = await asAdmin('client', 'add-key', file('next/stranger.crt'));
-    t.is(unknown.code, 2);
-    t.regex(unknown.err, /no device is registered as taa:.*stranger/);
-
-    const added = await asAdmin('client', 'add-key', file('next/tsa-1.crt'), '-o', 'json');
-    t.is(added.code, 0, added.err);
-    t.like(added.json(), { command: 'addCredential', device });
-    const keys = async () =>
-      (await asAdmin('client', 'show', device, '-o', 'json')).json()['keys'] as {
-        keySha256: string;
-        suspended: boolean;
-        compromised: boolean;
-      }[];
-    const [old = '', next = ''] = (await keys()).map(({ keySha256 }) => keySha256);
-    const der = publicKey.export({ type: 'spki', format: 'der' });
-    t.is(next, Buffer.from(sha256(new Uint8Array(der))).toString('hex'));
-
-    const suspended = await asAdmin('client', 'suspend-key', device, next.slice(0, 8), '--reason', 'stolen');
-    t.is(suspended.code, 0, suspended.err);
-    t.deepEqual(await keys(), [
-      { keySha256: old, suspended: false, compromised: false },
-      { keySha256: next, suspended: true, compromised: false },
+test.serial('the keys of a TSA are added, suspended and restored', async (t) => {
+  const { publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  writeFileSync(file('next.pub'), publicKey.export({ type: 'spki', format: 'pem' }));
+  const issue = (name: string): Promise<Ran> =>
+    taactl([
+      ...[
+        'ca',
+        'issue',
+        '--authority',
+        cluster.files.plan.directory,
+        '--lab',
+        '--role',
+        'client',
+        '--name',
+        name,
+      ],
+      ...['--cluster', cluster.files.plan.clusterId, '--public-key', file('next.pub'), '--out', file('next')],
     ]);
-    t.regex(
-      (await asAdmin('client', 'show', device)).out,
-      new RegExp(`^key \\(SHA-256\\) +${next} suspended$`, 'm'),
-    );
-    t.regex((await asAdmin('client', 'add-key', file('next/tsa-1.crt'))).err, /CREDENTIAL_EXISTS/);
-    t.is((await asAdmin('client', 'restore-key', device, next, '--reason', 'found')).code, 0);
-    const none = await asAdmin('client', 'suspend-key', device, '0'.repeat(64), '--reason', 'x');
-    t.is(none.code, 2);
-    t.regex(none.err, /no key whose SHA-256 begins with/);
-    const copied = ['suspend-key', device, next, '--compromised', '--reason', 'somebody has a copy'];
-    t.is((await asAdmin('client', ...copied)).code, 0);
-    t.deepEqual((await keys())[1], { keySha256: next, suspended: true, compromised: true });
-    t.regex((await asAdmin('client', 'restore-key', device, next, '--reason', 'x')).err, /KEY_COMPROMISED/);
-  },
-);
+  for (const name of ['tsa-1', 'stranger']) t.is((await issue(name)).code, 0);
+  const unknown = await asAdmin('client', 'add-key', file('next/stranger.crt'));
+  t.is(unknown.code, 2);
+  t.regex(unknown.err, /no device is registered as taa:.*stranger/);
 
-test.serial(
-  'the policy could not be changed after the birth: the cluster’s by version, a device’s as a whole',
-  async (t) => {
-    const before = (await asAdmin('policy', 'show', '-o', 'json')).json();
-    t.is(before['version'], '1');
-    const change = (text: string): Promise<Ran> => {
-      writeFileSync(file('change.yaml'), text);
-      return asAdmin('policy', 'change', file('change.yaml'), '--based-on', '1');
-    };
-    for (const [text, says] of [
-      ['{}', /changes nothing/],
-      ['limit: 1s', /limit is not possible/],
-      ['confirmBy: nobody', /peers or reference/],
-      ['audit: { limit: 1 }', /not a length of time/],
-      ['audit: { interval: 3s }', /an audit every 3 s and a lease of 3 s.*LEASE_EXPIRED/],
-      ['{ taaAlarm: 1ns, taaStop: 1ns }', /3 of 3 clocks would stop at once/],
-    ] as const) {
-      const refused = await change(text);
-      t.is(refused.code, 2, refused.err);
-      t.regex(refused.err, says);
-      t.true(isOneSentence(refused.err), refused.err);
-    }
-    const changed = await change('audit: { maxDelay: 90ms }\ntaaAlarm: 9ms\n');
-    t.is(changed.code, 0, changed.err);
-    t.regex(changed.out, /^policy +version 2$/m);
-    t.regex((await change('taaAlarm: 8ms')).err, /POLICY_CHANGED/);
-    t.deepEqual((await asAdmin('policy', 'show', '-o', 'json')).json(), {
-      ...before,
-      version: '2',
-      versionNumber: 2,
-      audit: { ...(before['audit'] as object), maxDelayNs: '90000000', maxDelaySeconds: 0.09 },
-      taaAlarmNs: '9000000',
-      taaAlarmSeconds: 0.009,
-    });
-    t.regex((await asAdmin('policy', 'show')).out, /^alarm of a clock +±9 ms$/m);
+  const added = await asAdmin('client', 'add-key', file('next/tsa-1.crt'), '-o', 'json');
+  t.is(added.code, 0, added.err);
+  t.like(added.json(), { command: 'addCredential', device });
+  const keys = async () =>
+    (await asAdmin('client', 'show', device, '-o', 'json')).json()['keys'] as {
+      keySha256: string;
+      suspended: boolean;
+      compromised: boolean;
+    }[];
+  const [old = '', next = ''] = (await keys()).map(({ keySha256 }) => keySha256);
+  const der = publicKey.export({ type: 'spki', format: 'der' });
+  t.is(next, Buffer.from(sha256(new Uint8Array(der))).toString('hex'));
 
-    for (const stopped of [
-      ['--interval', '3s'],
-      ['--lease', '1s', '--interval', '500ms'],
-    ]) {
-      t.regex((await asAdmin('client', 'set-policy', device, ...stopped)).err, /LEASE_EXPIRED/);
-    }
-    const unsaid = await asAdmin('client', 'set-policy', device);
-    t.is(unsaid.code, 2, 'it took back all in which the device differed');
-    t.regex(unsaid.err, /give at least one exception, e\.g\. --limit 250ms, or --none/);
-    t.is((await asAdmin('client', 'set-policy', device, '--lease', '2500ms')).code, 0);
-    const others = await change('audit: { interval: 2800ms }');
-    t.regex(others.err, new RegExp(`a lease of 2.5 s, ${device} could not issue`), 'it keeps its own lease');
-    const own = await asAdmin('client', 'set-policy', device, '--limit', '240ms');
-    t.is(own.code, 0, own.err);
-    t.like((await asAdmin('client', 'show', device, '-o', 'json')).json()['policy'], {
-      limitNs: '240000000',
-      maxDelayNs: '90000000',
-      certificateLifeNs: (before['audit'] as { certificateLifeNs: string }).certificateLifeNs,
-    });
-  },
-);
+  const suspended = await asAdmin('client', 'suspend-key', device, next.slice(0, 8), '--reason', 'stolen');
+  t.is(suspended.code, 0, suspended.err);
+  t.deepEqual(await keys(), [
+    { keySha256: old, suspended: false, compromised: false },
+    { keySha256: next, suspended: true, compromised: false },
+  ]);
+  t.regex(
+    (await asAdmin('client', 'show', device)).out,
+    new RegExp(`^key \\(SHA-256\\) +${next} suspended$`, 'm'),
+  );
+  t.regex((await asAdmin('client', 'add-key', file('next/tsa-1.crt'))).err, /CREDENTIAL_EXISTS/);
+  t.is((await asAdmin('client', 'restore-key', device, next, '--reason', 'found')).code, 0);
+  const none = await asAdmin('client', 'suspend-key', device, '0'.repeat(64), '--reason', 'x');
+  t.is(none.code, 2);
+  t.regex(none.err, /no key whose SHA-256 begins with/);
+  const copied = ['suspend-key', device, next, '--compromised', '--reason', 'somebody has a copy'];
+  t.is((await asAdmin('client', ...copied)).code, 0);
+  t.deepEqual((await keys())[1], { keySha256: next, suspended: true, compromised: true });
+  t.regex((await asAdmin('client', 'restore-key', device, next, '--reason', 'x')).err, /KEY_COMPROMISED/);
+});
+
+test.serial('the policy of the cluster is changed by version, and that of a device as a whole', async (t) => {
+  const before = (await asAdmin('policy', 'show', '-o', 'json')).json();
+  t.is(before['version'], '1');
+  const change = (text: string): Promise<Ran> => {
+    writeFileSync(file('change.yaml'), text);
+    return asAdmin('policy', 'change', file('change.yaml'), '--based-on', '1');
+  };
+  for (const [text, says] of [
+    ['{}', /changes nothing/],
+    ['limit: 1s', /limit is not possible/],
+    ['confirmBy: nobody', /peers or reference/],
+    ['audit: { limit: 1 }', /not a length of time/],
+    ['audit: { interval: 3s }', /an audit every 3 s and a lease of 3 s.*LEASE_EXPIRED/],
+    ['{ taaAlarm: 1ns, taaStop: 1ns }', /3 of 3 clocks would stop at once/],
+  ] as const) {
+    const refused = await change(text);
+    t.is(refused.code, 2, refused.err);
+    t.regex(refused.err, says);
+    t.true(isOneSentence(refused.err), refused.err);
+  }
+  const changed = await change('audit: { maxDelay: 90ms }\ntaaAlarm: 9ms\n');
+  t.is(changed.code, 0, changed.err);
+  t.regex(changed.out, /^policy +version 2$/m);
+  t.regex((await change('taaAlarm: 8ms')).err, /POLICY_CHANGED/);
+  t.deepEqual((await asAdmin('policy', 'show', '-o', 'json')).json(), {
+    ...before,
+    version: '2',
+    versionNumber: 2,
+    audit: { ...(before['audit'] as object), maxDelayNs: '90000000', maxDelaySeconds: 0.09 },
+    taaAlarmNs: '9000000',
+    taaAlarmSeconds: 0.009,
+  });
+  t.regex((await asAdmin('policy', 'show')).out, /^alarm of a clock +±9 ms$/m);
+
+  for (const stopped of [
+    ['--interval', '3s'],
+    ['--lease', '1s', '--interval', '500ms'],
+  ]) {
+    t.regex((await asAdmin('client', 'set-policy', device, ...stopped)).err, /LEASE_EXPIRED/);
+  }
+  const unsaid = await asAdmin('client', 'set-policy', device);
+  t.is(unsaid.code, 2, 'it took back all in which the device differed');
+  t.regex(unsaid.err, /give at least one exception, e\.g\. --limit 250ms, or --none/);
+  t.is((await asAdmin('client', 'set-policy', device, '--lease', '2500ms')).code, 0);
+  const others = await change('audit: { interval: 2800ms }');
+  t.regex(others.err, new RegExp(`a lease of 2.5 s, ${device} could not issue`), 'it keeps its own lease');
+  const own = await asAdmin('client', 'set-policy', device, '--limit', '240ms');
+  t.is(own.code, 0, own.err);
+  t.like((await asAdmin('client', 'show', device, '-o', 'json')).json()['policy'], {
+    limitNs: '240000000',
+    maxDelayNs: '90000000',
+    certificateLifeNs: (before['audit'] as { certificateLifeNs: string }).certificateLifeNs,
+  });
+});

@@ -6,7 +6,7 @@ import test from 'ava';
 import { messageGcFlags, threadGcFlags } from '../../../../src/host/process/gc-flags.js';
 import { nodeBinary } from '../../../support/cluster/node-binary.js';
 
-test('under Node 24 a load of messages was nothing but full collections', (t) => {
+test('a load of messages causes few full garbage collections', (t) => {
   const load = fileURLToPath(new URL('../../../support/host/message-load.js', import.meta.url));
   const printed = execFileSync(
     nodeBinary(24),
