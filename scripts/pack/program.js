@@ -108,7 +108,10 @@ export async function layOutProgram(root, node, name) {
   mkdirSync(dirname(nodeFile));
   copyFileSync(node.binary, nodeFile);
   copyFileSync(node.licence, `${nodeFile}.LICENSE`);
-  const services = units.filter((unit) => unit.endsWith('.service')).map((unit) => `deploy/${unit}`);
+  // The unit that notes a failed backup runs no Node.
+  const services = units
+    .filter((unit) => unit.endsWith('.service') && unit !== 'taad-backup-failed@.service')
+    .map((unit) => `deploy/${unit}`);
   for (const file of [...Object.values(bin), ...services])
     replaceIn(join(home, file), '/usr/bin/env node', `/usr/lib/${name}/bin/node`);
   for (const [program, file] of Object.entries(bin))
