@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { nodeVerifier } from '../../base/crypto.js';
 import { safeText } from '../../base/safe-text.js';
+import { messageOf } from '../../base/thrown.js';
 import { isSystemEntry, listDirectory } from '../../store/backup/files.js';
 import { layoutOf, readGenesis, readIdentity, requireComplete } from '../../store/directory-files.js';
 import { requireOwnership, withLock } from '../../store/directory-lock.js';
@@ -93,8 +94,8 @@ async function restic(args: readonly string[], cwd: string, env: NodeJS.ProcessE
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     errorText = (errorText + text).slice(-MAX_ERROR_TEXT);
   });
-  const [code, signal] = (await once(child, 'close').catch((error: NodeJS.ErrnoException) => {
-    throw new BackupError('OFFSITE_FAILED', `restic cannot be started (${error.code}); install it`);
+  const [code, signal] = (await once(child, 'close').catch((error: unknown) => {
+    throw new BackupError('OFFSITE_FAILED', `restic cannot be started (${messageOf(error)}); install it`);
   })) as [number | null, string | null];
   if (code === 0) return;
   const cause = resticCause(errorText) || `it ended with ${signal ?? `exit code ${code}`}`;

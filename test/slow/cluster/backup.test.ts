@@ -110,7 +110,6 @@ test('a backup brings the authority back when every site is lost', async (t) => 
   const metrics = await fetch(`http://127.0.0.1:${ports.get('osaka')?.metrics}/metrics`);
   t.regex(await metrics.text(), /^taa_storage_backup_failed\{kind="local"\} 1$/m);
   const doctor = await run('doctor', '--bundle', at('support.json'));
-  t.log(doctor.out);
   t.is(doctor.code, 1, doctor.err);
   t.regex(doctor.out, /^backups +PROBLEM[^]*^\[backups\] osaka: BACKUP_FAILED/m);
   t.notRegex(readFileSync(at('support.json'), 'utf8'), /127\.0\.0\.1|unmounted|-sdk|BEGIN/);
