@@ -15,7 +15,10 @@ import { runInShell, runnableBlocks } from '../../../support/taactl/documents.js
 test('the ceremony of the guide is entered, and the criteria list the keys of a real node', async (t) => {
   t.timeout(300_000);
   const blocks = runnableBlocks('guides/ceremony.md');
-  t.deepEqual(runnableBlocks('ja/ceremony.md'), blocks);
+  t.deepEqual(
+    runnableBlocks('ja/ceremony.md'),
+    blocks.map((block) => block.replace(' --language en', '')),
+  );
   const directory = directoryFor(t, 'taa-ceremony-');
   const cluster = await LabCluster.start({
     directory: join(directory, 'lab'),
