@@ -71,3 +71,23 @@ export function wrapText(text: string, width: number): readonly string[] {
     rest = rest.slice(line.length).trimStart();
   }
 }
+
+/** A word in ASCII or any other character, with the punctuation that must stay on its line. */
+const UNBREAKABLE = / *[（「『]*(?:[!-~\p{Script=Latin}±−µ‘’]+|[^ ])[\p{M}、。，．）」』ー]*/gu;
+
+/**
+ * Wraps at spaces, and between Japanese characters. Unlike {@link wrapText} it never splits a word, so that a hash or a path that is
+ * wider than the line can still be copied in one piece.
+ */
+export function wrapProse(text: string, width: number): readonly string[] {
+  const lines: string[] = [];
+  let line = '';
+  for (const [piece] of text.matchAll(UNBREAKABLE)) {
+    if (line === '' || widthOf(line + piece) <= width) line += piece;
+    else {
+      lines.push(line);
+      line = piece.trimStart();
+    }
+  }
+  return [...lines, line];
+}

@@ -2,7 +2,7 @@
 
 import { safeText as printable } from '../../../src/base/safe-text.js';
 import type { Json } from './output.js';
-import { truncateToWidth, fitColumns, GAP, minimumWidth, wrapText } from './table-fit.js';
+import { truncateToWidth, fitColumns, GAP, minimumWidth, wrapProse, wrapText } from './table-fit.js';
 import { widthOf } from './text-width.js';
 
 export { printable, widthOf };
@@ -82,12 +82,24 @@ function linesOfRow(columns: readonly Shown[], row: number): readonly string[] {
   );
 }
 
-/** Renders one name and value on each line. */
-export function renderFields(fields: readonly (readonly [name: string, value: string])[]): string {
+/** Renders one name and value on each line. A value that does not fit into `columns` continues below itself. */
+export function renderFields(
+  fields: readonly (readonly [name: string, value: string])[],
+  columns = Infinity,
+): string {
   const lines = fields.map(([name, value]) => [printable(name), printable(value)] as const);
   const width = widest(lines.map(([name]) => name));
-  return lines.map(([name, value]) => `${pad(name, width, false)}  ${value}`.trimEnd() + '\n').join('');
+  const room = Math.max(columns - width - GAP, MIN_VALUE_WIDTH);
+  return lines
+    .flatMap(([name, value]) =>
+      (widthOf(value) <= room ? [value] : wrapProse(value, room)).map(
+        (part, i) => `${pad(i === 0 ? name : '', width + GAP, false)}${part}`.trimEnd() + '\n',
+      ),
+    )
+    .join('');
 }
+
+const MIN_VALUE_WIDTH = 20;
 
 /** Avoids spreading into Math.max: some months of history have more rows than a call can take arguments. */
 const widest = (texts: readonly string[]): number =>

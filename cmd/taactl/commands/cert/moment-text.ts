@@ -20,6 +20,7 @@ import { jsonOf } from '../../cli/answers.js';
 import type { Json } from '../../../shared/output/output.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
+import { wrapProse } from '../../../shared/output/table-fit.js';
 import { formatNs } from '../../../../src/time/duration-text.js';
 import { subjectOf } from '../../../../src/files/certificate-chain.js';
 
@@ -40,6 +41,10 @@ export const lineFields = (lines: readonly Line[]): Fields =>
 /** Select Graphic Rendition of ECMA-48: green, yellow and red. */
 const colours = { good: 32, doubt: 33, bad: 31 } as const;
 
+/** The width to wrap at, or null if lines stay whole: programs that read a pipe expect one field on each line. */
+const terminalWidth = ({ isTTY, columns = 0 }: Session['stdout'], { output }: GlobalFlags): number | null =>
+  isTTY === true && output !== 'wide' && columns > 0 ? columns : null;
+
 /** Writes the answer before the rest of the output, except in JSON and YAML. */
 export function printFirstLine(
   { stdout, environment }: Session,
@@ -48,7 +53,8 @@ export function printFirstLine(
 ): void {
   if (flags.output === 'json' || flags.output === 'yaml') return;
   const hasColour = stdout.isTTY === true && !environment['NO_COLOR'] && environment['TERM'] !== 'dumb';
-  const line = firstLine(words);
+  const width = terminalWidth(stdout, flags);
+  const line = width === null ? firstLine(words) : wrapProse(firstLine(words), width).join('\n');
   stdout.write(hasColour ? `\x1b[1;${colours[words.tone]}m${line}\x1b[0m\n\n` : `${line}\n\n`);
 }
 
@@ -61,8 +67,12 @@ export function printAnswer(
   fields: Fields,
 ): void {
   printFirstLine(session, flags, words);
+  const width = terminalWidth(session.stdout, flags);
+  const reasons = lineFields(words.lines);
   print(session, flags, { ...document, summary: firstLine(words) }, () =>
-    renderFields([...lineFields(words.lines), ...fields]),
+    width === null
+      ? renderFields([...reasons, ...fields])
+      : `${renderFields(reasons, width)}\n${'Details '.padEnd(width, '-')}\n${renderFields(fields, width)}`,
   );
 }
 

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { renderFields, widthOf } from '../../../../cmd/shared/output/table.js';
 import { runTaactl } from '../../../../cmd/taactl/program.js';
 import { momentFilesFromLog } from '../../../../src/auditor/evidence/bracket.js';
 import { SubscriberLogReader } from '../../../../src/client/subscriber-log-reader.js';
@@ -41,9 +42,9 @@ function folderOf(t: ExecutionContext) {
   };
 }
 
-async function onTerminal(args: readonly string[], environment = {}): Promise<string> {
+async function onTerminal(args: readonly string[], environment = {}, columns = 0): Promise<string> {
   let out = '';
-  const stdout = { isTTY: true, write: (text: string) => (out += text) };
+  const stdout = { isTTY: true, columns, write: (text: string) => (out += text) };
   await runTaactl(
     { arguments: args, version: '0.0.0-test' },
     {
@@ -333,4 +334,29 @@ test('a cluster below version 7 has no doubts file: cert get says so, and still 
     t.regex((await console.ask(api.evidence, { device: world.device, at: AT })).title.en, start);
     t.is((await cert('get', 'tsa1', '--doubts-only', '--out', file('case'))).code, 1);
   }
+});
+
+test('on a terminal the answer is wrapped and set apart from the details, and a pipe gets whole lines', async (t) => {
+  const file = folderOf(t);
+  const tsa = audited(new AuditedDevice(7));
+  const bracket = file('case.bracket', await bracketOf(tsa));
+  const args = ['cert', 'verify', bracket, '--at', AT, '--genesis', file('genesis', tsa.genesisFile)];
+  const shown = await onTerminal(args, { NO_COLOR: '1' }, 80);
+  const piped = (await taactl(args)).out;
+  const tooWide = (text: string) => text.split('\n').filter((line) => widthOf(line) > 80);
+  t.deepEqual(tooWide(shown), []);
+  t.notDeepEqual(tooWide(piped), []);
+  t.regex(shown, /\n\nDetails -{72}\n/);
+  t.deepEqual(shown.replace(/Details -+/, '').split(/\s+/), piped.split(/\s+/));
+  t.is(await onTerminal([...args, '-o', 'wide'], { NO_COLOR: '1' }, 80), piped);
+});
+
+test('Japanese wraps by its width without a full stop at the start of a line, and a hash stays whole', (t) => {
+  const hash = 'ab'.repeat(32);
+  const fields = [
+    ['why', '時計が故障したため。発行を停止した'],
+    ['key', `is ${hash}`],
+  ] as const;
+  t.is(renderFields(fields, 25), `why  時計が故障したため。\n     発行を停止した\nkey  is\n     ${hash}\n`);
+  t.is(renderFields([['why', '時計が故障したために。停止']], 25), 'why  時計が故障したため\n     に。停止\n');
 });
