@@ -89,6 +89,12 @@ function methodsText(paths) {
 /** How many must sign: docs/reference/formats.md, "Orders that several people sign". */
 const signatures = { atOnce: 'one', permits: '`permits`', routine: '`routine`' };
 
+async function kindsClosedByPermits() {
+  const { entryKinds } = await compiled('register/kinds.js');
+  const names = Object.keys(entryKinds).filter((name) => entryKinds[name].closing === 'permits');
+  return names.map(code).join(', ');
+}
+
 /** Orders that differ in nothing but their names share a row. */
 async function orderRows() {
   const { orderRules } = await compiled('authority/orders/index.js');
@@ -144,6 +150,9 @@ administrators replace another person's, and only they and security officers sus
 as the policy says](formats.md#orders-that-several-people-sign), of different people. Suspending somebody takes as many as \`permits\` if too
 few would remain to give them, and to confirm a suspension that one person signed; until then the suspended person can still read, and vote on
 orders about people. [How an order is signed](formats.md#a-persons-signed-command)
+
+For \`openEntry\`, \`changeEntry\` and \`closeEntry\` the table gives the usual class; the kind of the entry and its stage can ask for another.
+Closing takes \`permits\` for ${await kindsClosedByPermits()}.
 
 ${table(['Order', 'Roles', 'Signatures', '`body`', '`type` of its record'], await orderRows())}
 `;

@@ -28,7 +28,7 @@ const MAX_SLEW_PPM = 500;
 const CHRONY_FILES = ['/etc/chrony/chrony.conf', '/etc/chrony.conf'];
 const NTP_PORT = 123;
 const FOLLOW_THE_NODES =
-  'It slews the monotonic clock from which the agent derives its time, so it would chase itself. Let it follow the nodes, and add "noselect" to a line that only monitors the agent';
+  'It slews the monotonic clock from which the agent derives its time, so the two would correct each other. Let it follow the nodes, and add "noselect" to a line that only monitors the agent';
 
 /** Whether the agent can read and use its keys and certificates. */
 export function checkOwnFiles(config: AgentConfig): Finding {
@@ -281,7 +281,7 @@ function checkCommand([program]: Command): Finding {
   const folders = program.includes('/') ? ['.'] : (process.env['PATH'] ?? '').split(delimiter);
   const path = folders.map((folder) => resolve(folder, program)).find(isExecutable);
   return path === undefined
-    ? finding('problem', 'COMMAND', `${program} is not an executable program; give its whole path`)
+    ? finding('problem', 'COMMAND', `${program} is not an executable program; give its full path`)
     : finding('ok', 'COMMAND', `${path} can be executed`);
 }
 

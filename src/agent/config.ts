@@ -181,7 +181,7 @@ function urlOf(section: Section, key: string): string {
   const text = section.text(key);
   const url = URL.canParse(text) ? new URL(text) : null;
   if (url === null || !['http:', 'https:'].includes(url.protocol))
-    throw section.error(key, `"${text}" is no HTTP URL`, 'write it like http://127.0.0.1:8080');
+    throw section.error(key, `"${text}" is not an HTTP URL`, 'write it like http://127.0.0.1:8080');
   if (url.username !== '' || url.password !== '')
     throw section.error(key, 'has a user name or password, which the agent does not send', 'remove it');
   return url.href;
@@ -253,7 +253,7 @@ function ntpOf(root: Section): HostPort | null {
   if (isIP(address.host) !== 0 && isLoopback(address.host)) return address;
   throw root.error(
     'ntp',
-    `${address.host} is no loopback address, and this NTP is not authenticated`,
+    `${address.host} is not a loopback address, and this NTP is not authenticated`,
     'use 127.0.0.1 or [::1]; other hosts take their time from the nodes',
   );
 }
@@ -264,7 +264,7 @@ function commandOf(root: Section, key: string): Command {
     throw root.error(
       key,
       'names no program',
-      `no shell splits it, so write e.g. ${key}: [systemctl, stop, tsa]`,
+      `it is not run by a shell, so write e.g. ${key}: [systemctl, stop, tsa]`,
     );
   return [program, ...args];
 }
@@ -272,7 +272,7 @@ function commandOf(root: Section, key: string): Command {
 function commandsOf(root: Section): CommandsConfig | null {
   if (!root.has('onClose')) {
     if (!root.has('onOpen')) return null;
-    throw root.error('onOpen', 'would start what nothing stops', 'add onClose');
+    throw root.error('onOpen', 'would start the TSA, but nothing would stop it', 'add onClose');
   }
   return {
     close: commandOf(root, 'onClose'),

@@ -183,7 +183,9 @@ export class Gate {
       else if (result.status < 200 || (result.status >= 300 && result.status < 400))
         answer(
           this.#failed(
-            new Error(`it answered with HTTP status ${result.status}, which could lead past the gate`),
+            new Error(
+              `it answered with HTTP status ${result.status}, which could redirect clients past the gate`,
+            ),
           ),
         );
       else answer(judge(result));

@@ -244,7 +244,7 @@ function unary<M extends Method>(
   if (signal?.aborted === true) return Promise.reject(new RpcError('CANCELLED'));
   const client = (own ?? [admin, log]).find((each) => method in each) as Record<M, Unary<M>> | undefined;
   if (client === undefined)
-    return Promise.reject(new RpcError('ROLE_NOT_ALLOWED', `${method} is not for this role`));
+    return Promise.reject(new RpcError('ROLE_NOT_ALLOWED', `${method} is not allowed for this role`));
   return new Promise((resolve, reject) => {
     const cancel = (): void => call.cancel();
     const call = client[method](

@@ -185,7 +185,7 @@ function checkNts({ name, role }: NtsSourceOptions): void {
 function checkChronyd({ name, chronyd }: ChronydSourceOptions): void {
   if (!isIPv4(chronyd.address))
     fail(
-      `clock source ${name}: chronyd.address ${chronyd.address} is no IPv4 address`,
+      `clock source ${name}: chronyd.address ${chronyd.address} is not an IPv4 address`,
       'use the one of its command interface, usually 127.0.0.1',
     );
   checkPort(name, 'chronyd port', chronyd.port);

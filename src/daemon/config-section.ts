@@ -69,9 +69,9 @@ export class Section {
     const value = this.#values.get(key);
     if (typeof value === 'string' && value !== '') return value;
     if (typeof value === 'number' || typeof value === 'boolean')
-      throw this.error(key, `must be a text`, `put it in quotes: ${key}: "${value}"`);
+      throw this.error(key, `must be a string`, `put it in quotes: ${key}: "${value}"`);
     if (value === null || value === '') throw this.error(key, 'is empty', `write "${key}: …"`);
-    throw this.error(key, value === undefined ? 'is missing' : 'must be a text', `add "${key}: …"`);
+    throw this.error(key, value === undefined ? 'is missing' : 'must be a string', `add "${key}: …"`);
   }
 
   optionalText(key: string): string | null {
@@ -100,7 +100,7 @@ export class Section {
     if (meant === null || meant < min || meant > max)
       throw this.error(key, `${String(value)} is not possible`, `use a whole number from ${min} to ${max}`);
     throw value === String(meant)
-      ? this.error(key, 'is a text in quotes', `remove the quotes: ${key}: ${meant}`)
+      ? this.error(key, 'is a quoted string', `remove the quotes: ${key}: ${meant}`)
       : this.error(key, `"${String(value)}" is not a plain number`, `write ${key}: ${meant}`);
   }
 
@@ -128,7 +128,7 @@ export class Section {
     const value = this.has(key) ? this.#values.get(key) : fallback;
     if (typeof value === 'boolean') return value;
     if (value === 'true' || value === 'false')
-      throw this.error(key, 'is a text in quotes', `remove the quotes: ${key}: ${value}`);
+      throw this.error(key, 'is a quoted string', `remove the quotes: ${key}: ${value}`);
     throw this.error(key, 'must be true or false', `write "${key}: true" or "${key}: false"`);
   }
 
@@ -157,7 +157,7 @@ export class Section {
       ? value.filter((item): item is string => typeof item === 'string')
       : [];
     if (!Array.isArray(value) || texts.length !== value.length)
-      throw this.error(key, 'must be a list of texts', 'write its items as "- …" lines, numbers in quotes');
+      throw this.error(key, 'must be a list of strings', 'write its items as "- …" lines, numbers in quotes');
     return texts;
   }
 

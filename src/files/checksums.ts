@@ -36,7 +36,7 @@ export function verifyChecksums(directory: string): VerifiedDirectory {
   if (list === 'is missing') return { checksums: new Map(), damaged: [] };
   const text = typeof list === 'string' ? '' : list.toString('latin1');
   if (!/^([0-9a-f]{64} {2}\w[\w.-]*\n)+$/.test(text))
-    return { checksums: new Map(), damaged: [{ name: CHECKSUMS, problem: 'is no list of checksums' }] };
+    return { checksums: new Map(), damaged: [{ name: CHECKSUMS, problem: 'is not a list of checksums' }] };
   const lines = text.trimEnd().split('\n');
   const checksums = new Map(lines.map((line) => [line.slice(66), line.slice(0, 64)]));
   const damaged = [...checksums].flatMap(([name, hash]) => {

@@ -42,7 +42,7 @@ export function readDeviceList<Device>(
   const column = rows[header]?.cells.findIndex(isTitle);
   const above = rows.slice(0, Math.max(0, header)).find(({ cells }) => cells.flatMap(namesIn).some(find));
   if (above !== undefined)
-    throw new TableError(above.line, 'a device stands above the titles of the columns; move it below them');
+    throw new TableError(above.line, 'a device is listed above the column titles; move it below them');
   const devices = rows.slice(header + 1).flatMap(({ line, cells }) => {
     const text = column === undefined ? cells.join(',') : (cells[column] ?? '');
     const denial =

@@ -45,11 +45,11 @@ export class NamedFileError extends Error {
 /** Translates system error codes into a problem and a remedy for the user. */
 const remedies: Readonly<Record<string, readonly [problem: string, remedy: string]>> = {
   ENOENT: ['does not exist', 'correct the path'],
-  ENOTDIR: ['leads through a file', 'correct the path'],
+  ENOTDIR: ['has a file where a directory should be', 'correct the path'],
   EISDIR: ['is a directory', 'name a file'],
   ELOOP: ['is a symbolic link that leads back to itself', 'correct the link'],
   EACCES: [
-    'is forbidden to this account',
+    'cannot be read by this account',
     'change its owner or mode, or run this as the account that may (sudo -u)',
   ],
 };

@@ -118,5 +118,5 @@ function offsetOf(text: string, zone: string): number {
   if (sign !== undefined) return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
   const known = { Z: 0, UTC: 0, GMT: 0, JST: 540 }[zone.toUpperCase()];
   if (known !== undefined) return known;
-  throw new WrittenValueError(text, `has the zone ${zone}, which is no certain one`, 'write it as +09:00');
+  throw new WrittenValueError(text, `has the zone ${zone}, which is ambiguous`, 'write it as +09:00');
 }

@@ -79,7 +79,7 @@ function requireShallow(text: string): void {
       dashes = 0;
     }
     if (depth + dashes > MAX_DEPTH)
-      throw new YamlError(line, `more than ${MAX_DEPTH} levels lie in each other; close the brackets`);
+      throw new YamlError(line, `more than ${MAX_DEPTH} levels are nested; close the brackets`);
   }
 }
 
@@ -91,10 +91,7 @@ function requireSound(document: Document, lineAt: (offset: number) => number): v
       for (const { key } of items) {
         if (!isScalar(key)) continue;
         if (seen.has(key.value))
-          throw new YamlError(
-            lineAt(key.range?.[0] ?? 0),
-            `${String(key.value)} stands twice; leave one of them`,
-          );
+          throw new YamlError(lineAt(key.range?.[0] ?? 0), `${String(key.value)} appears twice; remove one`);
         seen.add(key.value);
       }
     },

@@ -112,7 +112,7 @@ function readRoots(file: string): readonly Certificate[] {
     const name = subjectOf(root.der);
     if (root.authority === null || !equalBytes(root.subject, root.issuer))
       throw new GenesisInputError(
-        `${file}: the certificate of ${name} is no root; give the ca.crt of taactl ca init`,
+        `${file}: the certificate of ${name} is not a root certificate; give the ca.crt of taactl ca init`,
       );
     requireIssuer(root);
     if (roots.findIndex(({ der }) => equalBytes(der, root.der)) !== i)

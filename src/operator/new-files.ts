@@ -55,9 +55,12 @@ function makeDirectory(path: string): readonly (() => void)[] {
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
     if (code !== 'EEXIST' && code !== 'ENOTDIR') throw cause;
-    throw new FileExistsError(`${path} cannot be a directory, a file is in its way; choose another --out`, {
-      cause,
-    });
+    throw new FileExistsError(
+      `${path} cannot be a directory, because a file has that name; choose another --out`,
+      {
+        cause,
+      },
+    );
   }
   return made.map((each) => () => {
     // Another run may have begun to write there.

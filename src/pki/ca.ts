@@ -112,7 +112,9 @@ export function requireIssuer({ der, authority, keyUsage }: Certificate): void {
   if (authority !== null && keyUsage?.includes('keyCertSign') === true) return;
   const name = new X509Certificate(der).subject;
   if (authority === null)
-    throw new IssueRefusedError(`${name.replaceAll('\n', ', ')} is no authority; give the root certificate`);
+    throw new IssueRefusedError(
+      `${name.replaceAll('\n', ', ')} is not the certificate of a CA; give the root certificate`,
+    );
   // A CA certificate without keyCertSign, which is what `openssl req -x509` makes by default.
   const subject = `/${name.replaceAll(/[/\\+]/g, String.raw`\$&`).replaceAll('\n', '/')}`;
   throw new IssueRefusedError(

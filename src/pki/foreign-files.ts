@@ -118,7 +118,7 @@ function tagsIn(der: Uint8Array): string {
 export function explainWrongFile(wanted: ExpectedContent, file: string, bytes: Uint8Array): string {
   if (bytes.length === 0) return 'is empty; restore it from a copy';
   const found = kindOf(bytes);
-  if (found === null && wanted === 'pkcs12') return 'is no PKCS#12 file; name another file';
+  if (found === null && wanted === 'pkcs12') return 'is not a PKCS#12 file; name another file';
   if (found === null) return `holds no ${contentNames[wanted]} in PEM; name another file`;
   const isKeyWanted = wanted === 'key' || wanted === 'plainKey';
   const says = found.kind === 'key' && !isKeyWanted ? 'a private key' : names[found.kind];

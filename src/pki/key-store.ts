@@ -155,7 +155,7 @@ export function readKeyFile(file: string, passphrase: Uint8Array | null): KeyObj
   if (isTokenUri(file))
     throw new KeyFileError(
       'KEY_NAME',
-      'this key must be a file, as TLS keys always are; a PKCS#11 URI cannot stand for it',
+      'this key must be a file, as TLS keys always are; a PKCS#11 URI cannot be used for it',
     );
   const contents = readSecretFile(file);
   if (isTokenUri(textOf(contents)))

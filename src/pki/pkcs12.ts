@@ -67,7 +67,7 @@ function openContainer(file: Uint8Array, passphrase: Uint8Array, name: string): 
   }
   throw new Pkcs12Error(
     mac !== undefined && texts.length > 0
-      ? `${name} is encrypted in a way that is not known here, though the passphrase is right; export it with AES-256 (openssl pkcs12 -export)`
+      ? `${name} is encrypted with an unsupported method, though the passphrase is right; export it with AES-256 (openssl pkcs12 -export)`
       : `${name}: the passphrase is wrong, or the file is damaged`,
   );
 }
@@ -85,7 +85,7 @@ function hasMac(mac: Asn1, content: string, text: string): boolean {
   const digest = { sha1: 'sha1', sha256: 'sha256', sha384: 'sha384', sha512: 'sha512' }[name];
   if (digest === undefined)
     throw new Pkcs12Error(
-      'the MAC of the file is of a kind that is not known here; export it with openssl pkcs12 -export -macalg sha256',
+      'the MAC of the file is of an unsupported type; export it with openssl pkcs12 -export -macalg sha256',
     );
   const hash = forge.md.algorithms[digest as 'sha256'].create();
   const iterations = (mac.value as Asn1[])[2];
@@ -153,7 +153,7 @@ function toKey(bag: forge.pkcs12.Bag): KeyObject {
   try {
     return createPrivateKey({ key: Buffer.from(derOf(info)), format: 'der', type: 'pkcs8' });
   } catch (cause) {
-    throw new Pkcs12Error('the key in the file is of no kind that is known here; use ECDSA P-256', { cause });
+    throw new Pkcs12Error('the key in the file is of an unsupported type; use ECDSA P-256', { cause });
   }
 }
 

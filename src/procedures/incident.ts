@@ -155,7 +155,9 @@ export async function investigateIncident(connected: ClusterAccess, number: numb
   const { connection } = connected;
   const entry = await fetchEntry(connected, number);
   if (entry.kind !== 'incident')
-    throw usageError(`entry ${entry.number} is no incident; taactl register list --kind incident shows them`);
+    throw usageError(
+      `entry ${entry.number} is not an incident; taactl register list --kind incident shows them`,
+    );
   const cause = await causeOf(connection, entry);
   const devices = await devicesOf(connection, entry, cause);
   const { found } = await fetchDoubtsInLog(connection, onScan);

@@ -65,7 +65,7 @@ function urlOf(text: string): string {
   if (text === '') return text;
   const url = URL.parse(text.trim());
   if (url === null || !['https:', 'http:'].includes(url.protocol) || url.href.length > MAX_URL)
-    throw usageError(`--url: ${text} is no address of a page; write it like https://taa.example.jp/policy/`);
+    throw usageError(`--url: ${text} is not the URL of a page; write it like https://taa.example.jp/policy/`);
   if (url.username !== '' || url.password !== '')
     throw usageError('--url: everybody must be able to read the page; give an address without a password');
   return url.href;

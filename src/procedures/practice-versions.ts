@@ -31,7 +31,7 @@ export function readPracticeSources(
   reportFault: (fault: string) => void,
 ): readonly PracticeSource[] {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
-    throw usageError(`${directory} is no directory; name the one of taactl practice draft`);
+    throw usageError(`${directory} is not a directory; name the one of taactl practice draft`);
   const written = (['ja', 'en'] as const)
     .filter((language) => existsSync(fileOf(directory, language)))
     .map((language) => ({

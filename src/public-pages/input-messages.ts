@@ -39,7 +39,7 @@ export const inputProblemMessages: Readonly<
   genesis: [
     bilingual('The genesis is missing', 'ジェネシスがありません'),
     bilingual(
-      'Add the genesis of the TAA. It names the keys, and all trust starts from it.',
+      'Add the genesis of the TAA. It names the keys, and evidence is verified against it.',
       'TAA のジェネシスを追加してください。鍵が記載された、信頼の起点となるファイルです。',
     ),
   ],

@@ -23,7 +23,7 @@ const ownRemedies = {
   STORE_IN_USE:
     'End the other program, or give each a store and a certificate of its own; this one goes on by itself once the other has ended.',
   CERTIFICATE_SHARED:
-    'Give each program a certificate of its own: the TAA takes the clocks of both for one. If no other program of yours runs, tell the operator of the TAA at once: the key may be stolen.',
+    'Give each program a certificate of its own: the TAA cannot tell their clocks apart. If no other program of yours runs, tell the operator of the TAA at once: the key may be stolen.',
   CERTIFICATE_NOT_STORED:
     'Check the disk of the store: is it full or failing? A certificate that is not stored permits nothing.',
   STOP_NOT_STORED:

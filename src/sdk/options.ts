@@ -143,7 +143,7 @@ function requireEndpoints(endpoints: readonly Endpoint[]): void {
   const wrong = endpoints.find(({ address }) => parseHostPort(address) === null);
   if (wrong !== undefined)
     throw invalid(
-      `the address of ${wrong.node}, ${JSON.stringify(wrong.address)}, is not host:port (an IPv6 address stands in brackets)`,
+      `the address of ${wrong.node}, ${JSON.stringify(wrong.address)}, is not host:port (write an IPv6 address in brackets)`,
     );
 }
 

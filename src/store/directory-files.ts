@@ -94,7 +94,7 @@ export async function readVersion(layout: DirectoryLayout): Promise<DirectorySta
     throw new StoreError(
       'DIRECTORY_NEWER_VERSION',
       `${layout.path} has format version ${text.trim()}, this program understands ${NEWEST_VERSION.trim()}`,
-      'Install the newer release that wrote it; there is no way back to an older format',
+      'Install the newer release that wrote it; a directory cannot be converted to an older format',
     );
   }
   throw damaged(layout.version, 'it holds no format version');
@@ -136,7 +136,7 @@ export async function readIdentity(layout: DirectoryLayout): Promise<DirectoryId
   const at = text.lastIndexOf('check ');
   const lines = text.slice(0, Math.max(at, 0));
   if (text.slice(at) !== `check ${hexOf(sha256(Buffer.from(lines, 'latin1')))}\n`) {
-    throw damaged(layout.identity, 'its checksum does not fit');
+    throw damaged(layout.identity, 'its checksum is wrong');
   }
   const found = IDENTITY.exec(lines);
   const [, clusterId, nodeId, incarnation, engine, genesis] = found ?? [];

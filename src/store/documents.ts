@@ -211,7 +211,7 @@ export class DocumentFiles {
     if (size + (await this.#unnamed()) > MAX_UNNAMED) {
       throw new StoreError(
         'DOCUMENTS_NO_ROOM',
-        `documents of ${MAX_UNNAMED / 1e9} GB wait for an order that names them, which is the most`,
+        `documents of ${MAX_UNNAMED / 1e9} GB wait for an order that names them, which is the limit`,
         'Give those orders; what nobody names is removed after 14 days',
       );
     }

@@ -112,7 +112,7 @@ function readRow(words: readonly string[], heading: Heading, line: number, rules
   const number = (word: string): bigint => {
     const found = decimalUnits(word, PS_DECIMALS);
     if (found === null)
-      throw new TimeTransferError(FILE, line, `"${word.slice(0, 20)}" is no number of nanoseconds`);
+      throw new TimeTransferError(FILE, line, `"${word.slice(0, 20)}" is not a number of nanoseconds`);
     return found;
   };
   const values = mjds.flatMap((mjd, i): CircularTValue[] => {

@@ -29,9 +29,9 @@ export function hostPortFault(text: string): string | null {
   if (host.startsWith('['))
     return isIPv6(host.slice(1, -1)) && /^[0-9a-f:]+$/i.test(host.slice(1, -1))
       ? null
-      : 'is no complete IPv6 address';
+      : 'is not a complete IPv6 address';
   // The resolver would reinterpret it: 192.0.2 becomes 192.0.0.2, and 010.0.0.1 becomes 8.0.0.1.
-  return endsInNumber(host) && !isIPv4(host) ? 'is no complete IP address' : null;
+  return endsInNumber(host) && !isIPv4(host) ? 'is not a complete IP address' : null;
 }
 
 /** A host that ends in a number is treated as an IP address, never as a name (WHATWG URL §3.5). */

@@ -249,7 +249,7 @@ export const reasons = {
   }),
   DOCUMENT_NOT_TAKEN: call('UNAVAILABLE', 'retry', {
     meaning: 'The node did not store the document, for the reason that the message names; another one may.',
-    remedy: 'Remove the cause, and send the document again: what is there of it is not sent twice.',
+    remedy: 'Remove the cause, and send the document again; the parts that have arrived are not sent twice.',
   }),
   DOCUMENT_NOT_SPREAD: call('UNAVAILABLE', 'retry', {
     meaning:

@@ -281,11 +281,11 @@ export async function withConnection<T>(
   work: (connected: ConnectedToEach) => Promise<T>,
 ): Promise<T> {
   const flags = resolveFlags(given, session);
-  const endpoints = parseEndpoints(requireSetting(flags, 'endpoints', 'it says where the nodes are'));
+  const endpoints = parseEndpoints(requireSetting(flags, 'endpoints', 'it gives the addresses of the nodes'));
   const files = {
-    ca: requireSetting(flags, 'ca', 'it says whom to trust'),
-    cert: requireSetting(flags, 'cert', 'it says who you are'),
-    key: requireSetting(flags, 'key', 'it proves who you are'),
+    ca: requireSetting(flags, 'ca', 'it names the root certificate to trust'),
+    cert: requireSetting(flags, 'cert', 'it names your certificate'),
+    key: requireSetting(flags, 'key', 'it names your private key'),
     passphraseFile: flags.passphraseFile ?? null,
     signingKey: flags.signingKey,
   };

@@ -23,7 +23,7 @@ const LARGEST_STEP = 100n * NS_PER_MS;
 const closures = {
   AGENT_STALLED: [
     'the thread of the agent that answers audits has not run for 2 s',
-    'find out what stopped the process or took its processor; it opens again by itself once it runs',
+    'find out what stopped the process or kept it from running; it opens again by itself once it runs',
   ],
   AGENT_STOPPED: ['the agent has ended, or is ending', 'start the agent; its log says why it ended'],
   TIME_UNKNOWN: [

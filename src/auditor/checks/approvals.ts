@@ -61,7 +61,7 @@ export class ApprovalsInLog {
     const { waiting: digest, signer, time, until } = fieldsOf('orderProposed', record);
     if (digest === undefined || signer === undefined || time === undefined || until === undefined)
       return 'the proposed order cannot be read';
-    if (until !== time + APPROVAL_TIMEOUT) return 'the proposed order waits for another time than orders do';
+    if (until !== time + APPROVAL_TIMEOUT) return 'the proposed order has the wrong deadline';
     this.proposals.set(leaf, {
       digest,
       signer,
@@ -90,7 +90,8 @@ export class ApprovalsInLog {
       return `${by.name} voted on an order that did not wait`;
     const index = commonOf(record).raw('index') ?? null;
     const { time } = commonOf(record);
-    if (time === undefined || time >= proposal.until) return `${by.name} voted when the order waited no more`;
+    if (time === undefined || time >= proposal.until)
+      return `${by.name} voted when the order was no longer waiting`;
     const isOwn = by.name === proposal.signer;
     const question = questionAbout(proposal.order, context);
     if (vote === 'withdrawn' ? !isOwn : isOwn || !mayApprove(by, question))
@@ -148,7 +149,7 @@ export function faultOfSignatures(
   const isDoubtful =
     question.about !== null && isUnconfirmed(question.about, people, signer, approvals ?? {}, hasWaited);
   if (isDoubtful !== (fieldsOf('person', record).unconfirmed === true))
-    return `the log does not say as it was whether others confirmed the ${order.command} of ${signer}`;
+    return `the log misstates whether others confirmed the ${order.command} of ${signer}`;
   if (!hasWaited)
     return needed === 1
       ? null

@@ -72,7 +72,7 @@ export class KeptCheckpoints {
           ? damage(
               'earlierMismatch',
               kept.name,
-              'it was signed by members of before for a tree that this log does not contain. Keep it: it is the proof',
+              'it was signed by earlier members for a tree that this log does not contain. Keep it: it is the proof',
             )
           : damage('checkpointInvalid', kept.name, verdict.reasons.join(', '));
       }

@@ -38,7 +38,7 @@ export class LeasesAndGroupsInLog {
     const fault = faults.find((one) => one !== null);
     return fault === undefined
       ? null
-      : `the ${commonOf(record).type} says otherwise than the log about ${device}: ${fault}`;
+      : `the ${commonOf(record).type} contradicts the log about ${device}: ${fault}`;
   }
 }
 

@@ -148,8 +148,12 @@ function checkVote(
   if (vote === 'withdrawn')
     return isOwn
       ? null
-      : refuse('ROLE_NOT_ALLOWED', `only ${signed.signer}, who proposed it, withdraws it; others reject it`);
-  if (isOwn) return refuse('SIGNED_ALREADY', 'nobody approves or rejects an order of their own; withdraw it');
+      : refuse(
+          'ROLE_NOT_ALLOWED',
+          `only ${signed.signer}, who proposed it, can withdraw it; others can reject it`,
+        );
+  if (isOwn)
+    return refuse('SIGNED_ALREADY', 'you cannot approve or reject your own order; withdraw it instead');
   if (requirement.about?.name === by.name)
     return refuse('OWN_AFFAIRS', 'nobody votes on an order about themselves');
   if (by.suspended && requirement.about === null) return refuse('SIGNER_SUSPENDED');
@@ -167,7 +171,7 @@ function executeWaitingOrder(
   const { signed, body, bodySalt, leaf } = waiting;
   const by = personNamed(context.state.people.known, signed.signer);
   if (by === undefined) return refuse('SIGNER_UNKNOWN');
-  const vote = (): CommandOutcome => refuse('ORDER_NOT_WAITING', 'a vote never waits');
+  const vote = (): CommandOutcome => refuse('ORDER_NOT_WAITING', 'a vote cannot itself wait for approval');
   try {
     return executeOrder(context, order, { by, signed, nonce, body, bodySalt, proposal: leaf, vote });
   } catch (error) {

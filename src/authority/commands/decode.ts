@@ -279,7 +279,7 @@ function readReason(reader: CborReader): string {
 
 function readCount(reader: CborReader): number {
   const count = reader.uint('count', 0xffff_ffff);
-  if (count === 0) throw new CborError('outOfRange', 'count', 'it stands for one denial at least');
+  if (count === 0) throw new CborError('outOfRange', 'count', 'it must count at least one denial');
   return count;
 }
 

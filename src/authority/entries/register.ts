@@ -43,7 +43,7 @@ export function checkNewEntries(state: State, entries: readonly NewEntry[]): Com
   // Closed entries do not count, because they are evicted when space is needed.
   const open = [...register.entries.values()].filter(({ closed }) => closed === null).length;
   if (open + entries.length > MAX_ENTRIES - RESERVED_FOR_INCIDENTS)
-    return refuse('REGISTER_FULL', 'as many entries are open as are allowed; close some');
+    return refuse('REGISTER_FULL', 'the limit of open entries is reached; close some');
   const policies = entries.filter(({ kind }) => kind === 'taa-policy').length;
   if (policies > (practiceEntry(register) === undefined ? 1 : 0))
     return refuse('ENTRY_NOT_ALLOWED', 'there is one TAA policy; publish a new version of it');
@@ -84,7 +84,7 @@ export function checkDocumentLimit(
 ): CommandRefusal | null {
   const added = new Set(hashes.map(hexOf).filter((name) => !documents.has(name)));
   return documents.size + added.size > MAX_DOCUMENTS
-    ? refuse('REGISTER_FULL', 'as many documents are kept as are allowed; erase some')
+    ? refuse('REGISTER_FULL', 'the limit of documents is reached; erase some')
     : null;
 }
 

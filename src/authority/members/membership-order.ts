@@ -93,7 +93,7 @@ function describePendingChange(members: MembersState): string | undefined {
     (member) => memberOf(target, member.id) === undefined,
   );
   const otherwise = replaces ? '' : `, or take the order back: taactl node remove ${id}`;
-  return `${id} is ordered in and not in force yet; start it, reachable at ${address}${otherwise}`;
+  return `${id} was added but is not active yet; start it, reachable at ${address}${otherwise}`;
 }
 
 /**

@@ -115,7 +115,7 @@ export const compromiseKey = orderKind(
       // Otherwise a thief could report invented keys until the stolen one cannot be reported any more.
       const isKnown = known !== undefined || isInUse;
       if (state.spentKeys.size >= MAX_RETIRED_KEYS && !isKnown)
-        return refuse('TOO_MANY_CREDENTIALS', `${MAX_RETIRED_KEYS} keys were reported, which is the most`);
+        return refuse('TOO_MANY_CREDENTIALS', `${MAX_RETIRED_KEYS} keys were reported, which is the limit`);
       if (holder !== undefined && !keepsQuorumWithout(state, current, spki))
         return refuse(
           'TOO_FEW_REMAIN',

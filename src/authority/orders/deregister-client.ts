@@ -24,7 +24,7 @@ export const deregisterClient = orderKind(orderFormat('deregisterClient', { devi
     // Otherwise the device could be registered again, and would then work without a release.
     if (known.held === true) return refuse('DEVICE_HELD');
     if (known.credentials.some(({ compromised }) => compromised))
-      return refuse('KEY_COMPROMISED', 'a key of it is refused for ever, so that it stays on the register');
+      return refuse('KEY_COMPROMISED', 'a device with a revoked key cannot be deregistered');
     const leaf = record();
     optOut(context.state, known.id);
     devices.delete(known.id);

@@ -17,7 +17,7 @@ export const preferSite = orderKind(orderFormat('preferSite', { site: orNull(tex
     if (site !== null && !sites.includes(site)) {
       return refuse(
         'SITE_UNKNOWN',
-        `nobody could lead at ${site}: it has no full member in force; name one of ${sites.join(', ')}`,
+        `no node could lead at ${site}: it has no full member in force; name one of ${sites.join(', ')}`,
       );
     }
     const leaf = record();

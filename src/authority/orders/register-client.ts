@@ -62,7 +62,10 @@ export function registerDevice(
   if (state.devices.size >= MAX_DEVICES) return refuse('TOO_MANY_DEVICES');
   // Otherwise one person could grant policy overrides at registration that need several signatures afterwards.
   if (Object.keys(order.policy).length > 0 && (state.policy.approvals?.permits?.signatures ?? 1) > 1)
-    return refuse('POLICY_NOT_ALLOWED', 'register it without exceptions, then order them by themselves');
+    return refuse(
+      'POLICY_NOT_ALLOWED',
+      'register it without exceptions, then set them with taactl client set-policy',
+    );
   const statement = context.detached(signed.statement);
   const leaf = record({ statement: undefined, statementHash: statement.hash });
   context.bodies.push(statement);

@@ -47,7 +47,10 @@ export const setClusterPolicy = orderKind(
       const fault = policyFault(policy, genesis.lab);
       if (fault !== null) return refuse('POLICY_NOT_ALLOWED', fault);
       if (order.change.approvals !== undefined && !canApprove(state.people.known, policy.approvals ?? {}))
-        return refuse('POLICY_NOT_ALLOWED', 'fewer people could sign than it asks for; appoint them first');
+        return refuse(
+          'POLICY_NOT_ALLOWED',
+          'the policy asks for more signatures than there are people who can sign; appoint more people first',
+        );
       const leaf = record({ policy: encodePolicy(policy) });
       const before = state.policy;
       state.policy = policy;

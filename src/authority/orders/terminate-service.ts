@@ -19,7 +19,10 @@ export const terminateService = orderKind(
       const { state, time } = context;
       if (from < time + noticePeriods(state.policy).termination) return refuse('NOTICE_TOO_SHORT');
       if (scope.of === 'site')
-        return refuse('SCOPE_NOT_ALLOWED', 'a site ends with its nodes: take them out of the cluster');
+        return refuse(
+          'SCOPE_NOT_ALLOWED',
+          'a site cannot be terminated; remove its nodes with taactl node remove',
+        );
       const fault = checkScope(state, scope);
       if (fault !== null) return fault;
       const leaf = record();

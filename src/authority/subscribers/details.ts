@@ -41,9 +41,9 @@ const URL_OF_LABORATORY = new RegExp(`^https?://${HOST}(?::\\d{1,5})?(?:/[!-~]{0
  */
 export function contactFault({ way, address }: Contact, lab: boolean): string | null {
   if (way === 'email')
-    return EMAIL.test(address) ? null : 'is no plain e-mail address such as ops@example.jp';
+    return EMAIL.test(address) ? null : 'is not a plain e-mail address such as ops@example.jp';
   const pattern = lab ? URL_OF_LABORATORY : URL_OF_HTTPS;
-  return pattern.test(address) ? null : 'is no URL such as https://tsa.example.jp/taa-notices';
+  return pattern.test(address) ? null : 'is not a URL such as https://tsa.example.jp/taa-notices';
 }
 
 export const encodeDetails = ({ name, language, contacts }: SubscriberDetails): Uint8Array =>

@@ -46,7 +46,7 @@ export function checkAudienceKept(entry: Entry, subscribers = entry.subscribers)
     ? null
     : refuse(
         'ENTRY_NOT_ALLOWED',
-        `who was told of it must hear of its end; name ${dropped.join(', ')} again`,
+        `subscribers who were told of this entry must be told of its end; name ${dropped.join(', ')} again`,
       );
 }
 

@@ -56,7 +56,7 @@ export function checkScope(state: State, { of, name }: ServiceScope): CommandRef
   if (isFull || same.length >= MAX_OF_SCOPE) return refuse('TOO_MANY_INTERRUPTIONS');
   switch (of) {
     case 'all':
-      return name === '' ? null : unknown('everything has no name');
+      return name === '' ? null : unknown('the scope "all" takes no name');
     case 'device':
       return state.devices.has(name) ? null : unknown('no such device is registered');
     case 'subscriber':
@@ -74,7 +74,7 @@ function checkSiteScope(state: State, name: string): CommandRefusal | null {
   const isServed = ({ site }: Member): boolean =>
     site !== name && !state.interruptions.some(({ scope }) => scope.of === 'site' && scope.name === site);
   if (!measuring.some(({ site }) => site === name))
-    return refuse('SCOPE_NOT_ALLOWED', 'no node at this site measures');
+    return refuse('SCOPE_NOT_ALLOWED', 'no node at this site audits TSAs');
   return measuring.some(isServed)
     ? null
     : refuse('SCOPE_NOT_ALLOWED', 'no other site would measure: suspend the service for all');

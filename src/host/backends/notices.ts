@@ -20,7 +20,10 @@ export const createNoticeBackend = (
       noticeRenderer.write(leaf, to, resolve),
     );
     if (rendered !== null) return rendered;
-    throw new RpcError('NOT_FOUND', `the record at leaf ${leaf} is no notice; taactl notice list shows them`);
+    throw new RpcError(
+      'NOT_FOUND',
+      `the record at leaf ${leaf} is not a notice; taactl notice list shows them`,
+    );
   },
 });
 

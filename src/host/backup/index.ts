@@ -110,7 +110,7 @@ async function writeBackup(config: NodeConfig, options: BackupOptions, output: B
   if (damage !== null)
     throw new BackupError(
       'BACKUP_NODE_DAMAGED',
-      `the backup is sound, but the ledger of this node is not (${damage.message.split(';')[0]}); check the volume of ${dataDirectory}, and keep this backup until the node is mended`,
+      `the backup is sound, but the ledger of this node is not (${damage.message.split(';')[0]}); check the volume of ${dataDirectory}, and keep this backup until the node is repaired`,
     );
   return until;
 }

@@ -141,7 +141,7 @@ function decodeRecoveryFile(path: string, file: Uint8Array): Recovery {
     if (!(cause instanceof CborError)) throw cause;
     throw new RecoveryError(
       'RECOVERY_MALFORMED',
-      `${path} is no recovery file (${cause.code} at ${cause.where}); make one with taactl recovery order`,
+      `${path} is not a recovery file (${cause.code} at ${cause.where}); make one with taactl recovery order`,
       { cause },
     );
   }

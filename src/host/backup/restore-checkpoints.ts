@@ -32,7 +32,7 @@ export async function readExternalCheckpoints(
     if (checkpoint === undefined)
       throw unfit(
         name,
-        'is no checkpoint, receipt or backup; taactl audit verify --save-checkpoint writes one',
+        'is not a checkpoint, receipt or backup; taactl audit verify --save-checkpoint writes one',
       );
     found.push({ ...checkpoint, name, note });
   }
@@ -63,7 +63,7 @@ export async function compareExternalCheckpoints(
     if (!verdict.ok && !isOfOthers)
       throw unfit(
         name,
-        `is no published checkpoint of this log (${verdict.reasons.join(', ')}); leave it out`,
+        `is not a published checkpoint of this log (${verdict.reasons.join(', ')}); leave it out`,
       );
     if (size > ledger.size) {
       const signers = isOfOthers ? ', signed by members that this backup does not know' : '';

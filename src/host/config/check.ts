@@ -105,7 +105,7 @@ interface KnownMembers {
 
 async function membersOf({ dataDirectory, join }: NodeConfig, genesis: Genesis): Promise<KnownMembers> {
   const initial = membershipOfGenesis(genesis);
-  const elsewhere = 'members that were ordered in or out since the birth: taactl node list';
+  const elsewhere = 'members that were added or removed since the genesis: taactl node list';
   try {
     if ((await recordedEngine(dataDirectory)) === null)
       return { membership: initial, source: `by the genesis${join ? `; ${elsewhere}` : ''}` };

@@ -211,7 +211,7 @@ function readChronyd(source: Section): ClockSourceOptions {
 function readServerName(nts: Section): string {
   const name = nts.text('server');
   if (isIP(name) !== 0 || !endsInNumber(name)) return name;
-  throw nts.error('server', `"${name}" is no complete IP address`, 'write the name of the server');
+  throw nts.error('server', `"${name}" is not a complete IP address`, 'write the name of the server');
 }
 
 function readText(section: Section, key: string): string {

@@ -39,13 +39,13 @@ export function requireConfigFitsGenesis(config: NodeConfig, { genesis }: Verifi
   const names = genesis.members.map(({ id }) => id);
   if (config.lab && !genesis.lab) {
     throw new ConfigError(
-      'lab: true does not fit: the genesis says that this cluster is no laboratory; remove "lab"',
+      'lab: true is not allowed: the genesis says that this cluster is not a laboratory; remove "lab"',
     );
   }
   if (names.includes(config.node)) {
     if (config.join) {
       throw new ConfigError(
-        `node ${config.node} is named in the genesis and was born with the cluster; remove "join"`,
+        `node ${config.node} is named in the genesis and is a founding member; remove "join"`,
       );
     }
     // Members change after the bootstrap, so the genesis is authoritative only at the first start.
@@ -61,7 +61,7 @@ export function requireConfigFitsGenesis(config: NodeConfig, { genesis }: Verifi
     );
   }
   if (config.peers.length === 0) {
-    throw new ConfigError('there is nobody to join; name members with their addresses in "peers"');
+    throw new ConfigError('no member to join is configured; name members with their addresses in "peers"');
   }
 }
 

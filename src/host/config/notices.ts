@@ -74,12 +74,12 @@ function readSmtp(smtp: Section): SmtpConfig {
   smtp.allow(['server', 'tls', 'ca', 'greeting', 'accountFile', 'oauth2', 'sender']);
   const sender = smtp.text('sender');
   if (!SENDER.test(sender))
-    throw smtp.error('sender', `"${sender}" is no e-mail address`, 'write "Name <name@example.jp>"');
+    throw smtp.error('sender', `"${sender}" is not an e-mail address`, 'write "Name <name@example.jp>"');
   if (smtp.has('accountFile') && smtp.has('oauth2'))
     throw smtp.error('oauth2', 'cannot be used together with a password', 'remove "accountFile"');
   const greeting = smtp.optionalText('greeting');
   if (greeting !== null && !GREETING.test(greeting))
-    throw smtp.error('greeting', `"${greeting}" is no host name`, 'write a name such as taa1.example.jp');
+    throw smtp.error('greeting', `"${greeting}" is not a host name`, 'write a name such as taa1.example.jp');
   return {
     server: smtp.hostPort('server'),
     tls: smtp.oneOf('tls', ['starttls', 'implicit', 'none'], 'starttls'),
@@ -98,7 +98,7 @@ function readOAuth2(oauth2: Section, sender: string): OAuth2Config {
   if (!URL.canParse(tokenUrl) || !TOKEN_ORIGIN.test(new URL(tokenUrl).origin))
     throw oauth2.error(
       'tokenUrl',
-      `"${tokenUrl}" is no https URL`,
+      `"${tokenUrl}" is not an https URL`,
       'for Microsoft 365, write https://login.microsoftonline.com/TENANT/oauth2/v2.0/token',
     );
   return {

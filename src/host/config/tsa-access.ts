@@ -55,7 +55,7 @@ function readEntry(section: Section): TsaAccess {
   if (!isTsaUrl(url))
     throw section.error(
       'url',
-      'is no http or https URL without a password',
+      'is not an http or https URL without a password',
       'write it as "taactl client show" does, and put the password into accountFile',
     );
   for (const key of ['clientKey', 'passphraseFile'])

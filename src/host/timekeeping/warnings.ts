@@ -38,10 +38,10 @@ export function budgetWarning(
     .filter(({ role }) => role === 'reference')
     .map(({ name, questionsLeft }) => `${name} may be asked ${questionsLeft} more times now`)
     .join(', ');
-  const why = `the questions that its references allow are used up (${left}), as after several starts in a row or an outage`;
+  const why = `the polling budget of its references is used up (${left}), as after several starts in a row or an outage`;
   const message = serves
     ? `a restart now would leave this node without time for about ${formatDuration(wait)}: ${why}. If you can, wait that long before you restart it`
-    : `this node serves time in about ${formatDuration(wait)}: ${why}. Do not restart it: that makes it no sooner`;
+    : `this node serves time in about ${formatDuration(wait)}: ${why}. Do not restart it: a restart does not shorten the wait`;
   return { isWaiting: !serves, message };
 }
 

@@ -185,7 +185,7 @@ export class SnapshotPull {
     }
     const verdict = equalBytes(sha256(this.#parts), offer.digest)
       ? verifySnapshot(this.#parts, offer.proof, own(), policyAfter, verifier)
-      : ({ ok: false, fault: 'its parts do not make it', diverged: false } as const);
+      : ({ ok: false, fault: 'its parts do not add up to the snapshot', diverged: false } as const);
     if (verdict.ok && verdict.image.appliedIndex >= this.#needed) {
       this.stop();
       const { image, term, publishedSize } = verdict;

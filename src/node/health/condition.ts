@@ -6,12 +6,12 @@ import type { Logger } from '../environment.js';
 /** The refusal during the short time in which a snapshot is being installed. */
 export const INSTALLING: Refusal = {
   reason: 'SHUTTING_DOWN',
-  detail: 'the node installs a snapshot to catch up; connect to another',
+  detail: 'the node is installing a snapshot to catch up; connect to another',
 };
 
 export const CATCHING_UP: Refusal = {
   reason: 'CATCHING_UP',
-  detail: 'the node does not know yet whom it may serve; connect to another',
+  detail: 'the node has not loaded the registered clients yet; connect to another',
 };
 
 export const SUSPECT: Refusal = {

@@ -39,16 +39,15 @@ export const isFullMember = ({ options, components }: NodeContext): boolean =>
 export function measuringRefusal(node: NodeContext, reading: ClockReading): Refusal | null {
   const { options, condition, leapMonitor, components } = node;
   if (condition.unable !== null) return condition.unable;
-  if (condition.diverged)
-    return { reason: 'LEDGER_DIVERGED', detail: 'this node only stands for inspection' };
+  if (condition.diverged) return { reason: 'LEDGER_DIVERGED', detail: 'this node runs only for inspection' };
   const { authority, members } = components();
   const [notAMember] = members.unready();
   if (notAMember !== undefined) {
-    return { reason: notAMember, detail: 'this node is not a member in force; connect to another' };
+    return { reason: notAMember, detail: 'this node is not an active member; connect to another' };
   }
   const member = memberOf(authority.membership().current, options.node);
   if (member?.kind !== 'full')
-    return { reason: 'NOT_A_MEMBER', detail: 'this node measures nothing; connect to another' };
+    return { reason: 'NOT_A_MEMBER', detail: 'this node does not audit TSAs; connect to another' };
   if (authority.interruptions().some(({ scope, hasBegun }) => hasBegun && isAt(scope, member.site)))
     return {
       reason: 'SERVICE_SUSPENDED',

@@ -497,7 +497,7 @@ export class AuditSession {
 const refusal = (reason: string, detail: string): Refusal => ({ reason, detail });
 
 const SUSPENDED = refusal('CREDENTIAL_SUSPENDED', 'the key was suspended');
-const REMOVED = refusal('CLIENT_NOT_REGISTERED', 'the registration was taken back');
+const REMOVED = refusal('CLIENT_NOT_REGISTERED', 'the device was deregistered');
 
 function busy(pause: DurNs): Refusal {
   const retryAfterMs = Number(pause / NS_PER_MS);

@@ -87,7 +87,7 @@ export class Issuance {
    * process measured itself; what an earlier process confirmed was checked then.
    */
   #refuseForged(audit: Audit, reading: ClockReading): void {
-    const message = `audit ${audit.sequence} of ${audit.device} stands in the log as measured by this node, which never did: somebody else wrote it`;
+    const message = `audit ${audit.sequence} of ${audit.device} is logged as measured by this node, but this node did not measure it: somebody else wrote the record`;
     this.#env.logger.notify({ severity: 'alarm', code: 'FORGED_MEASUREMENT', message });
     this.#take({ kind: 'void', audit, reason: 'NOT_CONFIRMED' }, reading);
   }

@@ -22,7 +22,7 @@ export function requireNames(site: string | undefined, dnsNames: readonly string
   }
   const address = dnsNames.find(endsInNumber);
   if (address !== undefined)
-    throw usageError(`--dns: ${JSON.stringify(address)} is no name; an address is given with --ip`);
+    throw usageError(`--dns: ${JSON.stringify(address)} is not a DNS name; an address is given with --ip`);
   const wrong = dnsNames.find((name) => !isClusterId(name));
   if (wrong !== undefined)
     throw usageError(`--dns: ${JSON.stringify(wrong)} is not a DNS name in lower case`);

@@ -77,6 +77,7 @@ export function warningsOf(name: '--own' | '--nict', file: CggttsFile): readonly
 }
 
 const headerWarnings = {
-  differs: 'the checksum of the header fits in no known way; compare its values with the published file',
+  differs:
+    'the checksum of the header is wrong by every known method; compare its values with the published file',
   none: 'the header has no checksum',
 } as const;

@@ -40,7 +40,7 @@ export async function checkMembershipOrder(
   const active = isForced === true ? null : activeMembers(answers);
   if (active === null && isForced !== true)
     warn(
-      'the leader did not answer, so nobody said whether enough members run to sign this change; taactl node list',
+      'the leader did not answer, so it is not known whether enough members are running to sign this change; taactl node list',
     );
   const missing = active === null ? null : missingToAttest(change, active);
   if (missing !== null) {
@@ -48,7 +48,7 @@ export async function checkMembershipOrder(
       exitCodes.failed,
       'TOO_FEW_SIGN',
       `no certificate would be issued until ${missing} is back, whose signature this change needs; bring it back first, ` +
-        `or replace it before the others${isForced === undefined ? '' : '; --force orders it all the same'}`,
+        `or replace it before the others${isForced === undefined ? '' : '; --force gives the order anyway'}`,
     );
   }
   // Two voters tolerate no failure at all.
@@ -76,8 +76,8 @@ async function awaitLeaderStatus(
       throw new CliError(
         exitCodes.notReachable,
         'NO_QUORUM',
-        'nobody leads, so that nobody knows which members are down and whether this change would stop certificates; ' +
-          `taactl status says who does not answer${isForced === undefined ? '' : '; --force orders it all the same'}`,
+        'there is no leader, so it is not known which members are down and whether this change would stop certificates; ' +
+          `taactl status says who does not answer${isForced === undefined ? '' : '; --force gives the order anyway'}`,
       );
     await delay(POLL_INTERVAL_MS);
   }
@@ -102,7 +102,7 @@ export function requireTransferPossible(answers: readonly StatusAnswer[], succes
   const unseen = explainMissingLeader(view, answers);
   if (unseen !== null) throw new CliError(exitCodes.notReachable, 'NOT_LEADER', unseen);
   if (view.leader === '') {
-    const detail = 'nobody leads, so that there is nothing to hand over; taactl status says who is down';
+    const detail = 'there is no leader to transfer from; taactl status says who is down';
     throw new CliError(exitCodes.notReachable, 'NO_QUORUM', detail);
   }
   if (successor === null || !isLeader(view)) return;
@@ -114,6 +114,6 @@ export function requireTransferPossible(answers: readonly StatusAnswer[], succes
   if (successor === view.node) throw usageError(`${successor} leads already; name another voter, or none`);
   if (!voters.includes(successor)) {
     const others = voters.length === 0 ? 'nobody could' : `those that could are ${voters.join(', ')}`;
-    throw usageError(`${successor} is no voter that runs, and cannot lead; ${others}`);
+    throw usageError(`${successor} is not a running voter, so it cannot lead; ${others}`);
   }
 }

@@ -38,7 +38,7 @@ export async function fetchProposal(connection: Connection, leaf: number): Promi
     throw new CliError(
       exitCodes.failed,
       'NOT_WAITING',
-      `leaf ${leaf} is no order that waits for signatures; taactl approval list shows their numbers`,
+      `leaf ${leaf} is not an order that waits for signatures; taactl approval list shows their numbers`,
     );
   const { LogReader } = await import('../../client/log-reader.js');
   const { decodeOrderStatement } = await import('../../authority/orders/index.js');

@@ -47,7 +47,7 @@ function faultOfList(named: readonly string[], most: number): CellFault | null {
   const odd = named.find(({ length }) => length < NAME.min || length > NAME.max);
   return odd === undefined
     ? null
-    : { fault: `${JSON.stringify(odd)} is no name of ${NAME.min} to ${NAME.max} characters` };
+    : { fault: `${JSON.stringify(odd)} is not a name of ${NAME.min} to ${NAME.max} characters` };
 }
 
 /** @param isNew also accept sites that have no node yet */
@@ -60,7 +60,7 @@ export function resolveSites(
   if (unknown === undefined)
     return faultOfList(named, MAX_SITES) ?? named.map((name) => matchName(name, sites) ?? name);
   return {
-    fault: `no node stands at ${JSON.stringify(unknown)}; the sites are ${sites.join(', ')}. For one that is to come: --new-site`,
+    fault: `no node is at ${JSON.stringify(unknown)}; the sites are ${sites.join(', ')}. For one that is to come: --new-site`,
   };
 }
 

@@ -98,7 +98,7 @@ export async function prepareSubscriberChange(
   const hash = known?.details ?? new Uint8Array(0);
   const before = await fetchSubscriberDetails(connected, hash);
   const name = change.name ?? before?.name;
-  if (name === undefined && !forget) throw usageError('--name is missing: nobody knows it yet');
+  if (name === undefined && !forget) throw usageError('--name is missing: this subscriber has no name yet');
   const language = change.language ?? before?.language ?? 'ja';
   const contacts = change.contacts.length > 0 ? change.contacts : (before?.contacts ?? []);
   const details = forget ? null : detailsOf(encodeDetails({ name: name ?? '', language, contacts }));

@@ -50,7 +50,7 @@ export async function lostReceipts(
     const bytes = readFileOf('--receipts', file);
     const receipt = orNull(() => decodeReceipt(bytes));
     if (receipt === null)
-      throw usageError(`--receipts: ${file} is no receipt; remove it, or use another copy`);
+      throw usageError(`--receipts: ${file} is not a receipt; remove it, or use another copy`);
     if (await isInLog(log, size, receipt, recoveries.first)) continue;
     const verified = verifyCertificateBundle(null, bytes, trust, nodeVerifier);
     if (!verified.ok)

@@ -57,7 +57,10 @@ export const isNodeName = (text: string): boolean => nodeName.test(text);
 
 export function checkConfig(config: CoreConfig): CoreConfig {
   if (!isNodeName(config.id)) {
-    throw new RaftConfigError(`'${config.id}' is no node name`, 'use 1 to 63 characters of a-z, 0-9 and -');
+    throw new RaftConfigError(
+      `'${config.id}' is not a node name`,
+      'use 1 to 63 characters of a-z, 0-9 and -',
+    );
   }
   if (!(config.heartbeat > 0 && config.electionMin >= 3 * config.heartbeat)) {
     throw new RaftConfigError('the election timeout is too short', 'make it at least three heartbeats');

@@ -21,7 +21,8 @@ export class CallerScope {
       role === 'client'
         ? admin.clients(null).find(({ device }) => device.identity === identity)?.device.subscriber
         : personNamed(admin.people(), name)?.subscriber;
-    if (subscriber === undefined) throw new RpcError('CREDENTIAL_NOT_REGISTERED', 'it is of no subscriber');
+    if (subscriber === undefined)
+      throw new RpcError('CREDENTIAL_NOT_REGISTERED', 'it does not belong to a subscriber');
     this.subscriber = subscriber;
     this.#admin = admin;
   }

@@ -16,7 +16,8 @@ export async function handleGetTrend(
   const [device, node] = [textOf('device', request.device, 128), textOf('node', request.node, 64)];
   const [from, to] = [instantOf('from_tai_ns', request.fromTaiNs), instantOf('to_tai_ns', request.toTaiNs)];
   const step = lengthOf('step_ns', request.stepNs);
-  if ((device === '') === (node === '')) throw new MalformedMessage('device', 'give either it or node');
+  if ((device === '') === (node === ''))
+    throw new MalformedMessage('device', 'give either this field or node');
   if (to <= from || to - from > step * MAX_STEPS)
     throw new MalformedMessage('step_ns', `the period has 1–${MAX_STEPS} steps`);
   if (node !== '' && (step % FIVE_MINUTES !== 0n || from % FIVE_MINUTES !== 0n))

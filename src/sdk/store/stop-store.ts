@@ -62,7 +62,7 @@ export class StopStore {
     const body = decodeMap(bytes, 'STOP', (reader) => {
       if (reader.uint('v') !== VERSION) throw new Error('it has a version that this program does not know');
       const inner = reader.bytes('body');
-      if (!equalBytes(reader.bytes('sha256'), sha256(inner))) throw new Error('its check sum is wrong');
+      if (!equalBytes(reader.bytes('sha256'), sha256(inner))) throw new Error('its checksum is wrong');
       return inner;
     });
     return decodeMap(body, 'STOP', (reader) => {

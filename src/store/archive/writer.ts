@@ -196,7 +196,7 @@ async function prepareTarget(path: string): Promise<void> {
   const unfit = (what: string, remedy: string) => new StoreError('DIRECTORY_UNUSABLE', what, remedy);
   const above = dirname(resolve(path));
   if ((await stat(above).catch(() => null)) === null)
-    throw unfit(`there is no directory ${above}, or this account may not enter it`, 'Mount or make it');
+    throw unfit(`there is no directory ${above}, or this account may not enter it`, 'Mount or create it');
   if ((await stat(path).catch(() => null))?.isDirectory() === false)
     throw unfit(`${path} is a file`, 'Name a new or empty directory');
   await makeDirectory(path);

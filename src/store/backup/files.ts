@@ -156,7 +156,7 @@ export function requireValidGenesis(path: string, genesis: Uint8Array): void {
   try {
     verifyGenesis(genesis, nodeVerifier);
   } catch {
-    throw backupDamaged(path, 'genesis', 'is no signed genesis');
+    throw backupDamaged(path, 'genesis', 'is not a signed genesis');
   }
 }
 

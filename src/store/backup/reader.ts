@@ -61,7 +61,7 @@ export class Backup {
         isMarked
           ? `${path} has no head: its first run, or the copy of it, was not finished`
           : `${path} is no backup`,
-        'Name a directory that taad backup has written to its end',
+        'Name a directory that taad backup has finished writing',
       );
     }
     if (!isMarked) throw backupDamaged(path, 'FORMAT', 'is missing');
@@ -141,7 +141,7 @@ export class Backup {
     const bytes = await this.#full(0, index, entriesPath(index));
     if (bytes === null) return null;
     const leaves = decodeBundle(bytes);
-    if (leaves === null) throw backupDamaged(this.path, entriesPath(index), 'is no bundle of records');
+    if (leaves === null) throw backupDamaged(this.path, entriesPath(index), 'is not a bundle of records');
     return leaves;
   }
 

@@ -162,7 +162,7 @@ async function prepareTarget({ path, dataDirectory }: BackupTarget): Promise<voi
   if ((await stat(above).catch(() => null)) === null)
     throw unsuitableTarget(
       `there is no directory ${above}, or this account may not enter it`,
-      'Mount or make it',
+      'Mount or create it',
     );
   await makeDirectory(path);
   if (await hasFormat(path)) return;
@@ -188,7 +188,7 @@ async function headIn({ path, genesis }: BackupTarget): Promise<BackupHead | nul
   return head;
 }
 
-const KEPT = 'A backup that was there is still whole';
+const KEPT = 'The previous backup, if any, is still intact';
 
 const unsuitableTarget = (what: string, remedy: string): StoreError =>
   new StoreError('BACKUP_PLACE_UNFIT', what, remedy);
@@ -197,7 +197,7 @@ const noSpace = (what: string, cause?: unknown): StoreError =>
   new StoreError(
     'BACKUP_NO_ROOM',
     what,
-    `${KEPT}; make room and run this again: it goes on where it ended`,
+    `${KEPT}; make room and run this again: it continues where it stopped`,
     cause,
   );
 

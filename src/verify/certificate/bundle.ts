@@ -159,7 +159,7 @@ function bindingFaults({ statement, signer }: VerifiedStatement, bundle: Receipt
     [
       measured !== null && sameConfirmation(measured, claims),
       'OTHER_MEASUREMENT',
-      'the certificate says otherwise than the measurement record what other nodes and monitors said of the clock',
+      'the certificate contradicts the measurement record on what other nodes and monitors said of the clock',
     ],
     [
       measured !== null && sameMethod(measured, claims),

@@ -119,7 +119,7 @@ function requireVerdict({ verdict, result, limits, legs, clock, confirmation }: 
 
 function requireInstants({ measuredAt, validity }: TimeAuditStatement): void {
   const { earliest, latest, taiMinusUtc, utc } = measuredAt;
-  check(earliest <= latest, 'it was measured before it was measured');
+  check(earliest <= latest, 'its times of measurement are in the wrong order');
   check(
     parseUtcLabel(utc) === midpoint(measuredAt) - BigInt(taiMinusUtc) * NS_PER_S,
     'the UTC label does not name the instant of measurement',

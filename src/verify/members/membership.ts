@@ -164,7 +164,7 @@ export function changeMembership(membership: Membership, order: MembershipOrder)
   switch (order.command) {
     case 'addNode':
       return membership.members.length >= MAX_MEMBERS
-        ? fault('TOO_MANY_MEMBERS', `there are ${MAX_MEMBERS} members, which is the most there can be`)
+        ? fault('TOO_MANY_MEMBERS', `there are ${MAX_MEMBERS} members, which is the limit`)
         : withMember(membership, order.member);
     case 'removeNode':
       return withoutMember(membership, order.node);
@@ -265,7 +265,7 @@ function nextMembership(
   if (sites < changed.distinctSites) {
     return fault(
       'TOO_FEW_SITES',
-      `the voters would stand at ${sites} sites, a checkpoint must come from ${changed.distinctSites}; add a voter at another site first`,
+      `the voters would be at ${sites} sites, a checkpoint must come from ${changed.distinctSites}; add a voter at another site first`,
     );
   }
   // After a recovery, `distinctSites` rises again as members at other sites join.

@@ -85,7 +85,7 @@ export function changePeople(people: People, order: PersonOrder, by: Person): Pe
       if (!own && by.role !== 'admin' && by.role !== 'security-officer') return roleRefusal(by, 'suspends');
       return suspended(people, person);
     case 'restorePerson':
-      if (own) return fault('OWN_AFFAIRS', 'nobody restores themselves; another administrator does');
+      if (own) return fault('OWN_AFFAIRS', 'you cannot restore yourself; ask another administrator');
       if (by.role !== 'admin') return roleRefusal(by, 'restores');
       if (!person.suspended) return fault('NOT_SUSPENDED', `${person.name} is not suspended`);
       return replacePerson(people, withSuspension(person, false));
@@ -119,7 +119,7 @@ function registerPerson(people: People, newcomer: Person): PeopleChange {
   const isOfSubscriber = role === 'subscriber';
   const most = isOfSubscriber ? MAX_SUBSCRIBER_PEOPLE : MAX_PEOPLE;
   if (people.filter((person) => (person.role === 'subscriber') === isOfSubscriber).length >= most)
-    return fault('TOO_MANY_PEOPLE', `${most} people were registered, which is the most`);
+    return fault('TOO_MANY_PEOPLE', `${most} people were registered, which is the limit`);
   return keyRefusal(people, spki) ?? { ok: true, people: [...people, newcomer] };
 }
 
@@ -148,7 +148,7 @@ export const unconfirmed = (people: People, name: string): People =>
 
 function rotateKey(people: People, person: Person, spki: Uint8Array): PeopleChange {
   if (person.formerKeys.length >= MAX_FORMER_KEYS)
-    return fault('TOO_MANY_PEOPLE', `${person.name} had ${MAX_FORMER_KEYS} keys, which is the most`);
+    return fault('TOO_MANY_PEOPLE', `${person.name} had ${MAX_FORMER_KEYS} keys, which is the limit`);
   const unusable = keyRefusal(people, spki);
   const formerKeys = [...person.formerKeys, sha256(person.spki)];
   return unusable ?? replacePerson(people, { ...person, spki, formerKeys });

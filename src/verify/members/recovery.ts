@@ -131,7 +131,7 @@ export function recoverySignaturesFault(
   const before = policy.previous === null ? null : quorumShortfall(policy.previous, signers);
   return before === null
     ? null
-    : `no checkpoint attests the last change of the members, so that the members of before allow it too, with ${before}`;
+    : `no checkpoint attests the last change of the members, so the previous members must allow it too, with ${before}`;
 }
 
 function quorumShortfall(

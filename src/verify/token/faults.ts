@@ -42,7 +42,7 @@ export const tokenFaults = {
   statement: instead('a time-audit certificate', '時刻差証明書'),
   empty: notAToken('the file of the time-stamp token is empty', 'タイムスタンプトークンのファイルが空です'),
   tooLarge: notAToken(
-    'the file is larger than 10 MB, and so is no time-stamp token',
+    'the file is larger than 10 MB, and so is not a time-stamp token',
     'このファイルは 10 MB を超えており、タイムスタンプトークンではありません',
   ),
   unknown: notAToken(

@@ -29,14 +29,14 @@ test('a configuration that would defeat the agent is refused, with line and reme
   const gate = (tsa: string): string => `gate: { listen: 0.0.0.0:8318, tsa: '${tsa}' }`;
   const refused = {
     'gaet: {}': /:1: gaet: unknown key/,
-    'ntp: 0.0.0.0:123': /no loopback address/,
+    'ntp: 0.0.0.0:123': /not a loopback address/,
     'clock: distributed': /only by NTP/,
     'onClose: systemctl stop tsa': /must be a list/,
-    'onClose: [systemctl stop tsa]': /no shell splits it/,
+    'onClose: [systemctl stop tsa]': /not run by a shell/,
     'onOpen: [systemctl, start, tsa]': /add onClose/,
     'keepReceipts: 7d': /is not possible/,
     'genesis: g': /certificate: is missing/,
-    [gate('127.0.0.1:8080')]: /no HTTP URL/,
+    [gate('127.0.0.1:8080')]: /not an HTTP URL/,
     [gate('http://u:secret@127.0.0.1')]: /^(?!.*secret).*user name or password/,
     [gate('http://localhost:8318/')]: /the gate itself/,
     [`${gate('http://127.0.0.1:8080')}\nsignServer: { url: 'http://127.0.0.1:8080/p', worker: w }`]:

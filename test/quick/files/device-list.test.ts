@@ -46,7 +46,7 @@ const refused: readonly (readonly [how: string, list: string | Uint8Array, line:
     ['a remark beside a name', 'tsa-1\n\ntsa-2 not yet', 3, /no device "not"/],
     ['a row that says no', 'device,release\ntsa-1,yes\ntsa-2,No', 3, /says "No", but every row/],
     ['a row with a cross', '機器,解除\ntsa-1,○\ntsa-2,×', 3, /says "×"/],
-    ['a device above the titles', 'tsa-1\ndevice\ntsa-2', 1, /above the titles/],
+    ['a device above the titles', 'tsa-1\ndevice\ntsa-2', 1, /above the column titles/],
     ['nothing but titles', 'device,note\n', 1, /names no device/],
     ['a workbook', Buffer.from('504b03040000', 'hex'), 1, /workbook/],
   ];

@@ -50,7 +50,7 @@ test('what cannot be read is told with its name and the remedy', (t) => {
     t.throws(() => readNamedFile(path, receipt), { code, message });
   says(join(directory, 'absent'), 'ENOENT', /absent does not exist; correct the path$/);
   says(directory, 'EISDIR', /is a directory; name a file$/);
-  says(join(named('file'), 'below'), 'ENOTDIR', /leads through a file; correct the path$/);
+  says(join(named('file'), 'below'), 'ENOTDIR', /has a file where a directory should be; correct the path$/);
   symlinkSync('moved-away', join(directory, 'broken'));
   says(join(directory, 'broken'), 'ENOENT', /is a symbolic link to moved-away, which does not exist/);
   symlinkSync('ring', join(directory, 'ring'));

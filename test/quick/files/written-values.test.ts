@@ -92,7 +92,7 @@ test('an instant that could be two is refused, and one that never was', (t) => {
     t.throws(() => readInstant(text, builtinLeapTable), { message }, text);
   says('01/11/2026', /could be two dates; write the year first, e\.g\. 2026-11-24/);
   says('1.11.26 12:00', /could be two dates/);
-  says('2026-11-01 09:30 CST', /zone CST, which is no certain one; write it as \+09:00/);
+  says('2026-11-01 09:30 CST', /zone CST, which is ambiguous; write it as \+09:00/);
   says('2026-11-01T23:59:60Z', /a second that does not exist/);
   for (const text of [
     '',

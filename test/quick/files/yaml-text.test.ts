@@ -34,10 +34,7 @@ test('YAML aliases that stand for too many values are refused with a message', (
 
 test('YAML with twenty thousand nested brackets is refused with its line', (t) => {
   for (const text of ['['.repeat(20_000), '{a: '.repeat(20_000), '- '.repeat(20_000)])
-    t.is(
-      fault(`# title\n\nkey:\n  ${text}`),
-      '4: more than 100 levels lie in each other; close the brackets',
-    );
+    t.is(fault(`# title\n\nkey:\n  ${text}`), '4: more than 100 levels are nested; close the brackets');
   t.is(fault(`- x\n`.repeat(1_000)), 'none');
   t.is(fault(`- "${'['.repeat(1_000)}" # ${'['.repeat(1_000)}\n`), 'none');
 });
@@ -50,7 +47,7 @@ test('a YAML map of many keys is read quickly', (t) => {
 });
 
 test('faults are one sentence with the line', (t) => {
-  t.is(fault('node: tokyo\nsite: x\nnode: osaka\n'), '3: node stands twice; leave one of them');
+  t.is(fault('node: tokyo\nsite: x\nnode: osaka\n'), '3: node appears twice; remove one');
   t.is(
     fault('node: tokyo\n---\nnode: osaka\n'),
     '2: a second document begins here (---); leave one in the file',

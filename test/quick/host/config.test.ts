@@ -58,14 +58,14 @@ test('a number in quotes is refused with the advice to remove the quotes', (t) =
   const says = (store: string, message: RegExp) => t.throws(() => withStore(store), { message }, store);
   says(
     'keepEntries: "20000"',
-    /taad\.yaml:10: store\.keepEntries: is a text in quotes; remove the quotes: keepEntries: 20000$/,
+    /taad\.yaml:10: store\.keepEntries: is a quoted string; remove the quotes: keepEntries: 20000$/,
   );
   says('keepEntries: 20_000', /"20_000" is not a plain number; write keepEntries: 20000$/);
   says('keepEntries: ２００００', /write keepEntries: 20000$/);
   says('keepEntries: "3"', /3 is not possible; use a whole number from 16 to 100000000$/);
-  says('engine: 5', /store\.engine: must be a text; put it in quotes: engine: "5"$/);
+  says('engine: 5', /store\.engine: must be a string; put it in quotes: engine: "5"$/);
   t.throws(() => parseConfig('taad.yaml', 'lab: "true"'), {
-    message: /lab: is a text in quotes; remove the quotes: lab: true$/,
+    message: /lab: is a quoted string; remove the quotes: lab: true$/,
   });
 });
 
@@ -86,7 +86,7 @@ test('an IPv4 address with a missing number is refused', (t) => {
     t.throws(withListeners(`peers: "${address}", clients: "192.0.2.1:1", administration: "192.0.2.1:2"`), {
       message,
     });
-  says('192.0.2:7401', /listen\.peers: "192\.0\.2:7401" is no complete IP address; write host:port/);
+  says('192.0.2:7401', /listen\.peers: "192\.0\.2:7401" is not a complete IP address; write host:port/);
   says('192.0.2.1', /has no port/);
   says('2001:db8::1', /is an IPv6 address without brackets and port/);
 });

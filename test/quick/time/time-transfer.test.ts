@@ -192,8 +192,8 @@ test('Circular T: what is refused', (t) => {
       /no value/,
     ],
     ['a value too few', good.replace('      -12.4', ''), /9 numbers stand where 7 values/],
-    ['a word', good.replace('-12.4', '-1x.4'), /no number of nanoseconds/],
-    ['finer than a picosecond', good.replace('-12.4', '-12.4001'), /no number/],
+    ['a word', good.replace('-12.4', '-1x.4'), /not a number of nanoseconds/],
+    ['finer than a picosecond', good.replace('-12.4', '-12.4001'), /not a number/],
     ['a date twice', good.replace('61042', '61037'), /two values/],
     ['longer than 1 MB', good + ' '.repeat(1_000_001), /longer than 1 MB/],
   ];

@@ -25,9 +25,9 @@ test('what the system would complete to another address is none', (t) => {
     '192.0.2.0x1',
     '1',
   ])
-    t.is(hostPortFault(`${host}:7401`), 'is no complete IP address', host);
+    t.is(hostPortFault(`${host}:7401`), 'is not a complete IP address', host);
   for (const host of ['[2001:db8]', '[]', '[::1%eth0]', '[192.0.2.1]'])
-    t.is(hostPortFault(`${host}:7401`), 'is no complete IPv6 address', host);
+    t.is(hostPortFault(`${host}:7401`), 'is not a complete IPv6 address', host);
   for (const text of [
     '',
     'a',

@@ -150,5 +150,5 @@ test('the record of a refused command is shown with the meaning of its reason', 
   const { path, size } = await copiedDirectory({ hasImage: true, records: [refused] });
   const { out } = await taactl(['audit', 'get', String(size - 1), '--data-dir', path]);
   t.regex(out, /^reason +OWN_AFFAIRS$/m);
-  t.regex(out, /^which means +Nobody permits themselves anything/m);
+  t.regex(out, /^which means +You cannot give this order about yourself/m);
 });

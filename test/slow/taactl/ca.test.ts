@@ -223,7 +223,7 @@ test.serial(
           ...['--dns', '192.0.2.1', ...passphrase],
         ),
         2,
-        /--dns: "192\.0\.2\.1" is no name; an address is given with --ip/,
+        /--dns: "192\.0\.2\.1" is not a DNS name; an address is given with --ip/,
       ],
       [
         issue(
@@ -288,7 +288,7 @@ test.serial(
     t.regex(twice.err, /holds the root .*CN=Example K\.K\. TAA root twice; give each one once/);
     const wrong = await make('wrong', root, person);
     t.is(wrong.code, 2);
-    t.regex(wrong.err, /the certificate of .*CN=yamada is no root; give the ca\.crt/);
+    t.regex(wrong.err, /the certificate of .*CN=yamada is not a root certificate; give the ca\.crt/);
     const foreign = await make('foreign', readFileSync(file('ca2', 'ca.crt'), 'utf8'));
     t.is(foreign.code, 2);
     t.regex(foreign.err, /yamada\.crt does not verify with the roots in .*given\.crt: no trust anchor/);
@@ -427,7 +427,7 @@ test.serial('a file where a directory should be made is told as such', async (t)
     const ran = await taactl(['ca', 'init', '--lab', '--name', 'x', '--out', out]);
     t.is(ran.code, 1);
     t.true(isOneSentence(ran.err), ran.err);
-    t.regex(ran.err, /occupied.* cannot be a directory, a file is in its way; choose another --out/);
+    t.regex(ran.err, /occupied.* cannot be a directory, because a file has that name; choose another --out/);
   }
 });
 

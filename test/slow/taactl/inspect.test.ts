@@ -193,7 +193,7 @@ ordinaryTest(
         t.regex(err, /DIRECTORY_UNUSABLE: .*sudo|DIRECTORY_UNUSABLE: .*belongs to/);
       }
       t.is(verified.code, 6, verified.out);
-      t.regex(verified.out, /^verdict +could not be checked: no record could be looked at$/m);
+      t.regex(verified.out, /^verdict +could not be checked: no record could be read$/m);
       t.regex(verified.out, new RegExp(`^DIRECTORY_UNUSABLE .*this account may not read ${part}`, 'm'));
     }
   },

@@ -151,7 +151,7 @@ function replayText({ lastIndex, replayedAfter, replayedTo }: NonNullable<Direct
 
 async function verifyNodes(flags: VerifyFlags, session: Session): Promise<void> {
   const resolved = resolveFlags(flags, session);
-  const trusted = readGenesisFile(requireSetting(resolved, 'genesis', 'all trust starts from it'));
+  const trusted = readGenesisFile(requireSetting(resolved, 'genesis', 'evidence is verified against it'));
   const earlier = readSavedCheckpoints(flags, trusted.genesis);
   const roots = flags.tsaRoots === undefined ? null : readRoots(flags.tsaRoots);
   const options = await runOptions(flags, trusted);
@@ -250,7 +250,7 @@ const verdictTexts: Readonly<Record<AuditReport['verdict'], string>> = {
 
 const verdictText = ({ verdict, records }: AuditReport): string =>
   verdict === 'incomplete' && records.records === 0
-    ? 'could not be checked: no record could be looked at'
+    ? 'could not be checked: no record could be read'
     : verdictTexts[verdict];
 
 const notResumedTexts: Readonly<Record<NotResumed, string>> = {

@@ -44,7 +44,7 @@ async function readKeyPassphrase(
   if (lab && file !== undefined) throw usageError(`${flag} and --lab exclude each other`);
   if (lab) return null;
   if (file === undefined) {
-    throw usageError(`${flag} is missing: keys are encrypted; only a laboratory may say --lab instead`);
+    throw usageError(`${flag} is missing: keys are encrypted; only a laboratory may use --lab instead`);
   }
   const { readPassphrase } = await import('../../../../src/client/credentials.js');
   return readPassphrase(file);

@@ -143,7 +143,7 @@ export function readInputToVerify(file: string, receipt: string | undefined): Ce
   const certificate = withFormatErrors(`FILE: ${file} ${NO_EVIDENCE}`, () => certificateIn(given));
   if (given.certificate !== null && !isSignedData(certificate))
     throw usageError(
-      `FILE: ${file} is no time-audit certificate; give the .p7m of the audit, or its receipt`,
+      `FILE: ${file} is not a time-audit certificate; give the .p7m of the audit, or its receipt`,
     );
   if (receipt === undefined) return given;
   const beside = readFileOf('--receipt', receipt);

@@ -98,7 +98,11 @@ export const verifyCommand = command(
       .option('final', finalFlag)
       .conflicts('at', 'token'),
   (flags, session) => {
-    const genesisFile = requireSetting(resolveFlags(flags, session), 'genesis', 'all trust starts from it');
+    const genesisFile = requireSetting(
+      resolveFlags(flags, session),
+      'genesis',
+      'evidence is verified against it',
+    );
     const asked = momentFromFlags(flags);
     const { genesis, hash } = readGenesisFile(genesisFile);
     const run: Verification = { flags, session, genesis, hash: hexOf(hash), isTheirs: false };
@@ -117,7 +121,7 @@ export const verifyCommand = command(
     if (file === undefined) {
       if (asked !== null || named.length > 1 || flags.final)
         throw usageError(
-          'a doubts file alone answers nothing; give a receipt or bracket of the device with it',
+          'a doubts file alone gives no answer; give a receipt or bracket of the device with it',
         );
       verifyDoubtsFile(run, readEvidenceFile(flags.file));
       return;
@@ -141,7 +145,7 @@ export const verifyCommand = command(
       return;
     }
     if (asked === null)
-      throw usageError('give --at TIME or --token FILE: several audits answer for a moment');
+      throw usageError('give --at TIME or --token FILE: several audits can only be verified for a moment');
     const evidence = [readEvidence(file, flags.receipt), ...further.map((name) => readEvidence(name))];
     answerMoment(run, [...evidence, ...lists], asked, { fields: used, document: {}, outside });
   },

@@ -106,7 +106,7 @@ async function requireMember({ connection }: ClusterAccess, name: string): Promi
   const members = value.nodes.map(({ node }) => node);
   if (members.includes(name)) return;
   throw usageError(
-    `--node: ${name} is no member, and nothing of it is on record in this period; the members are ${members.join(', ')}`,
+    `--node: ${name} is not a member and has no records in this period; the members are ${members.join(', ')}`,
   );
 }
 

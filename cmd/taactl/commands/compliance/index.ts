@@ -155,7 +155,7 @@ const verify = command(
     if (expected !== undefined && !/^[0-9a-f]{64}$/.test(expected))
       throw usageError('--fingerprint has 64 hexadecimal digits');
     if (statSync(flags.folder, { throwIfNoEntry: false })?.isDirectory() !== true)
-      throw usageError(`${flags.folder} is no directory; name the folder of an export`);
+      throw usageError(`${flags.folder} is not a directory; name the folder of an export`);
     const { verifyExport } = await import('../../../../src/auditor/export/verify.js');
     const { result, files, fingerprint, faults } = verifyExport(
       flags.folder,

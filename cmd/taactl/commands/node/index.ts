@@ -177,7 +177,7 @@ const raiseVersion = command(
       ),
   (flags, session) =>
     submitOrder(flags, session, { command: 'raiseVersion', version: flags.next }, null, [
-      ['state machine', `version ${flags.next}: older programs cannot come back`],
+      ['state machine', `version ${flags.next}: older programs can no longer run in this cluster`],
       ...(flags.next === 7
         ? [['next', 'Run taactl doubt enter. Until then, verifiers answer "provisional" at best.'] as const]
         : flags.next === 8

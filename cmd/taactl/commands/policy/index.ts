@@ -194,7 +194,7 @@ function parseApprovals(file: string, value: unknown): CborObject {
  */
 function textOf(file: string, key: string, value: unknown): string {
   if (typeof value === 'string') return value;
-  throw usageError(`${file}: ${key} must be a text; put it in quotes: ${key}: "${String(value)}"`);
+  throw usageError(`${file}: ${key} must be a string; put it in quotes: ${key}: "${String(value)}"`);
 }
 
 /** @throws CliError usage */

@@ -41,7 +41,7 @@ const order = command(
     refuseExisting([flags.out]);
     const outline = readOutline(flags.outline, readNamedText(flags.outline, fileKinds.configuration));
     const { person } = readCredentials({
-      ca: requireSetting(resolved, 'ca', 'it says whom to trust'),
+      ca: requireSetting(resolved, 'ca', 'it names the root certificate to trust'),
       cert: requireSetting(resolved, 'cert', 'an admin orders a recovery'),
       key: requireSetting(resolved, 'key', 'an admin signs the order'),
       passphraseFile: resolved.passphraseFile ?? null,
@@ -105,7 +105,7 @@ function readRecoveryFile(file: string): Recovery {
     return decodeRecovery(new Uint8Array(readNamedFile(file, fileKinds.recovery)));
   } catch (cause) {
     if (!(cause instanceof CborError)) throw cause;
-    throw usageError(`${file} is no recovery file (${cause.code}); make one with taactl recovery order`, {
+    throw usageError(`${file} is not a recovery file (${cause.code}); make one with taactl recovery order`, {
       cause,
     });
   }

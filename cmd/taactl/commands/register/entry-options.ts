@@ -59,7 +59,7 @@ export function plainFields(flags: EntryFlags): Partial<EntryFields> {
 /** Returns a function that turns bytes into a document, salted with the caller's key. */
 export async function documentMaker(given: GlobalFlags, session: Session): Promise<DocumentMaker> {
   const { documentOf } = await import('../../../../src/client/documents.js');
-  const key = requireSetting(resolveFlags(given, session), 'key', 'it proves who you are');
+  const key = requireSetting(resolveFlags(given, session), 'key', 'it names your private key');
   const secret = readNamedFile(key, fileKinds.pem);
   return (bytes) => documentOf(secret, bytes);
 }

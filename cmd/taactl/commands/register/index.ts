@@ -253,7 +253,7 @@ const change = command(
     if (
       ['stage', 'title', ...Object.keys(entryOptions)].every((name) => Reflect.get(flags, name) === undefined)
     )
-      throw usageError('say what is to change, e.g. --stage, --until or --file');
+      throw usageError('give at least one change, e.g. --stage, --until or --file');
     const make = await documentMaker(flags, session);
     const files = (flags.file ?? []).map((path) => readDocument(path, make));
     const input = { ...flags, fields: plainFields(flags) };

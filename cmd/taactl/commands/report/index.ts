@@ -59,7 +59,7 @@ function monthOf(text: string): Month {
     .trim()
     .replace(/^(\d{4})[/.](\d{1,2})$/, (_all, year: string, of: string) => `${year}-${of.padStart(2, '0')}`);
   const found = parseMonth(written);
-  if (found === null) throw usageError(`${JSON.stringify(text)} is no month; write it like 2026-11`);
+  if (found === null) throw usageError(`${JSON.stringify(text)} is not a month; write it like 2026-11`);
   return found;
 }
 
@@ -255,7 +255,7 @@ function verifyByReceipt(
   receipt: Uint8Array,
 ): void {
   const trusted = readGenesisFile(
-    requireSetting(resolveFlags(flags, session), 'genesis', 'all trust starts from it'),
+    requireSetting(resolveFlags(flags, session), 'genesis', 'evidence is verified against it'),
   );
   const signed = requireSigned({ bytes, receipt }, wanted, trusted.genesis);
   printFields(session, flags, { ...signedFields(signed), trustedGenesis: hexOf(trusted.hash) });
@@ -268,7 +268,7 @@ function readReportFile(path: string): { readonly bytes: Uint8Array; readonly nu
     return { bytes, number: decodeReport(bytes).number };
   } catch (cause) {
     throw usageError(
-      `${path} is no report; pages and tables are made from one and cannot be compared, so give the file of taactl report get --format cbor`,
+      `${path} is not a report; pages and tables are made from one and cannot be compared, so give the file of taactl report get --format cbor`,
       { cause },
     );
   }

@@ -39,7 +39,7 @@ async function scopeOf(connected: ClusterAccess, flags: ScopeFlags): Promise<Ser
   });
   const [scope, ...others]: readonly ServiceScope[] = flags.all ? [{ of: 'all', name: '' }, ...named] : named;
   if (scope === undefined || others.length > 0)
-    throw usageError('say what is concerned, once: --all, --site, --subscriber or --device');
+    throw usageError('give exactly one of --all, --site, --subscriber or --device');
   return scope.of === 'device'
     ? { of: 'device', name: (await lookUpDevice(connected, scope.name)).device }
     : scope;

@@ -44,7 +44,7 @@ export function problemOf({ voters, outgoing, learners }: Omit<Membership, 'reti
 
 function problemOfMember(member: Voter | Learner): string | null {
   const { id, site, incarnation } = member;
-  if (!isNodeName(id)) return `'${id}' is no node name (1 to 63 characters of a-z, 0-9 and -)`;
+  if (!isNodeName(id)) return `'${id}' is not a node name (1 to 63 characters of a-z, 0-9 and -)`;
   if (bytesOf(site).length > MAX_SITE_BYTES)
     return `the site of ${id} is longer than ${MAX_SITE_BYTES} bytes`;
   if (incarnation !== null && !isIncarnation(incarnation)) {

@@ -141,7 +141,7 @@ test('whoever has one key cannot make themselves the only one who is asked', (t)
   t.deepEqual(typesOf(by('ada', prefer)), ['sitePreference']);
   const few = cluster.order('ada', { ...asks(TWO), basedOn: 3 } as Order);
   t.is(few.reason, 'POLICY_NOT_ALLOWED');
-  t.regex(detailOf(few), /appoint them first/);
+  t.regex(detailOf(few), /appoint more people first/);
 });
 
 test('an order that cannot be carried out any more is refused to the last who approves it, and is gone', (t) => {

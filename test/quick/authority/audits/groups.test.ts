@@ -92,6 +92,10 @@ test('the auditor of a log finds a false number of a certificate, lapse, change 
   ];
   for (const [type, field, value] of forgeries) {
     const at = records.findLastIndex((record) => record.get('type') === type);
-    t.regex(faults(records.with(at, new Map(records[at]).set(field, value))).join(), /says otherwise/, field);
+    t.regex(
+      faults(records.with(at, new Map(records[at]).set(field, value))).join(),
+      /contradicts the log|says otherwise/,
+      field,
+    );
   }
 });

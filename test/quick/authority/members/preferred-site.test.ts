@@ -16,7 +16,7 @@ test('a site is preferred once a full member is in force there; the order is on 
     t.is(refused.reason, 'SITE_UNKNOWN');
     t.is(
       detailOf(refused),
-      `nobody could lead at ${site}: it has no full member in force; name one of tokyo, osaka`,
+      `no node could lead at ${site}: it has no full member in force; name one of tokyo, osaka`,
     );
   }
   t.is(cluster.order('olga', prefer('osaka')).reason, 'ROLE_NOT_ALLOWED');

@@ -143,7 +143,7 @@ test('over a change that nobody attested, members of before allow it too', (t) =
   };
   const refused = recover(replaced(), { signers: ['n1', 'n4'] });
   t.is(refused.reason, 'RECOVERY_NOT_ALLOWED');
-  t.regex(detailOf(refused), /members of before/);
+  t.regex(detailOf(refused), /previous members/);
   t.true(recover(replaced(), { signers: ['n1', 'n2', 'n4'] }).accepted);
 });
 

@@ -294,10 +294,10 @@ test('details that name nobody who can be told are refused', (t) => {
   });
   for (const [details, detail] of [
     [text('no list'), /name, language/],
-    [withContact('email', 'ops@yamada.example\r\nBcc: all@example.org'), /contact 1 is no plain e-mail/],
-    [withContact('email', 'Ops <ops@yamada.example>'), /no plain e-mail/],
-    [withContact('webhook', 'ftp://yamada.example/'), /no URL/],
-    [withContact('webhook', 'https://user:word@yamada.example/'), /no URL/],
+    [withContact('email', 'ops@yamada.example\r\nBcc: all@example.org'), /contact 1 is not a plain e-mail/],
+    [withContact('email', 'Ops <ops@yamada.example>'), /not a plain e-mail/],
+    [withContact('webhook', 'ftp://yamada.example/'), /not a URL/],
+    [withContact('webhook', 'https://user:word@yamada.example/'), /not a URL/],
     [{ ...yamada, contacts: Array(17).fill(yamada.contacts[0]) }, /at most 16/],
   ] as const) {
     const { step } = setDetails(cluster, details);

@@ -236,6 +236,6 @@ test('no recovery is written that nobody could verify, at whatever version of th
       genesis,
       { nonce: new Uint8Array(16), now: taiNs(0n), verifier: cluster.deps.verifier },
     );
-    t.regex(made.ok ? '' : made.detail, /members of before allow it too/, `version ${version}`);
+    t.regex(made.ok ? '' : made.detail, /previous members must allow it too/, `version ${version}`);
   }
 });

@@ -129,9 +129,9 @@ test('what cannot be is refused with its line and the remedy', (t) => {
     ],
     [
       `{ name: a, role: monitor, nts: { server: 192.0.2 } }`,
-      /nts\.server: "192\.0\.2" is no complete IP address/,
+      /nts\.server: "192\.0\.2" is not a complete IP address/,
     ],
-    [`{ name: a, chronyd: { references: [1] } }`, /chronyd\.references: must be a list of texts/],
+    [`{ name: a, chronyd: { references: [1] } }`, /chronyd\.references: must be a list of strings/],
     [`{ name: a, chronyd: {} }`, /sources: no clock source has the role reference/],
     [`{ name: a, role: monitor, chronyd: {} }`, /role: unknown key/],
     [`{ ${nict}, refid: UTC(NICT) }`, /refid "UTC\(NICT\)" is not possible; use 1 to 4 ASCII letters/],
@@ -139,7 +139,7 @@ test('what cannot be is refused with its line and the remedy', (t) => {
     [`{ ${nict} }, { ${nict} }`, /two clock sources share the name nict; give each its own/],
     [
       `{ name: a, chronyd: { address: "localhost:323", references: [PPS0] } }`,
-      /source a: chronyd\.address localhost is no IPv4 address; .*127\.0\.0\.1/,
+      /source a: chronyd\.address localhost is not an IPv4 address; .*127\.0\.0\.1/,
     ],
     [`{ ${nict}, key: { id: 0, file: short.key } }`, /key\.id: 0 is not possible/],
     [`{ ${nict}, key: { id: 1, file: short.key } }`, /key\.file: does not hold an AES-CMAC key/],

@@ -49,18 +49,18 @@ test('what cannot be used is refused with its line and the remedy', (t) => {
   for (const [text, expected] of [
     ['smtp: {server: "mail:25"}', /1: smtp\.sender: is missing/],
     ['smtp:\n  server: mail\n  sender: a@b.example', /2: smtp\.server: "mail"/],
-    ['smtp: {server: "mail:25", sender: nobody}', /"nobody" is no e-mail address; write "Name/],
+    ['smtp: {server: "mail:25", sender: nobody}', /"nobody" is not an e-mail address; write "Name/],
     ['smtp: {server: "mail:25", sender: a@b.example, password: x}', /smtp\.password: unknown key/],
     ['smtp: {server: "mail:25", sender: "a@b.example", tls: ssl}', /use one of starttls, implicit, none/],
-    ['smtp: {server: "mail:25", sender: a@b.example, greeting: "a b"}', /"a b" is no host name/],
+    ['smtp: {server: "mail:25", sender: a@b.example, greeting: "a b"}', /"a b" is not a host name/],
     ['smtp: {server: "mail:25", sender: a@b.example, accountFile: a, oauth2: {}}', /remove "accountFile"/],
     [
       'smtp: {server: "mail:25", sender: a@b.example, oauth2: {tokenUrl: "http://login.example/"}}',
-      /is no https URL/,
+      /is not an https URL/,
     ],
     [
       'smtp: {server: "mail:25", sender: a@b.example, oauth2: {tokenUrl: "http://127.0.0.1.example/"}}',
-      /is no https URL/,
+      /is not an https URL/,
     ],
     [
       'smtp: {server: "mail:25", sender: a@b.example, oauth2: {tokenUrl: "https://login.example/"}}',

@@ -17,7 +17,7 @@ const read = (text: string) => readNotices(rootSection('/etc/taad.yaml', text));
 test('staff without a mail server, or with what is no address, are refused', (t) => {
   t.throws(() => read('staff: [{ email: a@b.example }]'), { message: /staff: needs a mail server/ });
   t.throws(() => read('smtp: { server: "mail:25", sender: a@b.example }\nstaff: [{ email: olga }]'), {
-    message: /2: staff.*email: is no plain e-mail address/,
+    message: /2: staff.*email: is not a plain e-mail address/,
   });
 });
 

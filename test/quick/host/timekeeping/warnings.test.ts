@@ -64,9 +64,9 @@ test('a clock that waits for its budget is told in the journal once, a refused s
   await concerns.check();
   await concerns.check();
   const told =
-    'this node serves time in about 10 minutes: the questions that its references allow are used up ' +
+    'this node serves time in about 10 minutes: the polling budget of its references is used up ' +
     '(nict may be asked 0 more times now), as after several starts in a row or an outage. ' +
-    'Do not restart it: that makes it no sooner';
+    'Do not restart it: a restart does not shorten the wait';
   t.deepEqual(journal, [`warning CLOCK_SOURCE ${told}`]);
   t.deepEqual(concerns.warnings, [told]);
   [state, wait] = ['synchronised', 0n];

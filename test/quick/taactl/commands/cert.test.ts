@@ -133,8 +133,8 @@ test('a wrong file is a usage error, and damaged evidence a failed verification'
   const ofKey = file('tls.crt', encodePem('CERTIFICATE', member?.issuingCertificate ?? new Uint8Array(0)));
   const letter = file('letter.txt', 'Dear auditor');
   const mistakes: readonly (readonly [readonly string[], RegExp])[] = [
-    [[ofKey], /tls\.crt is no time-audit certificate; give the \.p7m/],
-    [[ofKey, '--receipt', receiptFile], /tls\.crt is no time-audit certificate/],
+    [[ofKey], /tls\.crt is not a time-audit certificate; give the \.p7m/],
+    [[ofKey, '--receipt', receiptFile], /tls\.crt is not a time-audit certificate/],
     [[receiptFile, '--receipt', certificate], /audit\.p7m is a certificate; were the two files exchanged\?/],
     [[certificate, '--receipt', letter], /letter\.txt is not a receipt/],
   ];

@@ -45,7 +45,7 @@ test('only node replace and node remove advise --force', async (t) => {
   const added = await ask('node', 'add', file('member.yaml', member), '--address', '192.0.2.4:7401');
   t.regex(added.err, /^taactl: TOO_FEW_SIGN: .* until n2 or n3 is back.* replace it before the others\n$/);
   const removed = await ask('node', 'remove', 'n2', '--reason', 'lost');
-  t.regex(removed.err, /TOO_FEW_SIGN: .* until n3 is back.*; --force orders it all the same\n$/);
+  t.regex(removed.err, /TOO_FEW_SIGN: .* until n3 is back.*; --force gives the order anyway\n$/);
 });
 
 test('a command that removes a member waits for a leader', async (t) => {
@@ -62,7 +62,7 @@ test('a command that removes a member waits for a leader', async (t) => {
   const remove = () => ask('node', 'remove', 'n2', '--reason', 'lost');
   const refused = await remove();
   t.is(refused.code, 3);
-  t.regex(refused.err, /^taactl: NO_QUORUM: nobody leads, .*; --force orders it all the same\n$/);
+  t.regex(refused.err, /^taactl: NO_QUORUM: there is no leader, .*; --force gives the order anyway\n$/);
   t.true(isOneSentence(refused.err));
   const later = remove();
   setTimeout(() => {

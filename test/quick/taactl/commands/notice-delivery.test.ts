@@ -64,6 +64,6 @@ test('subscriber show offers to send again only what can be, and keeps the conta
 
 test('a wrong recipient of the mail test, and a name that a report cannot print, are named before any connection', async (t) => {
   const { code, err } = await taactl(['notice', 'test', '--to', 'Ops <ops@a.example>']);
-  t.deepEqual([code, /--to: .* is no plain e-mail address/.test(err)], [2, true]);
+  t.deepEqual([code, /--to: .* is not a plain e-mail address/.test(err)], [2, true]);
   t.regex((await taactl(['subscriber', 'set', 's-1', '--name', '한국'])).err, /U\+D55C/);
 });

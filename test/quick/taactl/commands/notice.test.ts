@@ -32,9 +32,9 @@ test('times that do not belong to the notice, and contacts that nobody has, are 
     [['notice', 'send', 'recovery', '--from', '2027-01-10T03:00Z'], /needs --until, and no other time/],
     [
       ['subscriber', 'set', 's-1', '--email', 'Ops <ops@a.example>'],
-      /--email: .* is no plain e-mail address/,
+      /--email: .* is not a plain e-mail address/,
     ],
-    [['subscriber', 'set', 's-1', '--webhook', 'a.example'], /--webhook: "a\.example" is no URL/],
+    [['subscriber', 'set', 's-1', '--webhook', 'a.example'], /--webhook: "a\.example" is not a URL/],
   ] as const) {
     const { code, err } = await taactl(args);
     t.is(code, 2, err);

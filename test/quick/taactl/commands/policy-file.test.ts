@@ -11,7 +11,7 @@ test('an OID that YAML takes for a number is refused with the advice to quote it
   const file = join(directory, 'policy.yaml');
   writeFileSync(file, 'policyOid: 1.2\n');
   await t.throwsAsync(readPolicyFile(file), {
-    message: /policyOid must be a text; put it in quotes: policyOid: "1\.2"$/,
+    message: /policyOid must be a string; put it in quotes: policyOid: "1\.2"$/,
   });
   writeFileSync(file, 'policyOid: "1.2"\n');
   t.deepEqual(await readPolicyFile(file), { policyOid: '1.2' });

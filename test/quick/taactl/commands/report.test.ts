@@ -102,7 +102,7 @@ test('what does not exist is answered with one sentence', async (t) => {
     [['verify', 's-1', '2026-10'], 1, /no report on 2026-10/],
     [['get', 's-1', '2026-11', '--number', '2'], 1, /no report of number 2/],
     [['get', 's-1', '2026-11', '--number', '0'], 2, /whole number/],
-    [['verify', 's-1', '2026-11', '--file', page], 2, /is no report/],
+    [['verify', 's-1', '2026-11', '--file', page], 2, /is not a report/],
   ];
   for (const [args, code, says] of cases) {
     const ran = await taactl(['report', ...args, ...data]);

@@ -159,7 +159,7 @@ test('a recovery over a change that nobody attested needs the keys of a quorum o
   // n4 belongs to the thief of the administrator's key, who also has the key of n1: together these would be a quorum.
   t.regex(
     detailOf(replaced, recovery('n1', 'n4')) ?? '',
-    /members of before allow it too, with 2 keys .* carries 1 from 1/,
+    /previous members must allow it too, with 2 keys .* carries 1 from 1/,
   );
   t.regex(
     detailOf(replaced, recovery('n1', 'n2')) ?? '',

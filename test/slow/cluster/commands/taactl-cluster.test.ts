@@ -138,7 +138,7 @@ test.serial('leadership cannot go to nobody, nor to who has it: refused with the
   t.is(toNobody.code, 2);
   t.regex(
     toNobody.err,
-    /nowhere is no voter that runs, and cannot lead; those that could are [a-z]+, [a-z]+$/m,
+    /nowhere is not a running voter, so it cannot lead; those that could are [a-z]+, [a-z]+$/m,
   );
   const toItself = await settled(
     async () => asAdmin('node', 'transfer-leader', await leaderOf(cluster)),
@@ -167,7 +167,7 @@ test.serial(
     }
     const unknown = await asAdmin('node', 'prefer-site', 'nowhere');
     t.is(unknown.code, 1);
-    t.regex(unknown.err, /SITE_UNKNOWN: nobody could lead at nowhere: .*; name one of /);
+    t.regex(unknown.err, /SITE_UNKNOWN: no node could lead at nowhere: .*; name one of /);
 
     const ordered = await asAdmin('node', 'prefer-site', site);
     t.is(ordered.code, 0, ordered.err);

@@ -200,7 +200,7 @@ const mistakes: readonly Mistake[] = [
   {
     what: 'a key twice',
     make: (folder) => appendFileSync(folder.config, 'node: osaka\n'),
-    says: [/taad\.yaml:\d+: not YAML: node stands twice/],
+    says: [/taad\.yaml:\d+: not YAML: node appears twice/],
     checked: true,
   },
   {
