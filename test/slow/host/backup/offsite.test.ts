@@ -1,6 +1,6 @@
 /** `taad offsite` with the real restic. test/slow/cluster/backup.test.ts restores a cluster from a repository. */
 
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'ava';
@@ -20,6 +20,8 @@ resticTest(
     const stage = await backupStage(t);
     const { restic, environment } = await resticRepository(stage.at('repository'));
     const document = stage.document('the address of a person');
+    // Beside this one, the erased data is less than the 5 % that restic would leave by default.
+    stage.document(randomBytes(1_000_000).toString('base64'));
     stage.records(600);
     await stage.commit();
     await stage.backUp();
