@@ -48,6 +48,13 @@ groups:
         annotations:
           summary: 'If the site {{ $labels.site }} is lost now, the service stops. Bring back the nodes that are down.'
           runbook: docs/guides/troubleshooting.md#when-something-is-wrong
+      - alert: TaaLinkBroken
+        expr: max by (job, from, to) (taa_link_broken) == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Log entries cannot travel from {{ $labels.from }} to {{ $labels.to }}. Check the firewalls and the MTU between them.'
+          runbook: docs/guides/troubleshooting.md#when-something-is-wrong
       - alert: TaaNotPublished
         expr: max by (job) (taa_node_impairment{reason="NOT_PUBLISHED"}) == 1
         for: 2m

@@ -377,6 +377,19 @@ tests:
               summary: 'TSAs of taa without a certificate in force, which may not issue: 2 (expired).'
               runbook: docs/guides/troubleshooting.md#when-something-is-wrong
 
+  - name: a link between two followers is broken
+    interval: 1m
+    input_series:
+      - { series: 'taa_link_broken{job="taa",instance="tokyo",from="osaka",to="fukuoka"}', values: '1x10' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: TaaLinkBroken, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: TaaLinkBroken
+        exp_alerts:
+          - exp_labels: { severity: critical, job: taa, from: osaka, to: fukuoka }
+            exp_annotations:
+              summary: 'Log entries cannot travel from osaka to fukuoka. Check the firewalls and the MTU between them.'
+              runbook: docs/guides/troubleshooting.md#when-something-is-wrong
   - name: one site cannot reach a TSA, another saw a wrong signer once; a single timeout is no alert
     interval: 1m
     input_series:

@@ -65,6 +65,7 @@ async function fetchFacts(connection: Connection): Promise<ClusterFacts> {
     members: status.nodes
       .filter(({ inForce }) => inForce)
       .map(({ node, site, kind }) => ({ id: node, site, kind })),
+    ...(status.brokenLinks.length > 0 && { brokenLinks: status.brokenLinks }),
     policy: {
       version: Number(policy.version),
       sourceName: policy.sourceName,

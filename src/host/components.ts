@@ -123,6 +123,7 @@ export function openComponents(
       raft: () => participantOf(core),
       isCatchingUp: () => core.impairments().includes('CATCHING_UP'),
       peers: () => hostEnvironment.network.statistics(),
+      brokenLinks: () => hostEnvironment.links.broken,
       port: config.listen.peers.port,
       logger,
     }),
@@ -174,6 +175,7 @@ export function openComponents(
       disk,
       backups,
       peers: hostEnvironment.peerWatch,
+      links: hostEnvironment.links,
       administrationOf: (peer) => hostEnvironment.network.administrationOf(peer),
       clocks: records,
       notices: delivery,
@@ -196,10 +198,14 @@ export function openComponents(
   closers.add(new BackupRecorder(config.dataDirectory, core));
   const staff = new StaffReminders(config.notices, logger);
   const compliance = closers.add(
-    new ComplianceMonitor(createComplianceReader(core, history), logger, async (made) => {
-      if (core.raft.status().role === 'leader')
-        await staff.remind(made, warningsOf(expiry.list(), Date.now() / 1000));
-    }),
+    new ComplianceMonitor(
+      createComplianceReader(core, history, () => hostEnvironment.links.broken),
+      logger,
+      async (made) => {
+        if (core.raft.status().role === 'leader')
+          await staff.remind(made, warningsOf(expiry.list(), Date.now() / 1000));
+      },
+    ),
   );
   return {
     records,
@@ -229,7 +235,7 @@ export function renderMetrics(
   // A clock without any time yet reads 0; cluster time then gives a lower bound.
   const now = reading.best > core.clusterTimeNow ? reading.best : core.clusterTimeNow;
   return hostEnvironment.metrics.render({
-    ...coreSnapshot(core),
+    ...coreSnapshot(core, hostEnvironment.links.broken),
     engine: hostEnvironment.store.identity.engine,
     impairments: served.impairments(),
     certificates: ends(),

@@ -21,6 +21,7 @@ import { isTableDamage, requestRebuild } from '../store/damage/rebuild.js';
 import { watchReads } from './integrity/suspicions.js';
 import { Metrics } from './metrics/index.js';
 import { suspectLog } from './node-store.js';
+import { LinkMonitor } from './monitors/links.js';
 import { PeerMonitor } from './monitors/peers.js';
 import { randomness } from './process/randomness.js';
 import { SpoolFile } from './spool-file.js';
@@ -69,6 +70,18 @@ export async function openHostEnvironment({ config, logger }: HostOptions, boots
     knownCertificates,
     onEvent: (event) => peerWatch.onEvent(event),
   });
+  const links = new LinkMonitor({
+    node: config.node,
+    connections: () =>
+      new Map(
+        network
+          .statistics()
+          .filter(({ lane }) => lane === 'control')
+          .map(({ peer, receiving }) => [peer, receiving]),
+      ),
+    send: (to, lane, kind, bytes) => network.send(to, lane, kind, bytes),
+    logger,
+  });
   const signingKeys = new SigningKeys(config);
   const names = { cluster: genesis.clusterId, node: config.node, peers: config.peers };
   return {
@@ -83,6 +96,7 @@ export async function openHostEnvironment({ config, logger }: HostOptions, boots
     usedLeapList: () => leapList,
     network,
     peerWatch,
+    links,
     tsaClient: new TsaClient(config.tsaAccess, process.env),
     metrics: new Metrics(),
     signingKeys,
@@ -100,7 +114,11 @@ export function createCore(host: HostEnvironment, options: HostOptions, roleChan
     mono: hostMono,
     random: randomness,
     timers: hostTimers,
-    transport: host.clockPeers.network,
+    transport: { ...host.clockPeers.network, onMessage: host.links.attach(host.clockPeers.network) },
+    losesLargeMessages: () =>
+      host.links.broken.some(
+        ({ from, to, passesSmallMessages }) => passesSmallMessages && [from, to].includes(config.node),
+      ),
     clientAddressOf: (node) =>
       node === config.node ? addressText(config.advertise.clients) : host.network.clientAddressOf(node),
     storage: {
@@ -151,6 +169,7 @@ export async function closeHostEnvironment({ lastEnd }: HostOptions, host: HostE
   host.signingKeys.close();
   host.clockPeers.close();
   host.peerWatch.close();
+  host.links.close();
   host.tsaClient.close();
   host.network.close();
   await host.knownCertificates.close();

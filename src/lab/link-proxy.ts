@@ -1,5 +1,5 @@
 /**
- * An unprivileged TCP proxy for the connections that one node opens to another. It can forward, delay, cut or drop traffic. The delay
+ * An unprivileged TCP proxy for the connections that one node opens to another. It can forward, delay, cut or drop traffic, or stall at a large write. The delay
  * applies to each direction and preserves byte order. There is no loss, slow start or congestion window, so it models the latency of a long
  * link but not its throughput.
  */
@@ -15,6 +15,7 @@ export class LinkProxy {
   readonly #target: () => number | null;
   #open = true;
   #delayMs = 0;
+  #largestWrite = Infinity;
 
   private constructor(target: () => number | null) {
     this.#target = target;
@@ -46,9 +47,15 @@ export class LinkProxy {
     for (const socket of this.#sockets) socket.pause();
   }
 
+  /** Like a path that drops large packets: a larger write never arrives, and TCP holds back all that follows it on its connection. */
+  stallAbove(bytes: number): void {
+    this.#largestWrite = bytes;
+  }
+
   /** Restores the link and breaks the stalled connections, as a stateful firewall would after an outage. */
   heal(): void {
-    if (this.#open) return;
+    if (this.#open && this.#largestWrite === Infinity) return;
+    this.#largestWrite = Infinity;
     this.#open = true;
     for (const socket of this.#sockets) socket.destroy();
   }
@@ -79,7 +86,10 @@ export class LinkProxy {
       else if (!to.write(chunk)) from.pause();
       if (this.#open && from.isPaused() && !to.writableNeedDrain) from.resume();
     });
+    let isStalled = false;
     from.on('data', (chunk: Buffer) => {
+      isStalled ||= chunk.length > this.#largestWrite;
+      if (isStalled) return;
       line.put(chunk, this.#delayMs);
       if (line.bytes > MAX_BYTES_IN_FLIGHT) from.pause();
     });

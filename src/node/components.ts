@@ -231,7 +231,7 @@ export class Components {
 
   #isReady(): boolean {
     const { env, options, condition } = this.#node;
-    if (!this.#node.signer.isAvailable('log')) return false;
+    if (!this.#node.signer.isAvailable('log') || env.losesLargeMessages?.() === true) return false;
     const { commitIndex, appliedIndex } = this.raft.status();
     return isReady({
       kind: memberOf(this.authority.membership().current, options.node)?.kind,

@@ -139,5 +139,7 @@ export interface Environment {
    * address. Absent: none is known.
    */
   readonly clientAddressOf?: (node: string) => string | null;
+  /** Whether a link of this node is known to pass only small messages. Absent: none is. */
+  readonly losesLargeMessages?: () => boolean;
   readonly logger: Logger;
 }

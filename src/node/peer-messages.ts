@@ -32,6 +32,8 @@ export function raftTransport(network: PeerNetwork, others: OtherMessages): Peer
             others.clock(from, bytes);
             break;
           case 'clockKeys':
+          case 'linkReport':
+          case 'linkProbe':
             // The host consumes these messages before they arrive here.
             break;
           case 'snapshot':

@@ -11,7 +11,8 @@ export type PeerLane = 'control' | 'append' | 'bulk';
 /**
  * `raft` is for consensus and `checkpoint` for the cosigner; `clock` is clock gossip, see src/node/cluster-time/cluster-time.ts;
  * `clockKeys` is for the keys of the clock datagrams, see src/host/timekeeping/peers.ts; `snapshot` is for lagging nodes, see
- * src/node/catch-up/snapshot-messages.ts. The network handles membership histories itself, and delivers them by `onHistory`.
+ * src/node/catch-up/snapshot-messages.ts; `linkReport` and `linkProbe` are for src/host/monitors/links.ts.
+ * The network handles membership histories itself, and delivers them by `onHistory`.
  */
 export type PeerMessageKind = Exclude<PeerMessage['kind'], 'members'>;
 

@@ -176,6 +176,8 @@ export type RaftEvent =
       readonly leader: NodeId | null;
     }
   | { readonly kind: 'quorumLost'; readonly term: Term }
+  /** Leader: it steps down, because these peers answer its heartbeats but do not receive its entries. */
+  | { readonly kind: 'entriesUndelivered'; readonly peers: readonly NodeId[] }
   /** The membership in effect changed: appended, rolled back, or now committed. */
   | { readonly kind: 'membership'; readonly status: MembershipStatus }
   /** Leader: a voter's durable log became shorter than what it had acknowledged in this term. */

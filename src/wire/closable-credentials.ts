@@ -7,6 +7,7 @@
  * connected, and both are used here to stop it. Test: test/quick/wire/clients.test.ts.
  */
 
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Socket } from 'node:net';
 import { ChannelCredentials } from '@grpc/grpc-js';
 
@@ -23,11 +24,33 @@ export class ClosableCredentials extends ChannelCredentials {
     this.#inner = inner;
   }
 
-  /** Also aborts handshakes in progress. Established connections are closed by their channel. */
+  /** Also aborts TCP and TLS handshakes in progress. Established connections are closed by their channel. */
   end(): void {
     this.#ended = true;
     for (const socket of this.#handshakes) socket.destroy();
     this.#handshakes.clear();
+  }
+
+  /**
+   * Lets grpc-js dial, and takes note of its socket. grpc-js shows it to nobody until TCP is connected and never aborts it, so towards a
+   * site that drops all packets it would stay for two minutes and keep the process alive. The dial runs in the microtasks between two
+   * consecutive immediates, so no other socket is made meanwhile.
+   */
+  #allowDial(): Promise<void> {
+    const onSocket = (message: unknown): void => {
+      const { socket } = message as { readonly socket: Socket };
+      this.#handshakes.add(socket);
+      socket.once('close', () => this.#handshakes.delete(socket));
+    };
+    return new Promise((resolve) => {
+      setImmediate(() => {
+        // Never resolves then, because grpc-js would react to a rejection with another attempt.
+        if (this.#ended) return;
+        subscribe('net.client.socket', onSocket);
+        resolve();
+      });
+      setImmediate(() => unsubscribe('net.client.socket', onSocket));
+    });
   }
 
   override _isSecure(): boolean {
@@ -41,8 +64,7 @@ export class ClosableCredentials extends ChannelCredentials {
   override _createSecureConnector(...args: ConnectorArguments): SecureConnector {
     const inner = this.#inner._createSecureConnector(...args);
     return {
-      // Never resolves, because grpc-js would react to a rejection with another attempt.
-      waitForReady: () => (this.#ended ? new Promise<void>(() => undefined) : inner.waitForReady()),
+      waitForReady: () => inner.waitForReady().then(() => this.#allowDial()),
       connect: async (socket) => {
         if (this.#ended) throw new Error('the client was closed');
         this.#handshakes.add(socket);

@@ -6,7 +6,16 @@
 import { bytesFieldLength, ProtobufReader, ProtobufWriter, wireType } from './protobuf.js';
 
 /** Field number of each kind. */
-const fields = { raft: 1, checkpoint: 2, clock: 3, clockKeys: 4, snapshot: 5, members: 6 } as const;
+const fields = {
+  raft: 1,
+  checkpoint: 2,
+  clock: 3,
+  clockKeys: 4,
+  snapshot: 5,
+  members: 6,
+  linkReport: 7,
+  linkProbe: 8,
+} as const;
 
 export interface PeerMessage {
   readonly kind: keyof typeof fields;

@@ -1,6 +1,6 @@
 /**
  * The replicated state that the compliance table needs. It is limited to what a node serves over gRPC, so that a copied data directory and
- * a running cluster give the same table.
+ * a running cluster give the same table, except that only a running cluster knows its broken links.
  */
 
 import { conditionFactsOf, type ConditionFacts } from '../../authority/audits/device-condition.js';
@@ -10,6 +10,7 @@ import { hexOf } from '../../base/bytes.js';
 import type { Expiry } from '../../authority/expiry/expiry.js';
 import type { DrillDays } from '../../register/drills.js';
 import type { Day, Entry } from '../../register/entry.js';
+import type { BrokenLink } from '../../verify/members/membership.js';
 
 export interface ClusterFacts {
   readonly cluster: string;
@@ -18,6 +19,7 @@ export interface ClusterFacts {
   readonly version: number;
   /** Those in force. */
   readonly members: readonly MemberFacts[];
+  readonly brokenLinks?: readonly BrokenLink[];
   /** Durations are in ns. */
   readonly policy: {
     readonly version: number;

@@ -5,7 +5,7 @@ import type { NodeCore } from '../../node/node.js';
 import { knownMembers } from '../../node/membership/reconciler.js';
 import type { RaftStatus } from '../../raft/driver-api.js';
 import type { StatusMessage } from '../../rpc/backend.js';
-import { criticalSites } from '../../verify/members/membership.js';
+import { criticalSites, type BrokenLink } from '../../verify/members/membership.js';
 import { clockStates } from '../../wire/common-mapping.js';
 
 const raftRoles = {
@@ -23,6 +23,8 @@ type HostStatus = Pick<
   | 'storageEngine'
   | 'warnings'
   | 'reportIssuer'
+  | 'links'
+  | 'brokenLinks'
   | 'backups'
   | 'alarms'
   | 'warningSubjects'
@@ -62,9 +64,7 @@ export function nodeStatus(
     membershipAttested: view.attested,
     membershipAwaits: core.members.awaited ?? '',
     membershipProblem: core.members.problem ?? '',
-    criticalSites: currentCriticalSites(core),
-    links: [],
-    brokenLinks: [],
+    criticalSites: currentCriticalSites(core, host.brokenLinks),
     preferredSite: view.preferredSite ?? '',
     stateMachineVersion: core.authority.stateMachineVersion(),
     supportsVersion: SUPPORTED_VERSION,
@@ -74,9 +74,12 @@ export function nodeStatus(
 }
 
 /** Sites whose loss now would stop the service. */
-export function currentCriticalSites({ raft, authority }: Pick<NodeCore, 'raft' | 'authority'>): string[] {
+export function currentCriticalSites(
+  { raft, authority }: Pick<NodeCore, 'raft' | 'authority'>,
+  broken: readonly BrokenLink[],
+): string[] {
   const status = raft.status();
-  return criticalSites(authority.membership().current, (id) => isUp(status, id));
+  return criticalSites(authority.membership().current, (id) => isUp(status, id), broken);
 }
 
 /** Only a leader knows who is down, or is not counted any more because its disk lost what it had acknowledged. */

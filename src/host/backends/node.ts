@@ -38,6 +38,7 @@ import { nodeStatus } from './node-status.js';
 import type { NtpService } from '../ntp/service.js';
 import type { AlarmAges } from '../metrics/alarm-ages.js';
 import type { BackupMonitor } from '../monitors/backups.js';
+import type { LinkMonitor } from '../monitors/links.js';
 import type { PeerMonitor } from '../monitors/peers.js';
 import { NodeRegisterBackend } from './register.js';
 import type { ReplicationMonitor } from '../monitors/replication.js';
@@ -59,6 +60,7 @@ export interface NodeBackendOptions {
   readonly disk: DiskMonitor;
   readonly backups: Pick<BackupMonitor, 'states' | 'warnings'>;
   readonly peers: Pick<PeerMonitor, 'warnings'>;
+  readonly links: Pick<LinkMonitor, 'warnings' | 'broken' | 'statuses'>;
   readonly administrationOf: (peer: string) => string | null;
   /** Warnings for the operator about this node's clocks. */
   readonly clocks: { readonly warnings: readonly string[] };
@@ -303,7 +305,7 @@ export class NodeBackendAdapter {
       root: this.#options.roots.warnings,
       logKey: recoverabilityWarnings(this.#core),
       disk: disk.warnings,
-      link: peers.warnings,
+      link: [...peers.warnings, ...this.#options.links.warnings],
       clock: clocks.warnings,
       backup: backups.warnings,
       notice: notices.warnings,
@@ -316,6 +318,8 @@ export class NodeBackendAdapter {
         impairments: [...this.impairments()],
         impairmentDetails: [...this.impairmentDetails()],
         storageEngine,
+        links: this.#options.links.statuses(this.#status?.peers ?? []),
+        brokenLinks: [...this.#options.links.broken],
         reportIssuer: this.#options.reportIssuer ?? '',
         warnings: warnings.flatMap(([, texts]) => texts),
         warningSubjects: warnings.flatMap(([subject, texts]) => texts.map(() => subject)),

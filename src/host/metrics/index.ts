@@ -12,7 +12,7 @@ import type { RaftStatus } from '../../raft/driver-api.js';
 import type { CallEvent } from '../../rpc/authorize.js';
 import type { PeerLaneStatistics } from '../../rpc/peers/peers.js';
 import type { DurNs } from '../../time/types.js';
-import { votersOf } from '../../verify/members/membership.js';
+import { votersOf, type BrokenLink } from '../../verify/members/membership.js';
 import type { CertificateExpiry } from '../keys/certificate-expiry.js';
 import type { Expiry } from '../../authority/expiry/expiry.js';
 import { expiryMetrics } from '../monitors/expiry.js';
@@ -47,6 +47,7 @@ export interface MetricsSnapshot {
   readonly voters: number;
   /** Sites whose loss now would stop the service. */
   readonly criticalSites: readonly string[];
+  readonly brokenLinks: readonly BrokenLink[];
   readonly clock: ClockSnapshot;
   readonly logSize: number;
   readonly publishedSize: number;
@@ -69,13 +70,14 @@ export interface MetricsSnapshot {
 }
 
 /** The part of the snapshot that comes from the node's core. */
-export const coreSnapshot = (core: NodeCore) => ({
+export const coreSnapshot = (core: NodeCore, brokenLinks: readonly BrokenLink[] = []) => ({
   version: core.options.version,
   node: core.options.node,
   site: core.site,
   raft: core.raft.status(),
   voters: votersOf(core.authority.membership().current).length,
-  criticalSites: currentCriticalSites(core),
+  criticalSites: currentCriticalSites(core, brokenLinks),
+  brokenLinks,
   logSize: core.ledger.size,
   publishedSize: core.publication.publishedSize,
   pending: core.authority.pending(core.options.node).length,
@@ -179,6 +181,11 @@ const pulled: PulledMetrics<MetricsSnapshot> = {
     '1 for each site whose loss would stop the service. Only the leader takes into account who is down.',
     ({ criticalSites }) => criticalSites.map((site) => [{ site }, 1] as const),
     ['site'],
+  ],
+  taa_link_broken: [
+    '1 for each direction between two running members in which log entries cannot travel, as far as this node knows.',
+    ({ brokenLinks }) => brokenLinks.map(({ from, to }) => [{ from, to }, 1] as const),
+    ['from', 'to'],
   ],
   taa_raft_last_index: ['Index of the last entry in the log.', ({ raft }) => raft.lastIndex],
   taa_raft_commit_index: ['Index of the last entry known to be committed.', ({ raft }) => raft.commitIndex],

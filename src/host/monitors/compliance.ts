@@ -9,6 +9,7 @@ import { gatherTable, type FindRecords } from '../../compliance/gather.js';
 import type { Logger } from '../../node/environment.js';
 import type { NodeCore } from '../../node/node.js';
 import { promisifyCall } from '../../store/index.js';
+import type { BrokenLink } from '../../verify/members/membership.js';
 import { RpcError } from '../../wire/rpc-error.js';
 import { operatorMessage } from '../../daemon/failure.js';
 import { DocumentSizes } from './document-sizes.js';
@@ -36,14 +37,21 @@ export interface Compliance {
 /** Reads the current state, and gives access to the log up to its current end. */
 type ReadComplianceInputs = () => Promise<{ readonly facts: ClusterFacts; readonly find: FindRecords }>;
 
-export function createComplianceReader(core: NodeCore, history: NodeHistory): ReadComplianceInputs {
+export function createComplianceReader(
+  core: NodeCore,
+  history: NodeHistory,
+  brokenLinks: () => readonly BrokenLink[],
+): ReadComplianceInputs {
   const documents = new DocumentSizes(core.options.environment.documents);
   return async () => {
     const sizes = new Map<string, number>();
     for (const hash of [...core.authority.register().entries.values()].flatMap((entry) => entry.documents))
       sizes.set(hexOf(hash), await documents.of(hash));
     return {
-      facts: factsOf(core.authority, core.options.genesis.lab, (hash) => sizes.get(hexOf(hash)) ?? 0),
+      facts: {
+        ...factsOf(core.authority, core.options.genesis.lab, (hash) => sizes.get(hexOf(hash)) ?? 0),
+        brokenLinks: brokenLinks(),
+      },
       find: recordFinder(core.ledger, history),
     };
   };

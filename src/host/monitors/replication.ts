@@ -7,6 +7,8 @@
 import type { Raft } from '../../raft/driver-api.js';
 import type { PeerLaneStatistics } from '../../rpc/peers/peers.js';
 import type { Logger } from '../../node/environment.js';
+import type { BrokenLink } from '../../verify/members/membership.js';
+import { describeFault } from './links.js';
 
 const CHECK_MS = 1_000;
 /** The limit while the leader does not hear this node; long enough for a change of leader. */
@@ -26,6 +28,7 @@ export interface ReplicationMonitorOptions {
   /** True while the node catches up after a start or a long absence, when missing entries are expected. */
   readonly isCatchingUp: () => boolean;
   readonly peers: () => readonly Pick<PeerLaneStatistics, 'peer' | 'lane' | 'sending'>[];
+  readonly brokenLinks?: () => readonly BrokenLink[];
   /** The port of the peers listener. */
   readonly port: number;
   readonly logger: Logger;
@@ -50,7 +53,14 @@ export class ReplicationMonitor {
   /** Null while replication works, and while there is no leader, which is reported elsewhere. */
   get impairment(): Impairment | null {
     const leader = this.#options.raft()?.status().leader ?? null;
-    if (leader === null || this.#failingSince === null) return null;
+    if (leader === null) return null;
+    const fault = this.#blockingFault();
+    if (fault !== undefined)
+      return {
+        reason: 'NO_QUORUM',
+        detail: `NO_QUORUM: records of this node cannot commit: ${describeFault(fault)}`,
+      };
+    if (this.#failingSince === null) return null;
     const isHeard = this.#options
       .peers()
       .some(({ peer, lane, sending }) => peer === leader && lane === 'control' && sending);
@@ -86,6 +96,25 @@ export class ReplicationMonitor {
 
   close(): void {
     clearInterval(this.#timer);
+  }
+
+  /**
+   * A link that loses large messages between this follower and its leader, or between this leader and a majority. Reads do not show it
+   * while the log is idle, nor if only forwarded proposals are lost.
+   */
+  #blockingFault(): BrokenLink | undefined {
+    const status = this.#options.raft()?.status();
+    const faults = (this.#options.brokenLinks?.() ?? []).filter((link) => link.passesSmallMessages);
+    if (status === undefined || faults.length === 0) return undefined;
+    const { id, leader, role, peers } = status;
+    if (role !== 'leader')
+      return faults.find(({ from, to }) => (from === leader && to === id) || (from === id && to === leader));
+    const voters = peers.filter(({ standing }) => standing === 'voter' || standing === 'witness');
+    const faultTo = (peer: string): BrokenLink | undefined =>
+      faults.find(({ from, to }) => from === id && to === peer);
+    const served = voters.filter((peer) => peer.recentlyActive && faultTo(peer.id) === undefined);
+    if (2 * (served.length + 1) > voters.length + 1) return undefined;
+    return voters.map((peer) => faultTo(peer.id)).find((fault) => fault !== undefined);
   }
 
   #logChange(impairment: Impairment | null): void {

@@ -48,6 +48,10 @@ export class ParticipantMonitor {
       const message = `${event.peer} ${event.claim}: its keys are stolen or its program is altered; find out which, and replace it (taactl node replace)`;
       this.#logger.notify({ severity: 'alarm', code: 'MEMBER_CONTRADICTS', message });
     }
+    if (event.kind === 'entriesUndelivered') {
+      const message = `this node stops leading, because its heartbeats reach ${event.peers.join(' and ')} but its entries do not; check the MTU of these links`;
+      this.#logger.notify({ severity: 'warning', code: 'LINK_BROKEN', message });
+    }
     if (event.kind === 'learnerBehind' && !this.#reportedBehind.has(event.peer)) {
       const { peer, match, lastIndex } = event;
       this.#reportedBehind.add(peer);

@@ -42,6 +42,9 @@ export interface CoreConfig {
 /** How long an answer is awaited once its leader is gone or silent. */
 export const answerTimeout = ({ electionMax }: CoreConfig): Nanos => 2 * electionMax;
 
+/** How long a peer may answer heartbeats without receiving entries. TCP needs seconds to recover from a few lost packets in a row. */
+export const deliveryTimeout = ({ electionMax }: CoreConfig): Nanos => Math.max(5e9, 2 * electionMax);
+
 export class RaftConfigError extends Error {
   readonly code = 'RAFT_CONFIG';
 

@@ -127,7 +127,7 @@ export function answerHeartbeat(state: CoreState, to: NodeId, matched: LogIndex,
     synced: compaction.position,
     round,
     durable: durability.durable,
-    ready,
+    ready: ready && state.now >= state.defersUntil,
     mayLead: mayLead && canCampaign(state),
   });
 }

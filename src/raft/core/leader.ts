@@ -4,16 +4,19 @@
  *
  * Invariants: a leader never removes or rewrites an entry; it opens its term with a noop, because only an entry
  * of its own term can be committed by counting. A leader that hears no majority first stops accepting proposals,
- * then steps down and falls silent, so that its followers are free to elect another one (thesis 6.2).
+ * then steps down and falls silent, so that its followers are free to elect another one (thesis 6.2). So does a leader
+ * whose heartbeats reach a majority while its entries do not.
  */
 
 import { logIndex, type Entry, type LogIndex, type NodeId } from '../types.js';
 import { assert } from './assert.js';
 import { advanceApplied, advanceCommit, announceCommit, sendCommitNotices } from './commit.js';
+import { deliveryTimeout } from './config.js';
 import type { AppendOk, AppendReject, HeartbeatReply } from './messages.js';
 import { appendOwn, syncProgress } from './own-entries.js';
 import { releaseBatchIfDue, reviewPace, newPace, noteInTime } from './pace.js';
 import type { Progress } from './progress.js';
+import { quorumValue } from './quorum.js';
 import { replicate, replicateToAll, sendProbe } from './replication.js';
 import {
   afterCommit,
@@ -34,6 +37,9 @@ import {
 } from './transfer.js';
 
 const NO_PAYLOAD = new Uint8Array(0);
+
+/** For how long a leader whose entries did not arrive lets the others campaign first. Unit: `deliveryTimeout`. */
+const DEFER_FOR = 6;
 
 export function becomeLeader(state: CoreState): void {
   assert(state.role === 'candidate' && state.vote === state.config.id, 'a leader voted for itself');
@@ -75,7 +81,7 @@ export function becomeLeader(state: CoreState): void {
 }
 
 export function leaderTick(state: CoreState, leading: LeaderState): void {
-  if (!checkQuorum(state, leading)) return;
+  if (!checkQuorum(state, leading) || !checkDelivery(state, leading)) return;
   // A leader whose disk is stuck would keep its followers quiet and commit nothing, for ever (pitfall L17).
   if (diskStalled(state)) {
     handOverAtOnce(state, leading);
@@ -105,6 +111,28 @@ function checkQuorum(state: CoreState, leading: LeaderState): boolean {
   return false;
 }
 
+/**
+ * Check-quorum again, without the peers that receive no entries. Over a link that loses only large packets, heartbeats would keep the
+ * followers from electing another leader, and nothing would ever commit.
+ */
+function checkDelivery(state: CoreState, leading: LeaderState): boolean {
+  const { config, now } = state;
+  const timeout = deliveryTimeout(config);
+  const isUnserved = (peer: Progress): boolean => peer.undeliveredFor >= timeout;
+  const peers = [...leading.progress.values()].filter(isUnserved).map(({ id }) => id);
+  if (peers.length === 0 || now < leading.quorumGraceUntil) return true;
+  const servedAt = quorumValue(state.memberships.members.sets, (id) => {
+    if (id === config.id) return now;
+    const peer = leading.progress.get(id);
+    return peer === undefined || peer.regressed || isUnserved(peer) ? -Infinity : peer.contactAt;
+  });
+  if (now - servedAt < config.electionMin + config.electionMax) return true;
+  state.out.push({ kind: 'event', event: { kind: 'entriesUndelivered', peers } });
+  state.defersUntil = now + DEFER_FOR * timeout;
+  becomeFollower(state, state.term, null);
+  return false;
+}
+
 /** Every message of the leader's own term shows that its sender is alive. */
 function noteContact(state: CoreState, leading: LeaderState, from: NodeId): Progress | undefined {
   const peer = leading.progress.get(from);
@@ -120,6 +148,9 @@ export function onHeartbeatReply(
 ): void {
   const peer = noteContact(state, leading, from);
   if (peer === undefined) return;
+  peer.noteReceived(reply.matched, state.now, state.config.electionMin);
+  // A preferred site must not take over while its link loses entries.
+  if (peer.undeliveredFor >= deliveryTimeout(state.config)) peer.activeSince = state.now;
   peer.synced = reply.synced;
   peer.ready = reply.ready;
   peer.mayLead = reply.mayLead;

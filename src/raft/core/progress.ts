@@ -43,7 +43,7 @@ export class Progress {
   inTime = 0;
   /** The commit index that the peer was last told. */
   commitSent = 0;
-  /** Since when it has been heard without a gap of an election timeout. */
+  /** Since when it has been heard without a gap of an election timeout, and has received its entries. */
   activeSince: Nanos;
   /** The flags of its last heartbeat reply. */
   ready = false;
@@ -56,6 +56,12 @@ export class Progress {
   #matchAtRound: { readonly round: number; readonly match: number }[] = [];
   /** Last entry of a proposal that the peer forwarded: it waits for this commit, so it is told at once. */
   forwardedUpTo = 0;
+  /** Where the last append ended; 0 while the peer needs a snapshot instead. */
+  #sentUpTo = 0;
+  /** What it had received at its last heartbeat reply, and when that reply came. */
+  #received = 0;
+  #repliedAt: Nanos = -Infinity;
+  #undeliveredFor: Nanos = 0;
 
   constructor(id: NodeId, lastIndex: LogIndex, now: Nanos) {
     this.id = id;
@@ -85,6 +91,24 @@ export class Progress {
   }
   get next(): LogIndex {
     return logIndex(this.#next);
+  }
+
+  /** For how long it has answered heartbeats without receiving any of the entries that were sent to it. */
+  get undeliveredFor(): Nanos {
+    return this.#undeliveredFor;
+  }
+
+  /**
+   * @param matched what the peer has received, durable or not, so that a slow disk does not look like a bad link
+   * @param gap a longer pause between two replies is not counted: one of the two processes may have stood still
+   */
+  noteReceived(matched: LogIndex, now: Nanos, gap: Nanos): void {
+    const received = Math.max(matched, this.#match);
+    const waitsForOurDisk = this.readingFrom !== 0;
+    if (received > this.#received || received >= this.#sentUpTo) this.#undeliveredFor = 0;
+    else if (now - this.#repliedAt < gap && !waitsForOurDisk) this.#undeliveredFor += now - this.#repliedAt;
+    this.#received = received;
+    this.#repliedAt = now;
   }
 
   /** @returns whether `match` has advanced */
@@ -144,6 +168,7 @@ export class Progress {
 
   /** Notes that the peer was told to fetch a snapshot, because what it lacks is trimmed. This is repeated like a lost probe. */
   snapshotAsked(): void {
+    this.#sentUpTo = 0;
     if (this.#state === 'replicate') this.probeFrom(this.next);
     this.#probeSent = true;
     this.#probeAged = false;
@@ -189,6 +214,7 @@ export class Progress {
 
   /** An append that ends at `end` was sent; an empty one ends at next − 1. */
   sent(end: number, bytes: number): void {
+    this.#sentUpTo = end;
     if (this.#state === 'probe') {
       this.#probeSent = true;
       this.#probeAged = false;

@@ -115,6 +115,8 @@ export interface CoreState {
   /** The last persist that carried a term or vote. Messages that depend on them wait for it. */
   termSeq: PersistSeq;
   electionAt: Nanos;
+  /** Until then this node campaigns later than the others and is not ready to take over, because its entries did not arrive. */
+  defersUntil: Nanos;
   mayLead: boolean;
   ready: boolean;
   following: FollowerState;
@@ -172,6 +174,7 @@ export function createCore(config: CoreConfig, stored: LoadedCore, now: Nanos): 
     applyWaits: false,
     termSeq: 0,
     electionAt: now + electionDelay(config, memberships.members, prng),
+    defersUntil: -Infinity,
     mayLead: true,
     ready: true,
     following: newFollowing(now),
@@ -248,7 +251,10 @@ export function diskStalled(state: CoreState): boolean {
 }
 
 export function resetElectionTimer(state: CoreState): void {
-  state.electionAt = state.now + electionDelay(state.config, state.memberships.members, state.prng);
+  const { config, now } = state;
+  // Its log is the longest, so it would win again. It only waits, because nobody else may be able to win.
+  const deferral = now < state.defersUntil ? 2 * config.electionMax : 0;
+  state.electionAt = now + deferral + electionDelay(config, state.memberships.members, state.prng);
 }
 
 /** A witness waits an election timeout longer, so that full voters campaign first. */

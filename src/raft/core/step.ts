@@ -209,6 +209,7 @@ function onPersisted(state: CoreState, seq: number): void {
 function onPeerLost(state: CoreState, peer: NodeId): void {
   if (state.role !== 'follower' || state.leader !== peer) return;
   state.following.suspected = true;
+  if (state.now < state.defersUntil) return;
   const { electionMin } = state.config;
   const soon = state.now + state.prng.between(electionMin / 6, electionMin / 2);
   if (soon < state.electionAt) state.electionAt = soon;

@@ -104,30 +104,56 @@ export function policyOfMembership(
   });
 }
 
-const sitesOf = (members: readonly Member[]): number => new Set(members.map(({ site }) => site)).size;
+const sitesOf = (members: Placement['members']): number => new Set(members.map(({ site }) => site)).size;
 
 /** Whether the signatures of these voters alone can publish a checkpoint: enough of them, from enough sites. */
-export const canPublish = (membership: Membership, signers: readonly Member[]): boolean =>
+export const canPublish = (membership: Placement, signers: Placement['members']): boolean =>
   signers.length >= membership.quorum && sitesOf(signers) >= membership.distinctSites;
 
+/** A direction between two members in which log entries cannot travel. */
+export interface BrokenLink {
+  readonly from: string;
+  readonly to: string;
+  readonly passesSmallMessages: boolean;
+}
+
+/** As much of a membership as decides which losses it survives. */
+export interface Placement extends Pick<Membership, 'quorum' | 'distinctSites'> {
+  readonly members: readonly { readonly id: string; readonly site: string; readonly kind: string }[];
+}
+
+/** Whether a full node among `running` has working links to enough of the others to commit and to publish. */
+function canServe(
+  placement: Placement,
+  running: (member: Placement['members'][number]) => boolean,
+  broken: readonly BrokenLink[],
+): boolean {
+  const voters = placement.members.filter(({ kind }) => kind !== 'standby');
+  const left = voters.filter(running);
+  const areLinked = (a: string, b: string): boolean =>
+    !broken.some(({ from, to }) => (from === a && to === b) || (from === b && to === a));
+  return left.some((leader) => {
+    const reached = left.filter(({ id }) => areLinked(leader.id, id));
+    return (
+      leader.kind === 'full' && reached.length >= majorityOf(voters.length) && canPublish(placement, reached)
+    );
+  });
+}
+
 /**
- * Sites whose loss would leave too few voters to commit, too few cosigners to publish, or no node that can measure and lead.
+ * Sites whose loss would leave too few linked voters to commit, too few cosigners to publish, or no node that can measure and lead.
  *
  * @param isUp whether a node is running now; by default all are
  */
 export function criticalSites(
-  membership: Membership,
+  placement: Placement,
   isUp: (node: string) => boolean = () => true,
+  broken: readonly BrokenLink[] = [],
 ): string[] {
-  const voters = votersOf(membership);
-  return [...new Set(voters.map(({ site }) => site))].filter((lost) => {
-    const left = voters.filter(({ site, id }) => site !== lost && isUp(id));
-    return (
-      left.length < majorityOf(voters.length) ||
-      left.every(({ kind }) => kind !== 'full') ||
-      !canPublish(membership, left)
-    );
-  });
+  const sites = new Set(placement.members.filter(({ kind }) => kind !== 'standby').map(({ site }) => site));
+  return [...sites].filter(
+    (lost) => !canServe(placement, ({ site, id }) => site !== lost && isUp(id), broken),
+  );
 }
 
 /** A sentence for the operator: what the loss of a site would do. */

@@ -30,6 +30,7 @@ export function doorsOf({ core }: SmallNode): NodeBackend {
     alarms: { ages: {} },
     backups: { states: [], warnings: [] },
     disk,
+    links: { warnings: [], broken: [], statuses: () => [] },
     peers: { warnings: [] },
     administrationOf: () => null,
     clocks: { warnings: [] },

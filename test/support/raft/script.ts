@@ -608,6 +608,8 @@ function describeEvent(event: Extract<Effect, { kind: 'event' }>['event']): stri
       return `learns that it lost entries: it had ${event.from}, and has ${event.to}`;
     case 'impossible':
       return `hears that ${event.peer} ${event.claim}`;
+    case 'entriesUndelivered':
+      return `entries do not reach ${event.peers.join(', ')}`;
     case 'learnerBehind':
       return `sees ${event.peer} stay behind: ${event.rounds} rounds, at ${event.match} of ${event.lastIndex}`;
     case 'snapshotNeeded':

@@ -29,6 +29,9 @@ import type { Company } from './conduct.js';
 import { EventQueue } from './events.js';
 
 export const MS = 1_000_000;
+/** Of a narrow link, in bytes; and the time after which a lane that is stuck behind a larger message is dialled again, ms. */
+const LARGEST_MESSAGE = 1400;
+const REDIAL_MS = 25_000;
 const CLUSTER = 'simulated';
 
 export interface Faults {
@@ -100,6 +103,9 @@ export class World {
   readonly #lastArrival = new Map<string, number>();
   /** Directed links that carry nothing: `from>to`. */
   readonly cut = new Set<string>();
+  /** Directed links that carry only small messages. As on TCP, a larger one blocks its lane until that is dialled again. */
+  readonly narrow = new Set<string>();
+  readonly #stuckUntil = new Map<string, number>();
   readonly tag = clusterTag(CLUSTER);
   /** FNV-1a over everything that happened: equal for equal seeds. */
   trace = 0x811c9dc5;
@@ -209,6 +215,14 @@ export class World {
 
   heal(): void {
     this.cut.clear();
+    this.narrow.clear();
+  }
+
+  #isStuck(link: string, lane: Lane, length: number): boolean {
+    if (!this.narrow.has(link)) return false;
+    if (this.now < (this.#stuckUntil.get(`${link} ${lane}`) ?? 0)) return true;
+    if (length > LARGEST_MESSAGE) this.#stuckUntil.set(`${link} ${lane}`, this.now + REDIAL_MS * MS);
+    return length > LARGEST_MESSAGE;
   }
 
   record(...numbers: readonly number[]): void {
@@ -234,6 +248,7 @@ export class World {
     if (!decoded.ok) throw new Error(`${from.id} sent what cannot be read: ${decoded.reason}`);
     this.watcher.sent(from, to, decoded.message);
     this.record(this.now, bytes.length, decoded.message.term);
+    if (this.#isStuck(`${from.id}>${to}`, lane, bytes.length)) return;
     if (this.cut.has(`${from.id}>${to}`) || this.chance(this.faults.loss)) return;
     const copies = this.chance(this.faults.duplicate) ? 2 : 1;
     const left = this.now;

@@ -45,6 +45,7 @@ export const snapshot: MetricsSnapshot = {
   voters: 3,
   oldestWaitingNoticeNs: 90n * NS_PER_S,
   criticalSites: ['osaka'],
+  brokenLinks: [{ from: 'tokyo', to: 'fukuoka', passesSmallMessages: true }],
   raft: {
     id: nodeId('n1'),
     role: 'leader',

@@ -37,6 +37,11 @@ export const listCommand = command(
         },
         preferredSite: view === undefined || view.preferredSite === '' ? null : view.preferredSite,
         criticalSites: view !== undefined && isLeader(view) ? view.criticalSites : null,
+        brokenLinks: (view?.brokenLinks ?? []).map(({ from, to, passesSmallMessages }) => ({
+          from,
+          to,
+          passesSmallMessages,
+        })),
         stateMachineVersion: view?.stateMachineVersion ?? null,
         nodes: nodes.map((row) => ({
           ...(jsonOf(row) as Record<string, never>),
@@ -122,6 +127,10 @@ function remarks(view: GetStatusResponse__Output, unseen: string | null): string
     ...preferenceOf(view),
     ['state machine', stateMachine(view)],
     ['change', changeOf(view)],
+    ...view.brokenLinks.map(({ from, to, passesSmallMessages }): [string, string] => [
+      'broken link',
+      `${from} to ${to}: ${passesSmallMessages ? 'large messages are lost' : 'no connection'}`,
+    ]),
     ['one site may fail', survivalOf(view)],
   ]);
 }

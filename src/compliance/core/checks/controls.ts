@@ -21,6 +21,7 @@ import { secondsOf, type PastRecord } from '../past-records.js';
 import { ADD_NODE, BACKUP, REGISTER_ADMIN, REPORT_NOW } from '../remedies.js';
 import { explainedAfter, incidentCommands } from './incidents.js';
 import { newestReports, withoutSafeguards } from './node-reports.js';
+import { criticalSites } from '../../../verify/members/membership.js';
 import { DAY_S } from '../../../time/types.js';
 
 const READ_AS_AUDITOR =
@@ -164,11 +165,21 @@ export const logTamperEvident: Check = (context) => {
 const votersOf = ({ facts }: CheckContext) => facts.members.filter(({ kind }) => kind !== 'standby');
 
 export const survivesSiteLoss: Check = (context) => {
-  const voters = votersOf(context);
-  const critical = sitesOf(context.facts).filter((lost) => {
-    const left = voters.filter(({ site }) => site !== lost);
-    return 2 * left.length <= voters.length || !left.some(({ kind }) => kind === 'full');
-  });
+  const { members, brokenLinks = [] } = context.facts;
+  // This row is about the majority and the measuring node; nodes do not serve the quorum of checkpoints with their status.
+  const placement = { members, quorum: 1, distinctSites: 1 };
+  const critical = criticalSites(placement).sort();
+  const cutOff = criticalSites(placement, undefined, brokenLinks).sort();
+  if (critical.length === 0 && cutOff.length > 0) {
+    const links = abbreviatedList(brokenLinks.map(({ from, to }) => `${from} → ${to}`));
+    return [
+      red(
+        `the service ends with the loss of ${abbreviatedList(cutOff)}, because links are broken: ${links}`,
+        `リンクの障害（${links}）のため、${abbreviatedList(cutOff)} を失うとサービスが止まります`,
+        { remedy: ['taactl node list'] },
+      ),
+    ];
+  }
   const more = {
     records: [context.past.newest({ type: 'membershipChanged' }) ?? { leaf: 0 }],
     remedy: [ADD_NODE],

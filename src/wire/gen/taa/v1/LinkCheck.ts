@@ -5,7 +5,13 @@ export const LinkCheck = {
    * Not known: it could not be tried yet, or the peer's program is too old to take part.
    */
   LINK_CHECK_UNSPECIFIED: 'LINK_CHECK_UNSPECIFIED',
+  /**
+   * It was tried, and works.
+   */
   LINK_CHECK_OK: 'LINK_CHECK_OK',
+  /**
+   * It was tried, and does not work.
+   */
   LINK_CHECK_FAILED: 'LINK_CHECK_FAILED',
 } as const;
 
@@ -15,8 +21,14 @@ export type LinkCheck =
    */
   | 'LINK_CHECK_UNSPECIFIED'
   | 0
+  /**
+   * It was tried, and works.
+   */
   | 'LINK_CHECK_OK'
   | 1
+  /**
+   * It was tried, and does not work.
+   */
   | 'LINK_CHECK_FAILED'
   | 2
 

@@ -26,7 +26,15 @@ export interface PeerMessage {
    * The same as SubscribeRequest.members. The only message to a subscriber that is refused.
    */
   'members'?: (Buffer | Uint8Array | string);
-  'body'?: "raft"|"checkpoint"|"clock"|"clockKeys"|"snapshot"|"members";
+  /**
+   * What the sender receives from each member (docs/internals/node-formats.md, Link reports).
+   */
+  'linkReport'?: (Buffer | Uint8Array | string);
+  /**
+   * Padding that shows whether large messages arrive.
+   */
+  'linkProbe'?: (Buffer | Uint8Array | string);
+  'body'?: "raft"|"checkpoint"|"clock"|"clockKeys"|"snapshot"|"members"|"linkReport"|"linkProbe";
 }
 
 export interface PeerMessage__Output {
@@ -54,5 +62,13 @@ export interface PeerMessage__Output {
    * The same as SubscribeRequest.members. The only message to a subscriber that is refused.
    */
   'members'?: (Buffer);
-  'body'?: "raft"|"checkpoint"|"clock"|"clockKeys"|"snapshot"|"members";
+  /**
+   * What the sender receives from each member (docs/internals/node-formats.md, Link reports).
+   */
+  'linkReport'?: (Buffer);
+  /**
+   * Padding that shows whether large messages arrive.
+   */
+  'linkProbe'?: (Buffer);
+  'body'?: "raft"|"checkpoint"|"clock"|"clockKeys"|"snapshot"|"members"|"linkReport"|"linkProbe";
 }

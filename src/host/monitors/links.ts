@@ -1,0 +1,180 @@
+/**
+ * Finds broken links between members, including those that consensus does not use now. A link that loses only large packets passes
+ * heartbeats and pings, so every node sends each peer a small report on the control lane and a large probe on the append lane. A report
+ * says what its sender receives, so that every node knows the links of the whole cluster.
+ *
+ * Delays are counted in checks and not in seconds: a pause of this process must not look like a fault of the network.
+ */
+
+import type { PeerStatus } from '../../clock/index.js';
+import type { Logger } from '../../node/environment.js';
+import type { PeerNetwork } from '../../node/peer-network.js';
+import type { StatusMessage } from '../../rpc/backend.js';
+import type { BrokenLink } from '../../verify/members/membership.js';
+import { decodeLinkReport, encodeLinkReport, type Reception } from '../../wire/link-report.js';
+
+const LINK_CHECK_MS = 2_000;
+/** More than two packets of an Ethernet, so that TCP sends at least one of the full size. */
+const PROBE = new Uint8Array(4_096);
+/** A fault must last for so many checks, and a report is believed for as many. */
+const CHECKS = 4;
+
+interface Peer {
+  isConnected: boolean;
+  /** Null if none has arrived lately; programs before 0.4.0 send neither reports nor probes. */
+  report: ReadonlyMap<string, Reception> | null;
+  checksSinceReport: number;
+  /** Checks before which a report arrived, since the last large message. */
+  missedProbes: number;
+  hasSentLarge: boolean;
+}
+
+export interface LinkMonitorOptions {
+  readonly node: string;
+  /** The other members, and whether this node is subscribed to the control lane of each. */
+  readonly connections: () => ReadonlyMap<string, boolean>;
+  readonly send: PeerNetwork['send'];
+  readonly logger: Logger;
+}
+
+export class LinkMonitor {
+  readonly #options: LinkMonitorOptions;
+  readonly #peers = new Map<string, Peer>();
+  readonly #timer: NodeJS.Timeout;
+  /** For how many checks each link has seemed broken, by `nameOf`. */
+  #suspected = new Map<string, number>();
+  #broken: readonly BrokenLink[] = [];
+  #logged = '';
+
+  constructor(options: LinkMonitorOptions) {
+    this.#options = options;
+    this.#timer = setInterval(() => this.check(), LINK_CHECK_MS);
+  }
+
+  /** The broken links of the cluster. Those from a node that nobody hears are left out: that node is down, for all we know. */
+  get broken(): readonly BrokenLink[] {
+    return this.#broken;
+  }
+
+  /** About the links towards this node; the other nodes warn of theirs. */
+  get warnings(): readonly string[] {
+    return this.#broken.filter(({ to }) => to === this.#options.node).map(describeFault);
+  }
+
+  /** `network` without the reports and probes, which end here. */
+  attach(network: Pick<PeerNetwork, 'onMessage'>): PeerNetwork['onMessage'] {
+    return (handler) =>
+      network.onMessage((from, kind, bytes) => {
+        const peer = this.#peers.get(from);
+        // Entries count as well, because under load a probe may wait behind many of them.
+        if (peer !== undefined && bytes.length >= PROBE.length && (kind === 'raft' || kind === 'linkProbe')) {
+          peer.missedProbes = 0;
+          peer.hasSentLarge = true;
+        }
+        if (peer !== undefined && kind === 'linkReport') {
+          peer.report = decodeLinkReport(bytes);
+          peer.checksSinceReport = 0;
+        }
+        if (kind !== 'linkReport' && kind !== 'linkProbe') handler(from, kind, bytes);
+      });
+  }
+
+  check(): void {
+    const { connections, send } = this.#options;
+    const connected = connections();
+    for (const name of this.#peers.keys()) if (!connected.has(name)) this.#peers.delete(name);
+    for (const [name, isConnected] of connected) {
+      const known = this.#peers.get(name);
+      const peer = known !== undefined && isConnected ? known : newPeer();
+      peer.isConnected = isConnected;
+      if (peer.report !== null && peer.checksSinceReport === 0) peer.missedProbes += 1;
+      peer.checksSinceReport += 1;
+      if (peer.checksSinceReport > CHECKS) peer.report = null;
+      this.#peers.set(name, peer);
+    }
+    const own = new Map([...this.#peers].map(([name, peer]) => [name, receptionOf(peer)]));
+    const report = encodeLinkReport(own);
+    for (const name of connected.keys()) {
+      send(name, 'control', 'linkReport', report);
+      send(name, 'append', 'linkProbe', PROBE);
+    }
+    this.#judge(own);
+    this.#logChange();
+  }
+
+  /** What this node receives from each other member. */
+  statuses(clocks: readonly Pick<PeerStatus, 'name' | 'silent' | 'answered'>[]): StatusMessage['links'] {
+    const to = this.#options.node;
+    return [...this.#peers].map(([from, peer]) => {
+      const reception = receptionOf(peer);
+      const clock = clocks.find(({ name }) => name === from);
+      const isClockSilent = clock?.silent === true;
+      const clockProblem = `${from} does not answer the clock of ${to}; open its port listen.peers for UDP as well`;
+      const fault = { from, to, passesSmallMessages: reception === 'small' };
+      return {
+        peer: from,
+        connection: checkOf(!peer.isConnected, true),
+        largeMessages: checkOf(reception === 'small', peer.hasSentLarge && peer.report !== null),
+        clockDatagrams: checkOf(isClockSilent, (clock?.answered ?? 0) > 0),
+        problem: reception !== 'all' ? describeFault(fault) : isClockSilent ? clockProblem : '',
+      };
+    });
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+
+  #judge(own: ReadonlyMap<string, Reception>): void {
+    const { node } = this.#options;
+    const reports = new Map([[node, own]]);
+    for (const [name, { report }] of this.#peers) if (report !== null) reports.set(name, report);
+    const isRunning = (name: string): boolean =>
+      name === node ||
+      (own.has(name) && [...reports.values()].some((report) => (report.get(name) ?? 'none') !== 'none'));
+    const seen = [...reports].flatMap(([to, report]) =>
+      [...report]
+        .filter(([from, reception]) => reception !== 'all' && isRunning(from))
+        .map(([from, reception]) => ({ from, to, passesSmallMessages: reception === 'small' })),
+    );
+    const before = this.#suspected;
+    this.#suspected = new Map(seen.map((link) => [nameOf(link), (before.get(nameOf(link)) ?? 0) + 1]));
+    // A node that has just started is heard by one peer before the other. Lost probes have been waited for already.
+    this.#broken = seen
+      .filter((link) => link.passesSmallMessages || (this.#suspected.get(nameOf(link)) ?? 0) >= CHECKS)
+      .sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1));
+  }
+
+  #logChange(): void {
+    const message = this.warnings.join('. ');
+    if (message === this.#logged) return;
+    this.#logged = message;
+    this.#options.logger.notify(
+      message === ''
+        ? { severity: 'info', code: 'LINK_BROKEN', message: 'no link to this node is known to be broken now' }
+        : { severity: 'alarm', code: 'LINK_BROKEN', message },
+    );
+  }
+}
+
+const newPeer = (): Peer => ({
+  isConnected: false,
+  report: null,
+  checksSinceReport: 0,
+  missedProbes: 0,
+  hasSentLarge: false,
+});
+
+const receptionOf = ({ isConnected, missedProbes }: Peer): Reception =>
+  !isConnected ? 'none' : missedProbes > CHECKS ? 'small' : 'all';
+
+const nameOf = ({ from, to }: BrokenLink): string => `${from} ${to}`;
+
+const checkOf = (hasFailed: boolean, wasTried: boolean): StatusMessage['links'][number]['connection'] =>
+  hasFailed ? 'LINK_CHECK_FAILED' : wasTried ? 'LINK_CHECK_OK' : 'LINK_CHECK_UNSPECIFIED';
+
+/** The cause and the remedy, for the operator. */
+export const describeFault = ({ from, to, passesSmallMessages }: BrokenLink): string =>
+  passesSmallMessages
+    ? `the link from ${from} to ${to} passes small messages but not large ones; correct the MTU on that path, or set net.ipv4.tcp_mtu_probing = 1 at both ends`
+    : `the link from ${from} to ${to} passes nothing: ${to} cannot connect to listen.peers of ${from}; check that ${from} runs, and its address, the firewalls and the MTU`;
