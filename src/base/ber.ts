@@ -85,7 +85,8 @@ export function berReader(content: Uint8Array): DerReader {
   };
   const segmentsOf = (element: BerElement, depth: number): readonly Uint8Array[] => {
     if (element.tag === Tag.octetString) return [element.content];
-    if (element.tag !== (Tag.octetString | CONSTRUCTED)) throw new DerError('a segment is no octet string');
+    if (element.tag !== (Tag.octetString | CONSTRUCTED))
+      throw new DerError('a segment is not an octet string');
     if (depth > MAX_BER_DEPTH) throw new DerError(`segments are nested more than ${MAX_BER_DEPTH} deep`);
     return elementsIn(element.content).flatMap((inner) => segmentsOf(inner, depth + 1));
   };

@@ -13,7 +13,10 @@ export function coreConfig(options: RaftOptions): CoreConfig {
   if (problem !== null)
     throw new RaftConfigError(problem, 'correct the membership that the cluster starts with');
   if (!isIncarnation(incarnation)) {
-    throw new RaftConfigError(`'${incarnation}' is no incarnation`, 'give 32 lower-case hexadecimal digits');
+    throw new RaftConfigError(
+      `'${incarnation}' is not an incarnation`,
+      'give 32 lower-case hexadecimal digits',
+    );
   }
   const limits: Required<RaftLimits> = { ...DEFAULT_LIMITS, ...options.limits };
   const { trailingEntries, trimBytes, trimIntervalNs, ...others } = limits;

@@ -343,7 +343,7 @@ export const reasons = {
   }),
   TSA_BAD_RESPONSE: audit('retry', {
     meaning:
-      'The response is too large, is no time-stamp response, or has a token without a nonce or with an algorithm that is not judged.',
+      'The response is too large, is not a time-stamp response, or has a token without a nonce or with an algorithm that is not judged.',
     remedy: 'Check that the URL is that of an RFC 3161 service; taactl client show says what was wrong.',
   }),
   TSA_REPLAYED: audit('retry', {

@@ -45,7 +45,7 @@ export class IssuersInLog {
     roots: readonly Uint8Array[],
   ): string | null {
     const own = this.renewed.get(node) ?? memberOf(membership, node)?.issuingCertificate;
-    if (own === undefined) return `${node}, which signed the certificate, was no member`;
+    if (own === undefined) return `${node}, which signed the certificate, was not a member`;
     if (!equalBytes(own, signer.der))
       return `the certificate is signed with another issuing certificate than ${node} had at that time`;
     if (this.distrusted.length > 0 && this.checked.get(node) !== own) {

@@ -64,7 +64,7 @@ function checkFolder(root: string, genesis: Genesis): Omit<VerifiedExport, 'resu
   });
   if (!found.has(MANIFEST))
     return verdict(
-      [{ file: MANIFEST, problem: 'it is missing: this is no export, or one that was not finished' }],
+      [{ file: MANIFEST, problem: 'it is missing: this is not an export, or the export was not finished' }],
       null,
     );
   const manifest = read(MANIFEST);

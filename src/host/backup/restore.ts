@@ -102,7 +102,7 @@ function needsRecovery({ node, join: joins }: NodeConfig, { authority }: Publish
   if (joins && !isFormer) return false;
   throw new BackupError(
     'RESTORE_NOT_A_MEMBER',
-    `${node} ${isFormer ? 'has left the cluster' : 'is no member'}; give a new member a name that was never used and "join: true", ` +
+    `${node} ${isFormer ? 'has left the cluster' : 'is not a member'}; give a new member a name that was never used and "join: true", ` +
       `or, if every site is lost, restore as one of ${current.members.map(({ id }) => id).join(', ')}`,
   );
 }

@@ -39,7 +39,7 @@ export async function restoreDrill(
   given: RestoreDrillOptions,
 ): Promise<Drill> {
   const { from, keys, passphraseFiles } = given;
-  if (!isBackup(from)) throw usageError(`--from: ${from} is no backup, or this account may not enter it`);
+  if (!isBackup(from)) throw usageError(`--from: ${from} is not a backup, or this account may not enter it`);
   if (passphraseFiles.length > 1 && passphraseFiles.length !== keys.length)
     throw usageError('give one --keys-passphrase-file for all --keys, or one for each');
   const genesisBytes = new Uint8Array((await connection.call('GetGenesis', {})).value.genesis);

@@ -60,7 +60,7 @@ export class Backup {
         'BACKUP_NOT_FOUND',
         isMarked
           ? `${path} has no head: its first run, or the copy of it, was not finished`
-          : `${path} is no backup`,
+          : `${path} is not a backup`,
         'Name a directory that taad backup has finished writing',
       );
     }

@@ -149,7 +149,7 @@ export async function isDirectory(path: string): Promise<boolean> {
   } catch (error) {
     throw unusable(path, error);
   }
-  throw unusable(path, new Error('it is no directory'));
+  throw unusable(path, new Error('it is not a directory'));
 }
 
 export async function createLedger(location: string, identity: DirectoryIdentity): Promise<void> {

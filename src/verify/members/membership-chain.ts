@@ -260,7 +260,7 @@ export function applyPersonOrder(
 
 function signerFault(order: SignedOrder, people: People, verifier: SignatureVerifier): string | null {
   const signer = personNamed(people, order.signer);
-  if (signer?.role !== 'admin') return `${order.signer}, who signed it, is no administrator`;
+  if (signer?.role !== 'admin') return `${order.signer}, who signed it, is not an administrator`;
   return isSignedBy(order, signer.spki, verifier) ? null : `the signature of ${order.signer} is wrong`;
 }
 

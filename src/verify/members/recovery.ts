@@ -121,7 +121,7 @@ export function recoverySignaturesFault(
   const members = nodesOf(policy);
   for (const { node, signature } of signatures) {
     const member = members.find(({ name }) => name === node);
-    if (member === undefined) return `${node}, whose key signed, is no member that votes`;
+    if (member === undefined) return `${node}, whose key signed, is not a member that votes`;
     if (!verifier.verify('ed25519', member.spki, message, signature))
       return `the signature with the key of ${node} is wrong`;
   }

@@ -68,7 +68,7 @@ export function parseTstInfo(content: Uint8Array): TstInfo {
   };
 }
 
-const NO_INSTANT = 'its genTime is no instant of UTC';
+const NO_INSTANT = 'its genTime is not a valid UTC time';
 const GEN_TIME =
   /^(\d{4})(0[1-9]|1[0-2])(0[1-9]|[12]\d|3[01])([01]\d|2[0-3])([0-5]\d)([0-5]\d|60)(?:\.(\d{1,9})\d{0,21})?Z$/;
 

@@ -193,7 +193,7 @@ test('serial numbers with leading zeros, long fractions and a future leap second
   t.deepEqual([leap.made.earliest, leap.seconds], [before.made.earliest + NS_PER_S, before.seconds]);
   t.is(at('20161231235960Z').made.earliest + NS_PER_S, at('20170101000000Z').made.earliest);
   for (const genTime of ['20301230235960Z', '20300230120000Z', '20301231120000'])
-    t.regex(faultOf(makeToken(p256, { genTime })), /genTime is no instant/);
+    t.regex(faultOf(makeToken(p256, { genTime })), /genTime is not a valid/);
 });
 
 test('BER is refused beyond its limits of depth and of elements', (t) => {

@@ -102,7 +102,7 @@ export function problemOfChange(from: Membership, target: MembershipTarget): str
     const { id, becomes } = learner;
     const added = findMember(from, id) === undefined;
     if (added && becomes.replaces !== null && !target.voters.some((one) => one.id === becomes.replaces)) {
-      return `${id} is to replace ${becomes.replaces}, which is no voter`;
+      return `${id} is to replace ${becomes.replaces}, which is not a voter`;
     }
     const later = problemOf({ ...promoteLearner(target, learner), outgoing: null });
     if (later !== null) return `once ${id} is promoted, ${later}`;

@@ -533,7 +533,7 @@ test('orders that were signed but refused, or are signed by others, lead a verif
   const stories: readonly (readonly [string, Parameters<typeof followMembership>[0], RegExp])[] = [
     ['never attested', [step, { order: stray, note }], /its checkpoint does not hold \(otherMembership\)/],
     ['in place of the one that was', [{ order: stray, note: step.note }], /otherMembership/],
-    ['not by an administrator', [{ order: byOlga, note }], /olga, who signed it, is no administrator/],
+    ['not by an administrator', [{ order: byOlga, note }], /olga, who signed it, is not an administrator/],
     ['of another cluster', [{ order: elsewhere, note }], /other.test/],
     ['no order about members', [{ order: unreadable, note }], /cannot be read/],
     [

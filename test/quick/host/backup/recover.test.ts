@@ -119,7 +119,7 @@ test('after a wrong signature of a recovery file, the member signs again or the 
   );
 
   await allow('nobody', 'fukuoka', null);
-  await t.throwsAsync(recover(configuration('tokyo'), path), { message: /nobody, .* is no member/ });
+  await t.throwsAsync(recover(configuration('tokyo'), path), { message: /nobody, .* is not a member/ });
   writeFileSync(path, removeRecoverySignature(read(), 'nobody'));
   t.throws(() => removeRecoverySignature(read(), 'nobody'), { message: /carries no signature/ });
   t.regex(await recover(configuration('tokyo'), path), /tokyo goes on alone/);
@@ -170,7 +170,7 @@ test('what is refused, with which reason, and that nothing is written by it', as
   await refused('RECOVERY_ELSEWHERE', file, /directory/);
   const other = { ...order, signer: 'nobody' };
   writeFileSync(file, encodeRecovery({ order: other, signatures }));
-  await refused('RECOVERY_NOT_ALLOWED', file, /nobody, who signed it, is no administrator/);
+  await refused('RECOVERY_NOT_ALLOWED', file, /nobody, who signed it, is not an administrator/);
 
   await append('tokyo', 6, 1);
   await refused('RECOVERY_STALE', good, /it ends at 6/);

@@ -138,6 +138,7 @@ test('taactl status names a node with a damaged log as such, and says below what
     impairments: ['LOG_SUSPECT'],
     impairmentDetails: [found],
     warnings: [],
+    backups: [],
     nodes: [{ node: 'osaka' }, { node: 'nagoya' }],
   };
   const answers = [{ node: 'osaka', value: value as unknown as GetStatusResponse__Output }];
