@@ -90,7 +90,11 @@ const refused: readonly (readonly [string, MembershipTarget, RegExp])[] = [
   ],
   ['an incarnation left out', target([v1, { ...v2, incarnation: null }]), /not given/],
   ['an incarnation that is none', target([{ ...v1, incarnation: 'x' as never }]), /hexadecimal/],
-  ['a replacement of nobody', target([v1, v2, v3], [staging('n4', { replaces: nodeId('n9') })]), /no voter/],
+  [
+    'a replacement of nobody',
+    target([v1, v2, v3], [staging('n4', { replaces: nodeId('n9') })]),
+    /not a voter/,
+  ],
   [
     'a promotion that would leave only witnesses',
     target([v1, { ...v2, kind: 'witness' }], [staging('n4', { replaces: v1.id, kind: 'witness' })]),
