@@ -6,20 +6,6 @@ import { readAgentConfig } from '../src/agent/config.js';
 import { operatorMessage, stackOf } from '../src/daemon/failure.js';
 import { packageVersion } from '../src/daemon/version.js';
 
-const USAGE = `taa-agent request --name NAME    make the key of this TSA, and a request for the operator of the TAA
-  [--unit FILE]...               the certificates with which the TSA signs tokens
-  [--out FILE]                   also write the request to this file, which everybody may read
-taa-agent enrol FILE             take the file with which the operator has answered
-  [--genesis-hash HEX]           refuse it unless its genesis has this hash
-taa-agent announce FILE...       ask the TAA to register the certificate of the TSA's next time-stamping unit
-taa-agent check                  say what is wrong with the agent's files, the host and today's tokens; exit code 1 if anything is
-taa-agent run                    run the agent
-taa-agent close                  close every output in place of an agent that has ended
-  [--config FILE]                for every command: the configuration; by default /etc/taa-agent/agent.yaml, if it exists
-  [--directory DIR]              for every command: where key and receipts are; by default /var/lib/taa-agent
-taa-agent --help | --version
-`;
-
 class UsageError extends Error {}
 
 function commandLine() {
@@ -46,8 +32,16 @@ function commandLine() {
 /** @returns the exit code; null for a program that goes on running */
 async function main(): Promise<number | null> {
   const { values, positionals } = commandLine();
-  if (values.help === true || values.version === true) {
-    process.stdout.write(values.help === true ? USAGE : `${packageVersion()}\n`);
+  if (values.help === true) {
+    const [{ helpText }, { agent }] = await Promise.all([
+      import('./shared/help/text.js'),
+      import('./taa-agent/help.js'),
+    ]);
+    process.stdout.write(helpText(agent, positionals));
+    return 0;
+  }
+  if (values.version === true) {
+    process.stdout.write(`${packageVersion()}\n`);
     return 0;
   }
   const [command = '', ...files] = positionals;

@@ -18,26 +18,6 @@ const version = packageVersion();
 // The log collector may be gone, or its disk full. That must not end a node; later lines are still attempted.
 process.stdout.on('error', () => undefined);
 
-const USAGE = `taad --config FILE                            run a node with this configuration file
-taad --check-config FILE                      check a configuration file and what the cluster survives
-taad ready --config FILE                      ask the running node whether it is ready; exit code 0 if it is
-taad backup --config FILE --to DIR            bring the backup in DIR up to date, while the node runs
-  [--full]                                    check all old files, not only those whose monthly turn has come
-  [--keys-passphrase-file FILE]               with the keys of the node, encrypted with this passphrase
-  [--spare-log-key URI]                       with a reference to its log key on a spare PKCS#11 token
-taad offsite --data-dir DIR --from DIR        copy a backup into the restic repository that RESTIC_REPOSITORY names
-  --keep-days DAYS                            remove older snapshots with their data, so that erasures reach the repository
-taad restore --config FILE --from DIR         make the data directory of a new member, or for a recovery, from a backup
-  [--checkpoint FILE…]                        compare it with checkpoints, receipts or other backups, and name what is lost
-taad recover --config FILE                    what is to be ordered so that this node can go on alone
-taad recover --config FILE --recovery FILE    go on alone by the signed recovery file, after the majority was lost for good
-taad move-ledger --config FILE                move the ledger of a stopped node to the engine in its configuration, or to LevelDB
-taad lab [--once] [--dir DIR]                 a laboratory: three nodes on this machine, a reference clock and two TSAs
-taad build-rocksdb                            compile RocksDB for this version of Node.js
-taad completion bash|zsh                      a script for your shell that completes these commands
-taad --help | --version
-`;
-
 /** Commands with options of their own. @returns the exit code */
 const tools: Readonly<Record<string, (args: readonly string[]) => Promise<number>>> = {
   lab: async (args) => {
@@ -48,7 +28,7 @@ const tools: Readonly<Record<string, (args: readonly string[]) => Promise<number
   backup: async (args) => (await import('./taad/backup.js')).backupCommand(args),
   offsite: async (args) => (await import('./taad/backup.js')).offsiteCommand(args),
   restore: async (args) => (await import('./taad/backup.js')).restoreCommand(args),
-  completion: async (args) => (await import('./taad/completion.js')).printCompletion(args, USAGE),
+  completion: async (args) => (await import('./taad/completion.js')).printCompletion(args),
   'build-rocksdb': (args) => {
     const program = join(findPackageRoot(), 'scripts', 'build-rocksdb.js');
     const { status } = spawnSync(process.execPath, [program, ...args], { stdio: 'inherit' });
@@ -63,7 +43,6 @@ function commandLine() {
       config: { type: 'string' },
       'check-config': { type: 'string' },
       recovery: { type: 'string' },
-      help: { type: 'boolean' },
       version: { type: 'boolean' },
     },
   });
@@ -74,15 +53,20 @@ async function main(): Promise<void> {
   // By default SIGUSR1 opens Node's debugger to every user of this host, and this process holds decrypted keys.
   process.on('SIGUSR1', () => undefined);
   const [first = '', ...rest] = process.argv.slice(2);
-  const isHelp =
-    ['ready', 'backup', 'offsite', 'restore', 'completion'].includes(first) && rest.includes('--help');
-  const tool = Object.hasOwn(tools, first) && !isHelp ? tools[first] : undefined;
+  // The script behind build-rocksdb has a help of its own.
+  if ([first, ...rest].includes('--help') && first !== 'build-rocksdb') {
+    const [{ helpText }, { taad }] = await Promise.all([
+      import('./shared/help/text.js'),
+      import('./taad/help.js'),
+    ]);
+    process.stdout.write(helpText(taad, [first]));
+    return;
+  }
+  const tool = Object.hasOwn(tools, first) ? tools[first] : undefined;
   // Exit explicitly, because a laboratory may leave connections and timers behind.
   if (tool !== undefined) process.exit(await tool(rest));
   const { command, config, recovery, 'check-config': checked, ...asked } = commandLine();
-  if (asked.help === true) {
-    process.stdout.write(USAGE);
-  } else if (asked.version === true) {
+  if (asked.version === true) {
     process.stdout.write(`${version}\n`);
   } else if (!['', 'recover', 'move-ledger'].includes(command)) {
     throw usageError(`there is no command ${command}: see taad --help`);

@@ -1,12 +1,14 @@
 /** Generates a shell completion script. It contains all commands and options, so that Tab never waits for the program to start. */
 
+import { everyCommand, type CommandDescription, type OptionDescription } from './help/description.js';
+
 export const shells = ['bash', 'zsh'] as const;
 export type Shell = (typeof shells)[number];
 
 const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
 const spellings = ({ name, alias }: OptionDescription): readonly string[] =>
-  alias === null ? [`--${name}`] : [`--${name}`, `-${alias}`];
+  alias === undefined ? [`--${name}`] : [`--${name}`, `-${alias}`];
 
 /** Formats one completion candidate for each shell. */
 const offers: Readonly<Record<Shell, (word: string, describe: string) => string>> = {
@@ -19,15 +21,15 @@ function lookupFunction(name: string, program: CommandDescription, shell: Shell)
   const offer = offers[shell];
   const cases = everyCommand(program).map(({ words, commands, positionals, options }) => {
     const next = [
-      ...commands.map((inner) => offer(inner.words.at(-1) ?? '', inner.describe)),
+      ...commands.map((inner) => offer(inner.words.at(-1) ?? '', inner.summary)),
       ...(positionals[0]?.choices ?? []).map((choice) => offer(choice, '')),
     ];
-    const withValue = options.filter(({ takesValue }) => takesValue);
+    const withValue = options.filter(({ value }) => value !== null);
     const choices = withValue
-      .filter((option) => option.choices.length > 0)
+      .filter((option) => option.choices !== undefined)
       .map(
         (option) =>
-          `      case $previous in ${spellings(option).join('|')}) choices=(${option.choices.map(quoted).join(' ')}) ;; esac\n`,
+          `      case $previous in ${spellings(option).join('|')}) choices=(${(option.choices ?? []).map(quoted).join(' ')}) ;; esac\n`,
       );
     return `    ${quoted(['', ...words].join(' '))})
       next=(${next.join(' ')})
@@ -105,33 +107,3 @@ export function completionScript(
     entries[shell](name),
   ].join('\n');
 }
-
-export interface OptionDescription {
-  /** Without dashes. */
-  readonly name: string;
-  readonly alias: string | null;
-  readonly describe: string;
-  readonly takesValue: boolean;
-  readonly isRequired: boolean;
-  /** Empty if any value is allowed. */
-  readonly choices: readonly string[];
-  readonly default: string | null;
-}
-
-export interface CommandDescription {
-  /** The words after `taactl`; empty for the program itself. */
-  readonly words: readonly string[];
-  /** What follows the words, e.g. `<device> [certificates..]`. */
-  readonly synopsis: string;
-  readonly describe: string;
-  readonly positionals: readonly OptionDescription[];
-  /** The command's own options; the program's options apply to every command as well. */
-  readonly options: readonly OptionDescription[];
-  readonly commands: readonly CommandDescription[];
-}
-
-/** The command and all its descendants, parents first. */
-export const everyCommand = (command: CommandDescription): readonly CommandDescription[] => [
-  command,
-  ...command.commands.flatMap(everyCommand),
-];

@@ -53,12 +53,22 @@ function requireDevice(flags: object): true {
   return true;
 }
 
-/** yargs lays out the help on every run, to show it after a failure. That is slow, and taactl never shows it then. */
-function skipUnaskedHelp(cli: Argv): void {
-  const inside = cli as unknown as {
-    getInternalMethods(): { getUsageInstance(): { cacheHelpMessage(): void } };
-  };
-  inside.getInternalMethods().getUsageInstance().cacheHelpMessage = () => undefined;
+/** What the parser outputs in place of its own help. */
+const HELP_WANTED = 'help wanted';
+
+/** yargs lays out its help on every run, to show it after a failure. That is slow, and taactl prints a help of its own. */
+function disableParserHelp(cli: Argv): void {
+  const inside = cli as unknown as { getInternalMethods(): { getUsageInstance(): object } };
+  Object.assign(inside.getInternalMethods().getUsageInstance(), {
+    cacheHelpMessage: () => undefined,
+    help: () => HELP_WANTED,
+  });
+}
+
+async function helpOf(words: readonly string[]): Promise<string> {
+  const { describeProgram } = await import('./description.js');
+  const { helpText } = await import('../shared/help/text.js');
+  return helpText(await describeProgram(words[0]), words);
 }
 
 /**
@@ -75,19 +85,11 @@ export function commandTree(
     .scriptName('taactl')
     .locale('en')
     .version(version)
-    .usage(
-      '$0 COMMAND\n\nAdministers and audits a Time Assessment Authority: nodes that measure the clocks of time-stamping services\n' +
-        '(TSAs) against UTC(NICT), and certify what they measured. "taad lab" starts one on this machine, to try it.',
-    )
     .exitProcess(false)
     .showHelpOnFail(false)
     .strict()
     .recommendCommands()
     .demandCommand(1, 'give a command; taactl --help lists them')
-    .wrap(110)
-    .epilogue(
-      'Exit codes: 0 ok, 1 failed, 2 usage, 3 not reachable, 4 verification failed, 5 denied, 6 no, in doubt or not fully checked, 7 waits for more signatures',
-    )
     .fail((message: string | null, error: unknown) => {
       const parserMessage = (message ?? 'the command line cannot be understood').replaceAll(/\s*\n\s*/g, ' ');
       const given = cli.parsed === false ? [] : cli.parsed.argv._;
@@ -99,7 +101,7 @@ export function commandTree(
     // The type declarations still describe an older second argument.
     .check((flags, { array }: { readonly array?: unknown }) => requireOnce(flags, array as readonly string[]))
     .check(requireDevice);
-  skipUnaskedHelp(cli);
+  disableParserHelp(cli);
   declareWatch(cli, words);
   for (const command of commands) command(cli, session);
   return cli;
@@ -116,11 +118,12 @@ export function runTaactl(options: ProgramOptions, processContext: ProcessContex
       const stderr = { write: (text: string) => given.stderr.write(safeLines(text)) };
       const session: Session = { ...given, stderr, exitCode: exitCodes.ok };
       const cli = commandTree(options.version, session, commands, line.words);
-      let help = '';
+      let parserOutput = '';
       await cli.parseAsync([...line.args], {}, (_error, _argv, output) => {
-        help = output;
+        parserOutput = output;
       });
-      if (help !== '') session.stdout.write(`${help}\n`);
+      if (parserOutput === HELP_WANTED) session.stdout.write(await helpOf(line.words));
+      else if (parserOutput !== '') session.stdout.write(`${parserOutput}\n`);
       return session.exitCode;
     };
     const isWatched =

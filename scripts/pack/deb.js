@@ -4,7 +4,6 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { agentPage, taactlPages, taadPage } from './manual.js';
 import { librariesOf, link, packagesOf, run, write } from './tools.js';
 
 export const debTools = { '/usr/bin/dpkg-deb': 'dpkg' };
@@ -25,15 +24,21 @@ function addPages(program, pages) {
     writeCompressed(join(program.root, `usr/share/man/man${section}/${name}.${section}`), text);
 }
 
+// The pages are made of compiled code, which exists only after the build.
 async function addTaadHelp(program) {
-  const { describeProgram } = await import('../../dist/cmd/taactl/commands/completion/description.js');
-  addPages(program, [
-    taadPage(ask(program, 'taad', '--help'), program),
-    ...taactlPages(await describeProgram(), ask(program, 'taactl', '--help'), program),
-  ]);
+  const { describeProgram } = await import('../../dist/cmd/taactl/description.js');
+  const { taad } = await import('../../dist/cmd/taad/help.js');
+  const { taactlPages, taadPage } = await import('./manual.js');
+  addPages(program, [taadPage(taad, program), ...taactlPages(await describeProgram(), program)]);
   for (const name of ['taad', 'taactl'])
     for (const [shell, path] of Object.entries(completions))
       write(join(program.root, path(name)), ask(program, name, 'completion', shell));
+}
+
+async function addAgentHelp(program) {
+  const { agent } = await import('../../dist/cmd/taa-agent/help.js');
+  const { agentPage } = await import('./manual.js');
+  addPages(program, [agentPage(agent, program)]);
 }
 
 function addDocuments(program, { Version, Maintainer }) {
@@ -101,7 +106,7 @@ export async function packDeb(program, destination) {
   for (const [path, source] of Object.entries(files))
     write(join(program.root, path), deployed(program, source));
   if (program.name === 'taad') await addTaadHelp(program);
-  else addPages(program, [agentPage(ask(program, program.name, '--help'), program)]);
+  else await addAgentHelp(program);
   addDocuments(program, fields);
   addControl(program, fields);
   const name = `${program.name}_${fields.Version}_${fields.Architecture}.deb`;

@@ -1,4 +1,11 @@
 // Manual pages in man(7), from what the programs themselves say of their commands and options.
+import {
+  everyCommand,
+  explanationOf,
+  flagsOf,
+  spellingOf,
+  usageOf,
+} from '../../dist/cmd/shared/help/description.js';
 
 /** Escapes text for roff: no accidental escapes or requests, and dashes that survive copying. */
 const plain = (text) =>
@@ -41,39 +48,48 @@ const seeAlso = (...pages) => [
   `The guides, in English and Japanese, are in ${italic('/usr/lib/taad/docs')}.`,
 ];
 
-/** @param help what `NAME --help` prints: forms and what they do, in two columns; an indented form adds to the one above it */
-function usageSections(name, help) {
-  const rows = help
-    .trimEnd()
-    .split('\n')
-    .map((line) => {
-      const [, indent, form, does] = /^( *)(\S.*?)(?: {2,}(.*))?$/.exec(line) ?? [];
-      if (form === undefined || !(indent !== '' || form.startsWith(`${name} `)))
-        throw new Error(`${name} --help has a line that is no command: ${line}`);
-      return { isAddition: indent !== '', form, does };
-    });
-  const commands = rows
-    .filter(({ does }) => does !== undefined)
-    .flatMap(({ isAddition, form, does }) =>
-      isAddition ? ['.RS', ...item(bold(form), does), '.RE'] : item(bold(form), does),
-    );
-  const synopsis = rows.flatMap(({ isAddition, form }, i) => [
-    ...(isAddition || i === 0 ? [] : ['.br']),
-    plain(form),
-  ]);
-  return { SYNOPSIS: synopsis, COMMANDS: commands };
-}
+const optionItem = (option) => item(bold(spellingOf(option)), explanationOf(option));
+const exampleLines = ({ examples }) => [
+  '.nf',
+  ...examples.flatMap((example) => example.split('\n')).map(plain),
+  '.fi',
+];
 
-export function agentPage(help, release) {
+/** The commands in `group` that can be run, which are those with examples of their own. */
+const runnable = (group) =>
+  everyCommand(group).filter(({ words, examples }) => words.length > 0 && examples.length > 0);
+
+const commandLines = (program, group) =>
+  runnable(group).flatMap((command) => [
+    `.SS ${plain(usageOf(program, command))}`,
+    sentence(command.summary),
+    ...(command.details === undefined ? [] : [plain(command.details)]),
+    ...command.positionals.flatMap((argument) => item(italic(argument.name), explanationOf(argument))),
+    ...flagsOf(program, command).flatMap(optionItem),
+    '.PP',
+    'Examples:',
+    ...exampleLines(command),
+  ]);
+
+const programSections = (program, commands = commandLines(program, program)) => ({
+  SYNOPSIS: [`${plain(usageOf(program, program))} [flags]`],
+  DESCRIPTION: [plain(program.details)],
+  COMMANDS: commands,
+  OPTIONS: program.options.flatMap(optionItem),
+  EXAMPLES: exampleLines(program),
+  'EXIT STATUS': Object.entries(program.exitCodes).flatMap(([code, meaning]) => item(bold(code), meaning)),
+});
+
+export function agentPage(program, release) {
   return page(
     {
       name: 'taa-agent',
       section: 8,
-      summary: 'have the clock of a TSA audited, and stop the TSA when it must not issue',
+      summary: program.summary,
     },
     release,
     {
-      ...usageSections('taa-agent', help),
+      ...programSections(program),
       SIGNALS: [
         ...item(bold('SIGTERM'), 'close every output, and stop'),
         ...item(bold('SIGHUP'), 'take up a new HTTPS certificate of the gate'),
@@ -90,9 +106,9 @@ export function agentPage(help, release) {
   );
 }
 
-export function taadPage(help, release) {
-  return page({ name: 'taad', section: 8, summary: 'node of a Time Assessment Authority' }, release, {
-    ...usageSections('taad', help),
+export function taadPage(program, release) {
+  return page({ name: 'taad', section: 8, summary: program.summary }, release, {
+    ...programSections(program),
     SIGNALS: [
       ...item(bold('SIGTERM'), 'stop; a leader hands over first'),
       ...item(bold('SIGHUP'), 'take up a new TLS certificate; in a terminal, stop'),
@@ -108,67 +124,32 @@ export function taadPage(help, release) {
   });
 }
 
-function remarks({ describe, choices, default: byDefault }) {
-  const parts = [
-    describe,
-    choices.length > 0 && `one of ${choices.join(', ')}`,
-    byDefault && `by default ${byDefault}`,
-  ];
-  return parts.filter(Boolean).join('; ');
-}
-
-function optionItem(option) {
-  const names = [...(option.alias === null ? [] : [`-${option.alias}`]), `--${option.name}`]
-    .map(bold)
-    .join(', ');
-  const value = option.takesValue ? ` ${italic('value')}` : '';
-  return item(`${names}${value}${option.isRequired ? ' (required)' : ''}`, remarks(option));
-}
-
-const formOf = ({ words, synopsis }) => ['taactl', ...words, synopsis].join(' ');
-/** The leaf commands, each with the options inherited from its parent groups. */
-const runnable = (command, inherited = []) => {
-  const options = [...inherited, ...command.options];
-  return command.commands.length === 0
-    ? [{ ...command, options }]
-    : command.commands.flatMap((inner) => runnable(inner, options));
-};
-
-function commandPage(group, release) {
-  const commands = runnable(group);
-  return page({ name: `taactl-${group.words[0]}`, section: 1, summary: group.describe }, release, {
-    SYNOPSIS: commands.flatMap((command) => ['.br', `${plain(formOf(command))} [options]`]).slice(1),
-    COMMANDS: commands.flatMap((command) => [
-      `.SS ${plain(formOf(command))}`,
-      sentence(command.describe),
-      ...command.positionals.flatMap((argument) => item(italic(argument.name), remarks(argument))),
-      ...command.options.flatMap(optionItem),
-    ]),
+function commandPage(program, group, release) {
+  return page({ name: `taactl-${group.words[0]}`, section: 1, summary: group.summary }, release, {
+    SYNOPSIS: runnable(group)
+      .flatMap((command) => ['.br', `${plain(usageOf(program, command))} [flags]`])
+      .slice(1),
+    COMMANDS: commandLines(program, group),
     'SEE ALSO': [`${bold('taactl')}(1) has the options of all commands, and the exit codes.`],
   });
 }
 
 /**
  * One page for the program, and one for each top-level command.
- * @param program see cmd/taactl/commands/completion/description.ts
+ * @param program see cmd/taactl/description.ts
  */
-export function taactlPages(program, help, release) {
-  const [, exitCodes] = /^Exit codes: (.*)/ms.exec(help) ?? [];
-  if (exitCodes === undefined) throw new Error('taactl --help no longer ends with the exit codes');
-  const overview = page({ name: 'taactl', section: 1, summary: program.describe }, release, {
-    SYNOPSIS: [`${plain(formOf(program))} [options]`],
-    COMMANDS: program.commands.flatMap(({ words, describe }) =>
-      item(`${bold(`taactl-${words[0]}`)}(1)`, describe),
-    ),
-    OPTIONS: program.options.flatMap(optionItem),
+export function taactlPages(program, release) {
+  const commands = program.commands.flatMap(({ words, summary, heading }, i) => [
+    ...(heading === program.commands[i - 1]?.heading ? [] : [`.SS ${plain(heading)}`]),
+    ...item(`${bold(`taactl-${words[0]}`)}(1)`, summary),
+  ]);
+  const overview = page({ name: 'taactl', section: 1, summary: program.summary }, release, {
+    ...programSections(program, commands),
     ENVIRONMENT: [
       sentence('options of the connection can be given as variables, such as TAACTL_PASSPHRASE_FILE'),
       sentence('an option precedes its variable, and that precedes the file ~/.config/taactl/config.yaml'),
     ],
-    'EXIT STATUS': exitCodes
-      .split(/,\s+(?=\d)/)
-      .flatMap((code) => item(bold(code.split(/\s/, 1)[0]), code.replace(/^\d+/, ''))),
     'SEE ALSO': seeAlso(['taad', 8]),
   });
-  return [overview, ...program.commands.map((group) => commandPage(group, release))];
+  return [overview, ...program.commands.map((group) => commandPage(program, group, release))];
 }

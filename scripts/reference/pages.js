@@ -1,5 +1,6 @@
 // Generates the reference pages of docs/ from the program's compiled tables. `npm run generate` writes them;
 // test/quick/wire/generated.test.ts fails when one is out of date.
+import { commandsPage } from './commands.js';
 import { recordsPage } from './records.js';
 import { code, compiled, made, table } from './markdown.js';
 import { configuration, exitCodes, policy } from './settings.js';
@@ -160,6 +161,7 @@ ${table(['Order', 'Roles', 'Signatures', '`body`', '`type` of its record'], awai
 
 /** Maps each file name in docs/ to the function that generates its text. */
 export const referencePages = {
+  'reference/commands.md': commandsPage,
   'reference/records.md': recordsPage,
   'reference/error-reasons.md': errorReasons,
   'reference/metrics.md': metrics,

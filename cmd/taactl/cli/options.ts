@@ -2,6 +2,7 @@
 
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import type { GlobalFlags, Session } from './settings.js';
+import type { CommandHelp } from '../../shared/help/description.js';
 import { requiredString } from '../../shared/options.js';
 
 /** The --reason option of an order. */
@@ -29,23 +30,30 @@ export type Command = (cli: Argv<GlobalFlags>, session: Session) => unknown;
 export const command =
   <Flags>(
     name: string | readonly string[],
-    describe: string,
+    help: CommandHelp,
     options: (cli: Argv<GlobalFlags>) => Argv<Flags>,
     run: (flags: ArgumentsCamelCase<Flags>, session: Session) => unknown,
   ): Command =>
   (cli, session) =>
-    cli.command(name, describe, options, async (flags) => {
-      await run(flags, session);
-    });
+    // The parser has no place for the help, so it travels with the function that declares the options.
+    cli.command(
+      name,
+      help.summary,
+      Object.assign((sub: Argv<GlobalFlags>) => options(sub), { help }),
+      async (flags) => {
+        await run(flags, session);
+      },
+    );
 
 /**
  * @param path the group's name, preceded by the names of its parent groups
+ * @param summary one line that begins with a verb
  * @param names the list of commands to show when none is given
  */
 export const group =
-  (path: string, describe: string, names: string, commands: readonly Command[]): Command =>
+  (path: string, summary: string, names: string, commands: readonly Command[]): Command =>
   (cli, session) =>
-    cli.command(path.slice(path.lastIndexOf(' ') + 1), describe, (inner) => {
+    cli.command(path.slice(path.lastIndexOf(' ') + 1), summary, (inner) => {
       for (const command of commands) command(inner, session);
       return inner.demandCommand(1, `give one of: ${path} ${names}`);
     });

@@ -18,7 +18,7 @@ export const periodOptions = <T>(sub: Argv<T>) =>
         'beginning: 2026-12, 2026-12-22, "2026-12-22 09:30 JST", yesterday, or a length up to now, e.g. 24h (UTC without a zone)',
       ),
     )
-    .option('until', optionalString('end; a day or a month belongs to it as a whole'));
+    .option('until', optionalString('end of the period; a day or a month is included as a whole'));
 
 export interface PeriodFlags {
   readonly since?: string | undefined;

@@ -79,7 +79,7 @@ export function globalOptions(cli: Argv): Argv<GlobalFlags> {
     .option(
       'endpoints',
       optionalString(
-        'administration listeners (subscribers: clients): host:port of one node, which names the others; or just these, as name=host:port,…',
+        'host:port of one node, which names the others, or a fixed list as name=host:port,… Staff use the administration port, subscribers the clients port',
       ),
     )
     .option('ca', optionalString("PEM file with the cluster's root certificate"))
@@ -89,20 +89,19 @@ export function globalOptions(cli: Argv): Argv<GlobalFlags> {
     .option('signing-key', optionalString('PKCS#11 URI of the key on your card, if that signs your orders'))
     .option(
       'genesis',
-      optionalString("the cluster's signed genesis file, from which an auditor's trust starts"),
+      optionalString("the cluster's signed genesis file, against which evidence is verified"),
     )
-    .option('context', optionalString('entry of the configuration file to take these from'))
+    .option(
+      'context',
+      optionalString('name of the entry in the configuration file that supplies these settings'),
+    )
     .option('config', optionalString('configuration file (~/.config/taactl/config.yaml)'))
     .option('output', {
       alias: 'o',
       choices: outputFormats,
       default: defaultOutput,
-      describe: 'table (100 columns) and wide for reading; json and yaml have stable keys',
-    })
-    .group(
-      ['endpoints', 'ca', 'cert', 'key', 'passphrase-file', 'signing-key', 'genesis', 'context', 'config'],
-      'Connection:',
-    );
+      describe: 'output format: table fits 100 columns, wide cuts nothing, json and yaml have stable keys',
+    });
 }
 
 const COLUMNS = 100;

@@ -1,7 +1,7 @@
 /** --dry-run and --watch, and the words that stand for others. */
 
 import test from 'ava';
-import { describeProgram } from '../../../cmd/taactl/commands/completion/description.js';
+import { describeProgram } from '../../../cmd/taactl/description.js';
 import { watchable } from '../../../cmd/taactl/cli/modes.js';
 import type { ProcessContext } from '../../../cmd/taactl/cli/settings.js';
 import { watch } from '../../../cmd/taactl/cli/watch.js';
@@ -10,7 +10,7 @@ import { Connection } from '../../../src/client/connection.js';
 import { cluster, clusterId } from '../../support/rpc/fake-node.js';
 import { isOneSentence, taactl } from '../../support/taactl/run.js';
 import { twoNodes } from '../../support/taactl/two-nodes.js';
-import { everyCommand } from '../../../cmd/shared/completion.js';
+import { everyCommand } from '../../../cmd/shared/help/description.js';
 
 test('every command that is said to be watchable exists', async (t) => {
   const known = everyCommand(await describeProgram()).map(({ words }) => words.join(' '));

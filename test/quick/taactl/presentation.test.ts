@@ -233,7 +233,7 @@ test('a command line that cannot be understood: exit code 2 and what was meant',
   }
   const help = await taactl(['client', 'register', '--help'], { LANG: 'ja_JP.UTF-8' });
   t.is(help.code, 0);
-  t.regex(help.out, /--max-delay +longest acceptable round trip/);
+  t.regex(help.out, /--max-delay VALUE +longest acceptable round trip/);
   t.is((await taactl(['--version'])).out, '0.0.0-test\n');
 });
 

@@ -33,7 +33,7 @@ export function commandsIn(markdown: string): readonly DocumentedCommand[] {
 }
 
 /** Words as a shell takes them, up to the end of the command. */
-function wordsOf(line: string): readonly string[] {
+export function wordsOf(line: string): readonly string[] {
   const words: string[] = [];
   for (const [word] of line.matchAll(/(?:"[^"]*"|'[^']*'|[^\s"'|<>;&#)]+)+|[|<>;&#)]/g)) {
     if (/^[|<>;&#)]$/.test(word)) break;

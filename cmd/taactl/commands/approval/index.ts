@@ -3,6 +3,7 @@
  * the SHA-256 of the statement, and `approve` signs only a statement with that hash.
  */
 
+import type { CommandHelp } from '../../../shared/help/description.js';
 import { taiNs } from '../../../../src/time/types.js';
 import type { WaitingOrder__Output } from '../../../../src/wire/gen/taa/v1/WaitingOrder.js';
 import { command, group, reason, withDryRun } from '../../cli/options.js';
@@ -32,7 +33,10 @@ const waitingOrders = async ({ connection }: ClusterAccess): Promise<readonly Wa
 
 const list = command(
   'list',
-  'orders that wait, with their numbers',
+  {
+    summary: 'List the waiting orders with their numbers',
+    examples: ['taactl approval list'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -61,7 +65,10 @@ const list = command(
 
 const show = command(
   'show <order>',
-  'all that a waiting order says, what it would change, and how to approve it',
+  {
+    summary: 'Show a waiting order, what it would change, and how to approve it',
+    examples: ['taactl approval show 42'],
+  },
   (sub) =>
     sub
       .positional('order', order)
@@ -129,12 +136,26 @@ async function save(path: string, file: Uint8Array | null): Promise<void> {
 
 const approve = command(
   'approve <order>',
-  'sign an order that somebody else gave; the last signature that it needs carries it out',
+  {
+    summary: 'Sign an order that somebody else gave',
+    details: 'The order is carried out with the last signature that it needs.',
+    examples: ['taactl approval approve 42 --sha256 "$ORDER_SHA256"'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('order', order)
-      .option('sha256', requiredString('of the order, as approval show tells it: nothing else is signed'))
-      .option('force', flag('approve it even if certificates stop until members or lists are there')),
+      .option(
+        'sha256',
+        requiredString(
+          'SHA-256 of the order, from taactl approval show; it ensures that you sign what you have read',
+        ),
+      )
+      .option(
+        'force',
+        flag(
+          'approve it even if no certificate can be issued until missing members or leap second lists arrive',
+        ),
+      ),
   (flags, session) => {
     let says: Fields = [];
     return submitOrder(
@@ -151,10 +172,10 @@ const approve = command(
   },
 );
 
-const end = (verb: string, name: 'rejectOrder' | 'withdrawOrder', says: string) =>
+const end = (verb: string, name: 'rejectOrder' | 'withdrawOrder', help: CommandHelp) =>
   command(
     `${verb} <order>`,
-    says,
+    help,
     (sub) => withDryRun(sub).positional('order', order).option('reason', reason),
     (flags, session) => {
       let ended: Fields = [];
@@ -174,13 +195,19 @@ const end = (verb: string, name: 'rejectOrder' | 'withdrawOrder', says: string) 
 
 export const approvalCommands = group(
   'approval',
-  'orders that wait for more signatures',
+  'Approve or reject orders that wait for more signatures',
   'list, show, approve, reject, withdraw',
   [
     list,
     show,
     approve,
-    end('reject', 'rejectOrder', 'end an order that somebody else gave'),
-    end('withdraw', 'withdrawOrder', 'take back an order of your own that still waits'),
+    end('reject', 'rejectOrder', {
+      summary: 'Reject an order that somebody else gave',
+      examples: ['taactl approval reject 42 --reason "wrong device"'],
+    }),
+    end('withdraw', 'withdrawOrder', {
+      summary: 'Withdraw a waiting order of your own',
+      examples: ['taactl approval withdraw 42 --reason "given by mistake"'],
+    }),
   ],
 );

@@ -14,7 +14,11 @@ import { CONFIDENTIAL, progressOf, trustedGenesisOf } from './shared.js';
 
 export const exportCommand = command(
   'export <directory>',
-  'write the whole log as plain files, with a description and a verifier; extend or repair an earlier export',
+  {
+    summary: 'Export the whole log as plain files, with a description and a verifier',
+    details: 'An earlier export in the directory is extended and repaired.',
+    examples: ['taactl archive export /mnt/archive --genesis genesis.cbor'],
+  },
   (sub) =>
     sub
       .positional('directory', requiredString('new or empty directory, or an earlier export'))

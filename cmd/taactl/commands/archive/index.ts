@@ -7,7 +7,7 @@ import { verifyCommand } from './verify.js';
 
 export const archiveCommands = group(
   'archive',
-  'the whole log as plain files for long-term storage, with evidence records (RFC 4998)',
+  'Export the log for long-term storage, and renew its time-stamps',
   'export, verify, renew',
   [exportCommand, verifyCommand, renewCommand],
 );

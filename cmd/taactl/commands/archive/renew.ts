@@ -44,7 +44,11 @@ const kinds = {
 
 export const renewCommand = command(
   'renew <target>',
-  'time-stamp an archive or a file, or renew its evidence records (RFC 4998) before certificates or algorithms age',
+  {
+    summary: 'Time-stamp an archive or a file, or renew its evidence records (RFC 4998)',
+    details: 'Renew them before certificates expire or algorithms become weak.',
+    examples: ['taactl archive renew /mnt/archive --tsa https://tsa.example.jp/tsr --tsa-roots roots.pem'],
+  },
   (sub) =>
     sub
       .positional('target', target)
@@ -52,7 +56,8 @@ export const renewCommand = command(
       .option('tsa-roots', requiredString('root certificates of this service and of all earlier ones (PEM)'))
       .option('hash', {
         choices: recordHashes,
-        describe: 'default: sha512 for a new record, else its own; a stronger one makes a hash-tree renewal',
+        describe:
+          "hash algorithm; default: sha512 for a new record, otherwise the record's own. A stronger one causes a hash-tree renewal",
       })
       .option('entry', {
         type: 'number',

@@ -47,7 +47,11 @@ interface Outcome {
 
 export const verifyCommand = command(
   'verify <target>',
-  'verify an archive, or the evidence record of a file, offline; say when the next renewal is due',
+  {
+    summary: "Verify an archive or a file's evidence record, and say when renewal is due",
+    examples: ['taactl archive verify /mnt/archive --genesis genesis.cbor --tsa-roots roots.pem'],
+    offline: ['genesis'],
+  },
   (sub) =>
     sub
       .positional('target', target)

@@ -129,27 +129,30 @@ export async function withLog<T>(
 
 const tail = command(
   'tail',
-  'show the newest records; with --follow also each new one, as one line',
+  {
+    summary: 'Show the newest records of the log',
+    examples: ['taactl audit tail --device tsa-1 --lines 50', 'taactl audit tail --follow'],
+  },
   (sub) =>
     periodOptions(sub)
       .option('lines', {
         alias: 'n',
         type: 'number',
         default: 10,
-        describe: `how many, up to ${MAX_LINES}`,
+        describe: `number of records, up to ${MAX_LINES}`,
       })
       .option('from', { type: 'number', describe: 'leaf index to begin at instead' })
       .option('device', optionalString('only records about this device: its name or id'))
       .option('person', optionalString('only records that this person signed, or that are about them'))
       .option('node', optionalString('only records that this node brought into the log'))
       .option('type', { choices: recordTypeNames, describe: 'only records of this type' })
-      .option('csv', flag('the table for a spreadsheet'))
+      .option('csv', flag('print CSV for a spreadsheet'))
       .option('data-dir', dataDir)
       .option('follow', {
         alias: 'f',
         type: 'boolean',
         default: false,
-        describe: 'go on until interrupted',
+        describe: 'keep printing each new record as one line, until Ctrl-C',
       }),
   async (flags, session) => {
     const lines = wholeNumber('--lines', flags.lines, 0, MAX_LINES);
@@ -278,10 +281,13 @@ const lineOf = (record: DecodedRecord): string => recordTable([record]).split('\
 
 const get = command(
   'get <leaf>',
-  'show one record with all its fields',
+  {
+    summary: 'Show one record with all its fields',
+    examples: ['taactl audit get 1200'],
+  },
   (sub) =>
     sub
-      .positional('leaf', requiredNumber('leaf index, from 0'))
+      .positional('leaf', requiredNumber('position of the record in the log (its leaf index), from 0'))
       .option('raw', optionalString('write the leaf as stored (CBOR) to this file'))
       .option(
         'body',
@@ -326,10 +332,13 @@ const get = command(
 
 const prove = command(
   'prove <leaf>',
-  'print a C2SP tlog-proof that a record is in the published log',
+  {
+    summary: 'Print a proof that a record is in the published log (C2SP tlog-proof)',
+    examples: ['taactl audit prove 1200 > 1200.tlog-proof'],
+  },
   (sub) =>
     sub
-      .positional('leaf', requiredNumber('leaf index, from 0'))
+      .positional('leaf', requiredNumber('position of the record in the log (its leaf index), from 0'))
       .option('raw', optionalString('write the proven leaf as stored (CBOR) to this file'))
       .option('data-dir', dataDir),
   async (flags, session) => {
@@ -351,7 +360,7 @@ const prove = command(
   },
 );
 
-export const auditCommands = group('audit', 'the audit log', 'tail, get, verify, prove', [
+export const auditCommands = group('audit', 'Read and verify the audit log', 'tail, get, verify, prove', [
   tail,
   get,
   verifyCommand,

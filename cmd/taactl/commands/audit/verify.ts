@@ -30,7 +30,13 @@ import { readRoots } from '../archive/shared.js';
 
 export const verifyCommand = command(
   'verify',
-  'verify the whole log: of the running nodes, of a backup, or of a copied data directory',
+  {
+    summary: 'Verify the whole log of the cluster, a backup or a copied data directory',
+    examples: [
+      'taactl audit verify --genesis genesis.cbor',
+      'taactl audit verify --genesis genesis.cbor --data-dir /mnt/backup/taad',
+    ],
+  },
   (sub) =>
     sub
       .option('data-dir', optionalString('a backup or a copied data directory, verified offline'))

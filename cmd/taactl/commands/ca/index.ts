@@ -30,7 +30,7 @@ import { wholeNumber, usageError } from '../../../../src/client/errors.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 import { authorityKeyOption, existingKeysFlag, tokenChoice, tokenKeyOption } from './token-keys.js';
 
-const labFlag = flag('laboratory: keep keys in the clear');
+const labFlag = flag('for a laboratory: do not encrypt the keys');
 
 /**
  * Reads the passphrase of a key; null in a laboratory, the only place where keys may be unencrypted.
@@ -79,13 +79,21 @@ async function readAuthorityPassphrase(flags: {
 
 const init = command(
   'init',
-  'make a root key and certificate',
+  {
+    summary: 'Create a root key and its certificate',
+    examples: ['taactl ca init --out ca --name "Example TAA Root" --passphrase-file root.pass'],
+    offline: ['passphrase-file'],
+  },
   (sub) =>
     sub
       .option('out', requiredString('new directory for ca.crt and ca.key'))
       .option('name', requiredString('common name of the authority'))
       .option('organization', optionalString('organization in the name'))
-      .option('years', { type: 'number', default: 10, describe: 'validity' })
+      .option('years', {
+        type: 'number',
+        default: 10,
+        describe: 'number of years for which the root is valid',
+      })
       .option('root-key', tokenKeyOption('key'))
       .option('existing-keys', existingKeysFlag)
       .option('lab', labFlag),
@@ -107,17 +115,27 @@ const init = command(
 
 const issue = command(
   'issue',
-  'issue keys and certificates for a node, a person or a TSA',
+  {
+    summary: 'Issue keys and certificates for a node, a person or a TSA',
+    examples: [
+      'taactl ca issue --authority ca --authority-passphrase-file root.pass --cluster taa.example.jp --role node --name nagoya --site nagoya --out nodes/nagoya --passphrase-file nagoya.pass',
+    ],
+    offline: ['passphrase-file'],
+  },
   (sub) =>
     sub
       .option('authority', requiredString('directory of taactl ca init'))
-      .option('authority-passphrase-file', optionalString('passphrase of its key'))
+      .option('authority-passphrase-file', optionalString("file with the passphrase of the authority's key"))
       .option('authority-key', authorityKeyOption)
       .option('cluster', requiredString('cluster id, e.g. taa.example.jp'))
-      .option('role', { choices: roles, demandOption: true, describe: 'what the holder is' })
+      .option('role', { choices: roles, demandOption: true, describe: 'role of the holder' })
       .option('name', requiredString('name of the holder, unique in its role'))
       .option('out', requiredString('directory for the files'))
-      .option('days', { type: 'number', default: 365, describe: 'validity' })
+      .option('days', {
+        type: 'number',
+        default: 365,
+        describe: 'number of days for which a certificate is valid',
+      })
       .option(
         'public-key',
         optionalString('certify this key (PEM) or request, made elsewhere; of a node, its TLS key'),
@@ -126,7 +144,7 @@ const issue = command(
       .option('kind', {
         choices: ['full', 'witness', 'standby'] as const,
         default: 'full' as const,
-        describe: 'node only; a standby is ordered in later',
+        describe: 'node only: its kind; a standby is added to a running cluster, not to a genesis',
       })
       .option('dns', {
         type: 'string',
@@ -189,13 +207,21 @@ const issue = command(
 
 const importKey = command(
   'import <file>',
-  'take over a key and its certificate that another program exported as PKCS#12 (.p12, .pfx)',
+  {
+    summary: 'Import a key and its certificate from a PKCS#12 file (.p12, .pfx)',
+    examples: [
+      'taactl ca import root.p12 --import-passphrase-file p12.pass --out ca --passphrase-file root.pass',
+    ],
+    offline: ['passphrase-file'],
+  },
   (sub) =>
     sub
       .positional('file', requiredString('the PKCS#12 file'))
       .option(
         'import-passphrase-file',
-        requiredString('passphrase of the PKCS#12 file; --passphrase-file is that of the new key file'),
+        requiredString(
+          'file with the passphrase of the PKCS#12 file; --passphrase-file is for the new key file',
+        ),
       )
       .option('out', requiredString('directory for the two files'))
       .option('lab', labFlag),
@@ -218,7 +244,14 @@ const importKey = command(
 
 const genesis = command(
   'genesis',
-  'make the signed genesis from which a cluster is born; signed with --cert and --key of an admin',
+  {
+    summary: 'Create the genesis, the signed file with which a new cluster starts',
+    details: 'An administrator signs it, with --cert and --key.',
+    examples: [
+      'taactl ca genesis --cluster taa.example.jp --members nodes/*/member.yaml --ca ca/ca.crt --cert admin/tls.crt --key admin/tls.key --out genesis.cbor',
+    ],
+    offline: ['ca', 'cert', 'key', 'passphrase-file', 'signing-key'],
+  },
   (sub) =>
     sub
       .option('cluster', requiredString('cluster id, e.g. taa.example.jp'))
@@ -234,10 +267,14 @@ const genesis = command(
         describe: 'certificates of further people who may give orders',
       })
       .option('policy', optionalString('YAML with what differs from the default policy'))
-      .option('quorum', { type: 'number', describe: 'cosigners of a published checkpoint (majority)' })
+      .option('quorum', {
+        type: 'number',
+        describe: 'number of nodes that must sign a checkpoint; default: a majority',
+      })
       .option('distinct-sites', {
         type: 'number',
-        describe: 'sites that these come from (as many as the loss of any one leaves)',
+        describe:
+          'number of sites that these nodes must be at; default: as many as remain after the loss of any one',
       })
       .option('lab', flag('make it a laboratory, which can never be changed'))
       .option('out', requiredString('file for the genesis')),
@@ -314,7 +351,14 @@ const countOf = (name: string, given: number | undefined): number | null =>
 
 const renew = command(
   'renew <files..>',
-  'renew certificates of the cluster in --genesis, each for the same name, role and key',
+  {
+    summary: 'Renew certificates, each for the same name, role and key',
+    details: 'This is the step between "taactl expiry export" and "taactl expiry upload".',
+    examples: [
+      'taactl ca renew expiring.pem --authority ca --authority-passphrase-file root.pass --genesis genesis.cbor --out renewed',
+    ],
+    offline: ['genesis'],
+  },
   (sub) =>
     sub
       .positional('files', {
@@ -322,13 +366,13 @@ const renew = command(
         array: true,
       })
       .option('authority', requiredString('directory of taactl ca init'))
-      .option('authority-passphrase-file', optionalString('passphrase of its key'))
+      .option('authority-passphrase-file', optionalString("file with the passphrase of the authority's key"))
       .option('authority-key', authorityKeyOption)
       .option('out', requiredString('directory for the new certificates'))
       .option('days', {
         type: 'number',
         default: RENEWAL_DAYS,
-        describe: 'validity, unless the old one was longer',
+        describe: 'number of days for which they are valid, unless the old validity was longer',
       })
       .option('until-root-ends', flag('let them end with the root, if that ends sooner'))
       .option('list', flag('only show what would be renewed'))
@@ -378,17 +422,29 @@ const renew = command(
 
 const renewIssuing = command(
   'renew-issuing [public-key]',
-  'certify the issuing key of a node anew, or a new one that is made here; taactl node renew-issuing puts it in force',
+  {
+    summary: "Issue a new certificate for a node's issuing key, or for a new key",
+    details:
+      'Without a public key, a new key is generated here. "taactl node renew-issuing" puts the certificate in force.',
+    examples: [
+      'taactl ca renew-issuing issuing.pub --authority ca --authority-passphrase-file root.pass --cluster taa.example.jp --name tokyo --out renewed',
+    ],
+    offline: ['passphrase-file'],
+  },
   (sub) =>
     sub
       .positional('public-key', optionalString('the present key: openssl pkey -in keys/issuing.key -pubout'))
       .option('authority', requiredString('directory of taactl ca init'))
-      .option('authority-passphrase-file', optionalString('passphrase of its key'))
+      .option('authority-passphrase-file', optionalString("file with the passphrase of the authority's key"))
       .option('authority-key', authorityKeyOption)
       .option('cluster', requiredString('cluster id, e.g. taa.example.jp'))
       .option('name', requiredString('name of the node'))
       .option('out', requiredString('directory for the files'))
-      .option('days', { type: 'number', default: 365, describe: 'validity' })
+      .option('days', {
+        type: 'number',
+        default: 365,
+        describe: 'number of days for which a certificate is valid',
+      })
       .option('issuing-key', tokenKeyOption('new key'))
       .option('existing-keys', existingKeysFlag)
       .option('lab', labFlag),
@@ -421,7 +477,7 @@ const NEXT =
 
 export const caCommands = group(
   'ca',
-  'the certificate authority, and the birth of a cluster (offline)',
+  'Create the root, keys, certificates and genesis of a cluster, offline',
   'init, issue, import, renew, renew-issuing, genesis',
   [init, issue, importKey, renew, renewIssuing, genesis],
 );

@@ -7,7 +7,7 @@ import { flag, optionalString } from '../../../shared/options.js';
 
 export const tokenKeyOption = (key: string) =>
   optionalString(`PKCS#11 URI: generate the ${key} on that token`);
-export const existingKeysFlag = flag('the keys that the URIs name are on their tokens already');
+export const existingKeysFlag = flag('use keys that are already on their tokens, instead of generating them');
 export const authorityKeyOption = optionalString('file or PKCS#11 URI of its key; by default its ca.key');
 
 /** Undefined if the option was not given. @throws CliError usage */

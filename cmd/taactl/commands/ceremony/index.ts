@@ -26,13 +26,13 @@ const SCRIPT = 'bash script with the commands; its hash goes into the minutes';
 
 const withCeremony = <Flags>(cli: Argv<Flags>) =>
   cli
-    .option('keys', list('each as FILE, or FILE=PASSPHRASE_FILE if it is encrypted'))
+    .option('keys', list('the keys, each as FILE, or as FILE=PASSPHRASE_FILE if it is encrypted'))
     .option('people', list('the names under which those present are or will be registered; at least two'))
     .option('place', requiredString('where the ceremony is held'))
     .option('language', {
       choices: ['en', 'ja'] as const,
       default: 'ja' as const,
-      describe: 'of the minutes',
+      describe: 'language of the minutes',
     })
     .option('out', requiredString('new file for the minutes; OUT.txt gets their text'));
 
@@ -51,7 +51,13 @@ function printMinutes(flags: GlobalFlags, session: Session, file: string): void 
 
 const generate = command(
   'generate',
-  'run a script that generates keys, and write the minutes',
+  {
+    summary: 'Run a script that generates keys, and write the minutes',
+    examples: [
+      'taactl ceremony generate --script root.sh --keys ca/ca.key=root.pass --people admin-1 admin-2 --place Tokyo --out root.minutes',
+    ],
+    offline: [],
+  },
   (sub) => withCeremony(sub).option('script', requiredString(SCRIPT)),
   async (flags, session) => {
     await generateKeys(flags, flags.script);
@@ -61,7 +67,13 @@ const generate = command(
 
 const importCommand = command(
   'import',
-  'run a script that moves key files to tokens, and write the minutes',
+  {
+    summary: 'Run a script that moves key files to tokens, and write the minutes',
+    examples: [
+      'taactl ceremony import --script move.sh --keys keys/log.key --people admin-1 admin-2 --place Tokyo --out move.minutes',
+    ],
+    offline: [],
+  },
   (sub) => withCeremony(sub).option('script', optionalString(`${SCRIPT}; absent: record an earlier import`)),
   async (flags, session) => {
     await importKeys(flags, flags.script);
@@ -71,7 +83,12 @@ const importCommand = command(
 
 const destroy = command(
   'destroy',
-  'destroy keys for good, in files or on tokens, and write the minutes',
+  {
+    summary: 'Destroy keys for good, in files or on tokens, and write the minutes',
+    examples: [
+      'taactl ceremony destroy --keys old/log.key --people admin-1 admin-2 --place Tokyo --out destroyed.minutes',
+    ],
+  },
   (sub) =>
     withCeremony(sub)
       .option('confirm', {
@@ -92,14 +109,22 @@ const destroy = command(
 
 const show = command(
   'show <file>',
-  'print minutes, and who has signed them',
+  {
+    summary: 'Print the minutes of a ceremony, and who has signed them',
+    examples: ['taactl ceremony show root.minutes'],
+    offline: [],
+  },
   (sub) => sub.positional('file', minutesFile),
   (flags, session) => printMinutes(flags, session, flags.file),
 );
 
 const sign = command(
   'sign <file> <name>',
-  'sign minutes with your own --key, or with the --signing-key on your card',
+  {
+    summary: 'Sign the minutes of a ceremony with your key or your card',
+    examples: ['taactl ceremony sign root.minutes admin-1 --key admin-1/tls.key'],
+    offline: ['key', 'passphrase-file', 'signing-key'],
+  },
   (sub) => sub.positional('file', minutesFile).positional('name', requiredString('your name in the minutes')),
   async (flags, session) => {
     const resolved = resolveFlags(flags, session);
@@ -114,7 +139,10 @@ const sign = command(
 
 const enter = command(
   'enter <file>',
-  'put signed minutes on record, and enter them in the register',
+  {
+    summary: 'Record signed minutes, and enter them in the register',
+    examples: ['taactl ceremony enter root.minutes'],
+  },
   (sub) => sub.positional('file', minutesFile),
   async (flags, session) => {
     const { enterMinutes, readCompleteMinutes } =
@@ -137,7 +165,7 @@ const enter = command(
 
 export const ceremonyCommands = group(
   'ceremony',
-  'key ceremonies and their signed minutes',
+  'Hold key ceremonies, and sign and record their minutes',
   'generate, import, destroy, show, sign, enter',
   [generate, importCommand, destroy, show, sign, enter],
 );

@@ -52,16 +52,20 @@ interface GetFlags extends GlobalFlags {
 
 export const getCommand = command(
   'get [device] [sequence]',
-  'fetch evidence of any age with the doubts file: the certificate of one audit, or with --at or --token all about a moment',
+  {
+    summary: 'Fetch the evidence for one audit, a moment or a time-stamp token',
+    details: "The evidence may be of any age. It comes with the device's current doubts file.",
+    examples: ['taactl cert get tsa-1 7 --out audit-7', 'taactl cert get --token contract.tsr'],
+  },
   (sub) =>
     sub
       .positional('device', optionalString(`${deviceId.describe}; with --token it is found from the signer`))
       .positional('sequence', { type: 'number', describe: 'number of the audit, from 1' })
-      .option('at', optionalString('instead of an audit: the audits around this time, 2026-11-24T12:00:00Z'))
       .option(
-        'token',
-        optionalString('the same around the time at which this time-stamp token was made (RFC 3161)'),
+        'at',
+        optionalString('fetch the audits around this time instead of one audit, e.g. 2026-11-24T12:00:00Z'),
       )
+      .option('token', optionalString('like --at, for the time of this RFC 3161 token'))
       .conflicts('at', 'token')
       .option('doubts-only', flag('fetch only the current doubts file, for evidence that you have'))
       .option('final', finalFlag)
@@ -72,7 +76,10 @@ export const getCommand = command(
           'writes OUT.doubts, and OUT.receipt and OUT.p7m or for a moment OUT.bracket; if needed OUT.supplement, and OUT.DEVICE.* for devices that share the unit; with --tsa-roots also OUT.anchors; default with --token: its file without the extension',
         ),
       )
-      .option('data-dir', optionalString('from an archive, a backup or a copied data directory')),
+      .option(
+        'data-dir',
+        optionalString('read an archive, a backup or a copied data directory instead of a node'),
+      ),
   async (given, session) => {
     if (given.device === undefined && given.token === undefined)
       throw usageError('name the device, or give a time-stamp token with --token FILE');

@@ -41,7 +41,10 @@ import { flag, requiredString, optionalString } from '../../../shared/options.js
 
 const show = command(
   'show <file>',
-  'what a certificate, receipt, bracket or doubts file holds, without verifying it',
+  {
+    summary: 'Show a certificate, receipt, bracket or doubts file without verifying it',
+    examples: ['taactl cert show audit-7.p7m'],
+  },
   (sub) =>
     sub
       .positional('file', requiredString('certificate, receipt, bracket or doubts file'))
@@ -181,9 +184,9 @@ function statementTable(statement: TimeAuditStatement, document: Json): string {
   return `${head}\n${renderFields(flattenFields(document, ''))}`;
 }
 
-export const certCommands = group('cert', 'time-audit certificates', 'show, verify, get, page', [
-  show,
-  verifyCommand,
-  getCommand,
-  pageCommand,
-]);
+export const certCommands = group(
+  'cert',
+  'Fetch and verify time-audit certificates and the evidence for a token',
+  'show, verify, get, page',
+  [show, verifyCommand, getCommand, pageCommand],
+);

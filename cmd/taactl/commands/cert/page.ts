@@ -8,8 +8,13 @@ import { optionalString } from '../../../shared/options.js';
 
 export const pageCommand = command(
   'page',
-  'write one HTML file that verifies certificates in a browser, offline, in English and Japanese',
-  (sub) => sub.option('out', { ...optionalString('the file'), default: 'verify.html' }),
+  {
+    summary: 'Write an HTML page that verifies certificates offline in a browser',
+    details: 'The page is one file, in English and Japanese.',
+    examples: ['taactl cert page --genesis genesis.cbor --out verify.html'],
+    offline: ['genesis'],
+  },
+  (sub) => sub.option('out', { ...optionalString('HTML file to write'), default: 'verify.html' }),
   async (flags, session) => {
     const { verifyPage } = await import('../../../../src/public-pages/pages.js');
     const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');

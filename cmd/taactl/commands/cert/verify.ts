@@ -70,7 +70,15 @@ export const finalFlag = flag(
 
 export const verifyCommand = command(
   'verify <file> [next..]',
-  'verify evidence offline, against a genesis: a certificate with its receipt, or what it says about a moment',
+  {
+    summary: 'Verify a certificate with its receipt, or the evidence about a moment',
+    details: 'It works offline, and trusts only the genesis.',
+    examples: [
+      'taactl cert verify audit-7.p7m --receipt audit-7.receipt --genesis genesis.cbor',
+      'taactl cert verify contract.bracket --token contract.tsr --genesis genesis.cbor',
+    ],
+    offline: ['genesis'],
+  },
   (sub) =>
     sub
       .positional(
@@ -87,11 +95,13 @@ export const verifyCommand = command(
       .option('doubts', optionalString('the doubts file of the device; by default NAME.doubts beside FILE'))
       .option(
         'at',
-        optionalString('was the clock vouched for then, and might the TSA issue? 2026-11-24T12:00:00Z'),
+        optionalString(
+          'ask whether the clock was right and the TSA was allowed to issue at this time, e.g. 2026-11-24T12:00:00Z',
+        ),
       )
       .option(
         'token',
-        optionalString('the same for when this time-stamp token was made (RFC 3161), and who signed it'),
+        optionalString('like --at, for the time of this RFC 3161 token; also checks who signed it'),
       )
       .option('tsa-roots', tsaRootsOption)
       .option('anchors', optionalString('the outside time-stamps; by default NAME.anchors beside FILE'))

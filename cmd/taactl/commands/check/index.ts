@@ -19,7 +19,15 @@ import { printReport, progressPrinter } from './output.js';
 
 export const checkCommand = command(
   'check <paths..>',
-  "check that time-stamped documents are unchanged, and that the TSA's clock was right",
+  {
+    summary: 'Check time-stamped PDFs and other documents, and the clock of their TSA',
+    details:
+      "It says whether each document is unchanged, and whether the TSA's clock was right. The evidence comes from the cluster, or offline from --evidence or --data-dir.",
+    examples: [
+      'taactl check contract.pdf --genesis genesis.cbor',
+      'taactl check invoices --evidence tsa-1.evidence --genesis genesis.cbor --csv',
+    ],
+  },
   (sub) =>
     sub
       .positional('paths', {
@@ -49,7 +57,7 @@ export const checkCommand = command(
       .option('language', {
         choices: languages,
         default: languages[0],
-        describe: 'of the table; ja shows Japan time',
+        describe: 'language of the table; ja shows Japan time',
       })
       .option('final', flag('exit with 6 if an answer is provisional')),
   async (flags, session) => {

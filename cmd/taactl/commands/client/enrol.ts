@@ -42,19 +42,26 @@ interface EnrolFlags extends GlobalFlags {
 
 export const enrolCommand = command(
   'enrol <file>',
-  "certify and register a TSA's request, and write the file with which it enrols",
+  {
+    summary: 'Certify and register a TSA from its request, and write its enrolment file',
+    examples: ['taactl client enrol tsa.csr --subscriber acme --authority ca --out tsa-1.enrolment'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional(
         'file',
         requiredString("the TSA's certificate request, or the certificate that an offline CA issued for it"),
       )
-      .option('subscriber', requiredString('opaque id of the subscriber'))
+      .option('subscriber', requiredString('id of the subscriber that runs the TSA, e.g. acme'))
       .option('out', requiredString('new file for the TSA, with certificate, genesis and endpoints'))
       .option('authority', optionalString('directory of taactl ca init; needed for a request'))
-      .option('authority-passphrase-file', optionalString('passphrase of its key'))
+      .option('authority-passphrase-file', optionalString("file with the passphrase of the authority's key"))
       .option('name', optionalString('name of the TSA (the common name of the request)'))
-      .option('days', { type: 'number', default: 365, describe: 'validity of the certificate' })
+      .option('days', {
+        type: 'number',
+        default: 365,
+        describe: 'number of days for which the certificate is valid',
+      })
       .option(
         'fingerprint',
         optionalString("refuse a key with another SHA-256; the TSA's first command prints it"),

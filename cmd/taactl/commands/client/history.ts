@@ -39,11 +39,18 @@ interface Audit extends AuditRow {
 
 export const historyCommand = command(
   'history <device>',
-  'its past audits, with offset, limit and outcome; by default those of the last 24 hours',
+  {
+    summary: 'List the past audits of a device, with offset, limit and outcome',
+    details: 'By default it lists the last 24 hours.',
+    examples: [
+      'taactl client history tsa-1',
+      'taactl client history tsa-1 --since 2026-11 --until 2026-11 --failed --csv',
+    ],
+  },
   (sub) =>
     periodOptions(sub.positional('device', deviceId))
-      .option('failed', flag('only those without a certificate: failed, inconclusive, voided'))
-      .option('csv', flag('the table for a spreadsheet'))
+      .option('failed', flag('only audits without a certificate: failed, inconclusive or voided'))
+      .option('csv', flag('print CSV for a spreadsheet'))
       .option('json', flag('the same as --output json'))
       .option('data-dir', dataDir),
   async (flags, session) => {

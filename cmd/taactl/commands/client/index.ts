@@ -1,5 +1,6 @@
 /** `taactl client …`: the audited devices. Commands that change something are signed with the key of the person. */
 
+import type { CommandHelp } from '../../../shared/help/description.js';
 import type { Argv } from 'yargs';
 import type { Order } from '../../../../src/authority/orders/index.js';
 import type { AuditPolicy } from '../../../../src/authority/model.js';
@@ -33,7 +34,13 @@ const durationFlags = {
 
 const register = command(
   'register',
-  'register a device with its key, or a TSA with its URL for audits by token',
+  {
+    summary: 'Register a TSA by its key, or by its URL for audits by token',
+    examples: [
+      'taactl client register --client-cert tsa-1.crt --subscriber acme --limit 500ms',
+      'taactl client register --url https://tsa.example.jp/tsr --name tsa-2 --unit unit.crt --subscriber acme',
+    ],
+  },
   (sub) =>
     withPolicy(withDryRun(sub))
       .option('client-cert', optionalString("PEM file with the device's certificate"))
@@ -46,7 +53,7 @@ const register = command(
       .option('name', optionalString('with --url: what the device is called'))
       .option('unit', optionalStrings('with --url: certificate files of its time-stamping units'))
       .conflicts('url', ['client-cert', 'identity', 'public-key', 'details', 'lease'])
-      .option('subscriber', requiredString('opaque id of the subscriber'))
+      .option('subscriber', requiredString('id of the subscriber that runs the TSA, e.g. acme'))
       .option(
         'details',
         optionalString(
@@ -82,21 +89,28 @@ const register = command(
 /** Values that are not given follow the policy of the cluster. */
 const withPolicy = <T>(cli: Argv<T>) =>
   cli
-    .option('limit', optionalString('audit limit, e.g. 500ms'))
+    .option('limit', optionalString('largest offset from UTC(NICT) that passes an audit, e.g. 500ms'))
     .option('interval', optionalString('time between two audits'))
     .option('max-delay', optionalString('longest acceptable round trip'))
-    .option('certificate-life', optionalString('evidence validity of a certificate'))
-    .option('lease', optionalString('how long a pass permits issuing'))
+    .option('certificate-life', optionalString('how long a certificate is valid as evidence'))
+    .option('lease', optionalString('how long the TSA may issue after a passed audit'))
     .option('max-tokens', optionalString('the most tokens that one audit by token requests'))
-    .option('void-after', optionalString('when an uncertified measurement is given up'));
+    .option('void-after', optionalString('time after which a measurement without a certificate is voided'));
 
 const setPolicy = command(
   'set-policy <device>',
-  "order a device's exceptions from the cluster policy; they replace all earlier ones",
+  {
+    summary: "Set a device's exceptions from the cluster's policy",
+    details: 'They replace all its earlier exceptions.',
+    examples: [
+      'taactl client set-policy tsa-1 --limit 200ms --interval 30s',
+      'taactl client set-policy tsa-1 --none',
+    ],
+  },
   (sub) =>
     withPolicy(withDryRun(sub).positional('device', deviceId)).option(
       'none',
-      flag('no exceptions: the cluster policy applies as a whole'),
+      flag("remove all exceptions, so that the cluster's policy applies"),
     ),
   async (flags, session) => {
     const { device, none } = flags;
@@ -157,11 +171,11 @@ async function readDetails(file: string): Promise<Details> {
 const order = (
   name: 'stop' | 'release' | 'deregister',
   orderName: 'stopClient' | 'releaseClient' | 'deregisterClient',
-  describe: string,
+  help: CommandHelp,
 ): Command =>
   command(
     `${name} <device>`,
-    describe,
+    help,
     (sub) => withDryRun(sub).positional('device', deviceId).option('reason', publicReason),
     (flags, session) =>
       submitOrder(flags, session, { command: orderName, device: flags.device, reason: flags.reason }),
@@ -169,7 +183,7 @@ const order = (
 
 export const clientCommands = group(
   'client',
-  'the audited devices (TSA clocks)',
+  'Enrol, inspect, stop and release TSAs (the audited devices)',
   'register, enrol, deregister, list, show, history, set-policy, set-url, add-key, suspend-key, restore-key, add-unit, remove-unit, ntp-keys, stop, release',
   [
     enrolCommand,
@@ -182,8 +196,18 @@ export const clientCommands = group(
     ...keyCommands,
     ...unitCommands,
     ntpKeysCommand,
-    order('stop', 'stopClient', 'order a device to stop issuing'),
-    order('release', 'releaseClient', 'lift the stop order of a device'),
-    order('deregister', 'deregisterClient', 'take back the registration of a device that was never measured'),
+    order('stop', 'stopClient', {
+      summary: 'Stop a TSA from issuing time-stamps',
+      details: 'The stop lasts until "taactl client release" lifts it.',
+      examples: ['taactl client stop tsa-1 --reason "its clock is being checked"'],
+    }),
+    order('release', 'releaseClient', {
+      summary: 'Lift the stop order of a TSA',
+      examples: ['taactl client release tsa-1 --reason "its clock was repaired"'],
+    }),
+    order('deregister', 'deregisterClient', {
+      summary: 'Undo the registration of a device that was never measured',
+      examples: ['taactl client deregister tsa-9 --reason "registered by mistake"'],
+    }),
   ],
 );

@@ -3,6 +3,7 @@
  * device without a key is not audited. A suspended key can be restored; a compromised one cannot.
  */
 
+import type { CommandHelp } from '../../../shared/help/description.js';
 import { submitOrder } from '../../order/submit.js';
 import { deviceId } from '../../cli/settings.js';
 import { command, publicReason, type Command, withDryRun } from '../../cli/options.js';
@@ -12,7 +13,10 @@ import { addKeyOrder, lookUpDeviceKey } from '../../../../src/operator/devices/k
 
 const add = command(
   'add-key <certificate>',
-  'register an additional key of a device',
+  {
+    summary: 'Register an additional key of a device',
+    examples: ['taactl client add-key tsa-1-new.crt'],
+  },
   (sub) =>
     withDryRun(sub).positional(
       'certificate',
@@ -24,23 +28,23 @@ const add = command(
 const keyStateCommand = (
   verb: string,
   orderName: 'suspendCredential' | 'restoreCredential',
-  describe: string,
+  help: CommandHelp,
 ): Command =>
   command(
     `${verb} <device> <sha256>`,
-    describe,
+    help,
     (sub) =>
       withDryRun(sub)
         .positional('device', deviceId)
         .positional(
           'sha256',
-          requiredString('of the key, as client show tells it; the first 8 digits or more'),
+          requiredString('SHA-256 of the key, from taactl client show; the first 8 digits or more'),
         )
         .option('reason', publicReason)
         .option('compromised', {
           type: 'boolean',
           default: false,
-          describe: 'with suspend-key: somebody else may have the key; it is refused for ever',
+          describe: 'somebody else may have the key: refuse it for ever',
           hidden: orderName === 'restoreCredential',
         })
         .check(
@@ -60,14 +64,12 @@ const keyStateCommand = (
 
 export const keyCommands: readonly Command[] = [
   add,
-  keyStateCommand(
-    'suspend-key',
-    'suspendCredential',
-    'order that a key of a device is no longer accepted, effective at once',
-  ),
-  keyStateCommand(
-    'restore-key',
-    'restoreCredential',
-    'order that a suspended key of a device is accepted again',
-  ),
+  keyStateCommand('suspend-key', 'suspendCredential', {
+    summary: 'Suspend a key of a device at once',
+    examples: ['taactl client suspend-key tsa-1 3fa9c1d2 --reason "the server is being repaired"'],
+  }),
+  keyStateCommand('restore-key', 'restoreCredential', {
+    summary: 'Accept a suspended key of a device again',
+    examples: ['taactl client restore-key tsa-1 3fa9c1d2 --reason "the server is back"'],
+  }),
 ];

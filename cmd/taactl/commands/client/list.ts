@@ -68,7 +68,10 @@ async function fetchClientsWithState(
 
 export const listCommand = command(
   'list',
-  'all devices',
+  {
+    summary: 'List all devices and their states',
+    examples: ['taactl client list'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -152,7 +155,10 @@ const lastInterval = (client: Client__Output): string =>
 
 export const showCommand = command(
   'show <device>',
-  'one device with its policy',
+  {
+    summary: 'Show one device with its keys and its policy',
+    examples: ['taactl client show tsa-1'],
+  },
   (sub) => sub.positional('device', deviceId),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {

@@ -9,7 +9,10 @@ import { type NtpSource, fetchNtpKeys } from '../../../../src/operator/devices/n
 
 export const ntpKeysCommand = command(
   'ntp-keys <device>',
-  'print the keys and the chrony lines with which a device takes time from the nodes by NTP',
+  {
+    summary: 'Print the keys and settings with which a TSA takes time from the nodes by NTP',
+    examples: ['taactl client ntp-keys tsa-1'],
+  },
   (sub) =>
     sub
       .positional('device', deviceId)

@@ -106,11 +106,14 @@ function auditableCertificates(file: string): readonly Uint8Array[] {
 
 export const setUrlCommand = command(
   'set-url <device> <url>',
-  'order another URL for a TSA that is audited by token',
+  {
+    summary: 'Change the URL of a TSA that is audited by token',
+    examples: ['taactl client set-url tsa-2 https://tsa.example.jp/tsr'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('device', deviceId)
-      .positional('url', requiredString('of its RFC 3161 service')),
+      .positional('url', requiredString("URL of the TSA's RFC 3161 service")),
   async (flags, session) => {
     const url = tsaUrl(flags.url);
     const { detailsOf } = await import('../../../../src/operator/submit-order.js');

@@ -26,7 +26,12 @@ import { requiredString, requiredStrings } from '../../../shared/options.js';
 export const unitCommands: readonly Command[] = [
   command(
     'add-unit <device> <certificates..>',
-    'register certificates of time-stamping units, so that time-stamps can be tied to the device',
+    {
+      summary: 'Register the certificates with which a TSA signs its time-stamps',
+      details:
+        "Each certificate stands for a time-stamping unit. It ties the unit's time-stamps to the device.",
+      examples: ['taactl client add-unit tsa-1 unit.crt'],
+    },
     (sub) =>
       withDryRun(sub)
         .positional('device', deviceId)
@@ -47,13 +52,16 @@ export const unitCommands: readonly Command[] = [
   ),
   command(
     'approve-unit <device> <sha256>',
-    'register a time-stamping unit that the device has announced',
+    {
+      summary: 'Register a time-stamping unit that the device has announced',
+      examples: ['taactl client approve-unit tsa-1 "$UNIT_SHA256"'],
+    },
     (sub) =>
       withDryRun(sub)
         .positional('device', deviceId)
         .positional(
           'sha256',
-          requiredString('of the certificate, as the TSA has told it by another channel'),
+          requiredString('SHA-256 of the certificate, which the TSA has told you by another channel'),
         ),
     (flags, session) =>
       submitChange(flags, session, flags.device, async (known, connected) =>
@@ -62,13 +70,16 @@ export const unitCommands: readonly Command[] = [
   ),
   command(
     'remove-unit <device> <sha256>',
-    'order that a time-stamping unit no longer issues for the device',
+    {
+      summary: 'Remove a time-stamping unit from a device',
+      examples: ['taactl client remove-unit tsa-1 7be04c55'],
+    },
     (sub) =>
       withDryRun(sub)
         .positional('device', deviceId)
         .positional(
           'sha256',
-          requiredString('of the certificate, as client show tells it; the first 8 digits or more'),
+          requiredString('SHA-256 of the certificate, from taactl client show; the first 8 digits or more'),
         ),
     async (flags, session) => {
       const digits = flags.sha256.toLowerCase();

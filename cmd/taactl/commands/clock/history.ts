@@ -37,11 +37,16 @@ const periodOptions = <T>(sub: Argv<T>) =>
 
 export const historyCommand = command(
   'history',
-  'what the log says of the clocks: comparisons, state changes, anomalies, leap seconds, restarts, later corrections',
+  {
+    summary: 'List the recorded events of the clocks',
+    details:
+      'The events are comparisons, state changes, anomalies, leap seconds, restarts and later corrections.',
+    examples: ['taactl clock history --since 24h --node tokyo'],
+  },
   (sub) =>
     periodOptions(sub)
       .option('node', optionalString('only this node'))
-      .option('kind', { choices: kinds, describe: 'only this kind of fact' }),
+      .option('kind', { choices: kinds, describe: 'only this kind of event' }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { node, kind } = flags;
@@ -63,11 +68,14 @@ export const historyCommand = command(
 
 export const plotCommand = command(
   'plot',
-  'draw offset, bound, limits and state of one clock over a period',
+  {
+    summary: 'Draw the offset, bound, limits and state of one clock over a period',
+    examples: ['taactl clock plot --node tokyo --since 24h --svg tokyo.svg'],
+  },
   (sub) =>
     periodOptions(sub)
       .option('svg', requiredString('file to write'))
-      .option('node', optionalString('whose clock; default: the first endpoint')),
+      .option('node', optionalString('node whose clock is drawn; default: the first endpoint')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const node = flags.node ?? connected.connection.nodes[0]?.endpoint.node ?? '';

@@ -27,7 +27,11 @@ const comparisonFields = (view: CommonView): readonly Field[] => [
 
 const importCommonView = command(
   'common-view',
-  "TAA - UTC(NICT) at a node's site, from CGGTTS files (versions 01, 02 and 2E) of both receivers",
+  {
+    summary: "Import a site's offset from UTC(NICT), from the files of two GNSS receivers",
+    details: 'The files are in the CGGTTS format, version 01, 02 or 2E. The offset is TAA - UTC(NICT).',
+    examples: ['taactl clock import common-view --of tokyo --own site.cggtts --nict nict.cggtts'],
+  },
   (sub) =>
     withDryRun(sub)
       .option('of', requiredString('node at whose site the receiver stands'))
@@ -62,7 +66,10 @@ const importCommonView = command(
 
 const importCircular = command(
   'circular-t',
-  'UTC - UTC(NICT) from a BIPM Circular T (text, any layout)',
+  {
+    summary: 'Import UTC - UTC(NICT) from the text of a BIPM Circular T',
+    examples: ['taactl clock import circular-t --file cirt.467'],
+  },
   (sub) => withDryRun(sub).option('file', requiredString('cirt.NNN as published')),
   async (flags, session) => {
     const [bytes = new Uint8Array(0)] = readImports([flags.file]);
@@ -92,7 +99,7 @@ const importCircular = command(
 
 export const importCommand = group(
   'clock import',
-  'corrections known after the fact: GNSS common view, BIPM Circular T',
+  'Import later corrections from GNSS common view or BIPM Circular T',
   'common-view, circular-t',
   [importCommonView, importCircular],
 );

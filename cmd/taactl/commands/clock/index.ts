@@ -34,7 +34,10 @@ const rejectionText = (rejections: readonly { readonly test: string; readonly co
 
 const status = command(
   'status',
-  'state, bound and sources of every clock',
+  {
+    summary: 'Show the state, error bound and sources of every clock',
+    examples: ['taactl clock status'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -194,7 +197,12 @@ const utcOf = ({ now }: GetClockResponse__Output): string =>
 
 const sources = command(
   'sources',
-  'every source of every clock: role, reach, last measurement, what was refused and why, budget',
+  {
+    summary: 'Show every time source of every node, with its last measurement',
+    details:
+      'For each source it shows the role, whether it answers, what was refused and why, and the budget.',
+    examples: ['taactl clock sources'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -276,7 +284,10 @@ export function sourceFields(
 
 const diagram = command(
   'diagram',
-  'configuration diagram: sources and their roles, nodes and sites, audited clocks',
+  {
+    summary: 'Draw a diagram of the time sources, nodes, sites and audited clocks',
+    examples: ['taactl clock diagram --svg clocks.svg'],
+  },
   (sub) => sub.option('svg', requiredString('file to write')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -321,7 +332,7 @@ async function diagramInput(connected: ClusterAccess, session: Session) {
 
 export const clockCommands = group(
   'clock',
-  "the nodes' clocks",
+  "Inspect the nodes' clocks, and manage leap seconds and corrections",
   'status, sources, history, plot, leap, import, release, diagram',
   [status, sources, historyCommand, plotCommand, leapCommand, importCommand, releaseCommand, diagram],
 );

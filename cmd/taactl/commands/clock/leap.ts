@@ -26,7 +26,10 @@ import { flag, requiredString } from '../../../shared/options.js';
 
 const show = command(
   ['show', '$0'],
-  'show what every node knows',
+  {
+    summary: 'Show what every node knows about leap seconds',
+    examples: ['taactl clock leap show'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -117,11 +120,14 @@ const describeMidnights = (first: string, last: string): string =>
 
 const approve = command(
   'approve',
-  'approve a leap-seconds.list, which every node then takes from the log',
+  {
+    summary: 'Approve a new leap-seconds.list for all nodes',
+    examples: ['taactl clock leap approve --file leap-seconds.list --source "IERS Bulletin C 73"'],
+  },
   (sub) =>
     withDryRun(sub)
       .option('file', requiredString('the list as published by IERS'))
-      .option('source', requiredString('e.g. "IERS Bulletin C 73"'))
+      .option('source', requiredString('where the list comes from, e.g. "IERS Bulletin C 73"'))
       .option(
         'stop-all',
         flag('approve it even if all nodes run an older program, and stop until the file is installed'),
@@ -160,10 +166,13 @@ function endOfList(expiresPosix: bigint): string {
 
 const enter = command(
   'enter',
-  'enter what was announced about the end of a month that the list does not cover',
+  {
+    summary: 'Enter a leap second announcement that the list does not cover',
+    examples: ['taactl clock leap enter --month 2027-06 --change none --reference "IERS Bulletin C 73"'],
+  },
   (sub) =>
     withDryRun(sub)
-      .option('month', requiredString('month at whose end it is, e.g. 2027-06'))
+      .option('month', requiredString('month at whose end the leap second would be, e.g. 2027-06'))
       .option('until', {
         type: 'string',
         describe: 'with --change none: the last of several months, e.g. 2036-12',
@@ -213,7 +222,7 @@ function endOfMonth(option: string, month: string): bigint {
 }
 
 export const leapCommand: Command = (cli, session) =>
-  cli.command('leap', 'leap seconds: the list, the next possible one, what is decided about it', (leap) => {
+  cli.command('leap', 'Show and enter leap seconds', (leap) => {
     for (const each of [show, approve, enter]) each(leap, session);
     return leap;
   });

@@ -13,15 +13,18 @@ const releases: Readonly<Record<string, ClockRelease>> = {
 
 export const releaseCommand = command(
   'release',
-  'let the clock of a node resume after a quarantine, a dispute or a forward jump',
+  {
+    summary: "Let a node's clock resume after a quarantine, a dispute or a forward jump",
+    examples: ['taactl clock release --node osaka --what latch --reason "the antenna was repaired"'],
+  },
   (sub) =>
     withDryRun(sub)
-      .option('node', requiredString('whose clock'))
+      .option('node', requiredString('node whose clock is released'))
       .option('what', {
         choices: Object.keys(releases),
         default: 'latch',
         describe:
-          'latch: a quarantine, an absurd rate or a dispute; high-water: a mark left by a forward jump; leap: a contradiction',
+          'what to clear: latch after a quarantine, an impossible rate or a dispute; high-water after a forward jump; leap after a contradiction about a leap second',
       })
       .option('reason', requiredString('what was found, for the audit log')),
   async (flags, session) => {

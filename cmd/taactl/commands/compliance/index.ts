@@ -29,10 +29,14 @@ const defaultScheme: SchemeName = 'japan-taa';
 
 const withSchemeOptions = <T>(sub: Argv<T>) =>
   sub
-    .option('scheme', { choices: schemeNames, default: defaultScheme, describe: 'the criteria' })
+    .option('scheme', { choices: schemeNames, default: defaultScheme, describe: 'set of criteria' })
     .option('data-dir', optionalString('read a copied data directory instead of asking a node'));
 
-const language = { choices: languages, default: languages[0], describe: 'of criteria and findings' } as const;
+const language = {
+  choices: languages,
+  default: languages[0],
+  describe: 'language of criteria and findings',
+} as const;
 
 async function withTable<T>(
   flags: GlobalFlags & { readonly dataDir?: string | undefined },
@@ -84,10 +88,18 @@ function filterScheme(scheme: Scheme, wanted: readonly string[]): Scheme {
 
 const status = command(
   'status [rows..]',
-  'each criterion at each site: green with its evidence, amber, or red with its remedy; exit code 1 if one is red',
+  {
+    summary: 'Show whether each site meets each criterion',
+    details:
+      'A criterion is green with its evidence, amber, or red with its remedy. The exit code is 1 if one is red.',
+    examples: ['taactl compliance status', 'taactl compliance status O8.2 --language ja'],
+  },
   (sub) =>
     withSchemeOptions(sub)
-      .positional('rows', optionalStrings('only these, with all their evidence: O8.2, O10, F'))
+      .positional(
+        'rows',
+        optionalStrings('show only these criteria, with all their evidence, e.g. O8.2 O10 F'),
+      )
       .option('language', language),
   async (flags, session) => {
     const rows = flags.rows ?? [];
@@ -106,7 +118,10 @@ const status = command(
 
 const papers = command(
   'papers',
-  'the papers that are not in the register, as a list (CSV) to fill in for taactl register import',
+  {
+    summary: 'List the papers that the register lacks, as CSV for "taactl register import"',
+    examples: ['taactl compliance papers > papers.csv'],
+  },
   (sub) => withSchemeOptions(sub).option('language', language),
   async (flags, session) => {
     const { rowsOf, tasksOf } = await import('../../../../src/compliance/core/table.js');
@@ -125,7 +140,10 @@ const papers = command(
 
 const exportCommand = command(
   'export <folder>',
-  'the table as pages, with its records, their proofs and the documents: for an examiner',
+  {
+    summary: 'Export the criteria with their records, proofs and documents for an examiner',
+    examples: ['taactl compliance export examination'],
+  },
   (sub) => withSchemeOptions(sub).positional('folder', requiredString('a new or empty directory')),
   async (flags, session) => {
     const { folder } = flags;
@@ -144,11 +162,15 @@ const exportCommand = command(
 
 const verify = command(
   'verify <folder>',
-  'verify an export offline, with --genesis; says which file has changed, and where',
+  {
+    summary: 'Verify an export, and name any file that has changed',
+    examples: ['taactl compliance verify examination --genesis genesis.cbor'],
+    offline: ['genesis'],
+  },
   (sub) =>
     sub
-      .positional('folder', requiredString('of taactl compliance export'))
-      .option('fingerprint', optionalString('as the export printed it')),
+      .positional('folder', requiredString('directory that taactl compliance export wrote'))
+      .option('fingerprint', optionalString('fingerprint that taactl compliance export printed')),
   async (flags, session) => {
     const file = requireSetting(resolveFlags(flags, session), 'genesis', 'it says whose log this must be');
     const expected = flags.fingerprint?.toLowerCase().replaceAll(/[\s:]/g, '');
@@ -180,7 +202,7 @@ const verify = command(
 
 export const complianceCommands = group(
   'compliance',
-  'the accreditation criteria, with their evidence',
+  'Check the accreditation criteria, and export their evidence',
   'status, papers, export, verify',
   [status, papers, exportCommand, verify],
 );

@@ -8,10 +8,14 @@ import { tsaRootsOption } from '../audit/anchors.js';
 
 export const consoleCommand = command(
   'console',
-  'look at the cluster in a browser on this machine; orders are confirmed in this terminal',
+  {
+    summary: "Open the cluster's console in a browser on this machine",
+    details: 'Orders that you give in the browser are confirmed in this terminal.',
+    examples: ['taactl console', 'taactl console --port 8080 --no-open'],
+  },
   (sub) =>
     sub
-      .option('port', { type: 'number', default: 0, describe: 'on 127.0.0.1; 0: any that is free' })
+      .option('port', { type: 'number', default: 0, describe: 'port on 127.0.0.1; 0 takes any free port' })
       .option('tsa-roots', tsaRootsOption)
       .option('open', {
         type: 'boolean',

@@ -1,5 +1,6 @@
 /** `taactl coverage`: evidence with which anybody can check the tokens of a TSA, without an account. */
 
+import type { CommandHelp } from '../../../shared/help/description.js';
 import type { VerifiedDay } from '../../../../src/auditor/coverage/verify.js';
 import type { BracketSource } from '../../../../src/auditor/evidence/bracket.js';
 import { exitCodes, notFoundError } from '../../../../src/client/errors.js';
@@ -33,10 +34,10 @@ const consequences = {
   private: [['next', 'taactl coverage publish removes its files; copies that people hold stay readable']],
 } as const;
 
-const choiceCommand = (name: string, describe: string, choice: keyof typeof consequences) =>
+const choiceCommand = (name: string, help: CommandHelp, choice: keyof typeof consequences) =>
   command(
     `${name} <device>`,
-    describe,
+    help,
     (sub) => withDryRun(sub).positional('device', deviceId).option('reason', reason),
     (flags, session) =>
       submitOrder(
@@ -50,11 +51,14 @@ const choiceCommand = (name: string, describe: string, choice: keyof typeof cons
 
 const verify = command(
   'verify',
-  'derive the recorded coverage statements again from the log, and compare them',
+  {
+    summary: 'Verify the recorded coverage statements against the log',
+    examples: ['taactl coverage verify --genesis genesis.cbor --since 2026-11'],
+  },
   (sub) =>
     periodOptions(sub).option(
       'data-dir',
-      optionalString('from an archive, a backup or a copied data directory'),
+      optionalString('read an archive, a backup or a copied data directory instead of a node'),
     ),
   async (flags, session) => {
     const { verifyCoverage } = await import('../../../../src/auditor/coverage/verify.js');
@@ -100,15 +104,25 @@ const verify = command(
 
 export const coverageCommands = group(
   'coverage',
-  'publish evidence with which anybody can check the tokens of a TSA',
+  'Publish evidence with which anybody can check the tokens of a TSA',
   'enable, disable, publish, verify',
   [
     choiceCommand(
       'enable',
-      'opt a TSA in to public evidence, which makes its gaps and doubts public',
+      {
+        summary: 'Make the evidence of a TSA public, including its gaps and doubts',
+        examples: ['taactl coverage enable tsa-1 --reason "the subscriber agreed"'],
+      },
       'public',
     ),
-    choiceCommand('disable', 'end the public evidence of a TSA', 'private'),
+    choiceCommand(
+      'disable',
+      {
+        summary: 'Stop publishing the evidence of a TSA',
+        examples: ['taactl coverage disable tsa-1 --reason "the subscriber asked for it"'],
+      },
+      'private',
+    ),
     publishCommand,
     verify,
   ],

@@ -9,7 +9,11 @@ import { print, requireSetting, resolveFlags, warnerOf, withConnection } from '.
 
 export const publishCommand = command(
   'publish',
-  'write the evidence file and the page of each TSA that has opted in, for a web server; run it every few hours',
+  {
+    summary: 'Write the public evidence file and page of each TSA for a web server',
+    details: 'Only TSAs that have opted in are published. Run this command every few hours.',
+    examples: ['taactl coverage publish --genesis genesis.cbor --out /var/www/taa/evidence'],
+  },
   (sub) =>
     sub.option(
       'out',

@@ -11,7 +11,10 @@ import { doctorText } from './text.js';
 
 export const doctorCommand = command(
   'doctor',
-  'Check links, clocks, signers, disks, backups and versions',
+  {
+    summary: 'Check links, clocks, signers, disks, backups and versions',
+    examples: ['taactl doctor', 'taactl doctor --bundle findings.json'],
+  },
   (sub) =>
     sub.option('bundle', {
       type: 'string',

@@ -18,8 +18,12 @@ const hash = requiredString('hash of the document, or its beginning (taactl docu
 
 const add = command(
   'add <file..>',
-  'send files of up to 20 MB to the nodes, for an entry that is to name them within two weeks',
-  (sub) => sub.positional('file', requiredStrings('the files')),
+  {
+    summary: 'Upload files of up to 20 MB each to the nodes',
+    details: 'An entry of the register must name them within two weeks.',
+    examples: ['taactl document add contract.pdf'],
+  },
+  (sub) => sub.positional('file', requiredStrings('files to upload')),
   async (flags, session) => {
     const make = await documentMaker(flags, session);
     const documents = flags.file.map((path) => readDocument(path, make));
@@ -44,7 +48,10 @@ const add = command(
 
 const list = command(
   'list',
-  'all documents that records name',
+  {
+    summary: 'List all documents that the log names',
+    examples: ['taactl document list'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -72,11 +79,14 @@ const list = command(
 
 const get = command(
   'get <hash>',
-  'fetch a document, and check that it is what the log names',
+  {
+    summary: 'Download a document, and check it against its hash in the log',
+    examples: ['taactl document get 9c41e7ab --out contract.pdf'],
+  },
   (sub) =>
     sub
       .positional('hash', hash)
-      .option('out', optionalString('new file for it; else its name, in this directory')),
+      .option('out', optionalString("new file to write; default: the document's name, in this directory")),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { fetchDocument } = await import('../../../../src/client/documents.js');
@@ -94,7 +104,10 @@ const get = command(
 
 const erase = command(
   'erase <hash>',
-  'erase a document, or the texts of an entry, at every node and for ever',
+  {
+    summary: 'Erase a document, or the texts of an entry, from every node, for ever',
+    examples: ['taactl document erase 9c41e7ab --reason "it holds personal data"'],
+  },
   (sub) => withDryRun(sub).positional('hash', hash).option('reason', reason),
   (flags, session) =>
     submitOrder(flags, session, async (connected) => ({
@@ -106,7 +119,7 @@ const erase = command(
 
 export const documentCommands = group(
   'document',
-  'the files that the register names',
+  'Store, fetch and erase the files that belong to register entries',
   'add, get, list, erase',
   [add, get, list, erase],
 );

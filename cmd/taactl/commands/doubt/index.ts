@@ -48,7 +48,10 @@ async function fetchSubjectNamer({ connection }: ClusterAccess): Promise<(doubt:
 
 const list = command(
   'list',
-  'list what puts certificates and tokens in doubt: stolen keys, wrong clocks and recoveries',
+  {
+    summary: 'List the doubts that stolen keys, wrong clocks and recoveries have caused',
+    examples: ['taactl doubt list'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -87,7 +90,10 @@ const list = command(
 
 const show = command(
   'show <number>',
-  'show a doubt and the certificates to which it applies',
+  {
+    summary: 'Show a doubt and the certificates to which it applies',
+    examples: ['taactl doubt show 3'],
+  },
   (sub) =>
     sub
       .positional('number', doubtNumber)
@@ -143,7 +149,12 @@ const show = command(
 
 const add = command(
   'add',
-  'order a doubt about a clock that was found to be wrong by other means',
+  {
+    summary: 'Add a doubt about a clock that was found to be wrong by other means',
+    examples: [
+      'taactl doubt add --device tsa-1 --since 2026-11-24T09:00:00Z --until 2026-11-24T11:00:00Z --reason "its clock was set by hand"',
+    ],
+  },
   (sub) =>
     withDryRun(sub)
       .option('device', optionalString('the TSA whose clock wrote the times of the period into wrong tokens'))
@@ -175,7 +186,10 @@ const add = command(
 
 const confirm = command(
   'confirm <number>',
-  'order that a doubt is right as it stands; a proposed one is put in force',
+  {
+    summary: 'Confirm a doubt as it stands, which puts a proposed doubt in force',
+    examples: ['taactl doubt confirm 3 --reason "the TSA confirmed the fault"'],
+  },
   (sub) => withDryRun(sub).positional('number', doubtNumber).option('reason', reason),
   (flags, session) => {
     const id = numberOf(flags.number);
@@ -185,7 +199,11 @@ const confirm = command(
 
 const correct = command(
   'correct <number>',
-  'order another period for a doubt; a withdrawn doubt is put in force again',
+  {
+    summary: 'Correct the period of a doubt',
+    details: 'A doubt that was withdrawn is put in force again.',
+    examples: ['taactl doubt correct 3 --since 2026-11-24T10:00:00Z --reason "the fault began later"'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('number', doubtNumber)
@@ -218,7 +236,11 @@ const correct = command(
 
 const withdraw = command(
   'withdraw <number>',
-  'order that a doubt no longer applies; it stays visible, and a stolen key stays refused',
+  {
+    summary: 'Withdraw a doubt',
+    details: 'The doubt stays visible, and a stolen key stays refused.',
+    examples: ['taactl doubt withdraw 3 --reason "the clock was right"'],
+  },
   (sub) => withDryRun(sub).positional('number', doubtNumber).option('reason', reason),
   (flags, session) => {
     const id = numberOf(flags.number);
@@ -228,7 +250,11 @@ const withdraw = command(
 
 const enter = command(
   'enter',
-  'order that the cluster lists the doubts that only its log shows, such as those from before state machine version 7',
+  {
+    summary: "Add the doubts that only the log shows to the cluster's list",
+    details: 'These are, for example, the doubts from before state machine version 7.',
+    examples: ['taactl doubt enter --dry-run'],
+  },
   (sub) => withDryRun(sub),
   async (flags, session) => {
     const { next, earlier, leap } = await withConnection(flags, session, async ({ connection }) => ({
@@ -264,7 +290,7 @@ const enter = command(
 
 export const doubtCommands = group(
   'doubt',
-  'what puts certificates and tokens in doubt',
+  'Manage doubts: periods whose certificates and tokens may be wrong',
   'list, show, add, confirm, correct, withdraw, enter',
   [list, show, add, confirm, correct, withdraw, enter],
 );

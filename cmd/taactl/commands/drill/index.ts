@@ -54,7 +54,11 @@ async function holdInTerminal(
 
 const restore = command(
   'restore',
-  'restore a backup into a temporary directory (TMPDIR), verify it, and compare it with the cluster',
+  {
+    summary: 'Restore a backup for a test, verify it, and compare it with the cluster',
+    details: 'The backup is restored into a temporary directory under TMPDIR.',
+    examples: ['taactl drill restore --from /mnt/backup/taad'],
+  },
   (sub) =>
     sub
       .option('from', requiredString('a copy of what taad backup wrote'))
@@ -64,7 +68,7 @@ const restore = command(
       )
       .option(
         'keys-passphrase-file',
-        optionalStrings('passphrase of these keys: one for all, or one for each'),
+        optionalStrings('file with the passphrase of these keys: one for all, or one for each'),
       )
       .option(
         'state',
@@ -85,7 +89,12 @@ const restore = command(
 
 const stop = command(
   'stop <device>',
-  'really stop a test device, by a stop order and by an emergency stop, and release it; its subscriber is told',
+  {
+    summary: 'Stop and release a test device',
+    details:
+      'The device is really stopped, by a stop order and by an emergency stop, and its subscriber is told.',
+    examples: ['taactl drill stop tsa-test'],
+  },
   (sub) => sub.positional('device', deviceId).option('within', within('5m')).option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
@@ -96,7 +105,11 @@ const stop = command(
 
 const siteLoss = command(
   'site-loss <site>',
-  'while you cut a site off and bring it back, watch that the others go on certifying',
+  {
+    summary: 'Watch that the other sites keep certifying while you cut one off',
+    details: 'You disconnect the site and bring it back yourself.',
+    examples: ['taactl drill site-loss osaka'],
+  },
   (sub) =>
     sub
       .positional('site', requiredString('the site (taactl node list)'))
@@ -111,9 +124,15 @@ const siteLoss = command(
 
 const leapSecond = command(
   'leap-second',
-  'take a laboratory of this program, on this machine, through 23:59:60; the cluster only gets the entry',
+  {
+    summary: 'Run a laboratory on this machine through a leap second',
+    details: 'The real cluster only records the result.',
+    examples: ['taactl drill leap-second'],
+  },
   (sub) =>
-    sub.option('within', { ...within('10m'), describe: 'how long it may take' }).option('entry', entry),
+    sub
+      .option('within', { ...within('10m'), describe: 'longest time that the drill may take' })
+      .option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
     const { leapSecondDrill } = await import('../../../../src/lab/leap-second-drill.js');
@@ -123,7 +142,7 @@ const leapSecond = command(
 
 export const drillCommands = group(
   'drill',
-  'drills that do the real thing, and leave their protocol in the register',
+  'Run a drill and record its result in the register',
   'restore, stop, site-loss, leap-second',
   [restore, stop, siteLoss, leapSecond],
 );

@@ -69,11 +69,16 @@ async function list(flags: GlobalFlags, session: Session): Promise<void> {
 
 const exportCommand = command(
   'export',
-  'write the certificates that end before next year’s visit to the root into one file',
+  {
+    summary: 'Export the certificates that are due for renewal into one file',
+    details:
+      'These are the certificates that end before next year\'s renewal. Take the file to "taactl ca renew".',
+    examples: ['taactl expiry export --out expiring.pem'],
+  },
   (sub) =>
     sub
       .option('out', requiredString('new file for the certificates, which are not secret'))
-      .option('all', flag('also those that last longer, to move to another root')),
+      .option('all', flag('also export certificates that last longer, to move to another root')),
   async (flags, session) => {
     refuseExisting([flags.out]);
     const { exportCertificates } = await import('../../../../src/operator/renewal/transfer.js');
@@ -121,7 +126,11 @@ const exportCommand = command(
 
 const upload = command(
   'upload <files..>',
-  'put renewed certificates on record for their holders to fetch, and order the issuing certificates',
+  {
+    summary: 'Upload renewed certificates, so that their holders can fetch them',
+    details: 'It also gives the orders that put renewed issuing certificates in force.',
+    examples: ['taactl expiry upload renewed'],
+  },
   (sub) =>
     sub.positional('files', {
       ...requiredString('the directory of taactl ca renew, or certificates'),
@@ -154,7 +163,17 @@ const upload = command(
 export const expiryCommands: Command = (cli, session) =>
   command<GlobalFlags>(
     'expiry',
-    'list everything that ends or fills up, and renew certificates',
+    {
+      summary: 'List what expires or fills up, and renew certificates',
+      details:
+        'Certificates are renewed in three steps: export those that end soon, renew them on the machine that holds the root key, and upload the new ones.',
+      examples: [
+        'taactl expiry',
+        'taactl expiry export --out expiring.pem',
+        'taactl ca renew expiring.pem --authority ca --genesis genesis.cbor --out renewed',
+        'taactl expiry upload renewed',
+      ],
+    },
     (sub) => {
       for (const subcommand of [exportCommand, upload]) subcommand(sub, session);
       return sub;

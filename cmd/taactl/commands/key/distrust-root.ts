@@ -9,7 +9,11 @@ const NEXT = 'remove this root from the file that --ca names, on every machine w
 
 export const distrustRootCommand = command(
   'distrust-root <root>',
-  'order that no new connection, registration or certificate rests on a root of the genesis; this cannot be undone',
+  {
+    summary: 'Stop trusting a root certificate of the genesis, for ever',
+    details: 'No new connection, registration or certificate can rely on that root afterwards.',
+    examples: ['taactl key distrust-root ca/ca.crt --reason "the root key was stolen"'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('root', requiredString('file with the certificate of that root alone, e.g. ca/ca.crt'))

@@ -36,7 +36,12 @@ import { importCommand, showCommand } from './token.js';
 
 const compromise = command(
   'compromise <lost-key>',
-  'refuse a key that somebody else may have, wherever it is used, at once and for ever',
+  {
+    summary: 'Report a key as stolen, so that it is refused everywhere, at once and for ever',
+    examples: [
+      'taactl key compromise tsa-1.crt --since 2026-11-24T09:00:00+09:00 --reason "the server was broken into"',
+    ],
+  },
   (sub) =>
     withDryRun(sub)
       .positional(
@@ -45,13 +50,16 @@ const compromise = command(
           'file with its certificate or public key; or the first 8 digits or more of its SHA-256, as client show and person list tell it',
         ),
       )
-      .option('since', optionalString('since when somebody else may have had it; absent: nobody knows'))
+      .option(
+        'since',
+        optionalString('time from which somebody else may have had the key; leave it out if that is unknown'),
+      )
       .option('reason', publicReason)
       .option(
         'private-key',
         optionalString('the private key, for a proof to the authority that issued the certificate'),
       )
-      .option('private-key-passphrase-file', optionalString('passphrase of that key'))
+      .option('private-key-passphrase-file', optionalString('file with the passphrase of that key'))
       .option('out', { type: 'string', default: '.', describe: 'directory for the request to revoke it' }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -88,7 +96,7 @@ const compromise = command(
 
 export const keyCommands = group(
   'key',
-  'private keys: on tokens, and those that must not be used any more',
+  'Move keys to hardware tokens, and report stolen keys',
   'show, import, compromise, distrust-root',
   [showCommand, importCommand, compromise, distrustRootCommand],
 );

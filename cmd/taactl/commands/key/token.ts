@@ -7,7 +7,7 @@ import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
 import { renderFields } from '../../../shared/output/table.js';
 import { flag, optionalString, requiredString } from '../../../shared/options.js';
 
-const keyPassphrase = optionalString('passphrase of the key file');
+const keyPassphrase = optionalString('file with the passphrase of the key file');
 
 async function passphraseIn(file: string | undefined): Promise<Uint8Array | null> {
   const { readPassphrase } = await import('../../../../src/pki/key-store.js');
@@ -34,7 +34,11 @@ async function printKey(
 
 export const showCommand = command(
   'show <location>',
-  'show where a private key is kept, and try whether it signs (offline)',
+  {
+    summary: 'Show where a private key is kept, and test that it signs',
+    examples: ['taactl key show keys/log.key'],
+    offline: [],
+  },
   (sub) =>
     sub
       .positional('location', requiredString('key file, or PKCS#11 URI'))
@@ -49,7 +53,12 @@ export const showCommand = command(
 
 export const importCommand = command(
   'import <file>',
-  'move a key from its file to a PKCS#11 token; the file is destroyed, and a reference takes its place (offline)',
+  {
+    summary: 'Move a private key from its file to a PKCS#11 token',
+    details: 'The file is destroyed, and a reference to the token takes its place.',
+    examples: ['taactl key import keys/log.key --to "$LOG_KEY_URI"'],
+    offline: [],
+  },
   (sub) =>
     sub
       .positional('file', requiredString('the key file, such as keys/log.key or ca/ca.key'))

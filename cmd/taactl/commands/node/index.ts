@@ -31,7 +31,11 @@ const TRANSFER_DEADLINE_MS = 15_000;
 
 const renewIssuing = command(
   'renew-issuing <certificate>',
-  'put a new certificate for the issuing key of a member in force, or a new key; the node takes it up at once',
+  {
+    summary: "Put a member's new issuing certificate in force",
+    details: 'The certificate may be for the present key or for a new one. The node uses it at once.',
+    examples: ['taactl node renew-issuing renewed/issuing.crt'],
+  },
   (sub) =>
     withDryRun(sub).positional('certificate', requiredString('PEM certificate of taactl ca renew-issuing')),
   async (flags, session) => {
@@ -51,7 +55,12 @@ const renewIssuing = command(
 
 const add = command(
   'add <member>',
-  'order that a node joins; it gets its vote automatically once it has the whole log (a standby never)',
+  {
+    summary: 'Add a node to the cluster',
+    details:
+      'The node becomes a voter as soon as it has the whole log. A standby waits for "taactl node promote".',
+    examples: ['taactl node add nodes/nagoya/member.yaml --address 192.0.2.40:7401'],
+  },
   (sub) => withAddress(withDryRun(sub).positional('member', memberFile)),
   (flags, session) =>
     submit(flags, session, async (cluster) => ({
@@ -62,7 +71,14 @@ const add = command(
 
 const replace = command(
   'replace <node> <member>',
-  'order that a new node takes the place of a member, which leaves for good',
+  {
+    summary: 'Replace a member with a new node, as when a site is lost or moves',
+    details:
+      'The old member leaves for good. Before this order, the new node needs its keys and its member.yaml: see "taactl ca issue --help". The guide docs/guides/members.md has all steps.',
+    examples: [
+      'taactl node replace fukuoka nodes/nagoya/member.yaml --address 192.0.2.40:7401 --reason "the site closes"',
+    ],
+  },
   (sub) =>
     withForce(
       withAddress(withDryRun(sub).positional('node', nodeName).positional('member', memberFile)).option(
@@ -81,7 +97,11 @@ const replace = command(
 
 const remove = command(
   'remove <node>',
-  'order that a member leaves for good, also a standby under promotion; or withdraw an addition not yet in force',
+  {
+    summary: 'Remove a member for good, or withdraw an addition that is not yet in force',
+    details: 'This also removes a standby whose promotion has begun.',
+    examples: ['taactl node remove fukuoka --reason "the site closes"'],
+  },
   (sub) => withForce(withDryRun(sub).positional('node', nodeName).option('reason', publicReason)),
   (flags, session) =>
     submit(flags, session, () =>
@@ -91,14 +111,17 @@ const remove = command(
 
 const promote = command(
   'promote <node>',
-  'make a standby a voter, once it has caught up',
+  {
+    summary: 'Make a standby a voter, once it has caught up',
+    examples: ['taactl node promote nagoya'],
+  },
   (sub) => withDryRun(sub).positional('node', nodeName),
   (flags, session) =>
     submit(flags, session, () => Promise.resolve({ command: 'promoteNode', node: flags.node })),
 );
 
 const nodeName = requiredString('name of the member');
-const memberFile = requiredString('member.yaml of taactl ca issue --role node');
+const memberFile = requiredString('the member.yaml of the new node, written by taactl ca issue --role node');
 
 /** Validates the address early: the order cannot be changed, and a node at a mistyped address would never be found. */
 const withAddress = <T>(cli: Argv<T>) =>
@@ -113,7 +136,7 @@ const withAddress = <T>(cli: Argv<T>) =>
 const withForce = <T>(cli: Argv<T>) =>
   cli.option(
     'force',
-    flag('order it even if no certificate can be issued until members that are down are back'),
+    flag('give the order even if no certificate can be issued until the members that are down return'),
   );
 
 async function readMember(file: string, cluster: string, address: string): Promise<Member> {
@@ -168,10 +191,14 @@ function nextStepText(act: MembershipOrder): string {
 
 const raiseVersion = command(
   'raise-version <next>',
-  'put a newer version of the replicated state machine in force, once every member runs a program that knows it',
+  {
+    summary: 'Raise the version of the state machine after an upgrade',
+    details: 'Every member must already run a program that knows the new version.',
+    examples: ['taactl node raise-version 8'],
+  },
   (sub) =>
     withDryRun(sub)
-      .positional('next', requiredNumber('the next version: one step at a time'))
+      .positional('next', requiredNumber('the new version, which is the present one plus 1'))
       .check(
         ({ next }) => (Number.isSafeInteger(next) && next > 1) || 'the version is a whole number from 2 on',
       ),
@@ -190,7 +217,11 @@ const raiseVersion = command(
 
 const transfer = command(
   'transfer-leader [node]',
-  'hand leadership over, to the best voter if none is named',
+  {
+    summary: 'Hand the leadership over to another voter',
+    details: 'Without a name, the best suited voter is chosen.',
+    examples: ['taactl node transfer-leader osaka', 'taactl node transfer-leader'],
+  },
   (sub) => sub.positional('node', optionalString('name of the voter that is to lead')),
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
@@ -212,11 +243,15 @@ const transfer = command(
 
 const preferSite = command(
   'prefer-site [site]',
-  'order at which site the leader should be: leadership goes there, and returns there after a failure',
+  {
+    summary: 'Choose the site at which the leader should be',
+    details: 'The leadership moves to that site, and returns there after a failure.',
+    examples: ['taactl node prefer-site tokyo', 'taactl node prefer-site --none'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('site', optionalString('site of a full member'))
-      .option('none', flag('anywhere: no site is preferred'))
+      .option('none', flag('prefer no site'))
       .check(({ site = '', none }) => (site === '') === none || 'give either a site, or --none'),
   async (flags, session) => {
     const site = flags.site ?? null;
@@ -228,7 +263,7 @@ const preferSite = command(
 
 export const nodeCommands = group(
   'node',
-  'the nodes of the cluster',
+  'List, add, replace and remove the nodes at the sites',
   'list, add, replace, remove, promote, renew-issuing, transfer-leader, prefer-site, raise-version, inspect',
   [
     inspectCommand,

@@ -15,7 +15,12 @@ const MAX_ENTRIES = 10_000;
 
 export const inspectCommand = command(
   'inspect',
-  'dump and check the consensus log, guard, witness and ledger of a stopped node',
+  {
+    summary: 'Print and check the files in the data directory of a stopped node',
+    details: 'It reads the consensus log, the guard and witness files, and the ledger.',
+    examples: ['taactl node inspect --dir /var/lib/taad --from 100 --to 120'],
+    offline: [],
+  },
   (sub) =>
     sub
       .option('dir', requiredString('the data directory'))

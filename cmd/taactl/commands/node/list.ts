@@ -18,7 +18,10 @@ import {
 
 export const listCommand = command(
   'list',
-  'members with site, kind and progress',
+  {
+    summary: 'List the members with their site, kind and progress',
+    examples: ['taactl node list'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {

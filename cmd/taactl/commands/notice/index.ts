@@ -24,11 +24,14 @@ const subscriber = optionalString('only this subscriber; default: all of them');
 
 const list = command(
   'list',
-  'notices of the last 30 days, newest first',
+  {
+    summary: 'List the notices of the last 30 days, newest first',
+    examples: ['taactl notice list --subscriber acme'],
+  },
   (sub) =>
     sub
       .option('subscriber', subscriber)
-      .option('count', { type: 'number', default: 20, describe: 'at most so many' }),
+      .option('count', { type: 'number', default: 20, describe: 'largest number of notices to list' }),
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
       await connection.askNewest();
@@ -56,11 +59,14 @@ const list = command(
 
 const show = command(
   'show <notice>',
-  'a notice as its reader gets it',
+  {
+    summary: 'Show a notice as its recipient reads it',
+    examples: ['taactl notice show 12 --subscriber acme'],
+  },
   (sub) =>
     sub
       .positional('notice', requiredNumber('its number (taactl notice list)'))
-      .option('subscriber', optionalString('as this subscriber reads it; default: in English')),
+      .option('subscriber', optionalString('show it as this subscriber reads it; default: in English')),
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
       const notice = wholeNumber('NOTICE', flags.notice, 0);
@@ -79,13 +85,18 @@ const show = command(
 
 const send = command(
   'send <about>',
-  'tell subscribers of a planned interruption, of an expected recovery, or that a published document changes',
+  {
+    summary: 'Announce an interruption, an expected recovery or a changed document',
+    examples: [
+      'taactl notice send interruption --site osaka --from 2027-01-10T03:00+09:00 --until 2027-01-10T05:00+09:00',
+    ],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('about', {
         choices: ['interruption', 'recovery', 'disclosure'] as const,
         demandOption: true,
-        describe: 'what it is about',
+        describe: 'subject of the notice',
       })
       .option('from', optionalString('when it begins, or is in force: 2027-01-10T03:00+09:00'))
       .option('until', optionalString('when it ends, or when the service is expected to recover'))
@@ -128,7 +139,10 @@ const TEST_DEADLINE_MS = 70_000;
 
 const test = command(
   'test',
-  'send a test e-mail from every node, through its mail server',
+  {
+    summary: 'Send a test e-mail from every node, through its mail server',
+    examples: ['taactl notice test --to operator@example.jp'],
+  },
   (sub) =>
     sub.option(
       'to',
@@ -152,12 +166,15 @@ const test = command(
 
 // ---- texts ---------------------------------------------------------------------------------------------------------
 
-const topic = { choices: noticeKinds, demandOption: true, describe: 'of the notices' } as const;
-const language = { choices: languages, demandOption: true, describe: 'of the text' } as const;
+const topic = { choices: noticeKinds, demandOption: true, describe: 'topic of the notice' } as const;
+const language = { choices: languages, demandOption: true, describe: 'language of the text' } as const;
 
 const showText = command(
   'show <topic> <language>',
-  'the built-in text, to begin with, and what it can mention',
+  {
+    summary: 'Print the built-in text of a notice, and the values that it can mention',
+    examples: ['taactl notice text show deviceStopped en'],
+  },
   (sub) => sub.positional('topic', topic).positional('language', language),
   (flags, session) => {
     const [kind, of] = [flags.topic, flags.language];
@@ -168,14 +185,20 @@ const showText = command(
 
 const setText = command(
   'set <topic> <language> [file]',
-  'order another text; without a file, the built-in one again',
+  {
+    summary: 'Replace the text of a notice',
+    details: 'Without a file, the built-in text is used again.',
+    examples: ['taactl notice text set deviceStopped en stopped.txt'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('topic', topic)
       .positional('language', language)
       .positional(
         'file',
-        optionalString('its first line is the subject; {device} and others stand for values'),
+        optionalString(
+          'file with the text: the first line is the subject, and placeholders such as {device} stand for values',
+        ),
       ),
   async (flags, session) => {
     const { detailsOf } = await import('../../../../src/operator/submit-order.js');
@@ -209,10 +232,15 @@ function requireTemplate(file: string, read: () => unknown): void {
   }
 }
 
-export const noticeCommands = group('notice', 'what subscribers are told', 'list, show, send, test, text', [
-  list,
-  show,
-  send,
-  test,
-  group('notice text', 'the texts of notices', 'show, set', [showText, setText]),
-]);
+export const noticeCommands = group(
+  'notice',
+  'Send and read the notices to subscribers',
+  'list, show, send, test, text',
+  [
+    list,
+    show,
+    send,
+    test,
+    group('notice text', 'Show and change the wording of notices', 'show, set', [showText, setText]),
+  ],
+);

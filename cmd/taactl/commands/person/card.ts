@@ -10,7 +10,10 @@ const loadCards = () => import('../../../../src/operator/keys/cards.js');
 
 export const setTlsKeyCommand = command(
   'set-tls-key <certificate>',
-  'replace the key with which a person connects who signs with a card',
+  {
+    summary: 'Replace the connection key of a person who signs with a card',
+    examples: ['taactl person set-tls-key new/tls.crt --reason "new laptop"'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('certificate', requiredString("PEM certificate over the person's new TLS key"))

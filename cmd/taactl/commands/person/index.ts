@@ -3,6 +3,7 @@
  * when it is applied, and recorded permanently.
  */
 
+import type { CommandHelp } from '../../../shared/help/description.js';
 import {
   personRoles,
   type PersonOrder,
@@ -30,7 +31,10 @@ function tlsKeyOf({ spki, tlsKeys }: Person__Output): string | null {
 
 const list = command(
   'list',
-  'everybody who is or was registered',
+  {
+    summary: 'List everybody who is or was registered',
+    examples: ['taactl person list'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
@@ -76,7 +80,10 @@ const personName = requiredString('name of the person');
 
 const register = command(
   'register <certificate>',
-  'appoint a person: name, role and key are those of the certificate',
+  {
+    summary: 'Register a person with the name, role and key of a certificate',
+    examples: ['taactl person register people/operator-2/tls.crt'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional(
@@ -87,7 +94,7 @@ const register = command(
       )
       .option(
         'subscriber',
-        optionalString('for the role subscriber: opaque id of the subscriber whose data they read'),
+        optionalString('for the role subscriber: id of the subscriber whose data the person may read'),
       ),
   async (flags, session) => {
     const person = await readPersonCertificate(flags.certificate);
@@ -113,11 +120,11 @@ function registrationOf({ name, role, spki }: CertifiedPerson, subscriber: strin
 const personStateCommand = (
   verb: string,
   orderName: 'suspendPerson' | 'restorePerson',
-  describe: string,
+  help: CommandHelp,
 ): Command =>
   command(
     `${verb} <name>`,
-    describe,
+    help,
     (sub) => withDryRun(sub).positional('name', personName).option('reason', publicReason),
     (flags, session) =>
       order(flags, session, { command: orderName, name: flags.name, reason: flags.reason }, flags.name),
@@ -125,7 +132,12 @@ const personStateCommand = (
 
 const rotate = command(
   'rotate <certificate>',
-  "replace a person's key: one's own or, if the old one is lost, by an administrator",
+  {
+    summary: "Replace a person's key",
+    details:
+      'Everybody may replace their own key. If the old key is lost, an administrator gives this order.',
+    examples: ['taactl person rotate new/tls.crt --reason "new laptop"'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional(
@@ -188,13 +200,19 @@ async function readPersonCertificate(file: string): Promise<CertifiedPerson> {
 
 export const personCommands = group(
   'person',
-  'the people of the TAA and of its subscribers, their roles and keys',
+  'Manage the people of the TAA and its subscribers, their roles and keys',
   'list, register, suspend, restore, rotate, set-tls-key',
   [
     list,
     register,
-    personStateCommand('suspend', 'suspendPerson', 'revoke all rights of a person, effective at once'),
-    personStateCommand('restore', 'restorePerson', 'give a suspended person the rights back'),
+    personStateCommand('suspend', 'suspendPerson', {
+      summary: 'Suspend all rights of a person at once',
+      examples: ['taactl person suspend operator-2 --reason "left the company"'],
+    }),
+    personStateCommand('restore', 'restorePerson', {
+      summary: 'Restore the rights of a suspended person',
+      examples: ['taactl person restore operator-2 --reason "back from leave"'],
+    }),
     rotate,
     setTlsKeyCommand,
   ],

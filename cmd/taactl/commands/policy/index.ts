@@ -24,7 +24,10 @@ import { decodeMap, parse } from '../../../../src/base/cbor-reader.js';
 
 const show = command(
   'show',
-  'the policy in force, with its version',
+  {
+    summary: 'Show the policy in force, with its version',
+    examples: ['taactl policy show'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
@@ -67,10 +70,13 @@ const show = command(
 
 const change = command(
   'change <file>',
-  'order a change of the policy; it applies to audits measured from then on',
+  {
+    summary: 'Change the policy for all audits that are measured from now on',
+    examples: ['taactl policy change change.yaml --based-on 3 --dry-run'],
+  },
   (sub) =>
     withDryRun(sub)
-      .positional('file', requiredString('YAML with what is to change'))
+      .positional('file', requiredString('YAML file with the keys that change'))
       .option(
         'based-on',
         requiredNumber('version shown by policy show; refused if somebody has changed the policy since'),
@@ -224,7 +230,7 @@ const unknownKey = (file: string, key: string, known: readonly string[]): CliErr
 
 export const policyCommands = group(
   'policy',
-  'the policy of the cluster: limits, lengths, and what certificates say',
+  'Show and change the audit limits, intervals and other rules of the cluster',
   'show, change',
   [show, change],
 );

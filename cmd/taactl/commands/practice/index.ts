@@ -32,7 +32,11 @@ async function readSourcesForSession(session: Session, from: string) {
 
 const draft = command(
   'draft',
-  'write a TAA policy to begin with, in Japanese and English; what only you know is marked',
+  {
+    summary: 'Write a first draft of the TAA policy, in Japanese and English',
+    details: 'The places that you have to fill in are marked.',
+    examples: ['taactl practice draft --out policy'],
+  },
   (sub) => sub.option('out', out).option('published', flag('begin with the newest version of the cluster')),
   async (flags, session) => {
     const { fileOf, fetchVersions } = await import('../../../../src/procedures/practice-versions.js');
@@ -78,7 +82,10 @@ async function printDifference(
 
 const check = command(
   'check <directory>',
-  'say what is still missing, and what would differ from the published version',
+  {
+    summary: 'Check a draft for missing items, and compare it with the published version',
+    examples: ['taactl practice check policy --page preview.html'],
+  },
   (sub) =>
     sub
       .positional('directory', directory)
@@ -102,7 +109,13 @@ const check = command(
 
 const publish = command(
   'publish <directory>',
-  'register a new version, and tell the subscribers; refused while an item is missing',
+  {
+    summary: 'Publish a new version, and tell the subscribers',
+    details: 'A draft with a missing item is refused.',
+    examples: [
+      'taactl practice publish policy --url https://taa.example.jp/policy/ --summary "Adds the Nagoya site"',
+    ],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('directory', directory)
@@ -129,7 +142,10 @@ const publish = command(
 
 const list = command(
   'list',
-  'the published versions, and whether the newest still says what is in force',
+  {
+    summary: 'List the published versions, and say whether the newest is still accurate',
+    examples: ['taactl practice list'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -161,8 +177,14 @@ const list = command(
 
 const diff = command(
   'diff [older] [newer]',
-  'what changed between two versions; default: the last two',
-  (sub) => sub.positional('older', { type: 'number' }).positional('newer', { type: 'number' }),
+  {
+    summary: 'Show what changed between two versions, by default the last two',
+    examples: ['taactl practice diff', 'taactl practice diff 1 3'],
+  },
+  (sub) =>
+    sub
+      .positional('older', { type: 'number', describe: 'number of the older version' })
+      .positional('newer', { type: 'number', describe: 'number of the newer version' }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const { fetchVersions } = await import('../../../../src/procedures/practice-versions.js');
@@ -186,7 +208,11 @@ const diff = command(
 
 const exportCommand = command(
   'export',
-  'write the pages for a web server: index.html is the newest version, and the earlier ones lie beside it',
+  {
+    summary: 'Write all published versions as pages for a web server',
+    details: 'The newest version is index.html.',
+    examples: ['taactl practice export --out /var/www/taa/policy'],
+  },
   (sub) =>
     sub.option('out', requiredString('directory for the pages: a new one, or that of an earlier export')),
   (flags, session) =>
@@ -199,7 +225,7 @@ const exportCommand = command(
 
 export const practiceCommands = group(
   'practice',
-  'the TAA policy (運用規程): the statement of your practice that everybody can read',
+  'Write and publish the TAA policy (運用規程), your statement of practice',
   'draft, check, publish, list, diff, export',
   [draft, check, publish, list, diff, exportCommand],
 );

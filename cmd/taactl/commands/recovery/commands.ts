@@ -56,7 +56,11 @@ async function release(
 
 export const reviewCommand = command(
   'review',
-  'after a recovery: show what can be found out about the lost records; in a terminal, go on to confirm people and keys and to release devices',
+  {
+    summary: 'Review what is known about the records that a recovery lost',
+    details: 'In a terminal, it goes on to confirm people and keys, and to release devices.',
+    examples: ['taactl recovery review --receipts kept'],
+  },
   (sub) =>
     sub.option('receipts', receipts).option('ask', {
       type: 'boolean',
@@ -92,7 +96,11 @@ export const reviewCommand = command(
 
 export const reenterCommand = command(
   'reenter',
-  'enter the lost reports of stolen keys and wrong clocks again, as taactl recovery review lists them',
+  {
+    summary: 'Enter the lost reports of stolen keys and wrong clocks again',
+    details: 'These are the reports that "taactl recovery review" lists.',
+    examples: ['taactl recovery reenter --receipts kept'],
+  },
   (sub) => sub.option('receipts', { ...receipts, demandOption: true }),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -112,7 +120,13 @@ export const reenterCommand = command(
 
 export const releaseCommand = command(
   'release [devices..]',
-  'confirm the review, and end the hold that a recovery put on devices; a device that is stopped stays stopped',
+  {
+    summary: 'Confirm the review, and release the devices that a recovery holds',
+    details: 'A device that is stopped stays stopped.',
+    examples: [
+      'taactl recovery release tsa-1 tsa-2 --confirm "$REVIEW_CODE" --reason "reviewed with the subscriber"',
+    ],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('devices', optionalStrings('names or ids of the devices'))

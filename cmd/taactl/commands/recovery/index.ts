@@ -27,10 +27,18 @@ const PRIVATE_MODE = 0o600;
 
 const order = command(
   'order <outline>',
-  'order the recovery over what taad recover --config FILE printed; signed with --cert and --key of an admin',
+  {
+    summary: 'Write and sign the order for a recovery',
+    details:
+      'An administrator signs the outline that "taad recover --config FILE" printed on the surviving node.',
+    examples: [
+      'taactl recovery order outline.json --reason "two sites were destroyed" --out recovery.cbor --cert admin/tls.crt --key admin/tls.key',
+    ],
+    offline: ['cert', 'key', 'passphrase-file', 'signing-key'],
+  },
   (sub) =>
     sub
-      .positional('outline', requiredString('that output, as a file'))
+      .positional('outline', requiredString('file with the output of taad recover --config FILE'))
       .option('reason', publicReason)
       .option('out', requiredString('the recovery file')),
   async (flags, session) => {
@@ -54,7 +62,14 @@ const order = command(
 
 const sign = command(
   'sign <file>',
-  "allow the recovery with a copy of a member's log key: adds that member's signature to the file, or replaces it",
+  {
+    summary: "Sign a recovery file with a copy of a member's log key",
+    details: 'An earlier signature of that member is replaced.',
+    examples: [
+      'taactl recovery sign recovery.cbor --member osaka --keys safe/osaka --keys-passphrase-file safe.pass',
+    ],
+    offline: ['genesis'],
+  },
   (sub) =>
     sub
       .positional('file', requiredString('the recovery file'))
@@ -65,7 +80,7 @@ const sign = command(
           "copy of the member's directory of keys, which holds log.key; or the PKCS#11 URI of its log key",
         ),
       )
-      .option('keys-passphrase-file', optionalString('passphrase of these keys')),
+      .option('keys-passphrase-file', optionalString('file with the passphrase of these keys')),
   async (flags, session) => {
     const resolved = resolveFlags(flags, session);
     const { signRecovery, readLogKey } = await import('../../../../src/operator/recovery-file.js');
@@ -79,11 +94,16 @@ const sign = command(
 
 const withdraw = command(
   'withdraw <file>',
-  'take out an invalid signature, e.g. of a member that was removed: a single one invalidates the file',
+  {
+    summary: "Remove a member's signature from a recovery file",
+    details: 'A single invalid signature, such as that of a removed member, makes the whole file invalid.',
+    examples: ['taactl recovery withdraw recovery.cbor --member fukuoka'],
+    offline: [],
+  },
   (sub) =>
     sub
       .positional('file', requiredString('the recovery file'))
-      .option('member', requiredString('in whose name it was signed')),
+      .option('member', requiredString('member whose signature is removed')),
   async (flags, session) => {
     const { removeRecoverySignature } = await import('../../../../src/operator/recovery-file.js');
     const left = removeRecoverySignature(readRecoveryFile(flags.file), flags.member);
@@ -94,7 +114,12 @@ const withdraw = command(
 
 const show = command(
   'show <file>',
-  'what a recovery file orders, and whose signatures it carries; verified by taad recover',
+  {
+    summary: 'Show what a recovery file orders, and who has signed it',
+    details: 'The signatures are verified later, by "taad recover".',
+    examples: ['taactl recovery show recovery.cbor'],
+    offline: [],
+  },
   (sub) => sub.positional('file', requiredString('the recovery file')),
   (flags, session) => printRecovery(session, flags, flags.file),
 );
@@ -141,7 +166,7 @@ function printRecovery(session: Session, flags: GlobalFlags, file: string): void
 
 export const recoveryCommands = group(
   'recovery',
-  'continuing after the majority was lost for good',
+  'Recover a cluster that has lost the majority of its nodes for good',
   'order, sign, withdraw, show, review, reenter, release',
   [order, sign, withdraw, show, reviewCommand, reenterCommand, releaseCommand],
 );

@@ -13,16 +13,16 @@ import { optionalString, optionalStrings } from '../../../shared/options.js';
 export const entryOptions = {
   site: optionalStrings('site that it is about; none: the whole TAA'),
   subscriber: optionalStrings('id of a subscriber that it is about; all: every subscriber'),
-  responsible: optionalString('who sees to it: the name of a registered person, or anybody else'),
+  responsible: optionalString('name of the person responsible, who need not be registered'),
   from: optionalString('first day on which it is valid, e.g. 2027-04-01'),
-  until: optionalString('last day on which it is valid; none takes a day back'),
+  until: optionalString('last day on which it is valid; "none" removes the date'),
   due: optionalString('day by which the next step has to be taken'),
   since: optionalString('since when an incident lasts, if earlier than now'),
   expected: optionalString('when an incident is expected to be over; its subscribers are told'),
   file: optionalStrings('document that belongs to it, up to 20 MB each'),
-  note: optionalString('whatever else there is to say'),
+  note: optionalString('free text'),
   of: { type: 'number', describe: 'entry to which it belongs, as a finding does to an audit' },
-  readers: { choices: readers, describe: 'who may read its documents, each with those before' },
+  readers: { choices: readers, describe: 'who may read its documents; each choice includes those before it' },
 } as const;
 
 interface EntryFlags {

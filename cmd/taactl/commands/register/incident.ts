@@ -15,7 +15,10 @@ import { requiredNumber } from '../../../shared/options.js';
 
 export const incidentCommand = command(
   'incident <number>',
-  'the timeline of an incident and the certificates that it puts in doubt, from the log',
+  {
+    summary: 'Show the timeline of an incident, and the certificates that it puts in doubt',
+    examples: ['taactl register incident 17'],
+  },
   (sub) => sub.positional('number', requiredNumber('number of its entry')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {

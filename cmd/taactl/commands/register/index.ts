@@ -51,7 +51,11 @@ function kindOf(text: string): EntryKind {
 
 const kinds = command(
   'kinds',
-  'what can stand in the register, and what each kind demands',
+  {
+    summary: 'List the kinds of entries, and what each requires',
+    examples: ['taactl register kinds'],
+    offline: [],
+  },
   (sub) => sub,
   (flags, session) => {
     const rows = entryKindNames.map((kind) => ({ kind, ...entryKinds[kind], stages: [...stagesOf(kind)] }));
@@ -129,12 +133,15 @@ const titleOf = ({ title, textsMissing, kind }: EntryWithTexts): string =>
 
 const list = command(
   'list',
-  'entries that are open, the most urgent first',
+  {
+    summary: 'List the open entries, the most urgent first',
+    examples: ['taactl register list --kind incident'],
+  },
   (sub) =>
     sub
       .option('kind', optionalString('only this kind'))
       .option('site', optionalString('only what is about this site'))
-      .option('all', flag('also those that were closed within the last 400 days')),
+      .option('all', flag('also list entries that were closed within the last 400 days')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
       const kind = flags.kind === undefined ? null : kindOf(flags.kind);
@@ -177,7 +184,10 @@ function standingText(entry: EntryWithTexts, drillDays: DrillDays): string {
 
 const show = command(
   'show <number>',
-  'one entry with its documents and its steps',
+  {
+    summary: 'Show one entry with its documents and its steps',
+    examples: ['taactl register show 17'],
+  },
   (sub) => sub.positional('number', number),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -220,11 +230,14 @@ const show = command(
 
 const open = command(
   'open <kind>',
-  'open an entry: a document, an incident, an audit, a drill …',
+  {
+    summary: 'Open an entry, such as a document, an incident, an audit or a drill',
+    examples: ['taactl register open incident --title "Power cut in Osaka" --site osaka'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('kind', requiredString('its kind (taactl register kinds)'))
-      .option('title', requiredString('what it is called'))
+      .option('title', requiredString('title of the entry'))
       .options(entryOptions)
       .option('new-site', newSite),
   async (flags, session) => {
@@ -241,12 +254,16 @@ const open = command(
 
 const change = command(
   'change <number>',
-  'take an entry to another stage, or correct what is said of it; what is not named stays',
+  {
+    summary: 'Move an entry to another stage, or correct it',
+    details: 'What you leave out stays as it is.',
+    examples: ['taactl register change 17 --due 2027-04-01 --file findings.pdf'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('number', number)
       .option('stage', optionalString('its new stage (taactl register kinds -o json)'))
-      .option('title', optionalString('what it is called'))
+      .option('title', optionalString('title of the entry'))
       .options(entryOptions)
       .option('new-site', newSite),
   async (flags, session) => {
@@ -265,11 +282,14 @@ const change = command(
 
 const close = command(
   'close <number>',
-  'close an entry: what was to be done is done, or another one took its place',
+  {
+    summary: 'Close an entry that is done, replaced or mistaken',
+    examples: ['taactl register close 17 --outcome done --reason "the power supply was replaced"'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('number', number)
-      .option('outcome', { choices: outcomes, default: outcomes[0], describe: 'how it ends' })
+      .option('outcome', { choices: outcomes, default: outcomes[0], describe: 'why the entry is closed' })
       .option('reason', reason),
   (flags, session) =>
     submitOrder(flags, session, async (connected): Promise<Order> => {
@@ -280,7 +300,11 @@ const close = command(
 
 const importCommand = command(
   'import <list>',
-  'open up to 100 entries from a list (CSV or YAML), all together or none',
+  {
+    summary: 'Open up to 100 entries from a list in CSV or YAML',
+    details: 'Either all entries are opened, or none.',
+    examples: ['taactl register import papers.csv --check'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional(
@@ -288,7 +312,7 @@ const importCommand = command(
         requiredString(`file with the columns ${columnNames.join(', ')}; files are named from its folder`),
       )
       .option('new-site', flag('accept sites at which no node stands yet'))
-      .option('check', flag('only read the list, its dates and files')),
+      .option('check', flag('only check the list, its dates and its files; open nothing')),
   async (flags, session) => {
     const make = await documentMaker(flags, session);
     const rows = readEntryList(flags.list, make);
@@ -306,7 +330,7 @@ const importCommand = command(
 
 export const registerCommands = group(
   'register',
-  'the register (台帳): documents, incidents, audits, drills, changes, keys',
+  'Keep the register (台帳) of documents, incidents, audits, drills and keys',
   'kinds, list, show, incident, open, change, close, import',
   [kinds, list, show, incidentCommand, open, change, close, importCommand],
 );

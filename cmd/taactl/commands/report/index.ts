@@ -46,7 +46,7 @@ import { verifyGenesis } from '../../../../src/verify/genesis.js';
 import type { ClusterAccess } from '../../../../src/client/connection.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
 
-const subscriber = requiredString('opaque id of the subscriber, as its devices are registered with it');
+const subscriber = requiredString('id of the subscriber, as given when its devices were registered');
 const month = requiredString('month in UTC, e.g. 2026-11');
 const dataDir = optionalString('read an archive, a backup or a copied data directory instead of a node');
 const number = { type: 'number', describe: 'number of the report; default: the newest' } as const;
@@ -65,7 +65,10 @@ function monthOf(text: string): Month {
 
 const list = command(
   'list [subscriber]',
-  'the reports on record: number, hash, and who confirmed them',
+  {
+    summary: 'List the recorded reports with their number, hash and confirmation',
+    examples: ['taactl report list acme'],
+  },
   (sub) =>
     sub.positional('subscriber', optionalString('only of this subscriber')).option('data-dir', dataDir),
   async (flags, session) => {
@@ -120,7 +123,10 @@ const defaultFormat: (typeof formats)[number] = 'pdf';
 
 const get = command(
   'get <subscriber> <month>',
-  'write a report as a file: its pages as PDF or HTML, a table as CSV, or the report itself (CBOR)',
+  {
+    summary: 'Write a monthly report as PDF, HTML, CSV or CBOR',
+    examples: ['taactl report get acme 2026-11 --format pdf'],
+  },
   (sub) =>
     sub
       .positional('subscriber', subscriber)
@@ -129,9 +135,12 @@ const get = command(
       .option('format', {
         choices: formats,
         default: defaultFormat,
-        describe: 'of the file',
+        describe: 'format of the file',
       })
-      .option('language', { choices: languages, describe: "of the pages; default: the subscriber's" })
+      .option('language', {
+        choices: languages,
+        describe: "language of the pages; default: the subscriber's",
+      })
       .option(
         'issuer',
         optionalString(
@@ -166,7 +175,15 @@ const get = command(
 
 const verify = command(
   'verify <subscriber> <month>',
-  'derive a report from the log again and compare it with the one on record or a file; a subscriber verifies its receipt',
+  {
+    summary: 'Verify a report against the log, or by its receipt',
+    details:
+      'The report is derived from the log again, and compared with the recorded one or with a file. A subscriber uses the receipt instead.',
+    examples: [
+      'taactl report verify acme 2026-11',
+      'taactl report verify acme 2026-11 --file report.cbor --receipt report.receipt --genesis genesis.cbor',
+    ],
+  },
   (sub) =>
     sub
       .positional('subscriber', subscriber)
@@ -278,7 +295,10 @@ const noteOption = requiredString('text for the special notes, at most 4,000 byt
 
 const note = command(
   'note <month>',
-  'add a special note to the reports on a month',
+  {
+    summary: 'Add a special note to the reports of a month',
+    examples: ['taactl report note 2026-11 --text "Osaka was offline for maintenance on 14 November."'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('month', month)
@@ -289,7 +309,10 @@ const note = command(
 
 const correct = command(
   'correct <subscriber> <month>',
-  'have a report made again with the next number, and say in it why',
+  {
+    summary: 'Issue a corrected report with the next number, and state the reason in it',
+    examples: ['taactl report correct acme 2026-11 --text "A note about the maintenance was missing."'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('subscriber', subscriber)
@@ -322,7 +345,7 @@ async function submitNote(
 
 export const reportCommands = group(
   'report',
-  'the monthly reports of subscribers',
+  'Fetch, verify and correct the monthly reports of subscribers',
   'list, get, verify, note, correct',
   [list, get, verify, note, correct],
 );

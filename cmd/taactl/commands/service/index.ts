@@ -18,9 +18,9 @@ import type { ServiceScope } from '../../../../src/authority/subscribers/interru
 
 const withScope = <T>(cli: Argv<T>) =>
   cli
-    .option('all', flag('everybody, at all sites'))
-    .option('site', optionalString('the nodes at this site; the others go on'))
-    .option('subscriber', optionalString('all devices of this subscriber'))
+    .option('all', flag('apply to all subscribers at all sites'))
+    .option('site', optionalString('apply to the nodes at this site; the others keep serving'))
+    .option('subscriber', optionalString('apply to all devices of this subscriber'))
     .option('device', optionalString('name or id of one device'))
     .option('reason', publicReason);
 
@@ -50,15 +50,21 @@ const instantIf = (name: string, text: string | undefined): TaiNs | null =>
 
 const suspend = command(
   'suspend',
-  'interrupt the service; subscribers are told at once',
+  {
+    summary: 'Interrupt the service, and tell the subscribers at once',
+    examples: [
+      'taactl service suspend --site osaka --from 2027-01-10T03:00+09:00 --until 2027-01-10T05:00+09:00 --reason "power work"',
+      'taactl service suspend --all --emergency --reason "the reference clock is suspect"',
+    ],
+  },
   (sub) =>
     withScope(withDryRun(sub))
       .option(
         'from',
         optionalString('when it begins; policy show says how long before subscribers must know'),
       )
-      .option('until', optionalString('when the service goes on by itself'))
-      .option('emergency', flag('at once and without notice; opens an incident'))
+      .option('until', optionalString('when the service resumes by itself'))
+      .option('emergency', flag('begin at once, without advance notice, and open an incident'))
       .check(
         ({ from, emergency }) =>
           (from === undefined) === emergency || 'give either --from with a time, or --emergency',
@@ -78,10 +84,15 @@ const suspend = command(
 
 const terminate = command(
   'terminate',
-  'end the service for good; subscribers are told at once',
+  {
+    summary: 'End the service for good, and tell the subscribers at once',
+    examples: [
+      'taactl service terminate --subscriber acme --from 2028-04-01T00:00+09:00 --reason "the contract ends"',
+    ],
+  },
   (sub) =>
     withScope(withDryRun(sub)).option('from', {
-      ...optionalString('from when on; policy show says how much time subscribers need'),
+      ...optionalString('when the service ends; taactl policy show says how much notice subscribers need'),
       demandOption: true,
     }),
   async (flags, session) => {
@@ -97,10 +108,13 @@ const terminate = command(
 
 const resume = command(
   'resume <number>',
-  'end an interruption, or call off one that has not begun',
+  {
+    summary: 'End an interruption, or cancel one that has not begun',
+    examples: ['taactl service resume 4 --reason "the work is done"'],
+  },
   (sub) =>
     withDryRun(sub)
-      .positional('number', requiredNumber('of the interruption (taactl service list)'))
+      .positional('number', requiredNumber('number of the interruption (taactl service list)'))
       .option('reason', reason),
   (flags, session) =>
     submitOrder(flags, session, {
@@ -112,7 +126,10 @@ const resume = command(
 
 const list = command(
   'list',
-  'interruptions that are planned or in force, with their numbers',
+  {
+    summary: 'List the interruptions that are planned or in force',
+    examples: ['taactl service list'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
@@ -145,7 +162,7 @@ const stateOf = ({ final, inForce }: Pick<Interruption__Output, 'final' | 'inFor
 
 export const serviceCommands = group(
   'service',
-  'interruptions of the service, and its end',
+  'Suspend, resume or end the service, and publish its status',
   'list, suspend, resume, terminate, page',
   [list, suspend, resume, terminate, pageCommand],
 );

@@ -19,12 +19,16 @@ const LEAST_FRESH_SECONDS = 60;
 
 export const pageCommand = command(
   'page',
-  'write the status for everybody, signed and without names of TSAs, for a web server; run it every few minutes',
+  {
+    summary: 'Write the public status page for a web server',
+    details: 'The status is signed and names no TSA. Run this command every few minutes.',
+    examples: ['taactl service page --out /var/www/taa'],
+  },
   (sub) =>
     sub
       .option('out', requiredString('directory; index.html, status.json and verify.html in it are replaced'))
       .option('stale-after', {
-        ...optionalString('from then on the page says that it is out of date'),
+        ...optionalString('age at which the page says that it is out of date'),
         default: '15min',
       }),
   async (flags, session) => {

@@ -37,7 +37,10 @@ export function answerJson(answer: NodeAnswer<object>) {
 
 export const statusCommand = command(
   'status',
-  'state of the cluster: leader, log, published checkpoint, clocks',
+  {
+    summary: 'Show the state of the cluster: leader, log, checkpoint, clocks and warnings',
+    examples: ['taactl status', 'taactl status --watch'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {

@@ -22,25 +22,37 @@ import {
 } from '../../../../src/operator/subscribers/details.js';
 import { contactStates, undeliveredNotices } from '../../../../src/operator/subscribers/deliveries.js';
 
-const subscriberId = requiredString('opaque id of the subscriber, as its devices are registered with it');
+const subscriberId = requiredString('id of the subscriber, as given when its devices were registered');
 
 // ---- set -----------------------------------------------------------------------------------------------------------
 
 const set = command(
   'set <subscriber>',
-  'order name, language and contacts of a subscriber; what is not given stays as it is',
+  {
+    summary: 'Set the name, language and contacts of a subscriber',
+    details: 'What you leave out stays as it is.',
+    examples: ['taactl subscriber set acme --name "Acme Time Stamps" --language ja --email tsa@example.jp'],
+  },
   (sub) =>
     withDryRun(sub)
       .positional('subscriber', subscriberId)
-      .option('name', optionalString('as it stands in messages and reports'))
-      .option('language', { choices: languages, describe: 'of messages and reports' })
+      .option('name', optionalString('name of the subscriber in notices and reports'))
+      .option('language', { choices: languages, describe: 'language of notices and reports' })
       .option(
         'email',
-        optionalStrings('e-mail address that is told; replaces all contacts, and may be given again'),
+        optionalStrings('e-mail address for notices; may be repeated, and replaces all earlier contacts'),
       )
-      .option('webhook', optionalStrings('URL that is told by signed requests; likewise'))
-      .option('again', { type: 'number', describe: 'notices from this number on are sent again' })
-      .option('forget', flag('leave it without name and contacts; the SDK still tells its devices')),
+      .option(
+        'webhook',
+        optionalStrings(
+          'URL that receives notices as signed requests; may be repeated, and replaces all earlier contacts',
+        ),
+      )
+      .option('again', { type: 'number', describe: 'send the notices from this number on again' })
+      .option(
+        'forget',
+        flag('remove the name and all contacts; its devices still receive notices through the SDK'),
+      ),
   async (flags, session) => {
     const contacts = [
       ...(flags.email ?? []).map((address): Contact => ({ way: 'email', address: emailOf(address) })),
@@ -63,7 +75,10 @@ const set = command(
 
 const erase = command(
   'erase <subscriber>',
-  'erase the names and contacts that a subscriber had before, at every node and for ever',
+  {
+    summary: 'Erase the former names and contacts of a subscriber from every node, for ever',
+    examples: ['taactl subscriber erase acme --reason "the subscriber asked for it"'],
+  },
   (sub) => withDryRun(sub).positional('subscriber', subscriberId).option('reason', reason),
   (flags, session) =>
     submitOrder(flags, session, {
@@ -77,7 +92,10 @@ const erase = command(
 
 const list = command(
   'list',
-  'all subscribers, with their contacts and devices',
+  {
+    summary: 'List all subscribers with their contacts and devices',
+    examples: ['taactl subscriber list'],
+  },
   (sub) => sub,
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -114,7 +132,10 @@ async function plainDetails(connected: ClusterAccess, hash: Uint8Array) {
 
 const show = command(
   'show <subscriber>',
-  'contacts of a subscriber, and which notices have not arrived there',
+  {
+    summary: 'Show the contacts of a subscriber, and the notices that have not reached them',
+    examples: ['taactl subscriber show acme'],
+  },
   (sub) => sub.positional('subscriber', subscriberId),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -147,7 +168,7 @@ const show = command(
 
 export const subscriberCommands = group(
   'subscriber',
-  'whom the time authority tells what concerns their devices',
+  'Manage the names and contacts of the organisations that run TSAs',
   'set, erase, list, show',
   [set, erase, list, show],
 );

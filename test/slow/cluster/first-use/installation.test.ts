@@ -18,14 +18,14 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import anyTest, { type ExecutionContext } from 'ava';
-import { describeProgram } from '../../../../cmd/taactl/commands/completion/description.js';
+import { describeProgram } from '../../../../cmd/taactl/description.js';
 import { findPackageRoot } from '../../../../src/files/package-root.js';
 import { startReferenceServer } from '../../../../src/lab/reference-server.js';
 import { runnableBlocks } from '../../../support/taactl/documents.js';
 import { OwnRoot } from '../../../support/cluster/own-root.js';
 import { container, manifest, Pod, podSpec, unpackImage, type Image } from '../../../support/cluster/pod.js';
 import { until } from '../../../support/cluster/until.js';
-import { everyCommand } from '../../../../cmd/shared/completion.js';
+import { everyCommand } from '../../../../cmd/shared/help/description.js';
 
 /** What this machine lacks for the test; null if nothing. */
 function lacking(): string | null {
@@ -164,7 +164,7 @@ test('the manual pages are well formed and have every command with its options; 
     [],
   );
   t.regex(shown('man1/taactl.1.gz'), /--endpoints value.*EXIT STATUS.* 4 +verification failed/s);
-  t.regex(shown('man8/taad.8.gz'), /taad --check-config FILE\n +check a configuration file/);
+  t.regex(shown('man8/taad.8.gz'), /--check-config FILE\n +check a configuration file/);
 
   const completed = (program: string, word: string): string =>
     tokyo.run(`. /usr/share/bash-completion/completions/${program}

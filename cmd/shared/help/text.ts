@@ -1,0 +1,91 @@
+/** Lays out what `--help` prints. */
+
+import {
+  everyCommand,
+  examplesOf,
+  explanationOf,
+  flagsOf,
+  spellingOf,
+  usageOf,
+  type CommandDescription,
+  type OptionDescription,
+  type ProgramDescription,
+} from './description.js';
+
+const COLUMNS = 100;
+
+function wrap(text: string, width: number): readonly string[] {
+  const lines: string[] = [];
+  for (const word of text.split(' ')) {
+    const last = lines.at(-1);
+    if (last === undefined || last.length + 1 + word.length > width) lines.push(word);
+    else lines[lines.length - 1] = `${last} ${word}`;
+  }
+  return lines;
+}
+
+type Row = readonly [term: string, text: string];
+
+/** @param aligned the rows whose longest term decides where the second column begins */
+function twoColumns(rows: readonly Row[], aligned = rows): readonly string[] {
+  const indent = Math.max(...aligned.map(([term]) => term.length)) + 2;
+  return rows.flatMap(([term, text]) =>
+    wrap(text, COLUMNS - 2 - indent).map((line, i) => `${(i === 0 ? term : '').padEnd(indent)}${line}`),
+  );
+}
+
+const section = (title: string, lines: readonly string[]): readonly string[] =>
+  lines.length === 0 ? [] : [[title.toUpperCase(), ...lines.map((line) => `  ${line}`)].join('\n')];
+
+const flagSection = (title: string, options: readonly OptionDescription[]): readonly string[] =>
+  section(title, twoColumns(options.map((option) => [spellingOf(option), explanationOf(option)])));
+
+function commandSections({ commands }: CommandDescription): readonly string[] {
+  const rowOf = ({ words, summary }: CommandDescription): Row => [words.at(-1) ?? '', summary];
+  return [...new Set(commands.map(({ heading }) => heading))].flatMap((title) =>
+    section(
+      title ?? 'Commands',
+      twoColumns(commands.filter(({ heading }) => heading === title).map(rowOf), commands.map(rowOf)),
+    ),
+  );
+}
+
+/** A group connects if one of its commands does. */
+const connects = ({ offline, commands }: CommandDescription): boolean =>
+  commands.length === 0 ? offline === undefined : commands.some(connects);
+
+/** @param words the help is that of the last command that they name, or of the program if they name none */
+export function helpText(program: ProgramDescription, words: readonly string[]): string {
+  const command =
+    everyCommand(program).findLast((known) => known.words.every((word, i) => word === words[i])) ?? program;
+  const isGroup = command.commands.length > 0;
+  const shared = (title: string) =>
+    flagSection(
+      title,
+      program.options.filter(({ heading }) => heading === title),
+    );
+  const paragraphs = [`${command.summary}.`, ...(command.details === undefined ? [] : [command.details])];
+  const parts = [
+    ...paragraphs.map((text) => wrap(text, COLUMNS).join('\n')),
+    ...section('Usage', [`${usageOf(program, command)} [flags]`]),
+    ...commandSections(command),
+    ...section(
+      'Arguments',
+      twoColumns(command.positionals.map((argument) => [argument.name, explanationOf(argument)])),
+    ),
+    ...flagSection('Flags', flagsOf(program, command)),
+    ...section(
+      'Examples',
+      examplesOf(command).flatMap((example) => example.split('\n')),
+    ),
+    ...(connects(command) ? shared('Connection flags') : []),
+    ...shared('General flags'),
+    ...section('Exit codes', command === program ? twoColumns(Object.entries(program.exitCodes)) : []),
+    ...(isGroup
+      ? [
+          `Run "${[program.name, ...command.words].join(' ')} <command> --help" for the flags and examples of a command.`,
+        ]
+      : []),
+  ];
+  return `${parts.join('\n\n')}\n`;
+}

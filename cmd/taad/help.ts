@@ -1,0 +1,143 @@
+/** The commands of `taad`, for its help, its manual page and its completion. */
+
+import { shells } from '../shared/completion.js';
+import { helpAndVersion, simpleCommand, type ProgramDescription } from '../shared/help/description.js';
+
+const config = { name: 'config', value: 'FILE', isRequired: true, describe: "the node's configuration file" };
+
+const running = [
+  simpleCommand('ready', {
+    summary: 'Ask the running node whether it is ready',
+    details: 'The exit code is 0 if it is.',
+    options: [config],
+    examples: ['taad ready --config /etc/taad/taad.yaml'],
+  }),
+  simpleCommand('lab', {
+    summary: 'Start a laboratory on this machine: three nodes, a reference clock and two TSAs',
+    options: [
+      { name: 'once', value: null, describe: 'end after the first verified certificate' },
+      { name: 'dir', value: 'DIR', describe: 'keep the state in this directory' },
+    ],
+    examples: ['taad lab', 'taad lab --once --dir lab'],
+  }),
+];
+
+const backups = [
+  simpleCommand('backup', {
+    summary: 'Create a backup, or bring it up to date, while the node runs',
+    options: [
+      config,
+      { name: 'to', value: 'DIR', isRequired: true, describe: 'directory of the backup' },
+      {
+        name: 'full',
+        value: null,
+        describe: 'check all old files, not only those that are due for their monthly check',
+      },
+      {
+        name: 'keys-passphrase-file',
+        value: 'FILE',
+        describe: "also copy the node's keys, encrypted with the passphrase in this file",
+      },
+      {
+        name: 'spare-log-key',
+        value: 'URI',
+        describe: 'in the copy of the keys, refer to the log key on this spare PKCS#11 token',
+      },
+    ],
+    examples: [
+      'taad backup --config /etc/taad/taad.yaml --to /var/backups/taad --full',
+      'taad backup --config /etc/taad/taad.yaml --to /mnt/safe/osaka --keys-passphrase-file safe.pass --spare-log-key "$SPARE_URI"',
+    ],
+  }),
+  simpleCommand('offsite', {
+    summary: 'Copy a backup into a restic repository at another place',
+    details: 'The variable RESTIC_REPOSITORY names the repository.',
+    options: [
+      {
+        name: 'data-dir',
+        value: 'DIR',
+        isRequired: true,
+        describe: "the node's data directory, where the outcome is noted",
+      },
+      { name: 'from', value: 'DIR', isRequired: true, describe: 'directory of the backup' },
+      {
+        name: 'keep-days',
+        value: 'DAYS',
+        isRequired: true,
+        describe: 'remove older snapshots with their data, so that erasures reach the repository',
+      },
+    ],
+    examples: ['taad offsite --data-dir /var/lib/taad --from /var/backups/taad --keep-days 28'],
+  }),
+  simpleCommand('restore', {
+    summary: 'Restore a data directory from a backup, for a new member or a recovery',
+    options: [
+      config,
+      { name: 'from', value: 'DIR', isRequired: true, describe: 'directory of the backup' },
+      {
+        name: 'checkpoint',
+        value: 'FILE...',
+        describe:
+          'compare the backup with these checkpoints, receipts or other backups, and name what is lost',
+      },
+    ],
+    examples: [
+      'taad restore --config /etc/taad/taad.yaml --from /var/backups/taad --checkpoint latest.receipt',
+    ],
+  }),
+  simpleCommand('recover', {
+    summary: 'Continue with this node alone, after the majority was lost for good',
+    details:
+      'Without --recovery it only prints the outline, from which "taactl recovery order" makes the recovery file.',
+    options: [config, { name: 'recovery', value: 'FILE', describe: 'carry out this signed recovery file' }],
+    examples: [
+      'taad recover --config /etc/taad/taad.yaml > outline.json',
+      'taad recover --config /etc/taad/taad.yaml --recovery recovery.cbor',
+    ],
+  }),
+];
+
+const installation = [
+  simpleCommand('move-ledger', {
+    summary: 'Move the ledger of a stopped node to another storage engine',
+    details: 'The new engine is the one that the configuration names, or else LevelDB.',
+    options: [config],
+    examples: ['taad move-ledger --config /etc/taad/taad.yaml'],
+  }),
+  simpleCommand('build-rocksdb', {
+    summary: 'Compile RocksDB for this version of Node.js',
+    examples: ['taad build-rocksdb'],
+  }),
+  simpleCommand('completion', {
+    summary: 'Print a shell script that completes commands and flags',
+    synopsis: '<shell>',
+    positionals: [{ name: 'shell', value: 'SHELL', choices: shells, describe: 'your shell' }],
+    examples: ['taad completion bash > ~/.local/share/bash-completion/completions/taad'],
+  }),
+];
+
+export const taad: ProgramDescription = {
+  name: 'taad',
+  words: [],
+  synopsis: '[command]',
+  summary: 'Run a node of a Time Assessment Authority (TAA)',
+  details:
+    'Without a command, taad runs the node until it is stopped. The cluster is administered with taactl.',
+  positionals: [],
+  options: [
+    { name: 'config', value: 'FILE', describe: 'run a node with this configuration file' },
+    {
+      name: 'check-config',
+      value: 'FILE',
+      describe: 'check a configuration file, and say which failures the cluster survives',
+    },
+    ...helpAndVersion,
+  ],
+  examples: ['taad --config /etc/taad/taad.yaml', 'taad --check-config /etc/taad/taad.yaml'],
+  commands: Object.entries({
+    'Run nodes': running,
+    'Back up and recover': backups,
+    'Maintain the installation': installation,
+  }).flatMap(([heading, commands]) => commands.map((command) => ({ ...command, heading }))),
+  exitCodes: { 0: 'ok', 1: 'failed', 2: 'wrong usage', 70: 'the running node met a fatal error' },
+};

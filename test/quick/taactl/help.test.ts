@@ -1,0 +1,82 @@
+/** The help of the three programs. The examples of taad and taa-agent are run in test/slow/taactl/examples.test.ts. */
+
+import test from 'ava';
+import { everyCommand, examplesOf, usageOf } from '../../../cmd/shared/help/description.js';
+import { agent } from '../../../cmd/taa-agent/help.js';
+import { describeProgram } from '../../../cmd/taactl/description.js';
+import { taad } from '../../../cmd/taad/help.js';
+import { refusalOf, wordsOf } from '../../support/taactl/documented-commands.js';
+import { taactl } from '../../support/taactl/run.js';
+
+const program = await describeProgram();
+const commands = [program, taad, agent].flatMap((owner) =>
+  everyCommand(owner).map((command) => ({ ...command, name: usageOf(owner, { ...command, synopsis: '' }) })),
+);
+
+/** Add a verb here when a new summary needs it. */
+const verbs =
+  `Accept Add Administer Announce Answer Approve Ask Certify Change Check Choose Close Compile Confirm
+Continue Copy Correct Create Declare Destroy Download Draw End Enrol Enter Erase Export Fetch Generate
+Hand Have Hold Import Inspect Install Interrupt Issue Keep Let Lift List Make Manage Move Open Print
+Publish Put Raise Read Record Recover Register Reject Remove Renew Replace Report Request Restore Review
+Run Send Set Show Sign Start Stop Store Suspend Take Test Time-stamp Try Undo Upload Verify Watch
+Withdraw Write`.split(/\s+/);
+
+const helpOf = async (line: string): Promise<string> => (await taactl([...wordsOf(line), '--help'])).out;
+
+test('the summary of every command is one short line that begins with a verb', (t) => {
+  const wrong = commands.filter(
+    ({ summary }) =>
+      !verbs.includes(summary.split(/[ ,]/)[0] ?? '') || summary.length > 80 || summary.endsWith('.'),
+  );
+  t.deepEqual(
+    wrong.map(({ name, summary }) => `${name}: ${summary}`),
+    [],
+  );
+});
+
+test('every command has an example of itself, and explains each of its arguments and flags', (t) => {
+  for (const command of commands) {
+    t.true(
+      examplesOf(command).some((example) => `${example} `.includes(`${command.name} `)),
+      command.name,
+    );
+    for (const { name, describe } of [...command.positionals, ...command.options])
+      t.regex(describe, /^(?!of )\S+ \S/, `${command.name}: ${name}`);
+  }
+});
+
+test('the parser of taactl accepts every example in its help', async (t) => {
+  for (const example of everyCommand(program).flatMap(({ examples }) => examples)) {
+    const text = example.split('\n').at(-1) ?? '';
+    t.is(await refusalOf({ text, args: wordsOf(text).slice(1), isWhole: true }), null, text);
+  }
+});
+
+test('the overview lists commands by task, and shows the commonest tasks', async (t) => {
+  const help = await helpOf('');
+  t.regex(help, /^SERVE TSAS AND SUBSCRIBERS\n {2}client +Enrol/m);
+  for (const task of ['client stop', 'expiry', 'check contract.pdf', 'node replace'])
+    t.true(help.includes(`  taactl ${task}`), task);
+});
+
+test("a command's help shows its own flags, then its examples, then the shared flags", async (t) => {
+  t.deepEqual((await helpOf('clients stop')).match(/^[A-Z ]+$/gm), [
+    'USAGE',
+    'ARGUMENTS',
+    'FLAGS',
+    'EXAMPLES',
+    'CONNECTION FLAGS',
+    'GENERAL FLAGS',
+  ]);
+});
+
+test('an offline command shows only the connection flags that it reads, and accepts the others', async (t) => {
+  const help = await helpOf('cert verify');
+  t.regex(help, /^ {2}--genesis /m);
+  t.notRegex(help + (await helpOf('ca')), /--endpoints/);
+  t.is(
+    await refusalOf({ text: '', args: wordsOf('cert verify a.p7m --endpoints 127.0.0.1:1'), isWhole: true }),
+    null,
+  );
+});
