@@ -1,5 +1,6 @@
 // Generates the reference pages of docs/ from the program's compiled tables. `npm run generate` writes them;
 // test/quick/wire/generated.test.ts fails when one is out of date.
+import { sdkPage, verifyPage } from './api.js';
 import { commandsPage } from './commands.js';
 import { recordsPage } from './records.js';
 import { code, compiled, made, table } from './markdown.js';
@@ -162,6 +163,8 @@ ${table(['Order', 'Roles', 'Signatures', '`body`', '`type` of its record'], awai
 /** Maps each file name in docs/ to the function that generates its text. */
 export const referencePages = {
   'reference/commands.md': commandsPage,
+  'reference/sdk.md': sdkPage,
+  'reference/verify.md': verifyPage,
   'reference/records.md': recordsPage,
   'reference/error-reasons.md': errorReasons,
   'reference/metrics.md': metrics,

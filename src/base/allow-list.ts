@@ -29,6 +29,7 @@ export interface AllowedAlgorithm {
   readonly strength: number;
 }
 
+/** The cryptographic algorithms that may be used, with the edition of the CRYPTREC list that they come from. */
 export const allowList = {
   edition: 'CRYPTREC LS-0001-2022R2',
   issued: '2023-03-30',
@@ -87,6 +88,7 @@ export const tlsProfile = {
   ],
 } as const;
 
+/** Thrown when an algorithm is not in `allowList` for the intended use. */
 export class AlgorithmNotAllowedError extends Error {
   readonly code = 'ALGORITHM_NOT_ALLOWED';
   override readonly name = 'AlgorithmNotAllowedError';
@@ -98,7 +100,10 @@ export class AlgorithmNotAllowedError extends Error {
   }
 }
 
-/** @throws AlgorithmNotAllowedError when the list does not hold `name` for `use` */
+/**
+ * Looks an algorithm up in `allowList`, and returns its entry.
+ * @throws AlgorithmNotAllowedError when the list does not hold `name` for `use`
+ */
 export function requireAllowed(name: string, use: CryptoUse): AllowedAlgorithm {
   const found = allowList.algorithms.find(
     (algorithm) => algorithm.name === name && algorithm.uses.includes(use),

@@ -28,7 +28,10 @@ const MAX_UINT64 = (1n << 64n) - 1n;
 const utf8 = new TextEncoder();
 const longWord = new DataView(new ArrayBuffer(8));
 
-/** Encodes `value`. @throws CborError for floats, integers beyond 64 bits, lone surrogates and nesting beyond the limit. */
+/**
+ * Encodes `value` as deterministic CBOR.
+ * @throws CborError for floats, integers beyond 64 bits, lone surrogates and nesting beyond the limit.
+ */
 export function encode(value: CborInput): Uint8Array {
   const writer = new Writer();
   writer.value(value, DEFAULT_CBOR_LIMITS.maxDepth);

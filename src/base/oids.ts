@@ -6,6 +6,7 @@
 /** `{joint-iso-itu-t(2) uuid(25) c1d9ee45-3341-479e-80ac-0d7cd6cf9342}` */
 export const taaArc = '2.25.257672564300882357538667271092805014338';
 
+/** The object identifiers that this system defines, in dotted form. */
 export const taaOids = {
   /** Content type of the time-audit statement. */
   timeAuditStatement: `${taaArc}.1.1`,

@@ -42,10 +42,12 @@ const ownRemedies = {
     'Look at the state and the errors of the client: they say what closes the interlock.',
 } as const;
 
+/** The code of an `SdkError`: a reason that a node gave, or one of the SDK's own. */
 export type SdkErrorCode = ErrorReason | keyof typeof ownRemedies;
 
 const hasOwnRemedy = (code: string): code is keyof typeof ownRemedies => Object.hasOwn(ownRemedies, code);
 
+/** An error of the SDK, with a stable code, a remedy, and whether another attempt can succeed. */
 export class SdkError extends Error {
   override readonly name = 'SdkError';
   readonly code: SdkErrorCode;

@@ -27,6 +27,7 @@ export interface TsaClock {
 
 export type { Endpoint };
 
+/** The options of `connect`: which cluster to trust, how to reach it, and where to store the evidence. */
 export interface ConnectOptions {
   /** Id of the cluster, for example `taa.example.jp`. */
   readonly cluster: string;

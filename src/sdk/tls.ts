@@ -18,6 +18,7 @@ import { isIssuedUnder } from '../verify/roots.js';
 import { keyAlgorithm, parseCertificate } from '../base/x509.js';
 import { SdkError } from './errors.js';
 
+/** The certificate and private key with which the TSA authenticates itself to the nodes. */
 export interface TlsOptions {
   /** PEM: the TSA's certificate and any intermediate CA certificates, in any order. */
   readonly cert: string;

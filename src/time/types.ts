@@ -14,6 +14,7 @@ export type MonoNs = bigint & { readonly [brand]: 'MonoNs' };
 /** A signed length of time in nanoseconds. */
 export type DurNs = bigint & { readonly [brand]: 'DurNs' };
 
+/** Marks a number of nanoseconds since 1970-01-01T00:00:00 TAI as an instant. It converts nothing. */
 export const taiNs = (value: bigint): TaiNs => value as TaiNs;
 export const monoNs = (value: bigint): MonoNs => value as MonoNs;
 export const durNs = (value: bigint): DurNs => value as DurNs;
@@ -82,6 +83,7 @@ export function clockReason(state: ClockState) {
  * in doubt, and nothing may be issued.
  */
 export const leapStates = ['none', 'announced', 'inProgress', 'infoStale', 'doubtful'] as const;
+/** What a clock knows about the next leap second. While it is `doubtful`, nothing may be issued. */
 export type LeapState = (typeof leapStates)[number];
 
 /** The verdict of a majority of the nodes on this node's clock; `unknown` while too few answer. */

@@ -130,7 +130,10 @@ function label(parts: UtcParts, zone: string): string {
   return `${date}T${time}${zone}`;
 }
 
-/** `2016-12-31T23:59:60.000000000Z`: always nine decimals. @throws RangeError outside the years 0000 to 9999 */
+/**
+ * Formats an instant in UTC, always with nine decimals: `2016-12-31T23:59:60.000000000Z`.
+ * @throws RangeError outside the years 0000 to 9999
+ */
 export function formatUtc(tai: TaiNs, table: LeapTable): string {
   return label(partsAt(tai, table, 0n), 'Z');
 }
@@ -157,7 +160,10 @@ function asBuiltIn({ best, taiMinusUtc }: InstantWithOffset): TaiNs {
   return taiNs(best - BigInt(newer) * NS_PER_S);
 }
 
-/** Japan Standard Time, `2017-01-01T08:59:60.000000000+09:00`. @throws RangeError outside the years 0000 to 9999 */
+/**
+ * Formats an instant in Japan Standard Time: `2017-01-01T08:59:60.000000000+09:00`.
+ * @throws RangeError outside the years 0000 to 9999
+ */
 export function formatJst(tai: TaiNs, table: LeapTable): string {
   return label(partsAt(tai, table, JST_OFFSET_S), '+09:00');
 }

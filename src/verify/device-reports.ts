@@ -11,6 +11,7 @@ export const MAX_ANNOUNCED_UNITS = 4;
 
 /** Why the signer of a TSA's tokens gets them no Yes. `expired` also stands for a certificate that is not valid yet. */
 export const signerProblems = ['unregistered', 'expired'] as const;
+/** Why the certificate that signs a TSA's tokens is not accepted: it is not registered, or is outside its validity. */
 export type SignerProblem = (typeof signerProblems)[number];
 
 /** The TSA wrote wrong times into tokens, although the audited clock may have been right. Instants are TAI nanoseconds. */

@@ -43,6 +43,7 @@ export interface GenesisAdministrator {
   readonly spki: Uint8Array;
 }
 
+/** The content of a cluster's founding document: its first members, administrators, root certificates and policy. */
 export interface Genesis {
   readonly clusterId: string;
   /** A laboratory: keys may be plain, certificates carry the test policy. Cannot be changed later. */
@@ -75,6 +76,7 @@ export interface SignedGenesis {
 
 export type GenesisErrorCode = 'GENESIS_MALFORMED' | 'GENESIS_INCONSISTENT' | 'GENESIS_NOT_SIGNED';
 
+/** Thrown when a genesis is refused. Its `code` says why. */
 export class GenesisError extends CodedError<GenesisErrorCode> {
   override readonly name = 'GenesisError';
 }
@@ -144,6 +146,7 @@ export function decodeSignedGenesis(bytes: Uint8Array): SignedGenesis {
   );
 }
 
+/** The result of `verifyGenesis`: the content, the document's bytes and its hash. */
 export interface VerifiedGenesis {
   readonly genesis: Genesis;
   /** The stored document, and its SHA-256. */

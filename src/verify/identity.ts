@@ -15,8 +15,10 @@ export const roles = [
   'subscriber',
 ] as const;
 
+/** The role that a certificate gives its holder. */
 export type Role = (typeof roles)[number];
 
+/** Who holds a certificate: a name with a role in a cluster. */
 export interface Identity {
   /** DNS-like name of the cluster, e.g. `taa.example.jp`: lower case, at most 253 characters. */
   readonly clusterId: string;
@@ -25,6 +27,7 @@ export interface Identity {
   readonly name: string;
 }
 
+/** Thrown when an identity is malformed. */
 export class IdentityError extends Error {
   readonly code = 'IDENTITY_MALFORMED';
   override readonly name = 'IdentityError';
@@ -53,7 +56,10 @@ export function formatIdentity(identity: Identity): string {
   return `taa://${clusterId}/${role}/${name}`;
 }
 
-/** Inverse of `formatIdentity`. @throws IdentityError for any other text */
+/**
+ * Parses the URI of an identity. Inverse of `formatIdentity`.
+ * @throws IdentityError for any other text
+ */
 export function parseIdentity(uri: string): Identity {
   const match = /^taa:\/\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(uri);
   const [, clusterId = '', role = '', name = ''] = match ?? [];

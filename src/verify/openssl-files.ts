@@ -10,7 +10,10 @@ export interface OpensslFiles {
   readonly chain: string;
 }
 
-/** @param der CMS SignedData with a time-audit statement @throws CmsError for anything else */
+/**
+ * Converts a time-audit certificate into files that OpenSSL can verify.
+ * @param der CMS SignedData with a time-audit statement @throws CmsError for anything else
+ */
 export function opensslFiles(der: Uint8Array): OpensslFiles {
   const { signer, authorities } = readSignedData(der);
   return { certificate: der, chain: [signer, ...authorities].map((one) => pem(one.der)).join('') };

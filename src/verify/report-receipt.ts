@@ -103,6 +103,7 @@ export function reportConfirmedBy(
   return typeof report === 'number' && typeof node === 'string' ? { report, node } : null;
 }
 
+/** A monthly report that the cluster is proven to have recorded and confirmed. */
 export interface VerifiedReport extends RecordedReport {
   readonly ok: true;
   /** Leaf index of its record. */
@@ -110,6 +111,7 @@ export interface VerifiedReport extends RecordedReport {
   readonly confirmedBy: string;
 }
 
+/** Why a monthly report did not verify. */
 export interface ReportRefusal {
   readonly ok: false;
   readonly message: string;

@@ -28,6 +28,7 @@ export type { TokenFault };
 /** How many of a token's certificates are examined, since each may cost a verification. Real tokens carry up to about ten. */
 const MAX_CARRIED = 100;
 
+/** What `readTimeStampToken` finds in an RFC 3161 token. */
 export interface TimeStampToken {
   /** `genTime` as the token writes it, e.g. 20261124120000.25Z. */
   readonly genTime: string;
@@ -71,7 +72,10 @@ export function readToken(bytes: Uint8Array): TimeStampToken | TokenFault {
   }
 }
 
-/** @param bytes as for `readToken` @returns null for anything but a token with a hash and a scheme that are judged; never throws */
+/**
+ * Reads the time, serial number and signer of an RFC 3161 time-stamp token.
+ * @param bytes as for `readToken` @returns null for anything but a token with a hash and a scheme that are judged; never throws
+ */
 export function readTimeStampToken(bytes: Uint8Array): TimeStampToken | null {
   const read = readToken(bytes);
   return 'fault' in read || 'notJudged' in read.signer.scheme ? null : read;

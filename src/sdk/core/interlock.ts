@@ -79,6 +79,7 @@ export interface Permission {
   readonly sequence: number;
 }
 
+/** Whether the TSA may issue now: its permission, or the reason for the closed interlock with a remedy. */
 export type InterlockStatus =
   | { readonly open: true; readonly permission: Permission }
   | { readonly open: false; readonly code: ClosedCode; readonly reason: string; readonly remedy: string };

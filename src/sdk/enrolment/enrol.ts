@@ -18,6 +18,7 @@ import { checkOptions, openGenesis, type ConnectOptions, type Endpoint } from '.
 import { parseCertificates, parsePrivateKey, spkiOf } from '../tls.js';
 import { filesIn, readText, replaceFile } from './files.js';
 
+/** The options of `enrol`. */
 export interface EnrolOptions {
   /** The directory in which `requestEnrolment` made the key. */
   readonly directory: string;
@@ -29,6 +30,7 @@ export interface EnrolOptions {
   readonly genesisHash?: string;
 }
 
+/** What `enrol` has installed: the cluster, this TSA's identity in it, and the nodes. */
 export interface Enrolment {
   readonly cluster: string;
   /** `taa://<cluster>/client/<name>` */

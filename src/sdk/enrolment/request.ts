@@ -14,6 +14,7 @@ import { pemOf, parsePrivateKey, spkiOf } from '../tls.js';
 import { parseUnits, type UnitFiles } from '../units.js';
 import { createSecret, filesIn, readText, replaceFile } from './files.js';
 
+/** The options of `requestEnrolment`. */
 export interface RequestOptions {
   /** Where the TSA keeps its key and, later, its enrolment. Created if it is missing. */
   readonly directory: string;
@@ -25,6 +26,7 @@ export interface RequestOptions {
   readonly passphrase?: string;
 }
 
+/** The result of `requestEnrolment`: the key, and the request to send to the TAA's operator. */
 export interface EnrolmentRequest {
   /** Path of the private key, which never leaves this machine. */
   readonly key: string;

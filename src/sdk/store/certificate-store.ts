@@ -25,6 +25,7 @@ const SUFFIX = '.receipt';
 /** Digits of a sequence number in a file name, so that names sort like numbers. */
 const DIGITS = 10;
 
+/** The file in which the store keeps the receipt of one audit. */
 export interface StoredReceipt {
   /** Path of the file. */
   readonly file: string;

@@ -5,6 +5,7 @@ import type { TaiNs } from '../../time/types.js';
 import type { MomentParts } from '../moment/index.js';
 import type { Findings } from './findings.js';
 
+/** Whether a certificate or a moment can be relied on. `describeCertificate` and `describeMoment` put it into words. */
 export type Answer =
   /** Everything is proven, and the doubts file is dated after the moment. */
   | 'yes'

@@ -8,11 +8,13 @@ import { conclude, type Judged } from './answer.js';
 import { findingsOfCertificate, newestDoubts, type OtherDeviceRefusal } from './findings.js';
 import { leapTableOf } from './leap-seconds.js';
 
+/** The answer of `judgeCertificate`, with the audit that it is about. */
 export interface JudgedCertificate extends Judged {
   readonly audit: VerifiedBundle;
 }
 
 /**
+ * Says whether a verified certificate can be relied on, given the doubts that have arisen since it was issued.
  * @param audit as returned by `verifyCertificateBundle`, which does not know what was found after the receipt was made
  * @param doubtsFiles of the same device; the newest one counts. Without one the answer is provisional at best
  * @returns the answer, or why a doubts file does not hold; never throws, whatever the bytes

@@ -17,6 +17,7 @@ import {
 } from '../doubts/doubt.js';
 import { verifyDoubts, type DoubtsRefusal, type VerifiedDoubts } from '../doubts/file.js';
 
+/** What a doubts file says about a certificate or a moment, and whether the file is recent enough to say it. */
 export interface Findings {
   readonly state:
     /** The file lists every doubt that was known at a time after the moment. */

@@ -24,6 +24,7 @@ import {
 import { noInterlockLine, tokenAuditLines, vouchedByTokens } from './token-audit-messages.js';
 import { tsaNameIn } from './tsa-name.js';
 
+/** An answer as text for people, in English and Japanese. */
 export interface AnswerWords {
   /** `good` is green, `doubt` amber and `bad` red. */
   readonly tone: Exclude<Tone, 'plain'>;
@@ -49,7 +50,10 @@ const provisionalWithoutInterlock = bilingual('Provisional, without interlock', 
 const withHeadword = (word: Bilingual, { en, ja }: Bilingual): Bilingual =>
   bilingual(`${word.en}: ${en}.`, `${word.ja}：${ja}。`);
 
-/** @param name of the TSA, where the caller knows it from the register */
+/**
+ * Puts the result of `judgeMoment` into words, in English and Japanese.
+ * @param name of the TSA, where the caller knows it from the register
+ */
 export function describeMoment(judged: JudgedMoment, name: string | null = null): AnswerWords {
   const { moment, signer, leapTable } = judged;
   const own = decidingDevice(judged);
@@ -92,6 +96,7 @@ function reasonOf(judged: JudgedMoment): Bilingual {
       );
 }
 
+/** Puts the result of `judgeCertificate` into words, in English and Japanese. */
 export function describeCertificate(judged: JudgedCertificate, name: string | null = null): AnswerWords {
   const { sequence, verdict, audited } = judged.audit.statement;
   const outcome = {
@@ -111,6 +116,7 @@ export function describeCertificate(judged: JudgedCertificate, name: string | nu
   );
 }
 
+/** Says in English and Japanese why evidence was refused. */
 export function describeRefusal(refusal: Refusal): AnswerWords {
   const answer = answerOfRefusal(refusal.codes);
   const [tone, word] =

@@ -53,6 +53,7 @@ export function trustOfGenesis(genesis: Genesis, at?: TaiNs): BundleTrust {
   return { clusterId, policy, membership, trustAnchors, ...(at === undefined ? {} : { at }) };
 }
 
+/** The stable codes of a `BundleRefusal`. */
 export type BundleRefusalCode =
   | StatementRefusalCode
   | 'RECEIPT_MISSING'
@@ -72,6 +73,7 @@ export type BundleRefusalCode =
   | 'OTHER_POLICY'
   | 'DATE_CONTRADICTED';
 
+/** Why a certificate with its receipt did not verify. */
 export interface BundleRefusal {
   readonly ok: false;
   /** Every reason found, the most fundamental first (docs/reference/formats.md, "A certificate with its receipt"). */
@@ -79,6 +81,7 @@ export interface BundleRefusal {
   readonly message: string;
 }
 
+/** A certificate whose signature and inclusion in the log are verified. `judgeCertificate` says whether it is in doubt. */
 export interface VerifiedBundle extends Omit<VerifiedStatement, 'ok'> {
   readonly ok: true;
   readonly receipt: ReceiptBundle;
@@ -88,6 +91,7 @@ export interface VerifiedBundle extends Omit<VerifiedStatement, 'ok'> {
   readonly recoveries: readonly RecoveredBoundary[];
 }
 
+/** The result of `verifyCertificateBundle`; `ok` tells the two cases apart. */
 export type BundleVerification = VerifiedBundle | BundleRefusal;
 
 /**

@@ -17,6 +17,7 @@ import { oneOf, record } from '../../base/der-codec.js';
 export const confirmations = ['reference', 'peers'] as const;
 export type ConfirmedBy = (typeof confirmations)[number];
 
+/** How the clock of the measuring node was confirmed before the certificate was signed. */
 export interface ClockConfirmation {
   /** What agreed with the clock after the measurement, which shows that the clock was right before and after it. */
   readonly by: ConfirmedBy;

@@ -74,6 +74,7 @@ export type StatementRefusalCode =
   | 'WRONG_SIGNER'
   | 'OUTSIDE_VALIDITY';
 
+/** Why a time-audit certificate did not verify. */
 export interface StatementRefusal {
   readonly ok: false;
   readonly code: StatementRefusalCode;
@@ -81,6 +82,7 @@ export interface StatementRefusal {
   readonly message: string;
 }
 
+/** A time-audit statement whose signature and certificate path are verified. */
 export interface VerifiedStatement {
   readonly ok: true;
   readonly statement: TimeAuditStatement;
@@ -91,8 +93,10 @@ export interface VerifiedStatement {
   readonly path: readonly Certificate[];
 }
 
+/** The result of `verifyStatement`; `ok` tells the two cases apart. */
 export type StatementVerification = VerifiedStatement | StatementRefusal;
 
+/** The roots that `verifyStatement` trusts, and what else it demands of a certificate. */
 export interface StatementTrust {
   /** DER root certificates. */
   readonly trustAnchors: readonly Uint8Array[];

@@ -104,6 +104,7 @@ export type StatementErrorCode =
   | 'STATEMENT_INCONSISTENT'
   | 'UNKNOWN_CRITICAL_EXTENSION';
 
+/** Thrown when a time-audit statement is not valid. Its `code` says why. */
 export class StatementError extends CodedError<StatementErrorCode> {
   override readonly name = 'StatementError';
 }

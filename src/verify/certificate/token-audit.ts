@@ -8,6 +8,7 @@
 import { int64, octets, oneOf, record } from '../../base/der-codec.js';
 import { durNs, type DurNs } from '../../time/types.js';
 
+/** What a certificate adds if the audit measured the TSA by its RFC 3161 tokens. */
 export interface TokenAudit {
   readonly method: 'rfc3161';
   /** The step of `genTime` in the tokens: one second if it has no fraction. */

@@ -26,6 +26,7 @@ import {
 /** With an older list of doubts, a yes is only provisional. */
 export const MAX_DOUBTS_AGE = 7n * DAY;
 
+/** A verified public evidence file of one TSA, with a function that judges the TSA's tokens by it. */
 export interface EvidenceJudge {
   readonly ok: true;
   /** A `TokenJudge` for `checkDocuments`. */

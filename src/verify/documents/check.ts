@@ -11,6 +11,7 @@ import { isCovered, type CheckRow, type Outcome } from './rows.js';
 import type { DocumentFile } from './source.js';
 import { isStamp, type FoundStamp } from './stamp.js';
 
+/** The options of `checkDocuments`: the period whose stamps are checked, and a callback for progress. */
 export interface CheckOptions {
   /** Leaves out the stamps before this instant, but only those that are for their document and of a TSA in the evidence. */
   readonly from?: TaiNs | null;

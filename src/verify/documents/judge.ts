@@ -10,6 +10,7 @@ import { tsaNameIn } from '../answer/tsa-name.js';
 import type { JudgedMoment, MomentRefusal } from '../moment/index.js';
 import type { TimeStampToken } from '../time-stamp-token.js';
 
+/** The answer for one token, with its reason and the TSA that made it. */
 export interface TokenVerdict {
   readonly answer: Answer;
   /** A short clause without a final stop. */
@@ -19,6 +20,7 @@ export interface TokenVerdict {
   readonly knownAt: TaiNs | null;
 }
 
+/** A function that gives `checkDocuments` the answer for each token. */
 export interface TokenJudge {
   /** Must verify the token's signature. @returns null if no unit in the evidence signed it */
   (token: TimeStampToken, bytes: Uint8Array): TokenVerdict | null | Promise<TokenVerdict | null>;
@@ -53,7 +55,7 @@ const precedence: readonly Answer[] = [
   'notShown',
 ];
 
-/** For evidence about several TSAs, or of several dates. */
+/** Makes one judge of several, for evidence about several TSAs or of several dates. */
 export const combineJudges =
   (judges: readonly TokenJudge[]): TokenJudge =>
   async (token, bytes) => {

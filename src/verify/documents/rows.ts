@@ -4,6 +4,7 @@ import type { TaiNs } from '../../time/types.js';
 import type { Answer } from '../answer/answer.js';
 import type { Bilingual } from '../answer/text.js';
 
+/** What a time-stamp in or beside a document covers. */
 export type StampKind =
   /** A document time-stamp of a PDF. */
   | 'document'
@@ -16,6 +17,7 @@ export type StampKind =
   /** A token in a file of its own. */
   | 'token';
 
+/** The answer in a `CheckRow`: that for a time-stamp, or a finding about the file. */
 export type RowAnswer =
   | Answer
   | 'unstampedBytes'
@@ -31,6 +33,7 @@ export interface Outcome {
   readonly reason: Bilingual;
 }
 
+/** One result of `checkDocuments`: the answer for a time-stamp, or a finding about a file. */
 export interface CheckRow extends Outcome {
   readonly file: string;
   /** The file beside `file` with which the stamp was compared. */
@@ -48,8 +51,10 @@ export interface CheckRow extends Outcome {
   readonly isExtended: boolean;
 }
 
+/** The number of rows with each answer. */
 export type Totals = Partial<Record<RowAnswer, number>>;
 
+/** Adds the answer of one row to `totals`, in place. */
 export function countRow(totals: Totals, { answer }: Outcome): void {
   totals[answer] = (totals[answer] ?? 0) + 1;
 }
@@ -57,7 +62,7 @@ export function countRow(totals: Totals, { answer }: Outcome): void {
 export const isCovered = (answer: string): boolean =>
   ['yes', 'yesWithoutInterlock', 'provisional'].includes(answer);
 
-/** A run without any row has shown nothing, and so is `incomplete`. */
+/** Sums up a check of documents. A check without any row has shown nothing, and so is `incomplete`. */
 export function overallResult(totals: Totals): 'yes' | 'provisional' | 'incomplete' | 'altered' {
   const answers = Object.keys(totals);
   if (answers.includes('altered')) return 'altered';

@@ -3,6 +3,7 @@
 import { createHasher, type HashName } from '../../base/crypto.js';
 import { messageOf } from '../../base/thrown.js';
 
+/** Random access to the bytes of a file, so that a large document need not be in memory. */
 export interface ByteSource {
   readonly size: number;
   /** Is never asked for bytes beyond `size`. If it rejects, the file is reported as unreadable. */
@@ -10,6 +11,7 @@ export interface ByteSource {
   close?(): void;
 }
 
+/** A file for `checkDocuments`, which opens it when it is needed. */
 export interface DocumentFile {
   /** The path to show. It also decides which token lies beside which document. */
   readonly name: string;
@@ -20,6 +22,7 @@ export interface DocumentFile {
 
 export const CHUNK_BYTES = 1 << 20;
 
+/** Makes a `ByteSource` of bytes in memory. */
 export const bytesSource = (bytes: Uint8Array): ByteSource => ({
   size: bytes.length,
   read: (offset, length) => Promise.resolve(bytes.subarray(offset, offset + length)),
@@ -30,7 +33,7 @@ interface BlobLike {
   slice(start: number, end: number): { arrayBuffer(): Promise<ArrayBuffer> };
 }
 
-/** For a `File` in a browser, or the result of `fs.openAsBlob`. */
+/** Makes a `ByteSource` of a `File` in a browser, or of the result of `fs.openAsBlob`. */
 export const blobSource = (blob: BlobLike): ByteSource => ({
   size: blob.size,
   read: async (offset, length) => new Uint8Array(await blob.slice(offset, offset + length).arrayBuffer()),

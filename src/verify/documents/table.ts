@@ -26,6 +26,7 @@ const kindNames: Readonly<Record<StampKind, Bilingual>> = {
   token: bilingual('token file', 'トークンファイル'),
 };
 
+/** The titles of the columns that `rowCells` fills, in English and Japanese. */
 export const columnTitles: readonly Bilingual[] = [
   bilingual('File', 'ファイル'),
   bilingual('Time', '時刻'),
@@ -34,6 +35,7 @@ export const columnTitles: readonly Bilingual[] = [
   bilingual('Reason', '理由'),
 ];
 
+/** The sentence for a table of results that says what `checkDocuments` does not judge. */
 export const notJudgedNote = bilingual(
   'Not judged: who signed a document, and whether a certificate was revoked.',
   '署名者が誰であるか、証明書が失効していないかは判定しません。',
@@ -95,6 +97,7 @@ export function csvCells(row: CheckRow, language: Language): readonly string[] {
   ];
 }
 
+/** Sums up a check of documents in one line, in English and Japanese. */
 export function totalsText(totals: Totals, fileCount: number): Bilingual {
   const counted = Object.entries(headwords).flatMap(([answer, [, { en, ja }]]) => {
     const count = totals[answer as RowAnswer];

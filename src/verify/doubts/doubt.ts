@@ -54,6 +54,7 @@ export interface Amendment {
   readonly original: DoubtPeriod;
 }
 
+/** A period whose certificates or tokens may be wrong, with the cause and whom it concerns. */
 export interface Doubt extends DoubtPeriod {
   /** Leaf index of the record that caused it. Orders name a doubt by this number. */
   readonly id: number;

@@ -94,6 +94,7 @@ const readProvenList = (reader: CborReader): ProvenLeaf => ({
   path: reader.array('path', (item, path) => asBytes(item, { length: HASH_BYTES }, path), MAX_PATH_HASHES),
 });
 
+/** The content of a verified doubts file: the doubts of one device as of a date. */
 export interface VerifiedDoubts {
   readonly ok: true;
   /** The file says nothing about any other device: compare this with the device of the evidence. */
@@ -119,6 +120,7 @@ export type DoubtsRefusalCode =
   /** A list is not the one that the cluster recorded. */
   | 'DOUBTS_ALTERED';
 
+/** Why a doubts file did not verify. */
 export interface DoubtsRefusal {
   readonly ok: false;
   readonly codes: readonly DoubtsRefusalCode[];

@@ -20,6 +20,7 @@ export interface CheckpointNode {
   readonly key: Uint8Array;
 }
 
+/** The input of `checkpointPolicy`: the log's nodes, and how many nodes and sites must sign a checkpoint. */
 export interface CheckpointPolicyFacts {
   /** First line of every checkpoint of the log; see `logOrigin`. */
   readonly origin: string;
@@ -90,7 +91,10 @@ export function logOrigin(clusterId: string): string {
   return `${clusterId}/log`;
 }
 
-/** Checks the facts and makes a policy of them. @throws CheckpointPolicyError */
+/**
+ * Validates the nodes and the quorum, and makes the policy by which `verifyCheckpoint` judges.
+ * @throws CheckpointPolicyError
+ */
 export function checkpointPolicy(facts: CheckpointPolicyFacts): CheckpointPolicy {
   const { origin, quorum, distinctSites } = facts;
   if (!/^[^\s+]+$/u.test(origin)) throw invalid('the origin is empty or holds spaces or a plus sign');

@@ -21,6 +21,7 @@ import type { SignatureVerifier } from '../../base/crypto.js';
 import { HASH_BYTES } from './merkle.js';
 import { NoteError, parseNote, type Note, type NoteSignature } from './note.js';
 
+/** A state of the log: its number of records, and the Merkle root over them. */
 export interface Checkpoint {
   readonly origin: string;
   readonly size: number;
@@ -104,6 +105,7 @@ export function verifyCosignature(
   );
 }
 
+/** The time that a node states in its cosignature of a checkpoint. */
 export interface TimestampedLine {
   readonly node: string;
   /** POSIX seconds. */
@@ -116,6 +118,7 @@ export interface CheckpointLines {
   readonly timestamped: readonly TimestampedLine[];
 }
 
+/** Why a checkpoint was refused. */
 export type CheckpointReason =
   /** Not a note, or not a checkpoint. */
   | 'malformed'
@@ -132,6 +135,7 @@ export type CheckpointReason =
   /** No time-stamped line of a node other than the measurer. */
   | 'noIndependentTime';
 
+/** The result of `verifyCheckpoint`: the checkpoint with its signers, or the reasons for refusing it. */
 export type CheckpointVerdict =
   | { readonly ok: true; readonly checkpoint: Checkpoint; readonly lines: CheckpointLines }
   | {

@@ -18,6 +18,7 @@ export const MAX_NOTE_SIGNATURES = 64;
 export const ED25519_KEY_BYTES = 32;
 const KEY_ID_BYTES = 4;
 
+/** One signature line of a `Note`. */
 export interface NoteSignature {
   readonly name: string;
   /** 8 hexadecimal digits. A hint for finding the key; 32 bits prove nothing. */
@@ -26,6 +27,7 @@ export interface NoteSignature {
   readonly signature: Uint8Array;
 }
 
+/** A signed note (c2sp.org/signed-note): a text with signatures. Checkpoints have this form. */
 export interface Note {
   /** Ends with a newline. Its UTF-8 encoding is what is signed. */
   readonly text: string;
@@ -112,7 +114,10 @@ export function formatVerifierKey({ name, signatureType, key }: VerifierKey): st
   return `${name}+${keyIdOf(name, signatureType, key)}+${encoded}`;
 }
 
-/** @throws NoteError when the text is not a verifier key, or its key id does not match name, type and key */
+/**
+ * Parses the text form of a public key that verifies signed notes.
+ * @throws NoteError when the text is not a verifier key, or its key id does not match name, type and key
+ */
 export function parseVerifierKey(text: string): VerifierKey {
   const [, name, keyId, encoded] = /^([^\s+]+)\+([0-9a-f]{8})\+([A-Za-z0-9+/=]+)$/u.exec(text) ?? [];
   const payload = encoded === undefined ? null : fromBase64(encoded);

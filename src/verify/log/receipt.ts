@@ -29,6 +29,7 @@ import {
 import { MAX_NOTE_BYTES } from './note.js';
 import { MAX_PATH_HASHES } from './tlog-proof.js';
 
+/** The format version of a receipt. */
 export const RECEIPT_VERSION = 1;
 
 /** A leaf with its inclusion proof. */
@@ -41,6 +42,7 @@ export interface ProvenLeaf {
   readonly path: readonly Uint8Array[];
 }
 
+/** The content of a receipt: a certificate, its records with their inclusion proofs, and the checkpoint that they lead to. */
 export interface ReceiptBundle {
   /** The record that issued the certificate. */
   readonly issuance: ProvenLeaf;
@@ -58,6 +60,7 @@ export interface ReceiptBundle {
   readonly members?: readonly MembershipStep[];
 }
 
+/** Why a receipt was refused. */
 export type ReceiptReason =
   /** There is no receipt. */
   | 'missing'
@@ -86,10 +89,12 @@ interface RefusedLeaves {
 
 export type LeavesVerdict = VerifiedLeaves | RefusedLeaves;
 
+/** The result of `verifyReceipt`; `ok` tells the two cases apart. */
 export type ReceiptVerdict =
   | (VerifiedLeaves & { readonly bundle: ReceiptBundle })
   | (RefusedLeaves & { readonly bundle?: ReceiptBundle });
 
+/** What `verifyReceipt` trusts: whose signatures make a checkpoint valid, and how signatures are verified. */
 export interface ReceiptTrust {
   /** Policy of the membership that the verifier starts from: the first one, or one that it knows from another source. */
   readonly policy: CheckpointPolicy;

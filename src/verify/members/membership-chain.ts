@@ -79,12 +79,16 @@ export interface MembershipTrust {
   readonly people: People;
 }
 
-/** For a verifier that has only the genesis. @param genesis as returned by `verifyGenesis` */
+/**
+ * Makes the `MembershipTrust` of a verifier that has only the genesis.
+ * @param genesis as returned by `verifyGenesis`
+ */
 export const membershipTrust = (genesis: Genesis): MembershipTrust => ({
   first: membershipOfGenesis(genesis),
   people: peopleOfGenesis(genesis),
 });
 
+/** The result of `followMembership`: the members after the last step, or why a step was refused. */
 export type FollowedMembership =
   | {
       readonly ok: true;

@@ -23,6 +23,7 @@ import { memberBody, type MembershipOrder } from './membership-orders.js';
 /** `standby`: a live copy of the log that neither votes nor cosigns, until it is promoted. */
 export type MemberRole = GenesisMember['kind'] | 'standby';
 
+/** A node of the cluster, with its role, keys and address. */
 export interface Member extends Omit<GenesisMember, 'kind'> {
   readonly kind: MemberRole;
   /** DER SubjectPublicKeyInfo of its TLS key; null for members of the genesis, which the cluster's CA vouches for. */
@@ -34,6 +35,7 @@ export interface Member extends Omit<GenesisMember, 'kind'> {
 /** What is kept of a former member. */
 export type FormerMember = Pick<Member, 'id' | 'site' | 'issuingKey' | 'issuingCertificate' | 'logKey'>;
 
+/** One version of the cluster's list of members, with the quorum that its checkpoints need. */
 export interface Membership {
   /** 0 for the members of the genesis; grows by one with every change that takes effect. */
   readonly version: number;

@@ -38,6 +38,7 @@ export interface StampedCheckpoint {
   readonly token: Uint8Array;
 }
 
+/** A checkpoint that an outside service has time-stamped, with proofs that certificates are in its tree. */
 export interface ProvingAnchor extends StampedCheckpoint {
   /** The paths of `certificate` records in the checkpoint's tree. The receipts have the records themselves. */
   readonly proofs: readonly Omit<ProvenLeaf, 'leaf'>[];
@@ -99,11 +100,13 @@ export function verifyAnchor(anchor: StampedCheckpoint, roots: readonly Uint8Arr
   return 'cause' in issuer ? issuer.reason : { tree, time: token.seconds, signer: issuer.name };
 }
 
+/** The outside time-stamp that shows by when an audit existed. */
 export interface AuditAnchor extends Pick<AnchoredTree, 'time' | 'signer'> {
   /** `late`: more than two days after the audit. `early`: before it, so the clock of the service or of the TAA was wrong. */
   readonly timing: 'inTime' | 'late' | 'early';
 }
 
+/** The result of `judgeAnchors`: the outside time-stamp of each audit, and why others were refused. */
 export interface JudgedAnchors {
   /** The audits on which the answer rests, oldest first, each with the earliest time-stamp that covers it. */
   readonly audits: readonly { readonly sequence: number; readonly anchor: AuditAnchor | null }[];
@@ -112,6 +115,7 @@ export interface JudgedAnchors {
 }
 
 /**
+ * Finds out from outside time-stamps since when the audits behind an answer have existed.
  * @param moment as `judgeMoment` returned it
  * @param roots DER root certificates of the outside services that the caller trusts
  */

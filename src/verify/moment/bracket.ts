@@ -14,6 +14,7 @@ import { MAX_NOTE_BYTES } from '../log/note.js';
 import { provenLeafBody, readProvenLeaf, type ProvenLeaf } from '../log/receipt.js';
 import { MAX_UNITS_BYTES, type SaltedUnits } from './units.js';
 
+/** The format version of a bracket without doubts. See also `DOUBTED_BRACKET_VERSION`. */
 export const BRACKET_VERSION = 1;
 /** A bracket that carries a doubt. Verifiers that know nothing of doubts refuse this version; they would say yes to its audits. */
 export const DOUBTED_BRACKET_VERSION = 2;
@@ -30,6 +31,7 @@ export interface LogExcerpt {
   readonly records: readonly ProvenLeaf[];
 }
 
+/** The evidence about one moment: the records of a device's audits around it, with their proofs. */
 export interface Bracket extends LogExcerpt {
   readonly units: SaltedUnits | null;
   /** The doubts file of the device. It is present only if a doubt applied to the moment when the bracket was made. */
@@ -69,6 +71,7 @@ export const readSaltedUnits = (reader: CborReader): SaltedUnits => ({
   body: reader.bytes('body', { max: MAX_UNITS_BYTES }),
 });
 
+/** Encodes a bracket as a file. Inverse of `decodeBracket`. */
 export const encodeBracket = ({ units, doubts, ...excerpt }: Bracket): Uint8Array =>
   encode({
     v: doubts === undefined ? BRACKET_VERSION : DOUBTED_BRACKET_VERSION,

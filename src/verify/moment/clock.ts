@@ -14,6 +14,7 @@ import {
 } from './audits.js';
 import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
 
+/** Whether audits vouch for the TSA's clock at a moment, and on what grounds or why not. */
 export type ClockAnswer =
   /**
    * `sameSession` is false if the TSA's program restarted in between, or its URL was changed if it is audited by token. The two audits

@@ -11,6 +11,7 @@ import type { Evidence } from './evidence.js';
 import type { JudgedMoment } from './index.js';
 import { lapseDuring } from './standing.js';
 
+/** What is known of one of the devices that share a time-stamping unit, any of which may have made a token. */
 export interface GroupMember {
   readonly device: string;
   readonly state:

@@ -60,6 +60,7 @@ export interface MomentParts {
   readonly failure: FailedAudit | null;
 }
 
+/** The answer of `judgeMoment`, with the audits and findings that it rests on. */
 export interface JudgedMoment extends Judged, MomentParts {
   /** A cause of doubt that the evidence itself shows, while no current doubts file gives its period. The answer is then `notShown`. */
   readonly unexplained: 'deviceKey' | 'recovery' | null;
@@ -78,6 +79,7 @@ export interface MomentQueryRefusal {
   readonly messageJa: string;
 }
 
+/** Why `judgeMoment` could not answer from the given evidence. */
 export type MomentRefusal =
   | BundleRefusal
   | EvidenceRefusal
@@ -86,6 +88,7 @@ export type MomentRefusal =
   | MomentQueryRefusal;
 
 /**
+ * Verifies evidence, and says whether a TSA's clock was vouched for at a moment and whether the TSA was permitted to issue.
  * @param files receipts of one device or its bracket and supplement, and its doubts file, in any order; for a token also those of the other
  *   devices of its group. Of several doubts files the newest counts
  * @param trust without `at`: the evidence is judged for its own moment

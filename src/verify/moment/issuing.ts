@@ -21,6 +21,7 @@ import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
 import { STOPS_SETTLE_AFTER, type Restriction } from './restriction.js';
 import { lapseDuring } from './standing.js';
 
+/** Whether the TSA was permitted to issue at a moment, and if not, why. */
 export type IssuingAnswer =
   /** `settled`: it is too late for a stop that was in effect then to be recorded. */
   | { readonly permitted: true; readonly settled: boolean }

@@ -14,6 +14,7 @@ import type { CborMap } from '../../base/cbor.js';
  */
 export const STOPS_SETTLE_AFTER = 2n * 86_400n * NS_PER_S;
 
+/** A recorded stop or release of a device, or the refusal of one of its keys. */
 export interface Restriction {
   readonly device: string;
   readonly kind: 'stopped' | 'released' | 'keySuspended' | 'keyCompromised';

@@ -13,6 +13,7 @@ import type { Standing, StandingsDuring } from './standing.js';
 import { matchUnit } from './unit-match.js';
 import { unitCertificatesIn, unitsOf, withoutIssuers, type SaltedUnits } from './units.js';
 
+/** Whether a token was signed by a time-stamping unit that was registered for the device, and if not, why. */
 export type SignerAnswer =
   /** `renewed`: the token names another certificate of the unit's key, which is not registered. */
   | { readonly registered: true; readonly unit: UnitCertificate; readonly renewed?: true }

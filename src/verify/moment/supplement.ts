@@ -15,6 +15,7 @@ export const MAX_SUPPLEMENT_RECEIPTS = 64;
 export const MAX_SUPPLEMENT_RECORDS = 512;
 export const MAX_SUPPLEMENT_LISTS = 8;
 
+/** Further proven records and lists of units, for a moment that its bracket alone cannot answer. */
 export interface Supplement extends LogExcerpt {
   readonly units: readonly SaltedUnits[];
 }

@@ -17,15 +17,16 @@ export const MAX_GROUP = 32;
 export const MAX_UNITS_BYTES = 1 << 19;
 const LIMITS = { maxBytes: MAX_UNITS_BYTES, maxDepth: 2 };
 
-/** DER certificates, as registered. */
+/** The DER certificates of a device's time-stamping units, as registered. */
 export type Units = readonly Uint8Array[];
 
-/** The list as it was registered, with the salt of its hash. */
+/** A list of time-stamping units as it was registered, with the salt of its hash. */
 export interface SaltedUnits {
   readonly salt: Uint8Array;
   readonly body: Uint8Array;
 }
 
+/** Encodes the certificates of a device's time-stamping units. Inverse of `decodeUnits`. */
 export const encodeUnits = (certificates: Units): Uint8Array => encode({ v: 1, certificates });
 
 /** Null if the body is not a list of units. The certificates are not parsed here; an unreadable one matches no token. */

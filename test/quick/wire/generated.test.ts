@@ -96,3 +96,15 @@ test('an addition breaks nothing', (t) => {
   const added = { ...published, 'field taa.v1.Hello.locale': '99 TYPE_STRING LABEL_OPTIONAL' };
   t.deepEqual(breakingChanges(published, added), []);
 });
+
+test('every export of taa/sdk and taa/verify has a doc comment', async (t) => {
+  const { exportsOf } = (await import(join(root, 'scripts/reference/api.js'))) as {
+    readonly exportsOf: (library: string) => readonly { readonly name: string; readonly comment: string }[];
+  };
+  const all = ['sdk', 'verify'].flatMap((library) => exportsOf(library));
+  t.true(all.length > 150);
+  t.deepEqual(
+    all.filter(({ comment }) => comment === '').map(({ name }) => name),
+    [],
+  );
+});

@@ -1,0 +1,87 @@
+// The references of `taa/sdk` and `taa/verify`, from the declaration files that users of the package get.
+import { join } from 'node:path';
+import ts from 'typescript';
+import { code, made, root } from './markdown.js';
+
+const declarationsOf = (name) => join(root, 'dist', 'src', name, 'index.d.ts');
+
+let program;
+/** Made once for both pages. Only names and comments are read, so the standard library is not needed. */
+const loadProgram = () =>
+  (program ??= ts.createProgram(['sdk', 'verify'].map(declarationsOf), {
+    module: ts.ModuleKind.NodeNext,
+    noLib: true,
+    types: [],
+  }));
+
+const sections = {
+  Functions: ts.SymbolFlags.Function,
+  Classes: ts.SymbolFlags.Class,
+  Constants: ts.SymbolFlags.Variable,
+  Types: ts.SymbolFlags.Type,
+};
+
+function signatureOf(declaration, name) {
+  const keyword = ts.isVariableDeclaration(declaration) ? 'const ' : '';
+  return `${keyword}${declaration.getText()}`
+    .replace(/^(export )?(declare )?/, '')
+    .replace(new RegExp(`\\b${declaration.name.text}\\b`), name)
+    .replace(/^ *#private;\n/m, '')
+    .replaceAll(/import\("[^"]+"\)\./g, '')
+    .replaceAll(/^ +/gm, (indent) => indent.replaceAll('    ', '  '));
+}
+
+const tagTitles = { param: 'Parameter', returns: 'Returns', throws: 'Throws' };
+
+function tagLine({ name, text = [] }) {
+  const parts = text.map((part) => (part.kind === 'parameterName' ? `${code(part.text)}:` : part.text));
+  return `- ${tagTitles[name] ?? name} ${parts.join('').replaceAll(/\s+/g, ' ')}`;
+}
+
+/** @returns every export of `taa/NAME`, in alphabetical order */
+export function exportsOf(name) {
+  const checker = loadProgram().getTypeChecker();
+  const module = checker.getSymbolAtLocation(loadProgram().getSourceFile(declarationsOf(name)));
+  return checker
+    .getExportsOfModule(module)
+    .map((exported) => {
+      const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
+      const isTypeOnly = exported.declarations.some(ts.isTypeOnlyExportDeclaration);
+      return {
+        name: exported.name,
+        section: isTypeOnly ? 'Types' : Object.keys(sections).find((title) => symbol.flags & sections[title]),
+        signature: symbol.declarations
+          .map((declaration) => signatureOf(declaration, exported.name))
+          .join('\n'),
+        comment: ts.displayPartsToString(symbol.getDocumentationComment(checker)),
+        tags: symbol.getJsDocTags(checker).map(tagLine),
+      };
+    })
+    .sort((a, b) => a.name.localeCompare(b.name, 'en'));
+}
+
+const entry = ({ name, signature, comment, tags }) =>
+  [`### ${code(name)}`, `\`\`\`ts\n${signature}\n\`\`\``, comment, tags.join('\n')]
+    .filter(Boolean)
+    .join('\n\n');
+
+function page(name, introduction) {
+  const all = exportsOf(name);
+  const parts = Object.keys(sections).flatMap((title) => {
+    const entries = all.filter(({ section }) => section === title).map(entry);
+    return entries.length === 0 ? [] : [`## ${title}`, ...entries];
+  });
+  return `${[`# The exports of ${code(`taa/${name}`)}`, `${introduction}\n${made(`src/${name}/index.ts`)}`, ...parts].join('\n\n')}\n`;
+}
+
+export const sdkPage = () =>
+  page(
+    'sdk',
+    'A TSA uses this library to have its clock audited. Begin with `connect`, and with [the guide](../guides/tsa/sdk.md).',
+  );
+
+export const verifyPage = () =>
+  page(
+    'verify',
+    'This library verifies [evidence](formats.md) offline. Begin with `verifyGenesis`, and go on with `judgeCertificate`, `judgeMoment` or\n`checkDocuments`.',
+  );
