@@ -17,7 +17,7 @@ function completer(program: string): (line: string) => string {
 
 test('taactl completes commands, options and their choices', (t) => {
   const complete = completer('taactl');
-  t.is(complete('no'), 'node notice');
+  t.is(complete('no'), 'notice node');
   t.is(complete('clock leap '), 'show approve enter');
   t.is(complete('nodes ls --w'), '--watch');
   t.is(complete('client stop tsa-1 --d'), '--dry-run');
