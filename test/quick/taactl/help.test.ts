@@ -8,10 +8,13 @@ import { taad } from '../../../cmd/taad/help.js';
 import { refusalOf, wordsOf } from '../../support/taactl/documented-commands.js';
 import { taactl } from '../../support/taactl/run.js';
 
-const program = await describeProgram();
-const commands = [program, taad, agent].flatMap((owner) =>
-  everyCommand(owner).map((command) => ({ ...command, name: usageOf(owner, { ...command, synopsis: '' }) })),
-);
+const allCommands = async () =>
+  [await describeProgram(), taad, agent].flatMap((owner) =>
+    everyCommand(owner).map((command) => ({
+      ...command,
+      name: usageOf(owner, { ...command, synopsis: '' }),
+    })),
+  );
 
 /** Add a verb here when a new summary needs it. */
 const verbs =
@@ -24,8 +27,8 @@ Withdraw Write`.split(/\s+/);
 
 const helpOf = async (line: string): Promise<string> => (await taactl([...wordsOf(line), '--help'])).out;
 
-test('the summary of every command is one short line that begins with a verb', (t) => {
-  const wrong = commands.filter(
+test('the summary of every command is one short line that begins with a verb', async (t) => {
+  const wrong = (await allCommands()).filter(
     ({ summary }) =>
       !verbs.includes(summary.split(/[ ,]/)[0] ?? '') || summary.length > 80 || summary.endsWith('.'),
   );
@@ -35,8 +38,8 @@ test('the summary of every command is one short line that begins with a verb', (
   );
 });
 
-test('every command has an example of itself, and explains each of its arguments and flags', (t) => {
-  for (const command of commands) {
+test('every command has an example of itself, and explains each of its arguments and flags', async (t) => {
+  for (const command of await allCommands()) {
     t.true(
       examplesOf(command).some((example) => `${example} `.includes(`${command.name} `)),
       command.name,
@@ -47,7 +50,7 @@ test('every command has an example of itself, and explains each of its arguments
 });
 
 test('the parser of taactl accepts every example in its help', async (t) => {
-  for (const example of everyCommand(program).flatMap(({ examples }) => examples)) {
+  for (const example of everyCommand(await describeProgram()).flatMap(({ examples }) => examples)) {
     const text = example.split('\n').at(-1) ?? '';
     t.is(await refusalOf({ text, args: wordsOf(text).slice(1), isWhole: true }), null, text);
   }

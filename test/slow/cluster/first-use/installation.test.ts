@@ -163,7 +163,7 @@ test('the manual pages are well formed and have every command with its options; 
     incomplete.map(({ words }) => words.join(' ')),
     [],
   );
-  t.regex(shown('man1/taactl.1.gz'), /--endpoints value.*EXIT STATUS.* 4 +verification failed/s);
+  t.regex(shown('man1/taactl.1.gz'), /--endpoints VALUE.*EXIT STATUS.* 4 +verification failed/s);
   t.regex(shown('man8/taad.8.gz'), /--check-config FILE\n +check a configuration file/);
 
   const completed = (program: string, word: string): string =>
