@@ -158,7 +158,7 @@ test('every metric is described, named by area with its unit, and scraping twice
   );
   t.true(helps.length >= 35);
   for (const [, name = '', help = ''] of helps) {
-    t.regex(name, /^taa_(node|raft|clock|audit|rpc|storage|compliance)_[a-z_]+$/);
+    t.regex(name, /^taa_(node|raft|link|clock|audit|rpc|storage|compliance)_[a-z_]+$/);
     t.true(help.length >= 15, `${name}: ${help}`);
     t.is(types.get(name) === 'counter', name.endsWith('_total'), name);
   }
