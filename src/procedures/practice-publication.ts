@@ -27,10 +27,11 @@ import {
 import type { ClusterAccess } from '../client/connection.js';
 import { usageError } from '../client/errors.js';
 import { sendDocuments, textsDocument } from '../operator/register/entry-documents.js';
-import { existsSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { readInstant } from '../files/written-instant.js';
 import { builtinLeapTable } from '../time/leap-table.js';
+import { writeFileAtomicallySync } from '../files/new-file.js';
 import { refuseExisting, writeTogether } from '../operator/new-files.js';
 
 export interface PublicationInput {
@@ -129,7 +130,7 @@ function requirePublishable(
 ): void {
   if (version.url === '') throw usageError('give --url: the address at which everybody can read the policy');
   if (published === null && input.responsible === undefined)
-    throw usageError('give --responsible: who looks at the policy again once a year');
+    throw usageError('give --responsible: the person who reviews the policy once a year');
   const last = published?.newest ?? null;
   if (last === null) return;
   const said = ({ url, texts }: PracticeVersion): string =>
@@ -159,9 +160,7 @@ function writePages(to: string, pages: readonly { name: string; contents: Uint8A
   writeTogether(fresh, to);
   for (const { file, contents } of earlier.filter((page) => !readFileSync(page.file).equals(page.contents))) {
     // The web server must never see half a page.
-    rmSync(`${file}.new`, { force: true });
-    writeTogether([{ file: `${file}.new`, contents }]);
-    renameSync(`${file}.new`, file);
+    writeFileAtomicallySync(file, contents, 0o644);
   }
   return placed.map(({ file }) => file).sort();
 }
