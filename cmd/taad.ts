@@ -53,8 +53,7 @@ async function main(): Promise<void> {
   // By default SIGUSR1 opens Node's debugger to every user of this host, and this process holds decrypted keys.
   process.on('SIGUSR1', () => undefined);
   const [first = '', ...rest] = process.argv.slice(2);
-  // The script behind build-rocksdb has a help of its own.
-  if ([first, ...rest].includes('--help') && first !== 'build-rocksdb') {
+  if ([first, ...rest].includes('--help')) {
     const [{ helpText }, { taad }] = await Promise.all([
       import('./shared/help/text.js'),
       import('./taad/help.js'),

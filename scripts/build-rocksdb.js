@@ -48,7 +48,7 @@ function buildIn(folder) {
 }
 
 if (!existsSync(rocksdbPackage)) {
-  console.error('rocksdb is not there: install the program again.');
+  console.error('The rocksdb package is missing. Install the program again.');
   process.exit(1);
 }
 if (loads() && !values.force) {
@@ -58,7 +58,7 @@ if (loads() && !values.force) {
 try {
   accessSync(rocksdbPackage, constants.W_OK);
 } catch {
-  console.error(`${rocksdbPackage} is closed to this account: run this as the one that installed it (sudo).`);
+  console.error(`${rocksdbPackage} is not writable. Run this as the user who installed it, or with sudo.`);
   process.exit(1);
 }
 for (const tool of ['make', 'c++', 'python3']) {

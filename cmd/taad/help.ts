@@ -106,7 +106,11 @@ const installation = [
   }),
   simpleCommand('build-rocksdb', {
     summary: 'Compile RocksDB for this version of Node.js',
-    examples: ['taad build-rocksdb'],
+    details:
+      'The prebuilt RocksDB works only under Node.js 20. Compiling takes about 11 minutes, and needs npm, g++, make and python3. ' +
+      'Run it as the user who installed taad.',
+    options: [{ name: 'force', value: null, describe: 'compile even if RocksDB already loads' }],
+    examples: ['taad build-rocksdb', 'taad build-rocksdb --force'],
   }),
   simpleCommand('completion', {
     summary: 'Print a shell script that completes commands and flags',

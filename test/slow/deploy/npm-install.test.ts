@@ -112,7 +112,8 @@ test.serial('a tarball installs without compiling RocksDB, and brings the labora
   await run(folder, process.execPath, join(dist, 'src', 'pki', 'signers', 'pkcs11', 'cryptoki.js'));
 
   const taad = join(prefix, 'bin', 'taad');
-  t.regex(await run(folder, taad, 'build-rocksdb', '--help'), /^usage: /);
+  const script = join(dist, '..', 'scripts', 'build-rocksdb.js');
+  t.regex(await run(folder, process.execPath, script, '--help'), /^usage: /);
   const empty = newFolder('empty');
   const output = await run(empty, taad, 'lab', '--once');
   const report = JSON.parse(output.split('\n').at(-1) ?? '') as { readonly verified: boolean };
