@@ -76,7 +76,7 @@ export function checkTokens({ directory, gate }: AgentConfig): readonly Finding[
         finding(
           'note',
           'UNIT_AWAITS_APPROVAL',
-          'the agent has not taken up the new unit yet; check again, and see its log',
+          'the agent has not loaded the new unit yet; check again, and see its log',
         ),
       );
     if (findings.length > 0) return findings;

@@ -88,6 +88,6 @@ export function explainMissingLeader(
   // The answers are from different moments.
   if (answer !== undefined && 'value' in answer) return 'leadership is changing; ask again in a few seconds';
   return answer !== undefined
-    ? `${leader} leads and does not answer; taactl status says why`
-    : `${leader} leads and is not among the endpoints; add ${leader}=HOST:PORT, its administration listener, to --endpoints or the context`;
+    ? `${leader} is the leader, but does not answer; taactl status says why`
+    : `${leader} is the leader, but is not among the endpoints; add ${leader}=HOST:PORT, its administration listener, to --endpoints or the context`;
 }

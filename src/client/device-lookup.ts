@@ -37,7 +37,7 @@ export function selectDevice<T extends Named>(devices: readonly T[], text: strin
   const named = [found, ...others].slice(0, MAX_CANDIDATES).map((each) => `${nameOf(each)} (${each.device})`);
   const more = others.length + 1 - named.length;
   throw usageError(
-    `${text} may be any of ${named.join(', ')}${more === 0 ? '' : ` and ${more} more`}; give more of the name, or the id`,
+    `${text} matches ${named.join(', ')}${more === 0 ? '' : ` and ${more} more`}; give more of the name, or the id`,
   );
 }
 

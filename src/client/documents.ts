@@ -69,9 +69,6 @@ export async function fetchSalted(connection: Connection, hash: Uint8Array): Pro
     const bytes = concat(parts);
     if (hexOf(saltedHash(new Uint8Array(salt), bytes)) === hexOf(hash))
       return { salt: new Uint8Array(salt), bytes };
-    throw new RpcError(
-      'NOT_FOUND',
-      'the contents that this node has are not what the hash names; ask another node',
-    );
+    throw new RpcError('NOT_FOUND', 'the copy on this node does not match its hash; ask another node');
   }
 }

@@ -34,7 +34,7 @@ export class RequestFields<Asked extends FlatJson> {
   number(name: keyof Asked & string): number {
     const value = this.#fields.get(name);
     if (typeof value === 'number' && Number.isSafeInteger(value) && value >= 0) return value;
-    throw new Refusal('MALFORMED_MESSAGE', `${name} is a whole number from 0 on`);
+    throw new Refusal('MALFORMED_MESSAGE', `${name} must be a whole number, at least 0`);
   }
 
   flag(name: keyof Asked & string): boolean {

@@ -50,7 +50,7 @@ const remedies: Readonly<Record<string, readonly [problem: string, remedy: strin
   ELOOP: ['is a symbolic link that leads back to itself', 'correct the link'],
   EACCES: [
     'cannot be read by this account',
-    'change its owner or mode, or run this as the account that may (sudo -u)',
+    'change its owner or mode, or run this as an account that can read it (sudo -u)',
   ],
 };
 

@@ -146,7 +146,7 @@ function unreadableDayError(text: string, date: string): WrittenValueError {
   const problem = ambiguities.find(([form]) => form.test(date))?.[1];
   return new WrittenValueError(
     text,
-    problem ?? 'is not a day, or has more beside it than a weekday and a time of day',
+    problem ?? 'is not a day, or contains more than a date, a weekday and a time of day',
     EXAMPLE,
   );
 }

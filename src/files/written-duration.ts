@@ -39,7 +39,7 @@ export function readDuration(text: string): DurNs {
   if (/^\d+(\.\d+)?$/.test(plain))
     refuse('is not a length of time without a unit', `write e.g. ${plain}ms or ${plain}s`);
   if (/^\d+(:\d+)+$/.test(plain)) refuse('could be hours or minutes', 'write e.g. 1h30m or 1m30s');
-  if (/\d,\d/.test(plain)) refuse('has a comma', 'write decimals with a point, and thousands without a mark');
+  if (/\d,\d/.test(plain)) refuse('has a comma', 'write decimals with a point, and no thousands separator');
   const parts = Array.from(plain.matchAll(/(\d{1,15})(?:\.(\d{1,9}))?\s*(\p{L}+)\s*/gu));
   if (parts.length === 0 || parts.map(([part]) => part).join('') !== plain)
     refuse('is not a length of time', EXAMPLES);

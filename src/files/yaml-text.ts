@@ -109,7 +109,7 @@ function expandAliases(document: Document): unknown {
     // The parser's alias limit was hit: nested aliases can expand a few lines to gigabytes.
     if (!(cause instanceof ReferenceError)) throw cause;
     const problem = cause.message.startsWith('Excessive')
-      ? 'its aliases (*name) stand for too many values; write the values out'
+      ? 'its aliases (*name) expand to too many values; write the values out'
       : cause.message;
     throw new YamlError(1, problem, { cause });
   }

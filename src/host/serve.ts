@@ -97,7 +97,7 @@ async function startListeners(node: RunningNode, components: Components): Promis
       logger.notify({
         severity: 'warning',
         code: 'ACCEPT_FAILED',
-        message: `listen.${listener} cannot accept connections (${error.message}): this host is short of files or memory; end what uses them up`,
+        message: `listen.${listener} cannot accept connections (${error.message}): this host is short of files or memory; stop the program that uses them up`,
       }),
   });
   closers.add({ close: () => servers.close(STOP_GRACE_MS) });

@@ -102,7 +102,7 @@ export function readOutline(directory: string): ClusterOutline | null {
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }
-  throw new Error(`${file} is not of a laboratory; name another directory`);
+  throw new Error(`${file} does not belong to a laboratory; name another directory`);
 }
 
 /** Makes the files of a new cluster, or reads those that are there. */

@@ -40,7 +40,7 @@ export const isControl = (name: string): name is LabControl => Object.hasOwn(con
 
 const hindrances = {
   starting: { en: 'The laboratory is still starting.', ja: '実験環境を起動しています。' },
-  busy: { en: 'Wait until the last lever has done its work.', ja: '直前の操作が終わるまでお待ちください。' },
+  busy: { en: 'Wait until the previous action has finished.', ja: '直前の操作が終わるまでお待ちください。' },
   pulled: { en: 'That is so already.', ja: 'すでにその状態です。' },
   stopped: {
     en: 'First release the TSA that was stopped by an order.',
@@ -48,7 +48,7 @@ const hindrances = {
   },
   clocks: { en: 'First the clocks must serve time.', ja: '先に、時計が時刻を提供している必要があります。' },
   service: {
-    en: 'First every running node must be able to certify, and the line be whole.',
+    en: 'First every running node must be able to certify, and no line may be cut.',
     ja: '先に、回線がつながり、稼働中の全ノードが証明書を発行できる状態にしてください。',
   },
   year: {

@@ -99,10 +99,12 @@ function requireVoters(members: readonly GenesisMember[]): void {
     );
   if (members.length > MAX_VOTERS)
     throw new GenesisInputError(
-      `there are ${members.length} members, and ${MAX_VOTERS} can vote; order the others in later, as standbys`,
+      `there are ${members.length} members, and ${MAX_VOTERS} can vote; add the others later, as standbys`,
     );
   if (members.every(({ kind }) => kind === 'witness'))
-    throw new GenesisInputError('all members are witnesses, and none of them may lead; give a full one');
+    throw new GenesisInputError(
+      'all members are witnesses, which cannot lead; include at least one full member',
+    );
 }
 
 /** The roots of a genesis are final: none can be removed or added later. @throws GenesisInputError, IssueRefusedError */
@@ -128,9 +130,7 @@ function readMember(file: string, clusterId: string): GenesisMember {
   const member = readMemberFile(file, clusterId, '');
   const { kind, id, site, issuingKey, issuingCertificate, logKey, tlsIdentity } = member;
   if (kind !== 'standby') return { id, site, kind, issuingKey, issuingCertificate, logKey, tlsIdentity };
-  throw new GenesisInputError(
-    `${file}: a standby is no member of a genesis; order it in with taactl node add`,
-  );
+  throw new GenesisInputError(`${file}: a standby cannot be in a genesis; add it later with taactl node add`);
 }
 
 /**

@@ -22,7 +22,7 @@ const FIRST_VERSION = '3\n';
 const NEWEST_VERSION = '4\n';
 /** The content of VERSION while a directory is being created. Nothing in it has been acknowledged yet, so it can be discarded. */
 const CREATING = 'creating\n';
-const RESTORE = `Restore it from a copy of this very directory; if there is none, ${REPLACE_NODE_REMEDY}`;
+const RESTORE = `Restore it from a copy of this same directory; if there is none, ${REPLACE_NODE_REMEDY}`;
 
 export interface DirectoryIdentity {
   readonly clusterId: string;
@@ -87,7 +87,7 @@ export async function readVersion(layout: DirectoryLayout): Promise<DirectorySta
     throw new StoreError(
       'DIRECTORY_OLDER_VERSION',
       `${layout.path} was written before the first release, in format version ${text.trim()}`,
-      `In a laboratory begin anew with an empty directory; otherwise ${REPLACE_NODE_REMEDY}`,
+      `In a laboratory, start again with an empty directory; otherwise ${REPLACE_NODE_REMEDY}`,
     );
   }
   if (/^[1-9][0-9]{0,5}\n$/.test(text)) {

@@ -212,7 +212,7 @@ export class DocumentFiles {
       throw new StoreError(
         'DOCUMENTS_NO_ROOM',
         `documents of ${MAX_UNNAMED / 1e9} GB wait for an order that names them, which is the limit`,
-        'Give those orders; what nobody names is removed after 14 days',
+        'Give those orders; a document that no order names is removed after 14 days',
       );
     }
     const { bavail, bsize } = await statfs(this.#directory);
@@ -220,7 +220,7 @@ export class DocumentFiles {
     throw new StoreError(
       'DOCUMENTS_NO_ROOM',
       `the volume of ${this.#directory} has no room for a document of ${size} bytes: the last ${RESERVE / 2 ** 20} MiB are for the log`,
-      'Enlarge the volume, or remove what else is on it',
+      'Enlarge the volume, or remove other files from it',
     );
   }
 

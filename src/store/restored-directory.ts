@@ -77,7 +77,7 @@ async function requireEmpty(path: string): Promise<void> {
     throw new StoreError(
       'DIRECTORY_NOT_EMPTY',
       `${path} holds ${foreign.includes('VERSION') ? 'a data directory' : foreign.slice(0, 3).join(', ')}`,
-      'Nothing is overwritten, for it may be newer than the backup: stop the node, and move away what is there',
+      'Nothing is overwritten, because it may be newer than the backup: stop the node, and move its files away',
     );
   }
   const { uid } = await stat(path);

@@ -52,7 +52,7 @@ export class RunningNode {
     const layout = layoutOf(path);
     await requireComplete(
       layout,
-      'Correct `dataDirectory` in the configuration; a node that has never run has nothing to keep',
+      'Correct `dataDirectory` in the configuration; a node that has never run has nothing to back up',
     );
     const identity = await readIdentity(layout);
     await requireOwnership(layout);

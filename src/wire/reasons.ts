@@ -87,7 +87,7 @@ export const reasons = {
   OUTCOME_UNKNOWN: call('UNKNOWN', 'retry', {
     meaning: 'The leader changed or a message was lost: the command may or may not take effect.',
     remedy:
-      'Check with taactl audit tail whether it is on record, and order it again if not; the very same signed command takes effect at most once, however often it is sent.',
+      'Check with taactl audit tail whether it is on record, and order it again if not; a signed command takes effect at most once, however often it is sent.',
   }),
   SHUTTING_DOWN: call('UNAVAILABLE', 'retry', {
     meaning: 'The node is shutting down.',
@@ -169,7 +169,8 @@ export const reasons = {
     remedy: 'Check addresses, certificate and genesis file: they must be of the same cluster.',
   }),
   NOT_A_MEMBER: call('PERMISSION_DENIED', 'retry', {
-    meaning: 'The node is not a member of the cluster, or not yet, or not one that measures.',
+    meaning:
+      'The node is not a member of the cluster, has not joined yet, or is a member that does not audit.',
     remedy: 'Have an administrator add it (taactl node add), or connect to another node.',
   }),
   NODE_REMOVED: call('PERMISSION_DENIED', 'final', {
@@ -202,12 +203,12 @@ export const reasons = {
     remedy: 'Use the device id from Welcome, or ask an auditor to read it.',
   }),
   NOT_LABORATORY: call('FAILED_PRECONDITION', 'final', {
-    meaning: 'This call exists only in a laboratory, and by its genesis this cluster is none.',
+    meaning: 'This call exists only in a laboratory, and the genesis says that this cluster is not one.',
     remedy: 'Use a laboratory (taad lab).',
   }),
   NTP_KEY_NOT_ISSUED: call('FAILED_PRECONDITION', 'final', {
     meaning: 'The node could not give a device an NTP key.',
-    remedy: 'Correct what the message says, and repeat the command.',
+    remedy: 'Correct the problem that the message names, and repeat the command.',
   }),
   // Messages and limits
   MALFORMED_MESSAGE: call('INVALID_ARGUMENT', 'final', {
@@ -245,7 +246,7 @@ export const reasons = {
   // Commands and the log
   COMMAND_REFUSED: call('FAILED_PRECONDITION', 'final', {
     meaning: 'The command was committed and refused; the refusal is on record.',
-    remedy: 'Correct what the message says, and sign a new command.',
+    remedy: 'Correct the problem that the message names, and sign a new command.',
   }),
   DOCUMENT_NOT_TAKEN: call('UNAVAILABLE', 'retry', {
     meaning: 'The node did not store the document, for the reason that the message names; another one may.',
@@ -253,7 +254,7 @@ export const reasons = {
   }),
   DOCUMENT_NOT_SPREAD: call('UNAVAILABLE', 'retry', {
     meaning:
-      'The command names a document that too few nodes have on disk; it was not committed, and a lost disk cannot take the document with it.',
+      'The command names a document that too few nodes have on disk; it was not committed, because losing a disk could lose the document.',
     remedy:
       'Bring back the nodes that are missing (taactl status), and repeat; a document that no node has must be added again.',
   }),
@@ -276,7 +277,7 @@ export const reasons = {
     remedy: 'Connect to a node at another site; taactl service list says until when.',
   }),
   NOT_FOUND: call('NOT_FOUND', 'final', {
-    meaning: 'What was asked for does not exist here.',
+    meaning: 'The requested item does not exist on this node.',
     remedy: 'Check the name or number.',
   }),
   BEYOND_LOG: call('OUT_OF_RANGE', 'retry', {

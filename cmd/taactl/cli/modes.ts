@@ -52,5 +52,5 @@ export function explainModeError(parserMessage: string): string {
 export function requirePlainDryRun(args: readonly string[]): void {
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   if (args.some((arg, i) => /^--dry-?run/i.test(arg) && (arg.includes('=') || i > end)))
-    throw usageError('--dry-run takes no value, and stands before any --; nothing was done');
+    throw usageError('--dry-run takes no value, and must come before any --; nothing was done');
 }

@@ -202,7 +202,7 @@ function contextValues(found: Readonly<Record<string, unknown>>, path: string): 
     const known = contextKeys.find((candidate) => candidate === key);
     if (known === undefined || typeof value !== 'string') {
       throw usageError(
-        `${path}: ${key} in a context; the keys are name, ${contextKeys.join(', ')}, all texts`,
+        `${path}: ${key} in a context is unknown or not a string; the keys are name, ${contextKeys.join(', ')}`,
       );
     }
     values[known] =
@@ -217,7 +217,7 @@ function asMap(value: unknown, where: string): Readonly<Record<string, unknown>>
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) {
     return value as Readonly<Record<string, unknown>>;
   }
-  throw usageError(`${where}: a map of keys is expected`);
+  throw usageError(`${where}: write it as "key: value" lines`);
 }
 
 /** Whether the text is `host:port` with a port above zero. */

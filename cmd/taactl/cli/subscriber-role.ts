@@ -25,6 +25,6 @@ export function requireForSubscribers(words: readonly (string | number)[]): void
   throw new CliError(
     exitCodes.denied,
     'ROLE_NOT_ALLOWED',
-    `${['taactl', ...words].join(' ')} is for those who run or audit the TAA; with a subscriber's certificate you can use: ${all.join(', ')}, check, console`,
+    `${['taactl', ...words].join(' ')} is only for the staff and auditors of the TAA; with a subscriber's certificate you can use: ${all.join(', ')}, check, console`,
   );
 }

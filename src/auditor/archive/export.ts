@@ -74,7 +74,7 @@ export async function exportArchive(
 ): Promise<ExportResult> {
   const { genesis, hash } = verifyGenesis(source.genesisFile, nodeVerifier);
   if (trusted !== null && !equalBytes(hash, trusted.hash))
-    throw usageError('--genesis is of another cluster than the log that is to be exported');
+    throw usageError('--genesis belongs to a different cluster from the log');
   const offered = verifyHead(genesis, source.newest.note, source.newest.members);
   if ('problem' in offered)
     throw new ProofError(`the source's ${offered.file} ${offered.problem}; use another node or copy`);

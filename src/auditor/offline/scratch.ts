@@ -27,7 +27,7 @@ function createScratch(prefix: string, stopWriters?: () => void): Scratch {
     throw new StoreError(
       'DIRECTORY_UNUSABLE',
       `no private directory can be made in ${tmpdir()}: ${(cause as Error).message}`,
-      'Name one to which you may write, and which has room for a copy: TMPDIR=DIRECTORY',
+      'Name a writable directory that has room for a copy: TMPDIR=DIRECTORY',
       cause,
     );
   }

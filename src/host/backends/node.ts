@@ -211,7 +211,7 @@ export class NodeBackendAdapter {
         if (audit === undefined)
           throw new RpcError(
             'NOT_FOUND',
-            `audit ${sequence} of ${device} is none of the newest, which nodes remember; taactl cert get finds older ones in the log`,
+            `audit ${sequence} of ${device} is older than the audits that nodes keep in memory; taactl cert get finds older ones in the log`,
           );
         // The outcome is final: answering "not yet" would make the caller retry for ever.
         if (audit.outcome !== null && audit.outcome.kind !== 'certified')

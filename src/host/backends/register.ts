@@ -71,7 +71,7 @@ export class NodeRegisterBackend implements RegisterBackend {
     { role }: Parameters<RegisterBackend['read']>[2],
   ): Promise<DocumentPiece> {
     if (role === 'auditor' && !this.#isForAuditors(hash))
-      throw new RpcError('ROLE_NOT_ALLOWED', 'this document is only for those who run the TAA');
+      throw new RpcError('ROLE_NOT_ALLOWED', 'only the staff of the TAA may read this document');
     const { store } = this.#storage;
     // The file of an erased document may remain on disk for some seconds.
     const isErased = this.#state.erased.has(hexOf(hash));

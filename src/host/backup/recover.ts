@@ -125,7 +125,7 @@ export async function recover(configFile: string, recoveryFile: string): Promise
     await markRecovered(config.dataDirectory);
     return (
       `${config.node} goes on alone after entry ${act.lastIndex}, in term ${hardState.term}, with ${rest.size} records; ` +
-      'what only the lost nodes held is not among them. Start it, then order new members in (taactl node add); ' +
+      'what only the lost nodes held is not among them. Start it, then add new members (taactl node add); ' +
       'it is not ready until a second one votes. Every device is held until people release it: go on with taactl recovery review. ' +
       'The lost nodes must never run again\n'
     );
@@ -180,7 +180,7 @@ async function requireMatchingOrder(
     throw new RecoveryError(
       'RECOVERY_STALE',
       `the recovery was ordered over a log that ends at entry ${act.lastIndex} of term ${act.lastTerm}, ` +
-        `it ends at ${rest.lastIndex} of term ${rest.lastTerm}; have it ordered again over a new outline`,
+        `it ends at ${rest.lastIndex} of term ${rest.lastTerm}; print a new outline, and have a new order signed`,
     );
   }
   const now = taiFromDate(Date.now());
@@ -207,7 +207,7 @@ function orderIn(statement: Uint8Array): ReturnType<typeof decodeRecoveryOrder> 
     if (!(cause instanceof CborError)) throw cause;
     throw new RecoveryError(
       'RECOVERY_MALFORMED',
-      `the file holds another order than one to recover (${cause.code}); make one with taactl recovery order`,
+      `the file holds an order that is not a recovery (${cause.code}); make one with taactl recovery order`,
       { cause },
     );
   }

@@ -175,7 +175,7 @@ async function copyLog({ base, entries }: PublishedState, { log }: DataDirectory
 }
 
 const joinInstructions = ({ node }: NodeConfig): readonly string[] => [
-  `${node} is a new member: order it in (taactl node replace, or add) and start it. It fetches what is newer from the others`,
+  `${node} is a new member: add it to the cluster (taactl node replace, or add) and start it. It fetches what is newer from the others`,
 ];
 
 function recoveryInstructions({ node }: NodeConfig, state: PublishedState): readonly string[] {

@@ -110,7 +110,7 @@ function requireAddresses(
   throw clock.error(
     'sources',
     `has references at ${addresses.size} address${addresses.size === 1 ? '' : 'es'}, and profile ${profile} serves time only with ${needed}`,
-    'list several servers of UTC(NICT) as its "addresses", or use profile: leased if the one is your own line to it',
+    'list several servers of UTC(NICT) as its "addresses", or use profile: leased if you have a leased line to that server',
   );
 }
 
@@ -166,7 +166,7 @@ function readAddresses(source: Section): { readonly host: readonly string[]; rea
   throw source.error(
     'addresses',
     'must be IP addresses with the same port',
-    'write them as ["192.0.2.1:123", "192.0.2.2:123"]; a name stands alone, as "address"',
+    'write them as ["192.0.2.1:123", "192.0.2.2:123"]; for a host name, use "address" instead',
   );
 }
 

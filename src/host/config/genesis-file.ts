@@ -57,7 +57,7 @@ export function requireConfigFitsGenesis(config: NodeConfig, { genesis }: Verifi
   }
   if (!config.join) {
     throw new ConfigError(
-      `node ${config.node} is not a member; the genesis names ${names.join(', ')} (key "node"). For a member that an administrator orders in later (taactl node add), set "join: true"`,
+      `node ${config.node} is not a member; the genesis names ${names.join(', ')} (key "node"). For a member that an administrator adds later (taactl node add), set "join: true"`,
     );
   }
   if (config.peers.length === 0) {

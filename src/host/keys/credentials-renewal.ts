@@ -129,7 +129,7 @@ export class CredentialsRenewal {
       return `the certificate in ${file} ended at ${posixLabel(next.notAfter)}`;
     const registered = registeredKey();
     if (registered !== null && !equalBytes(registered, next.spki))
-      return `the certificate in ${file} is over another key than the one with which ${config.node} was added to the cluster, and no peer would accept it; issue one over that key, or replace the node (taactl node replace)`;
+      return `the certificate in ${file} is for a different key from the one with which ${config.node} was added to the cluster, and no peer would accept it; issue one for that key, or replace the node (taactl node replace)`;
     return null;
   }
 
@@ -154,7 +154,7 @@ export class CredentialsRenewal {
         logger.notify({
           severity: 'info',
           code: 'NOTHING_RELOADED',
-          message: `SIGHUP: the TLS certificate of ${config.node} has not changed (valid until ${until}); restart the node to take up other changed files`,
+          message: `SIGHUP: the TLS certificate of ${config.node} has not changed (valid until ${until}); restart the node to load other changed files`,
         });
       return;
     }
@@ -163,7 +163,7 @@ export class CredentialsRenewal {
     logger.notify({
       severity: 'info',
       code: 'CERTIFICATE_RENEWED',
-      message: `${config.node} took up a new TLS certificate, valid until ${until}`,
+      message: `${config.node} loaded a new TLS certificate, valid until ${until}`,
     });
   }
 }

@@ -31,12 +31,12 @@ export function spaceWarnings({ free, total }: DiskSpace): readonly string[] {
   if (free >= LOW.bytes && free >= total * LOW.share) return [];
   const left = `${(free / GIB).toFixed(1)} GiB of ${(total / GIB).toFixed(1)} GiB`;
   return [
-    `only ${left} are free on the volume of the data directory: enlarge it, or remove what else is on it; look at the other nodes, too, their disks fill alike`,
+    `only ${left} are free on the volume of the data directory: enlarge it, or remove other files from it; check the other nodes too, because their disks fill at the same rate`,
   ];
 }
 
 const readWarning = (what: string): string =>
-  `${what}: check the disk (kernel log, SMART), and move the node to another one before it loses more`;
+  `${what}: check the disk (kernel log, SMART), and move the node to another disk before more data is lost`;
 
 /** Checks every minute, and warns daily while space is low. Each read error is reported once. */
 export class DiskMonitor {

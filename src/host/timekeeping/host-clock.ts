@@ -64,7 +64,7 @@ export function wrongClockFinding({ offsetNs, uncertaintyNs }: HostClockOffset):
     code: 'hostClockWrong',
     detail:
       `the clock of this host is ${formatDuration(magnitude(offsetNs))} ${offsetNs > 0n ? 'ahead of' : 'behind'} the TAA clock. ` +
-      'Audits and the log do not go by it, but this journal, the dates of files and the checks of certificates do. ' +
+      'Audits and the log do not depend on it, but this journal, the dates of files and the checks of certificates do. ' +
       'Correct it with "chronyc makestep", and see "chronyc sources" for why nothing else did',
   };
 }

@@ -335,7 +335,7 @@ export class MembershipReconciler {
       this.#options.logger.notify({
         severity: 'warning',
         code: 'NOT_A_MEMBER',
-        message: `${peer} says that ${node} is not a member; an administrator orders it in with taactl node add, then it joins by itself`,
+        message: `${peer} says that ${node} is not a member; it joins by itself once an administrator has run taactl node add`,
       });
     }
   }

@@ -25,6 +25,6 @@ export function awaitedAttestation(answers: readonly StatusAnswer[]): string | n
     return `${first}: wait for the clock of ${clocks.join(' and ')}; taactl clock status says how long`;
   const down = isLeader(view) ? members.filter(({ recentlyActive }) => !recentlyActive) : [];
   return down.length > 0
-    ? `${first}, and may need ${down.map(({ node }) => node).join(' and ')} for it: start what does not run`
-    : `${first}, which takes some seconds; order it again then`;
+    ? `${first}, and may need ${down.map(({ node }) => node).join(' and ')} for it: start the nodes that are down`
+    : `${first}, which takes a few seconds; then repeat the order`;
 }

@@ -52,7 +52,7 @@ export function checkLeapAnnouncement(
   const covering = nodes.filter(({ tableExpiresPosixS }) => midnight <= BigInt(tableExpiresPosixS));
   if (covering.some(({ midnightPosixS }) => midnight < BigInt(midnightPosixS))) {
     throw usageError(
-      `--month: the midnight before ${day(midnight.toString())} has passed, and the list of leap seconds says what happened then; enter a month to come`,
+      `--month: the midnight before ${day(midnight.toString())} has passed, and the list of leap seconds says what happened then; enter a future month`,
     );
   }
   const follows = 'nothing is issued from an hour before that midnight until they agree';

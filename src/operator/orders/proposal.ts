@@ -86,7 +86,7 @@ async function signerKeyOf(connection: Connection, signed: SignedOrder): Promise
     exitCodes.verificationFailed,
     'SIGNATURE_INVALID',
     `${signed.signer} did not sign this order with the key that ${other?.node ?? 'a node'} knows (taactl person list); ` +
-      'if that key is new, have the order given again, and otherwise look into that node',
+      'if that key is new, have the order given again, and otherwise investigate that node',
   );
 }
 

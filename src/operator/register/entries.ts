@@ -127,14 +127,14 @@ export async function fetchEntry({ connection }: ClusterAccess, number: number):
   const [found] = (await connection.call('ListEntries', query)).value.entries.map(entryFromProto);
   if (found?.number === number) return found;
   throw notFoundError(
-    `entry ${number} is not open, nor closed within the last 400 days; the audit log has all that ever stood in the register: taactl audit tail`,
+    `entry ${number} is not open, nor closed within the last 400 days; the audit log has all earlier entries: taactl audit tail`,
   );
 }
 
 /** @throws CliError usage */
 export function entryNumber(name: string, number: number): number {
   if (Number.isSafeInteger(number) && number >= 1) return number;
-  throw usageError(`${name} is the number of an entry: taactl register list shows them`);
+  throw usageError(`${name} must be the number of an entry: taactl register list shows them`);
 }
 
 /** @param name the flag or column, for the message @throws CliError usage */

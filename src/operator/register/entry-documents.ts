@@ -46,7 +46,7 @@ export function textsDocument(texts: EntryTexts, make: DocumentMaker): Document 
     ['the entry would have', files.length, 'documents', MAX_FILES],
   ] as const;
   for (const [what, length, unit, most] of lengths)
-    if (length > most) throw usageError(`${what} ${length} ${unit}, and at most ${most} are possible`);
+    if (length > most) throw usageError(`${what} ${length} ${unit}, but the limit is ${most}`);
   return make(encodeTexts({ title, people, note, files }));
 }
 
@@ -117,9 +117,9 @@ export async function lookUpDocument(
   text: string,
 ): Promise<Pick<StoredDocument__Output, 'hash' | 'name'>> {
   const wanted = text.trim().toLowerCase();
-  if (!/^[0-9a-f]{4,64}$/.test(wanted)) throw usageError('HASH is at least 4 hexadecimal digits of it');
+  if (!/^[0-9a-f]{4,64}$/.test(wanted)) throw usageError('HASH must have at least 4 hexadecimal digits');
   const found = (await listDocuments(connected)).filter((each) => hexOf(each.hash).startsWith(wanted));
-  if (found.length > 1) throw usageError(`${text} may be any of ${found.length} documents; give more digits`);
+  if (found.length > 1) throw usageError(`${text} matches ${found.length} documents; give more digits`);
   if (found[0] !== undefined) return found[0];
   if (wanted.length === 64) return { hash: Buffer.from(wanted, 'hex'), name: '' };
   throw notFoundError(`no record names a document ${text}, or it was erased`);

@@ -43,7 +43,7 @@ function matchName(typed: string, known: readonly string[]): string | undefined 
 }
 
 function faultOfList(named: readonly string[], most: number): CellFault | null {
-  if (named.length > most) return { fault: `${named.length} are named, and at most ${most} are possible` };
+  if (named.length > most) return { fault: `${named.length} are named, but the limit is ${most}` };
   const odd = named.find(({ length }) => length < NAME.min || length > NAME.max);
   return odd === undefined
     ? null
@@ -60,7 +60,7 @@ export function resolveSites(
   if (unknown === undefined)
     return faultOfList(named, MAX_SITES) ?? named.map((name) => matchName(name, sites) ?? name);
   return {
-    fault: `no node is at ${JSON.stringify(unknown)}; the sites are ${sites.join(', ')}. For one that is to come: --new-site`,
+    fault: `no node is at ${JSON.stringify(unknown)}; the sites are ${sites.join(', ')}. For a planned site, add --new-site`,
   };
 }
 

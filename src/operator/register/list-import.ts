@@ -152,7 +152,7 @@ function requireShort(file: string, entries: readonly NewEntry[]): void {
   const { length } = encode(openEntry.write({ entries }));
   if (length > MAX_STATEMENT - ENVELOPE_BYTES)
     throw usageError(
-      `${file} names too much for one order (${length} of ${MAX_STATEMENT - ENVELOPE_BYTES} bytes); split it into two lists`,
+      `${file} is too large for one order (${length} of ${MAX_STATEMENT - ENVELOPE_BYTES} bytes); split it into two lists`,
     );
 }
 

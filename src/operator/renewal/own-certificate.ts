@@ -72,7 +72,7 @@ export class OwnCertificate {
     const { notAfter } = this.#certificate;
     if (daysLeft(notAfter, Date.now() / 1000) < WARNING_DAYS)
       this.#warn(
-        `your certificate expires on ${posixLabel(notAfter)}; have it renewed at the root. If you are registered, taactl then fetches it`,
+        `your certificate expires on ${posixLabel(notAfter)}; have it renewed by the holder of the root key. If you are registered, taactl then fetches it`,
       );
   }
 

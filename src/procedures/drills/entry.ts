@@ -84,9 +84,7 @@ export async function fetchPlannedEntry(
 ): Promise<EntryWithTexts> {
   const entry = await fetchEntry(context, number);
   if (entry.kind === kind && entry.stage === 'planned' && entry.closed === null) return entry;
-  throw usageError(
-    `--entry: ${number} is no ${kind} that is planned and open; leave it out to open a new one`,
-  );
+  throw usageError(`--entry: ${number} is not a planned and open ${kind}; leave it out to open a new one`);
 }
 
 export async function attachProtocol(

@@ -24,10 +24,10 @@ test('values and their lines', (t) => {
     t.deepEqual(readYaml(`a: 1${end}b: |${end}  x${end}`).value, { a: 1, b: 'x\n' });
 });
 
-test('YAML aliases that stand for too many values are refused with a message', (t) => {
+test('YAML aliases that expand to too many values are refused with a message', (t) => {
   const nine = (word: string): string => `[${Array(9).fill(word).join(', ')}]`;
   const lines = Array.from({ length: 9 }, (_, i) => `a${i}: &a${i} ${nine(i === 0 ? 'x' : `*a${i - 1}`)}`);
-  t.regex(fault(lines.join('\n')), /aliases \(\*name\) stand for too many values/);
+  t.regex(fault(lines.join('\n')), /aliases \(\*name\) expand to too many values/);
   t.deepEqual(readYaml('a: &a { x: 1 }\nb: *a\n').value, { a: { x: 1 }, b: { x: 1 } });
   t.regex(fault('a: *nobody\n'), /nobody/);
 });

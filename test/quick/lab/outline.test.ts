@@ -13,7 +13,9 @@ test('a laboratory directory that is a file, or belongs to another program, is r
   const file = join(folder, 'cluster.json');
   for (const text of ['{"name":"other"}', 'null', '', 'clusterId: lab']) {
     writeFileSync(file, text);
-    t.throws(() => readOutline(folder), { message: /cluster\.json is not of a laboratory; name another/ });
+    t.throws(() => readOutline(folder), {
+      message: /cluster\.json does not belong to a laboratory; name another/,
+    });
   }
   t.throws(() => readOutline(file), { message: /cluster\.json is a file; name a directory$/ });
 });

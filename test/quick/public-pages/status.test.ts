@@ -128,7 +128,7 @@ test('taactl writes what a node says, also that none answers, and nothing that v
     verifyStatus(readFileSync(join(out, 'status.json')), verifyGenesis(ours, nodeVerifier));
 
   t.regex((await write(genesisFile)).err, /^taactl: .*must be of one cluster\n$/);
-  t.regex((await write(ours, '--stale-after', '2d')).err, /from 1min to 1d/);
+  t.regex((await write(ours, '--stale-after', '2d')).err, /between 1min and 1d/);
   t.false(existsSync(out));
   await writeQuietly();
   t.deepEqual(readdirSync(out).sort(), ['index.html', 'status.json', 'verify.html']);

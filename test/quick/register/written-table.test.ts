@@ -140,7 +140,7 @@ test('what is not one certain day is refused with its doubt', (t) => {
     ['2026-04-01 to 2027-03-31', /names a period/],
     ['2026-04-01 09:00 - 2027-03-31 17:00', /names a period/],
     ['令和8年4月1日から令和9年3月31日まで', /names a period/],
-    ['2026-04-01 or later', /more beside it than a weekday and a time of day/],
+    ['2026-04-01 or later', /more than a date, a weekday and a time of day/],
     ['2026-04-01-05', /is not a day/],
     ['2026-04-01 25:00', /is not a day/],
     ['1 Junk 2026', /does not exist/],

@@ -45,7 +45,7 @@ test('a device is meant by its id, its name, or the beginning of one', (t) => {
 
 test('several devices that a text may mean are listed, a crowd not to its end', (t) => {
   t.throws(() => selectDevice(devices, 'tsa'), {
-    message: /^tsa may be any of tsa-1 \(d-0a11\), tsa-10 \(d-0a22\); give more of the name, or the id$/,
+    message: /^tsa matches tsa-1 \(d-0a11\), tsa-10 \(d-0a22\); give more of the name, or the id$/,
   });
   const crowd = Array.from({ length: 500 }, (_, i) => named(`d-${i}`, `clock-${i}`));
   t.throws(() => selectDevice(crowd, 'clock'), { message: /clock-7 \(d-7\) and 492 more;/ });

@@ -200,7 +200,9 @@ test('flag before environment before context; paths of a context count from its 
   t.is(other.passphraseFile, undefined, "the laboratory's key was refused, because it is not encrypted");
   t.throws(() => resolveFlags({ ...none, context: 'c' }, around({})), { message: /no context "c"/ });
   writeFileSync(config, 'current-context: a\ncontexts: [{ name: a, endpoint: x }]\n');
-  t.throws(() => resolveFlags(none, around({})), { message: /endpoint in a context; the keys are/ });
+  t.throws(() => resolveFlags(none, around({})), {
+    message: /endpoint in a context is unknown or not a string; the keys are/,
+  });
   writeFileSync(config, 'contexts: [\n');
   t.throws(() => resolveFlags(none, around({})), { message: /is not YAML/ });
 });
@@ -222,7 +224,7 @@ test('a command line that cannot be understood: exit code 2 and what was meant',
     [['client', 'suspend-key', 'd-0', 'all', '--reason', 'x'], /8 to 64 hexadecimal digits/],
     [['client', 'suspend-key', 'd-0', '01234567'], /reason/],
     [['policy'], /policy show/],
-    [['policy', 'change', '/dev/null', '--based-on', 'x'], /a version is a whole number/],
+    [['policy', 'change', '/dev/null', '--based-on', 'x'], /the version must be a whole number/],
     [['policy', 'change', '/dev/null'], /based-on/],
   ];
   for (const [args, says] of table) {

@@ -76,7 +76,7 @@ export const verifyCommand = command(
     const single = readSingleFile(flags);
     if (flags.checkpoint !== undefined && (single !== null || flags.filesOnly))
       throw usageError(
-        '--checkpoint needs the records of an archive, so it goes with neither a file nor --files-only',
+        '--checkpoint needs the records of an archive, so it cannot be used with a single file or --files-only',
       );
     printOutcome(
       flags,
@@ -89,7 +89,7 @@ export const verifyCommand = command(
 function ofFile(data: ProtectedData, trust: EvidenceTrust): Outcome {
   const judged = verifySingleFile(data, trust);
   const files = [...data.required.keys()];
-  const fields = [['files', `${files.join(', ')}; what they say is judged by taactl cert verify`]] as const;
+  const fields = [['files', `${files.join(', ')}; check their contents with taactl cert verify`]] as const;
   return { findings: judged.findings, evidence: [judged], audit: null, document: { files }, fields };
 }
 
@@ -102,7 +102,7 @@ async function ofArchive(
   const earlier = readSavedCheckpoints(flags, trusted?.genesis ?? null);
   if (trusted === null)
     warnerOf(session)(
-      'no --genesis was given: the archive is checked against its own genesis, which proves only that it is consistent in itself',
+      'no --genesis was given: the archive is checked against its own genesis, which proves only that it is self-consistent',
     );
   const report = await verifyArchive(flags.target, {
     ...trust,

@@ -144,7 +144,7 @@ const tail = command(
       .option('from', { type: 'number', describe: 'leaf index to begin at instead' })
       .option('device', optionalString('only records about this device: its name or id'))
       .option('person', optionalString('only records that this person signed, or that are about them'))
-      .option('node', optionalString('only records that this node brought into the log'))
+      .option('node', optionalString('only records that this node proposed'))
       .option('type', { choices: recordTypeNames, describe: 'only records of this type' })
       .option('csv', flag('print CSV for a spreadsheet'))
       .option('data-dir', dataDir)
@@ -161,7 +161,7 @@ const tail = command(
     if (flags.follow) {
       if (flags.dataDir !== undefined) throw usageError('--follow needs a running node, not --data-dir');
       if (hasFilter(flags) || flags.csv)
-        throw usageError('--follow shows every new record; leave out what selects older ones');
+        throw usageError('--follow shows every new record; leave out the flags that select older ones');
       await follow(flags, session, beginning);
       return;
     }

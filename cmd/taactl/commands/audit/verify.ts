@@ -84,7 +84,7 @@ async function runOptions(
   if (trusted === null)
     throw usageError('--state needs --genesis, because a state belongs to the genesis that you trust');
   if (saveCheckpoint !== undefined && resolve(saveCheckpoint) === resolve(state))
-    throw usageError('--state and --save-checkpoint name the same file; give each its own');
+    throw usageError('--state and --save-checkpoint name the same file; use two different files');
   const { readStateFile } = await import('../../../../src/auditor/state/file.js');
   return { ...given, state: readStateFile(state, trusted.hash) };
 }
@@ -103,7 +103,7 @@ async function verifyDirectory(flags: VerifyFlags, path: string, session: Sessio
   const options = await runOptions(flags, trusted);
   if (trusted === null) {
     session.stderr.write(
-      'taactl: no --genesis was given: the directory is checked against its own genesis, which proves only that it is consistent in itself\n',
+      'taactl: no --genesis was given: the directory is checked against its own genesis, which proves only that it is self-consistent\n',
     );
   }
   const auditor = new DirectoryAuditor(progressReporter(session));

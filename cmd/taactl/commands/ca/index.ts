@@ -164,7 +164,8 @@ const issue = command(
     const isMadeHere = flags.publicKey === undefined;
     // With --public-key the TLS key of an existing node gets a new certificate; its other keys identify the member and never change.
     const isNewNode = flags.role === 'node' && isMadeHere;
-    if (isNewNode && flags.site === undefined) throw usageError('--site is missing: a node has one');
+    if (isNewNode && flags.site === undefined)
+      throw usageError('--site is missing: every node belongs to a site');
     if (isNewNode) requireNodeName(flags.name);
     requireNames(flags.site, flags.dns ?? []);
     requireOwnName(flags, flags.dns ?? []);
@@ -266,7 +267,7 @@ const genesis = command(
         array: true,
         describe: 'certificates of further people who may give orders',
       })
-      .option('policy', optionalString('YAML with what differs from the default policy'))
+      .option('policy', optionalString('YAML file with the values that differ from the default policy'))
       .option('quorum', {
         type: 'number',
         describe: 'number of nodes that must sign a checkpoint; default: a majority',
@@ -276,7 +277,7 @@ const genesis = command(
         describe:
           'number of sites that these nodes must be at; default: as many as remain after the loss of any one',
       })
-      .option('lab', flag('make it a laboratory, which can never be changed'))
+      .option('lab', flag('create a laboratory cluster; this cannot be changed later'))
       .option('out', requiredString('file for the genesis')),
   async (flags, session) => {
     const resolved = resolveFlags(flags, session);
@@ -374,7 +375,7 @@ const renew = command(
         default: RENEWAL_DAYS,
         describe: 'number of days for which they are valid, unless the old validity was longer',
       })
-      .option('until-root-ends', flag('let them end with the root, if that ends sooner'))
+      .option('until-root-ends', flag('shorten their validity if the root expires sooner'))
       .option('list', flag('only show what would be renewed'))
       .option('lab', labFlag),
   async (flags, session) => {

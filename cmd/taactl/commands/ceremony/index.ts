@@ -27,7 +27,7 @@ const SCRIPT = 'bash script with the commands; its hash goes into the minutes';
 const withCeremony = <Flags>(cli: Argv<Flags>) =>
   cli
     .option('keys', list('the keys, each as FILE, or as FILE=PASSPHRASE_FILE if it is encrypted'))
-    .option('people', list('the names under which those present are or will be registered; at least two'))
+    .option('people', list('registered (or future) names of the people present; at least two'))
     .option('place', requiredString('where the ceremony is held'))
     .option('language', {
       choices: ['en', 'ja'] as const,

@@ -148,7 +148,7 @@ export function readInputToVerify(file: string, receipt: string | undefined): Ce
   if (receipt === undefined) return given;
   const beside = readFileOf('--receipt', receipt);
   if (isSignedData(withoutArmour(beside)))
-    throw usageError(`--receipt: ${receipt} is a certificate; were the two files exchanged?`);
+    throw usageError(`--receipt: ${receipt} is a certificate; were the two files swapped?`);
   withFormatErrors(`--receipt: ${receipt} is not a receipt`, () => decodeReceipt(beside));
   return { certificate, receipt: beside };
 }

@@ -88,7 +88,7 @@ export const getCommand = command(
     const asked = momentFromFlags(flags);
     if ([sequence !== undefined, asked !== null, flags.doubtsOnly].filter(Boolean).length !== 1)
       throw usageError(
-        'give the number of an audit, or --at TIME or --token FILE for all about a moment, or --doubts-only',
+        'give the number of an audit, or --at TIME or --token FILE for the evidence about a moment, or --doubts-only',
       );
     if (flags.final && asked === null)
       throw usageError('--final is for the answer about a moment; judge a receipt with taactl cert verify');
@@ -102,7 +102,7 @@ export const getCommand = command(
 );
 
 function defaultOut(token: string | undefined): string {
-  if (token === undefined) throw usageError('give --out NAME, with which the names of the files begin');
+  if (token === undefined) throw usageError('give --out NAME, the prefix of the output files');
   const { dir, name } = parse(token);
   return format({ dir, name });
 }
@@ -181,7 +181,8 @@ async function getDoubts(flags: GetFlags, session: Session): Promise<void> {
 }
 
 async function getReceipt(flags: GetFlags, session: Session, sequence: number): Promise<void> {
-  if (!Number.isSafeInteger(sequence) || sequence < 1) throw usageError('SEQUENCE is a whole number from 1');
+  if (!Number.isSafeInteger(sequence) || sequence < 1)
+    throw usageError('SEQUENCE must be a whole number, at least 1');
   const names = { receipt: `${flags.out}.receipt`, certificate: `${flags.out}.p7m` };
   requireNew(Object.values(names));
   const [receipt, doubts, genesisFile] = await withSource(

@@ -40,10 +40,7 @@ export const checkCommand = command(
         ...optionalString('only stamps from this time on: 2026-04, "2026-04-01 JST" (UTC without a zone)'),
         alias: 'since',
       })
-      .option(
-        'until',
-        optionalString('only stamps up to this time; a day or a month belongs to it as a whole'),
-      )
+      .option('until', optionalString('only stamps up to this time; a day or a month is included as a whole'))
       .option(
         'data-dir',
         optionalString('take the evidence from an archive, a backup or a copied data directory'),

@@ -163,7 +163,7 @@ async function registerUnits(
     isWaiting,
   }: { readonly name: string; readonly units: readonly Uint8Array[]; readonly isWaiting: boolean },
 ): Promise<readonly (readonly [string, string])[]> {
-  const remedy = `no token gets a Yes before: taactl client add-unit ${name} ${units.length === 0 ? 'CERTIFICATE' : file}`;
+  const remedy = `no token gets a Yes until you run: taactl client add-unit ${name} ${units.length === 0 ? 'CERTIFICATE' : file}`;
   if (units.length === 0 || isWaiting) {
     session.stderr.write(
       `taactl: warning: ${units.length === 0 ? `${file} names no time-stamping unit` : 'units can be registered only after the approval'}, and ${remedy}\n`,
@@ -210,7 +210,7 @@ async function chainOf(
       `--authority is missing, and ${file} is a request; if your CA is offline, run taactl ca issue --public-key ${file} there, and name the certificate here`,
     );
   if (passphraseFile === undefined && !isLab)
-    throw usageError('--authority-passphrase-file is missing: only a laboratory keeps its keys in the clear');
+    throw usageError('--authority-passphrase-file is missing: only a laboratory may have unencrypted keys');
   const { readPassphrase } = await import('../../../../src/client/credentials.js');
   const { openAuthorityDirectory } = await import('../../../../src/operator/issuing.js');
   const { certify } = await import('../../../../src/operator/enrolment/enrol.js');

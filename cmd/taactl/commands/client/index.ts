@@ -50,7 +50,7 @@ const register = command(
         'url',
         optionalString('audit by token: the RFC 3161 service of a TSA that runs no SDK or agent'),
       )
-      .option('name', optionalString('with --url: what the device is called'))
+      .option('name', optionalString('with --url: name of the device'))
       .option('unit', optionalStrings('with --url: certificate files of its time-stamping units'))
       .conflicts('url', ['client-cert', 'identity', 'public-key', 'details', 'lease'])
       .option('subscriber', requiredString('id of the subscriber that runs the TSA, e.g. acme'))

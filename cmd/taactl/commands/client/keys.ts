@@ -20,7 +20,7 @@ const add = command(
   (sub) =>
     withDryRun(sub).positional(
       'certificate',
-      requiredString("PEM certificate over the new key, for the device's identity"),
+      requiredString("PEM certificate for the new key, for the device's identity"),
     ),
   (flags, session) => submitOrder(flags, session, (connected) => addKeyOrder(connected, flags.certificate)),
 );
@@ -50,7 +50,7 @@ const keyStateCommand = (
         .check(
           ({ sha256 }) =>
             /^[0-9a-f]{8,64}$/.test(sha256) ||
-            'a key is named by 8 to 64 hexadecimal digits (taactl client show)',
+            'give 8 to 64 hexadecimal digits of the SHA-256 of the key (taactl client show)',
         ),
     (flags, session) =>
       submitOrder(flags, session, async (connected) => {

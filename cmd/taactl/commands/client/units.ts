@@ -84,7 +84,9 @@ export const unitCommands: readonly Command[] = [
     async (flags, session) => {
       const digits = flags.sha256.toLowerCase();
       if (!/^[0-9a-f]{8,64}$/.test(digits))
-        throw usageError('a certificate is named by 8 to 64 hexadecimal digits (taactl client show)');
+        throw usageError(
+          'give 8 to 64 hexadecimal digits of the SHA-256 of the certificate (taactl client show)',
+        );
       await submitChange(flags, session, flags.device, (known) => {
         const others = known.filter((one) => !hexOf(sha256(one)).startsWith(digits));
         if (others.length === known.length - 1) return others;

@@ -34,7 +34,7 @@ const importCommonView = command(
   },
   (sub) =>
     withDryRun(sub)
-      .option('of', requiredString('node at whose site the receiver stands'))
+      .option('of', requiredString('node at the site of the receiver'))
       .option('own', requiredString("CGGTTS file of the site's receiver"))
       .option('nict', requiredString('CGGTTS file of NICT for the same days')),
   async (flags, session) => {

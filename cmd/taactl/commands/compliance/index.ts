@@ -156,7 +156,7 @@ const exportCommand = command(
     );
     printFields(session, flags, { folder, ...written });
     if (flags.output === 'table' || flags.output === 'wide')
-      session.stdout.write('Give the examiner the fingerprint by another way than the folder.\n');
+      session.stdout.write('Send the examiner the fingerprint separately from the folder.\n');
   },
 );
 

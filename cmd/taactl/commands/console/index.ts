@@ -38,7 +38,7 @@ export const consoleCommand = command(
         const { address } = running;
         print(session, flags, { address }, () => `${address}\n`);
         session.stderr.write(
-          `Whoever has this address reads what ${connected.credentials.person.name} may read. Ctrl-C closes the console.\n`,
+          `Anybody with this address can read what ${connected.credentials.person.name} may read. Ctrl-C closes the console.\n`,
         );
         const notOpened = (why: string): unknown =>
           session.stderr.write(`No browser was started (${why}); open the address yourself.\n`);

@@ -62,9 +62,9 @@ export const importCommand = command(
   (sub) =>
     sub
       .positional('file', requiredString('the key file, such as keys/log.key or ca/ca.key'))
-      .option('to', requiredString('PKCS#11 URI that the key is to have'))
+      .option('to', requiredString('PKCS#11 URI of the key on the token'))
       .option('key-passphrase-file', keyPassphrase)
-      .option('keep-file', flag('only copy the key, as to a spare token')),
+      .option('keep-file', flag('copy the key and keep the file, e.g. for a spare token')),
   async (flags, session) => {
     const { importKey } = await import('../../../../src/operator/keys/import-key.js');
     const { file, to, keepFile } = flags;

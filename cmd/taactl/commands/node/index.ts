@@ -37,7 +37,7 @@ const renewIssuing = command(
     examples: ['taactl node renew-issuing renewed/issuing.crt'],
   },
   (sub) =>
-    withDryRun(sub).positional('certificate', requiredString('PEM certificate of taactl ca renew-issuing')),
+    withDryRun(sub).positional('certificate', requiredString('PEM certificate from taactl ca renew-issuing')),
   async (flags, session) => {
     const { readCertificateFile } = await import('../../../../src/client/credentials.js');
     const { certificate, identity } = readCertificateFile(flags.certificate);
@@ -200,7 +200,8 @@ const raiseVersion = command(
     withDryRun(sub)
       .positional('next', requiredNumber('the new version, which is the present one plus 1'))
       .check(
-        ({ next }) => (Number.isSafeInteger(next) && next > 1) || 'the version is a whole number from 2 on',
+        ({ next }) =>
+          (Number.isSafeInteger(next) && next > 1) || 'the version must be a whole number, at least 2',
       ),
   (flags, session) =>
     submitOrder(flags, session, { command: 'raiseVersion', version: flags.next }, null, [
@@ -222,7 +223,7 @@ const transfer = command(
     details: 'Without a name, the best suited voter is chosen.',
     examples: ['taactl node transfer-leader osaka', 'taactl node transfer-leader'],
   },
-  (sub) => sub.positional('node', optionalString('name of the voter that is to lead')),
+  (sub) => sub.positional('node', optionalString('name of the voter that should become leader')),
   (flags, session) =>
     withConnection(flags, session, async ({ connection }) => {
       requireTransferPossible(await fetchAllStatuses(connection), flags.node ?? null);
@@ -244,7 +245,7 @@ const transfer = command(
 const preferSite = command(
   'prefer-site [site]',
   {
-    summary: 'Choose the site at which the leader should be',
+    summary: 'Choose the preferred site for the leader',
     details: 'The leadership moves to that site, and returns there after a failure.',
     examples: ['taactl node prefer-site tokyo', 'taactl node prefer-site --none'],
   },

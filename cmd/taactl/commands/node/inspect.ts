@@ -46,10 +46,10 @@ function rangeOf(from?: number, to?: number): { readonly from: number; readonly 
   const first = from ?? 1;
   const range = { from: first, to: to ?? first + MAX_ENTRIES - 1 };
   if (!Number.isSafeInteger(range.from) || !Number.isSafeInteger(range.to) || range.from < 1) {
-    throw usageError('--from and --to are indexes of entries, from 1 on');
+    throw usageError('--from and --to must be entry indexes, starting at 1');
   }
   if (range.to < range.from || range.to - range.from >= MAX_ENTRIES) {
-    throw usageError(`--from … --to names between 1 and ${MAX_ENTRIES} entries`);
+    throw usageError(`--from and --to must span between 1 and ${MAX_ENTRIES} entries`);
   }
   return range;
 }

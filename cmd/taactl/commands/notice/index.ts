@@ -98,11 +98,11 @@ const send = command(
         demandOption: true,
         describe: 'subject of the notice',
       })
-      .option('from', optionalString('when it begins, or is in force: 2027-01-10T03:00+09:00'))
+      .option('from', optionalString('when it begins or takes effect, e.g. 2027-01-10T03:00+09:00'))
       .option('until', optionalString('when it ends, or when the service is expected to recover'))
       .option('site', optionalString('only this site is concerned'))
       .option('subscriber', subscriber)
-      .option('message', optionalString('what else they should know, in your words')),
+      .option('message', optionalString('additional text for the subscribers')),
   async (flags, session) => {
     const { detailsOf } = await import('../../../../src/operator/submit-order.js');
     const { about } = flags;

@@ -16,7 +16,7 @@ export const setTlsKeyCommand = command(
   },
   (sub) =>
     withDryRun(sub)
-      .positional('certificate', requiredString("PEM certificate over the person's new TLS key"))
+      .positional('certificate', requiredString("PEM certificate for the person's new TLS key"))
       .option('reason', reason),
   (flags, session) =>
     submitOrder(flags, session, async (connected) => (await loadCards()).tlsKeyOrder(connected, flags)),

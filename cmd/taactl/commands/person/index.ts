@@ -89,7 +89,7 @@ const register = command(
       .positional(
         'certificate',
         requiredString(
-          'PEM certificate of taactl ca issue --role admin, operator, security-officer, auditor or subscriber',
+          'PEM certificate from taactl ca issue --role admin, operator, security-officer, auditor or subscriber',
         ),
       )
       .option(
@@ -142,7 +142,7 @@ const rotate = command(
     withDryRun(sub)
       .positional(
         'certificate',
-        requiredString("PEM certificate over the person's new key, for the same name and role"),
+        requiredString("PEM certificate for the person's new key, for the same name and role"),
       )
       .option(
         'new-signing-key',
@@ -192,7 +192,7 @@ async function readPersonCertificate(file: string): Promise<CertifiedPerson> {
   const role = rolesOfPeople.find((candidate) => candidate === identity.role);
   if (role === undefined) {
     throw usageError(
-      `${file} is of a ${identity.role}; a person's role is one of ${rolesOfPeople.join(', ')}`,
+      `${file} has the role ${identity.role}; a person's role is one of ${rolesOfPeople.join(', ')}`,
     );
   }
   return { name: identity.name, role, spki: certificate.spki };

@@ -84,7 +84,7 @@ const change = command(
       .check(
         ({ 'based-on': basedOn }) =>
           (Number.isSafeInteger(basedOn) && basedOn > 0) ||
-          '--based-on: a version is a whole number from 1 on',
+          '--based-on: the version must be a whole number, at least 1',
       ),
   async (flags, session) => {
     const { basedOn } = flags;
@@ -226,7 +226,11 @@ function anchorsIn(file: string, value: unknown): readonly string[] {
 }
 
 const unknownKey = (file: string, key: string, known: readonly string[]): CliError =>
-  new CliError(exitCodes.usage, 'USAGE', `${file}: ${key} is not possible; the keys are ${known.join(', ')}`);
+  new CliError(
+    exitCodes.usage,
+    'USAGE',
+    `${file}: ${key} is not a known key; the keys are ${known.join(', ')}`,
+  );
 
 export const policyCommands = group(
   'policy',

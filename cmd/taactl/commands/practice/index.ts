@@ -125,7 +125,7 @@ const publish = command(
       )
       .option('from', optionalString('day (in Japan) from which it is in force; default: at once'))
       .option('summary', optionalString('what changed, for its list of revisions'))
-      .option('responsible', optionalString('who looks at it again once a year. Default: as before')),
+      .option('responsible', optionalString('person who reviews it once a year. Default: as before')),
   async (flags, session) => {
     const written = await readSourcesForSession(session, flags.directory);
     const { preparePublication } = await import('../../../../src/procedures/practice-publication.js');

@@ -20,7 +20,7 @@ import type { ReleasePlan } from '../../../../src/procedures/recovery/release.js
 import { flag, optionalString, optionalStrings } from '../../../shared/options.js';
 
 const receipts = optionalStrings(
-  'what was kept of the lost period: receipts, doubts files, archives, backups, or directories with them',
+  'files that survive from the lost period: receipts, doubts files, archives, backups, or directories with them',
 );
 
 function keptReceipts(

@@ -80,7 +80,7 @@ export class RecoveryGuide {
   async #reviewPeople(findings: RecoveryFindings): Promise<void> {
     this.#print(`\nStep 1 of 4: people\n${peopleText(findings)}`);
     const names = await this.#ask(
-      'Who of them was suspended in that time? Type the names, or nothing:',
+      'Which of them was suspended in that time? Type the names, or nothing:',
       (answer) =>
         namesIn(answer).map((name) => {
           if (findings.people.some((person) => person.name === name)) return name;

@@ -17,7 +17,7 @@ export const entryOptions = {
   from: optionalString('first day on which it is valid, e.g. 2027-04-01'),
   until: optionalString('last day on which it is valid; "none" removes the date'),
   due: optionalString('day by which the next step has to be taken'),
-  since: optionalString('since when an incident lasts, if earlier than now'),
+  since: optionalString('when an incident began, if earlier than now'),
   expected: optionalString('when an incident is expected to be over; its subscribers are told'),
   file: optionalStrings('document that belongs to it, up to 20 MB each'),
   note: optionalString('free text'),
@@ -38,7 +38,7 @@ interface EntryFlags {
 
 /** The fields that flags alone decide. @throws CliError usage */
 export function plainFields(flags: EntryFlags): Partial<EntryFields> {
-  if (flags.title?.trim() === '') throw usageError('--title is empty; say what the entry is called');
+  if (flags.title?.trim() === '') throw usageError('--title is empty; give the entry a title');
   const given = <T>(key: keyof EntryFields, value: T | undefined, as: (value: T) => unknown) =>
     value === undefined ? {} : { [key]: as(value) };
   const day = (name: 'from' | 'until' | 'due') =>

@@ -38,7 +38,7 @@ import { readEntryList, prepareImport } from '../../../../src/operator/register/
 
 const number = requiredNumber('number of the entry (taactl register list)');
 
-const newSite = flag('accept a site at which no node stands yet');
+const newSite = flag('accept a site that has no node yet');
 
 /** @throws CliError usage */
 function kindOf(text: string): EntryKind {
@@ -140,7 +140,7 @@ const list = command(
   (sub) =>
     sub
       .option('kind', optionalString('only this kind'))
-      .option('site', optionalString('only what is about this site'))
+      .option('site', optionalString('only entries about this site'))
       .option('all', flag('also list entries that were closed within the last 400 days')),
   (flags, session) =>
     withConnection(flags, session, async (connected) => {
@@ -309,9 +309,11 @@ const importCommand = command(
     withDryRun(sub)
       .positional(
         'list',
-        requiredString(`file with the columns ${columnNames.join(', ')}; files are named from its folder`),
+        requiredString(
+          `file with the columns ${columnNames.join(', ')}; file paths are relative to its folder`,
+        ),
       )
-      .option('new-site', flag('accept sites at which no node stands yet'))
+      .option('new-site', flag('accept sites that have no node yet'))
       .option('check', flag('only check the list, its dates and its files; open nothing')),
   async (flags, session) => {
     const make = await documentMaker(flags, session);

@@ -189,7 +189,7 @@ const verify = command(
       .positional('subscriber', subscriber)
       .positional('month', month)
       .option('number', number)
-      .option('file', optionalString('report that somebody has (CBOR), to be compared as well'))
+      .option('file', optionalString('report file (CBOR) to compare as well'))
       .option(
         'receipt',
         optionalString('verify --file by this receipt and --genesis instead, without the log'),

@@ -61,7 +61,7 @@ const suspend = command(
     withScope(withDryRun(sub))
       .option(
         'from',
-        optionalString('when it begins; policy show says how long before subscribers must know'),
+        optionalString('when it begins; taactl policy show says how much notice subscribers need'),
       )
       .option('until', optionalString('when the service resumes by itself'))
       .option('emergency', flag('begin at once, without advance notice, and open an incident'))

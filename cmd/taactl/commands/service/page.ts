@@ -37,7 +37,7 @@ export const pageCommand = command(
     const { statusPage, verifyPage } = await import('../../../../src/public-pages/pages.js');
     const fresh = Number(parseDuration('--stale-after', flags.staleAfter) / NS_PER_S);
     if (fresh < LEAST_FRESH_SECONDS || fresh > MAX_FRESH_SECONDS)
-      throw usageError('--stale-after is from 1min to 1d');
+      throw usageError('--stale-after must be between 1min and 1d');
     const file = requireSetting(
       resolveFlags(flags, session),
       'genesis',

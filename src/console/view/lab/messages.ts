@@ -16,7 +16,7 @@ export const messages = bilingual({
     lead: 'A time-stamp is only as good as the clock behind it. This cluster, a Time Assessment Authority, measures the clocks of time-stamping authorities (TSAs) and certifies those within 500 ms of the reference. Without a fresh certificate a TSA stops issuing.',
     starting: 'The laboratory is starting …',
     issuing: 'Certificates are being issued',
-    misled: 'Certificates are being issued, by a wrong reference',
+    misled: 'Certificates are being issued against a wrong reference',
     pausing: 'No certificate at the moment',
     stopped: 'Nothing is certified, and rightly so',
     picture: 'Now',
@@ -69,7 +69,7 @@ export const messages = bilingual({
     endings: {
       watching: 'Watching …',
       goesOn: 'The certificates go on',
-      misled: 'The certificates go on, by a wrong time',
+      misled: 'Certificates continue, with a wrong time',
       stopped: 'The certificates stop, as they must',
       wrong: 'That went wrong',
       overtaken: 'The next lever came first',

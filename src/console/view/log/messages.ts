@@ -12,8 +12,8 @@ export const messages = bilingual({
     records: 'Records',
     columns: { leaf: 'Record', time: 'Time', type: 'Type', says: 'What happened' },
     none: 'No record fits.',
-    noneHere: 'No record fits in this part of the log; there may be older ones.',
-    unreadable: 'This time is not understood. Write one that exists, the year first: 2026-11-24 12:00.',
+    noneHere: 'No record matches in this part of the log; there may be older ones.',
+    unreadable: 'This is not a valid time. Write it with the year first: 2026-11-24 12:00.',
     noDevice: 'You have no device yet.',
     follow: 'Follow new records',
     pause: 'Stop following',
@@ -81,7 +81,7 @@ export const messages = bilingual({
     verifying: 'Your browser is verifying the proof…',
     verified: 'Verified in this browser',
     within: (size: string, signers: string) =>
-      `These very bytes are at this place among the ${size} records that ${signers} have signed.`,
+      `Exactly these bytes are at this position among the ${size} records that ${signers} have signed.`,
     recovered: (nodes: string) =>
       `Before that most nodes were lost, and ${nodes} went on alone. What only they held is not in this log.`,
     theirGenesis:

@@ -12,16 +12,16 @@ export const messages = bilingual({
     laboratory: 'A laboratory: its reference is not UTC(NICT).',
     verdicts: {
       well: 'All is well: the service runs, and survives the loss of any one site.',
-      attention: 'The service runs, and something needs a person.',
+      attention: 'The service runs, but something needs attention.',
       doubts: 'The service runs, but some earlier evidence is in doubt.',
-      fragile: 'The service runs, but one more loss stops it.',
+      fragile: 'The service runs, but one more failure would stop it.',
       interrupted: 'The service is interrupted by order.',
       noTime: 'No certificates: no node that answers can vouch for the time.',
       noMajority: 'No certificates: the nodes that answer have no leader.',
-      ownWell: 'All is well: nothing about your TSAs needs you.',
+      ownWell: 'All is well: your TSAs need no attention.',
       ownAttention: 'Something concerns your TSAs: see below.',
       ownDoubts: 'Some of your evidence is in doubt.',
-      ownUnknown: 'It cannot be told now whether all is well.',
+      ownUnknown: 'It is not known at the moment whether all is well.',
     },
     issuing: 'TSAs that may issue',
     byToken: 'TSAs that pass without interlock',
@@ -47,13 +47,13 @@ export const messages = bilingual({
     colon: ': ',
     noLeader: [
       'The nodes have no leader',
-      'An election takes seconds. If this stays, bring back a majority of the nodes, or the links between them.',
+      'An election takes seconds. If this lasts, bring back a majority of the nodes, or the links between them.',
     ] as ConcernText,
     silentNode: (node: Child): ConcernText => [
       [node, ' does not answer'],
-      ['See whether taad runs there, and what its journal says: ', code('journalctl -u taad')],
+      ['Check that taad runs there, and read its journal: ', code('journalctl -u taad')],
     ],
-    silentToYou: 'Your TSAs use the other nodes. If this stays, check your network, then tell the TAA.',
+    silentToYou: 'Your TSAs use the other nodes. If this lasts, check your network, then tell the TAA.',
     notAsked: (node: Child): ConcernText => [
       [node, ' is a member, and is not asked'],
       ['Add its administration listener to ', code('--endpoints'), ' or to your context.'],
@@ -64,7 +64,7 @@ export const messages = bilingual({
     ],
     fragile: (sites: Child): ConcernText => [
       ['Losing any of these sites stops the service: ', sites],
-      'Put off maintenance there. Bring back what is down, or add a member at another site.',
+      'Postpone maintenance there. Bring back what is down, or add a member at another site.',
     ],
     clock: (nodes: Child, state: string): ConcernText => [
       ['Clock ', state.toLowerCase(), ': ', nodes],

@@ -30,7 +30,7 @@ export const messages = bilingual({
     difference: 'What it changes',
     changes: { what: 'What', from: 'Now', to: 'Afterwards' },
     statement: 'All that was signed',
-    unseen: 'This order cannot be shown, and so not be approved here',
+    unseen: 'This order cannot be shown, so it cannot be approved here',
     wouldBeRefused: 'The cluster would refuse this order if it were approved now',
     approve: 'Approve',
     approveHow:
@@ -68,7 +68,7 @@ export const messages = bilingual({
         'The criteria are those for the accreditation of a real TAA. They ask for traceability to UTC(NICT), staff, drills and papers such as a business continuity plan. A laboratory has a simulated reference and none of these, so red does not mean that anything is broken.',
       papers: (count: number) => `${count} papers are not in the register yet`,
       papersWhy:
-        'Most criteria ask for a paper, such as a business continuity plan, and stay red until it is entered. Every new cluster begins so.',
+        'Most criteria ask for a paper, such as a business continuity plan, and stay red until it is entered. This is normal for a new cluster.',
     },
     lacks: {
       documents: 'no document',

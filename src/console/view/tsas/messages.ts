@@ -33,7 +33,7 @@ export const messages = bilingual({
     lastSequence: 'Number of the last audit',
     log: 'Its records in the log',
     stoppedFor: (reason: Child): Child => ['Stopped: ', reason],
-    acknowledged: 'The TSA has confirmed, signed, that it has stopped.',
+    acknowledged: 'The TSA has confirmed with its signature that it has stopped.',
     unacknowledged: 'The TSA has not confirmed it yet. It gets no further lease.',
     reason: 'Reason, for the audit log. Holders of evidence about this TSA will read it',
     stop: {

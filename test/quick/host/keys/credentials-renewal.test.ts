@@ -94,7 +94,7 @@ test('a new TLS certificate is taken up without a restart', async (t) => {
   t.is(used.length, 2, 'once each');
   t.regex(
     told.join('\n'),
-    /^info CERTIFICATE_RENEWED tokyo took up a new TLS certificate, valid until 20[^\n]*\n[^\n]*$/,
+    /^info CERTIFICATE_RENEWED tokyo loaded a new TLS certificate, valid until 20[^\n]*\n[^\n]*$/,
   );
 });
 
@@ -155,7 +155,7 @@ test('SIGHUP says in any case what came of it', async (t) => {
   writeFileSync(certificate, issue(100));
   register(spkiOf(generateKey('ecdsa-p256')));
   await renewal.reload();
-  t.regex(told[3] ?? '', /another key than the one with which tokyo was added/);
+  t.regex(told[3] ?? '', /a different key from the one with which tokyo was added/);
   t.is(ends(), 365);
   register(parseCertificate(renewal.tls.chain[0] as Uint8Array).spki);
   await renewal.reload();

@@ -135,7 +135,7 @@ test('a wrong file is a usage error, and damaged evidence a failed verification'
   const mistakes: readonly (readonly [readonly string[], RegExp])[] = [
     [[ofKey], /tls\.crt is not a time-audit certificate; give the \.p7m/],
     [[ofKey, '--receipt', receiptFile], /tls\.crt is not a time-audit certificate/],
-    [[receiptFile, '--receipt', certificate], /audit\.p7m is a certificate; were the two files exchanged\?/],
+    [[receiptFile, '--receipt', certificate], /audit\.p7m is a certificate; were the two files swapped\?/],
     [[certificate, '--receipt', letter], /letter\.txt is not a receipt/],
   ];
   for (const [args, says] of mistakes) {

@@ -101,14 +101,14 @@ test('after a recovery, a refused addition names what to wait for, and not the l
   t.regex(early.err, /CHANGE_IN_PROGRESS: .*wait for the clock of n1 \(acquiring\); taactl clock status/);
   t.notRegex(early.err, /n2|n3|back/);
   first.clockState = 'synchronised';
-  t.regex((await add()).err, /takes some seconds; order it again/);
+  t.regex((await add()).err, /takes a few seconds; then repeat the order/);
 });
 
 test('a version that is no number is a usage error', async (t) => {
   for (const version of ['abc', '1.5', '0']) {
     const ran = await taactl(['node', 'raise-version', version]);
     t.is(ran.code, 2);
-    t.regex(ran.err, /the version is a whole number/);
+    t.regex(ran.err, /the version must be a whole number/);
   }
 });
 

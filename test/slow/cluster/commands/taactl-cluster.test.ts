@@ -115,7 +115,9 @@ test.serial(
       t.is(row['lag'], null);
       if (row['node'] !== others[0]) t.like(row, { recentlyActive: null, matchIndex: null, standing: null });
     }
-    const remedy = new RegExp(`${leader} leads and is not among the endpoints; add ${leader}=HOST:PORT`);
+    const remedy = new RegExp(
+      `${leader} is the leader, but is not among the endpoints; add ${leader}=HOST:PORT`,
+    );
     const table = await settled(
       ledBy(leader, () => asked('node', 'list')),
       ({ out }) => remedy.test(out),

@@ -560,7 +560,7 @@ test.serial('a node is told to reload, or to be debugged: it says what to do, an
     node.kill('SIGUSR1');
     node.kill('SIGHUP');
     await says('"NOTHING_RELOADED"');
-    t.regex(said, /restart the node to take up (other )?changed files/);
+    t.regex(said, /restart the node to load (other )?changed files/);
   } finally {
     node.kill('SIGTERM');
   }

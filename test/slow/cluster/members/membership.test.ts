@@ -70,7 +70,7 @@ test.serial(
       await until('the refusal', () => nagoya.log().includes('NOT_A_MEMBER')).catch((error: unknown) => {
         throw new Error(`${String(error)}; nagoya says: ${nagoya.log().slice(-2000)}`);
       });
-      t.regex(nagoya.log(), /an administrator orders it in with taactl node add/);
+      t.regex(nagoya.log(), /once an administrator has run taactl node add/);
       await order(cluster, { command: 'addNode', member: nagoya.member });
       await until('the fourth member', async () => {
         const { membershipVersion, membershipAttested } = await statusOf(cluster);
