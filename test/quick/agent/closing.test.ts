@@ -50,7 +50,7 @@ test('an unchanged closing command runs once, and a changed one runs after that 
   t.is(ran(), 'old\nold\nnew\n');
 });
 
-test('a damaged note of the outputs is logged, and the configuration is closed all the same', async (t) => {
+test('a damaged list of the outputs is logged, and the configured outputs are still closed', async (t) => {
   const { directory, events, close, ran } = await afterStart(t);
   writeFileSync(join(directory, 'outputs.json'), '{"onClo');
   await close();

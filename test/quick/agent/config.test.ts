@@ -16,7 +16,7 @@ import { needs } from '../../support/needs.js';
 const read = (path: string): string => readFileSync(join(findPackageRoot(), path), 'utf8');
 const parse = (text: string) => parseAgentConfig('/etc/agent.yaml', text);
 
-test('the shipped configuration switches nothing on, and each of its lines switches one thing on', (t) => {
+test('the shipped configuration enables nothing, and each commented line enables one feature', (t) => {
   const shipped = read('deploy/agent/agent.yaml');
   for (const text of [shipped, '', '---\r\n# nothing\r\n']) t.deepEqual(parse(text), parse('{}'));
   const all = parse(shipped.replaceAll(/^#(?=\w)/gm, '').replaceAll('\n', '\r\n'));

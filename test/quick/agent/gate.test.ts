@@ -95,7 +95,7 @@ test('request, token and authentication pass the gate unchanged', async (t) => {
   t.deepEqual(scene.outcomes, ['rejectedByTsa', 'granted']);
 });
 
-test('headers of one connection do not pass, and a client cannot say where it comes from', async (t) => {
+test('the gate drops hop-by-hop headers, and a client cannot forge its own address', async (t) => {
   const { scene, port } = await setUp(t);
   scene.answer = (response) =>
     response.writeHead(200, { Connection: 'X-Secret', 'X-Secret': '1', 'X-Kept': '1' }).end(TOKEN);
@@ -136,7 +136,7 @@ test('a file name that is not ASCII passes in a header', async (t) => {
   t.is(scene.received[0]?.request.headers['content-disposition'], disposition);
 });
 
-test('with a path in its URL, the TSA gets no other one', async (t) => {
+test('if the TSA’s URL has a path, the gate forwards requests to that path only', async (t) => {
   const { scene, send } = await setUp(t, {}, '/process?workerName=Stamps');
   await send({}, '/process?workerName=Status');
   t.is(scene.received[0]?.request.url, '/process?workerName=Stamps');
@@ -202,7 +202,7 @@ test('a wrong token is found in BER, in Base64 and behind any HTTP status', asyn
   }
 });
 
-test("the TSA's own rejection passes; what cannot be checked does not", async (t) => {
+test("the gate passes a rejection by the TSA, and withholds a response that it cannot check", async (t) => {
   const { scene, stamp } = await setUp(t);
   const rejection = Buffer.from(sequence(sequence(integer(2))));
   scene.answer = (response) => response.end(rejection);
@@ -250,7 +250,7 @@ test('a request that Node could not send on is refused, and the gate goes on', a
   t.deepEqual(await stamp(), TOKEN);
 });
 
-test('a TSA that redirects, says too much, breaks off or is down gives 502', async (t) => {
+test('the gate answers 502 if the TSA redirects, sends too much, breaks off or is down', async (t) => {
   const { scene, send, tsa } = await setUp(t);
   const faults: readonly (typeof scene.answer)[] = [
     (response) => response.writeHead(307, { Location: '/past-the-gate' }).end(),
@@ -265,7 +265,7 @@ test('a TSA that redirects, says too much, breaks off or is down gives 502', asy
   t.is((await send()).status, 502);
 });
 
-test('a silent TSA and a silent client meet the time limit', async (t) => {
+test('the gate times out on a silent TSA and on a silent client', async (t) => {
   const { scene, send, port } = await setUp(t, { timeoutMs: 500 });
   scene.answer = () => undefined;
   const silent = connect(port, '127.0.0.1');
@@ -275,7 +275,7 @@ test('a silent TSA and a silent client meet the time limit', async (t) => {
   t.regex(ended, /^(HTTP\/1.1 408|$)/);
 });
 
-test('a kept connection that the TSA has closed costs the client nothing', async (t) => {
+test('a request succeeds although the TSA has closed the kept-alive connection', async (t) => {
   const { scene, stamp } = await setUp(t);
   await stamp();
   scene.answer = (response) => (scene.received.length === 2 ? response.destroy() : response.end(TOKEN));

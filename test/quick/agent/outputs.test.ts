@@ -30,7 +30,7 @@ async function signServerScene(t: ExecutionContext, change = {}) {
   return { server, output, events, tell };
 }
 
-test('SignServer gets true only until the deadline, and false for good', async (t) => {
+test('SignServer’s time status is true only until the deadline, and false has no expiry', async (t) => {
   const { server, output, tell } = await signServerScene(t);
   const clocks = clocksAt(0, Date.now());
   server.now = () => clocks.wallMs;
@@ -46,7 +46,7 @@ test('SignServer gets true only until the deadline, and false for good', async (
   t.is(server.entries.get('LEAPSECOND')?.value, 'POSITIVE');
 });
 
-test('false does not wait for a true that SignServer has not answered', async (t) => {
+test('the agent sends false to SignServer without waiting for an unanswered true', async (t) => {
   const { server, output, tell } = await signServerScene(t);
   server.isStuck = true;
   output.update(open, clocksAt(0, Date.now()));
@@ -138,7 +138,7 @@ test('the TSA is not started while the closing command fails, which is repeated'
   t.false(commands.health.isFailing);
 });
 
-test('closing kills an opening command that still runs; one that hangs meets its time limit', async (t) => {
+test('closing kills a running opening command, and a command that hangs times out', async (t) => {
   const { commands, ran, tell } = commandScene(t, { open: 'sleep 600' }, 600_000);
   commands.update(open);
   await until('the opening', () => ran().includes('open OPEN'));

@@ -63,7 +63,7 @@ test('a notice that cannot be written goes to the log, and to the folder later',
   t.deepEqual(readdirSync(directory), ['inbox']);
 });
 
-test('only months that have wholly passed are pruned', async (t) => {
+test('only months that have ended are pruned', async (t) => {
   const directory = directoryFor(t);
   const months = ['d-1/2025/12', 'd-1/2026/01', 'd-1/2026/02', 'd-1/notes/01'];
   for (const month of months) {

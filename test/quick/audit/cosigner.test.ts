@@ -143,7 +143,7 @@ test('from a boundary to its publication, step by step', (t) => {
   });
 });
 
-test('published is what serves every receipt: the stamps of two nodes, whoever of them measured', (t) => {
+test('a checkpoint is published once two nodes have dated it, whichever of them measured', (t) => {
   const desk = new Desk();
   desk.cosign(10);
   const unstamped = headBy('osaka', 10, rootAt(10), null);
@@ -153,13 +153,13 @@ test('published is what serves every receipt: the stamps of two nodes, whoever o
   t.is(parseNote(note).signatures.length, 5, 'three plain lines, two stamps');
 });
 
-test('a cluster of one has nobody else to ask', (t) => {
+test('a single-node cluster publishes without asking a peer', (t) => {
   const alone = cheapPolicy(['tokyo'], 1);
   const desk = new Desk({ policyAt: () => alone });
   t.deepEqual(kinds(desk.cosign(10)), ['broadcast', 'published']);
 });
 
-test('without a clock within policy the plain line is made alone, and the stamp added when the clock is back', (t) => {
+test('a node without a good clock cosigns without a time, and adds the time when its clock recovers', (t) => {
   const desk = new Desk();
   desk.clock = null;
   desk.step(boundary(10));
@@ -221,7 +221,7 @@ test('a size that nobody else signs is given up for a newer one after two ticks,
   });
 });
 
-test('lines for a size that is not reached yet are kept, and count when it is', (t) => {
+test('cosignatures for a size that is not reached yet are kept, and count once it is', (t) => {
   const desk = new Desk();
   t.deepEqual(desk.step(lines('osaka', [headBy('osaka', 10)])), []);
   const effects = desk.step(boundary(10));
@@ -229,7 +229,7 @@ test('lines for a size that is not reached yet are kept, and count when it is', 
   t.deepEqual(kinds(desk.step(lines('naha', [headBy('naha', 10)]))), ['published'], 'the two others suffice');
 });
 
-test('lines that are forged, of strangers, of another log or garbage count for nothing', (t) => {
+test('cosignatures that are forged, from strangers, for another log or malformed are ignored', (t) => {
   const desk = new Desk();
   desk.cosign(10);
   const good = headBy('osaka', 10);
@@ -286,7 +286,7 @@ test('a peer that signs another root at our size is shown with its note, once, a
   t.deepEqual(kinds(later.step(boundary(10))), ['forkEvidence', 'saveWitness'], 'noticed when we reach it');
 });
 
-test('crashes between every two steps: what a restarted node does with what it finds', (t) => {
+test('a cosigner recovers from a crash between any two steps', (t) => {
   const note = (() => {
     const desk = new Desk();
     desk.cosign(10);
@@ -441,7 +441,7 @@ test('a failing key is tried again at the next tick; a wrong one ends signing', 
   );
 });
 
-test('members that changed: a node that is no voter of a size does not sign it, and the lines of the others count', (t) => {
+test('after a change of members, only the voters of a tree size sign it', (t) => {
   const without = cheapPolicy(['osaka', 'naha', 'sapporo'], 2);
   const desk = new Desk({ policyAt: (size) => (size > 10 ? without : policy) });
   desk.cosign(10);
@@ -450,7 +450,7 @@ test('members that changed: a node that is no voter of a size does not sign it, 
   t.deepEqual(kinds(desk.step(lines('naha', [headBy('naha', 12)]))), ['published']);
 });
 
-test('messages read back, and every other byte string is refused', (t) => {
+test('cosigner messages round-trip, and every other byte string is refused', (t) => {
   const random = new Random(4);
   const message: CheckpointMessage = {
     kind: 'lines',
@@ -584,7 +584,7 @@ function tick(world: World, times: number): void {
 const lastOf = ({ history, nodes }: World): number =>
   history[Math.max(...nodes.map(({ applied }) => applied)) - 1] ?? 0;
 
-test('a certificate that somebody waits for costs the lines of two nodes, and the third hears of it within two seconds', (t) => {
+test('an awaited certificate needs only two cosignatures, and the third node learns of it within two seconds', (t) => {
   const world = new World(5, NAMES, randomHistory(new Random(5), 60), true);
   const [tokyo] = world.nodes;
   if (tokyo === undefined) throw new Error('no node');
@@ -608,7 +608,7 @@ test('a certificate that somebody waits for costs the lines of two nodes, and th
   t.deepEqual(world.violations, []);
 });
 
-test('the helper of a node that waits goes away: everybody is asked after two ticks, and another helps from then on', (t) => {
+test('if the chosen peer goes away, a waiting node asks all peers after two ticks, and chooses another', (t) => {
   const world = new World(6, NAMES, randomHistory(new Random(6), 60), true);
   const [tokyo, osaka, naha] = world.nodes;
   if (tokyo === undefined || osaka === undefined || naha === undefined) throw new Error('no node');
@@ -659,7 +659,7 @@ test('under steady load each of three, five or seven nodes has its certificates 
   }
 });
 
-test('somebody begins to wait for what a node has signed for a peer that is gone: it asks for the missing lines at once', (t) => {
+test('a node asks for missing cosignatures at once when a caller waits for a size that it signed for a lost peer', (t) => {
   const world = new World(8, ['a', 'b', 'c', 'd', 'e'], randomHistory(new Random(8), 10), true);
   const [first] = world.nodes;
   if (first === undefined) throw new Error('no node');

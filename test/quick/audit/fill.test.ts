@@ -18,7 +18,7 @@ const tileOf = (index: number) => concat(bundleLeaves(index).map(leafHash));
 const ledger = Ledger.restore(null, new MemoryLedgerStore());
 for (const leaf of leaves) ledger.append(leaf);
 
-test('a tile is taken only in its place, whole and unaltered', (t) => {
+test('a tile is accepted only at its position, complete and unaltered', (t) => {
   const isRight = (index: number, hashes: Uint8Array, level = 0): boolean | null => {
     let answer: boolean | null = null;
     checkTile(ledger, level, index, hashes, (right) => (answer = right));
@@ -33,7 +33,7 @@ test('a tile is taken only in its place, whole and unaltered', (t) => {
   t.false(isRight(0, tile, 1), 'a level that the tree does not have');
 });
 
-test('a bundle is taken only with the leaves of its place, all of them, in their order', (t) => {
+test('a bundle is accepted only with all the leaves of its position, in order', (t) => {
   const isRight = (index: number, bundle: Uint8Array): boolean => {
     let answer = false;
     checkBundle(ledger, index, bundle, (found) => (answer = found !== null));
@@ -49,7 +49,7 @@ test('a bundle is taken only with the leaves of its place, all of them, in their
   t.false(isRight(3, encodeBundle(right)), 'a place that the tree does not have');
 });
 
-test('a body is taken only under the hash of its salt and its bytes', (t) => {
+test('a body is accepted only if its salt and bytes match its hash', (t) => {
   const salt = random.bytes(16);
   const bytes = random.bytes(100);
   const hash = sha256(concat([salt, bytes]));

@@ -94,7 +94,7 @@ function same(
   actual.forEach((hash, i) => equal(t, hash, expected[i] as Uint8Array, what));
 }
 
-test('whatever is asked first after appending, the answer speaks of every leaf', (t) => {
+test('the first query after an append covers every leaf, whichever query it is', (t) => {
   const naive = new NaiveTree();
   const leaves = leavesOf(600);
   for (const leaf of leaves) naive.push(leaf);
@@ -201,7 +201,7 @@ test('ranges of leaves cross bundles and the tail', (t) => {
   }
 });
 
-test('what is full but not yet written is answered from memory, and forgotten once the store has it', (t) => {
+test('full tiles are served from memory until the store has them', (t) => {
   const reads: string[] = [];
   const store = new MemoryLedgerStore();
   const watched: LedgerReader = {
@@ -254,7 +254,7 @@ test('a leaf appended while a proof reads the disk does not change the proof', (
     same(t, proof, naive.path(index, 0, size), `${index} in ${size}`);
 });
 
-test('altered, missing and unreadable parts are told apart and never become a proof', (t) => {
+test('altered, missing and unreadable parts get different errors, and never yield a proof', (t) => {
   const store = new MemoryLedgerStore();
   const first = Ledger.restore(null, store);
   for (const leaf of leavesOf(66_000)) first.append(leaf);
@@ -380,7 +380,7 @@ test('an image whose parts do not fit each other is refused', (t) => {
   t.deepEqual(Ledger.restore(image, store).head(), ledger.head());
 });
 
-test('questions beyond the tree are refused by name', (t) => {
+test('a query beyond the tree is refused with its error code', (t) => {
   const ledger = Ledger.restore(null, new MemoryLedgerStore());
   for (const leaf of leavesOf(10)) ledger.append(leaf);
   const questions: ((done: Done<unknown>) => void)[] = [

@@ -75,7 +75,7 @@ function bandOf(drawing: string): readonly [number, number] | null {
   return heights === undefined ? null : [Math.min(...heights), Math.max(...heights)];
 }
 
-test('the band is the clock’s own bound, whatever one comparison could not exclude; what is not on record is not drawn', (t) => {
+test('the plot’s band is the clock’s own bound, and nothing is drawn that is not recorded', (t) => {
   const withFacts = (change: object): string =>
     clockPlot({
       ...plotted,
@@ -102,7 +102,7 @@ function statesOf(story: readonly (readonly [second: number, fact: object])[]): 
   });
 }
 
-test('a node that was down has no state, whether it was stopped or killed; before a restart it served', (t) => {
+test('the plot shows no state while a node was stopped or killed, and shows it serving before a restart', (t) => {
   const seen = {
     kind: 'comparison',
     role: 'monitor',
@@ -205,7 +205,7 @@ test('the plot draws no bound across a restart', (t) => {
   t.deepEqual(boundsOf([...before, compared(400), compared(410)]), ['100-120', '400-410']);
 });
 
-test('plots of nothing, of one point and of huge numbers are drawn too', (t) => {
+test('a plot can have no points, one point or huge values', (t) => {
   const [first] = plotted.facts;
   const cases: [string, readonly ClockHistoryFact[]][] = [
     ['nothing', []],
@@ -229,7 +229,7 @@ test('plots of nothing, of one point and of huge numbers are drawn too', (t) => 
   wellFormed(t, clockPlot(long));
 });
 
-test('the configuration diagram is the golden one; what does not answer is said', (t) => {
+test('the configuration diagram matches its golden file, and marks what does not answer', (t) => {
   const drawing = clockDiagram(configuration);
   t.is(drawing, golden('clock-diagram.svg'));
   wellFormed(t, drawing);
@@ -243,7 +243,7 @@ test('the configuration diagram is the golden one; what does not answer is said'
   }
 });
 
-test('a diagram of nothing, and names that would break XML', (t) => {
+test('a diagram can be empty, and escapes names for XML', (t) => {
   wellFormed(t, clockDiagram({ ...configuration, nodes: [], clients: [] }));
   const evil = `<&"'>\u0000\ud800 日本標準時`;
   const input: ClockDiagramInput = {
@@ -274,7 +274,7 @@ test('drawings are for print: black, white and greys only', (t) => {
 const goldenLeaves = decodeStory(readFileSync(fixture('formats/version-5/audits.cbor'))).records;
 const storyLeaves = [...goldenLeaves, ...clockEvidenceStory().leaves.slice(1)];
 
-test('the facts of a log: each record of a clock, and nothing else', (t) => {
+test('the clock history holds every clock record of a log, and no other', (t) => {
   const facts = storyLeaves.flatMap((leaf, i) => clockFactsOf(i, leaf));
   const seen = new Set(facts.map((fact) => (fact.kind === 'leap' ? `leap ${fact.phase}` : fact.kind)));
   t.deepEqual([...seen].sort(), [
@@ -341,7 +341,7 @@ async function codesIn(leaves: readonly Uint8Array[], from: bigint, to: bigint):
   return facts.map((fact) => (fact.kind === 'anomaly' ? fact.code : fact.kind));
 }
 
-test('what could be recorded only later stands where it happened, in the period of either', async (t) => {
+test('a delayed record is shown at the time of its event, and listed in both periods', async (t) => {
   const leaves = [
     record(1_000n * S, 'before'),
     record(5_000n * S, 'after'),
@@ -393,7 +393,7 @@ test('the clock history filters each record as it reads it', async (t) => {
   );
 });
 
-test('a look at a leap second that decided nothing is not told as a decision', (t) => {
+test('a leap-second check that decided nothing is not shown as a decision', (t) => {
   const look = (indicator: string): object | undefined => {
     const votes = { list: 'none', indicator, operator: 'silent', change: 0 };
     const midnight = { midnight: 9_000n * S, table: 'ab', daysLeft: 30 };
@@ -412,7 +412,7 @@ test('a look at a leap second that decided nothing is not told as a decision', (
   t.like(look('insert'), { kind: 'leap', change: null });
 });
 
-test('what is on record from before the cluster had a time is shown, with the time that its clock knew', async (t) => {
+test('a record from before the cluster had a time is shown with the time of its own clock', async (t) => {
   const birth = encode({ v: 1, type: 'genesis', time: 100n * S, node: '' });
   const first = [birth, record(0n, 'timeless'), record(0n, 'known', { clock: around(300n * S) })];
   const later = record(400n * S, 'later');

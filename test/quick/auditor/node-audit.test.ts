@@ -82,7 +82,7 @@ function threeNodes(alter: (leaf: Uint8Array) => Uint8Array = (leaf) => leaf) {
   return { audit, noteOf, withheld, unproven, beside, bodyOf };
 }
 
-test('a log that is shorter than a checkpoint of before is told as one that may be rolled back, and gives none to keep', async (t) => {
+test('a log that is shorter than a saved checkpoint is reported as possibly rolled back, and no checkpoint is saved', async (t) => {
   const { audit, noteOf } = threeNodes();
   const whole = await audit(3);
   t.is(whole.verdict, 'intact');

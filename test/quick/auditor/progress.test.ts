@@ -1,7 +1,7 @@
 import test from 'ava';
 import { progressText, throttleProgress } from '../../../src/auditor/progress.js';
 
-test('a verification of hours tells where it is every ten seconds, one of seconds nothing', (t) => {
+test('a long verification reports its progress every ten seconds, and a short one does not', (t) => {
   const told: number[] = [];
   let now = 5_000;
   const progress = throttleProgress(

@@ -94,7 +94,7 @@ test('an order carried twice takes effect once, by whichever node, until it has 
   t.is(cluster.authority.device(device)?.stop, null);
 });
 
-test('an order that was refused is used up: it cannot be held back for a better moment', (t) => {
+test('a refused order is used up, and cannot be submitted again later', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   const early = cluster.signed('ada', { command: 'releaseClient', device, reason: 'too early' });
@@ -113,7 +113,7 @@ test('a refused stop order that never expires is remembered to the end of time, 
   t.is(cluster.propose('n2', order).reason, 'EXPIRY_TOO_FAR');
 });
 
-test('whoever signs more orders than are remembered keeps nobody else from ordering', (t) => {
+test('a signer who exceeds the limit of remembered orders does not block other signers', (t) => {
   const cluster = raised();
   const device = cluster.device('tsa1');
   const flood = (): string =>
@@ -124,7 +124,7 @@ test('whoever signs more orders than are remembered keeps nobody else from order
   t.true(cluster.order('ada', { command: 'suspendPerson', name: 'audrey', reason: 'floods' }).accepted);
 });
 
-test('who may order what', (t) => {
+test('each role can give only its own orders', (t) => {
   // An order that is listed behind this one says who may give it in its own test.
   const pinned = orderNames.slice(0, orderNames.indexOf('eraseSubscriber') + 1);
   const ordersOf = (role: Role) => pinned.filter((name) => mayOrder(role, name));
@@ -199,7 +199,7 @@ test('registration names the client in detached bodies only', (t) => {
   t.deepEqual(step.records[0]?.get('statementHash'), step.bodies[0]?.hash);
 });
 
-test('stop, acknowledgement, release; while a stop stands nothing passes', (t) => {
+test('a device is stopped, acknowledges and is released, and passes no audit while it is stopped', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   const ordered = cluster.order('olga', { command: 'stopClient', device, reason: 'clock drifts' });
@@ -229,7 +229,7 @@ test('stop, acknowledgement, release; while a stop stands nothing passes', (t) =
   t.is(cluster.audit(device, 3).judgement.verdict, 'pass');
 });
 
-test('credentials: added with overlap, suspended at commit, restored', (t) => {
+test('a device’s keys can overlap, are suspended at commit, and can be restored', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   const spki = keyOf('tsa1 next');
@@ -275,7 +275,7 @@ test('a device can have 256 keys in turn, and a suspended key cannot be added ag
   t.is(cluster.order('sven', first).reason, 'CREDENTIAL_EXISTS');
 });
 
-test('policy: a device’s overrides, the cluster’s versions, and what no policy may say', (t) => {
+test('policies have versions and per-device overrides, and invalid ones are refused', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   cluster.order('olga', { command: 'setDevicePolicy', device, policy: { limit: durNs(4n * MS) } });
@@ -394,7 +394,7 @@ test('laboratory records exist in a laboratory only', (t) => {
   t.deepEqual(typesOf(step), ['refused']);
 });
 
-test('a clock is released by an administrator, for one node, on record before it is done', (t) => {
+test('an administrator releases the clock of one node, and the release is recorded first', (t) => {
   const cluster = new Cluster();
   const act = {
     command: 'releaseClock',
@@ -413,7 +413,7 @@ test('a clock is released by an administrator, for one node, on record before it
   t.is(record?.get('reason'), 'the antenna was moved');
 });
 
-test('what was delayed says when it happened, is on record once in either form, and only restrictions can be', (t) => {
+test('only restrictions can be recorded late; each is recorded once, with the time of its event', (t) => {
   const cluster = new Cluster();
   const anomaly = { kind: 'clockAnomaly', code: 'peerSilent', source: 'n3', detail: '' } as const;
   const happened = { earliest: taiNs(cluster.now - 90n * S), latest: taiNs(cluster.now - 89n * S) };

@@ -46,7 +46,7 @@ const measure = (device: string, name: string): Command => ({
   facts: factsOf(device, name, 1, 0n),
 });
 
-test('the bytes of a common seal', (t) => {
+test('a batch of commands under one seal has a fixed encoding', (t) => {
   const payload = joinPayloads([Uint8Array.of(0xa0), Uint8Array.of(0xa1, 1, 2)]);
   t.is(hexOf(payload), '00000001a000000003a10102');
   t.is(
@@ -59,7 +59,7 @@ test('the bytes of a common seal', (t) => {
   );
 });
 
-test('each command has its own outcome: one that is refused does not keep the others from taking effect', (t) => {
+test('each command of a batch has its own outcome, and a refused one does not block the others', (t) => {
   const cluster = bornAt(6);
   const [one, two] = [cluster.device('tsa1'), cluster.device('tsa2')];
   const unknown: Command = { kind: 'void', device: one, sequence: 9, reason: 'CLOCK_DISRUPTED' };
@@ -70,7 +70,7 @@ test('each command has its own outcome: one that is refused does not keep the ot
   t.true(step.boundary);
 });
 
-test('a confirmation and the certificate that rests on it are one entry; the records are those of two', (t) => {
+test('a confirmation and its certificate share one entry, and give the same records as two entries', (t) => {
   const cluster = bornAt(6);
   const device = cluster.device('tsa1');
   cluster.measure('n1', factsOf(device, 'tsa1', 1, 0n));
@@ -95,7 +95,7 @@ test('a confirmation and the certificate that rests on it are one entry; the rec
   t.is(cluster.audit(device, 1).outcome?.kind, 'certified');
 });
 
-test('what is committed twice takes effect once, and a seal lasts as long as that is remembered', (t) => {
+test('a batch that is committed twice takes effect once, and its seal expires before it is forgotten', (t) => {
   const cluster = bornAt(6);
   const device = cluster.device('tsa1');
   const stranger: Command = { kind: 'void', device, sequence: 9, reason: 'CLOCK_DISRUPTED' };
@@ -111,7 +111,7 @@ test('what is committed twice takes effect once, and a seal lasts as long as tha
   t.deepEqual(answersOf(cluster.applyPayload(late)), ['1 SEAL_OUTDATED']);
 });
 
-test('nobody speaks for another node, and nothing is taken out of what was sealed together, or put into it', (t) => {
+test('a batch holds only its own node’s commands, and none can be added or removed', (t) => {
   const cluster = bornAt(6);
   const [one, two] = [cluster.device('tsa1'), cluster.device('tsa2')];
   const commands = [measure(one, 'tsa1'), measure(two, 'tsa2')];
@@ -142,7 +142,7 @@ test('nobody speaks for another node, and nothing is taken out of what was seale
   t.deepEqual(answersOf(cluster.applyPayload(ofTwo)), ['1 accepted', '2 NOT_SIGNED_BY_NODE']);
 });
 
-test('restrictions, orders and laboratory records stand alone', (t) => {
+test('restrictions, orders and laboratory records cannot be batched', (t) => {
   const cluster = bornAt(6);
   const commands: readonly Command[] = [
     { kind: 'clockAnomaly', code: 'x', source: '', detail: '' },
@@ -156,7 +156,7 @@ test('restrictions, orders and laboratory records stand alone', (t) => {
   );
 });
 
-test('before version 6 such an entry is no command', (t) => {
+test('a batch is not a valid command before version 6', (t) => {
   const cluster = bornAt(5);
   const device = cluster.device('tsa1');
   const step = cluster.applyPayload(together(cluster, [measure(device, 'tsa1')]));
@@ -164,7 +164,7 @@ test('before version 6 such an entry is no command', (t) => {
   t.deepEqual(typesOf(step), ['refused']);
 });
 
-test('bytes that only begin like several payloads are refused, and never throw', (t) => {
+test('malformed batches are refused, and never throw', (t) => {
   const cluster = bornAt(6);
   const whole = together(cluster, [measure(cluster.device('tsa1'), 'tsa1')]);
   for (const length of [1, 40, 73, 74, 76, 77, 80, whole.length - 1]) {

@@ -29,7 +29,7 @@ import {
   bornAt,
 } from '../../support/authority/cluster.js';
 
-test('an approved list is replicated state: its check word, its end, the file as the detached body', (t) => {
+test('an approved leap-second list is replicated with its hash and expiry, and its file is a detached body', (t) => {
   const cluster = new Cluster();
   t.is(cluster.authority.leap().table, null);
   const file = text(leapSecondsList(withInsertion));
@@ -46,7 +46,7 @@ test('an approved list is replicated state: its check word, its end, the file as
   t.is(eventsOf(step, 'leapChanged').length, 1);
 });
 
-test('what is refused: no list, a damaged one, an older one, a list without its body, another role', (t) => {
+test('a leap-second list is refused if it is invalid, damaged, older, lacks its body, or comes from the wrong role', (t) => {
   const cluster = new Cluster();
   const list = leapSecondsList(builtinLeapTable);
   const rows: [string, string, string, string][] = [
@@ -67,7 +67,7 @@ test('what is refused: no list, a damaged one, an older one, a list without its 
   t.true(orderWith(cluster, 'ada', approve('C 72'), text(list)).accepted, 'the same again');
 });
 
-test('entries about one midnight: the last one counts, all stay on record, and only ends of months can be named', (t) => {
+test('the last leap entry for a midnight counts, all are recorded, and only ends of months are accepted', (t) => {
   const cluster = bornAt(7);
   const enter = (midnight: bigint, change: -1 | 0 | 1) =>
     cluster.order('olga', { command: 'enterLeap', midnight, change, reference: 'Bulletin C' });
@@ -124,7 +124,7 @@ test('a check says whether the node’s list is the approved one', (t) => {
   t.is(check?.get('operator'), 'insert');
 });
 
-test('a common view and a Circular T are read on every node out of the files that the signer named', (t) => {
+test('every node reads a common view and a Circular T from the files that the signer named', (t) => {
   const records = clockEvidenceStory().steps.flatMap((step) => step.records);
   const view = records.find((record) => record.get('type') === 'commonView');
   t.is(view?.get('of'), 'n1');
@@ -172,7 +172,7 @@ test('a common view is imported for every member there ever was, not only for th
   t.is(imported('n9'), 'MEMBER_UNKNOWN');
 });
 
-test('files as people have them: a cluster at version 6 takes those that version 5 refuses, and records what is wrong', (t) => {
+test('version 6 accepts real-world correction files that version 5 refuses, and records their defects', (t) => {
   const { own, nict } = commonViewPair();
   const files = (mine: string) => CommonViewFiles.encode({ own: text(mine), nict: text(nict) });
   const list = text(`\uFEFF${leapSecondsList(builtinLeapTable)}`);
@@ -210,7 +210,7 @@ test('files as people have them: a cluster at version 6 takes those that version
   }
 });
 
-test('the state survives its image, and an image from before has none of it', (t) => {
+test('leap-second state survives a snapshot, and an older snapshot restores without it', (t) => {
   const cluster = clockEvidenceStory();
   const restored = restoreAuthority(cluster.authority.snapshot(), genesisOf(), deps);
   t.deepEqual(restored.leap(), cluster.authority.leap());

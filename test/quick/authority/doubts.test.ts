@@ -98,7 +98,7 @@ test('a key of several devices makes one doubt, and a second report by one perso
   t.is(cluster.authority.doubts().unknownUntil, null);
 });
 
-test('a beginning in the future does not make a report harmless', (t) => {
+test('a stolen key causes a doubt even if the report dates the theft in the future', (t) => {
   const cluster = bornAt(7);
   cluster.order('sven', report('n1', { since: taiNs(START + DAY) }));
   t.like(doubtsOf(cluster), [{ cause: 'nodeKey', node: 'n1', since: START, until: START }]);
@@ -281,7 +281,7 @@ test('one signature creates a doubt, two correct or withdraw it, and the key sta
   );
 });
 
-test('orders about doubts that make no sense are refused', (t) => {
+test('invalid orders about doubts are refused', (t) => {
   const cluster = bornAt(7);
   const id = cluster.order('sven', report('n2')).leaf ?? 0;
   const known = doubtsOf(cluster)[0] as Doubt;
@@ -419,7 +419,7 @@ test('subscribers whose devices share a stolen key each hear of their own device
   ]);
 });
 
-test('the theft of a replaced issuing key is told to everybody, also if it puts nothing in doubt', (t) => {
+test('all subscribers are notified of the theft of a replaced issuing key, even if it causes no doubt', (t) => {
   const uses = { ...NO_USES, node: 'n1', retired: EARLIER };
   const step = bornAt(7).order('sven', report('old', { since: taiNs(EARLIER + S), uses }));
   const told = noticesIn(step).filter((record) => record.get('kind') === 'keyCompromised');

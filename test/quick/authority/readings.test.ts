@@ -12,7 +12,7 @@ const reading = (name: string) =>
     address: '192.0.2.1:7',
   }) as const;
 
-test('a reader is on record, and whether anybody ever registered them', (t) => {
+test('a read access is recorded, with whether the reader was ever registered', (t) => {
   const cluster = raised(6);
   const registered = ['audrey', 'eve'].map((name) => {
     const [record] = cluster.propose('n1', reading(name)).records;
@@ -22,7 +22,7 @@ test('a reader is on record, and whether anybody ever registered them', (t) => {
   t.deepEqual(registered, [true, false]);
 });
 
-test('before version 6 of the state machine nobody knows of it', (t) => {
+test('read accesses are not recorded before version 6', (t) => {
   const { accepted, reason } = new Cluster().propose('n1', reading('eve'));
   t.deepEqual([accepted, reason], [false, 'MALFORMED']);
 });

@@ -12,7 +12,7 @@ import { circularT, circularTRows } from '../../support/time/transfer-files.js';
 import { Cluster, START, detailOf, genesisOf, typesOf } from '../../support/authority/cluster.js';
 import { RandomCommands } from '../../support/authority/random-commands.js';
 
-test('every record says what it is, when, by whom, and how long it is kept; no two have the same random part', (t) => {
+test('every record has a type, time, node and retention class, and a unique random part', (t) => {
   const cluster = new Cluster();
   const commands = new RandomCommands(cluster, 5);
   for (let i = 0; i < 500; i++) cluster.applyPayload(commands.next());
@@ -43,7 +43,7 @@ test('a command whose record does not fit into a leaf is refused and changes not
   t.deepEqual([typesOf(step), step.bodies], [['refused'], []]);
 });
 
-test('no record type without a retention period, and what certificates rest on is kept ten years at least', (t) => {
+test('every record type has a retention period, at least ten years for the evidence of certificates', (t) => {
   t.is(new Set(recordCatalogue.map(({ type }) => type)).size, recordCatalogue.length);
   for (const { type, says, minimumYears } of recordCatalogue) {
     t.true(says.endsWith('.'), type);

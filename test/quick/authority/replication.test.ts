@@ -66,7 +66,7 @@ const fingerprint = ({ leaves, bodies, boundary, events }: Applied): string =>
     value instanceof Uint8Array ? hex(value) : typeof value === 'bigint' ? value.toString() : value,
   );
 
-test('whatever happens, sequences are 1…n without a gap, each with exactly one outcome', (t) => {
+test('audits are always numbered 1…n without a gap, and each has exactly one outcome', (t) => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= runs(8, 3); seed++) {
     const cluster = story(seed);

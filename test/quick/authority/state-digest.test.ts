@@ -26,7 +26,7 @@ function digested(cluster: Cluster): {
   return { leaf, state, size };
 }
 
-test('it names the entry, its time, the tree and the state of just before it', (t) => {
+test('a state digest names the entry, its time, and the tree and state just before it', (t) => {
   const cluster = new Cluster();
   cluster.propose('n1', { kind: 'labAppend', items: [Uint8Array.of(1), Uint8Array.of(2)] });
   const { leaf, state, size } = digested(cluster);
@@ -45,18 +45,18 @@ test('the state that apply hands over for the snapshot is the one that the recor
   t.is(hex(sha256(applied.before ?? new Uint8Array())), hex(record?.state ?? new Uint8Array()));
 });
 
-test('golden: the bytes of the first one of a newborn cluster', (t) => {
+test('the first state digest of a new cluster matches its golden bytes', (t) => {
   const { leaf } = digested(new Cluster());
   t.is(hex(leaf), GOLDEN);
 });
 
-test('only a member has it made', (t) => {
+test('only a member can request a state digest', (t) => {
   const step = new Cluster().propose('n9', { kind: 'stateDigest' });
   t.is(step.reason, 'NODE_UNKNOWN');
   t.false(step.leaves.some((leaf) => readStateDigestRecord(leaf) !== null));
 });
 
-test('whatever is not such a record is none', (t) => {
+test('no other record is read as a state digest', (t) => {
   const good = { v: 1, type: 'stateDigest', index: 3, time: 5, term: 1, size: 2, state: new Uint8Array(32) };
   t.not(readStateDigestRecord(encode(good)), null);
   const bad = [

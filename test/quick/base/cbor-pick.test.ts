@@ -42,7 +42,7 @@ test('picking keys of a map gives what decoding all of it gives for them', (t) =
   }
 });
 
-test('bytes that end too early are refused, whatever is wanted of them', (t) => {
+test('picking keys from truncated CBOR is refused, whichever keys are wanted', (t) => {
   const bytes = encode({ type: 'voided', reason: 'a reason', samples: [1, [2, 3]] });
   const picker = new CborKeyPicker(['type']);
   for (let length = 0; length < bytes.length; length++)

@@ -175,7 +175,7 @@ test('keys are ordered by length and bytes whatever order they were given in, al
   ]);
 });
 
-test('many keys, long octets and values encoded before: the same bytes as ever, in any order', (t) => {
+test('large maps, long byte strings and pre-encoded values encode the same in any order', (t) => {
   const random = new Random(3);
   const entries = Array.from({ length: 500 }, (_, i): [string, Uint8Array] => [
     `${random.below(2 ** 31)}.${i}`,
@@ -237,7 +237,7 @@ const readPerson = (r: CborReader) => ({
 });
 const person = { name: 'Ada', role: 'admin', key: Uint8Array.of(1, 2, 3, 4), born: -5n, tags: [] };
 
-test('a strict reader: each key by type and bound, missing and unknown keys refused with their path', (t) => {
+test('the strict reader checks type and bound of each key, and names the path of a missing or unknown one', (t) => {
   t.deepEqual(decodeMap(encode(person), 'person', readPerson), { ...person, age: undefined } as never);
   const cases: readonly (readonly [CborInput, CborErrorCode, string])[] = [
     [{ ...person, age: 151 }, 'outOfRange', 'person.age'],

@@ -51,7 +51,7 @@ test('integers are two’s complement in the fewest octets', (t) => {
   }
 });
 
-test('object identifiers, those under a UUID too', (t) => {
+test('object identifiers round-trip, including those under a UUID', (t) => {
   const known: readonly [string, string][] = [
     ['1.2.840.113549.1.7.2', '06092a864886f70d010702'],
     ['2.5.4.3', '0603550403'],
@@ -80,7 +80,7 @@ test('object identifiers, those under a UUID too', (t) => {
   }
 });
 
-test('lengths around every step of the length octets', (t) => {
+test('lengths round-trip at every boundary of the length octets', (t) => {
   for (const length of [0, 1, 127, 128, 255, 256, 65_535, 65_536]) {
     const der = octetString(new Uint8Array(length));
     t.is(new DerReader(der).octets().length, length);
@@ -112,7 +112,7 @@ for (const [why, bytes] of notDer) {
   });
 }
 
-test('booleans, identifiers and texts have one form', (t) => {
+test('booleans, identifiers and strings are accepted in their DER form only', (t) => {
   t.throws(() => new DerReader(unhex('010101')).boolean(), { instanceOf: DerError });
   t.throws(() => new DerReader(unhex('06028001')).oid(), { instanceOf: DerError });
   t.throws(() => new DerReader(unhex('06022a81')).oid(), { instanceOf: DerError });
@@ -167,7 +167,7 @@ const decoders: readonly [name: string, decode: (bytes: Uint8Array) => unknown][
 ];
 const expectedErrors = [DerError, CertificateError, CmsError, StatementError];
 
-test('10^5 damaged or random inputs end in the errors of the formats and in nothing else', (t) => {
+test('10^5 damaged or random inputs cause only format errors', (t) => {
   const root = softwareSigner(generateKey('ecdsa-p256'));
   const certificate = createRoot({ commonName: 'Fuzz', notBefore: 0, notAfter: 2_000_000_000 }, root);
   const seeds = [

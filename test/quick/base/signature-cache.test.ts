@@ -22,7 +22,7 @@ test('a valid signature is verified only once, and a wrong one each time', (t) =
   t.is(checked, 5, 'neither the same bytes divided otherwise nor another algorithm');
 });
 
-test('of many signatures the oldest are forgotten', (t) => {
+test('the signature cache evicts its oldest entries', (t) => {
   let checked = 0;
   const verifier = cachingVerifier({ verify: () => (checked += 1) > 0 });
   const verify = (n: number): boolean => verifier.verify('ed25519', bytes(), bytes(n >> 8, n), bytes());

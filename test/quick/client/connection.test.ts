@@ -13,7 +13,7 @@ import { decode, type CborMap } from '../../../src/base/cbor.js';
 import { RpcError } from '../../../src/wire/rpc-error.js';
 import { clusterId, testCluster } from '../../support/pki/material.js';
 
-test('behind a lost node only the first question waits: the node that answered is asked next, and followed', async (t) => {
+test('only the first call waits for a lost node; later calls go to the node that answered', async (t) => {
   const endpoints = ['n0', 'n1', 'n2'].map((node) => ({ node, address: '127.0.0.1:1' }));
   const connection = new Connection({ cluster: clusterId, endpoints, tls });
   t.teardown(() => connection.close());
@@ -98,7 +98,7 @@ test('a receipt that a cut-off node lacks is fetched from another node', async (
   t.deepEqual(await new LogReader(connection).receipt('d-0', 1), Uint8Array.of(1));
 });
 
-test('bodies are read at the pace that a node allows: there may be more than it gives in a second', async (t) => {
+test('bodies are fetched within the node’s rate limit', async (t) => {
   const connection = new Connection({
     cluster: clusterId,
     endpoints: [{ node: 'n0', address: '127.0.0.1:1' }],

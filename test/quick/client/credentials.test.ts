@@ -42,7 +42,7 @@ const withCertificates = (content: string | Uint8Array) => {
   return readCredentials(files);
 };
 
-test('the own certificate is found wherever it stands in its file', (t) => {
+test('the holder’s certificate is found at any position in its file', (t) => {
   const [own, root] = [textIn('yamada.crt'), textIn('ca.crt')];
   const wanted = [...certificatesIn(file('yamada.crt')), ...certificatesIn(file('ca.crt'))];
   t.deepEqual(withCertificates(root + own).tls.chain, wanted);
@@ -52,7 +52,7 @@ test('the own certificate is found wherever it stands in its file', (t) => {
   t.throws(() => withCertificates(textIn('suzuki.crt')), { message: /is not the key of/ });
 });
 
-test('of several holders none is guessed', (t) => {
+test('a file with the certificates of several holders is refused', (t) => {
   writeFileSync(file('both.crt'), textIn('ca.crt') + textIn('yamada.crt'));
   t.is(readCertificateFile(file('both.crt')).identity.name, 'yamada');
   writeFileSync(file('two.crt'), textIn('suzuki.crt') + textIn('yamada.crt'));

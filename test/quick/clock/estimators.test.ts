@@ -99,7 +99,7 @@ test('samples that exclude each other have no common bound; those that touch hav
   t.not(intersectSample(first, sampleAt(later, 114_000n, 100_000n, 0n)), null);
 });
 
-test('what the regression admits comes on top of the least ρ, which the slew of the host may use up', (t) => {
+test('the rate error from the regression is added to the minimum ρ, which the host’s slew may use up', (t) => {
   t.is(rhoFor(15_000n, 0n, 0n), 15_000n);
   t.is(rhoFor(15_000n, 100n, 4_000n), 19_100n);
 });
@@ -132,7 +132,7 @@ test('the fitted line agrees with the normal equations', (t) => {
   }
 });
 
-test('the critical numbers of runs are what chance gives: 5 % of random sign sequences have as few', (t) => {
+test('5 % of random sign sequences have no more runs than the critical number', (t) => {
   const random = new Random(5);
   for (const n of [10, 20, 40, 64]) {
     let few = 0;
@@ -146,7 +146,7 @@ test('the critical numbers of runs are what chance gives: 5 % of random sign seq
   }
 });
 
-test('noise on a line is taken for a bend by chance only, a parabola always', (t) => {
+test('the runs test flags a noisy line only by chance, and a parabola always', (t) => {
   const random = new Random(7);
   // The sum of four is close enough to a normal distribution with standard deviation 1.
   const noise = (): number =>
@@ -195,7 +195,7 @@ test('a straight oscillator is found to a few ppb; a change of rate shortens the
   t.true(ahead > -23_600n && ahead < -22_400n);
 });
 
-test('delay that varies in one direction only is taken out of the best time; in both it is left alone', (t) => {
+test('delay that varies in one direction is removed from the best time, and symmetric variation is not', (t) => {
   const TRUTH = 10n ** 17n;
   const LEAST = 30_000n;
   /** Mean distance from the truth of what is expected, over windows of 32 samples whose delays vary as `excess` says. */
@@ -226,7 +226,7 @@ test('delay that varies in one direction only is taken out of the best time; in 
   t.true((errors[2] ?? Infinity) < 100_000);
 });
 
-test('before a line can be fitted the narrowest sample is believed', (t) => {
+test('the narrowest sample is used until a line can be fitted', (t) => {
   const samples = [sampleAt(10n ** 12n, 500n, 50_000n), sampleAt(2n * 10n ** 12n, 9_000n, 900_000n)];
   const fit = estimate(samples, 0, 50_000);
   t.is(fit.offset, 500n);
@@ -254,7 +254,7 @@ test('whatever it is steered to, served time never goes back and is bent by at m
   }
 });
 
-test('a correction ends where it was aimed at', (t) => {
+test('a correction ends exactly at its target', (t) => {
   const overlay = steer(seedOverlay(monoNs(0n), taiNs(0n), 0n), monoNs(0n), 1_000_000n, 10_000n);
   const after = overlayAt(overlay, monoNs(20_000_000_000n));
   // 1 ms at 100 ppm takes 10 s; the oscillator's own 10 ppm add 200 µs in 20 s.

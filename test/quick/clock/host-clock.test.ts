@@ -164,7 +164,7 @@ test('offset, root delay and dispersion, and the age of the last update are all 
     t.true(width >= error + 2_000n && width < error + 4_000n, width.toString());
 });
 
-test('its role follows what it has selected', (t) => {
+test('the role of a chronyd source follows the server that chronyd has selected', (t) => {
   const following = (address: string): HostReport => ({
     ...report,
     tracking: { ...tracking, address },
@@ -240,7 +240,7 @@ test('a server with an IPv6 address is a reference however its address is writte
   }
 });
 
-test('each test refuses alone, by its name', (t) => {
+test('each test of a chronyd sample can refuse it alone, and is named', (t) => {
   const withTracking = (part: Partial<ChronydTracking>): HostReport => ({
     ...report,
     tracking: { ...tracking, ...part },
@@ -276,7 +276,7 @@ test('each test refuses alone, by its name', (t) => {
 
 // ---- configuration -----------------------------------------------------------------------------------------------------
 
-test('the lines of a chrony configuration that matter, in their order; comments and what chrony would refuse do not', (t) => {
+test('the relevant lines of a chrony configuration are read in order, without comments and invalid lines', (t) => {
   t.deepEqual(parseChronyConf('server a\n! maxslewrate 1\n# maxslewrate 2\n#include /a'), []);
   t.deepEqual(parseChronyConf('maxslewrate\nmaxslewrate x\nmaxslewrate -1'), []);
   t.deepEqual(parseChronyConf('include /a\n  MaxSlewRate   7.5 \nconfdir /b /c\nsourcedir /d'), [
@@ -335,7 +335,7 @@ test('without chronyd, or without a bound, the host is reported with the remedy'
   );
 });
 
-test('the slew bound is the last one that chronyd reads, in whatever file: others are read where they are named', (t) => {
+test('the slew bound is the last one that chronyd reads, including files that the configuration includes', (t) => {
   const where = directoryFor(t);
   const write = (name: string, text: string): void => {
     mkdirSync(dirname(join(where, name)), { recursive: true });
@@ -421,7 +421,7 @@ const truth = (): { lo: bigint; hi: bigint } => {
 };
 
 chronyTest(
-  'a clock that lives by the host’s chronyd: synchronised, and the truth is in every reading',
+  'a clock that follows the host’s chronyd synchronises, and every reading contains the true time',
   async (t) => {
     const server = await chronydServer(t);
     const client = await chronydClient(t, server.port);
@@ -545,7 +545,7 @@ chronyTest(
 );
 
 chronyTest(
-  'a chronyd whose only server has died goes on calling itself synchronised: it is reported',
+  'a chronyd that still calls itself synchronised after its only server has died is reported',
   async (t) => {
     const server = await chronydServer(t);
     const client = await chronydClient(t, server.port);
@@ -576,7 +576,7 @@ chronyTest('sources that a real chronyd combines are all seen', async (t) => {
   t.deepEqual(followed.sort(), ['127.0.0.1', '127.0.0.2']);
 });
 
-chronyTest('what a real chronyd answers', async (t) => {
+chronyTest('the answers of a real chronyd are decoded', async (t) => {
   const server = await chronydServer(t);
   const client = await chronydClient(t, server.port);
   let view = await viewOf(client.commandPort);

@@ -59,7 +59,7 @@ test('a smear that begins only at midnight is detected, and not followed', (t) =
   t.deepEqual(run(addresses.slice(1), 6), [0, 'synchronised'], 'the other address goes on');
 });
 
-test('a machine that stands still for a second on the day after a leap second is wrong itself: no server is blamed for it', (t) => {
+test('a host that stalls for a second on the day after a leap second does not blame a server', (t) => {
   const start = at('2027-06-30T23:00:00Z');
   const world = new SimulatedWorld({ seed: 6, table: inserted, profile, start });
   world.run(2n * 3_600n * NS_PER_S);

@@ -51,7 +51,7 @@ test('the examples in docs/internals/clock.md are what the code decides', (t) =>
   for (const example of examples) t.true(known.includes(example), example);
 });
 
-test('what no combination of votes may lead to', (t) => {
+test('no combination of leap votes leads to an unsafe decision', (t) => {
   for (const votes of allVotes) {
     const { list, indicator, operator } = votes;
     const outcome = outcomeOf(votes);
@@ -65,7 +65,7 @@ test('what no combination of votes may lead to', (t) => {
   }
 });
 
-test('an operator’s entry counts where the list has ended, and never against it', (t) => {
+test('an operator’s entry counts after the list has expired, and never overrides the list', (t) => {
   const entry = { midnightPosix: JULY_2027, change: 1 } as const;
   t.is(effectiveTable({ list: expired, entries: [entry] }).entries.at(-1)?.taiMinusUtc, 38);
   t.is(effectiveTable({ list: silent, entries: [entry] }), silent);
@@ -79,7 +79,7 @@ test('an operator’s entry counts where the list has ended, and never against i
 
 // ---- the day -------------------------------------------------------------------------------------------------------
 
-test('the leap state of a reading', (t) => {
+test('a reading states what is known about the next leap second', (t) => {
   const rows: [string, LeapTracker, string, LeapState][] = [
     ['nothing listed', keeper(builtinLeapTable), '2026-11-24T00:00:00Z', 'none'],
     ['expired, weeks before', keeper(expired), '2027-06-28T00:00:01Z', 'infoStale'],
@@ -105,7 +105,7 @@ test('the leap state of a reading', (t) => {
   for (const [name, leap, label, expected] of rows) t.is(leap.stateAt(at(label, leap.table)), expected, name);
 });
 
-test('indicators speak on the last day of a month only, and whoever corrects himself is believed', (t) => {
+test('leap indicators count only on the last day of a month, and a server may correct its own', (t) => {
   const leap = keeper(silent);
   leap.recordIndicator('a', 1, true, at('2027-06-29T12:00:00Z'));
   t.is(leap.stateAt(at('2027-06-29T12:00:00Z')), 'none', 'a day early');
@@ -177,7 +177,7 @@ test('preset, daily check and execution are on record, each once', (t) => {
   }
 });
 
-test('a list that will end is warned of 60 days ahead, weekly, then daily; one that has ended is said once', (t) => {
+test('an expiring list is warned of from 60 days ahead, weekly and then daily; an expired one is reported once', (t) => {
   const leap = keeper(builtinLeapTable);
   const told: string[] = [];
   for (let day = 0n; day < 70n; day += 1n) {
@@ -192,7 +192,7 @@ test('a list that will end is warned of 60 days ahead, weekly, then daily; one t
   t.deepEqual(told, [...[...weekly, ...daily].map((day) => `${day} Expiring`), '06-28 Expired']);
 });
 
-test('the next date at which an unknown leap could be: the end of any month', (t) => {
+test('an unknown leap second is expected at the end of any month', (t) => {
   const rows: [string, string][] = [
     ['2026-11-24T12:00:00Z', '2026-12-01T00:00:00.000000000Z'],
     ['2026-12-31T23:59:59Z', '2027-01-01T00:00:00.000000000Z'],
@@ -204,7 +204,7 @@ test('the next date at which an unknown leap could be: the end of any month', (t
   }
 });
 
-test('samples within five seconds of a leap are not near, they are in it', (t) => {
+test('samples within five seconds of a leap second count as taken during it', (t) => {
   const near = (label: string): boolean => nearLeap(inserted, posixNsFromTai(at(label, inserted), inserted));
   t.false(near('2027-06-30T23:59:53Z'));
   t.true(near('2027-06-30T23:59:55Z'));
@@ -264,7 +264,7 @@ for (const [name, list, labels, entries] of [
   });
 }
 
-test('a table that does not know of the leap: the server’s next time after it contradicts, and the clock stops', (t) => {
+test('a clock whose table lacks a leap second stops when the server’s next time contradicts it', (t) => {
   const world = new SimulatedWorld({
     seed: 9,
     table: silent,
@@ -277,7 +277,7 @@ test('a table that does not know of the leap: the server’s next time after it 
   t.is(world.reading().epoch, epoch + 1);
 });
 
-test('an ended list: nothing is issued across the midnight, and the labels on its far side settle it', (t) => {
+test('with an expired list nothing is issued across the month’s end, until the times after it settle the doubt', (t) => {
   const world = new SimulatedWorld({ seed: 9, table: expired, start: at('2027-06-30T23:59:30Z', expired) });
   t.true(world.runUntil(() => world.reading().state === 'synchronised'));
   t.is(world.reading().leap, 'doubtful');
@@ -289,7 +289,7 @@ test('an ended list: nothing is issued across the midnight, and the labels on it
   t.is(anomalies(world, 'leapTableExpired'), 1);
 });
 
-test('an ended list and a leap that nobody entered: the doubt stands until somebody says what happened', (t) => {
+test('after a leap second that is neither listed nor entered, the doubt lasts until an operator says what happened', (t) => {
   const entries = [{ midnightPosix: JULY_2027, change: 1 }] as const;
   for (const [name, leap, settled] of [
     ['a new list', { list: inserted, entries: [] }, 'none'],
@@ -318,7 +318,7 @@ test('an ended list and a leap that nobody entered: the doubt stands until someb
   }
 });
 
-test('a second that becomes known while no sample has come since costs no time: nothing was read without it', (t) => {
+test('learning of a leap second causes no outage if no sample has arrived since', (t) => {
   const world = new SimulatedWorld({
     seed: 9,
     table: expired,
@@ -337,7 +337,7 @@ test('a second that becomes known while no sample has come since costs no time: 
   t.is(world.reading().epoch, epoch);
 });
 
-test('a leap second that is still to come, or a list that changes nothing, costs no time', (t) => {
+test('a future leap second, or a list that changes nothing, causes no outage', (t) => {
   const world = new SimulatedWorld({ seed: 9, table: expired, start: at('2027-06-30T12:00:00Z', expired) });
   t.true(world.runUntil(() => world.reading().state === 'synchronised'));
   for (const list of [inserted, silent]) {
@@ -358,7 +358,7 @@ test('an indicator that contradicts the table is an anomaly, told once, and show
   t.is(world.reading().leap, 'none');
 });
 
-test('an expired table is said once; time is still served, flagged', (t) => {
+test('an expired table is reported once, and time is still served with a flag', (t) => {
   const world = new SimulatedWorld({ seed: 4, start: at('2027-06-28T00:00:01Z') });
   t.true(world.runUntil(() => world.reading().state === 'synchronised'));
   world.run(3n * NS_PER_S);
@@ -392,7 +392,7 @@ test('a reference that smears the leap second is refused, although its rate stay
   t.is(anomalies(world, 'smearSuspected'), 1);
 });
 
-test('near a leap second a release ends the suspicion of smearing: another oscillator is not held against the reference', (t) => {
+test('a release near a leap second ends the suspicion of smearing, and a changed oscillator does not renew it', (t) => {
   // The drift in memory is of a machine that this one no longer is.
   const memory = { ...freshMemory, driftPpb: -9_000, released: 0 };
   const profile = { pollNs: 20n * NS_PER_S, startPollNs: NS_PER_S, staleAfterNs: 120n * NS_PER_S };
@@ -416,7 +416,7 @@ test('near a leap second a release ends the suspicion of smearing: another oscil
   t.is(migrated.reading().state, 'synchronised');
 });
 
-test('a clock that starts near a leap second holds its first, rough rate against nobody, over a restart neither', (t) => {
+test('a clock that starts near a leap second suspects no smearing from its first rough rate, even after a restart', (t) => {
   const options = { table: inserted, profile: profiles['public-nict'], addresses: ['a', 'b'] };
   const run = (seed: number, start: string, minutes: bigint, memory = freshMemory): SimulatedWorld => {
     const world = new SimulatedWorld({ ...options, seed, start: at(start, inserted), memory });
@@ -432,7 +432,7 @@ test('a clock that starts near a leap second holds its first, rough rate against
   }
 });
 
-test('a monitor that smears is told of once and is no evidence against the reference', (t) => {
+test('a monitor that smears is reported once, and is no evidence against the reference', (t) => {
   const monitors = ['a', 'b', 'c'];
   const world = new SimulatedWorld({
     seed: 6,
@@ -491,7 +491,7 @@ test('a contradiction stands over a restart before the midnight, although the se
   t.is(again.discipline.memory().leapDoubt, null);
 });
 
-test('a midnight that passed in doubt while the node was down is settled by no sample, only by somebody who says so', (t) => {
+test('a doubtful midnight that passed while the node was down is settled only by a person or a list, not by samples', (t) => {
   for (const [name, world, table] of [
     ['contradicted', contradicted(), silent],
     ['nobody may say', unknowing(), expired],
@@ -514,7 +514,7 @@ test('a midnight that passed in doubt while the node was down is settled by no s
   }
 });
 
-test('a run that goes through the doubtful midnight itself believes the labels on its far side, as ever', (t) => {
+test('a node that runs through a doubtful midnight settles it by the times after it', (t) => {
   const world = restarted(contradicted(), '2027-06-30T23:59:30Z', silent);
   untilServing(world);
   t.is(world.reading().leap, 'doubtful');
@@ -534,7 +534,7 @@ test('a passed doubt is settled by another list', (t) => {
   t.is(world.reading().leap, 'none');
 });
 
-test('a laboratory works for as long as there are computers to run it, whatever list this program was built with', (t) => {
+test('a laboratory works at any future date, whatever leap-second list is built in', (t) => {
   const world = new SimulatedWorld({
     seed: 12,
     table: extendForLaboratory(builtinLeapTable),
@@ -544,7 +544,7 @@ test('a laboratory works for as long as there are computers to run it, whatever 
   t.is(world.reading().leap, 'none');
 });
 
-test('a midnight after the end of the list that the node was not there for is passed in doubt', (t) => {
+test('a month’s end that a node missed after its list expired is in doubt', (t) => {
   const stopped = new SimulatedWorld({ seed: 9, start: at('2027-06-29T12:00:00Z') });
   untilServing(stopped);
   t.is(stopped.discipline.memory().leapDoubt, null, 'more than a day before: nothing is in doubt yet');
@@ -603,7 +603,7 @@ test('a node that runs, but has no time for weeks, misses midnights like one tha
   }
 });
 
-test('a midnight within the last moments before a clock lost its time is no midnight that it went through', (t) => {
+test('a midnight just before a clock lost its time counts as missed', (t) => {
   const world = new SimulatedWorld({
     seed: 9,
     labels: inserted,
@@ -621,7 +621,7 @@ test('a midnight within the last moments before a clock lost its time is no midn
   t.is(again.reading().leap, 'doubtful');
 });
 
-test('each midnight that was missed wants its own entry; a release settles all', (t) => {
+test('each missed midnight needs its own entry, and a release settles all of them', (t) => {
   const entries = [JULY_2027, AUGUST_2027].map((midnightPosix) => ({ midnightPosix, change: 0 }) as const);
   const world = (): SimulatedWorld => {
     const first = new SimulatedWorld({ seed: 9, start: at('2027-08-15T00:00:00Z') });
@@ -643,7 +643,7 @@ test('each midnight that was missed wants its own entry; a release settles all',
   t.is(restarted(released, '2027-08-31T00:00:00Z', expired).reading().leap, 'infoStale');
 });
 
-test('a node that was there at every midnight goes on with an ended list, over restarts between them', (t) => {
+test('a node that ran at every month’s end keeps working with an expired list, also across restarts', (t) => {
   const world = new SimulatedWorld({ seed: 9, start: at('2027-06-30T23:59:30Z') });
   untilServing(world);
   world.run(60n * NS_PER_S);
@@ -652,7 +652,7 @@ test('a node that was there at every midnight goes on with an ended list, over r
   t.is(again.reading().leap, 'infoStale');
 });
 
-test('a restart after a second that an operator entered reads its first samples with it', (t) => {
+test('after a restart, the first samples are read with a leap second that an operator entered', (t) => {
   const start = at('2027-07-02T00:00:00Z', inserted);
   const entries = [{ midnightPosix: JULY_2027, change: 1 }] as const;
   const first = new SimulatedWorld({ seed: 9, table: expired, labels: inserted, entries, start });

@@ -9,7 +9,7 @@ const ID = '0123456789abcdef0123456789abcdef';
 const known = { host: ID, clocksource: 'tsc' };
 const unknown = { host: null, clocksource: 'tsc' };
 
-test('the machine-id of an image is no identity', (t) => {
+test('the machine-id of a container image does not identify a host', (t) => {
   const path = join(directoryFor(t, 'taa-machine-id-'), 'machine-id');
   t.is(readMachineId(path), null, 'no file');
   for (const text of ['', '\n', 'uninitialized\n', `${'0'.repeat(32)}\n`, ID.slice(1)]) {
@@ -35,7 +35,7 @@ test('a host with an empty machine-id does not use a stored drift', (t) => {
   }
 });
 
-test('an unknown host is written as earlier programs wrote it, and without a drift nothing is said', (t) => {
+test('an unknown host is stored in the format of earlier programs, and causes no message without a drift', (t) => {
   const text = memoryText(freshMemory, unknown);
   t.regex(text, /"host":"",/);
   t.deepEqual(interpretMemory(text, unknown, 0n), { memory: freshMemory, problem: null });

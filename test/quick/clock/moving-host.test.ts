@@ -138,7 +138,7 @@ function served(rootDelayNs: bigint): MovingHost {
   return host;
 }
 
-test('slewed beyond ρ: disrupted within three samples of an error of half the round trip', (t) => {
+test('a host that slews beyond ρ is disrupted within three samples once its error is half the round trip', (t) => {
   for (const rootDelay of [2n * NS_PER_MS, 8n * NS_PER_MS]) {
     for (const ppm of [200n, 500n, 2_000n, 80_000n]) {
       const host = served(rootDelay);

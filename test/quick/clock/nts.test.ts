@@ -86,7 +86,7 @@ function sivModel(key: Uint8Array, associated: readonly Uint8Array[], plaintext:
   return join8(iv, cipher.update(plaintext), cipher.final());
 }
 
-test('the model of AES-SIV gives the vectors of RFC 5297', (t) => {
+test('the model of AES-SIV gives the test vectors of RFC 5297', (t) => {
   const a1 = sivModel(
     hex('fffefdfc fbfaf9f8 f7f6f5f4 f3f2f1f0 f0f1f2f3 f4f5f6f7 f8f9fafb fcfdfeff'),
     [hex('10111213 14151617 18191a1b 1c1d1e1f 20212223 24252627')],
@@ -112,7 +112,7 @@ test('the model of AES-SIV gives the vectors of RFC 5297', (t) => {
   );
 });
 
-test('what is sealed is what the model seals, and opens only unchanged', (t) => {
+test('AES-SIV seals as the model does, and opens only unchanged data', (t) => {
   const random = new Random(5297);
   for (let i = 0; i < 150; i++) {
     const [key, nonce] = [random.bytes(32), random.bytes(16)];
@@ -144,11 +144,11 @@ const NTP = record(1, '0000', true);
 const SIV = record(4, '000f', true);
 const COOKIE = record(5, 'c0'.repeat(100));
 
-test('the request for keys: NTPv4, AES-SIV-CMAC-256, end', (t) => {
+test('the NTS key request asks for NTPv4 and AES-SIV-CMAC-256', (t) => {
   t.deepEqual(encodeKeRequest(), hex('80010002 0000 80040002 000f 80000000'));
 });
 
-test('an answer gives cookies and the server to ask; every other one is refused for its reason', (t) => {
+test('a valid NTS key response gives cookies and a server, and any other is refused with its reason', (t) => {
   const whole = join8(
     NTP,
     SIV,
@@ -299,7 +299,7 @@ test('each cookie is sent once, each answer refills the jar, and lost answers ar
   t.is(session.cookiesLeft, 8);
 });
 
-test('cookies that are all lost end the questions, and the next attempts for keys are spaced out', (t) => {
+test('polling stops when all cookies are lost, and new key exchanges are spaced out', (t) => {
   const session = new NtsSession();
   const server = new Server(2);
   t.is(session.nextAttemptInMs(), 0);
@@ -318,7 +318,7 @@ test('cookies that are all lost end the questions, and the next attempts for key
   t.is(session.nextAttemptInMs(), 0);
 });
 
-test('“I do not know your cookie” is believed only when no true answer follows', (t) => {
+test('an NTS NAK counts only if no authentic answer follows', (t) => {
   const server = new Server();
   const session = new NtsSession();
   session.establish(server.keys);
@@ -361,7 +361,7 @@ test('an answer with another identifier, another key, or none of either, is not 
   t.is(question.authenticate(server.sealed(own, new Uint8Array(0))), 'good');
 });
 
-test('placeholders are as many as are missing, as long as the answer fits', (t) => {
+test('a request has one placeholder for each missing cookie, as far as the answer fits', (t) => {
   t.is(placeholdersFor(7, 100), 0);
   t.is(placeholdersFor(0, 100), 7);
   t.is(placeholdersFor(0, 512), 0);
@@ -455,7 +455,7 @@ ntsTest('of two NTS servers under one name, the one that gave the keys is asked'
   t.is(asked.at(-1), '127.0.0.2');
 });
 
-ntsTest('a server that nobody vouches for gives no keys: told once, with the reason', async (t) => {
+ntsTest('an NTS server with an untrusted certificate gives no keys, and is reported once with the reason', async (t) => {
   const [server, other] = [await chronydServer(t, true), await chronydServer(t, true)];
   const { events, authenticated } = await watched(t, server, other.certificate);
   const trouble = (): ClockEvent[] =>

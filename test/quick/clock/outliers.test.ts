@@ -32,7 +32,7 @@ const leftAlone = (world: SimulatedWorld): readonly string[] =>
   world.discipline.sourceStatus()[0]?.refusals.map(({ address }) => address) ?? [];
 
 for (const count of [3, 4, 6]) {
-  test(`one of ${count} addresses is 20 ms off: it is named, and left alone for a day at a time`, (t) => {
+  test(`one of ${count} addresses that is 20 ms off is named, and not polled for a day`, (t) => {
     const world = warmWorld(count);
     world.server().errorAt.set('192.0.2.2', 20n * NS_PER_MS);
     world.run(20n * HOUR);
@@ -87,7 +87,7 @@ test('a server that is wrong when the line is back after an outage is found out,
   }
 });
 
-test('when it is the host that jumped, or two addresses contradict each other, nobody is left alone', (t) => {
+test('no address is excluded if the host jumped, or if only two addresses contradict each other', (t) => {
   const jumped = warmWorld(4);
   jumped.pause(50n * NS_PER_MS);
   jumped.run(HOUR);
@@ -107,7 +107,7 @@ const sample = (offset: bigint): Sample => ({
   ...{ leapIndicator: 0, stratum: 1 },
 });
 
-test('two addresses that are equally wrong do not have a right one left alone, although they are heard first', (t) => {
+test('two equally wrong addresses do not get a correct one excluded, even if they answer first', (t) => {
   const watch = new OutlierMonitor(15_000n);
   const [right, wrong] = [sample(0n), sample(20n * NS_PER_MS)];
   const heard = (address: string, said: Sample): boolean => watch.onSample(address, said, 6) !== null;

@@ -94,7 +94,7 @@ test('extension fields are stepped over, and what the MAC covers includes them',
   t.true(decoded.ok && decoded.covered.length === 76 && decoded.mac?.keyId === 5);
 });
 
-test('malformed lengths have their reasons', (t) => {
+test('a packet with a malformed length is refused with its reason', (t) => {
   const cases: [number[], string][] = [
     [[], 'tooShort'],
     [Array<number>(47).fill(0), 'tooShort'],
@@ -109,7 +109,7 @@ test('malformed lengths have their reasons', (t) => {
   }
 });
 
-test('eras: the pivot decides, and 2036-02-07T06:28:16Z is one second after 06:28:15', (t) => {
+test('the pivot decides the NTP era, and 2036-02-07T06:28:16Z is one second after 06:28:15', (t) => {
   const rollover = 2_085_978_496_000_000_000n;
   t.is(ntpFromPosixNs(rollover), 0n);
   t.is(posixNsFromNtp(0n), rollover);
@@ -147,7 +147,7 @@ test('refid letters', (t) => {
   t.is(refidText(refidFromText('NICT')), 'NICT');
 });
 
-test('the request tells nothing but its nonce', (t) => {
+test('a request reveals nothing but its nonce', (t) => {
   const bytes = encodeRequest(NONCE);
   t.is(bytes[0], 0x23);
   t.true(bytes.subarray(1, 40).every((byte) => byte === 0));
@@ -163,7 +163,7 @@ const marked = (now: bigint): Partial<NtpPacket> => ({
   transmit: ntpFromPosixNs(now),
 });
 
-test('the mark of smearing is one only around the end of a month; else it is the digest of an IPv6 address', (t) => {
+test('a refid marks smearing only around the end of a month, since it may be the digest of an IPv6 address', (t) => {
   // NOW is the 24th of November, 0 h UTC.
   const refused = [0n, 5n, 6n, 7n, 8n, 9n, 20n].filter(
     (days) =>
@@ -173,7 +173,7 @@ test('the mark of smearing is one only around the end of a month; else it is the
   t.deepEqual(refused, [6n, 7n]);
 });
 
-test('each test of the verdict fails alone, by name', (t) => {
+test('each packet test can fail alone, and is named', (t) => {
   const base = validateResponse(exchangeOf({}), limits);
   t.is(base.kind, 'accepted');
   const ms = (count: number): bigint => BigInt(count) * 1_000_000n;
@@ -214,7 +214,7 @@ test('each test of the verdict fails alone, by name', (t) => {
   t.true(slow.kind === 'rejected' && !slow.verdict.turnroundShort);
 });
 
-test('a kiss counts only if it answers our question, and its time stamps are never looked at', (t) => {
+test('a kiss-o’-death counts only if it answers our request, and its timestamps are ignored', (t) => {
   const kiss = {
     stratum: 0,
     refid: refidFromText('DENY'),

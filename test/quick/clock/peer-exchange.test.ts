@@ -74,7 +74,7 @@ async function until(reached: () => boolean): Promise<void> {
 
 // ---- the datagram --------------------------------------------------------------------------------------------------
 
-test('the golden datagram and the golden offer', (t) => {
+test('the peer datagram and the key offer match their golden bytes', (t) => {
   t.deepEqual(decodePeerPacket(fixture('peer-packet')), packet);
   t.deepEqual(sealed(packet, goldenKey), fixture('peer-packet'));
   const offer = decodeOffer(fixture('peer-key-offer.cbor'));
@@ -149,7 +149,7 @@ function inVirtualTime(act: (advance: (ms: number) => void) => void): void {
   }
 }
 
-test('a new key every period, without a moment in which a node uses one that its peer does not hold', (t) => {
+test('keys change every period, and no node uses a key before its peer has it', (t) => {
   const random = new Random(31);
   const [delayMs, periodMs] = [20, 1_000];
   inVirtualTime((advance) => {
@@ -210,7 +210,7 @@ test('the keys belong to the cluster, and a point off the curve gives none', asy
   t.deepEqual(lonely.a.keys, []);
 });
 
-test('10^5 random and mutated offers: no throw', (t) => {
+test('10^5 random and mutated key offers never throw', (t) => {
   const random = new Random(6);
   const good = fixture('peer-key-offer.cbor');
   for (let i = 0; i < 100_000; i++) {
@@ -268,7 +268,7 @@ async function node(
   return { socket, port, answers };
 }
 
-test('an address that another program holds is told once, however often it is tried again', async (t) => {
+test('a port that is in use is reported once, however often it is retried', async (t) => {
   const holder = createSocket('udp4');
   await new Promise<void>((resolve) => holder.bind(0, '127.0.0.1', resolve));
   t.teardown(() => holder.close());
@@ -314,7 +314,7 @@ test.serial('a node with an IPv4 address finds a peer whose name has an IPv6 add
   await t.notThrowsAsync(compare(a, b));
 });
 
-test('a peer to which nothing can be sent is told once; a datagram or two that are refused are not', async (t) => {
+test('a peer to which nothing can be sent is reported once, but one or two refused datagrams are not', async (t) => {
   const told: string[] = [];
   const peers = [{ name: 'b', host: '::1', port: 9 }];
   const { socket } = await node(t, 0n, undefined, { peers, onFailure: (detail) => told.push(detail) });
@@ -330,7 +330,7 @@ test('a peer to which nothing can be sent is told once; a datagram or two that a
   t.regex(told[0] ?? '', /^b: .*EINVAL/);
 });
 
-test('a peer whose name cannot be resolved is told once, with the reason: it only fell silent', async (t) => {
+test('a peer whose name cannot be resolved is reported once, with that reason', async (t) => {
   const told: string[] = [];
   // No label of a name may be this long: the lookup fails on this host, without asking anyone.
   const peers = [{ name: 'b', host: 'b'.repeat(300), port: 9 }];
@@ -373,7 +373,7 @@ async function receiver(t: ExecutionContext): Promise<{ socket: Socket; got: Uin
   return { socket, got };
 }
 
-test('only an authentic question that was not seen before is answered; an answer is no question', async (t) => {
+test('a peer answers only authentic, new requests, and never answers a response', async (t) => {
   const b = await node(t, 0n);
   b.socket.setKeys('a', [mirrored]);
   const { socket, got } = await receiver(t);
@@ -441,7 +441,7 @@ test.serial(
   },
 );
 
-test('an answer counts once, to its own question, and not after a second', async (t) => {
+test('a response counts once, only for its own request, and only within a second', async (t) => {
   const { socket, got } = await receiver(t);
   const a = await node(t, 0n, socket.address().port);
   a.socket.setKeys('b', [key]);
@@ -487,7 +487,7 @@ function vmclock(fields: {
   return bytes;
 }
 
-test('VMClock: the marker counts, and only between two looks that belong together', (t) => {
+test('the VMClock marker counts only between two consistent reads', (t) => {
   t.deepEqual(parseVmClock(fixture('vmclock')), { kind: 'stable', sequence: 4, marker: 0x1122334455667788n });
   t.is(parseVmClock(vmclock({ magic: 1 })).kind, 'unusable');
   t.is(parseVmClock(vmclock({ version: 2 })).kind, 'unusable');
@@ -508,7 +508,7 @@ test('VMClock: the marker counts, and only between two looks that belong togethe
   t.is(look(vmclock({ marker: 9n, sequence: 12 })), null);
 });
 
-test('VMClock: a read that the hypervisor keeps waiting is no device that was taken away', (t) => {
+test('a VMClock read that the hypervisor delays is not taken for a removed device', (t) => {
   let page = vmclock({ marker: 7n });
   let isMoving = false;
   let isOpen = true;

@@ -45,7 +45,7 @@ test('an unsynchronised server is reported once, as unsynchronised', (t) => {
   t.is(world.discipline.sourceStatus()[0]?.rejectedBy['notKissOfDeath'], undefined);
 });
 
-test('a lost response, a few refused ones, or one silent address of two are nothing to tell', (t) => {
+test('a lost response, a few refused ones, or one silent address of two are not reported', (t) => {
   const at = (seconds: number) => monoNs(BigInt(seconds) * NS_PER_S);
   const watch = new RefusalMonitor();
   const refusals = (test: RejectionTest, ...seconds: readonly number[]): readonly number[] =>
@@ -66,7 +66,7 @@ test('a lost response, a few refused ones, or one silent address of two are noth
   }
 });
 
-test('every reason is one line with something to do', (t) => {
+test('every reason for refusing a sample has a one-line remedy', (t) => {
   for (const [name, { what, remedy }] of Object.entries(refusalReasons)) {
     t.regex(what, /^[^.;\n]{8,90}$/, name);
     t.regex(remedy, /^[a-z][^\n]{10,140}[^.]$/, name);

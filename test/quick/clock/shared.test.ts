@@ -47,7 +47,7 @@ const limits = {
   holdNs: 300_000n,
 };
 
-test('what is published is what is read, known or not', (t) => {
+test('readers see exactly the published clock state, with or without a known time', (t) => {
   const buffer = createSharedState();
   const [writer, reader] = [new SharedStateWriter(buffer), new SharedStateReader(buffer)];
   t.is(reader.read().known, null);
@@ -144,7 +144,7 @@ test.serial('under a writer that hardly rests, no reader ever sees half of a sta
   t.true(seen > 10, `${seen} states seen of ${written}`);
 });
 
-test('without any help of the worker: the bound grows, the state falls, and it never says more than the worker did', (t) => {
+test('without the worker, a reader’s bound grows and its state degrades, and it never claims more than the worker did', (t) => {
   const state: PublishedClockState = {
     ...published(0n),
     known: {
@@ -199,7 +199,7 @@ test('without any help of the worker: the bound grows, the state falls, and it n
   }
 });
 
-test('best is inside its bound by widening: a served time that the bound left behind is not hidden', (t) => {
+test('the bound widens to contain the served time', (t) => {
   const state: PublishedClockState = {
     ...published(0n),
     known: {
@@ -247,7 +247,7 @@ const memory: ClockMemory = {
 };
 const host = { host: 'a', clocksource: 'tsc' };
 
-test('the memory survives its text; on another oscillator only what restricts is kept', (t) => {
+test('the clock memory round-trips, and on another oscillator only its restrictions are kept', (t) => {
   t.deepEqual(interpretMemory(memoryText(memory, host), host, T0), { memory, problem: null });
   for (const other of [
     { host: 'b', clocksource: 'tsc' },
@@ -331,7 +331,7 @@ test('random and mutated memories decode to null or to something sane', (t) => {
   }
 });
 
-test('the file is replaced as a whole; a directory that is not there is reported, and the next write is tried again', async (t) => {
+test('the clock memory file is replaced atomically; a missing directory is reported, and the next write retries', async (t) => {
   const directory = directoryFor(t, 'taa-memory-');
   const path = join(directory, 'clock-memory');
   const failures: Error[] = [];

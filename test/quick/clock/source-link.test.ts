@@ -25,7 +25,7 @@ async function untilLater(heard: Heard, count: number): Promise<void> {
   while (heard.later.length < count) await new Promise((resolve) => setTimeout(resolve, 2));
 }
 
-test('an address is its own name, looked up again after an hour', async (t) => {
+test('an IP address resolves to itself, and is looked up again after an hour', async (t) => {
   const heard = listening();
   new AddressResolver('nict', heard.host).follow('127.0.0.1');
   await untilLater(heard, 1);
@@ -43,7 +43,7 @@ test('several addresses are one source', async (t) => {
   t.deepEqual(heard.inputs, [{ kind: 'addresses', source: 'nict', addresses: ['127.0.0.1', '::1'] }]);
 });
 
-test('a name without an address is trouble, tried again soon, and addresses that were found before stay', async (t) => {
+test('a name that does not resolve is reported and retried soon, and its earlier addresses are kept', async (t) => {
   const heard = listening();
   const book = new AddressResolver('nict', heard.host);
   // No label of a name may be this long: the look-up fails on this host, without asking anyone.
@@ -66,7 +66,7 @@ test('a name that is no longer followed is not looked up again', async (t) => {
   t.is(heard.later.length, 1);
 });
 
-test('of a name whose server has keys of its own one address is used, of the family that gave the keys, and it stays', async (t) => {
+test('an NTS source keeps one address, of the family that gave its keys', async (t) => {
   const heard = listening();
   const book = new AddressResolver('nts', heard.host);
   book.pin('127.0.0.1', '::1');

@@ -61,7 +61,7 @@ const sample: MachineEvent = { kind: 'sample' };
 const disruption: MachineEvent = { kind: 'disruption', reason: 'emptyIntersection', wallNs: 10n ** 15n };
 const released: MachineEvent = { kind: 'released', inDoubt: false };
 
-test('the table of transitions', (t) => {
+test('the clock changes its state as the table of transitions says', (t) => {
   const rows: [ClockState, string, MachineEvent, ClockState, number][] = [
     ['unsynchronised', 'sample', sample, 'acquiring', 4],
     ['unsynchronised', 'ready without a sample', assess({}), 'unsynchronised', 4],
@@ -143,7 +143,7 @@ test('the table of transitions', (t) => {
   }
 });
 
-test('answers that a busy host reads late make no oscillator absurd', (t) => {
+test('answers that a busy host reads late do not mark the oscillator as absurd', (t) => {
   const held: number[] = [];
   for (let seed = 80; seed < runs(180, 100); seed++) {
     const world = new SimulatedWorld({ seed });
@@ -158,7 +158,7 @@ test('answers that a busy host reads late make no oscillator absurd', (t) => {
   t.deepEqual(held, []);
 });
 
-test('a queue that builds up and empties again on the line makes no oscillator absurd, and the truth stays inside', (t) => {
+test('a passing queue on the line does not mark the oscillator as absurd, and the bound still contains the true time', (t) => {
   const stopped: string[] = [];
   for (const [most, forS] of [
     [15, 150],
@@ -190,7 +190,7 @@ test('a queue that builds up and empties again on the line makes no oscillator a
   t.deepEqual(stopped, []);
 });
 
-test('an absurd rate stays until an operator looks, samples or not', (t) => {
+test('an absurd rate stays latched until an operator releases it, whatever samples arrive', (t) => {
   const held = machineStep(machine('synchronised'), { kind: 'excessRate' }, limits).machine;
   t.true(held.rateHeld);
   t.is(machineStep(held, sample, limits).machine.state, 'outOfTolerance');
@@ -323,7 +323,7 @@ test('an address that does not answer is passed over, but for one turn in eight,
   t.is(ask(6, 'bXY', true), 'bXYabX', 'a start needs two: all take turns until a second one answers');
 });
 
-test('a start behind a line that is cut for a day tells once that its budget is used up, and again the next time', (t) => {
+test('a clock behind a line that is cut for a day reports its exhausted budget once for each outage', (t) => {
   const addresses = ['192.0.2.1', '192.0.2.2'];
   const world = new SimulatedWorld({ seed: 5, profile: profiles['public-nict'], addresses });
   const told = (): number =>
@@ -360,7 +360,7 @@ test('whoever is silent, no address is asked twice within 16 s at a start', (t) 
   }
 });
 
-test('a start that has heard both of its addresses asks the one that is left no more often', (t) => {
+test('a starting clock that has heard both addresses does not poll the remaining one more often', (t) => {
   const profile = { ...profiles['public-nict'], jitterPermille: 0 };
   const polling = new SourcePolling(profile, undefined, 0n, 0n);
   polling.setAddresses(['a', 'b']);
@@ -376,7 +376,7 @@ test('a start that has heard both of its addresses asks the one that is left no 
   t.is(asked, 'a0 b8 a16 b24 a32 a48 a64 a80 ');
 });
 
-test('after a disruption the next question does not wait for the ordinary interval: time is back within 70 s', (t) => {
+test('after a disruption the clock polls early, and serves time again within 70 s', (t) => {
   const addresses = ['192.0.2.1', '192.0.2.2'];
   for (let seed = 1; seed <= runs(10); seed++) {
     const world = new SimulatedWorld({ seed, profile: profiles['public-nict'], addresses });
@@ -421,7 +421,7 @@ test('a host without IPv6 keeps the time of a reference whose name has IPv6 addr
   t.is(lost.length, 0);
 });
 
-test('an address whose answers are of no use is passed over like a silent one', (t) => {
+test('an address with unusable answers is skipped like a silent one', (t) => {
   const addresses = ['192.0.2.1', '192.0.2.2'];
   const world = new SimulatedWorld({ seed: 5, profile: profiles['public-nict'], addresses });
   t.true(world.runUntil(() => world.reading().state === 'synchronised'));
@@ -458,7 +458,7 @@ test('at a start the addresses that are needed anyway are asked in turn, none of
   );
 });
 
-test('after an answer that leaves something open the next question comes soon, a few times, and never from the share for starts', (t) => {
+test('an inconclusive answer causes a few early polls, which never use the budget for starts', (t) => {
   const profile = { ...profiles['public-nict'], jitterPermille: 0 };
   const second = 1_000_000_000n;
   const polling = new SourcePolling(profile, undefined, 0n, 0n);
@@ -514,7 +514,7 @@ test('a restart asks no sooner than the run before would have', (t) => {
   t.is(firstAfter(5n * second), 475n, 'told to slow down: half as often as usual, also over a restart');
 });
 
-test('a RATE counts from the next question on, and is forgotten bit by bit after many answers without another', (t) => {
+test('a RATE applies from the next poll on, and decays after many answers without another', (t) => {
   const profile = { ...profiles['public-nict'], jitterPermille: 0 };
   const second = 1_000_000_000n;
   const polling = new SourcePolling(profile, undefined, 0n, 0n);
@@ -545,7 +545,7 @@ test('ordinary questions come a quarter more slowly until the share for a start 
   t.true(polling.budget.milliTokens / 1000n >= BigInt(profile.budgetStartShare));
 });
 
-test('behind a long way a clock whose budget is used up by an outage keeps its time afterwards', (t) => {
+test('a clock behind a long path keeps its time after an outage has used up its budget', (t) => {
   const addresses = ['192.0.2.1', '192.0.2.2'];
   const world = new SimulatedWorld({ seed: 5, profile: profiles['public-nict'], addresses });
   world.ratePpb = 10_000n;
@@ -559,7 +559,7 @@ test('behind a long way a clock whose budget is used up by an outage keeps its t
   t.is(lost.length, 0);
 });
 
-test('after an outage that was too long the new, rough line accuses no sample, although the oscillator is known', (t) => {
+test('after a long outage the first rough fit rejects no sample, although the oscillator is known', (t) => {
   const addresses = ['192.0.2.1', '192.0.2.2', '192.0.2.3'];
   for (let seed = 1; seed <= runs(100); seed++) {
     const world = new SimulatedWorld({ seed, profile: profiles['public-nict'], addresses });
@@ -578,7 +578,7 @@ test('after an outage that was too long the new, rough line accuses no sample, a
   }
 });
 
-test('how long until time is served: by the pace, by what is left of the budget, and unknown when nobody can be asked', (t) => {
+test('the time until the clock serves follows from pace and budget, and is unknown if no source can be polled', (t) => {
   const profile = { ...profiles['public-nict'], jitterPermille: 0 };
   const second = 1_000_000_000n;
   const fresh = new SourcePolling(profile, undefined, 0n, 0n);
@@ -601,7 +601,7 @@ test('how long until time is served: by the pace, by what is left of the budget,
   t.is(fresh.timeFor(8, 0n, 0n), null, 'all of them have denied');
 });
 
-test('the time to synchronisation counts down, is nothing while time is served, and nobody knows it in quarantine', (t) => {
+test('the time to synchronisation counts down, is zero while time is served, and is unknown in quarantine', (t) => {
   const addresses = ['192.0.2.1', '192.0.2.2'];
   const world = new SimulatedWorld({ seed: 4, profile: profiles['public-nict'], addresses });
   const first = world.discipline.status().toSynchronisationNs ?? 0n;
@@ -618,7 +618,7 @@ test('the time to synchronisation counts down, is nothing while time is served, 
   t.is(latched.discipline.status().toSynchronisationNs, null);
 });
 
-test('samples that can come from one address only, where two are needed: nobody knows how long, and what to do is told once', (t) => {
+test('if only one address answers where two are needed, the wait is unknown, and the remedy is reported once', (t) => {
   const profile = profiles['public-nict'];
   const told = (world: SimulatedWorld): readonly string[] =>
     world.events.flatMap((e) => (e.kind === 'anomaly' && e.code === 'tooFewAddresses' ? [e.detail] : []));
@@ -635,7 +635,7 @@ test('samples that can come from one address only, where two are needed: nobody 
   t.is(told(single).length, 1);
 });
 
-test('two addresses of which one never answers: told after as many samples as would have been enough', (t) => {
+test('a silent second address is reported once there would have been enough samples', (t) => {
   const watch = new AddressMonitor({ samplesNeeded: 8, addressesNeeded: 2 });
   t.is(watch.check({ samples: 0, addresses: 0, known: null }), null, 'names are still being looked up');
   t.is(watch.check({ samples: 7, addresses: 1, known: 2 }), null);
@@ -649,7 +649,7 @@ test('two addresses of which one never answers: told after as many samples as wo
   t.false(watch.isShort);
 });
 
-test('a release that came while the node was away is carried out once, in order; a clock that lost its memory takes it for old', (t) => {
+test('a release that was ordered while the node was down is applied once, unless the clock has lost its memory', (t) => {
   const quarantined = { ...freshMemory, quarantined: true, highWaterTai: 2n ** 62n };
   const releases = [
     { what: 'highWater', number: 12 },
@@ -689,7 +689,7 @@ test('a release that came while the node was away is carried out once, in order;
   );
 });
 
-test('two RATE cost a clock that knows no time yet little more than an hour', (t) => {
+test('two RATE kisses delay the first synchronisation by little more than an hour', (t) => {
   const addresses = ['192.0.2.1', '192.0.2.2'];
   const world = new SimulatedWorld({ seed: 3, profile: profiles['public-nict'], addresses });
   const server = world.server();
@@ -699,7 +699,7 @@ test('two RATE cost a clock that knows no time yet little more than an hour', (t
   t.true(world.runUntil(() => world.reading().state === 'synchronised', (HOUR * 7n) / 6n));
 });
 
-test('after many RATE the clock of a public reference is slow to come back, but does, and then stays', (t) => {
+test('after many RATE kisses the clock synchronises slowly, and then stays synchronised', (t) => {
   const world = new SimulatedWorld({
     seed: 3,
     profile: profiles['public-nict'],
@@ -716,7 +716,7 @@ test('after many RATE the clock of a public reference is slow to come back, but 
   }
 });
 
-test('a time that was served far ahead of the reference is told each time that it happens', (t) => {
+test('each time that was served far ahead of the reference is reported', (t) => {
   const world = new SimulatedWorld({ seed: 3 });
   const told = (): number =>
     world.events.filter((event) => event.kind === 'anomaly' && event.code === 'highWaterAhead').length;
@@ -750,7 +750,7 @@ test('what was served between the last look and a disruption is not served again
   }
 });
 
-test('what RATE made of a faster profile slows another one down no further than it may be', (t) => {
+test('a slowdown by RATE under a faster profile is capped when the profile changes', (t) => {
   const fast = new SourcePolling(profiles.leased, undefined, 0n, 0n);
   for (let i = 0; i < 20; i++) fast.kiss('RATE', 'a', 0n, 0n);
   t.is(fast.backOff.pollFactor, 16);

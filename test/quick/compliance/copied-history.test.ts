@@ -32,7 +32,7 @@ function keepHistory(directory: string, leaves: readonly Uint8Array[]): void {
   }
 }
 
-test('a copy gives the same table whatever its history is like, and reads only what that does not cover', async (t) => {
+test('a copy gives the same table with any history index, and reads only the records beyond that index', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'taa-copied-history-'));
   t.teardown(() => rmSync(directory, { recursive: true }));
   const story = storyOf(0);

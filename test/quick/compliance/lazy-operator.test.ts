@@ -541,7 +541,7 @@ test('the policy is changed once, before what needs two signatures and before th
   );
 });
 
-test('a row is as well shown as its weakest evidence, and the three kinds are counted apart', async (t) => {
+test('a row is classed by its weakest evidence, and the three classes are counted separately', async (t) => {
   const story = new Story();
   story.needTwo();
   story.open('organisation-chart');

@@ -43,7 +43,7 @@ test('whoever may approve sees the difference, and approves the hash of what was
   ]);
 });
 
-test('its giver can only withdraw it, an auditor only read it, and nobody approves what cannot be shown', (t) => {
+test('the proposer can only withdraw an order, an auditor only read it, and nobody can approve one that cannot be shown', (t) => {
   t.deepEqual(shownTo('ada').sent, [{ name: 'register/withdraw', order: 7, reason: 'too wide' }]);
   t.deepEqual(shownTo('auditor').sent, []);
   const unseen = shownTo('bob', { ...waiting, seen: 'ada did not sign this order' });

@@ -24,7 +24,7 @@ const said = (record: LogRecord | undefined, language: Language): string =>
   record === undefined ? '' : textOf(describeRecord(record, names, language));
 const last = (type: string) => records.findLast((record) => record.type === type);
 
-test('a record is told in sentences, with the name of its device', (t) => {
+test('a record is shown in sentences, with the name of its device', (t) => {
   t.regex(
     said(last('measurement'), 'en'),
     /found the clock of tsa-1 between \+69\d\sms and \+70\d\sms .* Audit 2 failed$/,

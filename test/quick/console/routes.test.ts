@@ -94,7 +94,7 @@ for (const role of ['admin', 'subscriber'] as const)
     },
   );
 
-test.serial('evidence is held to the genesis that the person gave, whichever the node has', async (t) => {
+test.serial('evidence is verified against the genesis that the person gave, not that of the node', async (t) => {
   const node = await nodeOf(t, world);
   const moment = { device, at: label(world.cluster.now - 90n * S) };
   const under = async (genesis: Uint8Array | null) =>

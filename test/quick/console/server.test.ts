@@ -31,7 +31,7 @@ async function opened(t: ExecutionContext, role: Role = 'admin') {
 
 const numberIn = (question: string): string => /type (\d{4}) and Enter/.exec(question)?.[1] ?? '';
 
-test.serial('only a page of the console itself, with the token, is answered', async (t) => {
+test.serial('the console answers only its own pages, and only with the token', async (t) => {
   const { port, headers } = await opened(t);
   const { origin, [TOKEN_HEADER]: token } = headers;
   const statusWith = async (given: Record<string, string>, method = 'POST') =>
@@ -56,7 +56,7 @@ test.serial('only a page of the console itself, with the token, is answered', as
 });
 
 test.serial(
-  'without the token there are the files of the pages, under a strict policy, and no others',
+  'without the token, only the static page files are served, under a strict content policy',
   async (t) => {
     const { port, headers } = await opened(t);
     const modules = consolePages(undefined).map(({ module }) => `/${module}`);

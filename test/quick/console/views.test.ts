@@ -89,7 +89,7 @@ for (const [story, survey, verdict, kinds] of [
     ['clock'],
   ],
 ] as const)
-  test(`the overview when ${story}`, (t) => {
+  test(`the overview is right when ${story}`, (t) => {
     const found = assess(survey, [], inside);
     t.deepEqual([found.verdict, found.concerns.map(({ kind }) => kind)], [verdict, [...kinds]]);
   });
@@ -173,7 +173,7 @@ test('a device whose only key was stolen needs a new key, and nobody is advised 
   );
 });
 
-test('a lease is not called ended on the word of nodes that may be cut off', (t) => {
+test('a lease is not shown as ended if the nodes that answer may be cut off', (t) => {
   const alone = surveyOf([seen('osaka', { leader: '' })], ['fukuoka', 'tokyo'].map(silent));
   const leaderless = surveyOf(
     [seen('osaka', { leader: '' }), seen('fukuoka', { leader: '' })],
@@ -183,7 +183,7 @@ test('a lease is not called ended on the word of nodes that may be cut off', (t)
   t.is(deviceWith(quietFor(2n * MINUTE), false).state, 'outdated');
 });
 
-test('what all nodes warn of is said once, also if their names and numbers differ', (t) => {
+test('a warning that all nodes give is shown once, even if names and numbers differ', (t) => {
   const warned = names.map((name, i) =>
     seen(name, { warnings: ['no mail server is set', `the disk of ${name} is ${90 + i} % full`] }),
   );
@@ -194,7 +194,7 @@ test('what all nodes warn of is said once, also if their names and numbers diffe
   t.regex(said, /Warning from fukuoka, osaka, tokyo.*the disk of tokyo is 92 % full/);
 });
 
-test('all is not well while the cluster cannot tell its doubts, incidents or disruptions', (t) => {
+test('the overview does not say that all is well while doubts, incidents or disruptions are unknown', (t) => {
   const all = surveyOf([fukuoka, osaka, tokyo], []);
   for (const unknown of [
     { incidents: null },
@@ -235,7 +235,7 @@ test('the events of clocks are told in words, without codes or raw counter readi
 const tagsIn = (child: Child): readonly Tag[] =>
   flat(child).flatMap((each) => (typeof each === 'string' ? [] : [each, ...tagsIn(each.children)]));
 
-test('what people wrote stands in an isolated text without controls of direction, in both languages', (t) => {
+test('user text is isolated and has no direction controls, in both languages', (t) => {
   const name = '<b>"&\u2069\u202e';
   const device = { ...deviceWith({ stopped: true }), name, subscriber: name };
   const found = assess(surveyOf([seen('tokyo', { warnings: [name] })], []), [device], {
@@ -258,7 +258,7 @@ test('what people wrote stands in an isolated text without controls of direction
   t.throws(() => h('a', { href: 'javascript:0' }));
 });
 
-test('of 500 devices a page of 50 is drawn, trouble first, and one is found as an input method types it', (t) => {
+test('500 devices are shown in pages of 50 with problems first, and the search works with an input method', (t) => {
   const all = Array.from({ length: 500 }, (_, i) =>
     deviceWith({ device: `d-${i}`, identity: `/tsa-${i}`, failed: i === 499 }),
   );
@@ -288,7 +288,7 @@ test('no line is drawn across a time without measurements', (t) => {
   );
 });
 
-test('a subscriber, who is shown no past of the clocks, is led to the reports', (t) => {
+test('a subscriber, who sees no clock history, is referred to the reports', (t) => {
   const view = clocksView({ nodes: [], limits: null }, '', null, () => 0, 'en');
   t.deepEqual(
     tagsIn(view).flatMap(({ attributes }) => attributes['href'] ?? []),
@@ -296,7 +296,7 @@ test('a subscriber, who is shown no past of the clocks, is led to the reports', 
   );
 });
 
-test('a moment is also told in the time of Japan, a leap second too', (t) => {
+test('a moment is also shown in Japan time, including a leap second', (t) => {
   for (const [label, text] of [
     ['2026-11-24T03:04:05.999999999Z', '2026-11-24 03:04:05 UTC (12:04:05 JST)'],
     ['2016-12-31T23:59:60.500000000Z', '2016-12-31 23:59:60 UTC (2017-01-01 08:59:60 JST)'],
@@ -304,7 +304,7 @@ test('a moment is also told in the time of Japan, a leap second too', (t) => {
     t.deepEqual([momentText(label), textOf(time(label))], [text, text]);
 });
 
-test('lengths and spans are short', (t) => {
+test('durations and spans are formatted briefly', (t) => {
   t.deepEqual(
     [length(0), length(999_999), signed(-12_345), signed(7e8), span(119, 'en'), span(7_300, 'ja')],
     ['0 ns', '1 ms', '−12.3 µs', '+700 ms', '119 s', '2時間'].map((text) => text.replace(' ', '\u00a0')),

@@ -6,7 +6,7 @@ import { formatLogLine, isJournaldStream } from '../../../src/daemon/logger.js';
 import { LeaderMonitor } from '../../../src/host/monitors/leader.js';
 import { nodeId, term } from '../../../src/raft/types.js';
 
-test('a line begins as it always did, and ends with level and node', (t) => {
+test('a log line keeps its released prefix, and ends with level and node', (t) => {
   t.is(
     formatLogLine(
       new Date(0),
@@ -17,7 +17,7 @@ test('a line begins as it always did, and ends with level and node', (t) => {
   );
 });
 
-test('journald is told the priority, and nobody else', (t) => {
+test('only journald gets a priority prefix', (t) => {
   const priority = (severity: string, code = 'X'): string =>
     formatLogLine(new Date(0), { severity, code }, { node: null, isJournald: true }).slice(0, 4);
   t.deepEqual(
@@ -51,7 +51,7 @@ function toldOf(
   return told;
 }
 
-test('an election is a change of leader, and no alarm', (t) => {
+test('an election is logged as a change of leader, not as an alarm', (t) => {
   t.deepEqual(
     toldOf(
       [0, 'n2', 1],
@@ -69,7 +69,7 @@ test('an election is a change of leader, and no alarm', (t) => {
   );
 });
 
-test('a lost quorum is told once, and so is its return', (t) => {
+test('a lost quorum is logged once, and so is its return', (t) => {
   t.deepEqual(toldOf([0, 'n2', 1], [10, null, 1], [15, null, 1], [16, null, 1], [40, 'n2', 1]).slice(1), [
     'alarm NO_QUORUM the quorum is lost (n2 led last, in term 1)',
     'info NO_QUORUM there is a quorum again, after 30 s',

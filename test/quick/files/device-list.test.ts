@@ -34,7 +34,7 @@ const lists: Readonly<Record<string, string | Uint8Array>> = {
 };
 
 for (const [how, list] of Object.entries(lists))
-  test(`a list of devices: ${how}`, (t) => t.deepEqual(read(list), ['tsa-1', 'tsa-2']));
+  test(`a list of devices is read: ${how}`, (t) => t.deepEqual(read(list), ['tsa-1', 'tsa-2']));
 
 test('a device that is called like a column is a device, and ids count as names do', (t) => {
   t.deepEqual(read('name\nD-00FF'), ['name', 'd-00ff']);

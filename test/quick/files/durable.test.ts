@@ -59,7 +59,7 @@ test.serial('each directory that leads to a new one is synced', async (t) => {
   }
 });
 
-test('a directory that nobody can make, as below /proc, gives an error at once', async (t) => {
+test('a directory that cannot be created, as below /proc, gives an error at once', async (t) => {
   const place = '/proc/taa/new';
   await t.throwsAsync(makeDirectory(place), { message: /ENOENT|EACCES/ });
   for (const [program, ...args] of [

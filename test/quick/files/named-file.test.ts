@@ -26,14 +26,14 @@ test('a file of 600 MB is refused without being read', (t) => {
   t.true(process.memoryUsage.rss() - before < 50_000_000);
 });
 
-test('a file of exactly the limit is read, one byte more is told as more', (t) => {
+test('a file of exactly the limit is read, and one byte more is refused', (t) => {
   t.is(readNamedFile(named('full', Buffer.alloc(100_000)), receipt).length, 100_000);
   t.throws(() => readNamedFile(named('over', Buffer.alloc(100_001)), receipt), {
     message: /has 101 kB, and a receipt has at most 100 kB/,
   });
 });
 
-test('what has no size is read up to the limit', (t) => {
+test('a file without a size is read up to the limit', (t) => {
   t.throws(() => readNamedFile('/dev/zero', receipt), { message: /has more than 100 kB/ });
   const module = new URL('../../../src/files/named-file.js', import.meta.url).href;
   const script = `console.log((await import('${module}')).readNamedText(process.argv[1], { name: 'a text', most: 100 }))`;
@@ -45,7 +45,7 @@ test('what has no size is read up to the limit', (t) => {
   t.is(ran.stdout, 'from a pipe\n\n', ran.stderr);
 });
 
-test('what cannot be read is told with its name and the remedy', (t) => {
+test('an unreadable file is reported with its name and the remedy', (t) => {
   const says = (path: string, code: string, message: RegExp) =>
     t.throws(() => readNamedFile(path, receipt), { code, message });
   says(join(directory, 'absent'), 'ENOENT', /absent does not exist; correct the path$/);

@@ -33,7 +33,7 @@ const lengths: Readonly<Record<string, bigint>> = {
   '0.000000001s': 1n,
 };
 
-test('lengths in the usual ways', (t) => {
+test('durations are read in the usual notations', (t) => {
   for (const [text, ns] of Object.entries(lengths)) t.is(BigInt(readDuration(text)), ns, text);
 });
 
@@ -42,7 +42,7 @@ test('the program reads the lengths that it prints', (t) => {
     for (const text of [formatNs(ns), formatSpan(ns)]) t.is(BigInt(readDuration(text)), ns, text);
 });
 
-test('a length that could mean two is refused with both', (t) => {
+test('an ambiguous duration is refused with both readings', (t) => {
   const says = (text: string, message: RegExp) => t.throws(() => readDuration(text), { message }, text);
   says('500', /"500" is not a length of time without a unit; write e\.g\. 500ms or 500s/);
   says('1:30', /could be hours or minutes; write e\.g\. 1h30m or 1m30s/);
@@ -76,7 +76,7 @@ const instants: Readonly<Record<string, string>> = {
   '2017-01-01T05:29:60+05:30': '2016-12-31T23:59:60.000000000Z',
 };
 
-test('instants in the usual ways', (t) => {
+test('instants are read in the usual notations', (t) => {
   for (const [text, label] of Object.entries(instants))
     t.is(utc(readInstant(text, builtinLeapTable)), label, text);
 });
@@ -87,7 +87,7 @@ test('the program reads the instants that it prints, with and without their Z', 
   t.is(readInstant(utc(tai).slice(0, 23), builtinLeapTable), tai, 'as tables have it');
 });
 
-test('an instant that could be two is refused, and one that never was', (t) => {
+test('an ambiguous or nonexistent instant is refused', (t) => {
   const says = (text: string, message: RegExp) =>
     t.throws(() => readInstant(text, builtinLeapTable), { message }, text);
   says('01/11/2026', /could be two dates; write the year first, e\.g\. 2026-11-24/);

@@ -14,7 +14,7 @@ const fault = (text: string): string => {
   return 'none';
 };
 
-test('values and their lines', (t) => {
+test('YAML values are read with their line numbers', (t) => {
   const { value, lineOf } = readYaml('# title\nnode: tokyo\npeers:\n  - { node: osaka }\n');
   t.deepEqual(value, { node: 'tokyo', peers: [{ node: 'osaka' }] });
   t.is(lineOf(['peers', 0, 'node']), 4);
@@ -46,7 +46,7 @@ test('a YAML map of many keys is read quickly', (t) => {
   t.true(cost < 200, String(cost));
 });
 
-test('faults are one sentence with the line', (t) => {
+test('a YAML error is one sentence with its line', (t) => {
   t.is(fault('node: tokyo\nsite: x\nnode: osaka\n'), '3: node appears twice; remove one');
   t.is(
     fault('node: tokyo\n---\nnode: osaka\n'),

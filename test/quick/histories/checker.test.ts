@@ -168,7 +168,7 @@ const bad: readonly (readonly [what: string, rule: Rule, operations: readonly Op
 ];
 
 for (const [what, rule, operations] of bad) {
-  test(`bad: ${what}`, (t) => {
+  test(`the checker rejects a history: ${what}`, (t) => {
     t.true(rules(operations).includes(rule), JSON.stringify(check(historyOf(operations))));
     // The order in which operations were written down must not matter.
     t.true(rules([...operations].reverse()).includes(rule));
@@ -214,7 +214,7 @@ const good: readonly (readonly [what: string, operations: readonly Operation[]])
 ];
 
 for (const [what, operations] of good) {
-  test(`good: ${what}`, (t) => {
+  test(`the checker accepts a history: ${what}`, (t) => {
     t.deepEqual(check(historyOf(operations)), []);
     t.deepEqual(check(historyOf([...operations].reverse())), []);
   });

@@ -39,7 +39,7 @@ for (const [operation, says] of malformed) {
   });
 }
 
-test('the command tells a violation, a malformed history, and a directory that is a file', (t) => {
+test('the command distinguishes a violation, a malformed history, and a file in place of a directory', (t) => {
   const folder = directoryFor(t, 'taa-histories-');
   const run = (...args: readonly string[]) => {
     const program = join(findPackageRoot(), 'dist', 'test', 'support', 'histories', 'main.js');

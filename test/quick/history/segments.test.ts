@@ -77,7 +77,7 @@ for (const length of [1, 2, 7, 1000]) {
     t.deepEqual(pages, rows);
   });
 
-  test(`stretches of ${length} leaves know what did not end with a certificate, and when`, (t) => {
+  test(`stretches of ${length} leaves know which audits ended without a certificate, and when`, (t) => {
     const failed = rows.filter((row) => resultOf(row) !== 'passed');
     t.deepEqual(ask({ failed: true }).audits, failed);
     const { found } = failed[2] as AuditRow;
@@ -107,7 +107,7 @@ for (const length of [1, 2, 7, 1000]) {
   });
 }
 
-test('a stored stretch is read for what it mentions, and for nothing else', (t) => {
+test('a stored stretch is read only if it mentions the subject of the query', (t) => {
   const growing = new SegmentBuilder(0);
   for (const leaf of story.leaves) growing.add(leaf);
   const parts = growing.encode();

@@ -18,7 +18,7 @@ clock: { profile: lab, sources: [{ name: n, address: "192.0.2.1:123", role: refe
 `,
   );
 
-test('two listeners on one port are refused with both names, not found out by the start', (t) => {
+test('two listeners on one port are refused with both names when the configuration is read', (t) => {
   t.throws(
     withListeners('peers: "192.0.2.1:7401", clients: "192.0.2.1:7401", administration: "192.0.2.1:7403"'),
     {

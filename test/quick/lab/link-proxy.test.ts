@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import test from 'ava';
 import { LinkProxy } from '../../../src/lab/link-proxy.js';
 
-test('what is said right before a connection ends arrives, however long the line', async (t) => {
+test('data that is sent just before a connection ends arrives, whatever the delay of the link', async (t) => {
   const server = createServer((socket) => socket.end('the last words'));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const proxy = await LinkProxy.start(() => (server.address() as AddressInfo).port);

@@ -78,7 +78,7 @@ function told(lever: SimpleControl, ...sights: readonly Differences[]): string {
   return `${ending}: ${joinMessages(sentences).en}`;
 }
 
-test('the certificates are said to go on only by one that was measured after the loss', (t) => {
+test('the narration says that certificates continue only after one was measured since the loss', (t) => {
   const elected = { stopped: 'tokyo', nodes: { leader: 'osaka', term: 2, records: 20 } };
   t.is(told('stop-node', { stopped: 'tokyo' }), 'watching: Tokyo was killed without warning.');
   t.regex(
@@ -91,7 +91,7 @@ test('the certificates are said to go on only by one that was measured after the
   t.regex(after(1), /After 2\.1 s without one/);
 });
 
-test('a jump of the reference is told as the clocks took it', (t) => {
+test('the narration describes a jump of the reference as the clocks experienced it', (t) => {
   const later = { honest: { certificate: certificate(30) }, wrong: { decisions: 9 } };
   t.is(told('move-reference', {}, later), 'watching: The reference clock jumped back by 200 ms.');
   const believed = { nodes: { epoch: 2 }, ...later, wrong: { decisions: 9, ...offBy(900n) }, isMoved: true };

@@ -18,7 +18,7 @@ function measureAndDie(cluster: SmallCluster, node: SmallNode): Audit {
 }
 
 for (const role of ['follower', 'leader'] as const) {
-  test(`the measuring node, a ${role}, dies for good and the log falls silent: its deadline voids the audit`, (t) => {
+  test(`if the measuring node, a ${role}, dies and the log is idle, the deadline voids the audit`, (t) => {
     const cluster = new SmallCluster(11);
     cluster.until(() => cluster.leader !== undefined, 10n * S, 'a leader');
     const { leader } = cluster;
@@ -40,7 +40,7 @@ for (const role of ['follower', 'leader'] as const) {
   });
 }
 
-test('a node that ends between confirming and signing comes back to an older state, and certifies the audit all the same', (t) => {
+test('a node that crashes between confirming and signing still certifies the audit after its restart', (t) => {
   let end = (): void => undefined;
   const cluster = new SmallCluster(11, {
     hooks: {

@@ -2,7 +2,7 @@ import test from 'ava';
 import { Publication } from '../../../src/node/publication.js';
 import { relativeCost } from '../../support/relative-cost.js';
 
-test('thousands who wait for a checkpoint and give up together do not hold the node up', (t) => {
+test('thousands of callers that stop waiting for a checkpoint together do not stall the node', (t) => {
   const untouched = null as never;
   const publication = new Publication(untouched, untouched, 'n1', untouched, untouched, untouched);
   const cancellations = Array.from({ length: 30_000 }, () =>

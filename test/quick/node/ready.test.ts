@@ -30,7 +30,7 @@ test('a node that was started again is ready when it has applied what was commit
   t.deepEqual(cluster.fatal, []);
 });
 
-test('the first question after a start is answered with what is true, however late it comes', (t) => {
+test('the first readiness check after a start is answered correctly, however late it comes', (t) => {
   const cluster = new SmallCluster(42);
   cluster.run(20n * S);
   t.deepEqual(
@@ -39,7 +39,7 @@ test('the first question after a start is answered with what is true, however la
   );
 });
 
-test('a node whose clock cannot measure is not well, and neither is one without a quorum', (t) => {
+test('a node is not healthy if its clock cannot measure, or if it has no quorum', (t) => {
   const cluster = new SmallCluster(43);
   const [node, ...others] = cluster.nodes as [SmallNode, ...SmallNode[]];
   const says = (reasons: string) => (): boolean => node.core?.impairments().join() === reasons;
@@ -75,7 +75,7 @@ test('a client that was registered while a node was down is not turned away ther
   t.is(says('stranger'), 'CLIENT_NOT_REGISTERED');
 });
 
-test('a witness is well without a clock', (t) => {
+test('a witness is healthy without a clock', (t) => {
   const genesis = makeGenesis(3);
   const members = genesis.members.map((member) =>
     member.id === 'n3' ? { ...member, kind: 'witness' as const } : member,
@@ -88,14 +88,14 @@ test('a witness is well without a clock', (t) => {
   t.deepEqual(witness.core?.impairments(), []);
 });
 
-test('that a node takes part is told once', (t) => {
+test('a node logs only once that it has become ready', (t) => {
   const cluster = new SmallCluster(45);
   cluster.run(30n * S);
   const told = cluster.notices.filter((notice) => notice.includes(' READY '));
   t.deepEqual(told.sort(), ['n1 READY n1 takes part', 'n2 READY n2 takes part', 'n3 READY n3 takes part']);
 });
 
-test('a start that nobody can commit for minutes is on record in the end', (t) => {
+test('a start that cannot be committed for minutes is recorded eventually', (t) => {
   const cluster = new SmallCluster(46);
   const started = (): number =>
     cluster.records('nodeStarted').filter((record) => record.get('node') === 'n3').length;
@@ -129,7 +129,7 @@ test('a cluster of one node has a time, also after an hour in which it was down'
   t.false(isBehind());
 });
 
-test('a leader whose clock has no time hands over to a node whose clock has: the time of the cluster goes on', (t) => {
+test('a leader whose clock has no time hands over to one that has, so cluster time continues', (t) => {
   const cluster = new SmallCluster(48);
   const n1 = cluster.node('n1');
   n1.host.hasReference = false;
@@ -146,7 +146,7 @@ test('a leader whose clock has no time hands over to a node whose clock has: the
   t.deepEqual(cluster.fatal, []);
 });
 
-test('a leader that is stopped hands over first: it ends when another node leads', (t) => {
+test('a stopping leader hands over first, and ends when another node leads', (t) => {
   const cluster = new SmallCluster(49);
   cluster.append(20);
   const stopped = cluster.leader as SmallNode;

@@ -88,7 +88,7 @@ test('on the day that the policy sets, each subscriber gets one report, confirme
   }
 });
 
-test('whoever is down is waited for ten minutes, and then another node does it', async (t) => {
+test('another node makes a report after waiting ten minutes for one that is down', async (t) => {
   for (const down of ['n1', 'n2', 'w1']) {
     const nodes = await december();
     nodes.down = [down];

@@ -160,7 +160,7 @@ test('a ledger is filled over a slow line', (t) => {
   t.true(answers < 4 * NEEDED, `${answers}`);
 });
 
-test('a long wait for what no peer has yet is not taken for a slow line: the next silence is as short as ever', (t) => {
+test('a long wait for data that no peer has does not lengthen the timeout for a slow line', (t) => {
   const scheduler = new Scheduler();
   const timers = scheduler.timersFor(newLife(), 1);
   const asked: number[] = [];

@@ -138,7 +138,7 @@ test('an order that comes when the quorum has just been lost stops the device as
   cluster.until(() => stopsOn(cut).length === 1, 20n * S, 'the order is on record');
 });
 
-test('whoever is turned away during a long outage takes no room from the order', (t) => {
+test('denials during a long outage do not crowd a stop order out of the spool', (t) => {
   const { cluster, cut, links, order } = cutOff(6);
   for (let n = 0; n < SPOOL_RECORDS; n++)
     cut.core?.denied({ identity: `stranger ${n}`, reason: 'CLIENT_NOT_REGISTERED', address: undefined });
@@ -152,7 +152,7 @@ test('whoever is turned away during a long outage takes no room from the order',
   t.is(stopsOn(cut)[0]?.get('delayed'), true);
 });
 
-test('an order that was refused in the end lets the device go', (t) => {
+test('a device is released if its stop order is finally refused', (t) => {
   const { cluster, cut, links, told, order, committed } = cutOff(3);
   order(stop, 90, cut);
   t.is(told.length, 1);
@@ -163,7 +163,7 @@ test('an order that was refused in the end lets the device go', (t) => {
   t.deepEqual(told[1], { kind: 'stopRelease', order: 0 });
 });
 
-test('nobody is stopped by an order that is not valid', (t) => {
+test('an invalid order stops no device', (t) => {
   const { cut, told, order } = cutOff(4);
   order({ command: 'releaseClient', device, reason: 'no stop' }, 90, cut);
   order({ ...stop, device: 'd-unknown' }, 91, cut);

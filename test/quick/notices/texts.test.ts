@@ -39,7 +39,7 @@ function read(
   });
 }
 
-test('every kind of notice has a text in both languages, whatever it has to say', (t) => {
+test('every kind of notice has a text in both languages, for any values', (t) => {
   for (const kind of noticeKinds) {
     const all = Object.fromEntries(variablesOf(kind).map((name) => [name, `<${name}>`]));
     for (const language of languages) {
@@ -92,7 +92,7 @@ taa.example（通知番号 42）
   t.notRegex(cut.text, /Device:/, 'a line without its value is left out');
 });
 
-test('names with line breaks, quotes and marks that turn the text around stay text', (t) => {
+test('line breaks, quotes and direction marks in names cannot change the layout of a notice', (t) => {
   const reason = 'drill\r\nBcc: all@example.org\n\u202Eevil\u2066 "=1+1", {device}';
   const behind = new Map([['reason', reason]]) as CborMap;
   const { text } = read('deviceStopped', [['device', 'd-1']], behind, 'en', 'שרת\u200F1\n');
@@ -123,7 +123,7 @@ test('a text with a variable that does not exist is refused when it is given, wi
   t.notThrows(() => parseTemplate('deviceStopped', builtinText('deviceStopped', 'ja')));
 });
 
-test('programs get plain values', (t) => {
+test('the machine-readable form of a notice has plain values', (t) => {
   const facts = [
     ['device', 'd-1'],
     ['since', at('2026-12-23T20:00:00Z')],

@@ -24,7 +24,7 @@ async function fileInTheClear(t: ExecutionContext) {
   return file;
 }
 
-test('NTP keys in the clear are encrypted once the node has a passphrase, and then need it', async (t) => {
+test('unencrypted NTP keys are encrypted once the node has a passphrase, and then need it', async (t) => {
   const plain = await fileInTheClear(t);
   const file = { ...plain, passphrase: Buffer.from('the passphrase of tokyo') };
   t.true(readFileSync(file.path).includes(Buffer.from(key.secret)));

@@ -50,7 +50,7 @@ test('without time at either reading, a response has leap indicator 3, no time s
   }
 });
 
-test('which requests are answered', (t) => {
+test('the NTP server answers only valid client requests', (t) => {
   const withFirstOctet = (octet: number): Uint8Array => Uint8Array.of(octet, ...plain.subarray(1));
   const cases: readonly (readonly [string, Uint8Array, NtpResponder, string])[] = [
     ['the right key', signed(KEY), keyed(true), 'answered'],

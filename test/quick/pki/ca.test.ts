@@ -58,7 +58,7 @@ test('OpenSSL reads an issued certificate as it was meant', (t) => {
   t.is(Date.parse(openssl.validTo) / 1000, request.notAfter);
 });
 
-test('what is issued is what our own reader finds', (t) => {
+test('our own reader finds the issued values in a certificate', (t) => {
   const certificate = parseCertificate(authority.issue({ ...request, purpose: 'statement' }));
   t.deepEqual(certificate.uris, ['taa://taa.test/node/tokyo-1']);
   t.deepEqual(certificate.keyUsage, ['digitalSignature', 'nonRepudiation']);
@@ -69,7 +69,7 @@ test('what is issued is what our own reader finds', (t) => {
   t.deepEqual(authority.certificate.authority, { pathLength: 0 });
 });
 
-test('everyone but a node is only ever the client of a connection', (t) => {
+test('only a node’s certificate can be used for a TLS server', (t) => {
   const certificate = parseCertificate(
     authority.issue({ ...request, identity: { ...identity, role: 'client' } }),
   );
@@ -118,7 +118,7 @@ test('a chain is valid if a renewed root stands beside the expired one with the 
   t.throws(() => checkChain(onlyExpired, nodeVerifier), { code: 'EXPIRED' });
 });
 
-test('a chain is refused for the reason that it has', (t) => {
+test('an invalid chain is refused with its specific reason', (t) => {
   const leaf = authority.issue(request);
   const otherSigner = softwareSigner(generateKey('ecdsa-p384'));
   const namesake = parseCertificate(

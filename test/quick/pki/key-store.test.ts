@@ -133,7 +133,7 @@ const isRoot = process.getuid?.() === 0;
   },
 );
 
-test('a passphrase saved by an editor opens what was encrypted with it typed, and the other way round', (t) => {
+test('a passphrase from a file that an editor saved equals the typed one', (t) => {
   const key = generateKey('ecdsa-p256');
   const saved = ['\ufeffcafé', '\ufeffcafé\r\n'].map((text, i) =>
     Buffer.from(text, i === 0 ? 'utf8' : 'utf16le'),
@@ -153,7 +153,7 @@ test('a key directory that others can write to is refused', (t) => {
   t.throws(() => openKeyDirectory(options), { code: 'KEY_FILE_MODE', message: /chmod 700/ });
 });
 
-test('protection is what the configuration says, neither less nor more', (t) => {
+test('a key is encrypted exactly if the configuration says so', (t) => {
   const key = generateKey('ecdsa-p256');
   const plain = protectKey(key, null);
   const encrypted = protectKey(key, passphrase);

@@ -49,7 +49,7 @@ withOpenssl('a passphrase that is not ASCII opens a PKCS#12 file with AES', (t) 
   }
 });
 
-withOpenssl('accents apart or in one, and the mark of an editor, are the same passphrase', (t) => {
+withOpenssl('a passphrase is the same with composed or decomposed accents, and with a byte order mark', (t) => {
   const apart = 'café'.normalize('NFD');
   const file = exported('café');
   t.notThrows(() => readPkcs12(file, Buffer.from(apart), 'a.p12'));

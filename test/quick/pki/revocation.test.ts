@@ -10,7 +10,7 @@ import { directoryFor } from '../../support/directory-for.js';
 import { opensslTest } from '../../support/openssl.js';
 
 opensslTest(
-  'OpenSSL accepts the proof that whoever asks has the key, and the request names the certificate',
+  'OpenSSL accepts the proof of possession, and the revocation request names the certificate',
   (t) => {
     const key = generateKey('ecdsa-p256');
     const certificate = genesisFixture().authority.issue({

@@ -107,7 +107,7 @@ const deviations: readonly [what: string, change: SecureContextOptions][] = [
   ],
 ];
 for (const [what, change] of deviations) {
-  test(`two peers of which each ${what} would meet: the refusals below have no other cause`, async (t) => {
+  test(`two peers connect if each ${what}, so the refusals below have no other cause`, async (t) => {
     t.is((await handshake(withOnly(node, change), withOnly(client, change))).error, null);
   });
   test(`our server refuses a client that ${what}`, async (t) => {
@@ -274,7 +274,7 @@ test('a gRPC server knows its caller, and the caller its server', async (t) => {
   }
 });
 
-test('a gRPC client refuses another node than the expected one, unless any will do', async (t) => {
+test('a gRPC client refuses an unexpected node, unless it accepts any', async (t) => {
   const { server, port } = await grpcServer(new Tls13ServerCredentials(cluster.material('node', 'n2')));
   try {
     const refusal = await t.throwsAsync(call(port, clientCredentials(client, expected)));
@@ -286,7 +286,7 @@ test('a gRPC client refuses another node than the expected one, unless any will 
   }
 });
 
-test('a connection that shows no certificate is cut off within seconds: it holds a file descriptor', async (t) => {
+test('a connection without a certificate is closed within seconds, to free its file descriptor', async (t) => {
   const { server, port } = await grpcServer(new Tls13ServerCredentials(node));
   const silent = connectTcp(port, '127.0.0.1');
   try {

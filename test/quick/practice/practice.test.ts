@@ -27,7 +27,7 @@ test('a draft lacks only what the operator knows, and both languages state the s
   t.deepEqual([problems(japanese), problems(english)], [[], []]);
 });
 
-test('each of the fourteen items is missed, whether it is gone or says nothing', (t) => {
+test('each of the fourteen items is reported if it is absent or empty', (t) => {
   t.is(items.length, 14);
   for (const { id } of items) {
     const section = new RegExp(`(## ${id} .*\\n)[^#]*`);
@@ -90,7 +90,7 @@ test('a version is outdated by the values that it states, and by no others', (t)
   t.deepEqual(findOutdatedVariables(silent.stated, changed), ['limit']);
 });
 
-test('a version is read as it was written, and another document is none', (t) => {
+test('a policy version round-trips, and another document is not read as one', (t) => {
   const second = nextVersion(first, { ...said, summary: 'a new limit' }, written, terms);
   const registered = { ...second, page: new Uint8Array(32), before: new Uint8Array(32).fill(1) };
   const read = decodeVersion(encodeVersion(registered));
@@ -102,7 +102,7 @@ test('a version is read as it was written, and another document is none', (t) =>
   t.false(isComplete(nextVersion(null, said, [{ language: 'en', source: englishDraft }], terms)));
 });
 
-test('the difference of two versions names each section with the lines that went and came', (t) => {
+test('the difference of two versions lists the removed and added lines of each section', (t) => {
   const source = `${english.replace('- Address: Example\n', '')}\n## Annex\n\nNew.\n`;
   const [newer] = nextVersion(first, said, [{ language: 'en', source }], {
     ...terms,
@@ -122,7 +122,7 @@ test('the difference of two versions names each section with the lines that went
   ]);
 });
 
-test('on the page of a TAA policy, text stays text', (t) => {
+test('text on the page of a TAA policy is escaped', (t) => {
   const hostile = '<script>"&\' {{x}}';
   const page = pageOf(
     nextVersion(

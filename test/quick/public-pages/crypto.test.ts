@@ -105,14 +105,14 @@ test('tokens are verified alike with each hash and key that a TSA may have, and 
   );
 });
 
-test('both values of s hold in ECDSA', (t) => {
+test('ECDSA accepts both high and low s', (t) => {
   const [spki, , der] = signed(keys['ecdsa-p256-sha256'][0], 'sha256');
   const { r, s } = p256.Signature.fromBytes(der, 'der');
   const other = new p256.Signature(r, p256.Point.Fn.ORDER - s).toBytes('der');
   t.deepEqual(both('ecdsa-p256-sha256', spki, message, other), [true, true]);
 });
 
-test('an RSA block with the right hash and something behind it is no signature', (t) => {
+test('an RSA signature with trailing bytes after the hash is refused', (t) => {
   const [key] = keys['rsa-pkcs1-sha256'];
   const info = sequence(sequence(oid(oids.sha256), derNull()), octetString(ofNode.sha256(message)));
   const of = (block: Uint8Array) =>
@@ -169,7 +169,7 @@ test('an Ed25519 line that holds only with the cofactor, or with s beyond the or
   t.deepEqual(both('ed25519', spki, message, line(honest.toBytes(), order)), [false, false]);
 });
 
-test('the golden evidence is judged alike', (t) => {
+test('the browser and Node judge the golden evidence alike', (t) => {
   const golden = (name: string): Uint8Array => new Uint8Array(readFileSync(fixture(name)));
   const [inNode, inBrowser] = [ofNode, ofBrowser].map(({ nodeVerifier: verifier }) => {
     const trust = (name: string) => trustOfGenesis(verifyGenesis(golden(name), verifier).genesis);

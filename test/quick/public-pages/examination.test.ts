@@ -61,7 +61,7 @@ test('files are recognised by what they hold, also as PEM', (t) => {
   );
 });
 
-test('what is missing or too much is asked for, and never taken for a verdict', (t) => {
+test('missing or surplus files cause a prompt, never a verdict', (t) => {
   const cases = {
     evidence: findingOf([genesis, token]),
     genesis: findingOf([first]),

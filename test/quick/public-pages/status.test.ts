@@ -23,7 +23,7 @@ import { signingCluster } from '../../support/public-pages/signed-status.js';
 
 const { genesisFile, trusted, status, signed } = signingCluster();
 
-test('a status holds only as the staff of this cluster signed it, for a day at most', (t) => {
+test('a status is valid only if staff of this cluster signed it, and for at most a day', (t) => {
   const fault = (file: string): string => {
     const verdict = verifyStatus(bytesOf(file), trusted);
     return verdict.ok ? 'none' : verdict.message;
@@ -40,7 +40,7 @@ test('a status holds only as the staff of this cluster signed it, for a day at m
     t.regex(fault(file), /not a status/);
 });
 
-test('a stale status says what was, and nothing about the present', (t) => {
+test('a stale status describes the past, and claims nothing about the present', (t) => {
   const verified = verifyStatus(bytesOf(signed({ service: 'operating' })), trusted);
   if (!verified.ok) throw new Error(verified.message);
   const at = (seconds: number) => statusAnswer(verified, taiFromDate(seconds * 1000));
@@ -98,7 +98,7 @@ test('the golden status holds under its genesis', (t) => {
   t.like(verdict, { ok: true, service: 'reduced', signer: { role: 'auditor' } });
 });
 
-test('taactl writes what a node says, also that none answers, and nothing that visitors would refuse', async (t) => {
+test('taactl writes the status that a node reports, or that none answers, and never one that visitors would refuse', async (t) => {
   const { node, servers } = await startFake(t);
   const directory = directoryFor(t, 'taa-status-');
   const file = (name: string, contents: string | Uint8Array): string => {

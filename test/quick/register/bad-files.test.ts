@@ -10,7 +10,7 @@ import { readDocument } from '../../../src/operator/register/entry-documents.js'
 
 const make = (bytes: Uint8Array) => documentOf(new Uint8Array(32), bytes);
 
-test('a document may be as large as a node takes it, and neither a byte larger nor empty', (t) => {
+test('a document is accepted up to the node’s size limit, and refused if it is larger or empty', (t) => {
   const path = join(directoryFor(t, 'taa-document-'), 'scan.pdf');
   writeFileSync(path, '');
   t.throws(() => readDocument(path, make), { message: /scan\.pdf is empty/ });

@@ -20,7 +20,7 @@ test('every row of the criteria that asks for a document has a kind of entry tha
   for (const kind of entryKindNames) t.true(stagesOf(kind).length > 0, kind);
 });
 
-test('what a facility must show, it shows for every site', (t) => {
+test('documents about a facility are required for every site', (t) => {
   const kinds = entryKindNames.filter((kind) => entryKinds[kind].rows.some((row) => row.startsWith('F')));
   t.deepEqual(
     kinds.filter((kind) => entryKinds[kind].each !== 'site'),

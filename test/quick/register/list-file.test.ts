@@ -99,7 +99,7 @@ test('a registered person is recognised in other letter case', (t) => {
   t.deepEqual(resolveResponsible('ito', known), { responsible: '-', people: 'ito' });
 });
 
-test('sites and subscribers get their own spelling; only a paper may name a subscriber who is to come', (t) => {
+test('sites and subscribers get their registered spelling, and only a document may name a future subscriber', (t) => {
   t.deepEqual(resolveSites(['ＴＯＫＹＯ', 'kobe'], known, true), ['tokyo', 'kobe']);
   t.true('fault' in resolveSites(['kobe'], known, false));
   t.deepEqual(resolveSubscribers(['S-1', 'All'], known, 'incident'), ['s-1', 'all']);

@@ -17,7 +17,7 @@ test('title and note are fetched from another node before an entry is changed', 
   t.like(await where(() => Promise.resolve({ value: { salt, size: bytes.length, data: bytes } })), texts);
 });
 
-test('while no node gives them the change waits; when they were erased it goes on without', async (t) => {
+test('a change waits while no node supplies title and note, and goes on if they were erased', async (t) => {
   await t.throwsAsync(
     where(() => Promise.reject(new RpcError('CATCHING_UP'))),
     { instanceOf: RpcError },

@@ -43,7 +43,7 @@ test('semicolons, tabs, the line ends of Windows, and empty rows change nothing 
   }
 });
 
-test('Excel in Japan saves Shift_JIS', (t) => {
+test('a Shift_JIS table from Japanese Excel is read', (t) => {
   const file = Uint8Array.of(...bytes('kind,title\ntraining,'), 0x8c, 0x50, 0x97, 0xfb, 0x0a);
   t.deepEqual(readTable(file)[1]?.cells, ['training', '訓練']);
 });
@@ -134,7 +134,7 @@ test('a weekday, a time of day or a zone beside a day never moves it', (t) => {
     t.is(dayText(readDay(text)), day, text);
 });
 
-test('what is not one certain day is refused with its doubt', (t) => {
+test('an ambiguous or invalid day is refused with the reason', (t) => {
   for (const [text, message] of [
     ['2026/4/1 ～ 2027/3/31', /names a period/],
     ['2026-04-01 to 2027-03-31', /names a period/],
@@ -160,7 +160,7 @@ test('what is not one certain day is refused with its doubt', (t) => {
     t.throws(() => readDay(text), { instanceOf: WrittenValueError, message }, text.slice(0, 50));
 });
 
-test('an encoding that is in doubt is said, with both readings', (t) => {
+test('an ambiguous encoding is reported with both readings', (t) => {
   const table = (cell: string): Uint8Array => Buffer.from(`kind,title\r\ntraining,${cell}\r\n`, 'latin1');
   const inUtf8 = Buffer.from('研修の記録').toString('latin1');
   for (const [cell, message] of [

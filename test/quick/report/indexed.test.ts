@@ -12,7 +12,7 @@ import { indexedLog } from '../../../src/report/indexed.js';
 import { parseMonth } from '../../../src/time/month.js';
 import { MonthLog } from '../../support/report/month-log.js';
 
-test('by its history a node derives the same bytes, also for a log that has grown since', async (t) => {
+test('a report derived through the history index has the same bytes, even after the log has grown', async (t) => {
   const log = new MonthLog('2026-10-30');
   const device = log.register('tsa', '2026-10-30');
   log.audit(device, 'tsa', '2026-10-31T12:00:00Z');

@@ -10,7 +10,7 @@ import { MonthLog, at } from '../../support/report/month-log.js';
 
 const HOUR = 3_600_000_000_000n;
 
-test('an uneventful month: everything certified, no gap, and the clocks of each site', async (t) => {
+test('the report of an uneventful month shows everything certified, no gap, and the clocks of each site', async (t) => {
   const log = new MonthLog();
   const device = log.register('tsa', '2026-10-05');
   for (let day = 10; day <= 31; day++) log.audit(device, 'tsa', `2026-10-${day}T12:00:00Z`);
@@ -48,7 +48,7 @@ test('an uneventful month: everything certified, no gap, and the clocks of each 
   t.true(equalBytes(encodeReport(decodeReport(file)), file));
 });
 
-test('a clock that leaves its limit: one anomaly, its failures, and the gap when the last certificate ends', async (t) => {
+test('a clock that leaves its limit gives one anomaly, its failures, and a gap after the last certificate', async (t) => {
   const log = new MonthLog();
   const device = log.register('tsa', '2026-10-30');
   log.audit(device, 'tsa', '2026-10-31T12:00:00Z');
@@ -164,7 +164,7 @@ test('an inserted second belongs to the month that it ends', async (t) => {
   t.is(next.devices[0]?.audits.certified, 1);
 });
 
-test('the standard in force, its changes, and what is particular to one device', async (t) => {
+test('a report states the standard in force, its changes, and the exceptions of a device', async (t) => {
   const log = new MonthLog();
   const [usual, strict] = [log.register('usual', '2026-10-02'), log.register('strict', '2026-10-02')];
   const MS = 1_000_000n;
@@ -196,7 +196,7 @@ test('the standard in force, its changes, and what is particular to one device',
   ]);
 });
 
-test('the report is one of the log up to a named leaf: what comes later changes nothing', async (t) => {
+test('a report covers the log up to a named leaf, and later records do not change it', async (t) => {
   const log = new MonthLog();
   const device = log.register('tsa', '2026-11-02');
   log.audit(device, 'tsa', '2026-11-03');
@@ -238,7 +238,7 @@ test('a release ends every stop of its device, whichever it names', (t) => {
   );
 });
 
-test('clocks speak in the first second of a month; in an inserted one before it they do not count', (t) => {
+test('clock records in the first second of a month count for it, and those in a leap second before it do not', (t) => {
   const midnight = 1_483_228_800n;
   const offsetBy = (...said: readonly (readonly [taiS: bigint, taiMinusUtc: number, leap: string])[]) => {
     const boundary = new UtcBoundary(midnight);

@@ -161,7 +161,7 @@ test('the summary states the intervals by which the devices were audited', async
   t.regex(await summaryWith(['other']), /^Standard of .*every 3 s\nStandard of the others,.*every 1 m/);
 });
 
-test('a recovery: the lost period and the hold are a gap, and the jump of audit numbers is no count', async (t) => {
+test('the lost period and the hold of a recovery are a gap, and skipped audit numbers are not counted', async (t) => {
   const { log, device, audits } = november(7);
   audits(1, 9);
   log.synchronised('n1', day(10));
@@ -224,7 +224,7 @@ test('a doubt from before version 7 corrects its month once it is entered; until
   t.like(corrected.report.content.devices[0]?.audits, { certified: 0, inDoubt: 18 });
 });
 
-test('the new format alone corrects no month, even if something has that month derived again', async (t) => {
+test('the new report format alone causes no correction, even if a month is derived again', async (t) => {
   const { log, device, audits } = november(6);
   audits(1, 9);
   log.order(day(10), { command: 'stopClient', device, reason: 'unpaid' });

@@ -87,7 +87,7 @@ test.serial('malformed bytes end a session, and its stream only', async (t) => {
   t.false(answer instanceof RpcError);
 });
 
-test.serial('random bytes on every method give a reason of the list, and the node goes on', async (t) => {
+test.serial('random bytes on every method get a documented error reason, and the node keeps running', async (t) => {
   const fake = await startFake(t, { lab: { append: (_records, done) => done({ firstLeaf: 0 }) } });
   const random = new Random(20261124);
   const admin = rawClient(t, fake, 'administration', 'admin');
@@ -122,7 +122,7 @@ test.serial(
 );
 
 test.serial(
-  'only a laboratory takes in its long appends: elsewhere an administrator cannot fill the memory with them',
+  'only a laboratory accepts long appends, so that they cannot fill the memory of another cluster',
   async (t) => {
     const refusalOf = async (options: { readonly lab?: LabBackend }): Promise<string> => {
       const admin = rawClient(t, await startFake(t, options), 'administration', 'admin');

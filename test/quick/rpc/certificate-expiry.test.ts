@@ -9,7 +9,7 @@ import { answerOf, cluster, clusterId, endOf, startFake, until } from '../../sup
 
 const LIFE_S = 6;
 
-test('after the end of its certificate nobody calls any more, and streams end; those of nodes stay', async (t) => {
+test('calls and streams end when the caller’s certificate expires, except those of nodes', async (t) => {
   const { node, client } = await startFake(t);
   const notAfter = nowSeconds() + LIFE_S;
   const brief = (role: Role, name: string) => cluster.material(role, name, { notAfter });
@@ -39,7 +39,7 @@ test('after the end of its certificate nobody calls any more, and streams end; t
   );
 });
 
-test('a certificate that ends in years ends nothing today', async (t) => {
+test('a certificate that is valid for years ends no stream today', async (t) => {
   let ended = false;
   const giveUp = whenExpired(nowSeconds() + 10 * 365 * 86_400, () => {
     ended = true;

@@ -12,7 +12,7 @@ import { RpcError } from '../../../src/wire/rpc-error.js';
 import { HandshakePacer } from '../../../src/rpc/handshake-pace.js';
 import { cluster, endOf, startFake, until } from '../../support/rpc/fake-node.js';
 
-test('connections beyond the limit are closed as they come; those that stand go on', async (t) => {
+test('connections beyond the limit are closed at once, and existing ones continue', async (t) => {
   const connections = { peers: 4, clients: 4, administration: 4 };
   const { servers } = await startFake(t, { limits: { connections } });
   for (const name of ['peers', 'clients', 'administration'] as const) {
@@ -73,7 +73,7 @@ test('a connection that cannot be accepted is reported once, and the node goes o
   }
 });
 
-test('a listener that closes breaks what does not end by itself', async (t) => {
+test('a closing listener ends connections that do not close by themselves', async (t) => {
   const { servers, client } = await startFake(t);
   const tail = client('taa.v1.LogService', 'administration', ['auditor', 'a']).Tail({ start: 0 });
   await once(tail, 'data');
@@ -88,7 +88,7 @@ const PREFACE = Buffer.concat([
   Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),
 ]);
 
-test('a peer may answer a ping late, because a window of data stands before it; nobody else has one', async (t) => {
+test('only a peer may answer a ping late, because a window of data can be ahead of it', async (t) => {
   const { servers } = await startFake(t);
   const silent = (port: number, role: 'node' | 'auditor') => {
     const socket = connectTls({

@@ -12,7 +12,7 @@ function turnsOf(each = 100, together = 100) {
   return { clock, turns: new FairQueue({ each, together, share: 0.25, burstMs: 100 }, clock) };
 }
 
-test('a subscriber with many questions lets another one go before the second', async (t) => {
+test('a subscriber with many queries lets another subscriber go before its second one', async (t) => {
   const { turns } = turnsOf();
   const order: string[] = [];
   await Promise.all(
@@ -21,7 +21,7 @@ test('a subscriber with many questions lets another one go before the second', a
   t.is(order.join(''), 'abcaba');
 });
 
-test('after a burst subscribers get their share of the time, and a quiet while saves up no more', async (t) => {
+test('after a burst each subscriber gets its share of the time, and idling saves up no more than a burst', async (t) => {
   const { clock, turns } = turnsOf();
   const work = (count: number) =>
     Promise.all(

@@ -52,7 +52,7 @@ test('a crowd of handshakes is paced, so that heartbeats get their turn', (t) =>
   t.true((begun.at(-1) ?? 0) < 2_500, 'and they go on');
 });
 
-test('clients that only looked how far the node is, or gave up, kept nobody waiting', (t) => {
+test('clients that only probe the round trip, or give up, delay no handshake', (t) => {
   const { begun, connect, run, pace } = thread(2);
   for (let i = 0; i < 17; i += 1) connect();
   for (let i = 0; i < 1_000; i += 1) pace.add(() => false);

@@ -125,7 +125,7 @@ test.serial('/metrics tells state, durations and refusals in the exposition form
   t.notRegex(text, /taa_clock_peer_(difference|delay)[a-z_]*\{peer="n3"/);
 });
 
-test('what is not known has no value: a clock that waits for an operator is not 0 s from serving', async (t) => {
+test('an unknown value has no sample: a clock that waits for an operator is not 0 s from serving', async (t) => {
   const known = await new Metrics().render(snapshot);
   const reading = { ...snapshot.clock.reading, rhoPpb: 0 };
   const clock = { ...snapshot.clock, reading, status: null, hostOffsetNs: null };

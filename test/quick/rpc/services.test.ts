@@ -16,7 +16,7 @@ import { answerOf, endOf, startFake, until } from '../../support/rpc/fake-node.j
 
 const reasonOf = (answer: unknown): string => (answer instanceof RpcError ? answer.reason : 'OK');
 
-test.serial('the log is read: entries, proofs, tiles; what is not there has a reason', async (t) => {
+test.serial('entries, proofs and tiles can be read, and a missing one gives its reason', async (t) => {
   const { client } = await startFake(t);
   const log = client('taa.v1.LogService', 'administration', ['auditor', 'eve']);
   const entries = await answerOf<GetEntriesResponse__Output>((done) =>
@@ -122,7 +122,7 @@ test.serial('a client reads receipts of its own device, and learns nothing of ot
   );
 });
 
-test.serial('Tail gives what is there and what comes, in order, until the reader goes', async (t) => {
+test.serial('Tail streams existing and new records in order, until the reader disconnects', async (t) => {
   const { node, client } = await startFake(t);
   const tail = client('taa.v1.LogService', 'administration', ['auditor', 'eve']).Tail({ start: 1 });
   const seen: string[] = [];
@@ -142,7 +142,7 @@ test.serial('Tail gives what is there and what comes, in order, until the reader
   t.is((await endOf(beyond))?.reason, 'BEYOND_LOG');
 });
 
-test.serial('who is suspended reads the log no further, though the stream is open', async (t) => {
+test.serial('a suspended person’s open stream of the log ends', async (t) => {
   const { node, client } = await startFake(t);
   const tail = client('taa.v1.LogService', 'administration', ['auditor', 'eve']).Tail({ start: 0 });
   let seen = 0;
@@ -159,7 +159,7 @@ test.serial('who is suspended reads the log no further, though the stream is ope
   );
 });
 
-test.serial('status, clock and clients say what the node knows, 64-bit numbers whole', async (t) => {
+test.serial('status, clock and client list report the node’s state, with exact 64-bit numbers', async (t) => {
   const { client } = await startFake(t);
   const admin = client('taa.v1.AdminService', 'administration', ['operator', 'olga']);
   t.like(await answerOf<GetStatusResponse__Output>((done) => admin.GetStatus({}, done)), {
@@ -243,7 +243,7 @@ test.serial(
   },
 );
 
-test.serial('what goes wrong inside the node is INTERNAL, and its text stays there', async (t) => {
+test.serial('an internal error is reported as INTERNAL, without its text', async (t) => {
   const { node, client } = await startFake(t);
   node.submit = () => Promise.reject(new TypeError('secret of the implementation'));
   const admin = client('taa.v1.AdminService', 'administration', ['operator', 'olga']);

@@ -282,7 +282,7 @@ test.serial('a client that floods is ended', async (t) => {
   t.is(node.sessions[0]?.received.length, 5);
 });
 
-test.serial('an identity holds only so many streams; another one is not affected', async (t) => {
+test.serial('the streams of one identity are limited, without affecting another', async (t) => {
   const { node, client } = await startFake(t, { limits: { streamsPerIdentity: 2 } });
   const tsa1 = client('taa.v1.TimeService', 'clients', ['client', 'tsa-1']);
   const tsa2 = client('taa.v1.TimeService', 'clients', ['client', 'tsa-2']);

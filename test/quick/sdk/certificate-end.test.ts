@@ -34,7 +34,7 @@ test.serial('a TSA is told at its start that its certificate is about to end', a
   await client.close();
 });
 
-test.serial('a TSA that goes on is told every day from two months before the end', async (t) => {
+test.serial('a running TSA is warned daily from two months before its certificate expires', async (t) => {
   mock.timers.enable({ apis: ['setInterval', 'Date'], now: Date.now() });
   const { client, told } = tsaWith(t, 61.5);
   const pass = (days: number): void => {

@@ -226,7 +226,7 @@ for (const { what, change } of impossible) {
   });
 }
 
-test('a node whose clock serves no time teaches nothing', (t) => {
+test('an answer from a node whose clock serves no time is ignored', (t) => {
   const world = new World(12, 0n);
   const clock = new DisciplinedClock();
   for (const state of [

@@ -74,7 +74,7 @@ test('a receipt that no node can give does not keep later ones from being fetche
   t.deepEqual(await comes(6), [2]);
 });
 
-test('without a line the next certificate tries again; another device has other numbers', async (t) => {
+test('a failed fetch is retried with the next certificate, and each device has its own numbers', async (t) => {
   const { state, comes } = tsa(new Set([7, 8]), new Set([5, 6]));
   state.reachable = false;
   t.deepEqual(await comes(9), []);

@@ -46,7 +46,7 @@ import { hasOpenssl } from '../../support/openssl.js';
 );
 
 test.serial(
-  'a receipt is there only once its pair is, and a disk that fails for one fails for all',
+  'a receipt is stored only after its OpenSSL files, and a failed write fails all of them',
   async (t) => {
     const { options } = await startCluster(t, ['n1']);
     const client = connect(options);

@@ -10,7 +10,7 @@ test('the clients of one program share one question to each node', async (t) => 
   t.is(await answers.get('osaka', ask), 2);
 });
 
-test('who got no answer does not speak for the others', async (t) => {
+test('a client whose shared query got no answer does not fail the other clients', async (t) => {
   const answers = new SharedQueryCache<number>();
   t.is(await answers.get('tokyo', () => Promise.resolve(null)), null);
   t.is(await answers.get('tokyo', () => Promise.resolve(7)), 7);

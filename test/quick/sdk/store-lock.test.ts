@@ -59,7 +59,7 @@ test('after a crash the next program has the store at once', async (t) => {
   await next.release();
 });
 
-test('a program in another container has the store for as long as it counts', async (t) => {
+test('a program in another container keeps the store while its lock counter advances', async (t) => {
   const place = directoryFor(t);
   const there = lockOf(t, place, QUICK, elsewhere('there'));
   const here = lockOf(t, place, QUICK, elsewhere('here'));
@@ -97,7 +97,7 @@ test('of several programs that find a store abandoned, one gets it', async (t) =
   t.is(after.filter((other) => other === null).length, 1);
 });
 
-test('what a crash left half-written, or somebody else wrote, locks nothing for good', async (t) => {
+test('a half-written or foreign lock file does not lock the store for ever', async (t) => {
   for (const text of ['', '{"id":"', '[1,2]', 'null', '{"pid":1}']) {
     const place = directoryFor(t);
     writeFileSync(join(place, 'LOCK'), text);

@@ -95,7 +95,7 @@ function certificate(sequence: number, utc: string, device = 'd-1'): VerifiedCer
   };
 }
 
-test('certificates lie by device, year and month of UTC, and are listed oldest first', async (t) => {
+test('certificates are stored by device, UTC year and month, and are listed oldest first', async (t) => {
   const place = directoryFor(t);
   const store = new CertificateStore(place);
   const file = await store.store(certificate(9, '2026-11-30T23:59:59Z'));

@@ -41,7 +41,7 @@ import {
 const engine = diskEngines[0] ?? 'leveldb';
 const options = { clusterId: 'c1', nodeId: 'n1', engine };
 
-test('a directory is born only with a genesis; then it has every part, readable by its owner only', async (t) => {
+test('a data directory is created only with a genesis, is complete, and only its owner can read it', async (t) => {
   const path = join(temporaryDirectory(), 'new');
   t.is(await recordedEngine(path), null);
   await t.throwsAsync(openDataDirectory({ ...options, path }), { code: 'GENESIS_REQUIRED' });
@@ -81,7 +81,7 @@ test('keys that an operator put there first are kept, anything unknown is refuse
   t.is(readFileSync(join(path, 'keys', 'tls.pem'), 'utf8'), 'key');
 });
 
-test('a birth that was interrupted begins anew; a lost VERSION is not taken for one', async (t) => {
+test('an interrupted creation starts again, and a lost VERSION file is not mistaken for one', async (t) => {
   const path = temporaryDirectory();
   await (await openNode(path, engine)).close();
   const incarnation = readFileSync(join(path, 'identity'), 'utf8');
@@ -117,7 +117,7 @@ test('two first starts at once: one creates the directory, the others are refuse
   }
 });
 
-test('refusals: another cluster, node, genesis, format; missing and damaged files', async (t) => {
+test('a directory of another cluster, node, genesis or format, or with missing or damaged files, is refused', async (t) => {
   const path = temporaryDirectory();
   const node = await openNode(path, engine);
   await persist(node.log, { hardState: hardState(1), entries: entries(1, 3) });
@@ -253,7 +253,7 @@ for (const kind of diskEngines) {
     await node.close();
   });
 
-  test(`${kind}: a link to a volume that is not mounted is no ledger that was moved away`, async (t) => {
+  test(`${kind}: a link to an unmounted volume is not mistaken for a ledger that was moved away`, async (t) => {
     const path = temporaryDirectory();
     const volume = join(temporaryDirectory(), 'ledger');
     await (await openNode(path, kind)).close();
@@ -310,7 +310,7 @@ besideNode(`a node that goes on while its directory is looked at has lost nothin
   }
 });
 
-test('the lock holds no data: it may be lost, and its damage costs no node', async (t) => {
+test('a lost or damaged lock file does not keep a node from starting', async (t) => {
   const path = temporaryDirectory();
   await (await openNode(path, engine)).close();
   writeFileSync(join(path, 'lock', 'CURRENT'), 'nonsense');
@@ -342,7 +342,7 @@ onUnix('the command for Node 20 has npm keep its files in a new private folder e
   t.not(first, second);
 });
 
-test('the configured engine is taken; else that of the directory where it can be read, else rocksdb where it loads', async (t) => {
+test('the engine is the configured one, else the directory’s if it loads, else rocksdb if it loads', async (t) => {
   const chosen = async (given: Parameters<typeof chooseEngine>[0]): Promise<string> =>
     (await chooseEngine(given)).engine;
   const loads = await engineLoads('rocksdb');

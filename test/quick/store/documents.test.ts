@@ -27,7 +27,7 @@ async function storeIn(t: ExecutionContext) {
 const add = (store: DocumentFiles, hash: Uint8Array, piece: DocumentPiece): Promise<number> =>
   promisifyCall((done) => store.add(hash, piece, done));
 
-test('a document comes in pieces, goes on after the end of the process, and is then an ordinary file', async (t) => {
+test('a document’s upload resumes after a restart, and ends as an ordinary file', async (t) => {
   const { directory, store } = await storeIn(t);
   const { hash, salt, bytes } = documentOf('plan', 2_500_000);
   const piece = (at: number, to: number): DocumentPiece => ({
@@ -52,7 +52,7 @@ test('a document comes in pieces, goes on after the end of the process, and is t
   t.is(read?.bytes.length, 10);
 });
 
-test('what is not what its hash says is not taken, and can be sent again', async (t) => {
+test('a document that does not match its hash is refused, and can be sent again', async (t) => {
   const { directory, store } = await storeIn(t);
   const { hash, salt, bytes } = documentOf('plan', 1000);
   const wrong = { salt, size: 1000, at: 0, bytes: new Uint8Array(1000) };
@@ -76,7 +76,7 @@ test('a file that was damaged on disk counts as missing, and stays until it is e
   t.deepEqual(readdirSync(directory), []);
 });
 
-test('an erased document leaves nothing, and what nobody named goes after two weeks', async (t) => {
+test('an erased document leaves no file, and one that no order names is removed after two weeks', async (t) => {
   const { directory, store } = await storeIn(t);
   const documents = ['erased', 'named', 'old', 'new'].map((name) => documentOf(name, 10));
   for (const { hash, ...document } of documents)

@@ -57,7 +57,7 @@ async function contents(
 }
 
 for (const [name, newDisk] of Object.entries(kinds)) {
-  test(`${name}: ranges, order and limits`, async (t) => {
+  test(`${name}: iteration respects ranges, order and limits`, async (t) => {
     const store = await openKeyValueStore(newDisk()());
     await store.batch([put('b', '2'), put('a', '1'), put('c', '3'), put('ab', '1.5')], true);
     t.deepEqual(await contents(store), ['a=1', 'ab=1.5', 'b=2', 'c=3']);
@@ -189,7 +189,7 @@ for (const name of ['journal', ...diskEngines]) {
     await reader.close();
   });
 
-  test(`${name}: a database that is not there is not created behind our back`, async (t) => {
+  test(`${name}: a missing database is not created silently`, async (t) => {
     const disk = kinds[name]?.();
     if (disk === undefined) return t.fail();
     await t.throwsAsync(openKeyValueStore(disk(), { readOnly: false, createIfMissing: false }), {
@@ -198,7 +198,7 @@ for (const name of ['journal', ...diskEngines]) {
   });
 }
 
-test('the first failed write poisons: concurrent successes are not acknowledged, later calls fail', async (t) => {
+test('after the first failed write, concurrent writes are not acknowledged and later calls fail', async (t) => {
   const inner = memoryEngine();
   let fail: (error: Error) => void = () => undefined;
   let succeed: () => void = () => undefined;

@@ -210,7 +210,7 @@ withRocksdb(
   },
 );
 
-test('a power cut took a write of the index that was never synced: the node goes on from what was', async (t) => {
+test('a node continues after a power cut has lost an unsynced write of the index', async (t) => {
   const disks = { tree: memoryDisk(), index: memoryDisk() };
   const opened = async () => openLedgerStore(await databasesOn(disks), noGuard);
   const keys = (): string[] => [...disks.index.entries.keys()];
@@ -281,7 +281,7 @@ test('a changed byte and a value under another key are refused', async (t) => {
   await t.throwsAsync(ledger.verifyAll(), { code: 'LEDGER_VALUE_DAMAGED' });
 });
 
-test('a tile or bundle that the image speaks of is missing: noticed at open and by the full check', async (t) => {
+test('a tile or bundle that the snapshot needs is reported missing at open and by the full check', async (t) => {
   const tile = new Uint8Array(8192);
   for (const gone of [tileKey(0, 1), bundleKey(0), bundleKey(1)]) {
     const disk = memoryDisk();
@@ -303,7 +303,7 @@ test('a tile or bundle that the image speaks of is missing: noticed at open and 
   }
 });
 
-test('bundles are compressed once no older program can go on with the directory, and it says so first', async (t) => {
+test('bundles are compressed only after the directory’s format has been raised beyond older programs', async (t) => {
   const disks = { tree: memoryDisk(), index: memoryDisk() };
   const story: string[] = [];
   const raise = (): Promise<void> => Promise.resolve(void story.push(`raised at ${disks.tree.entries.size}`));
@@ -340,7 +340,7 @@ test('bundles are compressed once no older program can go on with the directory,
   await t.throwsAsync(again.verifyAll(), { code: 'LEDGER_VALUE_DAMAGED' });
 });
 
-test('the format cannot be raised, as on a full disk: nothing is written that an older program would call damaged', async (t) => {
+test('if the format cannot be raised, nothing is written that an older program would call damaged', async (t) => {
   const disk = memoryDisk();
   const databases = await databasesOn({ tree: disk, index: memoryDisk() });
   const ledger = await openLedgerStore(databases, noGuard, () => Promise.reject(new Error('no space')));
@@ -428,7 +428,7 @@ test('a ledger that loses its power before it was ever synced begins anew, witho
   });
 });
 
-test('while it lacks what a snapshot left out, the ledger starts from what was synced: nobody could tell what a power cut took', async (t) => {
+test('a ledger that is still being filled after a snapshot starts from its last sync', async (t) => {
   const databases = await databasesOn();
   const ledger = await openLedgerStore(databases, noGuard);
   const syncLedger = (): Promise<unknown> => asked((done) => ledger.sync(done));
@@ -503,7 +503,7 @@ test("a missing witness file and another node's are refused", async (t) => {
   });
 });
 
-test('any flipped bit of the witness file is made good by the twin copy or refused, never an older state', async (t) => {
+test('a flipped bit of the witness file is repaired from the twin copy or refused, and never gives an older state', async (t) => {
   const { path, witness } = await newWitness();
   for (let size = 1; size <= 3; size++) await save(witness, { size, root: hash(size) });
   await witness.close();

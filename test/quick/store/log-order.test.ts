@@ -60,7 +60,7 @@ async function world(options: {
   return { disk, store, guard, log, events };
 }
 
-test('a vote: the database first, synced, then the guard, then done', async (t) => {
+test('a vote is synced to the database, then to the guard, and only then acknowledged', async (t) => {
   const { log, events } = await world({});
   await persist(log, { hardState: hardState(1, 'n1'), entries: entries(1, 2) });
   t.deepEqual(events, ['batch synced', 'guard']);
@@ -85,7 +85,7 @@ test('a truncation lowers the guard before the database forgets', async (t) => {
   t.is(guard.state.lastIndex, logIndex(3));
 });
 
-test('a failed guard write: the vote is not acknowledged, nor anything after it', async (t) => {
+test('after a failed guard write, neither the vote nor anything later is acknowledged', async (t) => {
   let broken = false;
   const failing = await world({
     guardWrite: () => (broken ? Promise.reject(new Error('EIO: fdatasync')) : Promise.resolve()),
@@ -173,7 +173,7 @@ test('a start walks the end of the log only, and knows every term', async (t) =>
   t.is((await again.log.verifyAll()).lastIndex, logIndex(48));
 });
 
-test('a missing block: at the end noticed by the start, further back by reading and by the full check', async (t) => {
+test('a missing block is noticed at the start if it is at the end, and otherwise by a read or the full check', async (t) => {
   const { disk } = await longLog();
   for (const index of [38, 41, 47]) {
     await t.throwsAsync(reopen(without(disk, index)), { code: 'LOG_HOLE' }, `block ${index}`);

@@ -142,7 +142,7 @@ for (const [name, open] of Object.entries(kinds)) {
     }
   });
 
-  test(`${name}: what no core may ask for is refused`, async (t) => {
+  test(`${name}: calls that break the storage contract are refused`, async (t) => {
     const opened = await open();
     const { log } = opened;
     await loaded(log);

@@ -67,7 +67,7 @@ const opened = async (
   return file.payload;
 };
 
-test.serial('one page that cannot be read is made good by its twin, and written again', async (t) => {
+test.serial('an unreadable page is restored from its twin, and written again', async (t) => {
   for (const page of [0, 1, 2, 3]) {
     const path = await written();
     const told: string[] = [];
@@ -79,7 +79,7 @@ test.serial('one page that cannot be read is made good by its twin, and written 
   }
 });
 
-test.serial('both pages of a slot that cannot be read may have held the newest value', async (t) => {
+test.serial('a slot with two unreadable pages is refused, because it may have held the newest value', async (t) => {
   const path = await written();
   for (const pages of [
     [0, 1],
@@ -93,7 +93,7 @@ test.serial('both pages of a slot that cannot be read may have held the newest v
 });
 
 test.serial(
-  'what was read after a failed sync may stand in memory alone: it is written again first',
+  'a value that was read after a failed sync is written again before it is used',
   async (t) => {
     const path = await written();
     const done: string[] = [];

@@ -264,7 +264,7 @@ test('an archive knows which devices are audited by token, and their present uni
   ]);
 });
 
-test('a directory that is no place for an archive, and a command that needs more than one, get one sentence', async (t) => {
+test('an unsuitable directory, and a command that needs more than an archive, are refused in one sentence', async (t) => {
   const path = await new ArchivedLog(6).audit(1).exported(t);
   const scratch = directoryFor(t);
   mkdirSync(join(scratch, 'used'));

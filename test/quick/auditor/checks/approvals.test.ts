@@ -47,7 +47,7 @@ function story() {
   return { genesis, cluster, order, give, approved };
 }
 
-test('orders that two people signed are in order, and each forgery of it is found', (t) => {
+test('the auditor accepts an order that two people signed, and finds each forgery of it', (t) => {
   const { genesis, cluster, order, give, approved } = story();
   const { spki } = softwareSigner(generateKey('ecdsa-p256'));
   approved({ command: 'registerPerson', name: 'olga', role: 'operator', spki });
@@ -138,7 +138,7 @@ function administrators(signatures: number, names: readonly string[]) {
 
 const suspend = (name: string): Order => ({ command: 'suspendPerson', name, reason: 'stolen key' });
 
-test('whoever one person has suspended votes until others confirm it, and the log says which it was', (t) => {
+test('a person whom one other has suspended can vote until the suspension is confirmed, and the log shows which applied', (t) => {
   const { cluster, give, findings } = administrators(2, ['bob', 'eve']);
   give('root-admin', suspend('eve'));
   const at = cluster.leaves.length - 1;
@@ -168,7 +168,7 @@ test('an auditor sees that an order was carried out although it had ended with a
   t.regex(findings(forged), /eve voted on an order that did not wait/);
 });
 
-test('whatever people order and vote, an auditor finds in order what the state machine accepted', (t) => {
+test('the auditor accepts every sequence of orders and votes that the state machine accepted', (t) => {
   const random = new Random(5);
   const names = ['root-admin', 'bob', 'eve', 'kim', 'leo'];
   const seen = new Set<unknown>();

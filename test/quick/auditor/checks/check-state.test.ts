@@ -72,7 +72,7 @@ test('no check hides a field from the state file by declaring it with #', (t) =>
   );
 });
 
-test('what cannot be restored is refused, not dropped', (t) => {
+test('check state that cannot be restored is refused, not dropped', (t) => {
   t.throws(() => saveChecks({ verifier: { verify: () => true } }), { message: /verifier holds a function/ });
   t.throws(() => saveChecks({ byDevice: new Map([['d', new TextEncoder()]]) }), {
     message: /byDevice holds a TextEncoder/,

@@ -68,7 +68,7 @@ test('a measurement that its device did not sign is found, and who said so is na
   t.is(cluster.authority.device(device)?.lastSequence, 3);
 });
 
-test('a key that was suspended before signs nothing on record', (t) => {
+test('the auditor finds a signature by a key that was already suspended', (t) => {
   const { cluster, device, key, order, measure, findings } = audited();
   measure();
   order({ command: 'suspendCredential', device, spki: key.spki, reason: 'stolen' });

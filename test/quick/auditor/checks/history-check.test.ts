@@ -9,7 +9,7 @@ import { temporaryDirectory } from '../../../support/store/harness.js';
 
 const LENGTH = 4;
 
-test('a history that says something else than the records is found; a missing one is none', (t) => {
+test('the auditor finds a history index that contradicts the records, and ignores a missing one', (t) => {
   const directory = temporaryDirectory();
   const leaves = Array.from({ length: 3 * LENGTH }, (_, i) =>
     encode({ v: 1, type: 'refused', node: `n${i % 2}` }),

@@ -7,7 +7,7 @@ import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
 
 const typeOf = (leaf: Uint8Array): unknown => (decode(leaf) as CborMap).get('type');
 
-test('an order about members holds though its signer got a new key before it came into force', (t) => {
+test('a membership order stays valid if its signer got a new key before it took effect', (t) => {
   const { fixture, genesis, cluster, order, newToken } = keyedCluster();
   order({ command: 'addNode', member: fixture.n4 });
   newToken();
@@ -21,7 +21,7 @@ test('an order about members holds though its signer got a new key before it cam
   t.deepEqual(checks.policyAt(size), cluster.authority.checkpointPolicy(size));
 });
 
-test('one change follows another only when that was attested: else new cosigners vouched for themselves', (t) => {
+test('the auditor finds a change of members that follows an unattested one', (t) => {
   const { fixture, genesis, cluster, order, attest } = keyedCluster();
   order({ command: 'addNode', member: fixture.n4 });
   cluster.configure(['n1', 'n2', 'n3', 'n4']);

@@ -77,7 +77,7 @@ const recordIn = (leaf: Uint8Array): CborMap => {
   return isMap(record) ? record : new Map();
 };
 
-test('every kind of order is signed by who could order it, and no other is believed', (t) => {
+test('the auditor accepts each kind of order only from a signer who may give it', (t) => {
   const { genesis, leaves, bodies } = ordered();
   const findings = (altered: readonly Uint8Array[]): readonly string[] => {
     const checks = new RecordChecks(genesis);
@@ -151,7 +151,7 @@ test('an order is not carried out twice, and not after it has expired', (t) => {
   t.true(isLate('stopOrder', { time: YEARS, happened: happened(0n) }), 'a day later at most');
 });
 
-test('an order under another name, and one of whoever may not give it, are found', (t) => {
+test('the auditor finds an order under a false name, and one by a signer without the right', (t) => {
   const { genesis, leaves } = ordered();
   const stop = leaves.findIndex((leaf) => recordIn(leaf).get('type') === 'stopOrder');
   const record = recordIn(leaves[stop] as Uint8Array);

@@ -17,7 +17,7 @@ import { keyedCluster } from '../../../support/authority/keyed-cluster.js';
 import { born, genesisFixture } from '../../../support/verify/genesis-fixture.js';
 import { statement as template } from '../../../support/verify/statement-fixture.js';
 
-test('bodies beyond the first hundred thousand are counted as not looked for', (t) => {
+test('bodies beyond the first hundred thousand are counted as unchecked', (t) => {
   const checks = new RecordChecks(genesisFixture().genesis);
   for (let leaf = 1; leaf <= 100_003; leaf += 1) {
     const details = new Uint8Array(32);
@@ -41,7 +41,7 @@ test('the auditor looks for the signed statement of a registration beside the lo
   );
 });
 
-test('the period of a log, and the records of which an auditor asks why, are told', (t) => {
+test('the auditor reports the period of a log, and the records that need an explanation', (t) => {
   const checks = new RecordChecks(genesisFixture().genesis);
   const record = (type: string, time: bigint): Uint8Array => encode({ v: 1, type, node: 'n2', time });
   const leaves = [

@@ -29,7 +29,7 @@ const faultsIn = (log: ReturnType<typeof records>): readonly string[] => {
   return log.flatMap(([leaf, record]) => register.inspect(leaf, record.get('type') as string, record) ?? []);
 };
 
-test('a register is complete, or an auditor says what is missing', (t) => {
+test('the auditor accepts a complete register, and names what an incomplete one lacks', (t) => {
   const log = records();
   t.deepEqual(faultsIn(log), []);
   const without = (type: string) => {

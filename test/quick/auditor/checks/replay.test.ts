@@ -62,7 +62,7 @@ function trimmed(): ReplayOptions & { readonly kept: RecordedState } {
   };
 }
 
-test('a trimmed log is replayed from the published snapshot, and what it makes is compared as from the birth', async (t) => {
+test('a trimmed log is replayed from the published snapshot, and checked like a log from the genesis', async (t) => {
   const node = trimmed();
   const whole = await replayLog(node);
   t.deepEqual(whole.findings, []);
@@ -74,7 +74,7 @@ test('a trimmed log is replayed from the published snapshot, and what it makes i
   t.like((await replayLog({ ...node, stored })).findings, [{ code: 'ledgerMismatch' }]);
 });
 
-test('a snapshot is believed for a record that was published, and for nothing else', async (t) => {
+test('a snapshot is trusted only if a published record has its digest', async (t) => {
   const node = trimmed();
   const { kept } = node;
   const codes = async (change: Partial<ReplayOptions>): Promise<readonly string[]> =>

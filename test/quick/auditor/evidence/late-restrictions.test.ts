@@ -29,7 +29,7 @@ function story(rounds: number, stopped: ReadonlySet<number>): { cluster: Cluster
   return { cluster, device };
 }
 
-test('the search finds what reading everything finds, and reads little', async (t) => {
+test('the search for late restrictions agrees with a full read, and reads little', async (t) => {
   const { cluster, device } = story(900, new Set([3, 4, 290, 400, 401, 700, 899]));
   const { leaves } = cluster;
   let read = 0;

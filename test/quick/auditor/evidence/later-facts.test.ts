@@ -8,7 +8,7 @@ import { parseUtc } from '../../../../src/time/utc-label.js';
 const posix = (label: string): bigint => BigInt(Date.parse(label)) / 1000n;
 const measuredAt = parseUtc('2026-11-24T12:00:00Z', builtinLeapTable);
 
-test('Circular T: the value before and the one after; common view: of the same node, of that day', (t) => {
+test('later corrections are the Circular T values around the audit, and the common view of its node and day', (t) => {
   if (measuredAt === null) throw new Error('unreachable');
   const certified = { node: 'n1', measuredAt };
   const rows: [string | null, string, string, boolean][] = [

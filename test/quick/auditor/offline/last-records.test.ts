@@ -55,7 +55,7 @@ function killed() {
   };
 }
 
-test('what a published checkpoint covers is made of the log, and nothing behind it', async (t) => {
+test('the records up to a published checkpoint are derived from the consensus log, and no later ones', async (t) => {
   const { log, written, leaves, headAt } = killed();
   const state = written();
   const bodies = await addLastRecords(log, state, headAt(leaves.length - 2));

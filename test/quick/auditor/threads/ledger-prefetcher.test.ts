@@ -62,7 +62,7 @@ test('checkpoints are read once each, in order, and a forged or a lacking signat
   );
 });
 
-test('a checkpoint or bundle that cannot be read is told as such, in its turn', async (t) => {
+test('an unreadable checkpoint or bundle is reported in its order', async (t) => {
   const failure = new Error('damaged');
   const ahead = new LedgerPrefetcher(
     {

@@ -74,7 +74,7 @@ test('an order waits for its second signature, and then does what it would have 
   t.is(approve('eve', waiting).reason, 'ORDER_NOT_WAITING', 'it is over');
 });
 
-test('what restricts never waits, and neither does anything before somebody asks for more signatures', (t) => {
+test('a restricting order never waits, and no order waits until the policy requires approvals', (t) => {
   const { cluster, by } = withThree({ ...TWO, routine: { signatures: 2, roles: ['admin', 'operator'] } });
   const device = registration('tsa1');
   t.deepEqual(typesOf(by('olga', device)), ['orderProposed'], 'routine, if the policy says so');
@@ -87,7 +87,7 @@ test('what restricts never waits, and neither does anything before somebody asks
   t.deepEqual(cluster.authority.devices(), []);
 });
 
-test('votes of the wrong person, of nobody, twice, late or on nothing are refused, each with its reason', (t) => {
+test('a vote by the wrong or an unknown person, or a repeated, late or pointless one, is refused with its reason', (t) => {
   const { cluster, by, propose, approve } = withThree({ permits: { signatures: 3, roles: ['admin'] } });
   const order = (): Uint8Array => propose(appoint(`olaf${cluster.index}`, 'operator'));
   const waiting = order();
@@ -108,7 +108,7 @@ test('votes of the wrong person, of nobody, twice, late or on nothing are refuse
   t.true(cluster.steps.at(-1)?.records.some((record) => record.get('reason') === 'EXPIRED'));
 });
 
-test('one rejection ends it, so does its proposer, and so does the suspension of anybody who signed', (t) => {
+test('a waiting order ends by one rejection, by withdrawal, or when one of its signers is suspended', (t) => {
   const { by, propose, approve } = withThree({ permits: { signatures: 3, roles: ['admin'] } });
   const rejected = propose(appoint('olaf', 'operator'));
   t.deepEqual(typesOf(by('bob', { command: 'rejectOrder', waiting: rejected, reason: 'who is he?' })), [
@@ -126,7 +126,7 @@ test('one rejection ends it, so does its proposer, and so does the suspension of
   t.is(cluster.authority.people().length, 6);
 });
 
-test('whoever has one key cannot make themselves the only one who is asked', (t) => {
+test('the holder of one key cannot become the only approver', (t) => {
   const { cluster, by, propose, approve } = withThree();
   t.deepEqual(
     typesOf(by('ada', { command: 'suspendPerson', name: 'eve', reason: '' })),
@@ -144,7 +144,7 @@ test('whoever has one key cannot make themselves the only one who is asked', (t)
   t.regex(detailOf(few), /appoint more people first/);
 });
 
-test('an order that cannot be carried out any more is refused to the last who approves it, and is gone', (t) => {
+test('an order that can no longer be carried out is refused at its last approval, and ends', (t) => {
   const { propose, approve } = withThree();
   const waiting = propose(restore);
   const step = approve('bob', waiting);
@@ -160,7 +160,7 @@ test('an order that cannot be carried out any more is refused to the last who ap
   t.is(approve('ada', byEve).reason, 'ORDER_NOT_WAITING', 'the old key may be somebody else’s');
 });
 
-test('a registration that waits names its client beside the log only, and its details wait with it', (t) => {
+test('a waiting registration keeps the client’s name in a detached body', (t) => {
   const { cluster, by, approve } = withThree({ ...TWO, routine: { signatures: 2, roles: ['admin'] } });
   const body = text('Example K.K., Tokyo');
   const bodySalt = cluster.random.bytes(16);
@@ -182,7 +182,7 @@ test('a registration that waits names its client beside the log only, and its de
   t.true(by('olga', registration('another')).accepted);
 });
 
-test('nobody fills the state with orders that wait', (t) => {
+test('the number and size of waiting orders are limited', (t) => {
   const { cluster, by } = withThree();
   for (let i = 0; i < MAX_WAITING_EACH; i++) t.true(by('ada', appoint(`o${i}`, 'operator')).accepted);
   t.is(by('ada', appoint('one-more', 'operator')).reason, 'TOO_MANY_WAITING');
@@ -241,7 +241,7 @@ test('whoever votes in whatever order, an order takes effect exactly when three 
   t.true(done > 10, `${done} orders were carried out`);
 });
 
-test('before version 6 a policy cannot ask for it', (t) => {
+test('a policy cannot require approvals before version 6', (t) => {
   const cluster = new Cluster();
   t.is(cluster.order('ada', asks(TWO)).reason, 'MALFORMED');
   t.is(cluster.order('ada', { command: 'approveOrder', waiting: new Uint8Array(32) }).reason, 'MALFORMED');

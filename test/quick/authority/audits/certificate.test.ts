@@ -123,7 +123,7 @@ test('a node issues no certificate after its issuing certificate has expired', (
   t.false(certified(twoYears));
 });
 
-test('a node whose issuing certificate ends gets a new one by an order, and certifies on', (t) => {
+test('a node whose issuing certificate ends gets a new one by an order, and keeps certifying', (t) => {
   const { cluster, device, signed } = realCluster(6);
   const spki = fixture.issuing.get('n1')?.spki ?? new Uint8Array(0);
   const issue = (changes: object): Uint8Array =>
@@ -190,7 +190,7 @@ test('facts that contradict themselves are voided instead of signed', (t) => {
   t.is(cluster.authority.toBeSigned(absurd), null);
 });
 
-test('the policy of a genesis: defaults, its own values, and what it may not say', (t) => {
+test('the policy of a genesis has defaults, accepts its own values, and refuses invalid ones', (t) => {
   const lab = policyOfGenesis(new Map([['audit', new Map([['interval', S]])]]), true);
   t.like(lab, { version: 1, policyOid: taaOids.testPolicy, taaAlarm: 10n * MS, taaStop: 50n * MS });
   t.like(lab.audit, { limit: 500n * MS, maxDelay: 100n * MS, interval: S });

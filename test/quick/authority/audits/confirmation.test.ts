@@ -59,7 +59,7 @@ test('no measurement passes on a reference that its monitors have found wrong', 
   t.like(cluster.audit(device, 1).judgement, { verdict: 'inconclusive', reason: 'CLOCK_QUARANTINED' });
 });
 
-test('a comparison of the reference is judged by how wide the clock stood, not by how well this one sample could tell', (t) => {
+test('a comparison with the reference is judged by the clock’s bound, not by the uncertainty of that sample', (t) => {
   const cluster = raised();
   const levelOf = (halfWidth: bigint | undefined, role: 'reference' | 'monitor' = 'reference') => {
     const said = halfWidth === undefined ? undefined : durNs(halfWidth);

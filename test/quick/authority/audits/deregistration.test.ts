@@ -5,7 +5,7 @@ import { MAX_DEVICES } from '../../../../src/authority/state.js';
 import { clusterId, factsOf, registration, typesOf } from '../../../support/authority/cluster.js';
 import { raised } from '../../../support/authority/people-story.js';
 
-test('a registration is taken back, and the name is free again', (t) => {
+test('deregistering a device frees its name', (t) => {
   const cluster = raised();
   const device = cluster.device('tsa1');
   const withdraw = { command: 'deregisterClient', device, reason: 'typing error' } as const;
@@ -20,7 +20,7 @@ test('a registration is taken back, and the name is free again', (t) => {
   t.not(cluster.device('tsa1'), device);
 });
 
-test('a device that was measured stays on the register', (t) => {
+test('a device that was measured cannot be deregistered', (t) => {
   const cluster = raised();
   const device = cluster.device('tsa1');
   t.true(cluster.measure('n1', factsOf(device, 'tsa1', 1, 0n)).accepted);
@@ -29,7 +29,7 @@ test('a device that was measured stays on the register', (t) => {
   t.is(cluster.authority.device(device)?.lastSequence, 1);
 });
 
-test('whoever registers devices without end is refused, until some are taken back', (t) => {
+test('registrations are refused at the limit of devices, until some are deregistered', (t) => {
   const cluster = raised();
   for (let i = 0; i < MAX_DEVICES; i++) cluster.order('olga', registration(`flood-${i}`));
   t.is(cluster.authority.devices().length, MAX_DEVICES);

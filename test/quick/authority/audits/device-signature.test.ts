@@ -94,7 +94,7 @@ test('sessions that others open in the name of a device do not block its audits'
   for (const request of [1, 2]) t.is(cluster.measure('n1', factsOf(device, 'tsa1', request, 0n)).reason, '');
 });
 
-test('a suspended key vouches for nothing more, its successor does', (t) => {
+test('a suspended key can sign no measurement, and its successor can', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   const next = keyOf('tsa1 next');
@@ -126,7 +126,7 @@ test('what a key signed just before its suspension is not certified', (t) => {
   t.deepEqual(cluster.authority.pending('n1'), []);
 });
 
-test('that a device has stopped is on record by its own signature of this order', (t) => {
+test('a stop is recorded as acknowledged only with the device’s signature over that order', (t) => {
   const acknowledged = (key: string, ahead: number, of = clusterId): string => {
     const cluster = new Cluster();
     const device = cluster.device('tsa1');
@@ -154,7 +154,7 @@ test('a sealed command that is replayed after it has been forgotten is refused',
   t.is(cluster.applyPayload(said).reason, 'SEAL_OUTDATED');
 });
 
-test('that a stop order waited is the word of the node that says so', (t) => {
+test('the record of a delayed stop order names the node that reported the delay', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   const stop = cluster.signed('ada', { command: 'stopClient', device, reason: 'drill' });

@@ -42,7 +42,7 @@ function units(cluster: Cluster, device: string, replaces: Uint8Array | null, bo
   return { step: cluster.order('olga', act, { body, bodySalt }), details, salt: bodySalt };
 }
 
-test('stops, releases and suspended keys are counted, and a failed audit is remembered, in each measurement after them', (t) => {
+test('each measurement states the count of earlier stops, releases and suspended keys, and the last failed audit', (t) => {
   const { cluster, device, measure, said } = stage();
   t.deepEqual(said(measure()), [0, undefined, undefined]);
   t.deepEqual(said(measure(700n * MS)), [0, undefined, undefined], 'the failed one says how it was before');
@@ -66,7 +66,7 @@ test('stops, releases and suspended keys are counted, and a failed audit is reme
   t.deepEqual(said(measure()), [3, 2, undefined]);
 });
 
-test('version 5 says nothing of it and keeps nothing of it; a cluster that is raised begins to count', (t) => {
+test('version 5 neither records nor keeps a device’s restrictions; counting begins when the version is raised', (t) => {
   const { cluster, device, measure, said } = stage(5);
   measure(700n * MS);
   const stop = cluster.order('olga', { command: 'stopClient', device, reason: 'drill' });
@@ -122,7 +122,7 @@ test('a compromised key of a device cannot be restored or registered again', (t)
   t.is(before.cluster.order('sven', { command: 'revokeCredential', ...old, reason: '' }).reason, 'MALFORMED');
 });
 
-test('nobody acts on a stop order that lives for longer than a day, so that two days later all stops are known', (t) => {
+test('a stop order that is valid for more than a day is not acted on, so all stops are known two days later', (t) => {
   for (const [version, reason] of [
     [5, ''],
     [6, 'EXPIRY_TOO_FAR'],

@@ -20,7 +20,7 @@ function stage() {
 const release = (cluster: Cluster, device: string): void =>
   void cluster.order('ada', { command: 'releaseClient', device, reason: 'repaired' });
 
-test('an order that its node acted on in time is recorded up to a day after it expired, with when that was', (t) => {
+test('a stop that a node applied in time is recorded up to a day after it expired, with the time of applying', (t) => {
   const { cluster, device, order, happened } = stage();
   cluster.now += DAY;
   t.is(cluster.propose('n1', order).reason, 'EXPIRED', 'without the node’s word');
@@ -30,7 +30,7 @@ test('an order that its node acted on in time is recorded up to a day after it e
   t.truthy(cluster.authority.device(device)?.stop);
 });
 
-test('it cannot be brought again once it was carried out: neither while it is remembered nor afterwards', (t) => {
+test('a late stop order that was carried out cannot be replayed, even after its nonce is forgotten', (t) => {
   const { cluster, device, order, happened } = stage();
   const first = cluster.propose('n1', order, happened);
   release(cluster, device);
@@ -46,7 +46,7 @@ test('it cannot be brought again once it was carried out: neither while it is re
   t.is(cluster.authority.device(device)?.stop, null);
 });
 
-test('nothing else that a person orders may be late, and no node may act on an expired order', (t) => {
+test('only a stop order may be recorded late, and no node may act on an expired order', (t) => {
   const { cluster, device, act, happened } = stage();
   const other = cluster.signed('ada', { command: 'setDevicePolicy', device, policy: {} });
   t.is(cluster.propose('n1', other, happened).reason, 'MALFORMED');

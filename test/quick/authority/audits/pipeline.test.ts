@@ -21,7 +21,7 @@ import {
 } from '../../../support/authority/cluster.js';
 import { raised } from '../../../support/authority/people-story.js';
 
-test('a right clock: measured, confirmed, issued; the certificate stands in the log', (t) => {
+test('a correct clock is measured, confirmed and certified, and the certificate is in the log', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   const measured = cluster.measure('n1', factsOf(device, 'tsa1', 1, 3n * MS));
@@ -166,7 +166,7 @@ test('a measurement is confirmed only by a later sample, or two later rounds, of
   t.true(cluster.propose('n1', byPeers).accepted);
 });
 
-test('what voids an audit: its deadline, the clock, a new run, a stop, its own node', (t) => {
+test('an audit is voided by its deadline, a clock fault, a restart, a stop, or its own node', (t) => {
   const stories: [string, string, (cluster: Cluster, device: string) => unknown][] = [
     [
       'the deadline passes, noticed by whatever is applied next',
@@ -214,7 +214,7 @@ test('what voids an audit: its deadline, the clock, a new run, a stop, its own n
   }
 });
 
-test('what leaves an audit alone: another node’s trouble, and after confirmation its own restart', (t) => {
+test('an audit survives trouble at another node, and after confirmation also a restart of its own node', (t) => {
   const cluster = new Cluster();
   started(cluster, 'n1', 'n1');
   const device = cluster.device('tsa1');
@@ -283,7 +283,7 @@ test('a device remembers its last finished audits, whatever order they finish in
   t.is(cluster.measure('n1', factsOf(device, 'tsa1', 3, 700n * MS)).reason, 'REQUEST_FORGOTTEN');
 });
 
-test('readings a century and a half off are refused: what is judged of them could not be read back from the image', (t) => {
+test('readings that are 150 years off are refused, because the snapshot could not hold their result', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   const far = taiNs(1n << 62n);
@@ -329,7 +329,7 @@ function transition(
   return cluster.propose(node, { kind: 'clockTransition', from: 'synchronised', to, clock }, happened);
 }
 
-test('a disruption that is on record late takes with it what was measured before it, not what came after', (t) => {
+test('a disruption that is recorded late voids earlier measurements, but not later ones', (t) => {
   const outcome = (seconds: bigint): string | undefined => {
     const cluster = raised();
     const device = cluster.device('tsa1');

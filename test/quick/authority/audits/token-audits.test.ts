@@ -44,7 +44,7 @@ test('two tokens around the edge of a second certify the offset, without a lease
   t.deepEqual(findings(tsa), []);
 });
 
-test('a wrong clock and a wrong signer are told at once, and later audits name them', (t) => {
+test('subscribers are notified at once of a wrong clock or signer, and later audits refer to it', (t) => {
   const [late, foreign] = [new TokenAuditedDevice(), new TokenAuditedDevice()];
   t.deepEqual(typesOf(late.audit({ offset: -700n * MS })), ['measurement', 'notice']);
   t.is(late.audit().records[0]?.get('lastFailure'), 1);

@@ -29,7 +29,7 @@ const sample = (t1: bigint, t2: bigint, t3: bigint, t4: bigint): AuditSample => 
   t4: taiNs(START + t4),
 });
 
-test('the rule at its edges: limits are open, and what reaches over one decides nothing', (t) => {
+test('limits are exclusive, and an interval that crosses one is inconclusive', (t) => {
   const table: [bigint, bigint, AuditVerdict][] = [
     [-499n, 499n, 'pass'],
     [0n, 0n, 'pass'],
@@ -62,7 +62,7 @@ test('the interval is that of the shortest round trip, widened by what the audit
   });
 });
 
-test('every doubt makes a measurement inconclusive, and says which', (t) => {
+test('an inconclusive measurement states its reason', (t) => {
   const far = sample(0n, 60n * MS, 60n * MS, 101n * MS);
   const leapMidnight = 1_483_228_800n * S + 36n * S;
   const at = (instant: bigint): readonly AuditSample[] => [
@@ -123,7 +123,7 @@ test('every doubt makes a measurement inconclusive, and says which', (t) => {
   );
 });
 
-test('a bar keeps a device from passing; that it surely fails is still said', (t) => {
+test('a barred device cannot pass, but a certain failure is still reported', (t) => {
   const barred: VerdictCriteria = { ...standard, barred: 'CLIENT_STOPPED' };
   t.like(judge(facts(), barred), { verdict: 'inconclusive', reason: 'CLIENT_STOPPED' });
   t.is(judge(facts({}, 700n * MS), barred).verdict, 'fail');

@@ -34,7 +34,7 @@ test('rows out of sequence are refused', (t) => {
   t.throws(() => unpackEntries(packEntries([full, bare]), 8), { message: /entry 9 .* out of sequence/ });
 });
 
-test('changed rows are refused, or are what their entries pack to', (t) => {
+test('a mutated register row is refused, or round-trips exactly', (t) => {
   const random = new Random(28);
   const seen = { refused: 0, read: 0 };
   for (let trial = 0; trial < 5_000; trial++) {
@@ -75,7 +75,7 @@ test('a list is unpacked when it is first needed, and packed again only after a 
   holds(changed);
 });
 
-test('a register that was not looked at writes the image that it was read from; one that was changed, another', (t) => {
+test('an unread register writes back the same snapshot, and a changed one a different one', (t) => {
   const first = new RegisterState();
   t.is(first.snapshot(), undefined);
   first.last = 7;

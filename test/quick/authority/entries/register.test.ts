@@ -77,7 +77,7 @@ test('entries are numbered, change, and end; each step is a record with its sign
   );
 });
 
-test('an entry that cannot be is refused with the reason, and nothing of the order remains', (t) => {
+test('an invalid entry is refused with the reason, and the order leaves no trace in the register', (t) => {
   const { cluster, by } = registerOf();
   const refusals: readonly (readonly [NewEntry['fields'], RegExp])[] = [
     [{ responsible: 'nobody' }, /nobody is not registered, or suspended/],
@@ -94,7 +94,7 @@ test('an entry that cannot be is refused with the reason, and nothing of the ord
   t.is(cluster.authority.register().snapshot(), undefined);
 });
 
-test('nobody changes or closes an entry that is not as they saw it', (t) => {
+test('an entry cannot be changed or closed if it has changed since the signer saw it', (t) => {
   const { entry, change, close, by } = registerOf();
   by('olga', open({ kind: 'incident', fields: {} }));
   const [seen, alsoSeen] = [change(1, {}, 'contained'), close(1)];
@@ -189,7 +189,7 @@ test('a document is erased for ever, unless somebody adds it anew', (t) => {
   t.deepEqual([again.documents.size, again.erased.size], [1, 0]);
 });
 
-test('a cluster at version 5 cannot read these orders', (t) => {
+test('a cluster at version 5 cannot read orders about the register', (t) => {
   t.is(registerOf(5).by('olga', open(building)).reason, 'MALFORMED');
 });
 
@@ -201,7 +201,7 @@ function turnIn(version: number): ApplyContext {
   return new ApplyContext(state, genesisOf(), deps, entry, sha256(text('entry')), 1);
 }
 
-test('what happened opens an incident, with a record of its own', (t) => {
+test('an event opens an incident automatically, with a record of its own', (t) => {
   const turn = turnIn(6);
   const cause = { cause: 'keyCompromised', leaf: 1, subscribers: ['s-1'] } as const;
   t.is(openIncident(turn, cause), 1);
@@ -218,7 +218,7 @@ test('a cluster of an earlier version has no register', (t) => {
   t.is(turn.leaves.length, 0);
 });
 
-test('incidents end where the register is full', (t) => {
+test('no incident is opened once the register is full', (t) => {
   const turn = turnIn(6);
   for (let n = 0; n < MAX_ENTRIES; n++) openIncident(turn, { cause: 'emergencyStop', leaf: 1 });
   t.is(openIncident(turn, { cause: 'emergencyStop', leaf: 1 }), null);

@@ -50,7 +50,7 @@ function withFour(): Cluster {
 const names = (cluster: Cluster): readonly string[] =>
   cluster.authority.membership().current.members.map(({ id }) => id);
 
-test('a node that is ordered in speaks at once, votes and cosigns when consensus says so, and measures then', (t) => {
+test('an added node can propose at once, and votes, cosigns and measures once consensus includes it', (t) => {
   const cluster = new Cluster();
   const device = cluster.device('tsa1');
   const ordered = cluster.order('ada', addNode('n3'));
@@ -131,7 +131,7 @@ test('a change is attested by a checkpoint that old and new members suffice for;
   t.true(cluster.order('ada', addNode('n4')).accepted);
 });
 
-test('an addition that does not come about is taken back, and the cluster stays as it is', (t) => {
+test('an addition that never completes can be withdrawn, and leaves the members unchanged', (t) => {
   const cluster = new Cluster();
   const ordered = cluster.order('ada', addNode('n3'));
   cluster.configure(['n1', 'n2', 'w1'], ['n3:staging']);
@@ -144,7 +144,7 @@ test('an addition that does not come about is taken back, and the cluster stays 
   t.true(cluster.order('ada', addNode('n4')).accepted, 'nothing stands in the way of the next');
 });
 
-test('what consensus had begun of a withdrawn addition goes on to its end, and back, without an anomaly', (t) => {
+test('if an addition is withdrawn midway, consensus completes and reverts it without an anomaly', (t) => {
   const cluster = raised();
   const { version } = cluster.authority.membership().current;
   const before = names(cluster);
@@ -168,7 +168,7 @@ test('what consensus had begun of a withdrawn addition goes on to its end, and b
   t.deepEqual(typesOf(dropped), ['membershipAnomaly'], 'it excuses nobody’s removal');
 });
 
-test('who was withdrawn is known until consensus has let it go, also to one that starts from an image', (t) => {
+test('a withdrawn node stays known until consensus has removed it, also after a restore from a snapshot', (t) => {
   const withdrawn = (cluster: Cluster): readonly string[] =>
     cluster.authority.membership().withdrawn.map(({ id }) => id);
   const cluster = raised();
@@ -199,7 +199,7 @@ function promoting(): Cluster {
   return cluster;
 }
 
-test('a standby that dies while it is promoted is ordered out, and the members can change again', (t) => {
+test('a standby that dies during its promotion can be removed, and the members can change again', (t) => {
   const cluster = promoting();
   const { leaf } = cluster.steps.at(-1) ?? {};
   cluster.configure(['n1', 'n2', 'w1'], ['s1:staging']);
@@ -213,7 +213,7 @@ test('a standby that dies while it is promoted is ordered out, and the members c
   t.true(cluster.order('ada', addNode('n4')).accepted);
 });
 
-test('what consensus had begun of such a promotion goes on to its end, and the node leaves, without an anomaly', (t) => {
+test('if a standby is removed during its promotion, consensus completes the step and removes it without an anomaly', (t) => {
   const cluster = promoting();
   const [before, after] = [
     ['n1', 'n2', 'w1'],
@@ -259,7 +259,7 @@ test('an eighth voter, which consensus would refuse for ever, is refused when it
   t.true(withSeven().order('ada', addNode('s2', 'nagoya', 'standby')).accepted, 'who does not vote');
 });
 
-test('the last full voter, whom consensus would keep for ever, cannot be ordered out', (t) => {
+test('the last full voter cannot be removed', (t) => {
   const withOne = (): Cluster => {
     const cluster = raised();
     const member = memberOf('w2', 'osaka', 'witness');
@@ -274,7 +274,7 @@ test('the last full voter, whom consensus would keep for ever, cannot be ordered
   t.true(withOne().order('ada', removeNode('w1')).accepted);
 });
 
-test('what cannot be ordered is refused with its reason, recorded, and changes nothing', (t) => {
+test('an invalid membership order is refused with its reason, is recorded, and changes nothing', (t) => {
   const stories: readonly (readonly [string, string, Order, string])[] = [
     ['an operator', 'olga', addNode('n3'), 'ROLE_NOT_ALLOWED'],
     ['a security officer', 'sven', removeNode('n2'), 'ROLE_NOT_ALLOWED'],
@@ -357,7 +357,7 @@ test('a change must leave enough sites, and enough of the present voters to atte
   t.true(cluster.order('ada', addNode('n4', 'nagoya')).accepted, 'a third one is the way out');
 });
 
-test('the only voter of a second site cannot be ordered out: nothing would be published any more', (t) => {
+test('the only voter of the second site cannot be removed, because no checkpoint could be published', (t) => {
   const genesis = genesisOf();
   const members = genesis.members.map((member) =>
     member.id === 'n2' ? { ...member, site: 'tokyo' } : member,
@@ -378,7 +378,7 @@ test('the only voter of a second site cannot be ordered out: nothing would be pu
   t.true(cluster.attest(['n1', 'n2', 'n3']).accepted);
 });
 
-test('a node that was replaced is void of everything: its audits, its name and its keys', (t) => {
+test('a replaced node’s open audits are voided, and its name and keys no longer count', (t) => {
   const cluster = withFour();
   const device = cluster.device('tsa1');
   cluster.measure('n2', factsOf(device, 'tsa1', 1, 0n, 'n2'));
@@ -405,7 +405,7 @@ test('a node that was replaced is void of everything: its audits, its name and i
   t.is(cluster.authority.member('n2')?.site, 'osaka', 'certificates that it signed still name it');
 });
 
-test('a standby follows without a vote and without a line, until it is promoted', (t) => {
+test('a standby neither votes nor cosigns until it is promoted', (t) => {
   const cluster = new Cluster();
   cluster.order('ada', addNode('s1', 'sapporo', 'standby'));
   t.true(cluster.configure(['n1', 'n2', 'w1'], ['s1:standby']).records[0]?.get('inForce'));
@@ -423,7 +423,7 @@ test('a standby follows without a vote and without a line, until it is promoted'
   t.is(cluster.authority.membership().current.members.at(-1)?.kind, 'full');
 });
 
-test('what consensus does without an order is an anomaly for everyone to see, and nobody becomes a member by it', (t) => {
+test('a consensus change without an order is recorded as an anomaly, and makes nobody a member', (t) => {
   const stories: readonly (readonly [string, (cluster: Cluster) => ReturnType<Cluster['configure']>])[] = [
     ['a stranger votes', (cluster) => cluster.configure(['n1', 'n2', 'w1', 'x9'])],
     ['a stranger learns', (cluster) => cluster.configure(['n1', 'n2', 'w1'], ['x9:standby'])],
@@ -447,7 +447,7 @@ test('what consensus does without an order is an anomaly for everyone to see, an
   }
 });
 
-test('the first leader writes down whose directories there are: no change, but from then on they are known', (t) => {
+test('the first leader records the members’ data directories, without changing the membership', (t) => {
   const cluster = new Cluster();
   t.is(cluster.authority.membership().configuration, null);
   const step = cluster.configure(['n1', 'n2', 'w1']);
@@ -458,7 +458,7 @@ test('the first leader writes down whose directories there are: no change, but f
   t.deepEqual(configuration?.incarnations.get('n2'), directoryOf('n2'));
 });
 
-test('a rolling upgrade waits for the program of a node that is ordered in', (t) => {
+test('raising the version waits for the program of a node that is being added', (t) => {
   const cluster = new Cluster();
   const started = (node: string, supports: number) =>
     cluster.propose(node, { kind: 'nodeStarted', run: runOf(node), version: '1', supports });
@@ -468,7 +468,7 @@ test('a rolling upgrade waits for the program of a node that is ordered in', (t)
   t.is(cluster.order('ada', { command: 'raiseVersion', version: 2 }).reason, 'VERSION_NOT_ALLOWED');
 });
 
-test('at every step of a change the state image restores to the same state, and an image of before is of the first members', (t) => {
+test('a snapshot restores the same state at every step of a change, and an older one restores the founding members', (t) => {
   const device = 'tsa1';
   const steps: readonly ((cluster: Cluster) => unknown)[] = [
     (cluster) => cluster.configure(['n1', 'n2', 'w1']),
@@ -519,7 +519,7 @@ test('a verifier who has only the genesis follows the same changes to the same p
   t.deepEqual(cluster.authority.membershipSteps(3), [], 'a checkpoint of before needs no step');
 });
 
-test('orders that were signed but refused, or are signed by others, lead a verifier nowhere', (t) => {
+test('a verifier does not follow membership orders that were refused or wrongly signed', (t) => {
   const cluster = withFour();
   const steps = cluster.authority.membershipSteps(cluster.leaves.length);
   const [step] = steps;
@@ -557,14 +557,14 @@ test('orders that were signed but refused, or are signed by others, lead a verif
   }
 });
 
-test('the number of changes ends where a receipt could no longer carry them', (t) => {
+test('membership changes are limited to as many as a receipt can carry', (t) => {
   const last = { ...membershipOfGenesis(genesisOf()), version: MAX_MEMBERSHIP_VERSION };
   const change = changeMembership(last, { command: 'addNode', member: memberOf('n3', 'x') });
   t.false(change.ok);
   t.is(change.ok ? '' : change.fault, 'TOO_MANY_CHANGES');
 });
 
-test('an order is the same on nodes that were born apart: nothing depends on who carried it', (t) => {
+test('a membership order has the same effect whichever node carried it', (t) => {
   const made = ['n1', 'n2'].map((carrier) => {
     const cluster = new Cluster();
     cluster.order('ada', addNode('n3'), { carrier });

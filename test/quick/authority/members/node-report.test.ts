@@ -19,11 +19,11 @@ function recorded(report: NodeReport): NodeReport {
   return readNodeReport(new CborReader(record ?? new Map(), 'record'));
 }
 
-test('the daily report of a node is on record as it was said', (t) => {
+test('a node’s daily report is recorded unchanged', (t) => {
   t.deepEqual(recorded(sample), sample);
 });
 
-test('a daily report with too much in it is cut, not lost', (t) => {
+test('an oversized daily report is truncated, not lost', (t) => {
   const source = { name: `${'源'.repeat(99)}😀`, address: '源'.repeat(500), authentication: 'none' } as const;
   const { sources } = recorded({
     ...sample,

@@ -192,7 +192,7 @@ for (const [title, { approvals, others, rows, end }] of Object.entries(attacks))
     t.is(story.standing(), end);
   });
 
-test('no class of orders is a way around the one that permits', (t) => {
+test('no other class of orders bypasses the approval of permitting orders', (t) => {
   const alone = new Cluster({ ...genesisOf(), stateMachineVersion: 6 });
   const two = { signatures: 2, roles: ['admin'] } as const;
   alone.order('ada', appoint('bob', 'admin'));
@@ -267,7 +267,7 @@ test('an order to take back an addition does not remove a member that has come i
   ]);
 });
 
-test('who approves an order can read its file, and nobody’s files keep those of others out', (t) => {
+test('an approver can read an order’s attachment, and one person’s attachments cannot crowd out those of others', (t) => {
   const routine = { signatures: 2, roles: ['admin', 'operator'] } as const;
   const { cluster } = new Story({ ...admins(2), routine });
   const withFile = (who: string, order: Order, length: number): Step => {
@@ -287,7 +287,7 @@ test('who approves an order can read its file, and nobody’s files keep those o
   t.true(withFile('ada', list, 5_000).accepted);
 });
 
-test('a suspension without approvals is final, as it was', (t) => {
+test('without approvals in the policy, a suspension takes full effect at once', (t) => {
   const cluster = new Cluster({ ...genesisOf(), stateMachineVersion: 6 });
   cluster.order('ada', appoint('bob', 'admin'));
   t.is(cluster.order('ada', suspend('bob')).records[0]?.has('unconfirmed'), false);
@@ -322,7 +322,7 @@ function recover(story: Story, thief: string, honest: readonly string[], disturb
     if (name !== thief && !isActive(name)) together({ command: 'restorePerson', name, reason: '' });
 }
 
-test('whatever a thief does with one key, nothing that takes more signatures comes of it, and the others put it right', (t) => {
+test('one stolen key achieves nothing that needs more signatures, and the other people can undo its orders', (t) => {
   const random = new Random(11);
   const names = ['ada', 'bob', 'eve', 'kim', 'leo'];
   let suspended = 0;

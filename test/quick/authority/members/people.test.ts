@@ -27,7 +27,7 @@ const rotate = (name: string, key: string): Order => ({
 });
 const addNode = (id: string): Order => ({ command: 'addNode', member: memberOf(id, 'nagoya') });
 
-test('who is appointed orders at once what the role may order, and nothing else', (t) => {
+test('a newly registered person can at once give the orders of their role, and no others', (t) => {
   const cluster = raised();
   const step = cluster.order('ada', appoint('olaf', 'operator'));
   t.deepEqual(typesOf(step), ['person']);
@@ -38,7 +38,7 @@ test('who is appointed orders at once what the role may order, and nothing else'
   t.is(cluster.order('olaf', registration('tsa2')).reason, 'SIGNATURE_INVALID');
 });
 
-test('separation of duties: one name, one role, one key, and nobody in their own affairs', (t) => {
+test('each person has one name, role and key, and cannot decide about themselves', (t) => {
   const cluster = raised();
   cluster.order('ada', appoint('bob', 'admin'));
   cluster.order('ada', suspend('olga'));
@@ -80,7 +80,7 @@ test('a security officer suspends others, everybody themselves; only another adm
   t.true(cluster.order('ada', addNode('n3')).accepted);
 });
 
-test('the last administrator who can order stays, whoever asks', (t) => {
+test('the last active administrator cannot be suspended by anybody', (t) => {
   const cluster = raised();
   for (const signer of ['ada', 'sven']) {
     const step = cluster.order(signer, suspend('ada'));
@@ -92,7 +92,7 @@ test('the last administrator who can order stays, whoever asks', (t) => {
   t.is(cluster.order('sven', suspend('bob')).reason, 'LAST_ADMINISTRATOR');
 });
 
-test('a new key replaces the old one at once, by oneself or, when it is lost, by an administrator; the old one is nobody’s for good', (t) => {
+test('a person or an administrator can replace that person’s key at once, and the old key can never be used again', (t) => {
   const cluster = raised();
   cluster.order('ada', appoint('olaf', 'operator'));
   t.true(cluster.order('olaf', rotate('olaf', 'second'), { key: personKey('olaf') }).accepted);
@@ -104,7 +104,7 @@ test('a new key replaces the old one at once, by oneself or, when it is lost, by
   t.is(personNamed(cluster.authority.people(), 'olaf')?.formerKeys.length, 2);
 });
 
-test('when there is no room for another administrator, the refusal says what makes some: a change of the members', (t) => {
+test('the refusal at the limit of administrators names a change of members as the remedy', (t) => {
   const cluster = raised();
   cluster.configure(['n1', 'n2', 'w1']);
   for (let i = 1; i <= MAX_APPOINTMENTS; i++) cluster.order('ada', appoint(`admin-${i}`, 'admin'));
@@ -116,7 +116,7 @@ test('when there is no room for another administrator, the refusal says what mak
   t.true(cluster.order('ada', rotate('ada', 'next')).accepted);
 });
 
-test('people are part of the image, and an image from before them restores to those of the genesis', (t) => {
+test('people survive a snapshot, and an older snapshot restores those of the genesis', (t) => {
   const cluster = raised();
   const before = cluster.authority.snapshot();
   cluster.order('ada', appoint('bob', 'admin'));
@@ -128,7 +128,7 @@ test('people are part of the image, and an image from before them restores to th
   t.notDeepEqual(before, cluster.authority.snapshot());
 });
 
-test('a verifier follows a member that somebody ordered whom the genesis does not name', (t) => {
+test('a verifier follows a change of members that was ordered by a person appointed after the genesis', (t) => {
   const cluster = raised();
   const bob = { key: personKey('bob') };
   cluster.order('ada', appoint('bob', 'admin'));

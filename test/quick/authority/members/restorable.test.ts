@@ -71,7 +71,7 @@ test('a thief who reports invented keys cannot keep the stolen one from being re
   t.is(typesOf(report('ada', keyOf('sven')))[0], 'keyCompromised');
 });
 
-test('a stop that is dated back during an interruption is no damage to an auditor', (t) => {
+test('the auditor accepts a stop that is backdated during an interruption', (t) => {
   const cluster = born();
   const device = cluster.device('a');
   const stop = cluster.signed('olga', { command: 'stopClient', device, reason: 'repair' });

@@ -67,7 +67,7 @@ test('a node gets a new issuing key by an order, and the old one signs nothing f
   t.deepEqual(cluster.authority.checkpointPolicy(cluster.leaves.length), before, 'verifiers see no change');
 });
 
-test('an issuing key is nobody’s before and nobody’s afterwards', (t) => {
+test('a new issuing key must be unused, and a retired one cannot be reused', (t) => {
   const cluster = bornAt(6);
   cluster.device('tsa1');
   const refusal = (order: Order): string => {
@@ -106,7 +106,7 @@ test('a node says once that it destroyed a key that was replaced', (t) => {
   t.regex(cluster.order('ada', renewal('n1', 'n1')).reason, /KEY_USED/, 'and it still never comes back');
 });
 
-test('programs before version 6 could not read that a key was destroyed, and all record the same', (t) => {
+test('the destruction of a key is not recorded before version 6', (t) => {
   const step = new Cluster().propose('n1', { kind: 'keyDestroyed', key: new Uint8Array(32) });
   t.deepEqual([step.records[0]?.get('command'), step.records[0]?.get('reason')], ['', 'MALFORMED']);
 });
@@ -162,7 +162,7 @@ test('a stolen key of a device cannot be registered for a person', (t) => {
   t.true(cluster.order('sven', compromised('tsa1')).accepted);
 });
 
-test('whoever is restored needs another key than the stolen one', (t) => {
+test('a person whose key was stolen needs a new key before being restored', (t) => {
   const cluster = bornAt(6);
   cluster.order('ada', { command: 'suspendPerson', name: 'olga', reason: 'her key was stolen' });
   cluster.order('sven', compromised('olga'));
@@ -192,7 +192,7 @@ test('with a compromised issuing key nothing is certified any more, until the no
   t.deepEqual(cluster.authority.keysToDestroy('n1'), [hexOf(sha256(keyOf('n1')))]);
 });
 
-test('a node with a stolen TLS key is shut out, but never so many that nothing could be ordered any more', (t) => {
+test('a node with a stolen TLS key is shut out, unless too few nodes would remain for orders', (t) => {
   const cluster = bornAt(6);
   for (const [node, id, site] of [
     ['n2', 'n3', 'osaka'],

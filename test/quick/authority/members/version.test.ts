@@ -56,7 +56,7 @@ test('a program that is too old for what the cluster has raised stops with the r
   t.is(hex(cluster.authority.snapshot()), before);
 });
 
-test('a cluster is born with the version that its genesis names, as its first record says, unless the program does not know it', (t) => {
+test('a cluster starts at the version in its genesis and records it, unless the program does not know that version', (t) => {
   const born = bornAt(SUPPORTED_VERSION);
   t.is(born.authority.stateMachineVersion(), SUPPORTED_VERSION);
   t.is((decode(born.leaves[0] as Uint8Array) as CborMap).get('stateMachineVersion'), SUPPORTED_VERSION);

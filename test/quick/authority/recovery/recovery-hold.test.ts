@@ -117,7 +117,7 @@ test('an interruption of the service that ends does not end a hold, and one that
   t.like(cluster.authority.device(b)?.stop, { reason: 'power' });
 });
 
-test('a registration gets round no hold: new devices are held until the first release, and held ones stay registered', (t) => {
+test('new devices are held until the first release after a recovery, and held ones cannot be deregistered', (t) => {
   const { cluster, b } = backedUp();
   recover(cluster);
   t.is(cluster.order('ada', { command: 'deregisterClient', device: b, reason: '' }).reason, 'DEVICE_HELD');

@@ -23,7 +23,7 @@ function recovered(): Cluster {
   return cluster;
 }
 
-test('the survivor goes on alone: audits of the lost are voided, its own checkpoint attests it, and members join again', (t) => {
+test('after a recovery the survivor continues alone, voids the audits of lost nodes, and accepts new members', (t) => {
   const cluster = new Cluster();
   cluster.configure(['n1', 'n2', 'w1']);
   const device = cluster.device('tsa1');
@@ -54,7 +54,7 @@ test('the survivor goes on alone: audits of the lost are voided, its own checkpo
   );
 });
 
-test('it takes an administrator’s order and the keys of as many members, from as many sites, as publish a checkpoint', (t) => {
+test('a recovery needs an administrator’s order, and the log keys of a checkpoint quorum', (t) => {
   const stories: readonly (readonly [string, Parameters<typeof recoveryFile>[1], RegExp])[] = [
     ['too few', { signers: ['n1'] }, /2 keys from 2 sites, it carries 1 from 1/],
     ['one twice', { signers: ['n1', 'n1'] }, /carries 1 from 1/],
@@ -98,7 +98,7 @@ test('a standby that survives alone votes from then on', (t) => {
   t.true(cluster.propose('s1', { kind: 'checkpoint' }).accepted);
 });
 
-test('the same file a second time does nothing', (t) => {
+test('applying a recovery file a second time does nothing', (t) => {
   const cluster = new Cluster();
   cluster.configure(['n1', 'n2', 'w1']);
   const file = recoveryFile(cluster);
@@ -107,7 +107,7 @@ test('the same file a second time does nothing', (t) => {
   t.is(cluster.propose('n1', { kind: 'recovery', file }).reason, 'RECOVERY_NOT_ALLOWED');
 });
 
-test('a change that was under way, or in force and not attested, is overtaken', (t) => {
+test('a recovery supersedes a change of members that is unfinished or not attested', (t) => {
   const pending = new Cluster();
   pending.configure(['n1', 'n2', 'w1']);
   pending.order('ada', { command: 'addNode', member: memberOf('n3', 'nagoya') });
@@ -132,7 +132,7 @@ test('a change that was under way, or in force and not attested, is overtaken', 
   );
 });
 
-test('over a change that nobody attested, members of before allow it too', (t) => {
+test('a recovery after an unattested change also needs the keys of the previous members', (t) => {
   const replaced = (): Cluster => {
     const cluster = raised();
     cluster.configure(['n1', 'n2', 'w1']);
@@ -147,7 +147,7 @@ test('over a change that nobody attested, members of before allow it too', (t) =
   t.true(recover(replaced(), { signers: ['n1', 'n2', 'n4'] }).accepted);
 });
 
-test('a verifier who has only the genesis crosses the boundary, says so, and is led nowhere by less', (t) => {
+test('a verifier with only the genesis follows and reports a recovery, and refuses one with too few signatures', (t) => {
   const cluster = recovered();
   cluster.attest(['n1']);
   cluster.order('ada', { command: 'addNode', member: memberOf('n4', 'osaka') });
@@ -186,7 +186,7 @@ test('a verifier who has only the genesis crosses the boundary, says so, and is 
   }
 });
 
-test('the image crosses the boundary too', (t) => {
+test('a recovered cluster’s state survives a snapshot', (t) => {
   const cluster = new Cluster();
   cluster.configure(['n1', 'n2', 'w1']);
   const straight = [() => recover(cluster), () => cluster.configure(['n1']), () => cluster.attest(['n1'])];

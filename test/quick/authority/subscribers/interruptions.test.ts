@@ -72,7 +72,7 @@ test('an emergency begins at once, opens an incident, and voids what was measure
   t.is(cluster.order('ada', back).reason, 'NOT_INTERRUPTED');
 });
 
-test('a device that was well and is stopped all the same is an incident', (t) => {
+test('stopping a healthy device opens an incident', (t) => {
   const cluster = newCluster();
   const [device, failing] = [cluster.device('tsa1'), cluster.device('tsa2')];
   cluster.measure('n1', factsOf(device, 'tsa1', 0, 0n));
@@ -84,7 +84,7 @@ test('a device that was well and is stopped all the same is an incident', (t) =>
   t.false(types(stop(failing)).includes('incident'));
 });
 
-test('who is stopped for a reason of its own stays stopped, and so does whom a second interruption concerns', (t) => {
+test('a device stays stopped after an interruption if it has its own stop or a second interruption', (t) => {
   const cluster = newCluster();
   const device = cluster.device('tsa1');
   const other = cluster.device('tsa2');
@@ -111,7 +111,7 @@ test('a release lifts no interruption', (t) => {
   t.is(release().reason, 'NOT_STOPPED');
 });
 
-test('one person cannot use up what others need to suspend', (t) => {
+test('one person cannot exhaust the limit of interruptions for the others', (t) => {
   const cluster = newCluster();
   cluster.device('tsa1');
   const again = (scope: ServiceScope) =>
@@ -121,7 +121,7 @@ test('one person cannot use up what others need to suspend', (t) => {
   t.is(again({ of: 'subscriber', name: 's-1' }), '');
 });
 
-test('whoever registers while the service is interrupted begins stopped', (t) => {
+test('a device that is registered during an interruption starts stopped', (t) => {
   const cluster = newCluster();
   cluster.device('tsa1');
   cluster.order('ada', { ...suspension(cluster, { of: 'subscriber', name: 's-1' }, 0n), from: null });
@@ -131,7 +131,7 @@ test('whoever registers while the service is interrupted begins stopped', (t) =>
   t.is(cluster.authority.deviceByIdentity('taa://taa.test/client/tsa3')?.stop, null);
 });
 
-test('a site that is interrupted measures nothing, and the last one cannot be', (t) => {
+test('an interrupted site measures nothing, and the last site cannot be interrupted', (t) => {
   const cluster = newCluster();
   const device = cluster.device('tsa1');
   const site = (name: string) =>
@@ -143,7 +143,7 @@ test('a site that is interrupted measures nothing, and the last one cannot be', 
   t.is(site('osaka').reason, 'SCOPE_NOT_ALLOWED', 'suspend everything instead');
 });
 
-test('an end can be called off before it comes, and not after', (t) => {
+test('a termination can be cancelled only before it takes effect', (t) => {
   const cluster = newCluster();
   const device = cluster.device('tsa1');
   const ends = { command: 'terminateService', scope: everything, reason: 'closed' } as const;

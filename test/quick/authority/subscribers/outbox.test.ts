@@ -24,7 +24,7 @@ function turnAt(version: number): ApplyContext {
   return new ApplyContext(initialState(genesis).state, genesis, deps, entry, new Uint8Array(32), 1);
 }
 
-test('what is told is a record with its own number, and stays owed in an image of the state', (t) => {
+test('a notice is a record with its own number, and stays pending across a snapshot', (t) => {
   const turn = turnAt(6);
   notify(turn, {
     kind: 'deviceStopped',
@@ -50,7 +50,7 @@ test('an empty outbox is absent from the image, and a cluster at version 5 tells
   t.deepEqual([turn.leaves, turn.events, turn.state.outbox.notices.length], [[], [], 0]);
 });
 
-test('nobody to tell makes no record, and many fit into several', (t) => {
+test('a notice without recipients makes no record, and one with many is split into several', (t) => {
   const turn = turnAt(6);
   const told = (subscribers: readonly string[]): number => {
     const before = turn.leaves.length;

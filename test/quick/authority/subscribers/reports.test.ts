@@ -94,7 +94,7 @@ test('a disputed report is confirmed by a third node, or made again by somebody 
   t.true(derived(cluster, 'w1', 'one', 2).accepted);
 });
 
-test('where there is only one node, its record is all that there will be', (t) => {
+test('in a single-node cluster, a report needs no confirmation', (t) => {
   const [only] = genesisOf().members;
   if (only === undefined) throw new Error('unreachable');
   const genesis = { ...genesisOf(), members: [{ ...only, ...keysOf('n1') }], stateMachineVersion: 6 };
@@ -105,7 +105,7 @@ test('where there is only one node, its record is all that there will be', (t) =
   t.is([...cluster.authority.reports().made.values()][0]?.confirmed, made.leaf);
 });
 
-test('no report before its month is over, for a stranger, or on a month long ago', (t) => {
+test('a report is refused before its month ends, for an unknown subscriber, or for a month long ago', (t) => {
   const cluster = december();
   t.is(report(cluster, 'n1', { month: month + 1 }).reason, 'REPORT_NOT_DUE');
   // TAI is ahead: in UTC it is still November.
@@ -114,7 +114,7 @@ test('no report before its month is over, for a stranger, or on a month long ago
   t.is(report(cluster, 'n1', { subscriber: 's-9' }).reason, 'SUBSCRIBER_UNKNOWN');
 });
 
-test('what bears on a reported month is noticed, and survives a restart with the reports', (t) => {
+test('a later event that affects a reported month is noticed, also after a restart', (t) => {
   const cluster = december((beginningOf(month + 1) + 3_600n) * S);
   report(cluster, 'n1');
   derived(cluster, 'n2');

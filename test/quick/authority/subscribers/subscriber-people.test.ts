@@ -41,7 +41,7 @@ test('only an administrator registers one, for a subscriber that is known, from 
   t.is(withReader(5).step.reason, 'MALFORMED');
 });
 
-test('a person of a subscriber orders nothing, approves nothing, and answers for no entry', (t) => {
+test('a subscriber’s person cannot give orders, approve them, or be responsible for an entry', (t) => {
   const { cluster } = withReader();
   const responsible: Order = {
     command: 'openEntry',

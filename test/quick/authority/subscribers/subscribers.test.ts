@@ -114,7 +114,7 @@ test('subscribers are told when their TSA is stopped or released, and when the l
   ]);
 });
 
-test('a device that fails one night: told at once, once a day while it lasts, and when it is over', (t) => {
+test('a subscriber is notified of a failing device at once, daily while it fails, and when it recovers', (t) => {
   const cluster = bornAt(6);
   const device = cluster.device('a');
   const began = cluster.now;
@@ -139,7 +139,7 @@ test('a device that fails one night: told at once, once a day while it lasts, an
   t.deepEqual(kindsIn(pass(cluster, device, 5)), []);
 });
 
-test('a device that hovers around its limit does not fill the letter-box', (t) => {
+test('a device that hovers around its limit does not flood its subscriber with notices', (t) => {
   const cluster = bornAt(6);
   const device = cluster.device('a');
   const told: unknown[] = [];
@@ -165,7 +165,7 @@ test('a device that hovers around its limit does not fill the letter-box', (t) =
   t.deepEqual(after, ['deviceFailing', 'deviceRecovered'], 'a day later it is told at once again');
 });
 
-test('a clock of the TAA out of tolerance: everybody is told when it begins and ends, and nothing of a short disturbance', (t) => {
+test('subscribers are notified when a TAA clock leaves and regains its tolerance, but not of a short disturbance', (t) => {
   const cluster = bornAt(6);
   const became = (from: string, to: string): Step =>
     cluster.propose('n1', {
@@ -208,7 +208,7 @@ test('a clock of the TAA out of tolerance: everybody is told when it begins and 
   t.deepEqual(kindsIn(later), ['clockOut'], 'a disturbance that lasts');
 });
 
-test('contacts are kept beside the log; what does not arrive is owed until it does, also after a change of address', (t) => {
+test('contacts are detached bodies, and a notice stays pending until it arrives, also after a change of address', (t) => {
   const cluster = bornAt(6);
   const device = cluster.device('a');
   const { step, hash } = setDetails(cluster, yamada);
@@ -241,7 +241,7 @@ test('contacts are kept beside the log; what does not arrive is owed until it do
   t.deepEqual(owed(), [[notice + 1], [notice + 1]], 'owed again, because somebody said so');
 });
 
-test('a notice that is held up stays owed; after thirty days it is on record whom it never reached', (t) => {
+test('a delayed notice stays pending, and after thirty days its missed recipients are recorded', (t) => {
   const cluster = bornAt(6);
   const device = cluster.device('a');
   const { hash: details } = setDetails(cluster, yamada);
@@ -286,7 +286,7 @@ test('a device acknowledges a notice, and all before it, with its signature', (t
   t.deepEqual(owed(), []);
 });
 
-test('details that name nobody who can be told are refused', (t) => {
+test('subscriber details without a usable contact are refused', (t) => {
   const cluster = bornAt(6);
   const withContact = (way: 'email' | 'webhook', address: string): SubscriberDetails => ({
     ...yamada,
@@ -331,7 +331,7 @@ test('a person tells subscribers of a planned interruption, an expected recovery
   t.is(cluster.order('sven', planned).reason, 'ROLE_NOT_ALLOWED');
 });
 
-test('whoever comes new is not told what everybody heard before', (t) => {
+test('a new subscriber does not get earlier notices to everybody', (t) => {
   const cluster = bornAt(6);
   const act: Order = {
     command: 'sendNotice',

@@ -28,7 +28,7 @@ function noticesOf({ cluster }: TokenAuditedDevice, act: () => unknown): readonl
   });
 }
 
-test('each outcome of an audit by token is told at once, also while another one lasts', (t) => {
+test('each outcome of an audit by token causes a notice at once, even during another one', (t) => {
   const tsa = new TokenAuditedDevice();
   const told = (act: () => unknown): string => noticesOf(tsa, act).join('');
   t.regex(
@@ -54,7 +54,7 @@ test('each outcome of an audit by token is told at once, also while another one 
   );
 });
 
-test('a TSA that stays down is told of once a day', (t) => {
+test('a TSA that stays down causes one notice a day', (t) => {
   const tsa = new TokenAuditedDevice();
   for (let i = 0; i < 3; i++) noticesOf(tsa, () => tsa.fail('TSA_TIMEOUT'));
   tsa.cluster.now += DAY;

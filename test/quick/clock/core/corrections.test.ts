@@ -12,7 +12,7 @@ import { runs } from '../../../support/runs.js';
 
 const at = (seconds: bigint): MonoNs => monoNs(seconds * NS_PER_S);
 
-test('a slew counts by what was carried out, however often the piece is replaced', (t) => {
+test('a slew counts only the part that was carried out, however often it is replaced', (t) => {
   const random = new Random(7);
   for (let round = 0; round < runs(200); round++) {
     let piece: Overlay = seedOverlay(at(10n), taiNs(1_000n * NS_PER_S), random.ns(-20_000n, 20_000n));
@@ -45,7 +45,7 @@ test('after a day a correction is forgotten, not before', (t) => {
   t.is(corrections.total(at(86_400n + 901n)), 0n);
 });
 
-test('a step between two epochs counts as what it moved the served time by', (t) => {
+test('a step between two epochs counts by how far it moved the served time', (t) => {
   const corrections = new Corrections();
   const before = seedOverlay(at(0n), taiNs(100n * NS_PER_S), 0n);
   corrections.epochEnded(before, at(5n));
@@ -55,7 +55,7 @@ test('a step between two epochs counts as what it moved the served time by', (t)
   t.is(corrections.total(at(20n)), 3_000n, 'nothing was served before it: no step');
 });
 
-test('the clock tells how far a reference that crept away has drawn it', (t) => {
+test('the clock reports how far a creeping reference has pulled it', (t) => {
   const world = new SimulatedWorld({ seed: 11, profile: { innovationFloorNs: 5_000_000n } });
   t.true(world.runUntil(() => world.reading().state === 'synchronised'));
   world.run(60n * NS_PER_S);

@@ -28,7 +28,7 @@ function exchange(m1: bigint, there: bigint, back: bigint, ratePpb: bigint): Sam
   };
 }
 
-test('what is shown is true, for 20,000 oscillators behind paths of any delay and asymmetry', (t) => {
+test('the proven rate bound holds for 20,000 oscillators behind paths of any delay and asymmetry', (t) => {
   const random = new Random(11);
   let shown = 0;
   for (let one = 0; one < 20_000; one++) {
@@ -49,7 +49,7 @@ test('what is shown is true, for 20,000 oscillators behind paths of any delay an
   t.true(shown > 1000, `only ${shown} were shown`);
 });
 
-test('how long it takes: 15 ppm behind a round trip of 8 ms within half an hour, not within five minutes', (t) => {
+test('a rate of 15 ppm behind an 8 ms round trip is proven within half an hour, but not within five minutes', (t) => {
   const [rate, leg] = [17_000n, 4n * NS_PER_MS];
   const proof = new RateProof(15n * MINUTE);
   const showsAfter = (minutes: bigint): boolean => {

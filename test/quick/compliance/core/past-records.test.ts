@@ -38,7 +38,7 @@ test('each device has its own newest record, however unevenly they take turns', 
   }
 });
 
-test('of five hundred devices, only a silent one costs a question of its own', (t) => {
+test('among five hundred devices, only a silent one needs a query of its own', (t) => {
   const names = namesOf(500);
   t.is(settled([...names, ...names.slice(1), ...names.slice(1)], newestOfAll(names)).questions, 2);
 });

@@ -18,7 +18,7 @@ import { nodes, Story } from '../../../support/compliance/story.js';
 const sites = ['fukuoka', 'osaka', 'tokyo'];
 const japan = schemes['japan-taa'].sections.flatMap(({ rows }) => rows);
 
-test('the Japanese criteria have 89 rows, each asks something, and every kind of entry bears on rows that exist', (t) => {
+test('the Japanese criteria have 89 rows, each has a requirement, and every kind of entry refers to existing rows', (t) => {
   const ids = new Set(japan.map(({ id }) => id));
   t.deepEqual([ids.size, japan.filter(({ id }) => id.endsWith(' H')).length], [89, 12]);
   t.deepEqual(
@@ -31,7 +31,7 @@ test('the Japanese criteria have 89 rows, each asks something, and every kind of
   );
 });
 
-test('with every document and nothing else, what only a running service can show is not green', async (t) => {
+test('documents alone do not turn green the rows that need a running service', async (t) => {
   const story = new Story();
   for (const kind of entryKindNames.filter((name) => entryKinds[name].needed))
     story.stage(story.open(kind, { sites, subscribers: ['all'] }), stagesOf(kind).at(-1) ?? '');
@@ -75,7 +75,7 @@ test('every red finding has a remedy, and taactl knows each command of one', asy
   for (const command of commands) t.is(await refusalOf(command), null, command.text);
 });
 
-test('the paper of a building is green at its site, then amber, then red, with a word to the person responsible', async (t) => {
+test('the row of a building’s document turns from green to amber to red, and the person responsible is notified', async (t) => {
   const story = new Story();
   const entry = story.open('fire-alarm', { sites: ['osaka'], until: story.today + 40 });
   const told: string[] = [];
@@ -107,7 +107,7 @@ test('the paper of a building is green at its site, then amber, then red, with a
   t.deepEqual(watch.last?.due, [], 'another one has taken its place');
 });
 
-test('the entry of somebody who left is told to the others, until a successor is named', async (t) => {
+test('the others are notified of an entry whose responsible person has left, until a successor is named', async (t) => {
   const story = new Story();
   const entry = story.open('training');
   const watch = new ComplianceMonitor(story.look, { notify: () => undefined });
@@ -379,7 +379,7 @@ test('a contact that is given after a report does not make that report delivered
   ]);
 });
 
-test('a subscriber whose devices have been stopped for three months is owed nothing', async (t) => {
+test('a subscriber whose devices have been stopped for three months is owed no report', async (t) => {
   const story = new Story();
   story.order({
     command: 'stopClient',

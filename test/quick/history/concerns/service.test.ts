@@ -60,7 +60,7 @@ test.serial(
   },
 );
 
-test.serial('what cannot be asked has a reason, and clients can ask nothing', async (t) => {
+test.serial('an invalid history query is refused with its reason, and TSAs cannot query at all', async (t) => {
   const { client } = await startFake(t);
   const log = client('taa.v1.LogService', 'administration', ['auditor', 'eve']);
   for (const question of [{ count: 0 }, { count: 20_001 }, { count: 1, device: 'd\n' }])

@@ -125,7 +125,7 @@ test('after a wrong signature of a recovery file, the member signs again or the 
   t.regex(await recover(configuration('tokyo'), path), /tokyo goes on alone/);
 });
 
-test('what is refused, with which reason, and that nothing is written by it', async (t) => {
+test('an invalid recovery is refused with its reason, and writes nothing', async (t) => {
   const { directory, files, append, configuration, ordered } = await stage(t);
   const tokyo = configuration('tokyo');
   const file = join(directory, 'file');
@@ -176,7 +176,7 @@ test('what is refused, with which reason, and that nothing is written by it', as
   await refused('RECOVERY_STALE', good, /it ends at 6/);
 });
 
-test('it writes the record and the configuration behind the log, in a new term, once', async (t) => {
+test('a recovery writes its record and configuration after the end of the log, in a new term, once', async (t) => {
   const { open, configuration, ordered } = await stage(t);
   const path = await ordered(['tokyo', 'fukuoka']);
   t.regex(await recover(configuration('tokyo'), path), /goes on alone after entry 5, in term 4/);

@@ -201,7 +201,7 @@ test('the configuration check refuses a storage engine that the start would refu
   await t.throwsAsync(checkConfiguration(configuration), { code: 'ENGINE_MISMATCH' });
 });
 
-test.serial('the ledger is not copied for a question: no temporary directory is needed', async (t) => {
+test.serial('the configuration check does not copy the ledger, and needs no temporary directory', async (t) => {
   const { directory, files, configuration } = stage(['tokyo', 'osaka', 'fukuoka']);
   const path = join(directory, 'nodes/n1/data');
   await createDirectory(path, files.genesis);

@@ -22,7 +22,7 @@ ${clock.replace(/^/gm, '  ')}
   return parseConfig(join(folder, 'taad.yaml'), text).clock;
 }
 
-test('one address where the profile needs two is refused at once; how many a name has is not known yet', (t) => {
+test('a single address is refused if the profile needs two, but a host name is accepted', (t) => {
   const folder = directoryFor(t);
   const withReference = (address: string) => () =>
     clockOf(folder, `profile: public-nict\nsources: [{ name: s, role: reference, ${address} }]`);
@@ -48,7 +48,7 @@ test('one address where the profile needs two is refused at once; how many a nam
   });
 });
 
-test('two references that NICT would be asked by twice as often as it allows are refused; one with both addresses is not', (t) => {
+test('two references that together exceed NICT’s polling limit are refused, and one with both addresses is accepted', (t) => {
   const folder = directoryFor(t);
   const sources = (second: string): string => `sources:
   - { name: a, role: reference, address: 192.0.2.1:123 }
@@ -66,7 +66,7 @@ test('two references that NICT would be asked by twice as often as it allows are
   ]);
 });
 
-test('references with keys, monitors under NTS, and the chronyd of the host', (t) => {
+test('the clock configuration accepts references with keys, NTS monitors, and the host’s chronyd', (t) => {
   const folder = directoryFor(t);
   writeFileSync(join(folder, 'nict.key'), `${'0f'.repeat(32)}\n`, { mode: 0o600 });
   writeFileSync(join(folder, 'ca.pem'), 'PEM');
@@ -101,7 +101,7 @@ hostClock: { configuration: chrony.conf }
   });
 });
 
-test('the clock of the host is looked after unless this is a laboratory', (t) => {
+test('the host’s clock is monitored, except in a laboratory', (t) => {
   const source = 'sources: [{ name: n, address: "192.0.2.1:123", role: reference }]';
   t.is(clockOf('/etc/taa', `profile: lab\n${source}`, true).hostClock, null);
   t.deepEqual(clockOf('/etc/taa', `profile: leased\n${source}`).hostClock, {
@@ -110,7 +110,7 @@ test('the clock of the host is looked after unless this is a laboratory', (t) =>
   });
 });
 
-test('what cannot be is refused with its line and the remedy', (t) => {
+test('an invalid clock configuration is refused with its line and the remedy', (t) => {
   const folder = directoryFor(t);
   writeFileSync(join(folder, 'short.key'), '0f0f\n', { mode: 0o600 });
   writeFileSync(join(folder, 'open.key'), `${'0f'.repeat(16)}\n`);

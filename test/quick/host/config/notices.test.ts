@@ -45,7 +45,7 @@ smtp:
   );
 });
 
-test('what cannot be used is refused with its line and the remedy', (t) => {
+test('an invalid notice configuration is refused with its line and the remedy', (t) => {
   for (const [text, expected] of [
     ['smtp: {server: "mail:25"}', /1: smtp\.sender: is missing/],
     ['smtp:\n  server: mail\n  sender: a@b.example', /2: smtp\.server: "mail"/],

@@ -95,7 +95,7 @@ function cluster(
 
 const delivered = { kind: 'delivered', reply: '250 2.0.0' } as const;
 
-test('a mail server that is away for a day: nothing is lost, one message at a time finds out, and the order stays', async (t) => {
+test('while a mail server is down for a day, one message at a time probes it, and none is lost or reordered', async (t) => {
   const { record, deferred, sent, told, notices, open, pass } = cluster(['a', 'b'], (_envelope, now) =>
     now < 25 * HOUR
       ? { kind: 'unavailable', isPermanent: false, reply: 'unreachable', cause: 'ECONNREFUSED' }
@@ -178,7 +178,7 @@ test('without a mail server the messages wait, and the node says so once', async
   dispatcher.close();
 });
 
-test('a letter waits for its files, and is not sent without them meanwhile', async (t) => {
+test('a notice waits for its attachments, and is not sent without them meanwhile', async (t) => {
   const report = { name: 'report.pdf', type: 'application/pdf', bytes: new Uint8Array(1) };
   const attached: Envelope['files'][] = [];
   const { notices, open, pass } = cluster(
@@ -196,7 +196,7 @@ test('a letter waits for its files, and is not sent without them meanwhile', asy
   dispatcher.close();
 });
 
-test('files that never come hold up the later letters for minutes, not for a month', async (t) => {
+test('attachments that never come delay later notices by minutes only', async (t) => {
   const { notices, sent, open, pass } = cluster(
     ['a'],
     () => delivered,

@@ -59,7 +59,7 @@ const file = (name: string, size: number): Attachment => ({
   bytes: randomBytes(size),
 });
 
-test('an e-mail arrives as it was written, whatever stands in it', async (t) => {
+test('an e-mail arrives unchanged, whatever it contains', async (t) => {
   const { server, transport } = await mailServer(t);
   const text = 'תחנה "=1+1", ü\n.\n..\nFrom here\nBcc: all@yamada.example\n';
   const subject = '【時刻監査】停止 Bcc: all@yamada.example';

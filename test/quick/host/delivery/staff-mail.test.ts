@@ -14,14 +14,14 @@ import { SmtpServer } from '../../../support/host/delivery/smtp-server.js';
 
 const read = (text: string) => readNotices(rootSection('/etc/taad.yaml', text));
 
-test('staff without a mail server, or with what is no address, are refused', (t) => {
+test('staff mail is refused without a mail server, or with an invalid address', (t) => {
   t.throws(() => read('staff: [{ email: a@b.example }]'), { message: /staff: needs a mail server/ });
   t.throws(() => read('smtp: { server: "mail:25", sender: a@b.example }\nstaff: [{ email: olga }]'), {
     message: /2: staff.*email: is not a plain e-mail address/,
   });
 });
 
-test('a letter for each change and each week, also after the mail server was away', async (t) => {
+test('staff get an e-mail for each change and each week, also after an outage of the mail server', async (t) => {
   const [port = 0] = await freePorts(1);
   const config = read(`
 smtp: { server: "127.0.0.1:${port}", tls: none, sender: notices@taa.example }

@@ -163,7 +163,7 @@ test('a value that has vanished is not written again, because its table is damag
   await t.throwsAsync(backUp(), { message: /is being repaired/ });
 });
 
-test('after three processes have ended in a read, the node asks for a rebuild; below version 8 the record waits', async (t) => {
+test('a node asks for a rebuild after three processes have crashed in a read; below version 8 the record waits', async (t) => {
   const { runOnDay, node, data } = await scrubbedNode(t, 7);
   await runOnDay(8, { interruptedReads: 2 });
   t.false(isRebuildRequested(node.directory));

@@ -79,7 +79,7 @@ async function world(t: ExecutionContext, change: (config: NodeConfig) => NodeCo
   };
 }
 
-test('a new TLS certificate is taken up without a restart', async (t) => {
+test('a new TLS certificate is loaded without a restart', async (t) => {
   const { certificate, issue, look, ends, told, used } = await world(t);
   await look();
   t.deepEqual([told, used], [[], []], 'nothing has changed');
@@ -123,7 +123,7 @@ test('a file that is half written, and a key that follows its certificate, are w
   t.is(used.at(-1)?.key.trim(), pem.trim());
 });
 
-test('a secret of Kubernetes changes by its ..data link', async (t) => {
+test('a Kubernetes secret is reloaded when its ..data link changes', async (t) => {
   const mount = (directory: string): string => join(directory, 'secret');
   const { directory, issue, look, ends } = await world(t, (config) => {
     const secret = mount(join(config.dataDirectory, '../../..'));
@@ -142,7 +142,7 @@ test('a secret of Kubernetes changes by its ..data link', async (t) => {
   t.is(ends(), 100);
 });
 
-test('SIGHUP says in any case what came of it', async (t) => {
+test('SIGHUP always logs its outcome', async (t) => {
   const { certificate, issue, renewal, ends, told, register } = await world(t);
   await renewal.reload();
   t.regex(told[0] ?? '', /^info NOTHING_RELOADED .*tokyo has not changed.*restart the node/);

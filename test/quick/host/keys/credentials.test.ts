@@ -17,7 +17,7 @@ import { directoryFor } from '../../../support/directory-for.js';
 const now = Math.floor(Date.now() / 1000);
 const DAY_S = 86_400;
 
-test('a node that has run starts after the end of the root in the genesis, as running ones go on', (t) => {
+test('a node that has run before still starts after the root in its genesis has expired', (t) => {
   const directory = directoryFor(t, 'taa-credentials-');
   const clusterId = 'lab-ended.taa.example';
   const files = clusterFiles({

@@ -71,7 +71,7 @@ function world(t: ExecutionContext) {
   return { directory, old, make, log, told, started, looks, order, signsWith };
 }
 
-test('the new key signs from the entry on that puts it in force, and the old one is gone after that', async (t) => {
+test('the new key signs from the entry that puts it in force, and the old one is then destroyed', async (t) => {
   const { directory, old, make, log, told, started, looks, order, signsWith } = world(t);
   const keys = started();
   const next = make('issuing.next');
@@ -101,7 +101,7 @@ test('a node that was down while its new key came into force signs with it at on
   t.is(log.destroyed.length, 1);
 });
 
-test('an order came before the file: the node says that it cannot sign, until the file is there', async (t) => {
+test('a node whose new key is ordered before the file arrives reports that it cannot sign until then', async (t) => {
   const { make, old, started, looks, order, signsWith } = world(t);
   const keys = started();
   const other = world(t).make('issuing.next');
@@ -145,7 +145,7 @@ test('a node that was killed while it destroyed the old key finishes that before
   t.is(log.destroyed.length, 1);
 });
 
-test('a new key of another type is named as such, and the node signs on', async (t) => {
+test('a new key of the wrong type is reported, and the node keeps signing', async (t) => {
   const { directory, old, told, started, looks, signsWith } = world(t);
   const keys = started();
   openKeyDirectory({ directory, passphrase: null }).generate('issuing.next', 'ed25519');
@@ -154,7 +154,7 @@ test('a new key of another type is named as such, and the node signs on', async 
   t.regex(told.join(), /issuing\.next\.key is a key for ed25519, but one for ecdsa-p256-sha256 is needed/);
 });
 
-test('a new key that cannot be read is told once, and the node signs on', async (t) => {
+test('an unreadable new key is reported once, and the node keeps signing', async (t) => {
   const { directory, old, told, started, looks, signsWith } = world(t);
   const keys = started();
   writeFileSync(join(directory, 'issuing.next.key'), '-----BEGIN PRIVATE KEY-----\n', { mode: 0o600 });
@@ -166,7 +166,7 @@ test('a new key that cannot be read is told once, and the node signs on', async 
   t.true(signsWith(started(), old), 'it starts, too');
 });
 
-test('where the service may not write, the owner of the files is told what to do, and then it is on record', async (t) => {
+test('if the service cannot destroy the old key, the owner gets the command, and the destruction is then recorded', async (t) => {
   const { directory, make, log, told, started, looks, order, signsWith } = world(t);
   const keys = started();
   const next = make('issuing.next');

@@ -11,7 +11,7 @@ import {
 
 const GIB = 2 ** 30;
 
-test('little space is less than a tenth, or less than 4 GiB', (t) => {
+test('disk space is low below a tenth of the volume, or below 4 GiB', (t) => {
   const isTold = (free: number, total: number): boolean =>
     spaceWarnings({ free: free * GIB, total: total * GIB }).length > 0;
   t.false(isTold(10, 100));
@@ -68,7 +68,7 @@ test('a node that goes on after a read error warns of its disk', async (t) => {
   t.is(watch.warnings.length, 1, 'for as long as the process runs');
 });
 
-test('a volume says how much may be written on it', async (t) => {
+test('the free space of a volume is read', async (t) => {
   const { free, total } = await diskSpace(tmpdir());
   t.true(free >= 0 && total > 0 && free <= total);
 });

@@ -65,7 +65,7 @@ async function watching(t: ExecutionContext, timeout: number) {
   return { web, cluster, watch, told, stored, register, publish, until, page };
 }
 
-test('a page of the TAA policy that is changed, gone or endless is told, and so is its return', async (t) => {
+test('a TAA policy page that is changed, missing or endless is reported, and so is its recovery', async (t) => {
   const { web, watch, told, publish, page } = await watching(t, 0);
   publish();
   await page('registered');

@@ -57,7 +57,7 @@ test('a node that hears its leader but is not heard is not ready', (t) => {
   t.is(after(5), undefined, 'the next leader has as much time');
 });
 
-test('consensus does not notice that one direction is lost: the question for the end of the log does', (t) => {
+test('a link that fails in one direction is found by asking the leader for the end of the log', (t) => {
   const cluster = new SmallCluster(7);
   const isWell = (): boolean =>
     cluster.nodes.every(({ ready, core }) => ready && core?.impairments().length === 0);

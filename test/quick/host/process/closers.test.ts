@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import test from 'ava';
 import { Closers } from '../../../../src/host/process/closers.js';
 
-test('what was made last closes first, each after the one before has finished, and only once', async (t) => {
+test('resources close in reverse order, one after the other, and only once', async (t) => {
   const closed: string[] = [];
   const closers = new Closers();
   closers.add({ close: () => closed.push('store') });

@@ -10,7 +10,7 @@ import { LastExitFile } from '../../../../src/host/process/last-exit.js';
 const directory = mkdtempSync(join(tmpdir(), 'taa-last-end-'));
 test.after.always(() => rmSync(directory, { recursive: true, force: true }));
 
-test('each process leaves how it ended; one that could say nothing was killed', async (t) => {
+test('each process records how it ended, and a missing record means that it was killed', async (t) => {
   const first = new LastExitFile(directory);
   await first.recordExit('before it had the directory: nothing is said');
   t.is(first.begin(), null, 'nobody knows of one before');
@@ -49,7 +49,7 @@ test.serial(
   },
 );
 
-test('where it cannot be written the process goes on without it', async (t) => {
+test('the process continues if its exit note cannot be written', async (t) => {
   mkdirSync(join(directory, 'odd/last-end'), { recursive: true });
   const odd = new LastExitFile(join(directory, 'odd'));
   t.is(odd.begin(), null);

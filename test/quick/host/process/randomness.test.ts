@@ -1,7 +1,7 @@
 import test from 'ava';
 import { randomness } from '../../../../src/host/process/randomness.js';
 
-test('no two have bytes in common, whatever their lengths', (t) => {
+test('random byte strings never overlap, whatever their lengths', (t) => {
   const all = Array.from({ length: 2_000 }, (_, i) => randomness(16 + (i % 50 === 0 ? 5_000 : i % 7)));
   t.true(all.every((bytes, i) => bytes.length === 16 + (i % 50 === 0 ? 5_000 : i % 7)));
   t.is(new Set(all.map((bytes) => Buffer.from(bytes.subarray(0, 16)).toString('hex'))).size, all.length);

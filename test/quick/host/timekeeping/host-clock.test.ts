@@ -12,7 +12,7 @@ import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
 chronyTest(
-  'a host’s clock that is in order is on record as that: at the start, and when it was not',
+  'a healthy host clock is recorded at the start, and after each problem',
   async (t) => {
     const directory = directoryFor(t, 'taa-host-');
     const configuration = join(directory, 'chrony.conf');

@@ -101,7 +101,7 @@ test('an uncertain month and the pause at its end each raise one alarm, which a 
   t.deepEqual(world.journal, ['alarm LEAP_TABLE_STALE', 'alarm LEAP_TABLE_STALE', 'info LEAP_TABLE_STALE']);
 });
 
-test('entries postpone the end of a list as far as they leave no coming month out', (t) => {
+test('leap entries extend a list only up to the first month that they leave out', (t) => {
   const { list } = nodeWith(t);
   const daysLeft = (today: string, first: string): number => {
     const entries = monthEndsBetween(posix(first), posix('2028-04-01')).map(
@@ -144,7 +144,7 @@ const reading = (leap: LeapState, secondsBefore: bigint): ClockReading => {
   };
 };
 
-test('nothing is permitted that could still hold at a midnight in doubt', (t) => {
+test('no permission extends to a midnight whose leap second is in doubt', (t) => {
   const lease = 7_200n * 1_000_000_000n;
   t.is(leapRefusal(reading('infoStale', 7_300n), lease), null);
   t.is(leapRefusal(reading('infoStale', 7_100n), lease)?.reason, 'LEAP_TABLE_STALE');

@@ -18,7 +18,7 @@ const configured = [
   { node: 'n3', clock: { host: '192.0.2.3', port: 7401 } },
 ];
 
-test('the members, each where the configuration or else its order says; before it is a member itself, whoever is configured', (t) => {
+test('peers are the members at their configured or ordered addresses; a node that has not joined uses its configuration', (t) => {
   const members = [
     member('n2', '198.51.100.2:7401'),
     member('n4', '[2001:db8::4]:7401'),

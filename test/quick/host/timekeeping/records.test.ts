@@ -36,7 +36,7 @@ function told(events: readonly ClockEvent[]) {
   return { records, journal, fatal };
 }
 
-test('a source that cannot give time and a lost memory are told in the journal; other findings are records only', (t) => {
+test('an unusable source and a lost clock memory go to the journal, and other findings only to the records', (t) => {
   const { records, journal } = told([
     anomaly('sourceUnresolved', 'nict', 'the name ntp.example has no address; check it'),
     anomaly('tooFewAddresses', null, 'the references have 1 address; name another server'),
@@ -65,7 +65,7 @@ test('a source that cannot give time and a lost memory are told in the journal; 
   ]);
 });
 
-test('a clock whose thread has ended ends the process: nothing else would start it again', (t) => {
+test('the process ends when its clock thread has ended', (t) => {
   const { fatal } = told([anomaly('workerStopped', null, 'the clock’s thread ended by itself')]);
   t.deepEqual(
     fatal.map(({ message }) => message),

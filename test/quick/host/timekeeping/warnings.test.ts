@@ -48,7 +48,7 @@ test('a node warns when a restart would leave it waiting for its query budget', 
   t.regex(waits?.message ?? '', /^this node serves time in about 1\d minutes: .*Do not restart it/);
 });
 
-test('a clock that waits for its budget is told in the journal once, a refused source is a warning until it is used again', async (t) => {
+test('waiting for the polling budget is logged once, and a refused source is a warning until it is used again', async (t) => {
   const journal: string[] = [];
   let [state, wait]: [ClockState, bigint] = ['acquiring', 564n * NS_PER_S];
   const sources = [{ name: 'nict', role: 'reference', questionsLeft: 0 }];

@@ -8,7 +8,7 @@ import type { Spool } from '../../../../src/node/proposing/spool.js';
 import { NodeCommands } from '../../../../src/node/proposing/node-commands.js';
 import { monoNs } from '../../../../src/time/types.js';
 
-test('anomalies that version 6 brought are on record from version 6 on; those before it always', (t) => {
+test('anomalies that are new in version 6 are recorded only from that version on, and older ones always', (t) => {
   let version = 5;
   const records: Statement[] = [];
   const spool = { record: (statement: Statement) => records.push(statement) } as unknown as Spool;

@@ -109,7 +109,7 @@ test('recovery from a bound that was too wide is no disruption, on record or as 
   t.deepEqual(clock.notices.slice(1), [{ severity: 'info', code: 'CLOCK_STATE', message: allClear }]);
 });
 
-test('an excess rate and the operator’s release after it are on record as what they are', (t) => {
+test('an excess rate and the operator’s release are each recorded with their cause', (t) => {
   const clock = new WatchedClock({
     seed: 6,
     profile: { rhoColdPpb: 1_000_000n, rhoFloorPpb: 500_000n },
@@ -177,14 +177,14 @@ test('disruptions are counted, not epochs', (t) => {
   t.true(clock.world.reading().epoch > 4, 'the start and the release began epochs, too');
 });
 
-test('a dead worker tells nothing: what its readings go on to say is on record as seen', (t) => {
+test('when the clock worker dies, the later state changes of its readings are still recorded', (t) => {
   const clock = new WatchedClock({ seed: 4 });
   clock.runUntil('synchronised');
   clock.run(2n * NS_PER_S, clock.world.mono);
   t.deepEqual(clock.story, [...START, 'synchronised → holdover: seen']);
 });
 
-test('in a cluster: a step of the reference disrupts every node, with the proof', (t) => {
+test('a step of the reference disrupts every node of a cluster, and the proof is recorded', (t) => {
   const cluster = new SmallCluster(21);
   const serving = (): boolean => cluster.nodes.every(({ clock }) => clock?.state === 'synchronised');
   const disruptions = (): ReturnType<SmallCluster['records']> =>

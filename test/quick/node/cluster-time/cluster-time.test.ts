@@ -62,14 +62,14 @@ test('the time of the cluster jumps only if a second node’s clock says the sam
   t.is(leader.stamp(), 3664n);
 });
 
-test('what a second node said of the time is forgotten after five seconds: its clock may have stopped', (t) => {
+test('a second node’s confirmation of the time expires after five seconds', (t) => {
   const leader = new Leader();
   leader.hears(0n);
   leader.pass(6n);
   t.is(leader.stamp(), null);
 });
 
-test('many small jumps on one node’s word do not make a large one', (t) => {
+test('many small unconfirmed jumps do not add up to a large one', (t) => {
   const leader = new Leader();
   leader.hears(0n);
   t.is(leader.stamp(), 0n);
@@ -96,7 +96,7 @@ test('a leader that no second clock confirms for weeks goes on at the rate of it
   }
 });
 
-test('a cluster of one node has nobody to ask', (t) => {
+test('a single-node cluster needs no second clock to confirm a jump', (t) => {
   const leader = new Leader();
   leader.isAlone = true;
   t.is(leader.stamp(), 0n);
@@ -104,7 +104,7 @@ test('a cluster of one node has nobody to ask', (t) => {
   t.is(leader.stamp(), 60n);
 });
 
-test('the time of the cluster never goes back, and stands still while the leader’s clock may not speak', (t) => {
+test('cluster time never goes back, and stands still while the leader’s clock serves no time', (t) => {
   const leader = new Leader();
   leader.hears(0n);
   t.is(leader.stamp(), 0n);

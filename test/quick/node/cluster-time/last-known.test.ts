@@ -24,12 +24,12 @@ const reading = (seconds: bigint, epoch: number, tai: bigint | null): ClockReadi
   peerRounds: 0,
 });
 
-test('before anything was known, nothing is said', (t) => {
+test('there is no last known time before the clock has had one', (t) => {
   const known = new LastKnownTime();
   t.deepEqual(known.at(reading(1n, 1, null)), { earliest: taiNs(-WIDEST), latest: taiNs(WIDEST) });
 });
 
-test('a fault is dated by the epoch that it ended, until what came after it was looked at', (t) => {
+test('a fault is dated by the epoch that it ended, until the next epoch has been observed', (t) => {
   const known = new LastKnownTime();
   const tai = 1_000n * NS_PER_S;
   known.update(reading(1n, 1, tai));

@@ -25,7 +25,7 @@ function approve(cluster: SmallCluster): void {
   });
 }
 
-test('another list than the approved one: no measurement, no certificate; once it is approved the node issues', (t) => {
+test('a node with an unapproved leap-second list neither measures nor certifies, until that list is approved', (t) => {
   const cluster = new SmallCluster(5);
   const clocksServe = (): boolean => cluster.nodes.every(({ clock }) => clock?.state === 'synchronised');
   cluster.until(() => cluster.leader !== undefined && clocksServe(), 30n * S, 'a leader, and time');

@@ -10,7 +10,7 @@ import {
 import { monoNs, NS_PER_S } from '../../../../src/time/types.js';
 import { S, SmallCluster, type SmallNode } from '../../../support/node/small-cluster.js';
 
-test('what is published goes on, however late, is not stalled; what stands still for half a minute is', (t) => {
+test('publication is stalled after half a minute without progress, and not while it is only slow', (t) => {
   const watch = new PublicationMonitor();
   const at = (seconds: number) => monoNs(BigInt(seconds) * NS_PER_S);
   t.false(watch.isStalled(10, 10, at(0)));
@@ -72,7 +72,7 @@ test('while too few members sign a node says so, and who is missing, until they 
   cluster.until(() => !isStalled(), 30n * S, 'the next one is published');
 });
 
-test('a restart of all nodes behind a cut line: the clocks are named, not members that would have to be brought back', (t) => {
+test('after all nodes restart without their reference, the clocks are named as the cause, not missing members', (t) => {
   const cluster = new SmallCluster(9);
   cluster.append(20);
   cluster.run(5n * S);

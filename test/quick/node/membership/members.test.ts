@@ -96,7 +96,7 @@ function stage(node: string, cluster = new Cluster()) {
 const add = (cluster: Cluster) =>
   cluster.order('ada', { command: 'addNode', member: memberOf('n3', 'nagoya') });
 
-test('the network is told of members in force and ordered, each bound to its directory once it is in force', (t) => {
+test('the network knows current and ordered members, each bound to its data directory once it is in force', (t) => {
   const { cluster, keeper, seen } = stage('n1');
   add(cluster);
   keeper.changed();
@@ -137,7 +137,7 @@ test('a leader changes no members while it has a backlog to apply', (t) => {
   t.is(seen.changes.length, 1);
 });
 
-test('the leader brings consensus to what is ordered: it waits for the newcomer, asks once, and asks again later if that failed', (t) => {
+test('the leader proposes an ordered change once the newcomer is ready, and retries later if that fails', (t) => {
   const { cluster, keeper, seen, answered } = stage('n1');
   add(cluster);
   keeper.advance();
@@ -187,7 +187,7 @@ test('a replacement that was withdrawn too late comes into force when it is orde
   t.false(cluster.authority.membership().pending);
 });
 
-test('who is withdrawn when consensus has taken it in is heard until it is let go, also by a node that starts meanwhile', (t) => {
+test('a node that is withdrawn after consensus added it is heard until consensus removes it, also after a restart', (t) => {
   const cluster = raised();
   add(cluster);
   cluster.configure(['n1', 'n2', 'w1', 'n3'], [], ['n1', 'n2', 'w1']);
@@ -217,7 +217,7 @@ test('a change in force is attested with the first checkpoint that states it, on
   t.deepEqual(seen.attested, [1]);
 });
 
-test('a removed node stays for a farewell and then leaves, by its own log or by the word of two', (t) => {
+test('a removed node stays briefly and then stops, on the evidence of its own log or of two peers', (t) => {
   const applied = stage('n2');
   applied.cluster.order('ada', {
     command: 'replaceNode',
@@ -243,7 +243,7 @@ test('a removed node stays for a farewell and then leaves, by its own log or by 
   t.deepEqual(told.keeper.unready(), ['NODE_REMOVED']);
 });
 
-test('an empty directory under a known name is told so once and ends; with a log it is not believed', (t) => {
+test('a node with an empty directory under a known name stops when a peer says so, but one with a log does not', (t) => {
   const holds = stage('n2');
   holds.refuse('n1', 'DIRECTORY_UNKNOWN');
   t.deepEqual(holds.seen.emptied, []);
@@ -255,7 +255,7 @@ test('an empty directory under a known name is told so once and ends; with a log
   t.regex(empty.seen.emptied[0] ?? '', /taactl node replace/);
 });
 
-test('who nobody ordered says so now and then, not at every refusal', (t) => {
+test('a node that nobody has added logs that occasionally, not at every refusal', (t) => {
   const stranger = stage('x9');
   stranger.refuse('n1', 'NOT_A_MEMBER');
   stranger.refuse('n2', 'NOT_A_MEMBER');
@@ -287,7 +287,7 @@ const recovered = (cluster: Cluster): void => {
   cluster.configure(['n1']);
 };
 
-test('who joined while this node was away is heard by its own proof, as long as nobody leads whom the log knows', (t) => {
+test('a member that joined while this node was away is accepted by its own proof, while no known member leads', (t) => {
   const away = stage('w1');
   const members = (): readonly string[] =>
     away.seen.directories.at(-1)?.members.map(({ node }) => node) ?? [];
@@ -348,7 +348,7 @@ test('one peer stops a removed node if it can prove the removal: at once, and no
   t.true(keeper.isRemoved);
 });
 
-test('a lost node that comes back after a recovery ends by the word of one peer, whatever its majority did meanwhile', (t) => {
+test('a lost node that returns after a recovery stops on the proof of one peer, whatever its majority did meanwhile', (t) => {
   const back = stage('n2');
   back.show('n1', history(recovered));
   t.regex(

@@ -10,7 +10,7 @@ import { S, SmallCluster, type SmallNode } from '../../../support/node/small-clu
 
 const statusOf = (node: SmallNode): ReturnType<AdminBackend['status']> => doorsOf(node).admin.status();
 
-test('a node whose disk lost what it had acknowledged is to be replaced: its leader and it itself say so, once each', (t) => {
+test('a node that lost acknowledged entries is reported for replacement, once by its leader and once by itself', (t) => {
   // Its ledger begins anew from the log: one that knew more than the log would not let it start.
   const cluster = new SmallCluster(51, { ledgerSync: durNs(3600n * S) });
   cluster.append(60, 2);
@@ -51,7 +51,7 @@ test('a node that comes back with an older copy of its directory is told what it
   );
 });
 
-test('a learner that stays behind is told once, however often consensus finds it so', (t) => {
+test('a lagging learner is reported only once', (t) => {
   const told: string[] = [];
   const watch = new ParticipantMonitor('n1', {
     notify: ({ severity, code, message }) => told.push(`${severity} ${code} ${message}`),

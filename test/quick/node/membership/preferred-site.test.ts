@@ -31,7 +31,7 @@ test('leadership moves to the preferred site, and returns there when its node is
   t.true(leads(), 'it has no reason to go');
 });
 
-test('a preferred node whose clock tells no time is not handed leadership, which it would only hand back', (t) => {
+test('a preferred node does not become leader while its clock serves no time', (t) => {
   const { cluster, preferred } = preferring(52);
   cluster.kill(preferred);
   preferred.host.reachable = false;

@@ -206,7 +206,7 @@ test('a witness is staged to become one', (t) => {
   t.like(learner, { kind: 'staging', becomes: { kind: 'witness', replaces: null } });
 });
 
-test('whoever leads next goes on: every answer, carried out, needs no other', (t) => {
+test('any leader can continue a change of members, and each step is needed only once', (t) => {
   for (const [story, now, members, seen] of stories) {
     const step = nextRaftStep(now, members, null, seen);
     if (step.kind !== 'change') continue;

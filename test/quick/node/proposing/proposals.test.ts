@@ -61,7 +61,7 @@ test('behind a stuck disk, proposals beyond the limit are refused at once', (t) 
   t.is(bench.asked.length, 5, 'there is room again');
 });
 
-test('a proposal times out when it was said to, though consensus does not know yet', (t) => {
+test('a proposal times out at its deadline, even if consensus has not decided', (t) => {
   const bench = new Bench();
   bench.submit();
   bench.run(10 * S);
@@ -71,7 +71,7 @@ test('a proposal times out when it was said to, though consensus does not know y
   t.is(bench.asked.length, 1, 'nothing is proposed for somebody who no longer waits');
 });
 
-test('what was refused is proposed again, ever more rarely, until its timeout ends', (t) => {
+test('a refused proposal is retried with backoff until its timeout', (t) => {
   const bench = new Bench();
   const at: number[] = [];
   bench.submit();
@@ -101,7 +101,7 @@ test('a proposal that was only ever refused as overloaded is reported so, not as
   t.is(answers('overloaded', 'notLeader'), 'unknown', 'there is another reason now');
 });
 
-test('what may have been committed is not proposed again before this node has applied all that was', (t) => {
+test('a proposal that may have been committed is not retried before this node has applied all committed entries', (t) => {
   const bench = new Bench();
   const reads: ((result: ReadResult) => void)[] = [];
   bench.readIndex = (done) => void reads.push(done);
@@ -121,7 +121,7 @@ test('what may have been committed is not proposed again before this node has ap
   t.deepEqual([reads.length, bench.asked.length], [3, 2], 'it was committed, and is not proposed again');
 });
 
-test('an answer ends the wait once', (t) => {
+test('a proposal is answered only once', (t) => {
   const bench = new Bench();
   bench.submit();
   bench.proposals.applied({ kind: 'accepted', nonce: Uint8Array.of(1), leaf: 7 }, entry(Uint8Array.of(2)));

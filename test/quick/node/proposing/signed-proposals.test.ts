@@ -74,7 +74,7 @@ class Desk {
   }
 }
 
-test('on an idle cluster nothing waits, and what is said in one turn goes together', (t) => {
+test('on an idle cluster commands are not delayed, and those of one turn share an entry', (t) => {
   const desk = new Desk();
   desk.say(1);
   desk.run(0);
@@ -90,7 +90,7 @@ test('on an idle cluster nothing waits, and what is said in one turn goes togeth
   t.deepEqual(desk.told, ['1 accepted', '2 accepted', '3 accepted', '4 accepted']);
 });
 
-test('whoever has sent two entries within 60 ms collects what is said until then, whether they are answered or not', (t) => {
+test('a node that has sent two entries within 60 ms batches further commands until then', (t) => {
   const desk = new Desk();
   for (const number of [1, 2, 3, 4, 5]) {
     desk.say(number);
@@ -116,7 +116,7 @@ test('a long queue is divided between groups, never within one', (t) => {
   );
 });
 
-test('what a node far behind has sealed is too old when it is committed: it seals it again', (t) => {
+test('a lagging node seals a command again if its seal had expired at commit', (t) => {
   const desk = new Desk();
   desk.say(1);
   desk.say(2);
@@ -140,7 +140,7 @@ test('what a node far behind has sealed is too old when it is committed: it seal
   t.deepEqual(alone.told, ['1 accepted']);
 });
 
-test('each has a timeout of its own, and before version 6 an entry of its own', (t) => {
+test('each command has its own timeout, and before version 6 its own entry', (t) => {
   const desk = new Desk();
   desk.version = 5;
   desk.say(1, 2);

@@ -91,7 +91,7 @@ class FakeCluster {
 
 const anomaly = (code: string) => ({ kind: 'clockAnomaly', code, source: '', detail: '' }) as const;
 
-test('with a leader a record is committed at once and nothing is written down', (t) => {
+test('with a leader, a record is committed at once and is not spooled', (t) => {
   const cluster = new FakeCluster();
   cluster.leader = true;
   const spool = cluster.start();
@@ -100,7 +100,7 @@ test('with a leader a record is committed at once and nothing is written down', 
   t.deepEqual(cluster.items, []);
 });
 
-test('without one it waits on disk; soon after it is not called delayed, later it is; the order is kept', (t) => {
+test('without a leader, records wait on disk in order, and are marked as delayed only after a long wait', (t) => {
   const cluster = new FakeCluster();
   const spool = cluster.start();
   spool.record(anomaly('a'));
@@ -116,7 +116,7 @@ test('without one it waits on disk; soon after it is not called delayed, later i
   t.deepEqual(cluster.items, [], 'what is on record is no longer kept');
 });
 
-test('what comes while others wait stands behind them', (t) => {
+test('a new record queues behind those that wait', (t) => {
   const cluster = new FakeCluster();
   const spool = cluster.start();
   spool.record(anomaly('a'));
@@ -127,7 +127,7 @@ test('what comes while others wait stands behind them', (t) => {
   t.deepEqual(cluster.log, ['a', 'b']);
 });
 
-test('a record whose fate is unknown is proposed until it is answered for, and stands once', (t) => {
+test('a record with an unknown outcome is proposed until it is answered, and is recorded once', (t) => {
   const cluster = new FakeCluster();
   cluster.leader = true;
   cluster.deaf = true;
@@ -143,7 +143,7 @@ test('a record whose fate is unknown is proposed until it is answered for, and s
   t.is(spool.length, 0);
 });
 
-test('killed at any point and started again: every record once, in order', (t) => {
+test('after a kill at any point, every spooled record is committed once, in order', (t) => {
   for (let seed = 1; seed <= runs(300); seed++) {
     const random = new Random(seed);
     const cluster = new FakeCluster();
@@ -177,7 +177,7 @@ test('killed at any point and started again: every record once, in order', (t) =
   }
 });
 
-test('what does not fit is counted, also over a restart, and the count is on record', (t) => {
+test('records that do not fit into the spool are counted across restarts, and the count is recorded', (t) => {
   const cluster = new FakeCluster();
   let spool = cluster.start();
   for (let i = 0; i < SPOOL_RECORDS + 100; i++) spool.record(anomaly('x'));
@@ -239,7 +239,7 @@ test('the golden file', (t) => {
   t.deepEqual(new Uint8Array(again), golden);
 });
 
-test('what was appended is there after a start; half an item at the end is not, and does not hide what comes after', async (t) => {
+test('appended records survive a restart, and a torn last one is dropped without hiding later ones', async (t) => {
   const at = path(t);
   const first = new SpoolFile(at);
   t.deepEqual(await load(first), []);
@@ -389,7 +389,7 @@ test.serial('a record that a full disk refuses leaves no descriptor open', async
   await spool.close();
 });
 
-test('every flipped bit ends the reading where it stands; 10^5 random files do not throw', (t) => {
+test('reading a spool stops at any flipped bit, and 10^5 random files do not throw', (t) => {
   const items = [Uint8Array.of(1, 2, 3), Uint8Array.of(4, 5), Uint8Array.of(6)];
   const whole = new Uint8Array(Buffer.concat([Buffer.from('TSP1'), ...items.map(spoolItem)]));
   for (let bit = 32; bit < whole.length * 8; bit++) {

@@ -42,7 +42,7 @@ function entrance(limits = LIMITS) {
   return { arrivals, come, pass };
 }
 
-test('a client that comes alone begins at once', (t) => {
+test('a single client is admitted at once', (t) => {
   const { arrivals, come } = entrance();
   const alone = come();
   t.is(alone.begunAt, 0);
@@ -52,7 +52,7 @@ test('a client that comes alone begins at once', (t) => {
   t.deepEqual(arrivals.counts, { entering: 0, waiting: 0, turnedAway: 0 });
 });
 
-test('beyond the places clients wait in order, and begin as others are in', (t) => {
+test('when all places are taken, clients wait in order and are admitted as places become free', (t) => {
   const { come, pass } = entrance();
   const [first, second, third, fourth] = [come(), come(), come(), come()];
   t.is(third.begunAt, null);
@@ -64,7 +64,7 @@ test('beyond the places clients wait in order, and begin as others are in', (t) 
   t.is(fourth.begunAt, 50);
 });
 
-test('who waits too long is told when to come back, and who hangs up meanwhile keeps nobody waiting', (t) => {
+test('a client that waits too long is told when to retry, and one that disconnects delays nobody', (t) => {
   const { arrivals, come, pass } = entrance();
   const [first] = [come(), come()];
   const [gone, late] = [come(), come()];
@@ -121,7 +121,7 @@ test('a crowd is told to come back one after another, and never later than the l
   t.true(Math.max(...pauses) <= 5_000);
 });
 
-test('all of a crowd that does as it is told gets in', (t) => {
+test('every client of a crowd is admitted if it retries when it is told to', (t) => {
   const { arrivals, come, pass } = entrance({ ...LIMITS, places: 4 });
   let within = 0;
   let outside = Array.from({ length: 300 }, () => ({ backAt: 0 }));

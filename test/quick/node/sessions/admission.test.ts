@@ -11,7 +11,7 @@ const caller = (role: string, name: string, spki: Uint8Array) => ({
   spki,
 });
 
-test('who is registered comes in with the registered role and key only; who is not reads by the word of the CA', (t) => {
+test('a registered person connects only with the registered role and key; an unregistered one may read by certificate', (t) => {
   const { authority } = new Cluster();
   t.is(admissionRefusal(authority, caller('admin', 'ada', keyOf('ada'))), null);
   t.is(admissionRefusal(authority, caller('auditor', 'guest', keyOf('guest'))), null);
@@ -45,7 +45,7 @@ test('a suspension and a new key count from the moment that they are applied', (
   t.is(olaf('second'), null);
 });
 
-test('whoever one person has suspended where two must sign comes in to read and vote, until it is confirmed', (t) => {
+test('a person whose suspension awaits a second signature can still connect to read and vote', (t) => {
   const cluster = new Cluster({ ...genesisOf(), stateMachineVersion: 6 });
   for (const name of ['bob', 'eve']) cluster.order('ada', appoint(name, 'admin'));
   const permits = { signatures: 2, roles: ['admin'] } as const;

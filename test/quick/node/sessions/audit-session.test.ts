@@ -131,7 +131,7 @@ for (const [what, change, reason] of [
   ['a leap second', { taiMinusUtc: 38 }, 'NEAR_LEAP_SECOND'],
   ['a new epoch of the clock', { epoch: 2 }, 'CLOCK_DISRUPTED'],
 ] as const) {
-  test(`${what} between two readings of one measurement gives it up: measure again`, (t) => {
+  test(`${what} between two readings aborts the measurement, which can be repeated`, (t) => {
     const clock = { taiMinusUtc: 37, epoch: 1 };
     const live = liveSession(clock);
     live.session.receive({ kind: 'auditRequest', request: 1 });
@@ -302,7 +302,7 @@ function impatientClient() {
   return { ...live, state, certified, lookedAt };
 }
 
-test('however often a client asks for an outcome, the node waits for it once, and says it once', (t) => {
+test('repeated requests for an outcome cause one wait and one answer', (t) => {
   const { session, said, state, certified, lookedAt } = impatientClient();
   t.is(lookedAt(), 1);
   state.audit = certified;
@@ -315,7 +315,7 @@ test('however often a client asks for an outcome, the node waits for it once, an
   t.is(said.length, before + 2, 'who asks for it again later is told again');
 });
 
-test('for a client that has gone a node waits for nothing', (t) => {
+test('a node stops waiting for outcomes when the client disconnects', (t) => {
   const { session, lookedAt } = impatientClient();
   session.closed();
   t.is(lookedAt(), 0);

@@ -4,7 +4,7 @@ import { monoNs } from '../../../../src/time/types.js';
 
 const S = 1_000_000_000n;
 
-test('who knocks again and again is told once, then once a minute as a number, and again at once after a quiet minute', (t) => {
+test('repeated denials are recorded once, then counted each minute, and recorded at once again after a quiet minute', (t) => {
   let now = 0n;
   const told: string[] = [];
   const denials = new Denials(

@@ -7,7 +7,7 @@ import { NodeCommands } from '../../../../src/node/proposing/node-commands.js';
 import { durNs, monoNs } from '../../../../src/time/types.js';
 import { factsOf } from '../../../support/authority/cluster.js';
 
-test('a node knows what it measured until the audit has its outcome, and what was never applied for a day', (t) => {
+test('a node remembers its measurement until the audit ends, or for a day if it is never applied', (t) => {
   const DAY = 86_400_000_000_000n;
   let now = 0n;
   const measured = new OwnMeasurements(() => monoNs(now));

@@ -81,7 +81,7 @@ test('each notice is sent once in a session, and one acknowledgement at a time s
   t.deepEqual(sent, [3, 5, 8, 9]);
 });
 
-test('what concerns everybody is not told to thousands of clients at the same moment', (t) => {
+test('a notice to everybody is not sent to thousands of clients at the same moment', (t) => {
   const leaves: number[] = [];
   const { session, sent, later } = stage(leaves);
   leaves.push(4);

@@ -11,7 +11,7 @@ const membersOf = (spans: readonly Span[]): ReadonlySet<bigint> =>
     spans.flatMap(({ from, to }) => Array.from({ length: Number(to - from) }, (_, i) => from + BigInt(i))),
   );
 
-test('spans that are added in any order, and taken from others', (t) => {
+test('spans can be added in any order, and subtracted from others', (t) => {
   const random = new Random(7);
   const some = (): Span[] => {
     const spans: Span[] = [];

@@ -39,7 +39,7 @@ test('small messages go through at once, and memory counts until they have left'
   t.is(queue.bytes, 0);
 });
 
-test('only so much is handed over at a time; the rest follows as it leaves, in order', (t) => {
+test('a lane hands over a limited amount at a time, and the rest follows in order', (t) => {
   const sink = new SlowSink();
   const queue = new LaneQueue(sink, limits, atOnce);
   for (let mark = 0; mark < 5; mark += 1) queue.push(bytes(200_000, mark));
@@ -51,7 +51,7 @@ test('only so much is handed over at a time; the rest follows as it leaves, in o
   );
 });
 
-test('what waited follows in a later turn, so that other sockets are served in between', (t) => {
+test('queued messages follow in a later turn, so that other sockets are served in between', (t) => {
   const turns: (() => void)[] = [];
   const sink = new SlowSink();
   const queue = new LaneQueue(sink, limits, (task) => turns.push(task));

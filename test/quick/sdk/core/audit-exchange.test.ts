@@ -61,7 +61,7 @@ test('a node to which the line has become too slow for audits is left for anothe
   t.is(states.lastIndexOf(false), states.indexOf(true) - 1, 'nor did it close meanwhile');
 });
 
-test('a TSA that no node can judge does not go round among them', (t) => {
+test('a TSA that no node can judge does not keep switching nodes', (t) => {
   const { cluster, tsa } = scene();
   cluster.verdict = () => ({
     verdict: 'inconclusive',

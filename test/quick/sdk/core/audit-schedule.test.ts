@@ -9,7 +9,7 @@ const at = (seconds: number) => monoNs(BigInt(seconds) * S);
 const statement = new Uint8Array(1);
 const policy = { ...usual, lease: durNs(60n * S) };
 
-test('an outcome that was waited for in vain is waited for longer elsewhere: all nodes may have become slow', (t) => {
+test('after an outcome has timed out, the client waits longer at the next node', (t) => {
   const course = new AuditSchedule(null, at(0));
   const first = course.begin(0, policy, at(0));
   course.signed(statement, at(0));

@@ -175,7 +175,7 @@ for (const { way, closes, code, reopens } of ways) {
   });
 }
 
-test('a tick that is read late is not taken for a clock that falls behind', (t) => {
+test('a late tick is not mistaken for a clock that falls behind', (t) => {
   const story = new Story().opened();
   story.runs(19n * CADENCE);
   // The process loses the processor right before it reads the clocks; the next tick is due at once, and one comes 1 ms early.
@@ -197,7 +197,7 @@ test('an audit requested before distributed time contradicted itself opens nothi
   t.true(story.audit());
 });
 
-test('it is closed at every start: an audit without a confirmation that no stop stands opens nothing', (t) => {
+test('the interlock starts closed, and a pass opens it only after a node confirms that no stop stands', (t) => {
   const story = new Story();
   t.is(story.state(), 'NOT_CONFIRMED');
   t.false(story.audit());
@@ -331,7 +331,7 @@ test('where the platform has no uptime, a frozen program is still noticed', (t) 
   t.is(interlock.takeJump(), null, 'it is told once');
 });
 
-test('close is for good', (t) => {
+test('a closed client never opens its interlock again', (t) => {
   const story = new Story().opened();
   story.interlock.finish();
   t.is(story.state(), 'CLIENT_CLOSED');
@@ -349,7 +349,7 @@ interface Model {
 
 const allowed = ({ stop, confirmed, disagrees }: Model): boolean => confirmed && !stop && !disagrees;
 
-test('whatever happens in whatever order, it opens only by a pass of this epoch with no stop standing', (t) => {
+test('in any order of events, the interlock opens only by a pass of this epoch without a stop', (t) => {
   for (let seed = 1; seed <= runs(300); seed += 1) {
     const random = new Prng(seed);
     const stored: StoredStop = random.chance(0.2)

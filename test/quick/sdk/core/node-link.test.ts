@@ -128,7 +128,7 @@ test('a healthy session is not left for a nearer node that no longer answers', (
   t.deepEqual(tsa.errors(), ['SESSION_ENDED', 'SESSION_ENDED'], 'of the two restarts');
 });
 
-test('the node of the session is not nearer than itself', (t) => {
+test('the client does not switch to the node that it already uses', (t) => {
   const endpoints = new Endpoints(['n1', 'n2'], () => 0);
   for (let i = 0; i < 3; i += 1) {
     // The path was slow, and is not any more.

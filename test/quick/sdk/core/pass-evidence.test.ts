@@ -46,7 +46,7 @@ test('a pass without a receipt opens nothing', (t) => {
   t.is(tsa.state, 'VERIFICATION_FAILED');
 });
 
-test('no permission without evidence on disk', (t) => {
+test('a TSA gets no permission until its evidence is on disk', (t) => {
   const { cluster, tsa } = scene();
   tsa.diskFails = true;
   run(cluster, 3n * S);
@@ -111,7 +111,7 @@ test('a write that fails while the client is closed is tried once more, and not 
   t.is(tried, 2);
 });
 
-test('who closes the client while the disk is full is told how many certificates are given up, and how to get them', (t) => {
+test('closing the client on a full disk reports how many certificates are dropped, and how to fetch them', (t) => {
   const { cluster, tsa } = scene();
   run(cluster, 2n * S);
   const stored = tsa.certificates.length;
@@ -129,7 +129,7 @@ test('who closes the client while the disk is full is told how many certificates
   t.true(last?.detail.includes('taactl cert get d1 SEQUENCE'));
 });
 
-test('a disk that stays full costs memory for a thousand certificates, and then the oldest', (t) => {
+test('while the disk is full, a thousand certificates are kept in memory, and then the oldest are dropped', (t) => {
   const tried: number[] = [];
   const queue = new CertificateQueue(({ sequence }) => tried.push(sequence));
   const pass = (sequence: number): PendingPass => ({ certificate: { sequence } }) as PendingPass;

@@ -59,7 +59,7 @@ test('a TSA that waits for the outcome of its audit wakes up rarely', (t) => {
   t.true(ticks <= 10, `${ticks} times`);
 });
 
-test('a TSA at rest looks once a second, and still hears at once of a jump and of the end of its lease', (t) => {
+test('an idle TSA wakes once a second, and still notices a jump or the end of its lease at once', (t) => {
   const { cluster, tsa } = scene();
   cluster.policy = rarelyAudited;
   run(cluster, 5n * S);
@@ -113,7 +113,7 @@ test('after close nothing is issued or sent any more', (t) => {
   t.true(cluster.node('n1').heard.length <= heard + 1);
 });
 
-test('through any order of faults it never issues while a stop stands or beyond a lease', (t) => {
+test('under any sequence of faults, a TSA never issues during a stop or beyond its lease', (t) => {
   let issued = 0;
   for (let seed = 1; seed <= runs(40); seed += 1) {
     const random = new Prng(seed);

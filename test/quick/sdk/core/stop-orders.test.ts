@@ -5,7 +5,7 @@ import { NS_PER_MS } from '../../../../src/time/types.js';
 import { rarelyAudited, scene } from '../../../support/sdk/scene.js';
 import { MS, S, VirtualTsa, run } from '../../../support/sdk/virtual-cluster.js';
 
-test('a stop that only its node knows of, since it has no quorum, is not lifted by going elsewhere', (t) => {
+test('a stop that only a node without quorum knows is not lifted by switching nodes', (t) => {
   const { cluster, tsa } = scene();
   run(cluster, 2n * S);
   const node = cluster.node('n1');

@@ -99,7 +99,7 @@ test('the history is kept in files, found again, and made again where one is mis
   t.deepEqual([damaged.wanted, damaged.newest, readdirSync(directory)], [0, null, []]);
 });
 
-test('each question is answered from the leaves that come with it, whatever came with the one before', (t) => {
+test('each query is answered from its own leaves, independently of the previous one', (t) => {
   const history = new History(join(temporaryDirectory(), 'history'), STRETCH);
   const seen = (end: number): number | undefined =>
     history.query(leaves.slice(history.wanted, end), (stretches) =>

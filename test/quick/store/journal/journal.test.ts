@@ -62,7 +62,7 @@ async function fiveBatches(): Promise<{ path: string; file: string; starts: read
   return { path, file: files(path)[0] ?? '', starts: [...starts, at] };
 }
 
-test('a last batch of which a crash left any sectors is there as a whole or not at all', async (t) => {
+test('a last batch that a crash tore is recovered whole or not at all', async (t) => {
   const { path, file, starts } = await fiveBatches();
   const [begin = 0, end = 0] = starts.slice(-2);
   const whole = readFileSync(file);
@@ -96,7 +96,7 @@ test('a last batch of which a crash left any sectors is there as a whole or not 
   }
 });
 
-test('a flipped bit makes a loss that is told, a value that its reader can check, or nothing', async (t) => {
+test('a flipped bit is reported as a loss, detected by the value’s reader, or harmless', async (t) => {
   const { path, file, starts } = await fiveBatches();
   const whole = readFileSync(file);
   const expected = await contents(await look(path));
@@ -125,7 +125,7 @@ test('a flipped bit makes a loss that is told, a value that its reader can check
   t.true(counts.loss > 100 && counts.value > 50 && counts.last > 20 && counts.nothing > 0);
 });
 
-test('a missing file is a loss until it is settled, and the next one is told again', async (t) => {
+test('a missing file is reported as a loss until it is settled, and a later loss is reported again', async (t) => {
   const path = join(temporaryDirectory(), 'journal');
   /** Too much to be written again by the next one. */
   const life = async (key: string): Promise<void> => {
@@ -160,7 +160,7 @@ test('a missing file is a loss until it is settled, and the next one is told aga
   await store.close();
 });
 
-test('a last batch that only the memory of the system holds is on disk before anybody builds on it', async (t) => {
+test('a last batch that is only in the page cache is synced before it is used', async (t) => {
   for (const before of [0, 100_000]) {
     const path = join(temporaryDirectory(), 'journal');
     const life = async (act: (store: KeyValueStore) => Promise<void>): Promise<void> => {
@@ -200,7 +200,7 @@ test('a lost batch that only a torn one behind it shows is a loss at every start
   }
 });
 
-test('lives that end soon leave few files, whatever they have written', async (t) => {
+test('many short runs leave few journal files', async (t) => {
   const path = join(temporaryDirectory(), 'journal');
   const expected: Record<string, string> = {};
   for (let life = 0; life < 16; life++) {
@@ -238,7 +238,7 @@ test('a value that was written again, because its file went, is still older than
   });
 });
 
-test('files are given up from the front and written again; what they held before is not taken for frames', async (t) => {
+test('the oldest journal files are reused, and their old contents are not read as frames', async (t) => {
   const path = join(temporaryDirectory(), 'journal');
   let store = await open(path);
   await store.batch([put('A small', 'value'), put('A small one', 'that changes')], true);
@@ -319,7 +319,7 @@ test('a value that holds a frame is not taken for one, also behind damage', asyn
   await again.close();
 });
 
-test('whoever reads beside a writer sees one moment, and is told when its files were given up', async (t) => {
+test('a reader beside a writer sees one consistent moment, and fails if its files were reused', async (t) => {
   const path = join(temporaryDirectory(), 'journal');
   const writer = await open(path);
   const value = randomBytes(1 << 20);

@@ -61,13 +61,13 @@ test('no flipped bit, missing byte or false claim of a compressed bundle passes'
   t.is(unsealBundle(key, seal(key, new Uint8Array(), 2)), null);
 });
 
-test('a bundle that is not full is refused, and so is one that is stored', async (t) => {
+test('a partial bundle is refused, both when written and when read', async (t) => {
   const key = bundleKey(0);
   await t.throwsAsync(sealBundle(key, [Uint8Array.of(1)], true), { instanceOf: RangeError });
   t.is(unsealBundle(key, seal(key, Uint8Array.of(0, 1, 5))), null);
 });
 
-test('golden: a compressed bundle of records, which takes a third of its room', (t) => {
+test('the golden compressed bundle reads back, and has a third of its raw size', (t) => {
   const story = decode(file('version-5/random.cbor')) as CborMap;
   const leaves = (story.get('records') as Uint8Array[]).slice(0, TILE_WIDTH);
   const value = file('store/compressed-bundle');

@@ -12,7 +12,7 @@ function note(size: number, members: number): Uint8Array {
   return Buffer.from(`${text}\n\u2014 c1/log ${Buffer.alloc(68).toString('base64')}\n`);
 }
 
-test('whatever was published and synced when: each record stays proven, by the same members and seconds later at most', (t) => {
+test('after redundant checkpoints are removed, each record is still proven by the same members, at most seconds later', (t) => {
   const random = new Random(5);
   for (let round = 0; round < 300; round++) {
     const spare = new RedundantCheckpoints();
@@ -42,7 +42,7 @@ test('whatever was published and synced when: each record stays proven, by the s
   }
 });
 
-test('a steady stream of them leaves one for each ten seconds', (t) => {
+test('a steady stream of checkpoints leaves one for each ten seconds', (t) => {
   const spare = new RedundantCheckpoints();
   let left = 0;
   for (let second = 0; second < 600; second++) {
@@ -53,7 +53,7 @@ test('a steady stream of them leaves one for each ten seconds', (t) => {
   t.is(left, 60);
 });
 
-test('what is no checkpoint stays', (t) => {
+test('a value that is not a checkpoint is never removed', (t) => {
   const spare = new RedundantCheckpoints();
   spare.add(1, Uint8Array.of(1), 0);
   spare.add(2, note(2, 0), 0);

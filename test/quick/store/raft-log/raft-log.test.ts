@@ -35,7 +35,7 @@ const run = (firstIndex: number, inTerm: number): { firstIndex: LogIndex; term: 
   term: term(inTerm),
 });
 
-test('an empty log, then entries with their hard state, found again after reopening', async (t) => {
+test('entries and hard state that were written to an empty log survive reopening', async (t) => {
   const path = temporaryDirectory();
   let node = await openNode(path, engine);
   t.deepEqual(await loaded(node.log), {

@@ -167,7 +167,7 @@ for (const [met, meet] of [
   });
 }
 
-test('a batch that the journal has lost is fetched again, whatever stood in it', async (t) => {
+test('a batch that the journal has lost is fetched again, whatever it contained', async (t) => {
   const path = await build();
   loseBatch(path, 40);
   let node = await openSuspect(path, engine, {});

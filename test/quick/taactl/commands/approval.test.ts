@@ -118,7 +118,7 @@ test('an order that was given before the cluster had a time is not said to wait 
   t.is(waitsUntilText(1_798_761_637_000_000_000n), '2027-01-01T00:00:00.000000000Z');
 });
 
-test('two administrators who must both sign are one lost key away from the end of all orders', (t) => {
+test('taactl warns that one lost key ends all orders if both of two administrators must sign', (t) => {
   const admin = (name: string): Person => ({
     name,
     role: 'admin',

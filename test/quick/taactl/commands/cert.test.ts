@@ -36,7 +36,7 @@ function certificateFile(name: string, facts: TimeAuditStatement): string {
   return file;
 }
 
-test('how it was confirmed, what the other nodes said, and what the monitors said of the reference', async (t) => {
+test('a certificate is shown with its confirmation, and the verdicts of peers and monitors', async (t) => {
   const { clock } = confirmedStatement;
   const monitored = { ...confirmedStatement, clock: { ...clock, unmonitored: false } };
   const { code, out } = await taactl(['cert', 'show', certificateFile('confirmed.p7m', monitored)]);
@@ -50,7 +50,7 @@ test('how it was confirmed, what the other nodes said, and what the monitors sai
   });
 });
 
-test('a certificate from before it was stated says so; without monitors nobody could suspect the reference', async (t) => {
+test('an older certificate is shown as stating no confirmation, and one without monitors as unmonitored', async (t) => {
   const { out } = await taactl(['cert', 'show', certificateFile('before.p7m', statement)]);
   t.regex(out, /clock confirmed by +not stated/);
   const alone = await taactl(['cert', 'show', certificateFile('alone.p7m', confirmedStatement)]);

@@ -49,7 +49,7 @@ test('monitors never steer: whether one is right or 300 ms wrong, what is publis
   t.is(published(0n), published(300n * NS_PER_MS));
 });
 
-test('a monitor’s own comparison is told, with its role', (t) => {
+test('a comparison with a monitor is reported with its role', (t) => {
   const world = watched(false);
   world.server('ptb').error = 2n * NS_PER_MS;
   world.run(10n * NS_PER_S);
@@ -67,7 +67,7 @@ test('a monitor’s own comparison is told, with its role', (t) => {
   }
 });
 
-test('unmonitored is what a reading says when no monitor was heard lately', (t) => {
+test('a reading is marked unmonitored when no monitor has answered recently', (t) => {
   const world = watched(true);
   t.true(world.runUntil(() => world.reading().state === 'synchronised'));
   world.run(2n * NS_PER_S);
@@ -77,7 +77,7 @@ test('unmonitored is what a reading says when no monitor was heard lately', (t) 
   t.true(world.reading().unmonitored);
 });
 
-test('the reference looks wrong to three authenticated monitors that agree: confirmed, and the clock is quarantined', (t) => {
+test('three authenticated monitors that agree against the reference quarantine the clock', (t) => {
   const world = watched(true);
   // They agree with each other, not with the reference: the reference is 50 ms off, from the start, in silence.
   world.server().error = 50n * NS_PER_MS;
@@ -126,7 +126,7 @@ test('unauthenticated monitors, or two, or three that do not agree, raise suspic
   }
 });
 
-test('suspicion is told once, and once more when it has passed', (t) => {
+test('a suspicion is reported once, and again when it ends', (t) => {
   const world = watched(true);
   world.server('ptb').error = 90n * NS_PER_MS;
   world.run(10n * NS_PER_S);
@@ -135,7 +135,7 @@ test('suspicion is told once, and once more when it has passed', (t) => {
   t.deepEqual(codes(world), ['referenceSuspected', 'referenceCleared']);
 });
 
-test('a reference that demands to be asked less is asked less, and a denial ends the questions', (t) => {
+test('a reference that sends RATE is polled less often, and one that sends DENY is no longer polled', (t) => {
   const world = new SimulatedWorld({ seed: 2 });
   t.true(world.runUntil(() => world.reading().state === 'synchronised'));
   const server = world.server();
@@ -152,7 +152,7 @@ test('a reference that demands to be asked less is asked less, and a denial ends
   t.is(world.discipline.memory().sources['nict']?.backOff.notBefore['192.0.2.1'] !== undefined, true);
 });
 
-test('a suspend of the host disrupts at once; a stepped wall clock is only told', (t) => {
+test('a suspend of the host disrupts the clock at once; a step of the wall clock is only reported', (t) => {
   const world = new SimulatedWorld({ seed: 2 });
   t.true(world.runUntil(() => world.reading().state === 'synchronised'));
   world.input({ kind: 'wallStepped', byNs: 5n });
@@ -204,7 +204,7 @@ test('an exchange during which the host slept says nothing about the time after'
   t.true(earliest <= world.truth && world.truth <= latest);
 });
 
-test('an oscillator that runs 300 ppm off is called absurd and waits for an operator', (t) => {
+test('an oscillator that is 300 ppm off is marked as absurd, and the clock waits for an operator', (t) => {
   const world = new SimulatedWorld({
     seed: 6,
     profile: { rhoColdPpb: 1_000_000n, rhoFloorPpb: 500_000n },
@@ -222,7 +222,7 @@ test('an oscillator that runs 300 ppm off is called absurd and waits for an oper
   t.true(world.runUntil(() => world.reading().state === 'synchronised'));
 });
 
-test('a budget that is used up is told once, and polling waits', (t) => {
+test('an exhausted polling budget is reported once, and polling waits', (t) => {
   const world = new SimulatedWorld({
     seed: 6,
     profile: { budgetPerHour: 60, budgetBurst: 20, budgetStartShare: 4, pollNs: 100n * NS_PER_MS },
@@ -235,7 +235,7 @@ test('a budget that is used up is told once, and polling waits', (t) => {
   t.true(answers <= 20 + 6, `${answers} answers in five minutes`);
 });
 
-test('three votes of three operators confirm; of two operators, of two rounds, or unauthenticated they do not', (t) => {
+test('a fault is confirmed only by authenticated votes of three operators in one round', (t) => {
   const view = (name: string, part: Partial<MonitorView> = {}): MonitorView => ({
     name,
     operator: name,
