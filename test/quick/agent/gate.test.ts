@@ -202,7 +202,7 @@ test('a wrong token is found in BER, in Base64 and behind any HTTP status', asyn
   }
 });
 
-test("the gate passes a rejection by the TSA, and withholds a response that it cannot check", async (t) => {
+test('the gate passes a rejection by the TSA, and withholds a response that it cannot check', async (t) => {
   const { scene, stamp } = await setUp(t);
   const rejection = Buffer.from(sequence(sequence(integer(2))));
   scene.answer = (response) => response.end(rejection);

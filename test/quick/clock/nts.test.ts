@@ -455,24 +455,27 @@ ntsTest('of two NTS servers under one name, the one that gave the keys is asked'
   t.is(asked.at(-1), '127.0.0.2');
 });
 
-ntsTest('an NTS server with an untrusted certificate gives no keys, and is reported once with the reason', async (t) => {
-  const [server, other] = [await chronydServer(t, true), await chronydServer(t, true)];
-  const { events, authenticated } = await watched(t, server, other.certificate);
-  const trouble = (): ClockEvent[] =>
-    events.filter((e) => e.kind === 'anomaly' && e.code === 'keysNotEstablished');
-  await until('told', () => trouble().length > 0);
-  const [told] = trouble();
-  t.regex(
-    told?.kind === 'anomaly' ? told.detail : '',
-    /certificate.*check nts\.server, nts\.port and nts\.ca/,
-  );
-  await until(
-    'the reference is not concerned',
-    () => events.filter((e) => e.kind === 'comparison').length >= 8,
-  );
-  t.is(trouble().length, 1);
-  t.is(authenticated(), 0);
-});
+ntsTest(
+  'an NTS server with an untrusted certificate gives no keys, and is reported once with the reason',
+  async (t) => {
+    const [server, other] = [await chronydServer(t, true), await chronydServer(t, true)];
+    const { events, authenticated } = await watched(t, server, other.certificate);
+    const trouble = (): ClockEvent[] =>
+      events.filter((e) => e.kind === 'anomaly' && e.code === 'keysNotEstablished');
+    await until('told', () => trouble().length > 0);
+    const [told] = trouble();
+    t.regex(
+      told?.kind === 'anomaly' ? told.detail : '',
+      /certificate.*check nts\.server, nts\.port and nts\.ca/,
+    );
+    await until(
+      'the reference is not concerned',
+      () => events.filter((e) => e.kind === 'comparison').length >= 8,
+    );
+    t.is(trouble().length, 1);
+    t.is(authenticated(), 0);
+  },
+);
 
 test('NTS is refused for a reference, with the remedy', async (t) => {
   const reference = await startReferenceServer();

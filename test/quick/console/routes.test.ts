@@ -94,16 +94,19 @@ for (const role of ['admin', 'subscriber'] as const)
     },
   );
 
-test.serial('evidence is verified against the genesis that the person gave, not that of the node', async (t) => {
-  const node = await nodeOf(t, world);
-  const moment = { device, at: label(world.cluster.now - 90n * S) };
-  const under = async (genesis: Uint8Array | null) =>
-    (await consoleOf(t, world, node, 'auditor', genesis)).ask(evidenceApi.evidence, moment);
-  t.like(await under(null), { isOwnGenesis: false, answer: 'provisional' });
-  t.like(await under(world.genesisFile), { isOwnGenesis: true, answer: 'provisional' });
-  const another = new Uint8Array(readFileSync(fixture('formats/bracket-genesis.cbor')));
-  t.is(await refusalOf(under(another)), 'failed PROOF_INVALID');
-});
+test.serial(
+  'evidence is verified against the genesis that the person gave, not that of the node',
+  async (t) => {
+    const node = await nodeOf(t, world);
+    const moment = { device, at: label(world.cluster.now - 90n * S) };
+    const under = async (genesis: Uint8Array | null) =>
+      (await consoleOf(t, world, node, 'auditor', genesis)).ask(evidenceApi.evidence, moment);
+    t.like(await under(null), { isOwnGenesis: false, answer: 'provisional' });
+    t.like(await under(world.genesisFile), { isOwnGenesis: true, answer: 'provisional' });
+    const another = new Uint8Array(readFileSync(fixture('formats/bracket-genesis.cbor')));
+    t.is(await refusalOf(under(another)), 'failed PROOF_INVALID');
+  },
+);
 
 test.serial(
   'with roots, a subscriber sees the outside time-stamp on its evidence, and gets its file',

@@ -49,14 +49,17 @@ withOpenssl('a passphrase that is not ASCII opens a PKCS#12 file with AES', (t) 
   }
 });
 
-withOpenssl('a passphrase is the same with composed or decomposed accents, and with a byte order mark', (t) => {
-  const apart = 'café'.normalize('NFD');
-  const file = exported('café');
-  t.notThrows(() => readPkcs12(file, Buffer.from(apart), 'a.p12'));
-  t.notThrows(() => readPkcs12(file, Buffer.from('\ufeffcafé'), 'a.p12'));
-  t.notThrows(() => readPkcs12(file, Buffer.from('\ufeffcafé\r\n', 'utf16le'), 'a.p12'));
-  t.notThrows(() => readPkcs12(exported(apart), Buffer.from('café'), 'a.p12'));
-});
+withOpenssl(
+  'a passphrase is the same with composed or decomposed accents, and with a byte order mark',
+  (t) => {
+    const apart = 'café'.normalize('NFD');
+    const file = exported('café');
+    t.notThrows(() => readPkcs12(file, Buffer.from(apart), 'a.p12'));
+    t.notThrows(() => readPkcs12(file, Buffer.from('\ufeffcafé'), 'a.p12'));
+    t.notThrows(() => readPkcs12(file, Buffer.from('\ufeffcafé\r\n', 'utf16le'), 'a.p12'));
+    t.notThrows(() => readPkcs12(exported(apart), Buffer.from('café'), 'a.p12'));
+  },
+);
 
 withOpenssl('a wrong passphrase and a wrong file are told apart', (t) => {
   const says = (file: Uint8Array, passphrase: string, message: RegExp) =>

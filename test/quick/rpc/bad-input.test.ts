@@ -87,25 +87,28 @@ test.serial('malformed bytes end a session, and its stream only', async (t) => {
   t.false(answer instanceof RpcError);
 });
 
-test.serial('random bytes on every method get a documented error reason, and the node keeps running', async (t) => {
-  const fake = await startFake(t, { lab: { append: (_records, done) => done({ firstLeaf: 0 }) } });
-  const random = new Random(20261124);
-  const admin = rawClient(t, fake, 'administration', 'admin');
-  const methods = ['GetStatus', 'SubmitCommand', 'ListClients', 'GetClock'].map(
-    (name) => `/taa.v1.AdminService/${name}`,
-  );
-  for (let round = 0; round < 60; round += 1) {
-    const answer = await unaryRaw(admin, random.pick(methods), Buffer.from(random.bytes(random.below(64))));
-    if (answer instanceof RpcError) t.not(answer.reason, 'INTERNAL', answer.message);
-  }
-  for (let round = 0; round < 10; round += 1) {
-    const stream = admin.makeBidiStreamRequest('/taa.v1.LabService/Append', bytes, bytes);
-    stream.write(Buffer.from(random.bytes(1 + random.below(64))));
-    stream.end();
-    t.not((await endOf(stream))?.reason, 'INTERNAL');
-  }
-  t.false((await unaryRaw(admin, '/taa.v1.AdminService/GetStatus', Buffer.alloc(0))) instanceof RpcError);
-});
+test.serial(
+  'random bytes on every method get a documented error reason, and the node keeps running',
+  async (t) => {
+    const fake = await startFake(t, { lab: { append: (_records, done) => done({ firstLeaf: 0 }) } });
+    const random = new Random(20261124);
+    const admin = rawClient(t, fake, 'administration', 'admin');
+    const methods = ['GetStatus', 'SubmitCommand', 'ListClients', 'GetClock'].map(
+      (name) => `/taa.v1.AdminService/${name}`,
+    );
+    for (let round = 0; round < 60; round += 1) {
+      const answer = await unaryRaw(admin, random.pick(methods), Buffer.from(random.bytes(random.below(64))));
+      if (answer instanceof RpcError) t.not(answer.reason, 'INTERNAL', answer.message);
+    }
+    for (let round = 0; round < 10; round += 1) {
+      const stream = admin.makeBidiStreamRequest('/taa.v1.LabService/Append', bytes, bytes);
+      stream.write(Buffer.from(random.bytes(1 + random.below(64))));
+      stream.end();
+      t.not((await endOf(stream))?.reason, 'INTERNAL');
+    }
+    t.false((await unaryRaw(admin, '/taa.v1.AdminService/GetStatus', Buffer.alloc(0))) instanceof RpcError);
+  },
+);
 
 test.serial(
   'a message over 128 KiB of a client is refused with the limit; far over it, the transport refuses it',

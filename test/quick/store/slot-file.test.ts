@@ -79,41 +79,41 @@ test.serial('an unreadable page is restored from its twin, and written again', a
   }
 });
 
-test.serial('a slot with two unreadable pages is refused, because it may have held the newest value', async (t) => {
-  const path = await written();
-  for (const pages of [
-    [0, 1],
-    [2, 3],
-  ]) {
-    await t.throwsAsync(
-      withBadPages(path, pages, () => opened(path)),
-      { instanceOf: SlotFileError },
-    );
-  }
-});
-
 test.serial(
-  'a value that was read after a failed sync is written again before it is used',
+  'a slot with two unreadable pages is refused, because it may have held the newest value',
   async (t) => {
     const path = await written();
-    const done: string[] = [];
-    const recording = ({ write, datasync }: Handle): Partial<Handle> => ({
-      write: function (this: FileHandle, bytes: Buffer, offset: number, length: number, at: number) {
-        done.push(`write at ${at / PAGE}`);
-        return Reflect.apply(write, this, [bytes, offset, length, at]) as Promise<unknown>;
-      } as Handle['write'],
-      datasync: function (this: FileHandle) {
-        done.push('sync');
-        return datasync.call(this);
-      },
-    });
-    t.deepEqual(await withHandles(path, recording, () => opened(path)), value(3));
-    // Two generations come from the creation, so that the third write after it is in slot 1.
-    t.deepEqual(done, ['write at 2', 'sync']);
-    const refusing = (): Partial<Handle> => ({ datasync: () => Promise.reject(ioError()) });
-    await t.throwsAsync(
-      withHandles(path, refusing, () => opened(path)),
-      { instanceOf: StorageFailedError },
-    );
+    for (const pages of [
+      [0, 1],
+      [2, 3],
+    ]) {
+      await t.throwsAsync(
+        withBadPages(path, pages, () => opened(path)),
+        { instanceOf: SlotFileError },
+      );
+    }
   },
 );
+
+test.serial('a value that was read after a failed sync is written again before it is used', async (t) => {
+  const path = await written();
+  const done: string[] = [];
+  const recording = ({ write, datasync }: Handle): Partial<Handle> => ({
+    write: function (this: FileHandle, bytes: Buffer, offset: number, length: number, at: number) {
+      done.push(`write at ${at / PAGE}`);
+      return Reflect.apply(write, this, [bytes, offset, length, at]) as Promise<unknown>;
+    } as Handle['write'],
+    datasync: function (this: FileHandle) {
+      done.push('sync');
+      return datasync.call(this);
+    },
+  });
+  t.deepEqual(await withHandles(path, recording, () => opened(path)), value(3));
+  // Two generations come from the creation, so that the third write after it is in slot 1.
+  t.deepEqual(done, ['write at 2', 'sync']);
+  const refusing = (): Partial<Handle> => ({ datasync: () => Promise.reject(ioError()) });
+  await t.throwsAsync(
+    withHandles(path, refusing, () => opened(path)),
+    { instanceOf: StorageFailedError },
+  );
+});

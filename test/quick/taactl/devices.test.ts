@@ -34,7 +34,7 @@ const meant: readonly (readonly [typed: string, devices: readonly string[]])[] =
   [' ', []],
 ];
 
-test('a device is meant by its id, its name, or the beginning of one', (t) => {
+test('a device is found by its id, its name, or a prefix of either', (t) => {
   for (const [typed, expected] of meant)
     t.deepEqual(
       matchDevices(devices, typed).map(({ device }) => device),
@@ -43,7 +43,7 @@ test('a device is meant by its id, its name, or the beginning of one', (t) => {
     );
 });
 
-test('several devices that a text may mean are listed, a crowd not to its end', (t) => {
+test('an ambiguous device name lists its matches, up to a limit', (t) => {
   t.throws(() => selectDevice(devices, 'tsa'), {
     message: /^tsa matches tsa-1 \(d-0a11\), tsa-10 \(d-0a22\); give more of the name, or the id$/,
   });

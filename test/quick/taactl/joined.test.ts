@@ -8,7 +8,7 @@ import { twoNodes } from '../../support/taactl/two-nodes.js';
 
 const program = join(import.meta.dirname, '../../../cmd/taactl.js');
 
-test('the joined program says what its modules say', async (t) => {
+test('the bundled taactl prints the same as its modules', async (t) => {
   const { ask, flags } = await twoNodes(t);
   const env = { PATH: process.env['PATH'], HOME: '/nonexistent' };
   for (const line of ['status -o json', 'client show tsa-1 -o yaml', 'client stop --help']) {

@@ -69,7 +69,7 @@ test('a dry run shows the order and what it changes, and submits nothing', async
   t.regex(opened.out, /^command +openEntry$/m, opened.err);
 });
 
-test('a command that cannot rehearse refuses before it does anything', async (t) => {
+test('a command without a dry run refuses --dry-run before it does anything', async (t) => {
   for (const line of [
     'drill stop tsa-1 --dry-run',
     'node transfer-leader --dry-run',
@@ -120,7 +120,7 @@ async function watched(answers: readonly (readonly [code: number, text: string])
   return { code, written };
 }
 
-test('a watch tells what changes, and outlasts a cluster that is away', async (t) => {
+test('--watch prints changes, and survives an outage of the cluster', async (t) => {
   const answers = [
     [0, 'well'],
     [0, 'well'],
@@ -130,7 +130,7 @@ test('a watch tells what changes, and outlasts a cluster that is away', async (t
   t.deepEqual(await watched(answers), { code: 6, written: ['well', 'away', 'partly'] });
 });
 
-test('a watch ends at a mistake', async (t) => {
+test('--watch ends on a usage error', async (t) => {
   t.deepEqual(
     await watched([
       [1, 'no such device'],

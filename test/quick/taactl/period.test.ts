@@ -28,7 +28,7 @@ for (const [since, until, expected] of [
   });
 }
 
-test('what is no period has a reason', (t) => {
+test('an invalid period is refused with the reason', (t) => {
   t.throws(() => periodOf({ since: '2026-13' }, now), { message: /--since: .*month that does not exist/ });
   t.throws(() => periodOf({ until: '11/12/2026' }, now), { message: /--until: .*could be two dates/ });
   t.throws(() => periodOf({ since: '2026-12-23', until: '2026-12-22' }, now), {
@@ -36,7 +36,7 @@ test('what is no period has a reason', (t) => {
   });
 });
 
-test('text in a table for spreadsheets stays text', (t) => {
+test('CSV cells cannot become formulas', (t) => {
   const line = ['=1+1', '+0.643', '-7', '@SUM(A1)', 'a "b", c', '東京'];
   t.is(csvOf([line]), `\ufeff'=1+1,+0.643,-7,'@SUM(A1),"a ""b"", c",東京\r\n`);
 });

@@ -63,7 +63,7 @@ test('JSON and YAML output escapes every control character', (t) => {
     }
 });
 
-test('lengths of time: exact, with a unit, or refused', (t) => {
+test('a duration needs a unit and is read exactly, or it is refused', (t) => {
   const table: readonly (readonly [string, bigint])[] = [
     ['500ms', 500_000_000n],
     ['24h', 86_400_000_000_000n],
@@ -91,7 +91,7 @@ test('lengths of time: exact, with a unit, or refused', (t) => {
   t.is(formatDurationsInText('stepped by -1500000000 ns'), 'stepped by -1.5 s');
 });
 
-test('what a node answers keeps its texts; enum values read like the documents', (t) => {
+test('a node’s answer keeps its texts, and enum values are spelled as in the documents', (t) => {
   t.deepEqual(
     jsonOf({
       role: 'RAFT_ROLE_PRE_CANDIDATE',
@@ -128,7 +128,7 @@ test('exit codes follow the reason', (t) => {
   for (const [error, code] of table) t.true(exitCodeOf(error) === code, messageOf(error));
 });
 
-test('the checkpoint of before is whole until the new one is: a full disk must not take the proof', async (t) => {
+test('a saved checkpoint is replaced atomically, so a full disk cannot destroy the old one', async (t) => {
   const directory = directoryFor(t, 'taactl-kept-');
   const [file, link] = [join(directory, 'kept.txt'), join(directory, 'link')];
   symlinkSync('kept.txt', link);
@@ -145,7 +145,7 @@ test('the checkpoint of before is whole until the new one is: a full disk must n
   t.true(lstatSync(link).isSymbolicLink());
 });
 
-test('a device is written to, and never replaced by a file', async (t) => {
+test('output to a device file writes to it, and never replaces it', async (t) => {
   const directory = directoryFor(t, 'taactl-device-');
   const device = join(directory, 'device');
   symlinkSync('/dev/null', device);
@@ -169,7 +169,7 @@ test('endpoints name their node, once each', (t) => {
   }
 });
 
-test('flag before environment before context; paths of a context count from its file', (t) => {
+test('a flag overrides the environment, which overrides the context; a context’s paths are relative to its file', (t) => {
   const home = directoryFor(t, 'taactl-home-');
   const directory = join(home, '.config', 'taactl');
   mkdirSync(directory, { recursive: true });
@@ -207,7 +207,7 @@ test('flag before environment before context; paths of a context count from its 
   t.throws(() => resolveFlags(none, around({})), { message: /is not YAML/ });
 });
 
-test('a command line that cannot be understood: exit code 2 and what was meant', async (t) => {
+test('an invalid command line exits with 2, and suggests a correction', async (t) => {
   const table: readonly (readonly [readonly string[], RegExp])[] = [
     [[], /give a command/],
     [['stauts'], /there is no command stauts; did you mean status\? taactl --help lists them/],

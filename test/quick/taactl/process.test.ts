@@ -58,7 +58,7 @@ test('a temporary directory that cannot be used is told with the remedy', async 
   t.regex(ran.stderr, /no private directory can be made in \/nonexistent: .*TMPDIR=DIRECTORY/);
 });
 
-test('a reader that has seen enough (head) is no failure', async (t) => {
+test('a pipe that its reader closes early, as head does, is not a failure', async (t) => {
   const child = spawn(process.execPath, [program, '--help'], { stdio: ['ignore', 'pipe', 'pipe'] });
   child.stdout.destroy();
   let said = '';
@@ -67,7 +67,7 @@ test('a reader that has seen enough (head) is no failure', async (t) => {
   t.is(said, '');
 });
 
-test('Ctrl-C ends a command that waits for a node, the first time', async (t) => {
+test('the first Ctrl-C ends a command that waits for a node', async (t) => {
   const directory = directoryFor(t, 'taactl-process-');
   const { chain, key, trustAnchors } = testCluster().material('admin', 'alice');
   const files = { ca: trustAnchors, cert: chain };

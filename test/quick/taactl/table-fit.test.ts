@@ -20,14 +20,14 @@ const within = (
     .trimEnd()
     .split('\n');
 
-test('details go first, from the right, and the table says which', (t) => {
+test('a narrow table drops detail columns from the right, and names them', (t) => {
   const columns = [column(0), column(1, { detail: true }), column(2, { detail: true }), column(3)];
   const row = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(10));
   t.is(within(46, columns, row).length, 2);
   t.deepEqual(within(45, columns, row).slice(1), ['aaaaaaaaaa  bbbbbbbbbb  dddddddddd', '(-o wide: c2)']);
 });
 
-test('a long text goes on below itself, and nothing of it is lost', (t) => {
+test('a long cell wraps onto further lines, and loses nothing', (t) => {
   for (const text of [
     '時刻認証業務の運用規程'.repeat(12),
     'the link is down '.repeat(20),
@@ -52,7 +52,7 @@ test('times stay whole: another column is left out instead', (t) => {
   t.deepEqual(lines.slice(1), [`${time}  ${time}  ${'x'.repeat(20)}`, '(-o wide: c2)']);
 });
 
-test('a short form and a cut keep a row on one line', (t) => {
+test('short forms and truncation keep a row on one line', (t) => {
   const columns = [column(0, { short: () => 'tsa-1' }), column(1, { cut: true })];
   t.deepEqual(within(40, columns, ['taa://taa.example/client/tsa-1', '時'.repeat(40)]).slice(1), [
     `tsa-1  ${'時'.repeat(16)}…`,

@@ -47,7 +47,7 @@ const receivers: readonly (readonly [string, Summed])[] = [
 ];
 
 for (const [how, summed] of receivers) {
-  test(`CGGTTS: a receiver that adds up its header ${how}`, (t) => {
+  test(`CGGTTS: a header checksum is accepted in this variant: ${how}`, (t) => {
     const text = cggtts('2E', 'TAA1', tracks, summed);
     t.like(read(text), { headerChecksum: 'agrees', laboratory: 'TAA1' });
     t.is(read(text).tracks.length, 4);
@@ -74,7 +74,7 @@ test('CGGTTS: a wrong track is left out with its line named; a file of wrong tra
   t.like(cut, { skipped: { incomplete: 0, wrongChecksum: 1 }, wrongLines: [23] });
 });
 
-test('CGGTTS: version 01, other systems, and the mean of several satellites', (t) => {
+test('CGGTTS: version 01, other satellite systems, and means of several satellites are read', (t) => {
   t.deepEqual(
     read(cggtts('01', 'TAA1', [one])).tracks,
     parseCggtts(cggtts('02', 'TAA1', [one]), 'definition').tracks,
@@ -88,7 +88,7 @@ test('CGGTTS: version 01, other systems, and the mean of several satellites', (t
   t.is(commonView(mean, mean, 'practice'), null, 'not the same satellites');
 });
 
-test('CGGTTS: what people do to the file changes nothing, or is named', (t) => {
+test('CGGTTS: common edits of a file are tolerated, or reported', (t) => {
   for (const [what, travel] of journeys) t.deepEqual(read(travel(good)), read(good), what);
   t.deepEqual(read(`Dear colleague,\nhere it is:\n\n${good}`).tracks, read(good).tracks);
   t.throws(() => read(utf16(good)), { instanceOf: TimeTransferError, message: /UTF-16.*iconv/ });
@@ -117,7 +117,7 @@ test('common view: one signal counts, and a code whose delay nobody measured doe
 const circular = (text: string, laboratory = 'NICT') => parseCircularT(text, laboratory, 'practice');
 const present = circularT('present', 456, 61_037, circularTRows);
 
-test('Circular T: uncertainties that are named one line below the dates', (t) => {
+test('Circular T: uncertainty headings one line below the dates are read', (t) => {
   const text = circularT('namedBelow', 206, 53_399, circularTRows);
   t.deepEqual(circular(text), { ...circular(circularT('before437', 206, 53_399, circularTRows)) });
   t.like(circular(text), { uA: 300n, uB: 1_900n, u: 1_900n });
@@ -142,7 +142,7 @@ test('Circular T: three missing values are not three uncertainties', (t) => {
   t.throws(() => circular(none), { message: /no value of UTC\(NICT\)/ });
 });
 
-test('Circular T: as people save and paste it', (t) => {
+test('Circular T: saved and pasted copies are read', (t) => {
   const table = present.slice(present.indexOf('Date 2025'), present.indexOf('2 - International'));
   const expected = circular(present);
   for (const [what, travel] of journeys) t.deepEqual(circular(travel(present)), expected, what);
@@ -161,7 +161,7 @@ test('Circular T: an offset that is stated in two sections is one', (t) => {
   t.deepEqual(circular(twice).taiMinusUtc, [{ from: '2017-01-01', seconds: 37 }]);
 });
 
-test('Circular T: every node reads it while it applies the entry, so one with thousands of offsets is refused, and soon', (t) => {
+test('Circular T: a file with thousands of offsets is refused quickly, because every node must parse it', (t) => {
   const lines = Array.from({ length: 30_000 }, (_, i) => {
     const [year, day] = [1000 + Math.floor(i / 28), 1 + (i % 28)];
     return `From ${year} May ${day}, 0h UTC, TAI-UTC = 37 s.`;
@@ -175,7 +175,7 @@ test('Circular T: every node reads it while it applies the entry, so one with th
 
 // ---- leap seconds --------------------------------------------------------------------------------------------------
 
-test('leap-seconds.list: as people save it; files without a check word are named, with the one to take', (t) => {
+test('leap-seconds.list: saved copies are read, and a file without a hash is refused with the right file’s name', (t) => {
   const list = leapSecondsList(builtinLeapTable);
   for (const [what, travel] of journeys) {
     t.is(parseLeapTable(travel(list), 'x', 'practice').hash, builtinLeapTable.hash, what);

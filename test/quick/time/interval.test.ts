@@ -1,7 +1,7 @@
 import test from 'ava';
 import { insideLimit, outsideLimit } from '../../../src/time/interval.js';
 
-test('limits are open: touching one is neither inside nor, from within, outside', (t) => {
+test('limits are exclusive: an interval that touches one from within is neither inside nor outside', (t) => {
   const cases: [bigint, bigint, boolean, boolean][] = [
     [-99n, 99n, true, false],
     [-100n, 0n, false, false],

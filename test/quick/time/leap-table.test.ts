@@ -27,7 +27,7 @@ test('the built-in table says 37 s since 2017 and expires on 2027-06-28', (t) =>
   t.is(builtinLeapTable.entries.length, 28);
 });
 
-test('its check word is SHA-1 over the digits alone, against an independent SHA-1', (t) => {
+test('the table’s hash is SHA-1 over its digits alone, as an independent SHA-1 confirms', (t) => {
   const digits =
     (builtinLeapTable.updatedPosix + NTP).toString() +
     (builtinLeapTable.expiresPosix + NTP).toString() +
@@ -35,7 +35,7 @@ test('its check word is SHA-1 over the digits alone, against an independent SHA-
   t.is(builtinLeapTable.hash, createHash('sha1').update(digits).digest('hex'));
 });
 
-test('probes of history', (t) => {
+test('the built-in table gives the known TAI − UTC at historical dates', (t) => {
   const probes: [string, number][] = [
     ['1972-01-01T00:00:00Z', 10],
     ['1999-01-01T00:00:00Z', 32],
@@ -97,7 +97,7 @@ test('damage is refused with a reason', (t) => {
   }
 });
 
-test('expiry and the next leap second', (t) => {
+test('a table tells its expiry and the next leap second', (t) => {
   const at = (label: string, table = builtinLeapTable) => parseUtc(label, table) ?? taiNs(0n);
   t.is(leapTableDaysLeft(builtinLeapTable, at('2027-06-27T00:00:00Z')), 1);
   t.is(leapTableDaysLeft(builtinLeapTable, at('2027-06-28T00:00:01Z')), -1);

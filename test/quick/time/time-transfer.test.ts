@@ -20,7 +20,7 @@ const one: Track = { satellite: 7, mjd: 61_000, start: '001800', refSys: -123 };
 // ---- CGGTTS --------------------------------------------------------------------------------------------------------
 
 for (const version of ['02', '2E'] as const) {
-  test(`CGGTTS ${version}: header, names and tracks`, (t) => {
+  test(`CGGTTS ${version}: header, names and tracks are read`, (t) => {
     const padded = parseCggtts(cggtts(version, 'TAA1', [{ ...one, length: '0780' }]), 'definition');
     t.is(padded.tracks.length, 1, 'a length that is filled with zeros');
     const file = parseCggtts(
@@ -41,7 +41,7 @@ for (const version of ['02', '2E'] as const) {
   });
 }
 
-test('CGGTTS: what is refused, and what is left out', (t) => {
+test('CGGTTS: invalid files are refused, and unusable tracks are left out', (t) => {
   const good = cggtts('2E', 'TAA1', [one, { ...one, satellite: 8 }]);
   const refused: [string, string, RegExp][] = [
     ['no title', good.slice(2), /line 1: it does not begin/],
@@ -62,7 +62,7 @@ test('CGGTTS: what is refused, and what is left out', (t) => {
   t.is(damaged.tracks.length, 1);
 });
 
-test('common view: same satellite, same track, NICT minus own, mean with count and spread', (t) => {
+test('common view is the mean of NICT minus own over the same satellites and tracks, with count and spread', (t) => {
   for (const version of ['02', '2E'] as const) {
     const { own, nict } = commonViewPair(version);
     const view = commonView(parseCggtts(own, 'definition'), parseCggtts(nict, 'definition'), 'definition');
@@ -91,7 +91,7 @@ test('common view: same satellite, same track, NICT minus own, mean with count a
   });
 });
 
-test('common view against a naive model in floating point', (t) => {
+test('common view agrees with a naive floating-point model', (t) => {
   const random = new Random(7);
   for (let round = 0; round < 50; round++) {
     const count = 1 + random.below(40);
@@ -121,7 +121,7 @@ test('common view against a naive model in floating point', (t) => {
   }
 });
 
-test('whole square roots', (t) => {
+test('integer square roots are exact', (t) => {
   for (let n = 0n; n < 2_000n; n++) {
     const root = squareRoot(n);
     t.true(root * root <= n && (root + 1n) * (root + 1n) > n);
@@ -134,7 +134,7 @@ test('whole square roots', (t) => {
 const layouts: readonly CircularTLayout[] = ['present', 'before437', 'twoPages'];
 
 for (const layout of layouts) {
-  test(`Circular T, layout ${layout}: the row of NICT, section 1 only, a dash is no zero`, (t) => {
+  test(`Circular T, layout ${layout}: only NICT’s row of section 1 is read, and a dash is not zero`, (t) => {
     const rows =
       layout === 'twoPages'
         ? [{ ...nictRow, values: ['2', '-1', '-', '1', '0', '-12', '3'] }]
@@ -170,7 +170,7 @@ for (const layout of layouts) {
   });
 }
 
-test('Circular T: another laboratory, an uncalibrated one, and two lines of TAI − UTC when a leap second is due', (t) => {
+test('Circular T: other and uncalibrated laboratories are read, as are two lines of TAI − UTC', (t) => {
   const text = circularT('present', 456, 61_037, circularTRows);
   t.deepEqual(parseCircularT(text, 'NIC', 'definition').uB, null);
   t.is(parseCircularT(text, 'AOS', 'definition').values[6]?.utcMinusUtcKPs, 7_000n);
@@ -181,7 +181,7 @@ test('Circular T: another laboratory, an uncalibrated one, and two lines of TAI 
   });
 });
 
-test('Circular T: what is refused', (t) => {
+test('Circular T: invalid files are refused', (t) => {
   const good = circularT('present', 456, 61_037, circularTRows);
   const refused: [string, string, RegExp][] = [
     ['something else', 'nothing', /CIRCULAR T/],
@@ -290,7 +290,7 @@ IGNA (Buenos Aires)     5787.3   5845.4   5911.7   5970.6   6028.2      -       
 `,
 ] as const;
 
-test('values of Circulars T as they were published: without and with uncertainties, a due leap second, notes, gaps', (t) => {
+test('published Circulars T are read, with or without uncertainties, leap seconds, notes and gaps', (t) => {
   const [without, noted, leaping] = published;
   const inpl = parseCircularT(without, 'INPL', 'definition');
   t.is(inpl.values[6]?.utcMinusUtcKPs, -11_084_800n);

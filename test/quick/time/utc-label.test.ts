@@ -107,7 +107,7 @@ test('the calendar agrees with the platform on every day from 1600 to 2400', (t)
   }
 });
 
-test('before 1970 and at the ends of the range', (t) => {
+test('labels are right before 1970 and at the ends of the range', (t) => {
   t.is(formatUtc(taiNs(-1n), builtinLeapTable), '1969-12-31T23:59:49.999999999Z');
   t.is(utcParts(taiNs(2n ** 63n - 1n), builtinLeapTable).year, 2262);
   t.is(utcParts(taiNs(-(2n ** 63n)), builtinLeapTable).year, 1677);

@@ -45,7 +45,7 @@ test('a client that was closed after a failed dial does not dial again when some
   t.is(connections(), 0);
 });
 
-test('a client that is not closed does dial again: the test above can fail', async (t) => {
+test('a client that is not closed does dial again, which shows that the test above can fail', async (t) => {
   const port = await freePort();
   const client = open(port);
   t.teardown(() => client.close());

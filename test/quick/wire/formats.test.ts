@@ -38,7 +38,7 @@ test('what this program writes today is, byte for byte, what the golden files ho
   for (const [name, bytes] of await golden()) t.deepEqual(file(name), bytes, name);
 });
 
-test('instants: every form of one leads back to it, and only POSIX cannot tell the inserted second', (t) => {
+test('every form of an instant round-trips, except that POSIX time cannot express an inserted second', (t) => {
   t.is(lines('instants.txt').length, instants.length);
   for (const line of lines('instants.txt')) {
     const [tai = '', offset, utc = '', jst = '', posix = ''] = line.split(' ');
@@ -94,7 +94,7 @@ test('an encrypted key of a key directory opens with its passphrase', (t) => {
   t.throws(() => wrong.signer('tls'), { code: 'PASSPHRASE_WRONG' });
 });
 
-test('what one command hands to another reads back: a member, and the outline of a recovery', (t) => {
+test('a member file and a recovery outline round-trip between commands', (t) => {
   const member = readMemberFile(pathOf('member.yaml'), readings.cluster, '192.0.2.1:7401');
   t.like(member, {
     id: 'tokyo',

@@ -42,7 +42,7 @@ test('the pages of docs/ that list what the program knows are current (npm run g
   }
 });
 
-test('proto/ breaks nothing that was published, and everything in it is', (t) => {
+test('proto/ is compatible with the published outline, which lists all of it', (t) => {
   t.deepEqual(breakingChanges(published, outlineOf()), []);
   t.deepEqual(
     outlineOf(),

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { addressText, hostPortFault, parseHostPort } from '../../../src/wire/host-port.js';
 
-test('addresses and names with a port', (t) => {
+test('addresses and host names with a port are parsed', (t) => {
   for (const [text, host, port] of [
     ['192.0.2.1:7401', '192.0.2.1', 7401],
     ['[2001:db8::1]:7401', '2001:db8::1', 7401],
@@ -14,7 +14,7 @@ test('addresses and names with a port', (t) => {
   }
 });
 
-test('what the system would complete to another address is none', (t) => {
+test('an incomplete IP address is refused, although the system would complete it', (t) => {
   for (const host of [
     '192.0.2',
     '192.0.2.1.',

@@ -194,7 +194,7 @@ const responses = (random: Random): readonly SessionResponse[] => [
   },
 ];
 
-test('every message of ours comes back as it was', (t) => {
+test('every message round-trips through protobuf', (t) => {
   for (let seed = 1; seed <= 100; seed += 1) {
     const random = new Random(seed);
     for (const message of requests(random)) t.deepEqual(overWire(message), message, `seed ${seed}`);
@@ -270,7 +270,7 @@ for (const [field, proto] of [
   ['outcome.lease_ns', { outcome: { request: 1, verdict: 'VERDICT_PASS', leaseNs: -5 } }],
   ['probe.nonce', { probe: { request: 1 } }],
 ] as const) {
-  test(`a client is not taken in by a response with ${JSON.stringify(proto)}: ${field}`, (t) => {
+  test(`a client refuses a response with ${JSON.stringify(proto)}: ${field}`, (t) => {
     const decoded = Session.responseDeserialize(Session.responseSerialize(proto));
     const error = t.throws(() => responseFromProto(decoded), { instanceOf: MalformedMessage });
     t.is(error.field, field);

@@ -51,7 +51,7 @@ const inconclusive: PastAuditMessage = {
   end: null,
 };
 
-test('what is written by hand is what proto/ says', (t) => {
+test('the hand-written encoding of past audits agrees with proto/', (t) => {
   const message = { audits: [certified, voided, inconclusive], next: 2 ** 52, size: 300 };
   t.deepEqual(read(encoded(message)), message);
   t.deepEqual(read(encoded({ audits: [], next: null, size: 0 })), {

@@ -31,7 +31,7 @@ for (const name of readdirSync(folder)) {
   });
 }
 
-test('what is not explained is found', (t) => {
+test('a proto element without a comment is found', (t) => {
   const proto = `
     service S {
       rpc Ask(Question) returns (Answer);

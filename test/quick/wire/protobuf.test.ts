@@ -21,7 +21,7 @@ const loader = (name: string): MessageTypeDefinition<object, object> =>
 const count = (random: Random): number =>
   random.pick([0, 1, 127, 128, 16_384, 2 ** 31, 2 ** 32, 2 ** 40 + 3, Number.MAX_SAFE_INTEGER]);
 
-test('peer messages', (t) => {
+test('peer messages are encoded as proto/ declares', (t) => {
   const PeerMessage = loader('taa.v1.PeerMessage');
   for (let seed = 1; seed <= 50; seed += 1) {
     const random = new Random(seed);
@@ -40,7 +40,7 @@ test('a received body is a view of the received message: an append is not copied
   t.is(decodePeerMessage(encoded)?.bytes.buffer, encoded.buffer);
 });
 
-test('laboratory appends and acknowledgements', (t) => {
+test('laboratory appends and acknowledgements are encoded as proto/ declares', (t) => {
   const Request = loader('taa.v1.LabAppendRequest');
   const Response = loader('taa.v1.LabAppendResponse');
   for (let seed = 1; seed <= 50; seed += 1) {
@@ -127,7 +127,7 @@ for (const [what, bytes] of [
   });
 }
 
-test('unknown fields of every wire type are passed over', (t) => {
+test('unknown fields of every wire type are skipped', (t) => {
   const unknown = [0x20, 0x07, 0x29, 1, 2, 3, 4, 5, 6, 7, 8, 0x72, 0x02, 1, 2, 0x3d, 1, 2, 3, 4];
   const raft = encodePeerMessage({ kind: 'raft', bytes: Uint8Array.of(9) });
   t.deepEqual(decodePeerMessage(Uint8Array.from([...unknown, ...raft, ...unknown])), {

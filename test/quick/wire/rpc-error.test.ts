@@ -33,7 +33,7 @@ test('every reason travels whole: reason, status, retryable, leader, detail, rem
   }
 });
 
-test('the list is fit to be read: every entry is a sentence with a remedy', (t) => {
+test('every error reason has a sentence and a remedy', (t) => {
   for (const reason of reasonNames) {
     const { meaning, remedy } = reasons[reason];
     t.regex(reason, /^[A-Z][A-Z_]+$/);
@@ -80,7 +80,7 @@ for (const [what, caught, reason] of [
   ['a text', 'oops', 'INTERNAL'],
   ['nothing', undefined, 'INTERNAL'],
 ] as const) {
-  test(`from ${what} comes ${reason}`, (t) => {
+  test(`${what} maps to ${reason}`, (t) => {
     const error = RpcError.from(caught);
     t.is(error.reason, reason);
     t.is(error.cause, caught);
@@ -94,7 +94,7 @@ test('the error of a failed connection has no empty note of the resolver', (t) =
   t.is(detail, 'No connection established. Last error: connect ECONNREFUSED 127.0.0.1:1');
 });
 
-test('an RpcError stays itself', (t) => {
+test('converting an RpcError returns the same error', (t) => {
   const error = new RpcError('NO_QUORUM');
   t.is(RpcError.from(error), error);
 });
@@ -105,7 +105,7 @@ test('details that are garbage, or of another domain, fall back to the status', 
   t.is(RpcError.from({ code: 14, details: 'x', metadata }).reason, 'UNREACHABLE');
 });
 
-test('what is INTERNAL tells the other side nothing of its cause', (t) => {
+test('an INTERNAL error does not reveal its cause to the caller', (t) => {
   const { details, metadata } = statusOf(new Error('password=hunter2'));
   t.notRegex(details, /hunter2/);
   t.false(Buffer.from(metadata.get('grpc-status-details-bin')[0] ?? '').includes('hunter2'));

@@ -166,7 +166,7 @@ test('a stop order and a leap second in doubt close every output, as SIGTERM doe
   t.deepEqual(passive(), ALL_CLOSED);
 });
 
-test('when the main thread hangs, the others close everything and stop feeding the watchdog; when it throws, the agent ends with 70', async (t) => {
+test('a hung main thread closes all outputs and starves the watchdog, and an exception ends the agent with 70', async (t) => {
   const { agent, notified, hang, ntp, file, passive, untilAll } = await setUp(t);
   await until('the watchdog', () => notified.includes('WATCHDOG=1'));
   t.is(notified[0], 'READY=1');
@@ -189,7 +189,7 @@ test('when the main thread hangs, the others close everything and stop feeding t
 });
 
 for (const signal of ['SIGSTOP', 'SIGKILL'] as const)
-  test(`after ${signal}, what the agent has told expires by itself, and ExecStopPost stops the TSA`, async (t) => {
+  test(`after ${signal}, the agent’s published permission expires by itself, and ExecStopPost stops the TSA`, async (t) => {
     const { agent, config, signServer, passive, outputs, file, execStopPost } = await setUp(t);
     // Somebody is editing the configuration at that moment.
     if (signal === 'SIGKILL') writeFileSync(config, 'onClose: [');

@@ -3,7 +3,7 @@
 import test from 'ava';
 import { breaches, mixedWorld, nothingMixed, troubles } from '../../support/clock/edge-worlds-mixed.js';
 
-test('through lies, wrong flags, new routes, queues, silence, forgeries and garbage the truth stays inside; what breaks an assumption is noticed', (t) => {
+test('the bound contains the true time under all tolerated network faults, and a broken assumption is noticed', (t) => {
   const outcome = nothingMixed();
   for (let seed = 1; seed <= 60; seed++) mixedWorld(seed, outcome);
   t.is(outcome.first, null);

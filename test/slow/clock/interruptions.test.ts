@@ -157,7 +157,7 @@ test('a hypervisor that paused the machine disrupts the clock before anything mo
   t.is(clock.reading().epoch, epoch + 1);
 });
 
-test('a kernel that measures time by another counter has another oscillator: the clock begins anew, and its memory belongs to that', async (t) => {
+test('a change of the kernel’s clock source restarts the clock, and its memory is stored for the new source', async (t) => {
   const where = directoryFor(t);
   const [clocksourcePath, memoryPath] = [join(where, 'current_clocksource'), join(where, 'memory')];
   writeFileSync(clocksourcePath, 'tsc\n');
@@ -172,7 +172,7 @@ test('a kernel that measures time by another counter has another oscillator: the
   t.regex(readFileSync(memoryPath, 'utf8'), /"clocksource":"hpet"/);
 });
 
-test('a host that slept for a thirtieth of a second has slept: the time that is served would be behind by that', async (t) => {
+test('a suspend of a thirtieth of a second is detected', async (t) => {
   // Three seconds after it was first looked at the boot clock of this build runs ahead.
   const build = alteredBuild(
     [
@@ -193,7 +193,7 @@ test('a host that slept for a thirtieth of a second has slept: the time that is 
   t.is(events.filter((e) => e.kind === 'transition' && e.to === 'disrupted').length, 1);
 });
 
-test('the clock’s own worker is blocked: the service says so meanwhile, and time is in holdover at best', async (t) => {
+test('while the clock worker is blocked, the service reports it and is in holdover at best', async (t) => {
   // Asked for so many rounds, this build's worker does nothing at all until this file exists.
   const released = join(directoryFor(t), 'released');
   const build = alteredBuild(

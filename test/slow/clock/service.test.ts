@@ -44,7 +44,7 @@ async function laboratory(t: ExecutionContext, options: Partial<ClockOptions> = 
   return { reference, clock, events };
 }
 
-test('from nothing to synchronised, and TAA − reference is told with every sample', async (t) => {
+test('a cold clock synchronises, and reports TAA − reference with every sample', async (t) => {
   const { clock, events } = await laboratory(t);
   await until('synchronised', inState(clock, 'synchronised'));
   // Events travel by message, readings by shared memory: the reading may be first.
@@ -67,7 +67,7 @@ test('from nothing to synchronised, and TAA − reference is told with every sam
   t.true(clock.reading().unmonitored);
 });
 
-test('the clock’s thread goes before the others of its process', async (t) => {
+test('the clock’s thread has a higher priority than the other threads of its process', async (t) => {
   await laboratory(t);
   const nice = readdirSync('/proc/self/task').map((thread) => {
     const [, fields = ''] = readFileSync(`/proc/self/task/${thread}/stat`, 'utf8').split(') ');
@@ -332,7 +332,7 @@ test('a memory that cannot be written is told once, and that it can again; the c
   t.deepEqual(told(), ['persistFailed', 'persistRecovered']);
 });
 
-test('the reference in a thread of its own: moved, silenced and restarted like the other', async (t) => {
+test('a reference in its own thread can be moved, silenced and restarted', async (t) => {
   const reference = await startReferenceServer({
     key: { id: 3, secret: new Uint8Array(32).fill(7) },
   });

@@ -26,7 +26,7 @@ test('a clock that claims 0.9 of the true ρ is caught', (t) => {
   t.log(`caught in world ${seed - 1}: ${outcome.first ?? ''}`);
 });
 
-test('the bound is not bought with width: p95 of the half-width is within 1.5 × (δ_min / 2 + ρ·age + e)', (t) => {
+test('the bound is tight: p95 of the half-width is within 1.5 × (δ_min / 2 + ρ·age + e)', (t) => {
   const world = new SimulatedWorld({ seed: 7, profile: { pollNs: 2n * NS_PER_S } });
   world.ratePpb = 17_000n;
   const ratios: number[] = [];
@@ -79,7 +79,7 @@ test('at 8 ms round trip and 0.4 ms jitter the best time is within 0.3 ms at p50
   t.log(`p50 ${at(0.5).toFixed(3)} ms, p99 ${at(0.99).toFixed(3)} ms over ${errors.length} looks`);
 });
 
-test('a day at a public server: inside the budget, never without time, two minutes to the first', (t) => {
+test('a day with a public server stays within the budget, and time is served from the second minute on', (t) => {
   const world = new SimulatedWorld({ seed: 13, profile: { ...profiles['public-nict'], addressesNeeded: 1 } });
   world.ratePpb = 23_000n;
   t.true(world.runUntil(() => world.reading().state === 'synchronised', 180n * NS_PER_S));
@@ -118,7 +118,7 @@ test('far from the reference the bound is never narrow: the clock serves all the
   }
 });
 
-test('disruptions take the questions that are kept for starts: the clock does not lose its time for want of more', (t) => {
+test('after disruptions the clock uses the polls reserved for starts, and so keeps its time', (t) => {
   const world = new SimulatedWorld({
     seed: 3,
     profile: profiles['public-nict'],
@@ -234,7 +234,7 @@ test('the same seed gives the same world, event for event', (t) => {
   t.not(run(42), run(43));
 });
 
-test('a path whose asymmetry wanders lends the clock no rate: the truth stays inside', (t) => {
+test('a path with changing asymmetry does not distort the rate, and the bound contains the true time', (t) => {
   const limits = { syncNs: 50n * NS_PER_MS, holdNs: 100n * NS_PER_MS };
   const world = new SimulatedWorld({ seed: 1, limits });
   const [begun, lasts, trip] = [world.mono, 120n * NS_PER_S, 20n * NS_PER_MS];

@@ -239,7 +239,7 @@ test.serial('whoever suspends herself, or replaces her own key, is told that it 
 });
 
 test.serial(
-  'a suspension by one is to be confirmed, and nobody approves what would stop all certificates by now',
+  'a suspension by one person needs confirmation, and an order that would now stop all certificates cannot be approved',
   async (t) => {
     const asAdmin = commandLine(cluster);
     const asBob = commandLine(cluster, { holder: bob });

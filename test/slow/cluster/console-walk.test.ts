@@ -260,7 +260,7 @@ async function pull(name: string): Promise<string> {
   return admin.locator('[aria-live] > .lab-story:not(.quiet)').innerText();
 }
 
-test.serial('each lever does what it says, and the page tells what came of it', async (t) => {
+test.serial('each control of the laboratory has its stated effect, which the page then shows', async (t) => {
   await open(admin, 'lab');
   t.regex(await pull('clock right'), /within the limit: it got a certificate/);
   t.regex(await pull('Set it wrong again'), /\+\d{3} ms, beyond the limit: it gets no certificate/);

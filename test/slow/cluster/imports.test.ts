@@ -43,7 +43,7 @@ function wholeDay(lead: number): readonly Track[] {
   return tracks.flat();
 }
 
-test('a day of a receiver of two frequencies: named with the way out under version 5, on record under version 6', async (t) => {
+test('a day’s file of a dual-frequency receiver is refused with a remedy at version 5, and recorded at version 6', async (t) => {
   const admin = commandLine(cluster);
   const path = (name: string, text: string): string => {
     writeFileSync(join(directory, name), text);

@@ -7,7 +7,7 @@ import { median } from '../../support/cluster/scene.js';
 const KILLS = 4;
 
 test.serial(
-  'three sites, kills at every step, a pause, a partition, the loss of all: the evidence holds',
+  'the evidence holds across three sites through kills at every step, a pause, a partition and the loss of all nodes',
   async (t) => {
     const result = await play(t, [], { kills: KILLS, steps: pipelineSteps, pauses: true, keep: true });
     const { gapsMs, usualMs, certificates, kills, leaves, outcomes } = result;

@@ -356,44 +356,47 @@ test.serial('verification writes nothing into the directory', async (t) => {
   t.deepEqual(digest(copy), before);
 });
 
-test.serial('300 flipped bits over all files: reported, or every record is what it was', async (t) => {
-  const copy = file('flips');
-  cpSync(cluster.dataDirectory('fukuoka'), copy, { recursive: true });
-  const genesis = verifyGenesis(cluster.files.genesis, nodeVerifier);
-  const original = await auditor.audit({ path: copy, genesis });
-  t.is(original.verdict, 'intact');
-  const names = filesBelow(copy).filter((name) => statSync(join(copy, name)).size > 0);
-  const random = seeded(20261124);
-  const counts = { reported: 0, unchanged: 0 };
-  const perFile = new Map<string, number>();
-  for (let i = 0; i < FLIPS; i++) {
-    const name = names[i % names.length] as string;
-    const path = join(copy, name);
-    const bytes = readFileSync(path);
-    const at = random(bytes.length);
-    const bit = random(8);
-    const altered = Buffer.from(bytes);
-    altered[at] = (altered[at] ?? 0) ^ (1 << bit);
-    writeFileSync(path, altered);
-    const report = await auditor.audit({ path: copy, genesis, threads: 0 });
-    writeFileSync(path, bytes);
-    const where = `${name} byte ${at} bit ${bit}`;
-    if (report.verdict === 'intact') {
-      counts.unchanged += 1;
-      t.is(report.head.size, original.head.size, where);
-      t.deepEqual(report.head.root, original.head.root, where);
-      t.deepEqual(report.records, original.records, where);
-    } else {
-      counts.reported += 1;
-      perFile.set(name, (perFile.get(name) ?? 0) + 1);
-      t.true(report.findings.length > 0, where);
+test.serial(
+  'each of 300 flipped bits over all files is reported, or leaves every record unchanged',
+  async (t) => {
+    const copy = file('flips');
+    cpSync(cluster.dataDirectory('fukuoka'), copy, { recursive: true });
+    const genesis = verifyGenesis(cluster.files.genesis, nodeVerifier);
+    const original = await auditor.audit({ path: copy, genesis });
+    t.is(original.verdict, 'intact');
+    const names = filesBelow(copy).filter((name) => statSync(join(copy, name)).size > 0);
+    const random = seeded(20261124);
+    const counts = { reported: 0, unchanged: 0 };
+    const perFile = new Map<string, number>();
+    for (let i = 0; i < FLIPS; i++) {
+      const name = names[i % names.length] as string;
+      const path = join(copy, name);
+      const bytes = readFileSync(path);
+      const at = random(bytes.length);
+      const bit = random(8);
+      const altered = Buffer.from(bytes);
+      altered[at] = (altered[at] ?? 0) ^ (1 << bit);
+      writeFileSync(path, altered);
+      const report = await auditor.audit({ path: copy, genesis, threads: 0 });
+      writeFileSync(path, bytes);
+      const where = `${name} byte ${at} bit ${bit}`;
+      if (report.verdict === 'intact') {
+        counts.unchanged += 1;
+        t.is(report.head.size, original.head.size, where);
+        t.deepEqual(report.head.root, original.head.root, where);
+        t.deepEqual(report.records, original.records, where);
+      } else {
+        counts.reported += 1;
+        perFile.set(name, (perFile.get(name) ?? 0) + 1);
+        t.true(report.findings.length > 0, where);
+      }
     }
-  }
-  t.log(JSON.stringify(counts), [...perFile].map(([name, count]) => `${name}: ${count}`).join(', '));
-  // Every byte of the identity and the genesis is covered: no flip there may go undetected.
-  for (const name of ['identity', 'genesis']) t.is(perFile.get(name), namedFlips(names, name));
-  t.is((await auditor.audit({ path: copy, genesis })).verdict, 'intact', 'every flip was taken back');
-});
+    t.log(JSON.stringify(counts), [...perFile].map(([name, count]) => `${name}: ${count}`).join(', '));
+    // Every byte of the identity and the genesis is covered: no flip there may go undetected.
+    for (const name of ['identity', 'genesis']) t.is(perFile.get(name), namedFlips(names, name));
+    t.is((await auditor.audit({ path: copy, genesis })).verdict, 'intact', 'every flip was taken back');
+  },
+);
 
 const FLIPS = 312;
 const namedFlips = (names: readonly string[], name: string): number =>

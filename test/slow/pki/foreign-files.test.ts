@@ -72,7 +72,7 @@ withOpenssl('a private key in any form becomes one that is accepted', (t) => {
   }
 });
 
-withOpenssl('a key that is encrypted too weakly, or not at all, is told with the whole command', (t) => {
+withOpenssl('a weakly encrypted or unencrypted key is refused with the whole command that fixes it', (t) => {
   for (const name of ['weak.key', 'plain.key']) {
     const { message } = t.throws(() => readKeyFile(file(name), secret));
     const command = /: (openssl pkcs8 .+)$/.exec(message)?.[1] ?? 'exit 9';
@@ -94,7 +94,7 @@ withOpenssl('certificates in any form are read, or become ones that are', (t) =>
   t.throws(() => certificatesIn(file('own.p12')), { message: /taactl ca import / });
 });
 
-withOpenssl('a public key is taken out of whatever holds it', (t) => {
+withOpenssl('a public key is extracted from any file that contains one', (t) => {
   const right = publicKeyIn(file('right.pub'));
   for (const name of ['request.csr', 'request.der']) t.deepEqual(publicKeyIn(file(name)), right, name);
   const sources = ['own.crt', 'own.cer', 'trusted.crt', 'ec.key', 'proc-type.key', 'public.der'];
@@ -126,7 +126,7 @@ const hasSsh = ready && has('ssh-keygen');
   },
 );
 
-test('what nothing can be made of is named all the same', (t) => {
+test('a file that cannot be converted is still identified', (t) => {
   const says = (text: string | Uint8Array): string => explainWrongFile('key', 'a.key', Buffer.from(text));
   t.is(says(''), 'is empty; restore it from a copy');
   t.is(says('hello'), 'holds no private key in PEM; name another file');

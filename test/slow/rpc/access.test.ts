@@ -87,7 +87,7 @@ for (const listener of listenerNames) {
   );
 }
 
-test.serial('who is allowed gets past the guard', async (t) => {
+test.serial('an allowed caller passes the guard', async (t) => {
   const servers = await startFake(t);
   for (const role of roles) {
     for (const listener of listenerNames) {
@@ -115,20 +115,17 @@ test.serial('a method that the listener does not serve is unknown', async (t) =>
   }
 });
 
-test.serial(
-  'replicated state has the last word: a suspended key is refused although its role may',
-  async (t) => {
-    const { node, client } = await startFake(t);
-    const admin = client('taa.v1.AdminService', 'administration', ['admin', 'alice']);
-    t.false((await answerOf((done) => admin.GetStatus({}, done))) instanceof RpcError);
-    node.refuse = ({ name }) =>
-      name === 'alice' ? { reason: 'CREDENTIAL_SUSPENDED', detail: 'suspended at leaf 12' } : null;
-    const answer = await answerOf((done) => admin.GetStatus({}, done));
-    t.true(answer instanceof RpcError && answer.reason === 'CREDENTIAL_SUSPENDED');
-    t.is((answer as RpcError).detail, 'suspended at leaf 12');
-    t.is(node.denials[0]?.reason, 'CREDENTIAL_SUSPENDED');
-  },
-);
+test.serial('a suspended key is refused although its role allows the call', async (t) => {
+  const { node, client } = await startFake(t);
+  const admin = client('taa.v1.AdminService', 'administration', ['admin', 'alice']);
+  t.false((await answerOf((done) => admin.GetStatus({}, done))) instanceof RpcError);
+  node.refuse = ({ name }) =>
+    name === 'alice' ? { reason: 'CREDENTIAL_SUSPENDED', detail: 'suspended at leaf 12' } : null;
+  const answer = await answerOf((done) => admin.GetStatus({}, done));
+  t.true(answer instanceof RpcError && answer.reason === 'CREDENTIAL_SUSPENDED');
+  t.is((answer as RpcError).detail, 'suspended at leaf 12');
+  t.is(node.denials[0]?.reason, 'CREDENTIAL_SUSPENDED');
+});
 
 test.serial('a node is told which calls do more than read and submit what people signed', async (t) => {
   const { node, client } = await startFake(t);

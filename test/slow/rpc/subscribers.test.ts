@@ -196,7 +196,7 @@ function callerAs({ client }: TestServers, who: TlsMaterial, listener: ListenerN
   };
 }
 
-test('for every method it is decided what a subscriber gets of it', (t) => {
+test('every method has an explicit rule for subscribers', (t) => {
   t.deepEqual(
     methods.filter(({ decision }) => decision === undefined).map(({ method }) => method.path),
     [],
@@ -213,7 +213,7 @@ test.serial('what is not for subscribers is refused on every listener', async (t
   }
 });
 
-test.serial('subscribers get their own, and what is not theirs is like what does not exist', async (t) => {
+test.serial('subscribers get their own data, and that of others looks as if it did not exist', async (t) => {
   const servers = await world.serve(t);
   const call = callerAs(servers, world.person);
   for (const { method, own, others = [] } of answered) {
@@ -266,7 +266,7 @@ test.serial('a certificate that is not registered, suspended, replaced or stolen
   t.regex((await answersTo(next)).join('\n'), /^CREDENTIAL_SUSPENDED: [^\n]*$/);
 });
 
-test.serial('one call of a subscriber searches only so much', async (t) => {
+test.serial('the search of one call by a subscriber is bounded', async (t) => {
   const { connection, node } = await world.serve(t);
   for (const toTaiNs of ['0', String(START + 92n * DAY)])
     await t.throwsAsync(connection.call('ListAudits', { device, ...period, toTaiNs }), {

@@ -152,7 +152,7 @@ test.serial('a damaged stop file keeps the TSA closed, whatever the nodes say', 
   await t.throwsAsync(client.permitted(50), { code: 'NOT_PERMITTED_IN_TIME', message: /STOP_STORE_DAMAGED/ });
 });
 
-test.serial('a TSA that is not registered hears so from whoever waits for the permission', async (t) => {
+test.serial('waiting for permission tells an unregistered TSA that it is not registered', async (t) => {
   const { cluster, options } = await startCluster(t);
   cluster.registered = false;
   const client = open(t, options);
@@ -169,7 +169,7 @@ test.serial('a TSA that is not registered hears so from whoever waits for the pe
   t.false(late.retryable, 'a closed client never opens');
 });
 
-test.serial('many may wait for the permission, and for months', async (t) => {
+test.serial('many callers can wait for permission, even for months', async (t) => {
   const { options } = await startCluster(t, ['n1']);
   const warnings: Error[] = [];
   const heard = (warning: Error): unknown => warnings.push(warning);
@@ -251,7 +251,7 @@ test.serial('a TSA whose own clock is 700 ms off never gets permission to issue'
 });
 
 test.serial(
-  'a clock of the TSA that throws, or tells no TAI, closes at once, is told once, and is not the end',
+  'a TSA clock that throws or gives no TAI closes the interlock at once, is reported once, and can recover',
   async (t) => {
     const { options } = await startCluster(t, ['n1']);
     const right = (): TaiNs => taiFromPosixNs(BigInt(Date.now()) * NS_PER_MS, builtinLeapTable);
@@ -503,7 +503,7 @@ test.serial('a server that falls silent in the handshake is left for another', a
   t.is(client.lastCertificate()?.node, 'n1');
 });
 
-test.serial('a genesis of another birth of the same cluster: the nodes are not trusted', async (t) => {
+test.serial('nodes with another genesis of the same cluster name are not trusted', async (t) => {
   const { options } = await startCluster(t, ['n1']);
   const other = genesisFixture();
   const client = open(t, { ...options, trust: signGenesis(other.genesis, other.admin) });

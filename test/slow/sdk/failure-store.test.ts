@@ -52,7 +52,7 @@ test('failures outlast the program, and half a line from a crash costs no other'
   t.deepEqual([...new FailureStore(store).list()], [failed(1), ...later]);
 });
 
-test('a day of failures is bounded, says so, and the next day begins anew', async (t) => {
+test('the failures stored for one day are capped with a note, and the next day starts again', async (t) => {
   const store = directoryFor(t, 'taa-failures-');
   const failures = new FailureStore(store);
   const day = join(store, 'failures/2026/12/31.jsonl');

@@ -161,7 +161,7 @@ for (const { name, make } of engines) {
     }
   });
 
-  test(`${name}: the process dies before or after any write of a compaction`, async (t) => {
+  test(`${name}: the log survives a crash before or after any write of a compaction`, async (t) => {
     for (let point = 1; ; point++) {
       const logs = await bench(make());
       let opened = await logs.open();
@@ -308,7 +308,7 @@ function powerCut(
   };
 }
 
-test('journal: a leader who stays after thousands of elections gives up its files like any other', async (t) => {
+test('journal: a leader that remains after thousands of elections reuses its files as usual', async (t) => {
   const path = join(temporaryDirectory(), 'raft');
   const logs = await bench(() => Promise.resolve(journalEngine(path)));
   let { log, close } = await logs.open();

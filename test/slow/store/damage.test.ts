@@ -89,7 +89,7 @@ function flip(file: string, bit: number): void {
 }
 
 for (const engine of diskEngines) {
-  test(`${engine}: ${FLIPS} flipped bits over all files, opened for inspection`, async (t) => {
+  test(`${engine}: an inspection copes with ${FLIPS} flipped bits over all files`, async (t) => {
     const path = temporaryDirectory();
     const checker = new Checker();
     t.teardown(() => checker.stop());
@@ -111,7 +111,7 @@ for (const engine of diskEngines) {
     t.true(counts.reported > FLIPS / 3);
   });
 
-  test(`${engine}: ${FLIPS_OF_RECOVERY} flipped bits, started on`, async (t) => {
+  test(`${engine}: a start copes with ${FLIPS_OF_RECOVERY} flipped bits`, async (t) => {
     const path = temporaryDirectory();
     const checker = new Checker();
     t.teardown(() => checker.stop());

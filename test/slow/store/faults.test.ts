@@ -120,31 +120,34 @@ for (const engine of diskEngines) {
   );
 }
 
-test.serial('kill -9 while a directory is born leaves one that can be born again or opened', async (t) => {
-  const random = seeded(5);
-  const parts = [
-    'VERSION',
-    'identity',
-    'guard',
-    'lock/CURRENT',
-    'raft/000000000001.log',
-    'ledger/tree/CURRENT',
-  ];
-  for (const [round, part] of parts.entries()) {
-    const engine = diskEngines[round % diskEngines.length] ?? 'leveldb';
-    const path = join(temporaryDirectory(), 'd');
-    const child = spawn(process.execPath, [writer, path, engine, '10'], { stdio: 'ignore' });
-    await until(() => existsSync(join(path, part)));
-    await new Promise((resolve) => setTimeout(resolve, random(4)));
-    const gone = new Promise((resolve) => child.on('close', resolve));
-    child.kill('SIGKILL');
-    await gone;
-    const node = await openNode(path, engine);
-    t.is(node.identity.nodeId, 'n1');
-    await node.log.verifyAll();
-    await node.close();
-  }
-});
+test.serial(
+  'kill -9 during the creation of a data directory leaves one that can be created again or opened',
+  async (t) => {
+    const random = seeded(5);
+    const parts = [
+      'VERSION',
+      'identity',
+      'guard',
+      'lock/CURRENT',
+      'raft/000000000001.log',
+      'ledger/tree/CURRENT',
+    ];
+    for (const [round, part] of parts.entries()) {
+      const engine = diskEngines[round % diskEngines.length] ?? 'leveldb';
+      const path = join(temporaryDirectory(), 'd');
+      const child = spawn(process.execPath, [writer, path, engine, '10'], { stdio: 'ignore' });
+      await until(() => existsSync(join(path, part)));
+      await new Promise((resolve) => setTimeout(resolve, random(4)));
+      const gone = new Promise((resolve) => child.on('close', resolve));
+      child.kill('SIGKILL');
+      await gone;
+      const node = await openNode(path, engine);
+      t.is(node.identity.nodeId, 'n1');
+      await node.log.verifyAll();
+      await node.close();
+    }
+  },
+);
 
 async function until(condition: () => boolean): Promise<void> {
   for (let i = 0; i < 10_000 && !condition(); i++) await new Promise((resolve) => setTimeout(resolve, 1));

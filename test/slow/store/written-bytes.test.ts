@@ -27,7 +27,7 @@ async function timesWritten(work: () => Promise<void>): Promise<number> {
   return (written() - before) / (BATCHES * BATCH_BYTES);
 }
 
-test.serial('a block of the log is written once, and zeros in its place before', async (t) => {
+test.serial('a block of the log is written once, after its place was filled with zeros', async (t) => {
   const node = await openNode(temporaryDirectory(), diskEngines[0] ?? 'leveldb');
   const payload = randomBytes(BATCH_BYTES);
   const times = await timesWritten(async () => {

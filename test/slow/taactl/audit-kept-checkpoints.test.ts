@@ -138,7 +138,7 @@ test('a verification that is told to end leaves no copy behind', async (t) => {
   }
 });
 
-test('a leaf beyond the end of a copied log is told as one', async (t) => {
+test('a leaf beyond the end of a copied log is reported as such', async (t) => {
   const { path, size } = await copiedDirectory({ hasImage: true });
   const ran = await taactl(['audit', 'get', '9999', '--data-dir', path]);
   t.is(ran.code, 1);

@@ -208,7 +208,7 @@ test('the directory of a node that runs is shown with the remark that it does', 
   if (process.platform === 'linux') t.regex(out, new RegExp(`in use +process ${process.pid} runs on it`));
 });
 
-test('what is no data directory, and a range that makes no sense, are mistakes of the caller: exit code 2', async (t) => {
+test('a path that is not a data directory, and an invalid range, are usage errors with exit code 2', async (t) => {
   const nowhere = await taactl(['node', 'inspect', '--dir', join(temporaryDirectory(), 'none')]);
   t.is(nowhere.code, 2, nowhere.err);
   const backwards = await taactl(['node', 'inspect', '--dir', await build(), '--from', '9', '--to', '3']);

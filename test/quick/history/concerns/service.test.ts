@@ -60,13 +60,16 @@ test.serial(
   },
 );
 
-test.serial('an invalid history query is refused with its reason, and TSAs cannot query at all', async (t) => {
-  const { client } = await startFake(t);
-  const log = client('taa.v1.LogService', 'administration', ['auditor', 'eve']);
-  for (const question of [{ count: 0 }, { count: 20_001 }, { count: 1, device: 'd\n' }])
-    t.is(reasonOf(await answerOf((done) => log.ListAudits(question, done))), 'MALFORMED_MESSAGE');
-  for (const question of [{ count: 0 }, { count: 257 }, { count: 1, type: 'x'.repeat(65) }])
-    t.is(reasonOf(await answerOf((done) => log.FindEntries(question, done))), 'MALFORMED_MESSAGE');
-  const own = client('taa.v1.LogService', 'clients', ['client', 'tsa1']);
-  t.is(reasonOf(await answerOf((done) => own.ListAudits({ count: 1 }, done))), 'ROLE_NOT_ALLOWED');
-});
+test.serial(
+  'an invalid history query is refused with its reason, and TSAs cannot query at all',
+  async (t) => {
+    const { client } = await startFake(t);
+    const log = client('taa.v1.LogService', 'administration', ['auditor', 'eve']);
+    for (const question of [{ count: 0 }, { count: 20_001 }, { count: 1, device: 'd\n' }])
+      t.is(reasonOf(await answerOf((done) => log.ListAudits(question, done))), 'MALFORMED_MESSAGE');
+    for (const question of [{ count: 0 }, { count: 257 }, { count: 1, type: 'x'.repeat(65) }])
+      t.is(reasonOf(await answerOf((done) => log.FindEntries(question, done))), 'MALFORMED_MESSAGE');
+    const own = client('taa.v1.LogService', 'clients', ['client', 'tsa1']);
+    t.is(reasonOf(await answerOf((done) => own.ListAudits({ count: 1 }, done))), 'ROLE_NOT_ALLOWED');
+  },
+);

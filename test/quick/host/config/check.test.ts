@@ -201,16 +201,19 @@ test('the configuration check refuses a storage engine that the start would refu
   await t.throwsAsync(checkConfiguration(configuration), { code: 'ENGINE_MISMATCH' });
 });
 
-test.serial('the configuration check does not copy the ledger, and needs no temporary directory', async (t) => {
-  const { directory, files, configuration } = stage(['tokyo', 'osaka', 'fukuoka']);
-  const path = join(directory, 'nodes/n1/data');
-  await createDirectory(path, files.genesis);
-  const temporary = process.env['TMPDIR'];
-  process.env['TMPDIR'] = join(directory, 'not there');
-  const said = await checkConfiguration(configuration);
-  if (temporary === undefined) delete process.env['TMPDIR'];
-  else process.env['TMPDIR'] = temporary;
-  t.regex(said, /3 voters by the log in the data directory\n/);
-  t.deepEqual(readdirSync(join(path, 'ledger')).sort(), ['index', 'tree']);
-  rmSync(directory, { recursive: true, force: true });
-});
+test.serial(
+  'the configuration check does not copy the ledger, and needs no temporary directory',
+  async (t) => {
+    const { directory, files, configuration } = stage(['tokyo', 'osaka', 'fukuoka']);
+    const path = join(directory, 'nodes/n1/data');
+    await createDirectory(path, files.genesis);
+    const temporary = process.env['TMPDIR'];
+    process.env['TMPDIR'] = join(directory, 'not there');
+    const said = await checkConfiguration(configuration);
+    if (temporary === undefined) delete process.env['TMPDIR'];
+    else process.env['TMPDIR'] = temporary;
+    t.regex(said, /3 voters by the log in the data directory\n/);
+    t.deepEqual(readdirSync(join(path, 'ledger')).sort(), ['index', 'tree']);
+    rmSync(directory, { recursive: true, force: true });
+  },
+);

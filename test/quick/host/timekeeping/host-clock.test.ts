@@ -11,41 +11,38 @@ import { chronydClient, chronydServer, chronyTest } from '../../../support/clock
 import { until } from '../../../support/cluster/until.js';
 import { directoryFor } from '../../../support/directory-for.js';
 
-chronyTest(
-  'a healthy host clock is recorded at the start, and after each problem',
-  async (t) => {
-    const directory = directoryFor(t, 'taa-host-');
-    const configuration = join(directory, 'chrony.conf');
-    const bounded = (): void => writeFileSync(configuration, 'maxslewrate 5\n');
-    const chronyd = await chronydClient(t, (await chronydServer(t)).port);
-    const command = { host: '127.0.0.1', port: chronyd.commandPort };
-    bounded();
-    const asked = { address: command.host, port: command.port, configuration, rhoFloorPpb: 15_000 };
-    await until('chronyd is synchronised', async () => (await checkHostClock(asked)).length === 0);
+chronyTest('a healthy host clock is recorded at the start, and after each problem', async (t) => {
+  const directory = directoryFor(t, 'taa-host-');
+  const configuration = join(directory, 'chrony.conf');
+  const bounded = (): void => writeFileSync(configuration, 'maxslewrate 5\n');
+  const chronyd = await chronydClient(t, (await chronydServer(t)).port);
+  const command = { host: '127.0.0.1', port: chronyd.commandPort };
+  bounded();
+  const asked = { address: command.host, port: command.port, configuration, rhoFloorPpb: 15_000 };
+  await until('chronyd is synchronised', async () => (await checkHostClock(asked)).length === 0);
 
-    const told: string[] = [];
-    const watch = (): HostClockMonitor => {
-      const started = new HostClockMonitor(
-        { nodeCommands: { clockAnomaly: (code: string) => told.push(code) } } as unknown as NodeCore,
-        // After five seconds the monitor reads the TAA clock; without a time there it compares nothing.
-        { reading: () => ({ state: 'unsynchronised' }) } as unknown as ClockService,
-        { hostClock: { chronyd: command, configuration }, rhoFloorPpb: 15_000 } as unknown as ClockConfig,
-        { notify: ({ severity, code }) => told.push(`${severity} ${code}`) },
-      );
-      t.teardown(() => started.close());
-      return started;
-    };
-    watch();
-    await until('the first look', () => told.length > 0);
-    t.deepEqual(told.splice(0), ['info HOST_CLOCK', 'hostClockInOrder']);
+  const told: string[] = [];
+  const watch = (): HostClockMonitor => {
+    const started = new HostClockMonitor(
+      { nodeCommands: { clockAnomaly: (code: string) => told.push(code) } } as unknown as NodeCore,
+      // After five seconds the monitor reads the TAA clock; without a time there it compares nothing.
+      { reading: () => ({ state: 'unsynchronised' }) } as unknown as ClockService,
+      { hostClock: { chronyd: command, configuration }, rhoFloorPpb: 15_000 } as unknown as ClockConfig,
+      { notify: ({ severity, code }) => told.push(`${severity} ${code}`) },
+    );
+    t.teardown(() => started.close());
+    return started;
+  };
+  watch();
+  await until('the first look', () => told.length > 0);
+  t.deepEqual(told.splice(0), ['info HOST_CLOCK', 'hostClockInOrder']);
 
-    writeFileSync(configuration, '');
-    const host = watch();
-    await until('the first look at another', () => told.length > 0);
-    await host.check();
-    bounded();
-    await host.check();
-    await host.check();
-    t.deepEqual(told, ['warning HOST_CLOCK', 'hostSlewUnbounded', 'info HOST_CLOCK', 'hostClockInOrder']);
-  },
-);
+  writeFileSync(configuration, '');
+  const host = watch();
+  await until('the first look at another', () => told.length > 0);
+  await host.check();
+  bounded();
+  await host.check();
+  await host.check();
+  t.deepEqual(told, ['warning HOST_CLOCK', 'hostSlewUnbounded', 'info HOST_CLOCK', 'hostClockInOrder']);
+});

@@ -224,7 +224,7 @@ const clear = (file: SpoolFile): Promise<void> =>
     file.clear((error) => (error === null ? resolve() : reject(error)));
   });
 
-test('the golden file', (t) => {
+test('the spool file matches its golden bytes', (t) => {
   const golden = new Uint8Array(readFileSync(join(findPackageRoot(), 'test/fixtures/formats/spool')));
   const read = readSpool(golden);
   t.is(read?.end, golden.length);

@@ -106,7 +106,7 @@ test('a clock that does not serve is never 0 ns from serving', (t) => {
   t.regex(shown({ ...held, toSynchronisationNs: '-1' }), / not by itself /);
 });
 
-test('a delayed record is not said to be older than what it tells of', (t) => {
+test('a delayed record is never shown as recorded before its event', (t) => {
   const told = (committed: bigint): string =>
     factTable([
       {
@@ -125,7 +125,7 @@ test('a delayed record is not said to be older than what it tells of', (t) => {
   t.notRegex(told(noon - 27_000_000_000n), /on record since/);
 });
 
-test('files of receivers that have no track in common: other frequencies are told from other days', (t) => {
+test('receiver files without a common track are diagnosed as having other frequencies or other days', (t) => {
   const file = (version: '02' | '2E', mjd: number) =>
     parseCggtts(cggtts(version, 'TA', [{ satellite: 7, mjd, start: '000200', refSys: 1 }]), 'practice');
   t.regex(explainNoCommonTrack(file('2E', 61_000), file('2E', 61_001)), /of the same days/);

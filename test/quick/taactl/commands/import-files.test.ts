@@ -22,7 +22,7 @@ const clusterAt = (stateMachineVersion: number): ClusterAccess =>
 const tracks = [7, 8, 9].map((satellite): Track => ({ satellite, mjd: 61_000, start: '001800', refSys: 1 }));
 const file = cggtts('2E', 'TAA1', tracks, (lines) => `${lines.join('')}CKSUM =`);
 
-test('a file is read by the rules in force, and what an older version refuses comes with the way out', async (t) => {
+test('a file is read by the rules in force, and a refusal by an older version names the remedy', async (t) => {
   const read = (version: number) =>
     readByRulesInForce(clusterAt(version), (rules) => parseCggtts(file, rules));
   t.is((await read(6)).tracks.length, 3);
@@ -43,7 +43,7 @@ test('of two files, the one that is refused is named', (t) => {
   t.throws(() => compareFiles(file, nict, 'definition'), { message: /^--own: .*checksum/ });
 });
 
-test('more than a record can hold is refused before anybody is asked', (t) => {
+test('a file that is too large for a record is refused before any node is asked', (t) => {
   const directory = directoryFor(t, 'taa-import-files-');
   const path = join(directory, 'half');
   writeFileSync(path, ' '.repeat(1_100_000));
@@ -51,7 +51,7 @@ test('more than a record can hold is refused before anybody is asked', (t) => {
   t.throws(() => readImports([path, path]), { message: /2,200,000 bytes.*2,097,152; leave out lines/ });
 });
 
-test('what is wrong with a file is shown as it will stand on record', (t) => {
+test('the defects of a file are shown as they will be recorded', (t) => {
   const warnings = (text: string) => warningsOf('--own', parseCggtts(text, 'practice'));
   t.deepEqual(warnings(file), []);
   const other = parseCggtts(

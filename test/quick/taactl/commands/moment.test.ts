@@ -154,7 +154,7 @@ opensslTest(
   },
 );
 
-test('what an audit passes is the operator’s limit, so the answer names the wider one and what was measured', async (t) => {
+test('the answer names the wider of the audits’ limits, and the measured offsets', async (t) => {
   const wide = await evidence('wide', (tsa) => {
     const { device } = tsa;
     tsa.order({ command: 'setDevicePolicy', device, policy: { limit: durNs(3600n * S) } });

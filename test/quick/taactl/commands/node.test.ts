@@ -11,7 +11,7 @@ import { MembersFixture } from '../../../support/verify/membership-fixture.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 import { twoNodes } from '../../../support/taactl/two-nodes.js';
 
-test('a node ordered in at an address that is none could never be reached: refused before it is signed', async (t) => {
+test('node add refuses an invalid address before the order is signed', async (t) => {
   for (const address of [
     'nonsense',
     '192.0.2.40',
@@ -104,7 +104,7 @@ test('after a recovery, a refused addition names what to wait for, and not the l
   t.regex((await add()).err, /takes a few seconds; then repeat the order/);
 });
 
-test('a version that is no number is a usage error', async (t) => {
+test('a version that is not a number is a usage error', async (t) => {
   for (const version of ['abc', '1.5', '0']) {
     const ran = await taactl(['node', 'raise-version', version]);
     t.is(ran.code, 2);

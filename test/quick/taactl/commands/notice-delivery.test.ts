@@ -12,7 +12,7 @@ import {
   undeliveredNotices,
 } from '../../../../src/operator/subscribers/deliveries.js';
 
-test('the mail test has a row for every member, and calls none tested that was not', (t) => {
+test('the mail test has a row for every member, and marks only tested ones as tested', (t) => {
   const unconfigured = { server: '', recipient: '', reply: '', problem: 'no mail server', warnings: [] };
   const members = ['full', 'witness', 'old', 'unknown'].map((node) => ({
     node,
@@ -46,7 +46,7 @@ function shown(deliveries: ListNoticesResponse__Output['deliveries'], isOfSubscr
   ].join('\n');
 }
 
-test('subscriber show offers to send again only what can be, and keeps the contacts that work', (t) => {
+test('subscriber show offers to resend only notices that can be resent, and keeps working contacts', (t) => {
   const refused = (notice: string) => ({ notice, contact: 0, outcome: 'refused', reply: '550 5.1.1' });
   const lapsed = { notice: '2', contact: 0, outcome: 'lapsed', reply: '' };
   const deliveries = { latest: [refused('9')], undelivered: [lapsed, refused('3'), refused('9')] };

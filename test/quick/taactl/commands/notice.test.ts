@@ -6,7 +6,7 @@ import test from 'ava';
 import { directoryFor } from '../../../support/directory-for.js';
 import { isOneSentence, taactl } from '../../../support/taactl/run.js';
 
-test('a text that mentions what a notice does not have is refused when it is given, with file and line', async (t) => {
+test('a notice text with an unknown placeholder is refused with file and line', async (t) => {
   const file = join(directoryFor(t), 'stopped.txt');
   for (const [text, expected] of [
     ['Halt\n{since}\n', /stopped\.txt, line 2: there is no \{since\}/],
@@ -19,14 +19,14 @@ test('a text that mentions what a notice does not have is refused when it is giv
   }
 });
 
-test('the built-in text is there to begin with', async (t) => {
+test('the built-in text of a notice can be printed as a starting point', async (t) => {
   const { out } = await taactl(['notice', 'text', 'show', 'deviceStopped', 'en', '--output', 'json']);
   const { variables, text } = JSON.parse(out) as { variables: string[]; text: string };
   t.true(variables.includes('reason'));
   t.regex(text, /\{device\} was ordered to stop/);
 });
 
-test('times that do not belong to the notice, and contacts that nobody has, are refused', async (t) => {
+test('times that do not fit the kind of notice, and invalid contacts, are refused', async (t) => {
   for (const [args, expected] of [
     [['notice', 'send', 'interruption', '--from', '2027-01-10T03:00Z'], /needs --from and --until/],
     [['notice', 'send', 'recovery', '--from', '2027-01-10T03:00Z'], /needs --until, and no other time/],

@@ -33,13 +33,13 @@ test('a policy whose lease or certificates end between audits is refused', (t) =
   );
 });
 
-test('a lease is not made shorter than the interval that connected TSAs still go by', (t) => {
+test('a lease cannot be made shorter than the interval that connected TSAs still use', (t) => {
   const policy = { ...DEFAULT_AUDIT_POLICY, interval: seconds(10), lease: seconds(30) };
   t.throws(() => requireNoGaps('TSAs', policy, seconds(60)), { message: /every 1 m until the next session/ });
   t.notThrows(() => requireNoGaps('TSAs', policy, seconds(10)));
 });
 
-test('taaStop is not put below what most clocks can keep', (t) => {
+test('taaStop cannot be set below the bound of most clocks', (t) => {
   const bounds = [2n, 3n, 30n].map((milliseconds) => milliseconds * NS_PER_MS);
   t.throws(() => requireClocksWithin(durNs(1000n), bounds), {
     message: /±1 us, 3 of 3 clocks would stop at once.*±30 ms/,

@@ -35,7 +35,7 @@ const devices = [
 ];
 const namesOf = (some: readonly { readonly name: string }[]): string[] => some.map(({ name }) => name);
 
-test('all devices are those of which nothing speaks against a release; a name overrules only a lost receipt', (t) => {
+test('--all releases only devices without a known restriction, and a name overrides only a lost receipt', (t) => {
   const all = planRelease(findings(7, devices), null, 'checked');
   t.deepEqual(namesOf(all.released), ['plain', 'begun', 'stopped']);
   t.deepEqual(namesOf(all.skipped), ['obeying', 'restricted', 'waiting']);

@@ -78,7 +78,7 @@ test('a mistyped --keys is refused, and makes no directory', async (t) => {
   t.false(existsSync(file('typo')));
 });
 
-test('what is no outline is told as such, whether it is YAML or not', async (t) => {
+test('a file that is not an outline is refused as such, whether or not it is YAML', async (t) => {
   for (const [name, text] of [
     ['other.yaml', 'cluster: a.example\n'],
     ['bad.yaml', 'cluster: [a\n  }'],

@@ -85,14 +85,14 @@ test('a report is derived from an archive as from the directory that was exporte
   t.like(await verify(archive), { code: 0, out: (await verify(data)).out });
 });
 
-test('a report that the log does not give is found out', async (t) => {
+test('a report that does not follow from the log is detected', async (t) => {
   const ran = await taactl(['report', 'verify', 's-1', '2026-11', '--data-dir', await copy(false)]);
   t.is(ran.code, 4);
   t.true(isOneSentence(ran.err), ran.err);
   t.regex(ran.err, /one of them is wrong/);
 });
 
-test('what does not exist is answered with one sentence', async (t) => {
+test('a request for a report that does not exist is refused in one sentence', async (t) => {
   const data = ['--data-dir', await right];
   const page = join(scratch, 'page.html');
   writeFileSync(page, '<html>');

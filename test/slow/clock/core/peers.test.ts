@@ -69,7 +69,7 @@ test('three honest clocks at the edge of their assumptions agree, two rounds a s
   }
 });
 
-test('a disruption gives up the round under way: what was asked before it says nothing about the time after', (t) => {
+test('a disruption abandons the current round, because earlier requests say nothing about the new epoch', (t) => {
   const watch = new PeerMonitor(voters('osaka'), monoNs(0n));
   t.is(watch.beginRoundIfDue(monoNs(0n))?.number, 1);
   watch.reset();
@@ -80,7 +80,7 @@ test('a disruption gives up the round under way: what was asked before it says n
   t.is(watch.beginRoundIfDue(monoNs(peerTuning.roundNs))?.number, 2);
 });
 
-test('clocks that agree are compared rarely, more often while an answer is missing, and rarely again once that peer is known to be silent', (t) => {
+test('agreeing clocks are compared rarely, often while an answer is missing, and rarely once that peer is known to be silent', (t) => {
   const cluster = started(2);
   const rounds: bigint[] = [];
   const { discipline, askPeers } = cluster.node('tokyo');
@@ -102,7 +102,7 @@ test('clocks that agree are compared rarely, more often while an answer is missi
   t.is(discipline.status().peers.find(({ name }) => name === 'osaka')?.silent, true);
 });
 
-test('a peer that asks at the pace of suspicion has this node look, too; one that asks as usual, or for a measurement, does not', (t) => {
+test('a peer that polls at the rate of suspicion makes this node check too, and its ordinary polls do not', (t) => {
   const { restNs, roundNs, hurryNs, windowNs } = peerTuning;
   /** Whether a round begins when `b` asks for the second time, after this pause. */
   const looks = (pause: bigint): boolean => {
@@ -148,7 +148,7 @@ test('a node whose oscillator jumps is outvoted within two rounds, stops, and co
   }
 });
 
-test('the oscillator of a witness, which knows no time, ran off far from the others: soon they agree again', (t) => {
+test('a witness whose oscillator has drifted far from the others soon agrees with them again', (t) => {
   for (let seed = 1; seed <= 10; seed++) {
     const cluster = new SimulatedCluster({ seed });
     // From here two others cannot always be told apart: what one says of the third takes two ways.
@@ -173,7 +173,7 @@ test('the oscillator of a witness, which knows no time, ran off far from the oth
   }
 });
 
-test('an oscillator that was seen to move stays suspect while looks are too coarse to show it, until it may have drifted there', (t) => {
+test('an oscillator that was seen to move stays suspect until drift could explain the move', (t) => {
   const track = new OscillatorTrack();
   const view = (name: string, epoch: number, lo: bigint, hi: bigint): NodeView => ({
     name,
@@ -198,7 +198,7 @@ test('an oscillator that was seen to move stays suspect while looks are too coar
   t.false(look(12n * second, -9n * ms, -8n * ms, 2), 'a new epoch promises nothing about the one before');
 });
 
-test('with the reference silent nobody but the peers can tell: a jump above a round trip is seen within two rounds', (t) => {
+test('while the reference is silent, peers detect a jump above one round trip within two rounds', (t) => {
   for (let seed = 20; seed < 32; seed++) {
     const cluster = started(seed);
     for (const name of cluster.names) cluster.node(name).server().up = false;
@@ -225,7 +225,7 @@ test('a node whose reference lies from the start is kept from serving by the two
   );
 });
 
-test('one wrong clock that serves does not keep a majority from it that agrees: it stops, and they serve', (t) => {
+test('a wrong serving clock stops when a majority agrees against it, and the majority then serves', (t) => {
   const cluster = new SimulatedCluster({ seed: 4 });
   const fukuoka = cluster.node('fukuoka');
   const repaired = ['tokyo', 'osaka'].map((name) => cluster.node(name));
@@ -258,7 +258,7 @@ test('a standby decides nothing: while it is down, two voters still find the thi
   );
 });
 
-test('a reference that drags one node away slowly: it is outvoted once the promises exclude each other', (t) => {
+test('a node that its reference drags away slowly is outvoted once the bounds no longer overlap', (t) => {
   const cluster = started(5);
   const osaka = cluster.node('osaka');
   // 60 ppm: inside of what a cold oscillator allows for, so that no sample contradicts the one before.
@@ -280,7 +280,7 @@ test('a reference that drags one node away slowly: it is outvoted once the promi
   );
 });
 
-test('two left that disagree: both stop, samples do not reopen them, a release and then fresh samples do', (t) => {
+test('the last two clocks both stop if they disagree, and resume only after a release and fresh samples', (t) => {
   const cluster = started(11);
   cluster.silent.add('fukuoka');
   cluster.run(second);
@@ -312,7 +312,7 @@ test('two left that disagree: both stop, samples do not reopen them, a release a
   t.true(cluster.runUntil(() => osaka.reading().state === 'synchronised'));
 });
 
-test('two left whose oscillators ran apart by less than they promise: both begin anew by themselves, none is held', (t) => {
+test('the last two clocks restart by themselves if their oscillators diverged by less than their bounds', (t) => {
   for (let seed = 70; seed < 80; seed++) {
     const cluster = started(seed);
     const pair = ['tokyo', 'osaka'].map((name) => cluster.node(name));
@@ -417,7 +417,7 @@ test('a stolen node that keeps claiming a dispute does not stop the others when 
   t.is(tokyo.reading().state, 'synchronised');
 });
 
-test('members that change: the newcomer is asked at once and silent only after its own time, those who leave are not asked, the majority is that of the new number', (t) => {
+test('after a change of members the newcomer is polled at once, leavers are not, and the new majority counts', (t) => {
   const watch = new PeerMonitor(voters('b', 'c'), monoNs(0n));
   const alone: NodeView = {
     name: THIS_NODE,

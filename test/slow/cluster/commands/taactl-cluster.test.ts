@@ -53,7 +53,7 @@ test.after.always(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test.serial('status, node list and clock status: one table, one document', async (t) => {
+test.serial('status, node list and clock status each print one table, or one JSON document', async (t) => {
   const table = await asAdmin('status');
   t.is(table.code, 0, table.err);
   t.regex(table.out, /^NODE +SITE +ROLE/m);
@@ -132,23 +132,26 @@ test.serial(
   },
 );
 
-test.serial('leadership cannot go to nobody, nor to who has it: refused with the reason', async (t) => {
-  const toNobody = await settled(
-    () => asAdmin('node', 'transfer-leader', 'nowhere'),
-    ({ err }) => /those that could are [a-z]+, /.test(err),
-  );
-  t.is(toNobody.code, 2);
-  t.regex(
-    toNobody.err,
-    /nowhere is not a running voter, so it cannot lead; those that could are [a-z]+, [a-z]+$/m,
-  );
-  const toItself = await settled(
-    async () => asAdmin('node', 'transfer-leader', await leaderOf(cluster)),
-    ({ err }) => err.includes('leads already'),
-  );
-  t.is(toItself.code, 2);
-  t.regex(toItself.err, /leads already/);
-});
+test.serial(
+  'a transfer of leadership to an unknown node, or to the leader, is refused with the reason',
+  async (t) => {
+    const toNobody = await settled(
+      () => asAdmin('node', 'transfer-leader', 'nowhere'),
+      ({ err }) => /those that could are [a-z]+, /.test(err),
+    );
+    t.is(toNobody.code, 2);
+    t.regex(
+      toNobody.err,
+      /nowhere is not a running voter, so it cannot lead; those that could are [a-z]+, [a-z]+$/m,
+    );
+    const toItself = await settled(
+      async () => asAdmin('node', 'transfer-leader', await leaderOf(cluster)),
+      ({ err }) => err.includes('leads already'),
+    );
+    t.is(toItself.code, 2);
+    t.regex(toItself.err, /leads already/);
+  },
+);
 
 test.serial(
   'the leader goes to the site that an administrator prefers; status and node list name it',
@@ -187,7 +190,7 @@ test.serial(
 );
 
 test.serial(
-  'clocks: sources, leap seconds approved and entered, corrections imported, history and drawings',
+  'the clock commands show sources, approve and enter leap seconds, import corrections, and draw the history',
   async (t) => {
     const sources = (await asAdmin('clock', 'sources', '-o', 'json')).json()['nodes'] as {
       sources: { role: string; reach: string; gives: string; rejections: object }[];
@@ -274,7 +277,7 @@ test.serial(
 );
 
 test.serial(
-  'what may not be, what is not there and what is not understood: exit codes and one sentence',
+  'forbidden, missing and malformed requests each get their exit code and one sentence',
   async (t) => {
     const auditor = connection(cluster.files.enrol('auditor', 'auditor-1'), cluster.ports);
     const registered = await cluster.register('tsa-1');

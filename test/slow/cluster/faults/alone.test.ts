@@ -76,7 +76,7 @@ test.serial('every node agrees with the others, in rounds that go on', async (t)
 });
 
 test.serial(
-  'all threads of a node stand still: its peers know while they do, it knows when it goes on',
+  'when all threads of a node stall, its peers notice at once, and the node notices when it resumes',
   async (t) => {
     const peers = ['tokyo', 'fukuoka'];
     const toldOfOsaka = (code: string) => async (): Promise<boolean> => {
@@ -122,7 +122,7 @@ function timeOf(node: string, { tls }: RegisteredClient): Promise<GetTimeRespons
   });
 }
 
-test.serial('a node left alone says the time, uncertified, and issues nothing', async (t) => {
+test.serial('a node without peers serves uncertified time, and issues nothing', async (t) => {
   await until('synchronised', inState('SYNCHRONISED'));
   const registered = await cluster.register('tsa');
   // During an election it is uncertified, too.
@@ -149,68 +149,65 @@ test.serial('a node left alone says the time, uncertified, and issues nothing', 
   t.is(certificates.length, issued, 'nothing was issued meanwhile');
 });
 
-test.serial(
-  'without a quorum faults go to the synced file; killed, started again, they are in the log as delayed',
-  async (t) => {
-    // The reference jumps an hour ahead. The time that is then served raises the high-water mark, below which time is never
-    // served again.
-    const { epoch } = await clockOf(cluster, 'tokyo');
-    cluster.reference.setOffset(HOUR_NS);
-    await until('synchronised an hour ahead', async () => {
-      const clock = await clockOf(cluster, 'tokyo');
-      return clock.state === 'CLOCK_STATE_SYNCHRONISED' && clock.epoch !== epoch;
-    });
-    const ahead = await clockOf(cluster, 'tokyo');
-    cluster.reference.setOffset(0n);
-    await until('the clock does not go back by itself', inState('ACQUIRING'));
-    cluster.reference.setOffset(200_000_000n);
-    await until('three disruptions within an hour', inState('QUARANTINED'));
-    // Without a quorum nothing can be committed: each of these waits in the synced file.
-    for (const what of ['highWaterAhead', 'quarantined'])
-      await until(`${what} is in the file`, () => spooled().some((item) => item.includes(what)));
-    await until('the latch is in the memory of the clock', () =>
-      readFileSync(join(cluster.dataDirectory('tokyo'), 'clock', 'memory'), 'utf8').includes(
-        '"quarantined":true',
-      ),
-    );
+test.serial('faults without a quorum are spooled, survive a kill, and are recorded as delayed', async (t) => {
+  // The reference jumps an hour ahead. The time that is then served raises the high-water mark, below which time is never
+  // served again.
+  const { epoch } = await clockOf(cluster, 'tokyo');
+  cluster.reference.setOffset(HOUR_NS);
+  await until('synchronised an hour ahead', async () => {
+    const clock = await clockOf(cluster, 'tokyo');
+    return clock.state === 'CLOCK_STATE_SYNCHRONISED' && clock.epoch !== epoch;
+  });
+  const ahead = await clockOf(cluster, 'tokyo');
+  cluster.reference.setOffset(0n);
+  await until('the clock does not go back by itself', inState('ACQUIRING'));
+  cluster.reference.setOffset(200_000_000n);
+  await until('three disruptions within an hour', inState('QUARANTINED'));
+  // Without a quorum nothing can be committed: each of these waits in the synced file.
+  for (const what of ['highWaterAhead', 'quarantined'])
+    await until(`${what} is in the file`, () => spooled().some((item) => item.includes(what)));
+  await until('the latch is in the memory of the clock', () =>
+    readFileSync(join(cluster.dataDirectory('tokyo'), 'clock', 'memory'), 'utf8').includes(
+      '"quarantined":true',
+    ),
+  );
 
-    cluster.process('tokyo').signal('SIGKILL');
-    await cluster.process('tokyo').exited;
-    const kept = spooled().length;
-    t.true(kept >= 5, `${kept.toString()} whole items in the file of the killed node`);
-    cluster.reference.setOffset(0n);
-    for (const name of cluster.names) cluster.launch(name);
+  cluster.process('tokyo').signal('SIGKILL');
+  await cluster.process('tokyo').exited;
+  const kept = spooled().length;
+  t.true(kept >= 5, `${kept.toString()} whole items in the file of the killed node`);
+  cluster.reference.setOffset(0n);
+  for (const name of cluster.names) cluster.launch(name);
 
-    await until('the delayed records', async () =>
-      (await ofTokyo('clockTransition')).some(
-        (record) => record.get('to') === 'quarantined' && record.get('delayed') === true,
-      ),
-    );
-    await until('the file is empty again', () => spooled().length === 0);
-    const delayed = (await ofTokyo('clockTransition')).filter((record) => record.get('delayed') === true);
-    const different = new Set(
-      delayed.map(
-        (record) => `${happenedAt(record)} ${record.get('from') as string} ${record.get('to') as string}`,
-      ),
-    );
-    t.is(different.size, delayed.length, 'each once');
-    // The third one within an hour quarantines.
-    const disruptions = delayed.filter((record) =>
-      ['disrupted', 'quarantined'].includes(record.get('to') as string),
-    );
-    t.true(disruptions.length >= 3, `${disruptions.length.toString()} delayed disruptions`);
-    // Original times: the second disruption happened while the clock was an hour ahead, the first before.
-    const [first, second] = disruptions.map(happenedAt);
-    const apart = (second ?? 0n) - (first ?? 0n);
-    t.true(apart > HOUR_NS && apart < HOUR_NS + HOUR_NS / 2n, `${apart.toString()} ns apart`);
-    const since = (second ?? 0n) - BigInt(ahead.now?.latestTaiNs ?? 0);
-    t.true(since > -NS_PER_S && since < HOUR_NS / 2n, 'as the clock told it before the disruption');
-    const marks = (await ofTokyo('clockAnomaly')).filter((r) => r.get('code') === 'highWaterAhead');
-    t.true(marks.some((record) => record.get('delayed') === true));
-  },
-);
+  await until('the delayed records', async () =>
+    (await ofTokyo('clockTransition')).some(
+      (record) => record.get('to') === 'quarantined' && record.get('delayed') === true,
+    ),
+  );
+  await until('the file is empty again', () => spooled().length === 0);
+  const delayed = (await ofTokyo('clockTransition')).filter((record) => record.get('delayed') === true);
+  const different = new Set(
+    delayed.map(
+      (record) => `${happenedAt(record)} ${record.get('from') as string} ${record.get('to') as string}`,
+    ),
+  );
+  t.is(different.size, delayed.length, 'each once');
+  // The third one within an hour quarantines.
+  const disruptions = delayed.filter((record) =>
+    ['disrupted', 'quarantined'].includes(record.get('to') as string),
+  );
+  t.true(disruptions.length >= 3, `${disruptions.length.toString()} delayed disruptions`);
+  // Original times: the second disruption happened while the clock was an hour ahead, the first before.
+  const [first, second] = disruptions.map(happenedAt);
+  const apart = (second ?? 0n) - (first ?? 0n);
+  t.true(apart > HOUR_NS && apart < HOUR_NS + HOUR_NS / 2n, `${apart.toString()} ns apart`);
+  const since = (second ?? 0n) - BigInt(ahead.now?.latestTaiNs ?? 0);
+  t.true(since > -NS_PER_S && since < HOUR_NS / 2n, 'as the clock told it before the disruption');
+  const marks = (await ofTokyo('clockAnomaly')).filter((r) => r.get('code') === 'highWaterAhead');
+  t.true(marks.some((record) => record.get('delayed') === true));
+});
 
-test.serial('the latch stands over kill -9; releases are on record before the clock goes on', async (t) => {
+test.serial('a latch survives kill -9, and a release is recorded before the clock resumes', async (t) => {
   t.is((await clockOf(cluster, 'tokyo')).state, 'CLOCK_STATE_QUARANTINED');
   const { operator, files } = cluster;
   const release = (what: 'latch' | 'highWater') =>

@@ -538,7 +538,7 @@ test.serial('a second taad on the same data directory is refused, and the first 
   t.true(existsSync(folder.at('data', 'VERSION')));
 });
 
-test.serial('a node is told to reload, or to be debugged: it says what to do, and goes on', async (t) => {
+test.serial('a node survives a signal to reload or to debug, and logs what to do', async (t) => {
   const folder = new Folder();
   const node = spawn(process.execPath, [taad, '--config', folder.config], {
     stdio: ['ignore', 'pipe', 'pipe'],

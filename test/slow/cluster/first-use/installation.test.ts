@@ -239,7 +239,7 @@ test('installed as docs/guides/operator.md says, a site with the package and two
   );
 });
 
-test('in a pod the node has a number for an account, a read-only root, no core files, and the identity of its host', (t) => {
+test('in a pod the node runs under a numeric user, with a read-only root, no core files, and its host’s machine-id', (t) => {
   const { runAsUser, runAsGroup } = podSpec.securityContext;
   t.is(image.config.User, `${runAsUser}:${runAsGroup}`);
   t.is(image.config.Volumes, undefined);

@@ -50,7 +50,7 @@ async function removeOneBlock(path: string): Promise<void> {
 }
 
 test.serial(
-  'the loss of the majority: one goes on by order and allowance, and nothing else lets it',
+  'after the loss of the majority, one node continues only with a signed order and enough log keys',
   async (t) => {
     t.timeout(10 * 60_000);
     const directory = mkdtempSync(join(tmpdir(), 'taa-recovery-'));

@@ -15,7 +15,7 @@ const refusedByEveryNode = (person: ReturnType<typeof commandLine>): Promise<voi
   );
 
 test.serial(
-  'people: appointed, suspended, restored, with a new key; what they may not is refused in one sentence',
+  'people can be appointed, suspended, restored and given a new key, and forbidden orders are refused in one sentence',
   async (t) => {
     const { cluster, admin } = upgraded();
     const { enrol } = cluster.files;

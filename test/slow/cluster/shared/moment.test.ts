@@ -42,7 +42,7 @@ async function passed(sequence: number): Promise<void> {
     await new Promise((resolve) => setTimeout(resolve, 100));
 }
 
-test.serial('a court gets one file and one answer', async (t) => {
+test.serial('one file of evidence gives a court one answer about a moment', async (t) => {
   const admin = commandLine(cluster);
   makeUnit();
   const registeredAt = new Date().toISOString();

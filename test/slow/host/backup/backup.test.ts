@@ -87,30 +87,27 @@ test.serial('tiles of higher levels become full with every 256th bundle', (t) =>
   ]);
 });
 
-test.serial(
-  'a later run writes only what is new, and nothing of the node’s promises or keys is ever there',
-  async (t) => {
-    const stage = await backedUp(t);
-    const inodes = (): string[] =>
-      filesIn(stage.to).map((name) => `${name} ${statSync(join(stage.to, name)).ino}`);
-    const before = inodes();
-    stage.records(256);
-    await stage.commit();
-    await stage.backUp();
-    t.deepEqual(
-      inodes().flatMap((line) => (before.includes(line) ? [] : line.split(' ', 1))),
-      ['checkpoints/00000000', 'head', 'tile/0/002', 'tile/entries/002'],
-    );
-    t.deepEqual(
-      readdirSync(stage.to).sort().join(' '),
-      'FORMAT bodies checkpoints documents genesis head lock tile',
-    );
-    t.deepEqual(
-      readdirSync(join(stage.data, 'backup')).filter((name) => !name.startsWith('made-')),
-      ['lock'],
-    );
-  },
-);
+test.serial('a later backup writes only what is new, and never holds the node’s votes or keys', async (t) => {
+  const stage = await backedUp(t);
+  const inodes = (): string[] =>
+    filesIn(stage.to).map((name) => `${name} ${statSync(join(stage.to, name)).ino}`);
+  const before = inodes();
+  stage.records(256);
+  await stage.commit();
+  await stage.backUp();
+  t.deepEqual(
+    inodes().flatMap((line) => (before.includes(line) ? [] : line.split(' ', 1))),
+    ['checkpoints/00000000', 'head', 'tile/0/002', 'tile/entries/002'],
+  );
+  t.deepEqual(
+    readdirSync(stage.to).sort().join(' '),
+    'FORMAT bodies checkpoints documents genesis head lock tile',
+  );
+  t.deepEqual(
+    readdirSync(join(stage.data, 'backup')).filter((name) => !name.startsWith('made-')),
+    ['lock'],
+  );
+});
 
 test.serial(
   'an erased document leaves the backup, also if its erasure is published only while the run begins',
@@ -128,7 +125,7 @@ test.serial(
 );
 
 test.serial(
-  'a document that the node has not got whole: the rest is kept, and the backup does not go on record',
+  'if the node lacks part of a document, the rest is backed up, but the backup is not recorded',
   async (t) => {
     const stage = await backupStage(t);
     spoil(join(stage.data, stage.document('the plan').name));
@@ -165,7 +162,7 @@ test.serial(
   },
 );
 
-test.serial('a head that somebody made, with the right checksum, is not restored', async (t) => {
+test.serial('a forged head with a valid checksum is not restored', async (t) => {
   const stage = await backedUp(t);
   const head = decodeHead(readFileSync(join(stage.to, 'head'))) as BackupHead;
   const kept = decodeKeptSnapshot(head.kept as Uint8Array) as NonNullable<
@@ -199,7 +196,7 @@ test.serial('a head that somebody made, with the right checksum, is not restored
   }
 });
 
-test.serial('where a backup is not written', async (t) => {
+test.serial('a backup is refused in an unsuitable directory', async (t) => {
   const [stage, other] = await Promise.all([backedUp(t), backedUp(t)]);
   const refused = (to: string, message: RegExp) =>
     t.throwsAsync(stage.backUp({ to }), { code: 'BACKUP_PLACE_UNFIT', message });
@@ -288,7 +285,7 @@ test.serial(
 );
 
 test.serial(
-  'keys: only when asked, encrypted, warned of until a quorum has copies, and removed once they are spent',
+  'keys are copied only on request and encrypted, with a warning until a quorum has copies, and retired ones are removed',
   async (t) => {
     const stage = await backedUp(t);
     t.regex((await stage.backUp()).warned, /log keys of 2 members at 2 sites; none is known/);

@@ -32,7 +32,7 @@ function flipBit(file: string): void {
   writeFileSync(file, bytes);
 }
 
-test.serial('every file has one turn in any 30 days, and no day has more than a twentieth of them', (t) => {
+test.serial('each file is rechecked once in 30 days, and at most a twentieth on one day', (t) => {
   const directory = directoryFor(t);
   writeFileSync(join(directory, 'file'), '');
   const all = Array.from({ length: 1_000 }, (_, index) => index);

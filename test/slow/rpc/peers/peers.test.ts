@@ -198,7 +198,7 @@ test.serial('a data directory is known as long as the peer that named it is conn
   again.network.close();
 });
 
-test.serial('whoever calls is called back at once, however long the pause was to be', async (t) => {
+test.serial('a peer that connects is dialled back at once, whatever the backoff was', async (t) => {
   const ports = await portsOf(['n1', 'n2']);
   const n1 = await startMember(t, {
     name: 'n1',
@@ -390,7 +390,7 @@ test.serial('nodes born from different genesis documents do not talk, and it is 
   t.false(n1.network.statistics().some(({ receiving, sending }) => receiving || sending));
 });
 
-test.serial('whoever calls shows how the members changed, and whoever refuses it does so too', async (t) => {
+test.serial('a caller sends its history of members, and so does a node that refuses it', async (t) => {
   const ports = await portsOf(['n1', 'n2']);
   const n1 = await startMember(t, { name: 'n1', ports });
   const n2 = await startMember(t, { name: 'n2', ports });
@@ -423,26 +423,23 @@ test.serial('whoever calls shows how the members changed, and whoever refuses it
   t.is(n1.network.statistics().length, 3);
 });
 
-test.serial(
-  'a peer has moved: where the configuration says it is comes before what was once ordered',
-  async (t) => {
-    const ports = await portsOf(['n1', 'n2']);
-    const n1 = await startMember(t, { name: 'n1', ports });
-    const n2 = await startMember(t, { name: 'n2', ports });
-    await until(() => connected(n1) && connected(n2), 'all streams');
-    const deserted = `127.0.0.1:${await freePort()}`;
-    const member = { node: 'n2', votes: true, address: deserted, tlsKey: null, incarnation: null };
-    n1.network.setDirectory({
-      members: [member],
-      votes: true,
-      former: [],
-      complete: true,
-      history: new Uint8Array(),
-    });
-    t.false(connected(n1), 'the order is news: it dials again');
-    await until(() => connected(n1), 'all streams again');
-  },
-);
+test.serial('a peer’s configured address takes precedence over the one in its order', async (t) => {
+  const ports = await portsOf(['n1', 'n2']);
+  const n1 = await startMember(t, { name: 'n1', ports });
+  const n2 = await startMember(t, { name: 'n2', ports });
+  await until(() => connected(n1) && connected(n2), 'all streams');
+  const deserted = `127.0.0.1:${await freePort()}`;
+  const member = { node: 'n2', votes: true, address: deserted, tlsKey: null, incarnation: null };
+  n1.network.setDirectory({
+    members: [member],
+    votes: true,
+    former: [],
+    complete: true,
+    history: new Uint8Array(),
+  });
+  t.false(connected(n1), 'the order is news: it dials again');
+  await until(() => connected(n1), 'all streams again');
+});
 
 test.serial('a node that answers under the wrong name is not believed', async (t) => {
   const ports = await portsOf(['n1', 'n2']);

@@ -310,7 +310,7 @@ withBoth(
   },
 );
 
-withBoth(`a whole ledger moves, and what it makes superfluous goes${noRocksdb}`, async (t) => {
+withBoth(`a complete ledger moves, and superseded ledgers are removed${noRocksdb}`, async (t) => {
   const path = await known('rocksdb');
   const copy = `${path}.copy`;
   cpSync(path, copy, { recursive: true });
