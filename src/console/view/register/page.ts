@@ -1,5 +1,6 @@
 /** What a person has to do for the accreditation: orders to approve, entries that are due, criteria that are not met. */
 
+import { messageOf } from '../../../base/thrown.js';
 import { time } from '../format.js';
 import { h, untrustedText, type Child } from '../html.js';
 import { translate, type Language } from '../language.js';
@@ -49,8 +50,6 @@ const tones = {
   soon: 'warn',
   complete: 'good',
 } as const satisfies Record<Entry['standing'], Tone>;
-
-const errorText = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 export function entryTable(visit: Visit, label: string, entries: readonly Entry[]): Child {
   const { language } = visit;
@@ -130,7 +129,7 @@ function orderLoader(visit: Visit): () => Promise<readonly LoadedOrder[]> {
     const shown: LoadedOrder[] = [];
     for (const each of waiting) {
       const found =
-        seen.get(each.order) ?? (await visit.request(orderContent, { order: each.order }).catch(errorText));
+        seen.get(each.order) ?? (await visit.request(orderContent, { order: each.order }).catch(messageOf));
       if (typeof found !== 'string') seen.set(each.order, found);
       shown.push({ ...each, seen: found });
     }
@@ -148,7 +147,7 @@ export function open(visit: Visit): void {
   let judgeAt = 0;
   const judge = async (): Promise<void> => {
     judgeAt = Infinity;
-    judged = await visit.request(criteria, {}).catch(errorText);
+    judged = await visit.request(criteria, {}).catch(messageOf);
     judgeAt = typeof judged === 'string' ? 0 : Date.now() + JUDGE_EVERY_MS;
     live.redraw();
   };
