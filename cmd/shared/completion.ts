@@ -1,14 +1,11 @@
 /** Generates a shell completion script. It contains all commands and options, so that Tab never waits for the program to start. */
 
-import { everyCommand, type CommandDescription, type OptionDescription } from './help/description.js';
+import { everyCommand, spellings, type CommandDescription } from './help/description.js';
 
 export const shells = ['bash', 'zsh'] as const;
 export type Shell = (typeof shells)[number];
 
 const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
-
-const spellings = ({ name, alias }: OptionDescription): readonly string[] =>
-  alias === undefined ? [`--${name}`] : [`--${name}`, `-${alias}`];
 
 /** Formats one completion candidate for each shell. */
 const offers: Readonly<Record<Shell, (word: string, describe: string) => string>> = {

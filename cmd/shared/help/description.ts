@@ -89,9 +89,15 @@ export const flagsOf = (
 export const usageOf = ({ name }: ProgramDescription, { words, synopsis }: CommandDescription): string =>
   [name, ...words, synopsis].join(' ').trim();
 
+/** For example `-o` and `--output`, or `--from` and `--since`. */
+export function spellings({ name, alias }: OptionDescription): readonly string[] {
+  if (alias === undefined) return [`--${name}`];
+  return alias.length === 1 ? [`-${alias}`, `--${name}`] : [`--${name}`, `--${alias}`];
+}
+
 /** For example `-o, --output VALUE`. */
-export const spellingOf = ({ name, alias, value }: OptionDescription): string =>
-  `${alias === undefined ? '' : `-${alias}, `}--${name}${value === null ? '' : ` ${value}`}`;
+export const spellingOf = (option: OptionDescription): string =>
+  `${spellings(option).join(', ')}${option.value === null ? '' : ` ${option.value}`}`;
 
 /** The description of an option, with what is required, allowed and assumed. */
 export function explanationOf({

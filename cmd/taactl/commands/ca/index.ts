@@ -30,7 +30,7 @@ import { wholeNumber, usageError } from '../../../../src/client/errors.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
 import { authorityKeyOption, existingKeysFlag, tokenChoice, tokenKeyOption } from './token-keys.js';
 
-const labFlag = flag('for a laboratory: do not encrypt the keys');
+const labFlag = flag('for a laboratory: the key files are not encrypted');
 
 /**
  * Reads the passphrase of a key; null in a laboratory, the only place where keys may be unencrypted.
@@ -373,7 +373,7 @@ const renew = command(
       .option('days', {
         type: 'number',
         default: RENEWAL_DAYS,
-        describe: 'number of days for which they are valid, unless the old validity was longer',
+        describe: 'number of days for which they are valid; a certificate that had a longer life keeps it',
       })
       .option('until-root-ends', flag('shorten their validity if the root expires sooner'))
       .option('list', flag('only show what would be renewed'))

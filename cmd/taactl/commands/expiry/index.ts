@@ -170,7 +170,7 @@ export const expiryCommands: Command = (cli, session) =>
       examples: [
         'taactl expiry',
         'taactl expiry export --out expiring.pem',
-        'taactl ca renew expiring.pem --authority ca --genesis genesis.cbor --out renewed',
+        'taactl ca renew expiring.pem --authority ca --authority-passphrase-file root.pass --genesis genesis.cbor --out renewed',
         'taactl expiry upload renewed',
       ],
     },
