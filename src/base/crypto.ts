@@ -3,7 +3,15 @@
  * of their arguments; nothing else of node:crypto may be used here. In a browser src/public-pages/crypto.ts takes its place.
  */
 
-import { constants, createHash, createPublicKey, hash, verify, type KeyObject } from 'node:crypto';
+import {
+  constants,
+  createHash,
+  createPublicKey,
+  hash,
+  publicDecrypt,
+  verify,
+  type KeyObject,
+} from 'node:crypto';
 import { latin1Of } from './bytes.js';
 
 /** Signature algorithms of the allow-list (CRYPTREC LS-0001-2022; Ed25519 only for log checkpoints). */
@@ -69,6 +77,18 @@ export function isTokenSigned(
       signature.length === Math.ceil(modulusLength / 8) &&
       verify(name, message, pss, signature)
     );
+  } catch {
+    return false;
+  }
+}
+
+/** Whether a PKCS #1 v1.5 signature, by RSA from 2,048 bits, holds exactly this DigestInfo. Never throws. */
+export function holdsDigestInfo(spki: Uint8Array, digestInfo: Uint8Array, signature: Uint8Array): boolean {
+  try {
+    const { key, type, modulusLength } = keyOf(spki);
+    const isKnown =
+      type === 'rsa' && modulusLength >= 2048 && signature.length === Math.ceil(modulusLength / 8);
+    return isKnown && publicDecrypt(key, signature).equals(digestInfo);
   } catch {
     return false;
   }

@@ -44,6 +44,9 @@ export const isTokenSigned: typeof OfNode.isTokenSigned = (name, spki, message, 
       : key.type === 'ec' && isEcdsaSigned(key, name, signed);
   });
 
+export const holdsDigestInfo: typeof OfNode.holdsDigestInfo = (spki, digestInfo, signature) =>
+  withKey(spki, (key) => key.type === 'rsa' && isPaddingOf(digestInfo, rsaBlock(key, 2048, signature)));
+
 export const nodeVerifier: OfNode.SignatureVerifier = {
   verify: (algorithm, spki, ...signed) =>
     withKey(spki, (key) => {
@@ -130,16 +133,19 @@ function rsaBlock(
   return numberToBytesBE(pow(bytesToNumberBE(signature), exponent, modulus), length);
 }
 
-/** RFC 8017, 8.2.2: the expected block is made and compared whole. Nothing of the signature is parsed, so nothing can hide in it. */
 function isRsaSigned(
   key: RsaKey,
   leastBits: number,
   hash: OfNode.TokenHash,
   [message, signature]: Signed,
 ): boolean {
-  const block = rsaBlock(key, leastBits, signature);
-  if (block === null) return false;
   const digestInfo = sequence(sequence(oid(oids[hash]), derNull()), octetString(tokenDigest(hash, message)));
+  return isPaddingOf(digestInfo, rsaBlock(key, leastBits, signature));
+}
+
+/** RFC 8017, 8.2.2: the expected block is made and compared whole. Nothing of the signature is parsed, so nothing can hide in it. */
+function isPaddingOf(digestInfo: Uint8Array, block: Uint8Array | null): boolean {
+  if (block === null) return false;
   const padding = new Uint8Array(block.length - digestInfo.length - 3).fill(0xff);
   return equalBytes(block, concat([Uint8Array.of(0, 1), padding, Uint8Array.of(0), digestInfo]));
 }

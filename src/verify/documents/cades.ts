@@ -23,6 +23,7 @@ import { compareDigest, examineToken, type Finding, type Imprint, type Subject }
 const COUNTERSIGNATURE = '1.2.840.113549.1.9.6';
 const ARCHIVE_V2 = '1.2.840.113549.1.9.16.2.48';
 const ARCHIVE_V3 = '0.4.0.1733.2.4';
+const EVIDENCE_RECORDS = ['1.2.840.113549.1.9.16.2.49', '1.2.840.113549.1.9.16.2.50'];
 const HASH_INDEXES = ['0.4.0.1733.2.5', '0.4.0.19122.1.4', '0.4.0.19122.1.5'];
 
 /** Where a token was found. */
@@ -69,6 +70,7 @@ export async function examineSignatures(
   for (const { element, subject, inherited } of queue) {
     requireFewSignatures(queue.length);
     const signer = readSignerInfo(element);
+    if (valuesOf(signer.unsigned, ...EVIDENCE_RECORDS).length > 0) findings.push(unsupported('CAdES-E-ERS'));
     const tokens = tokensOf(signer);
     const countersignatures = valuesOf(signer.unsigned, COUNTERSIGNATURE);
     if (tokens.length + countersignatures.length === 0) continue;

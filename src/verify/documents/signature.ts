@@ -5,11 +5,20 @@
 
 import { berReader } from '../../base/ber.js';
 import { concat, equalBytes, hexOf } from '../../base/bytes.js';
-import { DerError, DerReader, encode, Tag } from '../../base/der.js';
+import { holdsDigestInfo, tokenDigest } from '../../base/crypto.js';
+import { DerError, DerReader, encode, octetString, oid, sequence, Tag } from '../../base/der.js';
 import { oids } from '../../base/oids.js';
 import { toDer } from '../renewal/to-der.js';
 import { isNamed, readSignerId, readUnitCertificate, type UnitCertificate } from '../time-stamp-token.js';
-import { hashNameOf, isSignedWith, partsOf, schemeOf, SHA_1, unjudgedKey } from '../token/algorithms.js';
+import {
+  hashNameOf,
+  isSignedWith,
+  partsOf,
+  schemeOf,
+  SHA_1,
+  unjudgedKey,
+  type SignatureScheme,
+} from '../token/algorithms.js';
 import { unlessMalformed } from '../token/tst-info.js';
 import { LimitError, MAX_CADES_BYTES } from './limits.js';
 import { algorithmNotJudged, gravest, outcomes } from './outcomes.js';
@@ -64,7 +73,9 @@ async function verifySignature(
   const named = [covered, certificates.find((one) => isNamed(id, one))].filter((one) => one !== undefined);
   if (named[0] === undefined) return outcomes.certificateMissing;
   const certificate = named.find(({ spki }) =>
-    messages.some((message) => isSignedWith(scheme, spki, message, signer.signature)),
+    messages.some((message) =>
+      [isSignedWith, isSignedWithoutNull].some((verify) => verify(scheme, spki, message, signer.signature)),
+    ),
   );
   if (certificate === undefined) {
     const algorithm = unjudgedKey(named[0].spki);
@@ -74,6 +85,22 @@ async function verifySignature(
   // choosing the exponent. That fails if the signed attributes hold the hash of the key's certificate, or if the exponent is fixed.
   return certificate === covered || isRsaWithUsualExponent(certificate.spki) ? null : outcomes.keyReplaceable;
 }
+
+/** Some signers leave the NULL parameter out of the DigestInfo. OpenSSL refuses that, but validators such as EU DSS accept it. */
+const isSignedWithoutNull = (
+  { hashes, pssSaltBytes }: SignatureScheme,
+  spki: Uint8Array,
+  message: Uint8Array,
+  signature: Uint8Array,
+): boolean =>
+  pssSaltBytes === undefined &&
+  hashes.some((hash) =>
+    holdsDigestInfo(
+      spki,
+      sequence(sequence(oid(oids[hash])), octetString(tokenDigest(hash, message))),
+      signature,
+    ),
+  );
 
 function isRsaWithUsualExponent(spki: Uint8Array): boolean {
   const { id, bits } = partsOf(spki);

@@ -127,5 +127,7 @@ export function progressPrinter(
     stderr.write(`taactl: ${text[language]}\n`);
   });
   report(0, fileCount);
-  return (filesDone) => report(filesDone, fileCount);
+  return (filesDone) => {
+    if (filesDone < fileCount) report(filesDone, fileCount);
+  };
 }

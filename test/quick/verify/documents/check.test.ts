@@ -1,13 +1,16 @@
 import test from 'ava';
+import { generateKeyPairSync, privateEncrypt } from 'node:crypto';
 import { createHasher, sha256 } from '../../../../src/base/crypto.js';
+import { encode, Tag } from '../../../../src/base/der.js';
 import { answerTimeStampRequest } from '../../../../src/lab/rfc3161/responder.js';
 import { stampedPdf } from '../../../../src/lab/rfc3161/sample-pdf.js';
 import { createUnit } from '../../../../src/lab/rfc3161/unit.js';
 import * as browser from '../../../../src/public-pages/crypto.js';
 import { taiNs } from '../../../../src/time/types.js';
 import { forgedToken } from '../../../../src/verify/documents/judge.js';
+import { signatureFault } from '../../../../src/verify/documents/signature.js';
 import { readSignedData, readSignerInfo } from '../../../../src/verify/documents/signed-data.js';
-import { CHUNK_BYTES } from '../../../../src/verify/documents/source.js';
+import { CHUNK_BYTES, Content } from '../../../../src/verify/documents/source.js';
 import {
   blobSource,
   checkDocuments,
@@ -114,6 +117,11 @@ const cases: readonly (readonly [string, Files, string])[] = [
     },
     'altered',
   ],
+  [
+    'CAdES with only an evidence record',
+    { 'a.p7m': replaced(attached, '\x01\x09\x10\x02\x0e', '\x01\x09\x10\x02\x31') },
+    'unsupported',
+  ],
   ['a sound signature with the stamp of another', samples('foreign-stamp.p7m'), 'altered'],
   ['CAdES without its document', samples('invoice.txt.p7s'), 'contentMissing contentMissing'],
   [
@@ -149,6 +157,27 @@ const cases: readonly (readonly [string, Files, string])[] = [
 ];
 for (const [title, files, expected] of cases)
   test(`${title} gets: ${expected}`, async (t) => void t.is(await answersOf(files), expected));
+
+test('an RSA signature whose DigestInfo lacks the NULL parameter verifies, in Node and in the browser', async (t) => {
+  const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
+  const spki = publicKey.export({ type: 'spki', format: 'der' });
+  const file = sample('plain-rsa.p7m');
+  file.set(spki, file.indexOf(spki.subarray(0, 32)));
+  const data = readSignedData(file);
+  const signer = readSignerInfo(data.signers[0]);
+  const digest = sha256(encode(Tag.set, signer.signedElement?.content ?? invoice));
+  const digestInfo = joined(Buffer.from('302f300b06096086480165030402010420', 'hex'), digest);
+  for (const [signed, isSound] of [
+    [digestInfo, true],
+    [flipped(digestInfo, 20), false],
+    [joined(digestInfo, 'more'), false],
+  ] as const) {
+    const signature = privateEncrypt(privateKey, signed);
+    const fault = await signatureFault(data, { ...signer, signature }, new Content([invoice]));
+    t.is(fault?.answer, isSound ? undefined : 'altered');
+    t.is(browser.holdsDigestInfo(spki, digestInfo, signature), isSound);
+  }
+});
 
 test('a flip of a stamped byte of a PDF is an alteration, unless it hides the stamp', async (t) => {
   for (const file of [pdf, sample('signed.pdf')]) {
