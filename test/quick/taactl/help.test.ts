@@ -61,6 +61,15 @@ test('the overview lists commands by task, and shows the commonest tasks', async
   t.regex(help, /^SERVE TSAS AND SUBSCRIBERS\n {2}client +Enrol/m);
   for (const task of ['client stop', 'expiry', 'check contract.pdf', 'node replace'])
     t.true(help.includes(`  taactl ${task}`), task);
+  t.regex(help, /^EXIT CODES\n[^]*^ {2}6 +the answer is no, in doubt or not fully checked$/m);
+});
+
+test('the help fits into 100 columns, except for the commands of its examples', async (t) => {
+  const lines = `${await helpOf('')}${await helpOf('ca issue')}`.split('\n');
+  t.deepEqual(
+    lines.filter((line) => line.length > 100 && !line.startsWith('  taactl ')),
+    [],
+  );
 });
 
 test("a command's help shows its own flags, then its examples, then the shared flags", async (t) => {
