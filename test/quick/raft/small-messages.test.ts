@@ -46,7 +46,7 @@ test('a cluster whose links all lose large messages commits again once they are 
     world.elect();
     for (const node of world.nodes) narrowAround(world, node);
     t.is(commitsLarge(world, 5 + 3 * seed), undefined);
-    world.heal();
+    world.narrow.clear();
     t.not(commitsLarge(world, 5), undefined, `seed ${seed}`);
   }
 });
@@ -90,6 +90,6 @@ test('a preferred site takes over only after its links pass large messages again
   const term = commitsLarge(world, 15)?.term;
   world.run(90_000);
   t.is(world.leader()?.term, term);
-  world.heal();
+  world.narrow.clear();
   t.notThrows(() => world.until(() => world.leader() === preferred, 30_000, 'it leads again'));
 });

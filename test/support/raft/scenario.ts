@@ -22,6 +22,11 @@ export interface Outcome {
 }
 
 const SAFETY_MS = 6000;
+/** A leader takes seconds to notice a narrow link, and then defers to the others for up to 36 s. */
+const NARROW_SAFETY_MS = 40_000;
+const DEFERRAL_MS = 36_000;
+/** More than a narrow link passes, in bytes. */
+const LARGE_COMMAND = 1500;
 const CALM_DISK_MS = [0.2, 1.5] as const;
 
 export function runScenario(seed: number): Outcome {
@@ -31,7 +36,7 @@ export function runScenario(seed: number): Outcome {
   const born = bornIn(seed, size);
   const wide = isWide(seed);
   const limits = {
-    maxUncommittedBytes: 400,
+    maxUncommittedBytes: hasNarrowLinks(seed) ? 4 * LARGE_COMMAND : 400,
     maxAppendBytes: wide ? 256 : 32,
     maxInflightAppends: 1 + (seed % 4),
     maxInflightBytes: wide ? 1024 : 128,
@@ -64,6 +69,9 @@ export function runScenario(seed: number): Outcome {
 
 /** A quarter of the worlds spans a continent: timers and delays of the WAN profile. */
 const isWide = (seed: number): boolean => seed % 6 === 3 || seed % 12 === 4;
+
+/** In a few worlds, links pass only small messages for many seconds, and the other faults are rarer. */
+const hasNarrowLinks = (seed: number): boolean => seed % 23 === 22;
 
 /** Memberships change in half of the worlds. */
 const changes = (seed: number): boolean => seed % 2 === 0;
@@ -103,22 +111,29 @@ class Run {
 
   safetyPhase(): void {
     const world = this.#world;
-    const end = world.now + SAFETY_MS * world.ms;
+    const isNarrow = hasNarrowLinks(this.#seed);
+    const end = world.now + (isNarrow ? NARROW_SAFETY_MS : SAFETY_MS) * world.ms;
+    const calm = isNarrow ? 10 : 1;
     world.faults.loss = world.pick([0, 0, 0.01, 0.1]);
     world.faults.duplicate = world.pick([0, 0.02, 0.2]);
     world.faults.straggle = world.pick([0, 0.01, 0.05]);
     let nextFault = world.now + 600 * world.ms;
     let nextChange = changes(this.#seed) ? world.now + 800 * world.ms : Infinity;
+    let nextNarrowing = isNarrow ? nextFault : Infinity;
     while (world.now < end) {
-      world.run(world.prng.between(5, 40));
+      world.run(calm * world.prng.between(5, 40));
+      if (world.now >= nextNarrowing) {
+        this.#narrowLinks();
+        nextNarrowing = world.now + world.prng.between(4000, 14_000) * world.ms;
+      }
       this.#clientActs();
       if (world.now >= nextFault) {
         this.#faultStrikes();
-        nextFault = world.now + world.prng.between(20, 500) * world.ms;
+        nextFault = world.now + calm * world.prng.between(20, 500) * world.ms;
       }
       if (world.now >= nextChange) {
         this.#count(this.#reconfigurer.act());
-        nextChange = world.now + world.prng.between(20, 400) * world.ms;
+        nextChange = world.now + calm * world.prng.between(20, 400) * world.ms;
       }
     }
   }
@@ -134,6 +149,7 @@ class Run {
 
   #batch(): Uint8Array[] {
     const world = this.#world;
+    if (hasNarrowLinks(this.#seed) && world.chance(0.2)) return [payload(this.#nextCommand++, LARGE_COMMAND)];
     // The largest ones travel in several appends, and may arrive in part.
     const count = world.chance(0.3) ? world.pick([3, 3, 12]) : 1;
     if (count === 12) return this.#smallCommands(count);
@@ -172,6 +188,18 @@ class Run {
     const [name, strike] = world.pick([...strikes, ...harder, ...(changes(this.#seed) ? whileChanging : [])]);
     this.#count(name);
     strike();
+  }
+
+  /** Replaces the narrow links: most of the leader's, and a few of the others. */
+  #narrowLinks(): void {
+    const world = this.#world;
+    const leader = world.leader();
+    this.#count('narrowLinks');
+    world.narrow.clear();
+    for (const from of world.nodes) {
+      for (const to of world.nodes)
+        if (world.chance(from === leader ? 0.9 : 0.2)) world.narrow.add(`${from.id}>${to.id}`);
+    }
   }
 
   #after(milliseconds: number, task: () => void): void {
@@ -304,6 +332,7 @@ class Run {
   livenessPhase(): void {
     const world = this.#world;
     world.heal();
+    world.narrow.clear();
     world.faults.loss = world.faults.duplicate = world.faults.straggle = 0;
     world.lag.clear();
     for (const node of world.nodes) {
@@ -368,7 +397,7 @@ class Run {
     world.until(() => this.#settled(), 5000, 'the membership stands still');
     this.#reconfigurer.mustHaveAnswered();
     // A voter of higher priority takes over after a while.
-    if (this.#someoneIsPreferred()) world.run(20_000);
+    if (this.#someoneIsPreferred()) world.run(20_000 + (hasNarrowLinks(this.#seed) ? DEFERRAL_MS : 0));
     const leader = world.elect(2000);
     const { term } = leader;
     let served = 0;

@@ -215,7 +215,6 @@ export class World {
 
   heal(): void {
     this.cut.clear();
-    this.narrow.clear();
   }
 
   #isStuck(link: string, lane: Lane, length: number): boolean {
