@@ -29,7 +29,7 @@ def last(items):
 def audits_around(audits: list[Audit], moment: Moment) -> Around:
     before = last(audit for audit in audits if audit.earliest <= moment.earliest)
     after = next((audit for audit in audits
-                  if audit.latest >= moment.latest and (before is None or audit.sequence > before.sequence)), None)
+                  if audit.end >= moment.latest and (before is None or audit.sequence > before.sequence)), None)
     return Around(last(audit for audit in audits if audit.issued <= moment.earliest), before, after)
 
 
@@ -90,7 +90,7 @@ def failure_between(evidence: Evidence, first: Audit | None, end: Audit | None) 
 def may_have_passed(later: list[Audit], evidence: Evidence, around: Around, moment: Moment) -> bool:
     """Whether one of the `later` audits, or one that is left out, may have been passed before the moment ended."""
     _, before, after, _ = around
-    if any(audit.earliest <= moment.latest for audit in later):
+    if any(min(audit.earliest, audit.end) <= moment.latest for audit in later):
         return True
     if after is None or (is_unbroken(span(evidence, before, after)) if before else after.number == 1):
         return False

@@ -35,6 +35,11 @@ class Audit(NamedTuple):
         return cbor.decode(self.issuance["leaf"]).get("number")
 
     @property
+    def end(self) -> int:
+        """Until when it speaks for the time before it."""
+        return self.latest if self.number is None else min(self.latest, self.record["time"])
+
+    @property
     def unit(self) -> bytes | None:
         return self.record.get("tokenAudit", {}).get("unitKey")
 

@@ -208,7 +208,9 @@ export class BracketSearch {
       statement,
       sequence,
       tokenAudit,
+      number: issued.number,
       measured: statement.measuredAt,
+      recorded: measured.time ?? statement.measuredAt.latest,
       issued: issued.time ?? 0n,
     });
     this.audits.sort((a, b) => a.sequence - b.sequence);

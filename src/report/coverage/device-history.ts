@@ -57,8 +57,6 @@ interface Entry {
 }
 
 interface Pass extends PassedAudit {
-  /** Cluster time of its measurement, which unlike `measured` never decreases. */
-  readonly recorded: bigint;
   readonly certificateLeaf: number;
 }
 
@@ -128,12 +126,11 @@ export class DeviceHistory {
     const statement = verifyExceptSignature(certificate.der, this.#trust, this.#verifier)?.statement;
     if (statement === undefined || isBackdated(statement.measuredAt, source.time, source.time)) return;
     const { auditor, clock, limits, measuredAt, tokenAudit, validity } = statement;
-    const number = record.get('number');
     const pass: Pass = {
       // The rules read only these parts of a bundle. The rest are proofs, which the reader of a whole log does not need.
       bundle: { statement: { auditor, clock, limits, measuredAt, tokenAudit, validity } } as VerifiedBundle,
       sequence: statement.sequence,
-      number: typeof number === 'number' ? number : null,
+      number: certificate.number,
       leaf: source.index,
       recoveries: source.recoveries,
       measured: measuredAt,

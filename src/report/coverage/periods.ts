@@ -5,7 +5,7 @@
 
 import { taiNs, type TaiInterval } from '../../time/types.js';
 import type { DoubtSources } from '../../verify/answer/findings.js';
-import { auditsAround, reachOf } from '../../verify/moment/audits.js';
+import { auditsAround, endOf, reachOf } from '../../verify/moment/audits.js';
 import { judgeDevice, reliedAudits, type DeviceCase } from '../../verify/moment/device.js';
 import type { Evidence } from '../../verify/moment/evidence.js';
 import { devicesLinkedTo, judgeGroup, periodsOf } from '../../verify/moment/group.js';
@@ -52,12 +52,12 @@ function edgesOf({
 }: Evidence): readonly bigint[] {
   const limits = [...new Set(passes.map(({ bundle }) => bundle.statement.limits.offset))];
   return [
-    ...passes.flatMap(({ measured, issued, leaseEnd, bundle }) => [
-      measured.earliest,
-      measured.latest + 1n,
-      issued,
-      leaseEnd + 1n,
-      bundle.statement.validity.to.tai,
+    ...passes.flatMap((pass) => [
+      pass.measured.earliest,
+      endOf(pass) + 1n,
+      pass.issued,
+      pass.leaseEnd + 1n,
+      pass.bundle.statement.validity.to.tai,
     ]),
     ...failures.flatMap(({ time }) => time ?? []),
     ...restrictions.flatMap(({ from }) => limits.map((limit) => from - limit)),

@@ -80,6 +80,8 @@ export interface CertificateRecord extends AuditSubject {
   readonly time: bigint | null;
   /** Leaf index of the measurement record. */
   readonly measurement: number;
+  /** Its number among the certificates of the device; null before state machine version 8. */
+  readonly number: number | null;
   /** The certificate: CMS DER. */
   readonly der: Uint8Array;
 }
@@ -148,7 +150,8 @@ export function certificateIn(map: CborMap | null): CertificateRecord | null {
   const measurement = map?.get('measurement');
   const der = map?.get('der');
   if (!map || !subject || typeof measurement !== 'number' || !(der instanceof Uint8Array)) return null;
-  return { ...subject, time: integerOf(map.get('time')), measurement, der };
+  const [time, number] = [integerOf(map.get('time')), map.get('number')];
+  return { ...subject, time, measurement, number: typeof number === 'number' ? number : null, der };
 }
 
 /** A record of type `stateDigest`: what the replicated state was before the entry that made it. */

@@ -9,7 +9,17 @@ import type { Evidence, FailedAudit, PassedAudit } from './evidence.js';
 export const MAX_INTERVALS_APART = 3n;
 
 /** What the selection needs of a certified audit. Whoever fetches evidence selects by the same rules. */
-export type DatedAudit = Pick<PassedAudit, 'sequence' | 'measured' | 'issued' | 'tokenAudit'>;
+export type DatedAudit = Pick<
+  PassedAudit,
+  'sequence' | 'number' | 'measured' | 'recorded' | 'issued' | 'tokenAudit'
+>;
+
+/**
+ * Until when an audit speaks for the time before it. Its record says nothing of later records, however far its node dated the measurement
+ * ahead. Brackets from before version 8 were chosen by the measurement alone.
+ */
+export const endOf = ({ number, measured, recorded }: DatedAudit): bigint =>
+  number !== null && recorded < measured.latest ? recorded : measured.latest;
 
 /** How long after an audit by token the next one may come, in ns. */
 export const reachOf = ({ tokenAudit }: DatedAudit): bigint =>
@@ -31,8 +41,7 @@ export function auditsAround<A extends DatedAudit>(
   { earliest, latest }: TaiInterval,
 ): AuditsAround<A> {
   const before = passes.findLast(({ measured }) => measured.earliest <= earliest) ?? null;
-  const isNext = ({ sequence, measured }: A): boolean =>
-    sequence > (before?.sequence ?? 0) && measured.latest >= latest;
+  const isNext = (audit: A): boolean => audit.sequence > (before?.sequence ?? 0) && endOf(audit) >= latest;
   return {
     before,
     after: passes.find(isNext) ?? null,
@@ -121,7 +130,9 @@ export function mayHavePassedSince(
   { before, after }: AuditsAround,
   { earliest, latest }: TaiInterval,
 ): boolean {
-  if (evidence.passes.some((audit) => isLater(audit) && audit.measured.earliest <= latest)) return true;
+  const isInTime = (audit: PassedAudit): boolean =>
+    audit.measured.earliest <= latest || endOf(audit) <= latest;
+  if (evidence.passes.some((audit) => isLater(audit) && isInTime(audit))) return true;
   if (
     after === null ||
     (before === null ? after.number === 1 : isUnbroken(passesBetween(evidence, before, after)))

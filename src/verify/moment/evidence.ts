@@ -4,6 +4,7 @@
  */
 
 import {
+  certificateIn,
   integerOf,
   measurementIn,
   readMeasurementRecord,
@@ -53,6 +54,8 @@ export interface PassedAudit {
   /** How many recoveries of the cluster lie before its measurement. */
   readonly recoveries: number;
   readonly measured: TaiInterval;
+  /** Cluster time of its measurement, which unlike `measured` never decreases. */
+  readonly recorded: bigint;
   /** When its certificate was recorded. The audit permits no issuing before that. */
   readonly issued: bigint;
   readonly leaseEnd: bigint;
@@ -238,16 +241,16 @@ function passOf(bundle: VerifiedBundle, verifier: SignatureVerifier): PassedAudi
   const { measuredAt, lease } = bundle.statement;
   const { measurement, issuance } = bundle.receipt;
   const record = readMeasurementRecord(measurement.leaf);
-  const certificate = recordOf(issuance.leaf);
-  const number = certificate?.get('number');
+  const certificate = certificateIn(recordOf(issuance.leaf));
   return {
     bundle,
-    number: typeof number === 'number' ? number : null,
+    number: certificate?.number ?? null,
     sequence: bundle.statement.sequence,
     leaf: measurement.index,
     recoveries: recoveriesBefore(measurement.leaf, bundle.recoveries),
     measured: { earliest: measuredAt.earliest, latest: measuredAt.latest },
-    issued: integerOf(certificate?.get('time')) ?? measuredAt.latest,
+    recorded: record?.time ?? measuredAt.latest,
+    issued: certificate?.time ?? measuredAt.latest,
     leaseEnd: measuredAt.earliest + lease,
     session: record?.session ?? null,
     standing: record?.standing ?? null,
