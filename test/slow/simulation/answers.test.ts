@@ -49,9 +49,16 @@ for (const mutant of answerMutants)
   },
 );
 
-test.serial('a measurement that reaches the log days late spoils no evidence (seed 988)', async (t) => {
-  t.timeout(600_000);
-  const [checkWorld, summary] = [await loadBuild(), emptySummary()];
-  await checkWorld(988, summary);
-  t.deepEqual(failuresOf(summary), []);
-});
+const keptSeeds = [
+  ['a measurement that reaches the log days late spoils no evidence', [988]],
+  ['a unit counts from its record, although a lost majority delays the commit', [7_000_704]],
+  ['an audit that a stolen node dated ahead hides no later change of units', [7_000_573, 7_000_965]],
+] as const;
+
+for (const [title, seeds] of keptSeeds)
+  test.serial(`${title} (seed ${seeds.join(', ')})`, async (t) => {
+    t.timeout(600_000);
+    const [checkWorld, summary] = [await loadBuild(), emptySummary()];
+    for (const seed of seeds) await checkWorld(seed, summary);
+    t.deepEqual(failuresOf(summary), []);
+  });

@@ -83,8 +83,8 @@ export interface ClusterSurroundings {
 
 export interface OrderOptions {
   readonly detached?: Pick<SignedCommandSubmission, 'body' | 'bodySalt'>;
-  /** Runs at the instant at which the order takes effect. */
-  readonly accepted?: () => void;
+  /** Runs at the instant at which the order takes effect. @param takenAt when the leader put it into its log */
+  readonly accepted?: (takenAt: number) => void;
 }
 
 export class Cluster {
@@ -122,7 +122,7 @@ export class Cluster {
     const command = this.sign(order, detached);
     const result = yield* this.#commit((core, done) =>
       core.submitSigned(command, (answer) => {
-        if (answer.status === 'accepted') accepted?.();
+        if (answer.status === 'accepted') accepted?.(this.#takenAt(command));
         done(answer);
       }),
     );
@@ -184,6 +184,14 @@ export class Cluster {
     yield* this.order({ command: 'addNode', member: keys.n4 });
     this.nodes = [...this.nodes, this.#boot('n4')];
     yield* this.#time.expect('a second member joins', hasMembers(2));
+  }
+
+  /** The first entry counts, because an order whose outcome is unknown is given again. */
+  #takenAt({ statement }: SignedCommandSubmission): number {
+    const entry = this.nodes[0].disk.durableEntries.find(({ payload }) =>
+      Buffer.from(payload).includes(Buffer.from(statement)),
+    );
+    return entry === undefined ? this.#time.now : this.#time.instantOf(entry.time);
   }
 
   #recoveryEntries(backup: readonly Entry[]) {

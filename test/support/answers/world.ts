@@ -118,6 +118,16 @@ export class World {
         bodySalt: this.prng.bytes(16),
       };
       const details = sha256(concat([detached.bodySalt, detached.body]));
+      const givenAt = this.time.now;
+      // Units count from the time at which the leader took the order, although a lost majority can delay its commit by seconds.
+      const accepted = (takenAt: number): void => {
+        this.facts.add({
+          kind: 'units',
+          at: Math.min(Math.max(givenAt, takenAt), this.time.now),
+          device,
+          units,
+        });
+      };
       yield* this.cluster.tryOrder(
         {
           command: 'registerUnits',
@@ -125,7 +135,7 @@ export class World {
           replaces: authority.device(device)?.standing?.units ?? null,
           details,
         },
-        { detached, accepted: () => this.facts.add({ kind: 'units', at: this.time.now, device, units }) },
+        { detached, accepted },
       );
     }
   }
