@@ -31,6 +31,7 @@ export interface GivenPeriod {
   readonly to: TaiNs | null;
 }
 
+const JAPANESE_DATE = /^(\d{4})年(\d\d?)月(?:(\d\d?)日)?\s*(.*)$/;
 const LENGTH = /^(\d+(\.\d+)?\s*\p{L}+\s*)+$/u;
 
 /** @throws CliError usage */
@@ -50,6 +51,9 @@ export function periodOf(
 
 function spanOf(text: string, now: TaiNs): WrittenSpan {
   const plain = text.normalize('NFKC').trim();
+  const [, year, month, ofMonth, rest] = JAPANESE_DATE.exec(plain) ?? [];
+  if (year !== undefined)
+    return readSpan(`${[year, month, ofMonth].filter(Boolean).join('-')} ${rest}`.trim(), builtinLeapTable);
   if (LENGTH.test(plain)) {
     const at = taiNs(now - readDuration(plain));
     return { from: at, to: at };
