@@ -130,6 +130,7 @@ tests:
       - { alertname: TaaClockNearStopLimit, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaClocksContradict, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaLeapTableEnds, eval_time: 2h, exp_alerts: [] }
+      - { alertname: TaaLinkBroken, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaMembersContradict, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTsaWithoutCertificate, eval_time: 2h, exp_alerts: [] }
       - { alertname: TaaTokenAuditsFail, eval_time: 2h, exp_alerts: [] }
