@@ -68,7 +68,8 @@ test('a directory that cannot be created, as below /proc, gives an error at once
   ] as const) {
     const ran = spawnSync(process.execPath, [join('dist', 'cmd', program), ...args], {
       encoding: 'utf8',
-      timeout: 30_000,
+      // The fault is an endless loop, so the limit only has to be longer than any start.
+      timeout: 180_000,
       killSignal: 'SIGKILL',
     });
     t.is(ran.signal, null, program);
