@@ -142,7 +142,11 @@ export const pitfalls: readonly Pitfall[] = [
     ],
     tests: [['raft/dead-minority']],
   },
-  { id: 'M10', bug: 'addresses are only in the log', tests: [['rpc/peers/peers', 'a peer has moved']] },
+  {
+    id: 'M10',
+    bug: 'addresses are only in the log',
+    tests: [['rpc/peers/peers', 'configured address takes precedence']],
+  },
   { id: 'R4', bug: 'leases depend on clocks that drift: leases for reads are not offered' },
   {
     id: 'R5',
