@@ -48,9 +48,11 @@ const versions = (): Promise<readonly string[]> =>
 async function startByHand(site: Machine): Promise<void> {
   await authority.carry('cluster', `${site.name}.tar`, site, '.');
   await site.run(`
+    sudo systemctl mask chrony # until it has the server of the test
     sudo apt-get install -y chrony
     sed 's/^server .*/${CHRONY_SOURCE}/' /usr/lib/taad/deploy/chrony.conf | sudo tee /etc/chrony/chrony.conf >/dev/null
-    sudo systemctl restart chrony
+    sudo systemctl unmask chrony
+    sudo systemctl enable --now chrony
     chronyc waitsync 0 0 1 2
     sudo -u taad tar -xf - -C /etc/taad < ${site.name}.tar
     sudo systemctl enable --now taad`);
@@ -74,13 +76,13 @@ test.serial('three sites run the last release', async (t) => {
 
 test.serial('the role refuses to drop settings that were made by hand', async (t) => {
   const before = await startTimes();
-  await writeInventory({ taad_settings: {} });
+  await writeInventory({ taad_settings: { ...TIME_SOURCE, timing: 'lan' } });
   const refused = await playbook();
   t.not(refused.code, 0);
   t.regex(refused.output, /has settings that the inventory lacks/);
-  t.regex((await playbook('--check --diff -e taad_overwrite=true')).output, /^\+.*ntp\.nict\.jp:123/m);
+  t.regex((await playbook('--check --diff -e taad_overwrite=true')).output, /^\+timing: lan/m);
   t.deepEqual(await startTimes(), before);
-  t.notRegex(await tokyo.run('sudo cat /etc/taad/taad.yaml'), /nict\.jp/);
+  t.regex(await tokyo.run('sudo cat /etc/taad/taad.yaml'), /^timing: wan/m);
 });
 
 test.serial('the role stops no node while another one is not ready', async (t) => {

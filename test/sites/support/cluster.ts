@@ -5,7 +5,7 @@ import { until } from '../../support/cluster/until.js';
 import { block } from './guides.js';
 import type { Machine } from './machine.js';
 import type { Result } from './shell.js';
-import { REFERENCE, office, sites } from './testbed.js';
+import { REFERENCE, office, sites, tsa } from './testbed.js';
 
 /** The router is the only time source that the machines can reach. */
 export const TIME_SOURCE = {
@@ -51,6 +51,24 @@ export const startTimes = (awaited: readonly Machine[] = sites): Promise<readonl
 
 /** The output of a command at the office, whatever its exit code. */
 export const outputOf = async (command: string): Promise<string> => (await office.attempt(command)).output;
+
+/** The number of the last audit whose certificate the TSA has received. */
+export const lastAudit = async (): Promise<number> =>
+  Number((JSON.parse(await tsa.run('curl -sS http://127.0.0.1:7410/status')) as { sequence?: string }).sequence ?? 0);
+
+/** Waits for two more certificates, because the first may have been on its way. */
+export async function untilCertified(): Promise<void> {
+  const seen = new Set([0, await lastAudit()]);
+  const wanted = seen.size + 2;
+  await until('the TSA to get certificates', async () => seen.add(await lastAudit()).size >= wanted);
+}
+
+export async function leader(): Promise<Machine> {
+  const name = /^leader +([a-z]+)/m.exec(await outputOf('taactl status'))?.[1];
+  const site = sites.find((each) => each.name === name);
+  if (site === undefined) throw new Error('the cluster has no leader');
+  return site;
+}
 
 export const untilOutput = (command: string, pattern: RegExp): Promise<void> =>
   until(`${command} to print ${pattern.source}`, async () => pattern.test(await outputOf(command)));

@@ -7,6 +7,15 @@ import { findPackageRoot } from '../../../src/files/package-root.js';
 export const guideText = (guide: string): string =>
   readFileSync(join(findPackageRoot(), 'docs/guides', guide), 'utf8');
 
+/** The text from a heading to the next one of the second level. */
+export function section(guide: string, heading: string): string {
+  const found = guideText(guide)
+    .split(/^## /m)
+    .find((text) => text.startsWith(`${heading}\n`));
+  if (found === undefined) throw new Error(`${guide} has no section "${heading}"`);
+  return found;
+}
+
 /** The code blocks of a text that are in this language. */
 export function blocksOf(text: string, language = 'sh'): readonly string[] {
   const blocks = text.matchAll(new RegExp(`^( *)\`\`\`${language}\\b.*\\n([^]*?)^ *\`\`\``, 'gm'));

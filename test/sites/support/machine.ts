@@ -75,6 +75,13 @@ export class Machine {
     return stdout;
   }
 
+  /** Like `run`, but an order may wait for its approval. @returns both streams */
+  async runOrWait(script: string): Promise<string> {
+    const { code, output } = await this.attempt(script);
+    if (code !== 0 && code !== 7) throw new Error(`on ${this.name}, exit code ${code} of:\n${script}\n${output}`);
+    return output;
+  }
+
   /** Writes a file as the ordinary user. */
   async write(file: string, contents: string | Uint8Array): Promise<void> {
     await run(this.#enter(USER, `mkdir -p "$(dirname '${file}')" && cat >'${file}'`), contents);
