@@ -108,7 +108,7 @@ test.serial('a broken link between the followers is named, and no longer may any
   await setFaults(`ip saddr { ${one.address}, ${other.address} } ip daddr { ${one.address}, ${other.address} } drop`);
   await untilOutput('taactl doctor', new RegExp(`link from ${one.name} to ${other.name} passes nothing`));
   await untilOutput('taactl node list', /one site may fail +no/);
-  t.regex(await metrics(one), /^taa_link_\w+.* 1$/m);
+  t.regex(await metrics(one), /^taa_link_broken.* 1$/m);
   await untilCertified();
   await heal();
 });
