@@ -27,6 +27,8 @@ export class TokenConnection {
   #pending: Done[] = [];
   #watchdog: NodeJS.Timeout | undefined;
   #isClosed = false;
+  /** By pin-source. Kept here, because a signer process that is replaced forgets which PIN has worked. */
+  readonly #pinWorkedAt = new Map<string, number>();
 
   constructor(hangTimeoutMs = HANG_TIMEOUT_MS) {
     this.#hangTimeoutMs = hangTimeoutMs;
@@ -35,10 +37,16 @@ export class TokenConnection {
   /** `done` runs once, unless the connection is closed first. */
   request(request: TokenRequest, done: Done): void {
     if (this.#isClosed) return;
-    if (this.#pending.push(done) === 1) this.#restartWatchdog();
+    const [source, sentAt] = [JSON.stringify(request.uri.pinSource), Date.now()];
+    const pinWorkedAt = this.#pinWorkedAt.get(source);
+    const answered: Done = (result) => {
+      if (!(result instanceof TokenError) && !this.#pinWorkedAt.has(source)) this.#pinWorkedAt.set(source, sentAt);
+      done(result);
+    };
+    if (this.#pending.push(answered) === 1) this.#restartWatchdog();
     try {
       this.#child ??= this.#start();
-      this.#child.stdin?.write(`${JSON.stringify(request)}\n`);
+      this.#child.stdin?.write(`${JSON.stringify({ ...request, pinWorkedAt })}\n`);
     } catch (error) {
       this.#abandon(`could not be started (${(error as Error).message})`);
     }
