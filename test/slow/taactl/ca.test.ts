@@ -185,7 +185,7 @@ test.serial(
       [
         [...genesis, '--out', file('g'), '--policy', file('unknown.yaml'), ...passphrase],
         2,
-        /limit is not possible/,
+        /limit is not a known key/,
       ],
       [
         [...genesis, '--out', file('g'), '--policy', file('rare.yaml'), ...passphrase],

@@ -12,7 +12,9 @@ export function missingPaths(before: unknown, after: unknown, path = '$'): reado
   }
   if (!isObject(before)) return typeof before === typeof after ? [] : [`${path}: ${typeof before}`];
   if (!isObject(after)) return [path];
-  return Object.entries(before).flatMap(([key, value]) =>
-    key in after ? missingPaths(value, after[key], `${path}.${key}`) : [`${path}.${key}`],
-  );
+  return Object.entries(before).flatMap(([key, value]) => {
+    if (key in after) return missingPaths(value, after[key], `${path}.${key}`);
+    // No plain number stands beside an unknown value, such as a lag while the leader does not answer.
+    return after[key.replace(/Number$/, '')] === null ? [] : [`${path}.${key}`];
+  });
 }
