@@ -28,8 +28,8 @@ export function readAssets(): ReadonlyMap<string, Asset> {
       const bytes = readFileSync(join(import.meta.dirname, folder, name));
       assets.set(name === 'index.html' ? '/' : `/${folder}/${name}`, { type, bytes });
     }
-  // The only module outside the console that the views import.
-  for (const path of ['/base/safe-text.js', '/authority/audits/conditions.js']) {
+  // The only modules outside the console that the views import.
+  for (const path of ['/base/safe-text.js', '/base/thrown.js', '/authority/audits/conditions.js']) {
     const bytes = readFileSync(join(import.meta.dirname, '..', path));
     assets.set(path, { type: 'text/javascript; charset=utf-8', bytes });
   }

@@ -1,11 +1,12 @@
 import { once } from 'node:events';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { decodeOrderStatement } from '../../../src/authority/orders/index.js';
 import { hexOf } from '../../../src/base/bytes.js';
+import { readAssets } from '../../../src/console/assets.js';
 import { openInBrowser } from '../../../src/console/opener.js';
 import { session, TOKEN_HEADER } from '../../../src/console/view/api.js';
 import { overview } from '../../../src/console/view/overview/api.js';
@@ -30,6 +31,22 @@ async function opened(t: ExecutionContext, role: Role = 'admin') {
 }
 
 const numberIn = (question: string): string => /type (\d{4}) and Enter/.exec(question)?.[1] ?? '';
+
+test('the console serves every module that its pages import', (t) => {
+  const assets = readAssets();
+  const imported = [...assets].flatMap(([path, { bytes }]) =>
+    [
+      ...Buffer.from(bytes)
+        .toString()
+        .matchAll(/^(?:import|export) [^;]* from '(\.[^']+)';$/gm),
+    ].map(([, name = '']) => posix.join(path, '..', name)),
+  );
+  t.true(imported.includes('/base/safe-text.js'));
+  t.deepEqual(
+    imported.filter((path) => !assets.has(path)),
+    [],
+  );
+});
 
 test.serial('the console answers only its own pages, and only with the token', async (t) => {
   const { port, headers } = await opened(t);
