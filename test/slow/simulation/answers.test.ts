@@ -53,6 +53,7 @@ const keptSeeds = [
   ['a measurement that reaches the log days late spoils no evidence', [988]],
   ['a unit counts from its record, although a lost majority delays the commit', [7_000_704]],
   ['an audit that a stolen node dated ahead hides no later change of units', [7_000_573, 7_000_965]],
+  ['a unit that is approved for one host of a pair counts for both', [8_000_216]],
 ] as const;
 
 for (const [title, seeds] of keptSeeds)

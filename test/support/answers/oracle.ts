@@ -65,7 +65,8 @@ export class Oracle {
     const named = { from: token.claimed.from - TOLERANCE, to: token.claimed.to + TOLERANCE };
     const holds = (prohibition: Prohibition): boolean =>
       !ofNamedTime.includes(prohibition) ||
-      this.#throughout(named, token.device, token, false).includes(prohibition);
+      (this.#throughout(named, token.device, token, false).includes(prohibition) &&
+        !(prohibition === 'unregistered' && this.#isUnitOfPartner(token, named.to)));
     const recorded = this.#throughout(around, token.device, token, false).find(holds);
     const ordered = recorded ?? this.#throughout(around, token.device, token, true).find(holds);
     if (ordered === undefined) return null;
@@ -94,6 +95,21 @@ export class Oracle {
       ({ kind, at }) =>
         kind === 'failed' &&
         !failureCauses.some((cause) => overlap(cause, { from: at - longestAudit, to: at })),
+    );
+  }
+
+  /** A unit counts for both hosts of a pair as soon as people have approved it for one. */
+  #isUnitOfPartner({ device, unit }: Token, instant: number): boolean {
+    const keys = new Map<string, readonly Token['unit']['key'][]>();
+    for (const fact of this.#facts.events)
+      if (fact.kind === 'units' && fact.at <= instant)
+        keys.set(
+          fact.device,
+          fact.units.map(({ key }) => key),
+        );
+    const own = keys.get(device) ?? [];
+    return [...keys.values()].some(
+      (list) => list.includes(unit.key) && list.some((key) => own.includes(key)),
     );
   }
 
