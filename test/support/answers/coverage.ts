@@ -80,9 +80,15 @@ async function runUntilCovered(world: World): Promise<LogCopy> {
     const { day } = due;
     const statements = await deriveCoverage(log, due, trust, verifier);
     for (const { core } of cluster.nodes) core.nodeCommands.coverage(statements, () => undefined);
-    time.run(time.expect('the day is recorded', () => cluster.authority.dueCoverage()?.day !== day));
+    time.run(awaitRecord(world, day));
   }
   return time.run(cluster.copyLog());
+}
+
+/** A further day becomes due only with a later entry, which records the standing of the devices. */
+function* awaitRecord({ time, cluster }: World, day: number): Story {
+  yield* time.expect('the day is recorded', () => cluster.authority.dueCoverage()?.day !== day);
+  yield 8 * S;
 }
 
 function* optIn(world: World): Story {
