@@ -11,7 +11,7 @@ import {
 import { NS_PER_MS } from '../time/types.js';
 import { skipUntilCovered } from './coverage/skip-days.js';
 import type { Laboratory } from './laboratory.js';
-import { hasRoomForLeap, passLeapSecond } from './leap-second.js';
+import { hasRoomForLeap, passLeapSecond } from './leap-second/index.js';
 import { endMonth } from './month-end.js';
 import { allRunning, heldClocks, STOPPED_NODE, type LabObservation } from './observation.js';
 import { extendTrail, narrateLeapSecond, narrate, startTrail, type SimpleControl } from './narration.js';

@@ -3,7 +3,7 @@
 import { controlSlots, type LabControl, type Narration } from '../console/view/lab/api.js';
 import { siteNameOf } from '../console/view/lab/messages.js';
 import { formatUtc } from '../time/utc-label.js';
-import { faultsOf, type LeapPassage } from './leap-passage.js';
+import { faultsOf, type LeapPassage } from './leap-second/passage.js';
 import {
   allRunning,
   answeringNodes,

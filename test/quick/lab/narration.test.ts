@@ -3,7 +3,7 @@
 import test from 'ava';
 import { withNextLeap } from '../../../src/lab/lab-time.js';
 import { leapListOf } from '../../../src/time/leap-table.js';
-import type { LeapPassage } from '../../../src/lab/leap-passage.js';
+import type { LeapPassage } from '../../../src/lab/leap-second/passage.js';
 import type {
   NodeAnswer,
   SeenCertificate,

@@ -135,7 +135,7 @@ const leapSecond = command(
       .option('entry', entry),
   async (flags, session) => {
     const withinMs = millisecondsOf(flags.within);
-    const { leapSecondDrill } = await import('../../../../src/lab/leap-second-drill.js');
+    const { leapSecondDrill } = await import('../../../../src/lab/leap-second/drill.js');
     await holdInTerminal(flags, session, (connected) => leapSecondDrill(connected, withinMs));
   },
 );

@@ -3,14 +3,14 @@
  * reference announces the second and inserts it. No node is told anything else. Only the days until the end of the month are skipped.
  */
 
-import { LogReader } from '../client/log-reader.js';
-import type { LeapEntry, LeapTable } from '../time/leap-table.js';
-import { NS_PER_S, taiNs } from '../time/types.js';
-import { formatUtc } from '../time/utc-label.js';
-import { recordOf } from '../verify/log/audit-records.js';
-import { withNextLeap } from './lab-time.js';
-import type { Laboratory } from './laboratory.js';
-import { isInserted, type LeapPassage } from './leap-passage.js';
+import { LogReader } from '../../client/log-reader.js';
+import type { LeapEntry, LeapTable } from '../../time/leap-table.js';
+import { NS_PER_S, taiNs } from '../../time/types.js';
+import { formatUtc } from '../../time/utc-label.js';
+import { recordOf } from '../../verify/log/audit-records.js';
+import { withNextLeap } from '../lab-time.js';
+import type { Laboratory } from '../laboratory.js';
+import { isInserted, type LeapPassage } from './passage.js';
 import {
   allRunning,
   answeringNodes,
@@ -20,9 +20,9 @@ import {
   recordsIn,
   type SeenCertificate,
   type LabObservation,
-} from './observation.js';
-import { installLeapList, isHeld, pollUntil, waitForArrival, type SkipMonitor } from './time-skip.js';
-import { recordAs } from '../authority/records/index.js';
+} from '../observation.js';
+import { installLeapList, isHeld, pollUntil, waitForArrival, type SkipMonitor } from '../time-skip.js';
+import { recordAs } from '../../authority/records/index.js';
 
 /** How many seconds before the leap second each attempt skips to. If a busy machine misses one, the next month gets a longer lead. */
 const LEADS_S = [15n, 45n, 135n] as const;

@@ -1,15 +1,15 @@
 /** The observations made during a laboratory's leap second, and pure checks that it was handled correctly. */
 
-import { taiMinusUtcAt, type LeapEntry, type LeapTable } from '../time/leap-table.js';
-import { NS_PER_S, type TaiNs } from '../time/types.js';
+import { taiMinusUtcAt, type LeapEntry, type LeapTable } from '../../time/leap-table.js';
+import { NS_PER_S, type TaiNs } from '../../time/types.js';
 import {
   answeringNodes,
   answerOf,
   offsetMsOf,
   type SeenCertificate,
   type LabObservation,
-} from './observation.js';
-import { listOf, type LabMessage } from './messages.js';
+} from '../observation.js';
+import { listOf, type LabMessage } from '../messages.js';
 
 /** Far above the uncertainty of a measurement, and far below one second. */
 const SLIP_MS = 250;
