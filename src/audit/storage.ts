@@ -54,6 +54,8 @@ export interface LedgerWrites {
   readonly kept?: Uint8Array;
 }
 
+export const NO_WRITES: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
+
 /** The snapshot that a ledger started from, and how far the older records have been fetched since. */
 export interface LedgerOrigin {
   /** The last log entry that the snapshot holds. */

@@ -8,7 +8,7 @@
 
 import type { Applied, Authority, AuthorityEvent } from '../authority/api.js';
 import type { Ledger } from '../audit/ledger.js';
-import type { LedgerStore, LedgerWrites } from '../audit/storage.js';
+import { NO_WRITES, type LedgerStore, type LedgerWrites } from '../audit/storage.js';
 import type { DetachedBody, TreeHead } from '../audit/types.js';
 import { toApplicableEntry } from '../raft/configuration.js';
 import type { Entry } from '../raft/types.js';
@@ -27,8 +27,6 @@ const MAX_SNAPSHOT_INTERVAL = 60n * NS_PER_S;
 
 /** How often the position of the last applied entry is stored. */
 const POSITION_INTERVAL = NS_PER_S;
-
-const NO_WRITES: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
 
 /** The ledger is made durable this often: a log is trimmed no further than a majority of ledgers is synced. */
 export const LEDGER_SYNC_INTERVAL = durNs(10n * NS_PER_S);

@@ -6,7 +6,7 @@
 
 import { join, resolve } from 'node:path';
 import { LedgerError } from '../../audit/errors.js';
-import type { LedgerWrites } from '../../audit/storage.js';
+import { NO_WRITES, type LedgerWrites } from '../../audit/storage.js';
 import { TILE_WIDTH, tilesWith } from '../../audit/tiles.js';
 import { equalBytes, hexOf } from '../../base/bytes.js';
 import { initialiseMemory } from '../../clock/memory-file.js';
@@ -118,8 +118,6 @@ async function blameBackup<T>({ path }: Backup, work: Promise<T>): Promise<T> {
       : backupDamaged(path, '', `(${error.message.split(';')[0]})`);
   }
 }
-
-const NO_WRITES: LedgerWrites = { bundles: [], tiles: [], bodies: [], checkpoints: [] };
 
 async function copyBackup(
   backup: Backup,

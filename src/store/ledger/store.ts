@@ -5,7 +5,7 @@
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { LedgerSnapshot, LedgerStore, LedgerWrites } from '../../audit/storage.js';
+import { NO_WRITES, type LedgerSnapshot, type LedgerStore, type LedgerWrites } from '../../audit/storage.js';
 import { TILE_WIDTH } from '../../audit/tiles.js';
 import type { DetachedBody } from '../../audit/types.js';
 import type { LiveDatabases } from '../damage/diagnosis.js';
@@ -249,6 +249,12 @@ class Ledger implements OpenLedger {
   }
 
   async #write(writes: LedgerWrites): Promise<void> {
+    const { kept, ...rest } = writes;
+    // The engine copies a batch on this thread, so two large snapshots get a batch each. Only an installation must be atomic.
+    if (kept !== undefined && writes.image !== undefined && writes.origin === undefined) {
+      await this.#write(rest);
+      return this.#write({ ...NO_WRITES, kept });
+    }
     if (writes.image !== undefined) await nextTurn();
     const compress =
       writes.bundles.length > 0 && (await this.#compression.isDue(this.#image?.stateFormat ?? 0));
