@@ -463,7 +463,7 @@ function checkNodeSignature(
   if (!needsNodeSignature(command.kind, happened !== undefined)) return null;
   const member = knownMember(state, node);
   if (member === undefined) return null;
-  if (!isCommandSignedBy(opened, member.logKey, deps.verifier)) return 'NOT_SIGNED_BY_NODE';
+  if (!isCommandSignedBy(opened, member.logKey, deps.verifier, state.version)) return 'NOT_SIGNED_BY_NODE';
   return isSignatureFresh(opened, index) ? null : 'SEAL_OUTDATED';
 }
 
@@ -505,7 +505,7 @@ function checkBatchSignature(
 ): RefusalReason | null {
   const member = knownMember(state, node);
   if (member === undefined) return null;
-  if (!isBatchSignedBy(batch, member.logKey, deps.verifier)) return 'NOT_SIGNED_BY_NODE';
+  if (!isBatchSignedBy(batch, member.logKey, deps.verifier, state.version)) return 'NOT_SIGNED_BY_NODE';
   return isSignatureFresh(batch, index) ? null : 'SEAL_OUTDATED';
 }
 

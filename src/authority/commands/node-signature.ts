@@ -5,13 +5,15 @@
  * From version 6 on, one signature can cover a batch of payloads. Then the first octet is 2, and the index is followed by each payload,
  * prefixed with its length (4 octets).
  *
+ * From version 8 on, the log key signs a digest in the place of these bytes, because some tokens sign only a few kilobytes with Ed25519.
+ *
  * Replay protection: a signature is valid for as many entries as accepted commands are remembered. So a command that is no longer
  * remembered cannot be submitted again by somebody who kept it.
  */
 
 import { bytesOf, concat } from '../../base/bytes.js';
 import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
-import type { SignatureVerifier } from '../../base/crypto.js';
+import { sha256, type SignatureVerifier } from '../../base/crypto.js';
 import type { Command } from './commands.js';
 
 const SINGLE_TAG = 1;
@@ -29,6 +31,8 @@ export const MAX_BATCH_COMMANDS = 64;
 const domain = bytesOf('taa testimony v1\0');
 /** Batches have their own domain, so that a payload taken out of one cannot pass as individually signed. */
 const batchDomain = bytesOf('taa testimonies v1\0');
+const digestDomain = bytesOf('taa testimony digest v1\0');
+const DIGESTS_SINCE_VERSION = 8;
 
 /** Commands that need no node signature: others have signed them, anybody can verify them, or they say nothing about their proposer. */
 const unsignedKinds: readonly Command['kind'][] = [
@@ -46,7 +50,7 @@ export const needsNodeSignature = (kind: Command['kind'], isDelayed = false): bo
   isDelayed || !unsignedKinds.includes(kind);
 
 /**
- * The bytes that the node signs with its log key.
+ * The bytes that the node's signature covers; see `logKeyInput`.
  * @param applied the index of the last entry that the node has applied
  */
 export const commandToBeSigned = (payload: Uint8Array, applied: number): Uint8Array =>
@@ -64,6 +68,10 @@ export const batchToBeSigned = (payload: Uint8Array, applied: number): Uint8Arra
 
 export const encodeSignedBatch = (payload: Uint8Array, applied: number, signature: Uint8Array): Uint8Array =>
   concat([Uint8Array.of(BATCH_TAG), signature, octetsOf(applied), payload]);
+
+/** What the log key is given to sign for the bytes of `commandToBeSigned` or `batchToBeSigned`, at this state machine version. */
+export const logKeyInput = (message: Uint8Array, version: number): Uint8Array =>
+  version < DIGESTS_SINCE_VERSION ? message : concat([digestDomain, sha256(message)]);
 
 /** Concatenates payloads, each prefixed with its length. */
 export function joinPayloads(payloads: readonly Uint8Array[]): Uint8Array {
@@ -132,24 +140,31 @@ export const isCommandSignedBy = (
   found: SignedPayload,
   logKey: Uint8Array,
   verifier: SignatureVerifier,
-): boolean => isSigned(found, commandToBeSigned, logKey, verifier);
+  version: number,
+): boolean => isSigned(found, commandToBeSigned, logKey, verifier, version);
 
 /** Like `isCommandSignedBy`, for a batch. */
 export const isBatchSignedBy = (
   found: SignedBatch,
   logKey: Uint8Array,
   verifier: SignatureVerifier,
-): boolean => isSigned(found, batchToBeSigned, logKey, verifier);
+  version: number,
+): boolean => isSigned(found, batchToBeSigned, logKey, verifier, version);
 
-const isSigned = (
+function isSigned(
   { payload, seal }: SignedPayload,
   messageOf: typeof commandToBeSigned,
   logKey: Uint8Array,
   verifier: SignatureVerifier,
-): boolean =>
-  seal !== null &&
-  Number.isSafeInteger(seal.applied) &&
-  verifier.verify('ed25519', ed25519Spki(logKey), messageOf(payload, seal.applied), seal.signature);
+  version: number,
+): boolean {
+  if (seal === null || !Number.isSafeInteger(seal.applied)) return false;
+  const message = messageOf(payload, seal.applied);
+  const covers = (input: Uint8Array): boolean =>
+    verifier.verify('ed25519', ed25519Spki(logKey), input, seal.signature);
+  // A command that was signed just before the version was raised is applied after it, so a signature of the whole message stays valid.
+  return covers(logKeyInput(message, version)) || (version >= DIGESTS_SINCE_VERSION && covers(message));
+}
 
 /**
  * Whether the signature is recent enough to be valid.

@@ -11,6 +11,7 @@ import {
   encodeSignedBatch,
   commandToBeSigned,
   batchToBeSigned,
+  logKeyInput,
 } from '../../authority/commands/node-signature.js';
 import { type DurNs, type MonoNs, durNs, NS_PER_MS } from '../../time/types.js';
 import type { NodeSigner } from '../environment.js';
@@ -157,7 +158,7 @@ export class SignedProposals {
   ): void {
     const begun = this.#proposals.now();
     this.#signing += 1;
-    this.#signer.signCommand(message, (error, signature) => {
+    this.#signer.signCommand(logKeyInput(message, this.#version()), (error, signature) => {
       this.#signing -= 1;
       this.#scheduleSend();
       if (error === null && signature !== undefined) {

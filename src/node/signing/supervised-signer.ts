@@ -182,8 +182,11 @@ export class SupervisedSigner implements NodeSigner {
         else answer(new Error(this.#detail(key)));
       },
       finish: (result, took) => {
+        // A webhook may be longer than the token signs, so after a refusal the next probe decides.
+        if (kind === 'background' && result instanceof Error && took !== null)
+          this.#states[key].lastAnswer = null;
         // A webhook that never got its turn shows a busy token, not a faulty one.
-        if (wasSent || (took === null && kind !== 'background'))
+        else if (wasSent || (took === null && kind !== 'background'))
           this.#judge(key, result, took, kind === 'probe');
         if (result instanceof Error) done(result);
         else done(null, result);

@@ -10,6 +10,7 @@ import {
   encodeSignedBatch,
   commandToBeSigned,
   batchToBeSigned,
+  logKeyInput,
 } from '../../../src/authority/commands/node-signature.js';
 import { hexOf } from '../../../src/base/bytes.js';
 import { ed25519Spki } from '../../../src/verify/log/checkpoint-policy.js';
@@ -195,4 +196,31 @@ test('an entry has at most 64 commands: one with more is a single refusal, howev
   const empty = new Uint8Array(4 * 100_000);
   const flood = cluster.applyPayload(encodeSignedBatch(empty, cluster.index, new Uint8Array(64)));
   t.deepEqual([flood.reason, typesOf(flood)], ['MALFORMED', ['refused']]);
+});
+
+test('a signature of the digest counts from version 8, and one of the whole message at every version', (t) => {
+  const answers = (version: number, signedAt: number, isBatch: boolean, signer = 'n1'): readonly string[] => {
+    const cluster = bornAt(version);
+    const command = encodeCommand('n1', nonceOf(1), { kind: 'keyDestroyed', key: new Uint8Array(32) });
+    const payload = isBatch ? joinPayloads([command]) : command;
+    const message = (isBatch ? batchToBeSigned : commandToBeSigned)(payload, cluster.index);
+    const signature = signLine(ed25519Spki(keysOf(signer).logKey), logKeyInput(message, signedAt));
+    const encode = isBatch ? encodeSignedBatch : encodeSignedCommand;
+    return answersOf(cluster.applyPayload(encode(payload, cluster.index, signature)));
+  };
+  for (const isBatch of [false, true]) {
+    t.deepEqual(answers(7, 7, isBatch), ['1 accepted']);
+    t.deepEqual(answers(7, 8, isBatch), ['1 NOT_SIGNED_BY_NODE']);
+    t.deepEqual(answers(8, 7, isBatch), ['1 accepted'], 'in flight while the version was raised');
+    t.deepEqual(answers(8, 8, isBatch), ['1 accepted']);
+    t.deepEqual(answers(8, 8, isBatch, 'n2'), ['1 NOT_SIGNED_BY_NODE']);
+  }
+});
+
+test('the bytes that a log key signs from version 8', (t) => {
+  const sha256OfAbc = 'ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad';
+  t.is(
+    hexOf(logKeyInput(Buffer.from('abc'), 8)),
+    hexOf(Buffer.from('taa testimony digest v1\0')) + sha256OfAbc,
+  );
 });

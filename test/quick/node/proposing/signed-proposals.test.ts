@@ -17,6 +17,7 @@ class Desk {
   applied = 10;
   /** Answers at once, unless a test puts a token here. */
   sign = (done: SignDone): void => done(null, new Uint8Array(64));
+  readonly signedBytes: number[] = [];
   /** Payloads of the proposed entries. */
   readonly entries: Uint8Array[] = [];
   /** Number of the command and its status. */
@@ -29,7 +30,12 @@ class Desk {
   );
   readonly #sealed = new SignedProposals(
     this.#proposals,
-    { signCommand: (_message, done) => this.sign(done) },
+    {
+      signCommand: (message, done) => {
+        this.signedBytes.push(message.length);
+        this.sign(done);
+      },
+    },
     () => this.version,
     () => this.applied,
   );
@@ -172,4 +178,20 @@ test('commands outlast a token that is away for a moment, but not their timeout'
     t.deepEqual(desk.contents, awayMs === 600 ? [[1, 2]] : []);
     t.deepEqual(desk.told, awayMs === 600 ? [] : ['1 unknown', '2 unknown']);
   }
+});
+
+test('from version 8 the log key is given 56 bytes, however many commands they cover', (t) => {
+  const lengths = [7, 8].map((version) => {
+    const desk = new Desk();
+    desk.version = version;
+    desk.say(1);
+    desk.run(0);
+    desk.say(...Array.from({ length: 60 }, (_, i) => i + 2));
+    desk.run(0);
+    return desk.signedBytes;
+  });
+  t.deepEqual(lengths, [
+    [27, 387],
+    [56, 56],
+  ]);
 });

@@ -101,3 +101,13 @@ test('a token that cannot keep up is late, but not because of webhooks', (t) => 
     t.is(signer.isAvailable('log'), purpose === 'signWebhook');
   }
 });
+
+test('a webhook that the token refuses leaves the log key available, and causes a probe', (t) => {
+  const { signer, asked, results, wait, request } = withToken();
+  request('signWebhook');
+  asked.shift()?.done(new Error('too long'));
+  t.deepEqual(results, ['signWebhook: too long']);
+  t.true(signer.isAvailable('log'));
+  wait(1);
+  t.is(asked.length, 1);
+});
