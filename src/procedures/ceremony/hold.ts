@@ -171,9 +171,20 @@ export async function importKeys(ceremony: Ceremony, script: string | undefined)
   }
   const digest = script === undefined ? undefined : scriptDigest(script);
   const remedy = 'correct the cause, and repeat the command';
-  if (script !== undefined) runScript(script, remedy);
+  // A key that a failed attempt has moved was moved in this ceremony, not earlier.
+  const moving = [
+    ...(readProgress(ceremony.out)?.moving ?? []),
+    ...before.filter(({ key }) => key.custody.kind === 'file').map(({ key }) => describe(key)),
+  ];
+  if (script !== undefined) {
+    await saveProgress(ceremony.out, { destroying: [], moving });
+    runScript(script, remedy);
+  }
   const keys = before.map(({ named, key }): CeremonyKey => {
-    if (key.custody.kind === 'token') return { ...describe(key), earlier: true };
+    if (key.custody.kind === 'token')
+      return moving.some((moved) => equalBytes(moved.digest, sha256(key.spki)))
+        ? describe(key)
+        : { ...describe(key), earlier: true };
     const after = open(named);
     if (after.custody.kind === 'token' && equalBytes(after.spki, key.spki)) return describe(after);
     throw failed(`the script did not move the key of ${named.location} to a token; ${remedy}`);

@@ -1,5 +1,5 @@
 /**
- * `OUT.pending`: what a ceremony has done that cannot be done again. Keys can be generated or destroyed only once, so without this file a
+ * `OUT.pending`: what a ceremony has done that cannot be done again. Keys can be generated, moved or destroyed only once, so without this file a
  * mistyped name or a crash would leave them without minutes for ever. It is removed when the minutes are written.
  */
 
@@ -14,16 +14,19 @@ export interface Progress {
   readonly script?: { readonly digest: Uint8Array; readonly began: number } | undefined;
   /** The keys whose destruction has begun, with the locations by which the command line named them. */
   readonly destroying: readonly { readonly named: string; readonly key: CeremonyKey }[];
+  /** The keys that were still in files when an import began. */
+  readonly moving?: readonly CeremonyKey[] | undefined;
 }
 
 const fileOf = (out: string): string => `${out}.pending`;
 
-export const saveProgress = (out: string, { script, destroying }: Progress): Promise<void> =>
+export const saveProgress = (out: string, { script, destroying, moving }: Progress): Promise<void> =>
   writeFileAtomically(
     fileOf(out),
     encode({
       script: script && { ...script },
       destroying: destroying.map(({ named, key }) => ({ named, key: { ...key } })),
+      moving: moving?.map((key) => ({ ...key })),
     }),
   );
 
@@ -40,6 +43,7 @@ export function readProgress(out: string): Progress | null {
         named: one.text('named'),
         key: one.map('key', readCeremonyKey),
       })),
+      moving: reader.has('moving') ? reader.maps('moving', readCeremonyKey) : undefined,
     })),
   );
 }
