@@ -137,6 +137,8 @@ function keyOf(spki: Uint8Array): ParsedKey {
   return parsed;
 }
 
+export const MIN_RSA_BITS = 3072;
+
 /** Verifies with node:crypto. RSA keys of less than 3,072 bits never verify. */
 export const nodeVerifier: SignatureVerifier = {
   verify(algorithm, spki, message, signature) {
@@ -146,7 +148,7 @@ export const nodeVerifier: SignatureVerifier = {
         case 'ed25519':
           return type === 'ed25519' && verify(null, message, key, signature);
         case 'rsa-pkcs1-sha256':
-          return type === 'rsa' && modulusLength >= 3072 && verify('sha256', message, key, signature);
+          return type === 'rsa' && modulusLength >= MIN_RSA_BITS && verify('sha256', message, key, signature);
         case 'ecdsa-p256-sha256':
         case 'ecdsa-p384-sha384':
           return (

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { equalBytes } from '../../base/bytes.js';
 import { custodyText } from '../../pki/signers/index.js';
 import { openTokenKey, proveKey } from '../../pki/signers/pkcs11/index.js';
+import { longMessageProblem } from '../../pki/signers/pkcs11/trial.js';
 import { ed25519Spki } from '../../verify/log/checkpoint-policy.js';
 import type { Genesis } from '../../verify/genesis.js';
 import type { NodeConfig } from '../config/index.js';
@@ -27,7 +28,8 @@ export function checkTokenKeys(config: NodeConfig, keys: NodeKeys, genesis: Gene
       algorithm: algorithmOf(name),
       rejectedPinsFile: hasRun ? rejectedPinsFile(config) : undefined,
     };
-    const { spki, custody } = proveKey(openTokenKey(source, options));
+    const key = proveKey(openTokenKey(source, options));
+    const { spki, custody } = key;
     if (!equalBytes(spki, expected[name] ?? spki))
       throw new CredentialError(
         'KEY_NOT_OF_MEMBER',
@@ -35,6 +37,7 @@ export function checkTokenKeys(config: NodeConfig, keys: NodeKeys, genesis: Gene
       );
     const noPin =
       source.uri.pinSource === null ? '; the service cannot ask for its PIN, so set keys.pinFile' : '';
-    return [`${name} key: ${custodyText(custody)}${noPin}`];
+    const limit = name === 'log' ? longMessageProblem(key) : null;
+    return [`${name} key: ${custodyText(custody)}${noPin}${limit === null ? '' : `; WARNING: ${limit}`}`];
   });
 }

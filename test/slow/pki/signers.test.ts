@@ -96,15 +96,37 @@ withOpenSc('OpenSC sees our key as never extractable, and its keys sign for us',
   t.like(openSigner(generate('EC:secp384r1', '03', '--extractable'), null).custody, { extractable: true });
   t.true(signs(openSigner(generate('rsa:3072', '04'), null)));
   t.throws(() => openSigner(generate('EC:secp256k1', '05'), null), { code: 'PKCS11_KEY_TYPE' });
+  t.throws(() => openSigner(generate('rsa:2048', '06'), null), { message: /2048 bits, but at least 3072/ });
 });
+
+withOpenSc(
+  'pairs that share an id are told apart by label, and a slot may be written in hexadecimal',
+  (t) => {
+    const { token, pkcs11Tool } = emptyToken(t);
+    for (const label of ['first', 'second'])
+      pkcs11Tool('--keypairgen', '--key-type', 'EC:prime256v1', '--id', '01', '--label', label);
+    const [, slot] =
+      /^Slot 0 \((0x\w+)\)/m.exec(
+        execFileSync('pkcs11-tool', ['--module', SOFTHSM_LIBRARY, '-L']).toString(),
+      ) ?? [];
+    destroySigner(token.uri('first'), null, sha256(openSigner(token.uri('first'), null).spki));
+    t.true(signs(openSigner(token.uri('second').replace(/token=[^;]*/, `slot-id=${slot}`), null)));
+  },
+);
 
 withOpenSc('an import that was killed between its two objects can be repeated', (t) => {
   const { at, token, pkcs11Tool } = emptyToken(t);
   const uri = token.uri('log;id=%01');
   generateSigner(at('log.key'), 'ed25519');
   importSigner(at('log.key'), null, uri);
-  pkcs11Tool('--delete-object', '--type', 'privkey', '--id', '01');
-  t.notThrows(() => importSigner(at('log.key'), null, uri));
+  for (const type of ['privkey', 'pubkey']) {
+    pkcs11Tool('--delete-object', '--type', type, '--id', '01');
+    t.notThrows(() => importSigner(at('log.key'), null, uri), type);
+  }
+  pkcs11Tool('--delete-object', '--type', 'pubkey', '--id', '01');
+  generateSigner(at('other.key'), 'ed25519');
+  t.throws(() => importSigner(at('other.key'), null, uri), { code: 'PKCS11_KEY_DIFFERS' });
+  t.notThrows(() => importSigner(at('log.key'), null, uri), 'the refused key has left nothing behind');
 });
 
 withToken('each mistake about a token has its own message', (t) => {

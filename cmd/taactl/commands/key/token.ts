@@ -1,6 +1,7 @@
-/** `taactl key show` and `key import`: keys on PKCS#11 tokens. They run where the key is, and need no cluster. */
+/** `taactl key try`, `key show` and `key import`: keys on PKCS#11 tokens. They run where the key is, and need no cluster. */
 
 import type { StoredKey } from '../../../../src/pki/signers/index.js';
+import { exitCodes } from '../../../../src/client/errors.js';
 import { fingerprintOf } from '../../../../src/client/answers.js';
 import { command } from '../../cli/options.js';
 import { print, type GlobalFlags, type Session } from '../../cli/settings.js';
@@ -48,6 +49,34 @@ export const showCommand = command(
     const { proveKey } = await import('../../../../src/pki/signers/pkcs11/index.js');
     const passphrase = await passphraseIn(flags.keyPassphraseFile);
     await printKey(session, flags, proveKey(openSigner(flags.location, passphrase)));
+  },
+);
+
+export const tryCommand = command(
+  'try <uri>',
+  {
+    summary: 'Test which of root, issuing and log key a PKCS#11 token can hold',
+    details: 'The command makes throw-away keys on the token, and removes them again.',
+    examples: ['taactl key try "$TOKEN_URI"'],
+    offline: [],
+  },
+  (sub) => sub.positional('uri', requiredString('PKCS#11 URI of the token; it need not name a key')),
+  async (flags, session) => {
+    const { tryToken } = await import('../../../../src/pki/signers/pkcs11/trial.js');
+    const { parseTokenUri } = await import('../../../../src/pki/signers/pkcs11/uri.js');
+    const trials = tryToken(parseTokenUri(flags.uri, '.', false));
+    print(session, flags, { keys: trials.map((trial) => ({ ...trial })) }, () =>
+      renderFields(
+        trials.flatMap(({ key, canHold, canGenerate, canImport, problems }) => {
+          const ways = [...(canGenerate ? ['generated'] : []), ...(canImport ? ['imported'] : [])];
+          return [
+            [`${key} key`, canHold ? `yes, ${ways.join(' or ')}` : 'no'] as const,
+            ...problems.map((problem) => ['  problem', problem] as const),
+          ];
+        }),
+      ),
+    );
+    if (!trials.some(({ canHold }) => canHold)) session.exitCode = exitCodes.failed;
   },
 );
 

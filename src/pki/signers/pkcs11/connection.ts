@@ -20,6 +20,9 @@ const HANG_TIMEOUT_MS = 20_000;
 
 type Done = (result: TokenResult | TokenError) => void;
 
+/** By token and pin-source. A new signer process, of this connection or another, cannot know which PIN has worked. */
+const firstSuccessAt = new Map<string, number>();
+
 export class TokenConnection {
   readonly #hangTimeoutMs: number;
   #child: ChildProcess | null = null;
@@ -35,10 +38,17 @@ export class TokenConnection {
   /** `done` runs once, unless the connection is closed first. */
   request(request: TokenRequest, done: Done): void {
     if (this.#isClosed) return;
-    if (this.#pending.push(done) === 1) this.#restartWatchdog();
+    const { module, token, pinSource } = request.uri;
+    const [login, sentAt] = [JSON.stringify([module, token, pinSource]), Date.now()];
+    const pinWorkedAt = firstSuccessAt.get(login);
+    const answered: Done = (result) => {
+      if (!(result instanceof TokenError) && !firstSuccessAt.has(login)) firstSuccessAt.set(login, sentAt);
+      done(result);
+    };
+    if (this.#pending.push(answered) === 1) this.#restartWatchdog();
     try {
       this.#child ??= this.#start();
-      this.#child.stdin?.write(`${JSON.stringify(request)}\n`);
+      this.#child.stdin?.write(`${JSON.stringify({ ...request, pinWorkedAt })}\n`);
     } catch (error) {
       this.#abandon(`could not be started (${(error as Error).message})`);
     }

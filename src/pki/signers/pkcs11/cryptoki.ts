@@ -141,7 +141,7 @@ export interface Slot {
   readonly flags: number;
 }
 
-/** Room for the largest value that is read: a certificate. */
+/** The largest value that is read is a certificate. */
 const MAX_ATTRIBUTE_BYTES = 16_384;
 /** Room for the signature of an RSA key of 8,192 bits. */
 const MAX_SIGNATURE_BYTES = 1024;
@@ -266,15 +266,20 @@ export class Cryptoki {
 
   /** Null if the object has no such attribute, or does not reveal it. */
   bytes(session: Handle, object: Handle, type: number): Buffer | null {
-    const value = Buffer.alloc(MAX_ATTRIBUTE_BYTES);
-    const attribute = { type, value, length: value.length };
+    // The length first: NSS behind p11-kit gives no value for a buffer that is larger than needed.
+    const asked = { type, value: null, length: 0 };
     try {
-      this.#call('C_GetAttributeValue', session, object, attribute, 1);
+      this.#call('C_GetAttributeValue', session, object, asked, 1);
+      // CK_UNAVAILABLE_INFORMATION is the largest CK_ULONG.
+      if (asked.length > MAX_ATTRIBUTE_BYTES) return null;
+      const value = Buffer.alloc(asked.length);
+      const attribute = { type, value, length: value.length };
+      if (value.length > 0) this.#call('C_GetAttributeValue', session, object, attribute, 1);
+      return value.subarray(0, attribute.length);
     } catch (error) {
       if (error instanceof CryptokiError && UNREADABLE.includes(error.returned)) return null;
       throw error;
     }
-    return value.subarray(0, attribute.length);
   }
 
   flag(session: Handle, object: Handle, type: number): boolean | null {

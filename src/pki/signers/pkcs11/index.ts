@@ -2,7 +2,6 @@
 
 import { spawnSync } from 'node:child_process';
 import type { KeyObject } from 'node:crypto';
-import { bytesOf } from '../../../base/bytes.js';
 import { nodeVerifier } from '../../../base/crypto.js';
 import { keyAlgorithm } from '../../../base/x509.js';
 import { spkiOf, synchronousSigner, type KeyKind } from '../../signer.js';
@@ -12,6 +11,7 @@ import {
   ANSWER_DESCRIPTOR,
   decodeAnswer,
   fromBase64,
+  PROBE,
   signerProcessFile,
   toBase64,
   type Operation,
@@ -24,9 +24,6 @@ import { keyName, tokenName, type TokenUri } from './uri.js';
 
 /** Long enough to type a PIN on a reader's keypad, or to touch a security key. */
 const TIMEOUT_MS = 60_000;
-
-/** Signed only to show that a key works. No format of ours begins like this. */
-const PROBE = bytesOf('taa signer probe v1\0');
 
 /** What a caller adds to a request. */
 export type TokenOptions = Pick<TokenRequest, 'algorithm' | 'rejectedPinsFile'>;

@@ -4,7 +4,7 @@
  */
 
 import { pbkdf2Sync } from 'node:crypto';
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileKinds, textOf } from '../../../files/named-file.js';
 import { readSecretFile } from '../../key-store.js';
@@ -15,7 +15,11 @@ import { fromBase64, toBase64, type TokenRequest } from './protocol.js';
 import type { PinSource } from './uri.js';
 
 const WRONG_PIN = ['CKR_PIN_INCORRECT', 'CKR_PIN_INVALID', 'CKR_PIN_LEN_RANGE'];
+/** These say that the PIN never reached the token. Any other failure may have cost an attempt. */
+const TOKEN_AWAY = ['CKR_DEVICE_REMOVED', 'CKR_TOKEN_NOT_PRESENT', 'CKR_SESSION_HANDLE_INVALID'];
 
+/** The PINs with which this process has logged in. It serves one token. */
+const acceptedHere = new Set<string>();
 /** Digests that could not be written to a file. */
 const rejectedHere = new Set<string>();
 const digests = new Map<string, string>();
@@ -84,6 +88,13 @@ function pinFor(slot: Slot, { pin, uri }: TokenRequest): Uint8Array | null {
   }
 }
 
+function hasWorked(pin: Uint8Array, { uri: { pinSource }, pinWorkedAt }: TokenRequest): boolean {
+  if (acceptedHere.has(toBase64(pin))) return true;
+  return (
+    pinSource !== null && pinWorkedAt !== undefined && statSync(pinFile(pinSource)).ctimeMs < pinWorkedAt
+  );
+}
+
 /** A PIN may have any characters, so it is tried as it is written. These are the ones that get into it unnoticed. */
 function oddityOf(pin: Uint8Array | null): string {
   const text = Buffer.from(pin ?? []).toString();
@@ -95,15 +106,18 @@ function wrongPin(
   { label }: Slot,
   { uri, rejectedPinsFile }: TokenRequest,
   pin: Uint8Array | null,
+  unclearCode?: string,
 ): TokenError {
   const where = uri.pinSource === null ? '' : ` in ${pinFile(uri.pinSource)}`;
   const remedy =
     rejectedPinsFile === undefined
       ? 'check it before you try again, because a few wrong PINs lock a token'
       : `it is not tried again, because a few wrong PINs lock a token. Correct it; or, if the token has this PIN by now, remove ${rejectedPinsFile}`;
+  const what =
+    unclearCode === undefined ? 'rejected' : `answered the login with ${unclearCode}, and may have rejected`;
   return new TokenError(
     'PKCS11_PIN_WRONG',
-    `the token "${label}" rejected the PIN${where}${oddityOf(pin)}; ${remedy}`,
+    `the token "${label}" ${what} the PIN${where}${oddityOf(pin)}; ${remedy}`,
   );
 }
 
@@ -128,12 +142,16 @@ export function logIn(slot: Slot, request: TokenRequest, attempt: (pin: Uint8Arr
   }
   try {
     attempt(pin);
+    if (pin !== null) acceptedHere.add(toBase64(pin));
   } catch (error) {
     if (!(error instanceof CryptokiError)) throw error;
     if (error.returned === 'CKR_USER_ALREADY_LOGGED_IN') return;
     if (['CKR_PIN_LOCKED', 'CKR_PIN_EXPIRED'].includes(error.returned)) throw locked(slot);
-    if (!WRONG_PIN.includes(error.returned)) throw error;
+    // Some tokens report a wrong PIN as a general failure. Only a PIN that has worked is tried again after one.
+    const isClear = WRONG_PIN.includes(error.returned);
+    if (!isClear && (pin === null || TOKEN_AWAY.includes(error.returned) || hasWorked(pin, request)))
+      throw error;
     if (file !== undefined && pin !== null) rememberRejected(slot, pin, file);
-    throw wrongPin(slot, request, pin);
+    throw wrongPin(slot, request, pin, isClear ? undefined : error.returned);
   }
 }

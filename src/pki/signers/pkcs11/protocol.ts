@@ -5,6 +5,7 @@
 
 import type { JsonWebKey } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
+import { bytesOf } from '../../../base/bytes.js';
 import type { SignatureAlgorithm } from '../../../base/crypto.js';
 import type { KeyKind } from '../../signer.js';
 import type { TokenCustody } from '../stored-key.js';
@@ -12,6 +13,9 @@ import { TokenError, type TokenErrorCode } from './errors.js';
 import type { TokenUri } from './uri.js';
 
 export const ANSWER_DESCRIPTOR = 3;
+
+/** Signed only to show that a key works. No format of ours begins like this. */
+export const PROBE = bytesOf('taa signer probe v1\0');
 
 export const signerProcessFile = (): string => fileURLToPath(new URL('./signer-process.js', import.meta.url));
 
@@ -32,6 +36,8 @@ export interface TokenRequest {
   readonly pin?: string | undefined;
   /** Set by a service: the file in which PINs that a token rejected are remembered across restarts. */
   readonly rejectedPinsFile?: string | undefined;
+  /** When the service sent its first request that succeeded, in POSIX milliseconds. A PIN file that is older has worked. */
+  readonly pinWorkedAt?: number | undefined;
 }
 
 export interface TokenResult {

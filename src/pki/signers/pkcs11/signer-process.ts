@@ -65,9 +65,9 @@ function perform(token: TokenSession, request: TokenRequest): TokenResult {
   const { operation, uri } = request;
   let key: TokenObject;
   if (operation.kind === 'generate') key = token.generate(uri, operation.keyKind);
-  else key = operation.kind === 'import' ? token.import(uri, operation.key) : token.key(uri);
+  else key = operation.kind === 'import' ? token.import(uri, operation.key, request) : token.key(uri);
   requireExpected(key, request);
-  if (operation.kind === 'destroy') token.destroy(key);
+  if (operation.kind === 'destroy') token.destroy(uri, key);
   const signature =
     operation.kind === 'sign' ? toBase64(token.sign(key, fromBase64(operation.message), request)) : '';
   return { spki: toBase64(key.spki), custody: key.custody, signature };

@@ -32,8 +32,12 @@ export const isTokenUri = (text: string): boolean => /^\s*pkcs11:/i.test(text);
 const invalid = (problem: string): TokenError =>
   new TokenError('PKCS11_URI_INVALID', `the PKCS#11 URI ${problem}`);
 
-/** @param base directory from which a relative pin-source counts @throws TokenError */
-export function parseTokenUri(text: string, base = '.'): TokenUri {
+/**
+ * @param base directory from which a relative pin-source counts
+ * @param needsKey false accepts a URI that names only a token
+ * @throws TokenError
+ */
+export function parseTokenUri(text: string, base = '.', needsKey = true): TokenUri {
   const [, pathText, queryText = ''] = /^pkcs11:([^?]*)(?:\?(.*))?$/i.exec(text.trim()) ?? [];
   if (pathText === undefined) throw invalid(`must be one line such as "${EXAMPLE}"`);
   if (/[:;?&]\s*pin-value=/i.test(text))
@@ -49,7 +53,8 @@ export function parseTokenUri(text: string, base = '.'): TokenUri {
     throw invalid(`needs the absolute path of the token's library, as in "${EXAMPLE}" (quote it in a shell)`);
   if ((path.get('type')?.toString() ?? 'private') !== 'private')
     throw invalid('does not name a private key; write type=private, or leave the type out');
-  if (!path.has('object') && !path.has('id')) throw invalid('names no key; add object=LABEL or id=%01');
+  if (needsKey && !path.has('object') && !path.has('id'))
+    throw invalid('names no key; add object=LABEL or id=%01');
   const pinSource = query.get('pin-source')?.toString();
   return {
     module,

@@ -1,0 +1,22 @@
+/** The PKCS#11 libraries that tests compile from the C files of this folder. Each function returns the path of its library. */
+
+import { execFileSync, spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { findPackageRoot } from '../../../src/files/package-root.js';
+import { SOFTHSM_LIBRARY } from './softhsm.js';
+
+export const hasCompiler = spawnSync('cc', ['--version']).status === 0;
+
+function compile(name: string, directory: string, ...options: readonly string[]): string {
+  const library = join(directory, `${name}.so`);
+  const source = join(findPackageRoot(), 'test/support/hsm', `${name}.c`);
+  execFileSync('cc', ['-shared', '-fPIC', '-o', library, source, ...options]);
+  return library;
+}
+
+/** SoftHSM2 with the quirks that the variable TOKEN_QUIRKS names. */
+export const quirkyLibrary = (directory: string): string =>
+  compile('quirks', directory, `-DSOFTHSM_LIBRARY="${SOFTHSM_LIBRARY}"`, '-ldl');
+
+export const proxyOfModules = (modules: string, directory: string): string =>
+  compile('private-p11-kit', directory, `-DMODULES="${modules}"`, '-l:libp11-kit.so.0');
