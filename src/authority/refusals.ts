@@ -97,6 +97,8 @@ export const refusalReasons = {
   PERSON_NOT_ALLOWED: 'This name or key cannot be registered for a person.',
   ROOT_UNKNOWN: 'No root of the genesis has this key, or it is distrusted already.',
   ROOT_NEEDED: 'It is the last trusted root, or the issuing certificate of a member needs it.',
+  KEY_NOT_RETIRED:
+    'No key with this SHA-256 was replaced or reported as compromised; put the new key in force first.',
   KEY_USED: 'This key is or was registered for somebody; make a new one.',
   OWN_AFFAIRS: 'You cannot give this order about yourself; ask another administrator.',
   LAST_ADMINISTRATOR: 'The only administrator left cannot be suspended; appoint another one first.',

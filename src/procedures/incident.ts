@@ -122,6 +122,7 @@ const timelineTypes: readonly RecordType[] = [
   'keyCompromised',
   'rootDistrusted',
   'keyDestroyed',
+  'keyLost',
   'issuerRenewed',
   'credential',
   'units',

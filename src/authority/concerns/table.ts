@@ -121,6 +121,7 @@ export const concernsOfRecord: { readonly [T in RecordType]: readonly ConcernKin
   personTlsKey: NOBODY,
   tlsCertificate: NOBODY,
   keyDestroyed: NOBODY,
+  keyLost: NOBODY,
   doubtRoot: NOBODY,
   membershipAttested: NOBODY,
   membershipAnomaly: NOBODY,

@@ -2,7 +2,8 @@
  * Retired keys, which are never accepted again in any role: keys reported as compromised, and issuing keys that were replaced. They are
  * identified by the SHA-256 of their DER SubjectPublicKeyInfo, so that even a key that the cluster has never seen can be reported.
  *
- * A node destroys its copy of a retired key and reports that. Until then the key is marked as `heldBy` that node.
+ * A node destroys its copy of a retired key and reports that. Until then, or until people record its loss, the key is marked as
+ * `heldBy` that node.
  */
 
 import { equalBytes, hexOf } from '../../base/bytes.js';

@@ -47,6 +47,7 @@ import { registerClient } from './register-client.js';
 import { registerPerson } from './register-person.js';
 import { registerSubscriberPerson } from './register-subscriber-person.js';
 import { registerTokenClient } from './register-token-client.js';
+import { recordKeyLoss } from './record-key-loss.js';
 import { registerUnits } from './register-units.js';
 import { releaseClient } from './release-client.js';
 import { releaseClock } from './release-clock.js';
@@ -132,6 +133,7 @@ const kinds = {
   setPersonTlsKey,
   addDoubt,
   setCoverage,
+  recordKeyLoss,
 };
 
 type Values = { [N in keyof typeof kinds]: (typeof kinds)[N] extends OrderKind<N, infer V> ? V : never };

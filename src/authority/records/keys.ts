@@ -56,6 +56,14 @@ export const keyRecords = {
     key: bytes('The SHA-256 hash of the public key.'),
     why: oneOf(['compromised', 'replaced'], 'Why the key was retired.'),
   }),
+  keyLost: ordered(
+    8,
+    'A key that was replaced or compromised is lost, and nobody saw it destroyed; the signed order.',
+    {
+      key: bytes('The SHA-256 hash of the public key.'),
+      reason,
+    },
+  ),
   wrongTime: evidence(
     8,
     'The times that a TSA’s clock may have written during a run of failed audits by token.',

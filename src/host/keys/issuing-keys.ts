@@ -155,7 +155,7 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     if (gone === undefined || this.#isRecordingDestruction) return;
     // Somebody who replaces a key reference by hand leaves the key on its token.
     if (this.#former?.spki != null && keyDigest(this.#former.spki) === gone)
-      await this.#former.destroyOnToken();
+      await this.#destroy(this.#former);
     destroyRetiredKey(this.#config.keys.directory, 'issuing');
     this.#isRecordingDestruction = true;
     ordered.destroyed(new Uint8Array(Buffer.from(gone, 'hex')), () => {
@@ -172,7 +172,8 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
       return;
     }
     // The key before its reference: after a crash in between, the reference still says what is to be destroyed.
-    if (next.spki !== null && !isKey(this.#present, next.spki)) await this.#present.destroyOnToken();
+    const isLost =
+      next.spki !== null && !isKey(this.#present, next.spki) && !(await this.#destroy(this.#present));
     try {
       rotateKeyFile(directory, 'issuing', 'issuing.next');
     } catch (error) {
@@ -188,8 +189,27 @@ export class IssuingKeys implements Pick<NodeSigner, 'issue' | 'issuesWith'> {
     this.#logger.notify({
       severity: 'info',
       code: 'ISSUING_KEY_REPLACED',
-      message: 'the new issuing key is in force, and the old one was destroyed; destroy its copies, too',
+      message: isLost
+        ? 'the new issuing key is in force, and the reference to the old one was removed; if its token is found, destroy the key there'
+        : 'the new issuing key is in force, and the old one was destroyed; destroy its copies, too',
     });
+  }
+
+  /** False if the token did not destroy the key, and the log no longer demands it. @throws Error while the log does */
+  async #destroy(key: SigningKey): Promise<boolean> {
+    const { spki } = key;
+    try {
+      await key.destroyOnToken();
+      return true;
+    } catch (cause) {
+      const due = this.#ordered?.toDestroy().find((digest) => spki === null || keyDigest(spki) === digest);
+      if (due === undefined && this.#ordered !== null) return false;
+      const remedy = `If the token is lost for good, run: taactl key lost ${due ?? 'SHA256'} --reason TEXT`;
+      throw new Error(
+        `the new issuing key is in force, but the old one cannot be destroyed (${operatorMessage(cause)}). ${remedy}`,
+        { cause },
+      );
+    }
   }
 
   /** Logs a warning; an unchanged message is repeated only once a day. */

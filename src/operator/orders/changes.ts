@@ -43,6 +43,8 @@ export async function changesOf(connection: Connection, order: Order): Promise<r
       ];
     case 'distrustRoot':
       return [{ what: `root with the key ${hexOf(order.key)}`, from: 'trusted', to: 'distrusted for good' }];
+    case 'recordKeyLoss':
+      return [{ what: `key ${hexOf(order.key)}`, from: 'retired', to: 'lost' }];
     case 'setCoverage':
       return [
         {

@@ -46,6 +46,7 @@ ORDERS = {
     "noteForReport": OrderRule("reportNote", OPERATORS, ROUTINE),
     "compromiseKey": OrderRule("keyCompromised", OFFICERS, ONE),
     "distrustRoot": OrderRule("rootDistrusted", ADMIN, PERMITS),
+    "recordKeyLoss": OrderRule("keyLost", OFFICERS, PERMITS),
     "recordCeremony": OrderRule("keyCeremony", STAFF, ONE),
     "setClusterPolicy": OrderRule("clusterPolicy", ADMIN, PERMITS, not_repeated=("basedOn", "change")),
     "raiseVersion": OrderRule("versionRaised", ADMIN, PERMITS),

@@ -121,6 +121,10 @@ export function logOfVersion8(): ArchivedLog {
       until: taiNs(at - S),
       reason: 'found later',
     });
+  const lost = softwareSigner(generateKey('ecdsa-p256')).spki;
+  const uses = { units: [], node: null, retired: null };
+  tsa.order({ command: 'compromiseKey', spki: lost, since: null, uses, reason: 'its token is missing' });
+  tsa.order({ command: 'recordKeyLoss', key: sha256(lost), reason: 'it was not found' });
   cluster.propose('n2', { kind: 'storageDamage', phase: 'found', detail: 'a tile' });
   const certificate = tsa.base.authority.issue({
     identity: { clusterId, role: 'client', name: tsa.name },

@@ -15,6 +15,7 @@ import {
   parsePeriodBound,
 } from '../doubt/text.js';
 import { distrustRootCommand } from './distrust-root.js';
+import { lostCommand } from './lost.js';
 import { findLaggingNodes } from '../../order/late-nodes.js';
 import { command, group, publicReason, withDryRun } from '../../cli/options.js';
 import { printDryRun } from '../../order/submit.js';
@@ -32,7 +33,7 @@ import {
   findingsOf,
 } from '../../../../src/procedures/key-compromise.js';
 import { requiredString, optionalString } from '../../../shared/options.js';
-import { importCommand, showCommand } from './token.js';
+import { importCommand, showCommand, tryCommand } from './token.js';
 
 const compromise = command(
   'compromise <lost-key>',
@@ -96,9 +97,9 @@ const compromise = command(
 
 export const keyCommands = group(
   'key',
-  'Move keys to hardware tokens, and report stolen keys',
-  'show, import, compromise, distrust-root',
-  [showCommand, importCommand, compromise, distrustRootCommand],
+  'Move keys to hardware tokens, and report lost or stolen keys',
+  'try, show, import, lost, compromise, distrust-root',
+  [tryCommand, showCommand, importCommand, lostCommand, compromise, distrustRootCommand],
 );
 
 interface CompromiseResult {

@@ -1,8 +1,19 @@
 /** Compliance checks on the generation, storage, renewal and destruction of keys. */
 
+import { hexOf } from '../../../base/bytes.js';
 import type { PosixSeconds } from '../../../base/calendar.js';
 import { dayOf } from '../entry-history.js';
-import { amber, dateOf, finding, green, red, sinceVersion6, YEAR, type CheckContext } from '../finding.js';
+import {
+  amber,
+  dateOf,
+  finding,
+  green,
+  red,
+  sinceVersion6,
+  YEAR,
+  type CheckContext,
+  type Finding,
+} from '../finding.js';
 import type { PastRecord } from '../past-records.js';
 import { openingCommands, REPORT_NOW, RESTART } from '../remedies.js';
 import { WARNING_DAYS } from '../../../verify/certificate-expiry.js';
@@ -138,6 +149,20 @@ export const newKeysWitnessed = sinceVersion6((context) => {
   ];
 });
 
+/** No entry in the register can show the destruction of a key that was lost. */
+const lostKeys = ({ past, now }: CheckContext): readonly Finding[] =>
+  past
+    .records({ type: 'keyLost' }, ORDERS)
+    .filter(({ time }) => now - time <= YEAR)
+    .map((record) => {
+      const [key, date] = [hexOf(record.fields('keyLost').key).slice(0, 16), dateOf(record.time)];
+      return amber(
+        `key ${key} was recorded as lost on ${date}, and nobody saw it destroyed`,
+        `鍵 ${key} は ${date} に紛失として記録されており、廃棄を確認できていません`,
+        { records: [record] },
+      );
+    });
+
 /** A node destroys its own copy of an issuing key, but only people can attest that all other copies are gone. */
 export const endedKeysDestroyed = sinceVersion6((context) => {
   const { past, now } = context;
@@ -154,6 +179,7 @@ export const endedKeysDestroyed = sinceVersion6((context) => {
       green('no key was replaced or compromised within a year', '1 年以内に交換・危殆化した鍵はありません', {
         records: [{ leaf: 0 }],
       }),
+      ...lostKeys(context),
     ];
   const date = dateOf(last.time);
   return [
@@ -166,5 +192,6 @@ export const endedKeysDestroyed = sinceVersion6((context) => {
           remedy: openingCommands({ kind: 'key-destruction' }),
         },
       ),
+    ...lostKeys(context),
   ];
 });

@@ -39,6 +39,7 @@ export const inJapanese: Readonly<Record<string, readonly [name: string, says: s
     'ルート認証局の 1 つが、新しい接続と証明書に使えなくなりました。',
   ],
   personTlsKey: ['接続用の鍵の登録', 'カードで署名する人に、TLS 接続用の鍵が登録されました。'],
+  keyLost: ['鍵の紛失', '交換済みまたは危殆化した鍵が失われ、破棄を確認できないことを記録しました。'],
   keyDestroyed: ['鍵の破棄', 'ノードが、交換済みまたは危殆化した鍵を破棄しました。'],
   versionRaised: ['版の引き上げ', '状態機械の版が引き上げられました。'],
   sitePreference: ['優先拠点', 'リーダーを置く拠点の指定が変更されました。'],

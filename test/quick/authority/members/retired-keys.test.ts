@@ -216,3 +216,17 @@ test('the log key of a member cannot be refused alone: the node is replaced', (t
   const logKey = cluster.authority.membership().current.members[0]?.logKey ?? new Uint8Array(32);
   t.is(cluster.order('sven', compromised(ed25519Spki(logKey))).reason, 'NAME_OR_KEY_USED');
 });
+
+test('from version 8 a replaced key can be recorded as lost, and its node need not destroy it', (t) => {
+  const loss: Order = { command: 'recordKeyLoss', key: sha256(keyOf('n1')), reason: 'burnt' };
+  const [old, cluster] = [bornAt(7), bornAt(8)];
+  old.order('ada', renewal('n1', 'second'));
+  t.false(old.order('ada', loss).accepted);
+  t.regex(cluster.order('ada', loss).reason, /KEY_NOT_RETIRED/);
+  cluster.order('ada', renewal('n1', 'second'));
+  t.deepEqual(typesOf(cluster.order('ada', loss)), ['keyLost']);
+  cluster.restart();
+  t.deepEqual(cluster.authority.keysToDestroy('n1'), []);
+  t.deepEqual(typesOf(cluster.propose('n1', { kind: 'keyDestroyed', key: loss.key })), []);
+  t.regex(cluster.order('ada', renewal('n1', 'n1')).reason, /KEY_USED/);
+});

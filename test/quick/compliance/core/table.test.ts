@@ -339,6 +339,20 @@ test('a compromised key is red until two people have signed its destruction', as
   t.deepEqual([...seen, await story.colour('O10.4')], ['red', 'amber', 'green']);
 });
 
+test('a lost key is amber for a year, whatever the register says', async (t) => {
+  const story = new Story(8);
+  story.needTwo();
+  const spki = personKey('lost');
+  story.order({ command: 'compromiseKey', spki, since: null, reason: 'lost' });
+  story.complete('key-destruction');
+  const seen = [await story.colour('O10.4')];
+  story.order({ command: 'recordKeyLoss', key: sha256(spki), reason: 'not found' });
+  story.complete('key-destruction');
+  seen.push(await story.colour('O10.4'));
+  story.passDays(367);
+  t.deepEqual([...seen, await story.colour('O10.4')], ['green', 'amber', 'green']);
+});
+
 test('a monthly report is green once it is confirmed and has reached a contact, not before', async (t) => {
   const story = new Story();
   const { cluster } = story;

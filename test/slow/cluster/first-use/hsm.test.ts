@@ -1,4 +1,4 @@
-/** Follows docs/guides/hsm.md with SoftHSM2, from empty tokens to a production cluster under load, and then breaks the tokens. */
+/** Follows docs/guides/hsm.md with SoftHSM2, NSS and a TPM, from empty tokens to a production cluster under load, and breaks the tokens. */
 
 import { createPrivateKey, randomInt } from 'node:crypto';
 import {
@@ -28,6 +28,9 @@ import { tokenKeyAt } from '../../../../src/pki/signers/index.js';
 import { connect, type TsaClient, type VerifiedCertificate } from '../../../../src/sdk/index.js';
 import { RELEASES, releasedProgram } from '../../../support/cluster/released-program.js';
 import { until } from '../../../support/cluster/until.js';
+import { hasCompiler, quirkyLibrary } from '../../../support/hsm/libraries.js';
+import { hasNss, hasTpm, nssToken, SimulatedTpm } from '../../../support/hsm/other-tokens.js';
+import { needs } from '../../../support/needs.js';
 import { childrenOf, hasSoftHsm, SOFTHSM_LIBRARY } from '../../../support/hsm/softhsm.js';
 import { hasOpenssl } from '../../../support/openssl.js';
 import { runInShell, runnableBlocks } from '../../../support/taactl/documents.js';
@@ -35,7 +38,9 @@ import { taactl } from '../../../support/taactl/run.js';
 import { withShortTimers } from '../../../support/cluster/short-timers.js';
 import '../../../support/pki/decryption-cache.js';
 
-const scene = hasSoftHsm && hasOpenssl ? test.serial : test.serial.skip;
+const canRun = hasSoftHsm && hasOpenssl && hasCompiler;
+const scene = canRun ? test.serial : needs('SoftHSM, OpenSSL and cc', test.serial.skip);
+const withOtherTokens = canRun && hasTpm && hasNss ? test.serial : needs('swtpm and NSS', test.serial.skip);
 const blocks = runnableBlocks('guides/hsm.md');
 const block = (words: string): string => blocks.find((text) => text.includes(words)) ?? 'false';
 
@@ -43,7 +48,9 @@ const sites = ['tokyo', 'osaka', 'fukuoka'];
 const network = `127.${randomInt(2, 250)}.${randomInt(2, 250)}`;
 const directory = mkdtempSync(join(tmpdir(), 'taa-hsm-'));
 const at = (...names: readonly string[]): string => join(directory, ...names);
-const environment = { SOFTHSM2_CONF: at('softhsm2.conf'), HOME: directory };
+const tpm = new SimulatedTpm(directory);
+const ofTokens = { SOFTHSM2_CONF: at('softhsm2.conf'), TOKEN_QUIRKS: 'short-messages', ...tpm.environment };
+const environment = { ...ofTokens, HOME: directory };
 const uri = (token: string, object: string): string =>
   `pkcs11:token=${token};object=${object}?module-path=${SOFTHSM_LIBRARY}&pin-source=file:${at(`${token}.pin`)}`;
 
@@ -62,13 +69,15 @@ test.after.always(async () => {
   await tsa?.close();
   await Promise.all([...nodes.values()].map((node) => node.kill()));
   await reference?.stop();
+  await tpm.stop();
   rmSync(directory, { recursive: true, force: true });
 });
 
 function shell(script: string, site = ''): string {
-  const { code, out, err } = runInShell(`${block('key_uri()')}\n${script}`, directory, {
+  const { code, out, err } = runInShell(`${block('new_token()')}\n${script}`, directory, {
     ...environment,
     SITE: site,
+    NODE: `nodes/${site}`,
   });
   if (code !== 0) throw new Error(`${script}\n${out}${err}`);
   return out;
@@ -120,6 +129,24 @@ async function certified(by: (node: string) => boolean = () => true): Promise<vo
     'two more certificates',
     () => certificates.slice(before).filter(({ node }) => by(node)).length >= 2,
   );
+}
+
+async function connectTsa(names: readonly string[]): Promise<void> {
+  await tsa?.close();
+  const key = readKeyFile(at('clients/tsa-1.key'), readPassphrase(at('yamada.pass')));
+  tsa = connect({
+    cluster: 'taa.example.jp',
+    trust: readFileSync(at('genesis')),
+    endpoints: names.map((node) => ({ node, address: `${network}.${sites.indexOf(node) + 1}:7402` })),
+    tls: {
+      cert: readFileSync(at('clients/tsa-1.crt'), 'utf8'),
+      key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    },
+    store: at('store'),
+    auditEveryNs: 1_000_000_000n,
+  });
+  tsa.on('certificate', (certificate) => certificates.push(certificate));
+  tsa.on('error', () => undefined);
 }
 
 async function unavailable(t: ExecutionContext, site: string, cause: RegExp): Promise<void> {
@@ -184,21 +211,21 @@ test('the guide on keys in hardware has the same commands in both languages', (t
 
 scene('the guide leads from empty tokens to a cluster that certifies', async (t) => {
   t.timeout(400_000);
-  process.env['SOFTHSM2_CONF'] = environment.SOFTHSM2_CONF;
+  Object.assign(process.env, ofTokens);
   reference = await startReferenceServer();
   const script = ['192.0.2.1', '198.51.100.1', '203.0.113.1']
     .reduce(
       (text, address, i) => text.replaceAll(address, `${network}.${i + 1}`),
       readFileSync(join(findPackageRoot(), 'deploy/new-cluster.sh'), 'utf8'),
     )
-    .replace('key_uri() { :; }', () => block('key_uri()'))
+    .replace('key_uri() { :; }', () => block('new_token()') + block('key_uri()'))
     .replace('yamada suzuki tanaka', people.join(' '))
     .replace('approvals: { permits: 2 }\n', '')
     .replace('/var/lib/taad', 'data')
     .replace('profile: public-nict', 'profile: leased')
     .replace('ntp.nict.jp:123', `127.0.0.1:${reference.port}`);
   writeFileSync(at('new-cluster.sh'), script);
-  const made = shell(`${block('--init-token')}${block('ceremony generate')}`);
+  const made = shell(['SOFTHSM2_CONF', 'for token in', 'ceremony generate'].map(block).join(''));
   t.regex(made, /^kept +pkcs11:token=tokyo;object=tokyo-log .*generated there, not extractable$/m);
 
   shell('mkdir .config && ln -s ../taactl/yamada .config/taactl');
@@ -236,21 +263,8 @@ scene('the guide leads from empty tokens to a cluster that certifies', async (t)
   ];
   await run('ca', 'issue', '--authority', at('ca'), ...holder, '--passphrase-file', passphraseFile);
   await run('client', 'register', '--client-cert', at('clients/tsa-1.crt'), '--subscriber', 's-0001');
-  const key = readKeyFile(at('clients/tsa-1.key'), readPassphrase(at('yamada.pass')));
   mkdirSync(at('store'));
-  tsa = connect({
-    cluster: 'taa.example.jp',
-    trust: readFileSync(at('genesis')),
-    endpoints: sites.map((node, i) => ({ node, address: `${network}.${i + 1}:7402` })),
-    tls: {
-      cert: readFileSync(at('clients/tsa-1.crt'), 'utf8'),
-      key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
-    },
-    store: at('store'),
-    auditEveryNs: 1_000_000_000n,
-  });
-  tsa.on('certificate', (certificate) => certificates.push(certificate));
-  tsa.on('error', () => undefined);
+  await connectTsa(sites);
   await certified();
 });
 
@@ -270,17 +284,27 @@ scene('the other nodes move to tokens one after the other, while certificates go
     await nodeOf(site).ready();
   };
   for (const name of ['issuing', 'log']) noteSecret('osaka', name);
-  t.regex(
-    shell(block('key import') + block('ceremony import'), 'osaka'),
-    /^log key: .*imported, not extractable$/m,
-  );
+  const move = block('key import') + block('ceremony import');
+  t.throws(() => shell(move.replace('$SITE $SITE-issuing', 'absent $SITE-issuing'), 'osaka'), {
+    message: /PKCS11_TOKEN_ABSENT/,
+  });
+  t.regex(shell(move, 'osaka'), /^log key: .*imported, not extractable$/m);
+  t.notRegex(await run('ceremony', 'show', at('osaka.minutes'), '-o', 'json'), /"earlier": *true/);
+  shell('shred -u osaka.tar');
   await restart('osaka');
 
-  // Fukuoka moves only its log key, without a ceremony, and keeps its archive.
+  // Fukuoka moves only its log key, without a ceremony, and keeps its archive. Its token signs only short messages.
   noteSecret('fukuoka', 'log');
   const file = [at('nodes/fukuoka/keys/log.key'), '--key-passphrase-file', at('keys-fukuoka.pass')];
   await run('key', 'import', ...file, '--to', uri('spare', 'fukuoka-log'), '--keep-file');
-  await run('key', 'import', ...file, '--to', uri('fukuoka', 'fukuoka-log'));
+  await run(
+    'key',
+    'import',
+    ...file,
+    '--to',
+    uri('fukuoka', 'fukuoka-log').replace(SOFTHSM_LIBRARY, quirkyLibrary(directory)),
+  );
+  t.regex(shell('taad --check-config nodes/fukuoka/taad.yaml'), /^log key: .*WARNING: .*version 8/m);
   await restart('fukuoka');
 });
 
@@ -297,6 +321,7 @@ scene(
         const query = { filter: { type: 'nodeReport', node }, start, limit: 1, newest: true };
         return (await log.find({ ...query, end: await log.size() })).length > 0;
       });
+    t.notRegex(journal('fukuoka'), /CKR_DATA_LEN_RANGE/, 'its report is longer than its token signs');
     const criteria = async (): Promise<string> =>
       (await taactl(['compliance', 'status', '-o', 'json'], environment)).out;
     const shown = await criteria();
@@ -447,9 +472,61 @@ scene('with URIs in taad.yaml, a key of another type and a missing library are n
   await unavailable(t, 'osaka', causes);
   t.throws(() => shell('taad --check-config nodes/osaka/taad.yaml'), { message: /PKCS11_LIBRARY_UNUSABLE/ });
   restore();
-  await startWith(issuing, uri('osaka', 'osaka-log'));
+  const restoreAgain = await startWith(issuing, uri('osaka', 'osaka-log'));
   await nodeOf('osaka').ready();
+  restoreAgain();
 });
+
+const replacements = (site: string): number => journal(site).split('ISSUING_KEY_REPLACED').length - 1;
+
+withOtherTokens(
+  'an issuing key is imported into NSS, and replaced by one that a TPM generates',
+  async (t) => {
+    t.timeout(300_000);
+    const onNss = nssToken(directory);
+    await tpm.start();
+    const file = [at('nodes/fukuoka/keys/issuing.key'), '--key-passphrase-file', at('keys-fukuoka.pass')];
+    await run('key', 'import', ...file, '--to', onNss('issuing'));
+    await until('a signer process for NSS', () => childrenOf(nodeOf('fukuoka').pid).length === 2);
+    await connectTsa(['fukuoka']);
+    await certified();
+    shell(`uri() { echo '${tpm.uri('issuing')}'; }\n${block('renew-issuing')}`, 'fukuoka');
+    await until('the replacement', () => replacements('fukuoka') === 1);
+    await t.throwsAsync(run('key', 'show', onNss('issuing')), { message: /PKCS11_KEY_MISSING/ });
+    await certified();
+  },
+);
+
+scene(
+  'a node whose token is lost goes on with its spare, and the old issuing key is recorded as lost',
+  async (t) => {
+    t.timeout(300_000);
+    await nodeOf('osaka').stop();
+    const isOsakas = (name: string): boolean =>
+      readFileSync(at('tokens', name, 'token.object')).includes('osaka');
+    renameSync(at('tokens', readdirSync(at('tokens')).find(isOsakas) ?? ''), at('burnt'));
+    shell('cp backup-osaka/keys/osaka/log.key nodes/osaka/keys/');
+    launch('osaka');
+    shell(`taactl ca renew-issuing --authority ca --cluster taa.example.jp --name osaka --out renewed --passphrase-file keys-osaka.pass
+    cp renewed/osaka-issuing.key nodes/osaka/keys/issuing.next.key`);
+    await run('node', 'renew-issuing', at('renewed/osaka-issuing.crt'));
+    const named = (): string | undefined => /taactl key lost (\w{64})/.exec(journal('osaka'))?.[1];
+    await until('the remedy', () => named() !== undefined);
+    t.is(replacements('osaka'), 0);
+    await run('key', 'lost', named() ?? '', '--reason', 'the token burnt');
+    await until('the replacement', () => replacements('osaka') === 1);
+    t.regex(journal('osaka'), /ISSUING_KEY_REPLACED.*if its token is found/);
+    await connectTsa(['osaka']);
+    await certified();
+    const log = new LogReader(connection as Connection);
+    const count = async (filter: { type: string; node?: string }): Promise<number> =>
+      (await log.find({ filter, start: 0, end: await log.size(), limit: 9, newest: true })).length;
+    t.deepEqual(
+      [await count({ type: 'keyLost' }), await count({ type: 'keyDestroyed', node: 'osaka' })],
+      [1, 0],
+    );
+  },
+);
 
 scene(
   'nothing was lost: the log verifies, and OpenSSL and the released verifiers accept the certificates',
