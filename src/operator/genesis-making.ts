@@ -28,6 +28,7 @@ import { formatIdentity, isIdentityName, parseIdentity } from '../verify/identit
 import { isNodeName, MAX_VOTERS, type Member } from '../verify/members/membership.js';
 import { CertificateError, checkChain, parseCertificate, type Certificate } from '../base/x509.js';
 import { certificatesIn, readCertificateFile, type Person } from '../client/credentials.js';
+import { parseHostPort } from '../wire/host-port.js';
 
 /** An input file of the genesis is wrong. */
 export class GenesisInputError extends Error {
@@ -35,19 +36,22 @@ export class GenesisInputError extends Error {
   readonly code = 'GENESIS_INPUT';
 }
 
-export interface GenesisRequest {
+export interface GenesisSettings {
   readonly clusterId: string;
   readonly lab: boolean;
+  /** What differs from the default policy, durations in ns. */
+  readonly policy: CborObject;
+  readonly quorum: number | null;
+  readonly distinctSites: number | null;
+}
+
+export interface GenesisRequest extends GenesisSettings {
   /** `member.yaml` files of taactl ca issue --role node. */
   readonly members: readonly string[];
   /** Certificates of the people who may give orders. */
   readonly administrators: readonly string[];
   /** PEM root certificate. */
   readonly authority: string;
-  /** What differs from the default policy, durations in ns. */
-  readonly policy: CborObject;
-  readonly quorum: number | null;
-  readonly distinctSites: number | null;
   readonly signer: Person;
 }
 
@@ -56,10 +60,27 @@ export function makeGenesis(request: GenesisRequest): {
   readonly file: Uint8Array;
   readonly made: VerifiedGenesis;
 } {
-  const members = request.members.map((file) => readMember(file, request.clusterId));
-  requireVoters(members);
-  const roots = readRoots(request.authority);
+  const members = request.members.map((file) => genesisMemberOf(file, readMemberFile(file, request.clusterId, '')));
+  const roots = readRoots([request.authority]);
   const administrators = request.administrators.map((file) => readAdministrator(file, request, roots));
+  const file = signGenesis(draftGenesis(request, { members, administrators, roots }), request.signer);
+  return { file, made: verifyGenesis(file, nodeVerifier) };
+}
+
+/** @returns the signed genesis file */
+export function signGenesis(document: Uint8Array, { name, signer }: Person): Uint8Array {
+  return encodeSignedGenesis({ document, signatures: [{ name, signature: signer.signNow(genesisToBeSigned(document)) }] });
+}
+
+interface Founders {
+  readonly members: readonly GenesisMember[];
+  readonly administrators: readonly GenesisAdministrator[];
+  readonly roots: readonly Certificate[];
+}
+
+/** The document that an administrator signs. @throws GenesisInputError, GenesisError, AuthorityError */
+export function draftGenesis(request: GenesisSettings, { members, administrators, roots }: Founders): Uint8Array {
+  requireVoters(members);
   const majority = Math.floor(members.length / 2) + 1;
   const sites = new Set(members.map(({ site }) => site)).size;
   const seconds = BigInt(Math.floor(Date.now() / 1000));
@@ -67,7 +88,7 @@ export function makeGenesis(request: GenesisRequest): {
   const policy = decode(encode(request.policy)) as CborMap;
   policyOfGenesis(policy, request.lab);
   const quorum = request.quorum ?? majority;
-  const document = encodeGenesis({
+  return encodeGenesis({
     clusterId: request.clusterId,
     lab: request.lab,
     createdAt: taiNs((seconds + BigInt(taiMinusUtc)) * NS_PER_S),
@@ -79,9 +100,6 @@ export function makeGenesis(request: GenesisRequest): {
     trust: { quorum, distinctSites: request.distinctSites ?? Math.min(quorum, defaultDistinctSites(sites)) },
     stateMachineVersion: SUPPORTED_VERSION,
   });
-  const signature = request.signer.signer.signNow(genesisToBeSigned(document));
-  const file = encodeSignedGenesis({ document, signatures: [{ name: request.signer.name, signature }] });
-  return { file, made: verifyGenesis(file, nodeVerifier) };
 }
 
 /** The default for `distinctSites`: any one site may fail, but at least two must sign. With only two sites, both must. */
@@ -108,9 +126,10 @@ function requireVoters(members: readonly GenesisMember[]): void {
 }
 
 /** The roots of a genesis are final: none can be removed or added later. @throws GenesisInputError, IssueRefusedError */
-function readRoots(file: string): readonly Certificate[] {
-  const roots = certificatesIn(file).map(parseCertificate);
-  for (const [i, root] of roots.entries()) {
+export function readRoots(files: readonly string[]): readonly Certificate[] {
+  const found = files.flatMap((file) => certificatesIn(file).map((der) => ({ file, root: parseCertificate(der) })));
+  const roots = found.map(({ root }) => root);
+  for (const [i, { file, root }] of found.entries()) {
     const name = subjectOf(root.der);
     if (root.authority === null || !equalBytes(root.subject, root.issuer))
       throw new GenesisInputError(
@@ -126,8 +145,8 @@ function readRoots(file: string): readonly Certificate[] {
 /** The certificate's subject as one readable line. */
 export const subjectOf = (der: Uint8Array): string => new X509Certificate(der).subject.replaceAll('\n', ', ');
 
-function readMember(file: string, clusterId: string): GenesisMember {
-  const member = readMemberFile(file, clusterId, '');
+/** @param file where the member comes from, for messages @throws GenesisInputError */
+export function genesisMemberOf(file: string, member: Member): GenesisMember {
   const { kind, id, site, issuingKey, issuingCertificate, logKey, tlsIdentity } = member;
   if (kind !== 'standby') return { id, site, kind, issuingKey, issuingCertificate, logKey, tlsIdentity };
   throw new GenesisInputError(`${file}: a standby cannot be in a genesis; add it later with taactl node add`);
@@ -135,11 +154,19 @@ function readMember(file: string, clusterId: string): GenesisMember {
 
 /**
  * Reads a member, for the genesis or a membership order, from the `member.yaml` of taactl ca issue.
- * @param address host:port of its peers listener
+ * @param address host:port of its peers listener; null for the one in the file
  * @throws GenesisInputError
  */
-export function readMemberFile(file: string, clusterId: string, address: string): Member {
+export function readMemberFile(file: string, clusterId: string, address: string | null): Member {
   const map = readYamlMap(file);
+  const chosen = address ?? map['address'];
+  if (typeof chosen !== 'string' || (address === null && parseHostPort(chosen) === null))
+    throw new GenesisInputError(`--address is missing: ${file} does not say where the other nodes reach this one`);
+  return memberOf(file, map, clusterId, chosen);
+}
+
+/** @param map the fields of a `member.yaml` @throws GenesisInputError */
+export function memberOf(file: string, map: Readonly<Record<string, unknown>>, clusterId: string, address: string): Member {
   const text = (key: string): string => {
     const value = map[key];
     if (typeof value === 'string' && value !== '') return value;

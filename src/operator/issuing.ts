@@ -212,15 +212,12 @@ function writeNode(
     spki: made.issuing.signer.spki,
     ...period,
   });
-  const logKey = rawEd25519(made.log.signer.spki);
-  const member = {
-    identity: formatIdentity(identity),
-    site: request.site,
-    kind: request.kind,
-    tlsKey: Buffer.from(made.tls.signer.spki).toString('base64'),
-    logKey: Buffer.from(logKey).toString('base64'),
-    issuingCertificate: encodePem('CERTIFICATE', issuing),
-  };
+  const member = memberFields({
+    ...request,
+    tlsKey: made.tls.signer.spki,
+    logKey: made.log.signer.spki,
+    issuingCertificate: issuing,
+  });
   writeTogether(
     [
       ...Object.values(made).map(({ file }) => file),
@@ -230,6 +227,18 @@ function writeNode(
     files.keys,
   );
 }
+
+/** What `member.yaml` holds. The keys are given as DER SubjectPublicKeyInfo. */
+export const memberFields = (
+  node: Pick<NodeRequest, 'identity' | 'site' | 'kind'> & Readonly<Record<'tlsKey' | 'logKey' | 'issuingCertificate', Uint8Array>>,
+): Readonly<Record<string, string>> => ({
+  identity: formatIdentity(node.identity),
+  site: node.site,
+  kind: node.kind,
+  tlsKey: Buffer.from(node.tlsKey).toString('base64'),
+  logKey: Buffer.from(rawEd25519(node.logKey)).toString('base64'),
+  issuingCertificate: encodePem('CERTIFICATE', node.issuingCertificate),
+});
 
 /** SubjectPublicKeyInfo in a PEM file. @throws CredentialError, NamedFileError */
 export function publicKeyIn(file: string): Uint8Array {
@@ -247,7 +256,7 @@ export function publicKeyIn(file: string): Uint8Array {
   }
 }
 
-function validity(days: number): { readonly notBefore: number; readonly notAfter: number } {
+export function validity(days: number): { readonly notBefore: number; readonly notAfter: number } {
   const now = nowSeconds();
   return { notBefore: now, notAfter: now + days * DAY_S };
 }

@@ -131,7 +131,7 @@ export const warnerOf =
 export const printFields = (
   session: Session,
   flags: GlobalFlags,
-  document: Readonly<Record<string, string | number | null>>,
+  document: Readonly<Record<string, string | number | boolean | null>>,
 ): void =>
   print(session, flags, document, () =>
     renderFields(Object.entries(document).map(([key, value]) => [key, String(value ?? '-')])),

@@ -1,8 +1,8 @@
-/** Reads a certificate request (PKCS#10, RFC 2986). Only its key, common name and units are used: the CA decides everything else. */
+/** Reads a certificate request (PKCS#10, RFC 2986). Only its key, common name and two attributes are used: the CA decides everything else. */
 
 import { isTokenSigned, type TokenHash } from '../../base/crypto.js';
-import { DerError, DerReader, Tag, context, decodeUtf8 } from '../../base/der.js';
-import { oids } from '../../base/oids.js';
+import { DerError, DerReader, Tag, context, decodeUtf8, type DerElement } from '../../base/der.js';
+import { oids, taaOids } from '../../base/oids.js';
 import { textOf } from '../../files/named-file.js';
 import { decodePem } from '../../pki/pem.js';
 import { usageError } from '../../client/errors.js';
@@ -14,6 +14,8 @@ export interface CertificateRequest {
   readonly commonName: string | null;
   /** The certificates of the TSA's time-stamping units, in DER. */
   readonly units: readonly Uint8Array[];
+  /** What a node or a person says about itself (./join-request.ts); null in the request of a TSA. */
+  readonly joinDetails: Uint8Array | null;
 }
 
 /** A request may be signed with any of these hashes, whatever its curve: OpenSSL takes SHA-256 for P-384, too. */
@@ -42,7 +44,7 @@ export function certificateRequestIn(file: string, bytes: Uint8Array): Certifica
     if (block === undefined) return null;
     throw usageError(`${file} holds a damaged certificate request; have it sent again`, { cause });
   }
-  const { info, subject, spki, algorithm, signature, units } = request;
+  const { info, subject, spki, algorithm, signature, units, joinDetails } = request;
   const hash = hashes[algorithm];
   if (hash === undefined)
     throw usageError(
@@ -52,7 +54,7 @@ export function certificateRequestIn(file: string, bytes: Uint8Array): Certifica
     throw usageError(
       `the signature of the request in ${file} is wrong, so it was changed; have it sent again`,
     );
-  return { spki, commonName: subject, units };
+  return { spki, commonName: subject, units, joinDetails };
 }
 
 function decode(der: Uint8Array) {
@@ -65,19 +67,20 @@ function decode(der: Uint8Array) {
   if (fields.integer() !== 0n) throw new DerError('only version 1 requests are read');
   const subject = commonNameIn(fields.into(Tag.sequence));
   const spki = fields.element(Tag.sequence).bytes;
-  const units = fields.nextTag === context(0, true) ? unitsIn(fields.into(context(0, true))) : [];
-  return { info: info.bytes, subject, spki, units, algorithm, signature };
+  const attributes = fields.nextTag === context(0, true) ? fields.element(context(0, true)).content : new Uint8Array(0);
+  const units = valuesOf(attributes, oids.userCertificate, Tag.sequence).map(({ bytes }) => bytes);
+  const joinDetails = valuesOf(attributes, taaOids.joinDetails, Tag.octetString)[0]?.content ?? null;
+  return { info: info.bytes, subject, spki, units, joinDetails, algorithm, signature };
 }
 
-function unitsIn(attributes: DerReader): readonly Uint8Array[] {
-  const units: Uint8Array[] = [];
-  while (!attributes.done) {
-    const attribute = attributes.into(Tag.sequence);
-    if (attribute.oid() !== oids.userCertificate) continue;
-    for (const values = attribute.into(Tag.set); !values.done;)
-      units.push(values.element(Tag.sequence).bytes);
+function valuesOf(attributes: Uint8Array, type: string, tag: number): readonly DerElement[] {
+  const found: DerElement[] = [];
+  for (const reader = new DerReader(attributes); !reader.done; ) {
+    const attribute = reader.into(Tag.sequence);
+    if (attribute.oid() !== type) continue;
+    for (const values = attribute.into(Tag.set); !values.done; ) found.push(values.element(tag));
   }
-  return units;
+  return found;
 }
 
 function commonNameIn(name: DerReader): string | null {

@@ -46,6 +46,8 @@ export function readApplicant(file: string, clusterId: string, name: string | un
   const bytes = readFileOf('FILE', file, fileKinds.pem);
   const request = certificateRequestIn(file, bytes);
   if (request !== null) {
+    if (request.joinDetails !== null)
+      throw usageError(`${file} is the request of a node or a person, not of a TSA; give it to taactl ca enrol`);
     const chosen = name ?? request.commonName ?? '';
     if (!isIdentityName(chosen))
       throw usageError(

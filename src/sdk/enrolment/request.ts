@@ -4,7 +4,7 @@ import { generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { hexOf } from '../../base/bytes.js';
 import { sha256 } from '../../base/crypto.js';
-import { bitString, context, encode, integer, oid, sequence, setOf, utf8String } from '../../base/der.js';
+import { encodeCertificateRequest } from '../../base/certificate-request.js';
 import { oids } from '../../base/oids.js';
 import { encryptPrivateKey } from '../../files/encrypted-key.js';
 import { isIdentityName } from '../../verify/identity.js';
@@ -92,9 +92,6 @@ function existingKey(file: string, passphrase: string | undefined): KeyObject {
 
 /** The units are a signed attribute, so the fingerprint of the key vouches for them too. */
 function certificateRequest(name: string, key: KeyObject, units: Units): Uint8Array {
-  const subject = sequence(setOf(sequence(oid(oids.commonName), utf8String(name))));
-  const attributes =
-    units.length === 0 ? new Uint8Array(0) : sequence(oid(oids.userCertificate), setOf(...units));
-  const info = sequence(integer(0), subject, spkiOf(key), encode(context(0, true), attributes));
-  return sequence(info, sequence(oid(oids.ecdsaSha256)), bitString(sign('sha256', info, key)));
+  const attribute = { type: oids.userCertificate, values: units };
+  return encodeCertificateRequest({ commonName: name, spki: spkiOf(key), attribute }, (info) => sign('sha256', info, key));
 }

@@ -1,6 +1,5 @@
 /** `taactl ca …`: the certificate authority and the bootstrap of a cluster. Runs offline, best on a machine without a network. */
 
-import { peopleOfGenesis } from '../../../../src/verify/members/people.js';
 import { hexOf } from '../../../../src/base/bytes.js';
 import { posixLabel } from '../../../../src/base/calendar.js';
 import { roles } from '../../../../src/verify/identity.js';
@@ -16,66 +15,21 @@ import {
   requireNodeName,
   requireOwnName,
 } from '../../../../src/operator/keys/holder-names.js';
-import { warnWithoutSpare } from '../../order/approvers.js';
 import type { Json } from '../../../shared/output/output.js';
-import { requireNoGaps } from '../../../../src/operator/orders/policy-gaps.js';
 import { shellQuote } from '../../../../src/pki/foreign-files.js';
 import { RENEWAL_DAYS } from '../../../../src/verify/certificate-expiry.js';
 import { readPolicyFile } from '../policy/index.js';
-import { print, printFields, requireSetting, resolveFlags, type Session } from '../../cli/settings.js';
+import { print, printFields, requireSetting, resolveFlags } from '../../cli/settings.js';
 import { renderFields, renderTable } from '../../../shared/output/table.js';
 import { readFileOf, readGenesisFile } from '../../../../src/operator/trust.js';
 import { command, group } from '../../cli/options.js';
 import { wholeNumber, usageError } from '../../../../src/client/errors.js';
 import { flag, requiredString, optionalString } from '../../../shared/options.js';
+import { enrolCommand } from './enrol.js';
+import { checkFirstPolicy, readAuthorityPassphrase, readNewKeyPassphrase } from './shared.js';
 import { authorityKeyOption, existingKeysFlag, tokenChoice, tokenKeyOption } from './token-keys.js';
 
 const labFlag = flag('for a laboratory: the key files are not encrypted');
-
-/**
- * Reads the passphrase of a key; null in a laboratory, the only place where keys may be unencrypted.
- * @throws CliError usage if the passphrase is missing elsewhere
- */
-async function readKeyPassphrase(
-  flag: string,
-  file: string | undefined,
-  lab: boolean,
-): Promise<Uint8Array | null> {
-  if (lab && file !== undefined) throw usageError(`${flag} and --lab exclude each other`);
-  if (lab) return null;
-  if (file === undefined) {
-    throw usageError(`${flag} is missing: keys are encrypted; only a laboratory may use --lab instead`);
-  }
-  const { readPassphrase } = await import('../../../../src/client/credentials.js');
-  return readPassphrase(file);
-}
-
-/** Reads the passphrase for a new key. A weak one only causes a warning, because scripts of earlier releases may use one. */
-async function readNewKeyPassphrase(
-  { passphraseFile, lab }: { readonly passphraseFile?: string | undefined; readonly lab: boolean },
-  session: Session,
-): Promise<Uint8Array | null> {
-  const passphrase = await readKeyPassphrase('--passphrase-file', passphraseFile, lab);
-  const { passphraseWeakness } = await import('../../../../src/pki/passphrase.js');
-  const weakness = passphrase === null ? null : passphraseWeakness(passphrase);
-  if (weakness !== null)
-    session.stderr.write(
-      `taactl: warning: the passphrase in ${passphraseFile} is weak: ${weakness}. Make the key again with a random one (head -c 32 /dev/urandom | base64)\n`,
-    );
-  return passphrase;
-}
-
-/** A root on a token has a PIN in the place of a passphrase. @throws CliError usage */
-async function readAuthorityPassphrase(flags: {
-  readonly authority: string;
-  readonly authorityKey?: string | undefined;
-  readonly authorityPassphraseFile?: string | undefined;
-  readonly lab: boolean;
-}): Promise<Uint8Array | null> {
-  const { isAuthorityOnToken } = await import('../../../../src/operator/issuing.js');
-  if (isAuthorityOnToken(flags.authority, flags.authorityKey)) return null;
-  return readKeyPassphrase('--authority-passphrase-file', flags.authorityPassphraseFile, flags.lab);
-}
 
 const init = command(
   'init',
@@ -94,11 +48,14 @@ const init = command(
         default: 10,
         describe: 'number of years for which the root is valid',
       })
+      .option('new-passphrase', flag('write a random passphrase to --passphrase-file, unless that exists'))
       .option('root-key', tokenKeyOption('key'))
       .option('existing-keys', existingKeysFlag)
       .option('lab', labFlag),
   async (flags, session) => {
     const rootKey = tokenChoice('--root-key', flags.rootKey, flags.existingKeys);
+    if (flags.newPassphrase && flags.passphraseFile !== undefined && rootKey === undefined)
+      (await import('../../../../src/operator/enrolment/own-files.js')).ensurePassphrase(flags.passphraseFile);
     const passphrase = rootKey === undefined ? await readNewKeyPassphrase(flags, session) : null;
     const { initAuthority } = await import('../../../../src/operator/issuing.js');
     const made = initAuthority({
@@ -285,7 +242,6 @@ const genesis = command(
     const authority = requireSetting(resolved, 'ca', 'its root becomes the trust anchor');
     const { readCredentials } = await import('../../../../src/client/credentials.js');
     const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
-    const { policyOfGenesis } = await import('../../../../src/authority/policy.js');
     const { makeGenesis, subjectOf } = await import('../../../../src/operator/genesis-making.js');
     refuseExisting([flags.out]);
     const credentials = readCredentials({
@@ -310,9 +266,7 @@ const genesis = command(
       distinctSites: countOf('--distinct-sites', flags.distinctSites),
       signer: credentials.person,
     });
-    const { audit, approvals } = policyOfGenesis(made.genesis.policy, flags.lab);
-    requireNoGaps('TSAs', audit);
-    warnWithoutSpare(session, peopleOfGenesis(made.genesis), approvals);
+    await checkFirstPolicy(made.genesis, session);
     writeTogether([{ file: flags.out, contents: file }]);
     const { trust, members, trustAnchors } = made.genesis;
     const roots = trustAnchors.map((der) => ({
@@ -479,6 +433,6 @@ const NEXT =
 export const caCommands = group(
   'ca',
   'Create the root, keys, certificates and genesis of a cluster, offline',
-  'init, issue, import, renew, renew-issuing, genesis',
-  [init, issue, importKey, renew, renewIssuing, genesis],
+  'init, enrol, issue, import, renew, renew-issuing, genesis',
+  [init, enrolCommand, issue, importKey, renew, renewIssuing, genesis],
 );

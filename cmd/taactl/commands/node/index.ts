@@ -4,6 +4,7 @@ import type { Argv } from 'yargs';
 import type { MembershipOrder } from '../../../../src/verify/members/membership-orders.js';
 import type { Member } from '../../../../src/verify/members/membership.js';
 import { inspectCommand } from './inspect.js';
+import { enrolCommand, requestCommand } from './join.js';
 import { listCommand } from './list.js';
 import { checkBeforeProposing, printDryRun, submitOrder } from '../../order/submit.js';
 import {
@@ -121,15 +122,15 @@ const promote = command(
 );
 
 const nodeName = requiredString('name of the member');
-const memberFile = requiredString('the member.yaml of the new node, written by taactl ca issue --role node');
+const memberFile = requiredString('the NAME.member.yaml of taactl ca enrol, or the member.yaml of taactl ca issue');
 
 /** Validates the address early: the order cannot be changed, and a node at a mistyped address would never be found. */
 const withAddress = <T>(cli: Argv<T>) =>
   cli
-    .option('address', requiredString('host:port of its peers listener, as the other nodes reach it'))
+    .option('address', optionalString('host:port of its peers listener; by default the one in its request'))
     .check(
       ({ address }) =>
-        isAddress(address) ||
+        address === undefined || isAddress(address) ||
         `--address: ${JSON.stringify(address)} is not host:port of its peers listener, e.g. 192.0.2.40:7401`,
     );
 
@@ -139,9 +140,9 @@ const withForce = <T>(cli: Argv<T>) =>
     flag('give the order even if no certificate can be issued until the members that are down return'),
   );
 
-async function readMember(file: string, cluster: string, address: string): Promise<Member> {
+async function readMember(file: string, cluster: string, address: string | undefined): Promise<Member> {
   const { readMemberFile } = await import('../../../../src/operator/genesis-making.js');
-  return readMemberFile(file, cluster, address);
+  return readMemberFile(file, cluster, address ?? null);
 }
 
 async function submit(
@@ -265,10 +266,12 @@ const preferSite = command(
 export const nodeCommands = group(
   'node',
   'List, add, replace and remove the nodes at the sites',
-  'list, add, replace, remove, promote, renew-issuing, transfer-leader, prefer-site, raise-version, inspect',
+  'list, request, enrol, add, replace, remove, promote, renew-issuing, transfer-leader, prefer-site, raise-version, inspect',
   [
     inspectCommand,
     listCommand,
+    requestCommand,
+    enrolCommand,
     add,
     replace,
     remove,

@@ -11,6 +11,7 @@ import {
 } from '../../../../src/verify/members/person-orders.js';
 import type { Person__Output } from '../../../../src/wire/gen/taa/v1/Person.js';
 import { rotateToCard, setTlsKeyCommand } from './card.js';
+import { enrolCommand, requestCommand } from './join.js';
 import { yesNo } from '../../cli/answers.js';
 import { unconfirmedFields } from '../../order/approvers.js';
 import { submitOrder } from '../../order/submit.js';
@@ -201,9 +202,11 @@ async function readPersonCertificate(file: string): Promise<CertifiedPerson> {
 export const personCommands = group(
   'person',
   'Manage the people of the TAA and its subscribers, their roles and keys',
-  'list, register, suspend, restore, rotate, set-tls-key',
+  'list, request, enrol, register, suspend, restore, rotate, set-tls-key',
   [
     list,
+    requestCommand,
+    enrolCommand,
     register,
     personStateCommand('suspend', 'suspendPerson', {
       summary: 'Suspend all rights of a person at once',

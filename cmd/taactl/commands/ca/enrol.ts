@@ -1,0 +1,141 @@
+/** `taactl ca enrol`: answers a folder of requests of nodes and people. */
+
+import { join } from 'node:path';
+import { hexOf } from '../../../../src/base/bytes.js';
+import type { Answers, Signing } from '../../../../src/operator/enrolment/answer-requests.js';
+import { requestFingerprint, type JoinRequest } from '../../../../src/operator/enrolment/join-request.js';
+import { usageError, wholeNumber } from '../../../../src/client/errors.js';
+import { checkedClusterId } from '../../../../src/operator/keys/holder-names.js';
+import { readFileOf } from '../../../../src/operator/trust.js';
+import { shellQuote } from '../../../../src/pki/foreign-files.js';
+import { decodeGenesis, genesisHash } from '../../../../src/verify/genesis.js';
+import { describeSiteLoss, membershipOfGenesis } from '../../../../src/verify/members/membership.js';
+import { flag, optionalString, requiredString } from '../../../shared/options.js';
+import { renderFields } from '../../../shared/output/table.js';
+import { command } from '../../cli/options.js';
+import { print, warnerOf, type Session } from '../../cli/settings.js';
+import { readPolicyFile } from '../policy/index.js';
+import { checkFirstPolicy, readAuthorityPassphrase } from './shared.js';
+import { authorityKeyOption } from './token-keys.js';
+
+export const enrolCommand = command(
+  'enrol <requests>',
+  'Sign a folder of requests of nodes and people, for a new cluster (--cluster) or a running one (--genesis)',
+  (sub) =>
+    sub
+      .positional(
+        'requests',
+        requiredString('folder with the files of taactl node request and taactl person request'),
+      )
+      .option('list', flag('only show the requests with their fingerprints'))
+      .option('authority', optionalString('directory of taactl ca init'))
+      .option('authority-passphrase-file', optionalString('passphrase of its key'))
+      .option('authority-key', authorityKeyOption)
+      .option(
+        'cluster',
+        optionalString('make the genesis of a new cluster with this id, e.g. taa.example.jp'),
+      )
+      .option('spare-root', {
+        type: 'string',
+        array: true,
+        describe: 'new cluster: ca.crt of each further root',
+      })
+      .option('policy', optionalString('new cluster: YAML with what differs from the default policy'))
+      .option('days', { type: 'number', describe: 'validity (1095 for a node, 365 for a person)' })
+      .option('out', optionalString('directory for the enrolment files')),
+  async (flags, session) => {
+    const { readRequestFolder } = await import('../../../../src/operator/enrolment/request-folder.js');
+    const { requests, ignored } = readRequestFolder(flags.requests);
+    for (const file of ignored) warnerOf(session)(`${JSON.stringify(file)} is no request, and is ignored`);
+    const listed = requests.map(describeRequest);
+    const lines = listed
+      .map(({ name, description, fingerprint }) => `${name}: ${description}\n  ${fingerprint}\n`)
+      .join('');
+    if (flags.list) return print(session, flags, { requests: listed }, () => lines);
+
+    const { authority, out } = flags;
+    if (authority === undefined || out === undefined)
+      throw usageError('give --authority and --out, or --list');
+    const { openAuthorityDirectory } = await import('../../../../src/operator/issuing.js');
+    const { refuseExisting, writeTogether } = await import('../../../../src/operator/new-files.js');
+    const passphrase = await readAuthorityPassphrase({ ...flags, authority, lab: false });
+    const signing = {
+      authority: openAuthorityDirectory(authority, passphrase, flags.authorityKey),
+      days: flags.days === undefined ? null : wholeNumber('--days', flags.days, 1, 3653),
+      out,
+    };
+    const { files, document } = await answer(requests, signing, { ...flags, authority }, session);
+    refuseExisting(files.map(({ file }) => file));
+    writeTogether(files, out);
+
+    const genesis = decodeGenesis(document);
+    const summary = {
+      cluster: genesis.clusterId,
+      genesisHash: hexOf(genesisHash(document)),
+      ...(flags.cluster === undefined
+        ? { next: 'admit each with taactl node add, taactl node replace or taactl person register' }
+        : {
+            losses: describeSiteLoss(membershipOfGenesis(genesis)),
+            next: `an administrator signs the genesis: taactl person enrol ${shellQuote(out)}`,
+          }),
+    };
+    const json = { requests: listed, files: files.map(({ file }) => file), ...summary };
+    return print(session, flags, json, () => `${lines}\n${renderFields(Object.entries(summary))}`);
+  },
+);
+
+const describeRequest = (
+  request: JoinRequest,
+): Readonly<Record<'name' | 'role' | 'description' | 'fingerprint', string>> => ({
+  name: request.name,
+  role: request.role,
+  description:
+    request.role === 'node'
+      ? `${request.kind} node of the site ${request.site}, at ${request.address}`
+      : request.role,
+  fingerprint: requestFingerprint(request),
+});
+
+interface ClusterFlags {
+  readonly authority: string;
+  readonly cluster?: string | undefined;
+  readonly genesis?: string | undefined;
+  readonly spareRoot?: readonly string[] | undefined;
+  readonly policy?: string | undefined;
+}
+
+async function answer(
+  requests: readonly JoinRequest[],
+  signing: Signing,
+  { authority, cluster, genesis, spareRoot, policy }: ClusterFlags,
+  session: Session,
+): Promise<Answers> {
+  const { answerFounders, answerNewcomers } =
+    await import('../../../../src/operator/enrolment/answer-requests.js');
+  if (genesis !== undefined) {
+    if ((cluster ?? spareRoot ?? policy) !== undefined)
+      throw usageError(
+        '--cluster, --spare-root and --policy make a new genesis; leave them out with --genesis',
+      );
+    return answerNewcomers(requests, signing, readFileOf('--genesis', genesis));
+  }
+  if (cluster === undefined)
+    throw usageError('give --cluster ID for a new cluster, or --genesis FILE for a running one');
+  const settings = {
+    clusterId: checkedClusterId(cluster),
+    lab: false,
+    policy: policy === undefined ? {} : await readPolicyFile(policy),
+    quorum: null,
+    distinctSites: null,
+  };
+  const answers = answerFounders(requests, signing, settings, [
+    join(authority, 'ca.crt'),
+    ...(spareRoot ?? []),
+  ]);
+  await checkFirstPolicy(decodeGenesis(answers.document), session);
+  if (spareRoot === undefined)
+    warnerOf(session)(
+      'warning: the genesis has one root, and none can be added later; consider --spare-root',
+    );
+  return answers;
+}

@@ -1,0 +1,61 @@
+/** What the commands of `taactl ca` share: passphrases, and the check of a new cluster's policy. */
+
+import { usageError } from '../../../../src/client/errors.js';
+import { requireNoGaps } from '../../../../src/operator/orders/policy-gaps.js';
+import type { Genesis } from '../../../../src/verify/genesis.js';
+import { peopleOfGenesis } from '../../../../src/verify/members/people.js';
+import type { Session } from '../../cli/settings.js';
+import { warnWithoutSpare } from '../../order/approvers.js';
+
+/**
+ * Reads the passphrase of a key; null in a laboratory, the only place where keys may be unencrypted.
+ * @throws CliError usage if the passphrase is missing elsewhere
+ */
+async function readKeyPassphrase(
+  flag: string,
+  file: string | undefined,
+  lab: boolean,
+): Promise<Uint8Array | null> {
+  if (lab && file !== undefined) throw usageError(`${flag} and --lab exclude each other`);
+  if (lab) return null;
+  if (file === undefined) {
+    throw usageError(`${flag} is missing: keys are encrypted; only a laboratory may use --lab instead`);
+  }
+  const { readPassphrase } = await import('../../../../src/client/credentials.js');
+  return readPassphrase(file);
+}
+
+/** Reads the passphrase for a new key. A weak one only causes a warning, because scripts of earlier releases may use one. */
+export async function readNewKeyPassphrase(
+  { passphraseFile, lab }: { readonly passphraseFile?: string | undefined; readonly lab: boolean },
+  session: Session,
+): Promise<Uint8Array | null> {
+  const passphrase = await readKeyPassphrase('--passphrase-file', passphraseFile, lab);
+  const { passphraseWeakness } = await import('../../../../src/pki/passphrase.js');
+  const weakness = passphrase === null ? null : passphraseWeakness(passphrase);
+  if (weakness !== null)
+    session.stderr.write(
+      `taactl: warning: the passphrase in ${passphraseFile} is weak: ${weakness}. Make the key again with a random one (head -c 32 /dev/urandom | base64)\n`,
+    );
+  return passphrase;
+}
+
+/** A root on a token has a PIN in the place of a passphrase. @throws CliError usage */
+export async function readAuthorityPassphrase(flags: {
+  readonly authority: string;
+  readonly authorityKey?: string | undefined;
+  readonly authorityPassphraseFile?: string | undefined;
+  readonly lab: boolean;
+}): Promise<Uint8Array | null> {
+  const { isAuthorityOnToken } = await import('../../../../src/operator/issuing.js');
+  if (isAuthorityOnToken(flags.authority, flags.authorityKey)) return null;
+  return readKeyPassphrase('--authority-passphrase-file', flags.authorityPassphraseFile, flags.lab);
+}
+
+/** Refuses a policy that leaves gaps between certificates, and warns if no administrator may be lost. @throws CliError usage */
+export async function checkFirstPolicy(genesis: Genesis, session: Session): Promise<void> {
+  const { policyOfGenesis } = await import('../../../../src/authority/policy.js');
+  const { audit, approvals } = policyOfGenesis(genesis.policy, genesis.lab);
+  requireNoGaps('TSAs', audit);
+  warnWithoutSpare(session, peopleOfGenesis(genesis), approvals);
+}

@@ -1,0 +1,91 @@
+/** `taactl node request` and `taactl node enrol`: what a new node does at its own site. Neither connects to the cluster. */
+
+import { usageError } from '../../../../src/client/errors.js';
+import { addressText, parseHostPort, type HostPort } from '../../../../src/wire/host-port.js';
+import { optionalString, requiredString } from '../../../shared/options.js';
+import { command } from '../../cli/options.js';
+import { printFields } from '../../cli/settings.js';
+import { existingKeysFlag, tokenChoice, tokenKeyOption } from '../ca/token-keys.js';
+
+const directoryOption = {
+  type: 'string',
+  default: '/etc/taad',
+  describe: "directory of the node's keys and configuration",
+} as const;
+
+/** @throws CliError usage */
+function addressOf(option: string, text: string, defaultPort: number): HostPort {
+  const address =
+    parseHostPort(text) ??
+    parseHostPort(addressText({ host: text.replace(/^\[(.*)\]$/, '$1'), port: defaultPort }));
+  if (address !== null && address.port > 0 && address.port < 65_534 && !/^[0.:]+$/.test(address.host))
+    return address;
+  throw usageError(
+    `${option}: ${JSON.stringify(text)} is not an address at which others reach this node, such as 192.0.2.1 or 192.0.2.1:${defaultPort}`,
+  );
+}
+
+export const requestCommand = command(
+  'request',
+  "Make a new node's keys at its site, and a request for the certificate authority",
+  (sub) =>
+    sub
+      .option('name', requiredString('name of the node, which is never reused'))
+      .option('address', requiredString('host or host:port at which the other nodes reach it (port 7401)'))
+      .option(
+        'administration',
+        optionalString('host or host:port at which people reach it (two ports above --address)'),
+      )
+      .option('site', optionalString('its site; by default its name'))
+      .option('kind', {
+        choices: ['full', 'witness', 'standby'] as const,
+        default: 'full' as const,
+        describe: 'a witness audits no TSA, and a standby does not vote',
+      })
+      .option('issuing-key', tokenKeyOption('issuing key'))
+      .option('log-key', tokenKeyOption('log key'))
+      .option('existing-keys', existingKeysFlag)
+      .option('directory', directoryOption),
+  async (flags, session) => {
+    const { requireNames, requireNodeName } = await import('../../../../src/operator/keys/holder-names.js');
+    const { requestAsNode } = await import('../../../../src/operator/enrolment/make-request.js');
+    const { name, site = name, kind } = flags;
+    requireNodeName(name);
+    requireNames(site, []);
+    const peers = addressOf('--address', flags.address, 7401);
+    const administration =
+      flags.administration === undefined
+        ? { ...peers, port: peers.port + 2 }
+        : addressOf('--administration', flags.administration, 7403);
+    const made = await requestAsNode(
+      {
+        role: 'node',
+        name,
+        site,
+        kind,
+        address: addressText(peers),
+        administration: addressText(administration),
+      },
+      flags,
+      {
+        issuing: tokenChoice('--issuing-key', flags.issuingKey, flags.existingKeys),
+        log: tokenChoice('--log-key', flags.logKey, flags.existingKeys),
+      },
+    );
+    printFields(session, flags, { ...made });
+  },
+);
+
+export const enrolCommand = command(
+  'enrol <path>',
+  "Install the certificate authority's answer at a new node's site",
+  (sub) =>
+    sub
+      .positional('path', requiredString('the enrolment file, or the folder of taactl ca enrol'))
+      .option('genesis-hash', optionalString('refuse any genesis but the one with this hash'))
+      .option('directory', directoryOption),
+  async (flags, session) => {
+    const { enrolNode } = await import('../../../../src/operator/enrolment/install-enrolment.js');
+    printFields(session, flags, { ...(await enrolNode(flags)) });
+  },
+);

@@ -1,0 +1,63 @@
+/** `taactl person request` and `taactl person enrol`: what a person does on their own machine. Neither connects to the cluster. */
+
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { usageError } from '../../../../src/client/errors.js';
+import { isIdentityName } from '../../../../src/verify/identity.js';
+import { personRoles } from '../../../../src/verify/members/person-orders.js';
+import { optionalString, requiredString } from '../../../shared/options.js';
+import { command } from '../../cli/options.js';
+import { parseEndpoints, printFields, type Session } from '../../cli/settings.js';
+
+const directoryOption = optionalString('directory of your key and configuration (~/.config/taactl)');
+const defaultDirectory = ({ environment }: Session): string =>
+  join(environment['HOME'] ?? homedir(), '.config', 'taactl');
+
+export const requestCommand = command(
+  'request',
+  'Make your key on your own machine, and a request for the certificate authority',
+  (sub) =>
+    sub
+      .option('name', requiredString('your name in the cluster, which is never reused'))
+      .option('role', {
+        choices: [...personRoles, 'subscriber'] as const,
+        default: 'admin' as const,
+        describe: 'the role that you ask for',
+      })
+      .option('out', { type: 'string', default: '.', describe: 'directory for the request' })
+      .option('directory', directoryOption),
+  async (flags, session) => {
+    const { name, role, passphraseFile, directory = defaultDirectory(session) } = flags;
+    if (!isIdentityName(name))
+      throw usageError(
+        `--name: ${JSON.stringify(name)} cannot be a name; use up to 64 lower-case letters, digits, '.', '_' and '-'`,
+      );
+    const { requestAsPerson } = await import('../../../../src/operator/enrolment/make-request.js');
+    printFields(session, flags, {
+      role,
+      ...(await requestAsPerson({ name, role }, { directory, passphraseFile }, flags.out)),
+    });
+  },
+);
+
+export const enrolCommand = command(
+  'enrol <path>',
+  "Install the certificate authority's answer on your machine, and sign a new cluster's genesis",
+  (sub) =>
+    sub
+      .positional('path', requiredString('your enrolment file, or the folder of taactl ca enrol'))
+      .option('genesis-hash', optionalString('refuse any genesis but the one with this hash'))
+      .option('directory', directoryOption),
+  async (flags, session) => {
+    const { enrolPerson } = await import('../../../../src/operator/enrolment/install-enrolment.js');
+    const addresses =
+      flags.endpoints === undefined
+        ? undefined
+        : parseEndpoints(flags.endpoints).map(({ address }) => address);
+    const { signed, ...enrolled } = await enrolPerson(
+      { ...flags, directory: flags.directory ?? defaultDirectory(session) },
+      addresses,
+    );
+    printFields(session, flags, { ...enrolled, signedFiles: signed.length });
+  },
+);
